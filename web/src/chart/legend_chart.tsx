@@ -2,6 +2,7 @@
 
 import { useMemo, useState } from "preact/hooks";
 import { rounded } from "../format/number";
+import { ClippedName } from "../ui/clipped_name";
 import { withRepeats } from "./series";
 import { Swatch, TimeChart, type TimeChartProps } from "./time_chart";
 
@@ -42,7 +43,7 @@ export function LegendChart({ data, advice, ...rest }: TimeChartProps & { advice
             onClick={({ shiftKey }) => (shiftKey ? toggle : isolate)(name)}
           >
             <Swatch colour={colour} repeat={repeat} />
-            <span class="clip">{name}</span>
+            <ClippedName name={name} />
           </button>
         ))}
         {advice && <span class="faint advice">{advice}</span>}

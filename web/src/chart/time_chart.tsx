@@ -6,6 +6,7 @@ import { now } from "../api/http";
 import { duration, rounded } from "../format/number";
 import { type Range, rangeName } from "../format/time";
 import { utc } from "../state/settings";
+import { ClippedName } from "../ui/clipped_name";
 import { Highlight, Strip } from "./overlays";
 import {
   bucketAt,
@@ -208,7 +209,7 @@ export function TimeChart(props: TimeChartProps) {
           {listed.map((each) => (
             <div key={each.name} class={each === near ? "near" : undefined}>
               <Swatch colour={each.colour} repeat={each.repeat} />
-              <span class="clip">{each.name}</span>
+              <ClippedName name={each.name} />
               <span class="number">{reading(each)}</span>
             </div>
           ))}

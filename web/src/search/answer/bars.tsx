@@ -90,7 +90,7 @@ export function Bars({ table: { rows }, shape, onPick, format }: BarsProps) {
           return (
             <button type="button" class="bar" aria-disabled={!onPick} onClick={pick}>
               {keys.map((name) => (
-                <Cell key={name} name={name} value={cell(row, name)} />
+                <Cell key={name} name={name} value={cell(row, name)} isLabel />
               ))}
               {lanes.map((lane, at) => {
                 const [first = ""] = lane;

@@ -2,6 +2,7 @@ import { isSpelled, textOf, type Value } from "../../api/values";
 import { rounded } from "../../format/number";
 import { stamp } from "../../format/time";
 import { utc } from "../../state/settings";
+import { ClippedName, isLongName } from "../../ui/clipped_name";
 import { isFailure } from "../failure";
 
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
@@ -13,11 +14,14 @@ export function Cell({
   name,
   value,
   isMeasure,
+  isLabel,
   format = rounded,
 }: {
   name: string;
   value: Value;
   isMeasure?: boolean;
+  /** It names a bar. */
+  isLabel?: boolean;
   format?: (value: number) => string;
 }) {
   const exact = textOf(value);
@@ -27,6 +31,7 @@ export function Cell({
   else if (isSpelled(value) && isMeasure) shown = format(Number(exact));
   else if (TIME.test(exact))
     shown = stamp(Date.parse(exact), utc.value).replace(/\.000$/, "") || exact;
+  if (isLabel && shown === exact && isLongName(exact)) return <ClippedName name={exact} />;
   return (
     <span
       class={

@@ -1,12 +1,12 @@
 // The cells of the chosen columns, and the edges that resize them.
+
 import { stored } from "../../state/stored";
+import { isLongName, TAIL_LENGTH } from "../../ui/clipped_name";
 import { isFailure } from "../failure";
 
 const WIDTH_MIN = 40;
 const WIDTH_MAX = 800;
 const KEY_STEP = 24;
-/** As in `.line .start`. */
-const TAIL_LENGTH = 8;
 
 const widths = stored<[name: string, px: number][]>("column-widths", []);
 
@@ -43,13 +43,13 @@ export const ColumnEdge = ({ name }: { name: string }) => (
   />
 );
 
-/** Names of pods and hosts differ at their ends, so a long name is clipped in the middle. */
+/** Clips like `ClippedName`, but inline, so that a selected name is copied in one piece. */
 export function ColumnCell({ name, value }: { name: string; value: string }) {
-  const isLongName = value.length > 2 * TAIL_LENGTH && /^[!-~]+$/.test(value);
+  const isLong = isLongName(value);
   return (
     <span class={isFailure(name, value) ? "clip column failure" : "clip column"} title={value}>
-      {isLongName && <span class="clip start">{value.slice(0, -TAIL_LENGTH)}</span>}
-      {isLongName ? value.slice(-TAIL_LENGTH) : value}
+      {isLong && <span class="clip start">{value.slice(0, -TAIL_LENGTH)}</span>}
+      {isLong ? value.slice(-TAIL_LENGTH) : value}
     </span>
   );
 }

@@ -1,4 +1,5 @@
 // An opened field: its most frequent values, and what can be made of it.
+
 import { useState } from "preact/hooks";
 import { type Field, type Result, rowsOf, runQuery } from "../../api/search";
 import { cell, textOf } from "../../api/values";
@@ -8,6 +9,7 @@ import { type Filter, piped, withFilter } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
+import { ClippedName } from "../../ui/clipped_name";
 import { describe } from "../../ui/toast";
 import { Cell } from "../answer/cell";
 import { columns, eventsText, isLive, narrow, queryOf, text, toggleColumn } from "../question";
@@ -126,7 +128,7 @@ export function FieldValues({ field }: { field: Field }) {
               disabled={isCut || /^(index|earliest|latest)$/i.test(field.name)}
               onChange={() => narrow(withValueToggled(text.peek(), field.name, value))}
             />
-            <span class="clip">{textOf(value).slice(0, 100) || "(empty)"}</span>
+            <ClippedName name={textOf(value).slice(0, 100) || "(empty)"} />
           </label>
           <span class="faint number">{percent(share)}</span>
           <span class="tools">

@@ -1,10 +1,12 @@
 // An opened field of a LogQL query: its most frequent values, and what LogQL can make of it.
+
 import { type FieldWithValues, loadFieldValues } from "../../api/search";
 import { textOf } from "../../api/values";
 import { counted, percent } from "../../format/number";
 import { isLabel } from "../../spl/logql";
 import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
+import { ClippedName } from "../../ui/clipped_name";
 import { describe } from "../../ui/toast";
 import { columns, eventsText, isLive, narrow, queryOf, range, toggleColumn } from "../question";
 import { FilterButtons } from "./filter_buttons";
@@ -36,7 +38,7 @@ export function LabelValues({ name }: { name: string }) {
       {load.data.value && !field && <p class="faint">No event has this label.</p>}
       {field?.top_values.map(({ value, count }) => (
         <div key={textOf(value)} class="value has-tools" title={textOf(value)}>
-          <span class="clip">{textOf(value).slice(0, 100) || "(empty)"}</span>
+          <ClippedName name={textOf(value).slice(0, 100) || "(empty)"} />
           <span class="faint number">{percent((100 * count) / field.count)}</span>
           <span class="tools">
             <FilterButtons by={{ field: name, value }} />

@@ -6,6 +6,7 @@ import { Swatch, TimeChart } from "../../chart/time_chart";
 import { compact } from "../../format/number";
 import { spanMs } from "../../format/time";
 import { go, part } from "../../state/place";
+import { ClippedName } from "../../ui/clipped_name";
 import { rankedFields } from "../fields/field_data";
 import { colouredBy, histogram, levelField } from "../loads";
 import { canFilter, coveredRange, filter, filtered, isLogql, narrow, tab, text } from "../question";
@@ -81,13 +82,15 @@ function Legend({ data }: { data: TimeData }) {
           onClick={({ shiftKey }) => filterBy(name, data, shiftKey)}
         >
           <Swatch colour={colour} />
-          <span class="clip">
-            {name === "NULL"
-              ? "none"
-              : name === "OTHER"
-                ? "others"
-                : name.slice(0, 60) || "(empty)"}
-          </span>
+          <ClippedName
+            name={
+              name === "NULL"
+                ? "none"
+                : name === "OTHER"
+                  ? "others"
+                  : name.slice(0, 60) || "(empty)"
+            }
+          />
           <span class="faint">
             {compact(values.reduce((sum: number, value) => sum + (value ?? 0), 0))}
           </span>
