@@ -43,10 +43,10 @@ export function Strip({ plot, data, series: { name, values, colour } }: OverlayP
   return (
     <svg class="overlay strip" aria-hidden="true">
       <text x={left - 6} y={9}>
-        {compact(peak)}
+        {name}
       </text>
       <text x={left - 6} y={STRIP_PX - 1}>
-        {name}
+        ≤{compact(peak)}
       </text>
       <path d={bars.join("")} style={{ fill: `var(${colour})` }} />
     </svg>

@@ -202,7 +202,11 @@ export function TimeChart(props: TimeChartProps) {
       {shown && (
         <div
           class="readings"
-          style={isOnRight ? { right: `calc(100% - ${x - 12}px)` } : { left: `${x + 36}px` }}
+          style={
+            isOnRight
+              ? { right: `calc(100% - ${x - 12}px)`, maxWidth: `min(280px, ${x - 12}px)` }
+              : { left: `${x + 36}px`, maxWidth: `min(280px, 100% - ${x + 36}px)` }
+          }
         >
           <b>{title}</b>
           {caveat && <div class="caveat">{caveat}</div>}

@@ -3,6 +3,7 @@
 import { useCallback, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { now } from "../../api/http";
 import { rowsOf } from "../../api/search";
+import { namesFailure } from "../../chart/series";
 import { counted, percent, rounded } from "../../format/number";
 import { DAY_MS, isSameDay, moment, spanMs } from "../../format/time";
 import { keepsTimeOrder, piped, withCommand } from "../../spl/pipeline";
@@ -75,14 +76,14 @@ function FieldChoice() {
   );
 }
 
-function Trend({ counts }: { counts: number[] }) {
+function Trend({ counts, level = "" }: { counts: number[]; level?: string }) {
   const largest = Math.max(...counts);
   const bars = counts.map((count, i) =>
     count ? `M${3 * i + 1} 18v${-Math.max(2, (16 * count) / largest)}` : "",
   );
   return (
     <svg
-      class="trend"
+      class={namesFailure(level) ? "trend failing" : "trend"}
       preserveAspectRatio="none"
       viewBox={`0 0 ${3 * SLOTS} 18`}
       aria-hidden="true"
@@ -139,7 +140,7 @@ function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
       >
         <span class="number">{rounded(count)}</span>
         <span class="number faint wide-only">{percent((100 * count) / (total || 1))}</span>
-        <Trend counts={pattern.trend} />
+        <Trend counts={pattern.trend} level={levels.at(-1)} />
         <span class={`wide-only clip ${firstSeen > from + (to - from) / 5 ? "" : "faint"}`}>
           {firstSeen ? moment(firstSeen, now(), utc.value, to - from < DAY_MS) : ""}
         </span>
