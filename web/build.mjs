@@ -39,6 +39,9 @@ const commandTraitsOnly = {
   },
 };
 
+/** CodeMirror's key map and completion import a parser framework that the page never calls. */
+const NO_SYNTAX_TREE = "./src/search/editor/no_syntax_tree.ts";
+
 /** The search page needs these at once, and only starts them late (state/deferred.ts). */
 const PRELOADED = /\/(editor|plot)$/;
 
@@ -61,6 +64,7 @@ export async function buildPage({ minify }) {
     splitting: true,
     metafile: true,
     plugins: [commandTraitsOnly, oneSharedChunk],
+    alias: { "@codemirror/language": NO_SYNTAX_TREE, "@lezer/common": NO_SYNTAX_TREE },
     loader: { ".svg": "copy" },
     outdir: "out",
     write: false,

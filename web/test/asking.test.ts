@@ -34,6 +34,7 @@ suite(
       await me.editorTakesFocus();
       await me.page.keyboard.type("level=error");
       await me.press("Shift+Enter");
+      for (const key of ["Space", "Space", "Backspace"]) await me.press(key);
       await me.page.keyboard.type("| head 3");
       const colours = await me.editor
         .locator("span")
