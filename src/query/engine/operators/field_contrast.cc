@@ -94,7 +94,8 @@ std::vector<Contrast> contrasts_of(const FieldCounts& counts, const StratumCount
       if (const auto weight = baseline.weights.find(stratum); weight != baseline.weights.end())
         contrast.others += weight->second * sides.others;
     if (!is_large(contrast) || evidence_of(contrast, baseline.size) < evidence_min) continue;
-    const bool is_gone = is_of_time && contrast.events == 0 && contrast.others >= 0.05;
+    // The evidence shows that enough events were expected, however small their share.
+    const bool is_gone = is_of_time && contrast.events == 0;
     contrast.is_lead = contrast.selected > contrast.others || is_gone;
     // Jeffreys divergence: from 0 to 5% says more than from 30 to 35%.
     contrast.score = (contrast.selected - contrast.others) * coverage *
