@@ -98,6 +98,11 @@ def finds_the_cause(db):
         assert answer(db, name, f'| where haspattern(message, "{pattern}") | stats count') == [{"count": hits}]
         assert {"pattern": pattern, "count": hits} in answer(db, name, "| patterns | table pattern, count")
 
+        onset, *leads = answer(db, name, "| spotlight")
+        assert (onset["kind"], onset["service"]) == ("errors", "labels"), onset
+        assert any(row["kind"] == "rare" and row["details"] == "target=ghent" for row in leads[:4]), leads
+        assert answer(db, name, '| where service="cron" | spotlight') == []
+
         rows = answer(db, name, f'| spotlight code=999 onset=true since="{stamp(ONSET + 600)}"')
         assert [(row["phase"], row["details"]) for row in rows] == [("after", "service=router target=turin")], rows
         assert answer(db, name, "| spotlight service=\"cron\" onset=true") == []

@@ -4,6 +4,7 @@
 #   transforms/  commands that work row by row, beside the workers
 #   operators/   commands that are pulled by one thread, in order
 #   stages/      commands that make groups: stats, timechart, top, patterns, facets
+#   leads/       the onset of an incident and what changed with it, for spotlight
 #   plan/        what is read and done where, found before anything runs
 #   commands/    descriptors: each file is a whole command, from its syntax to its operator
 #   logql/       LogQL as SPL2 text, and the descriptors in that text
@@ -13,6 +14,10 @@ set(logql_sources
   logql/arguments.cc logql/dialect.cc logql/entry_reader.cc logql/log_commands.cc logql/row_classes.cc
   logql/sampler.cc logql/samples.cc logql/scan_rows.cc logql/series_commands.cc logql/tenant_command.cc
   logql/translate.cc)
+set(leads_sources
+  leads/description.cc leads/focus.cc leads/incident.cc leads/outliers.cc leads/ranking.cc leads/rare_events.cc
+  leads/rate_change.cc leads/shifts.cc leads/timeline.cc leads/timeline_builder.cc leads/vocabulary.cc
+  run/lead_rows.cc run/timeline_reading.cc)
 lynxdb_module(query
   SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc hidden_fields.cc parse_query.cc
           restricted_scan.cc rounds.cc shard.cc
@@ -44,7 +49,7 @@ lynxdb_module(query
           operators/compare.cc operators/context.cc operators/facet_rows.cc operators/neighbourhoods.cc
           operators/pattern_rows.cc stages/facets.cc stages/messages.cc stages/patterns.cc
           operators/event_sample.cc operators/field_contrast.cc operators/ranked_rows.cc
-          stages/spotlight_ranking.cc run/onset_messages.cc run/onset_window.cc
+          stages/spotlight_ranking.cc run/onset_messages.cc run/onset_window.cc ${leads_sources}
           stages/stats.cc stages/time_key.cc stages/timechart.cc stages/timechart_buckets.cc
           stages/timechart_long_rows.cc
           stages/timechart_rows.cc stages/timechart_series.cc stages/timechart_span.cc stages/top.cc
@@ -75,6 +80,8 @@ target_compile_definitions(query_operator_test PRIVATE
 
 lynxdb_test(query_logql_test SOURCES logql/translate_test.cc logql/written_text_test.cc LIBS lynxdb_query)
 
+lynxdb_test(query_leads_test SOURCES leads/vocabulary_test.cc run/lead_rows_test.cc LIBS lynxdb_query)
+
 lynxdb_test(query_cache_test SOURCES cache/cache_test.cc LIBS lynxdb_query)
 
 lynxdb_test(query_plan_test
@@ -92,6 +99,7 @@ lynxdb_compile_apart(operators/eventstats.cc operators/eventstats_on_disk.cc
   run/shard_text.cc stages/timechart_series.cc stages/timechart_span.cc)
 lynxdb_compile_apart(operators/event_sample.cc operators/field_contrast.cc operators/ranked_rows.cc
   stages/spotlight_ranking.cc run/onset_messages.cc run/onset_window.cc)
+lynxdb_compile_apart(${leads_sources})
 lynxdb_compile_apart(${logql_sources})
 lynxdb_compile_apart(logql/written_text.cc)
 lynxdb_compile_apart(logql/written_text_test.cc)

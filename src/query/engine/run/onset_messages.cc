@@ -14,6 +14,7 @@
 #include "query/engine/plan/plan.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/rows/row_spool.h"
+#include "query/engine/run/lead_rows.h"
 #include "query/engine/run/onset_window.h"
 #include "query/execution/budget_error.h"
 #include "query/expression/nodes/level.h"
@@ -215,6 +216,7 @@ Result<> read_occurrences(const spl2::PatternsCommand& command, const Rereading&
 }  // namespace
 
 Result<OperatorPtr> open_onset(const spl2::FacetsCommand& spotlight, const Rereading& parts) {
+  if (!spotlight.condition) return leads::open_leads(spotlight, parts);
   spl2::PatternsCommand command;
   if (!spotlight.fields.empty()) command.field = spotlight.fields.front();
   auto out = std::make_unique<RowSpool>(spotlight.columns(), parts.execution, "spotlight");

@@ -153,6 +153,8 @@ struct StratifiedCounter {
 
 Result<StagePtr> make_ranking_stage(const spl2::FacetsCommand& command,
                                     const CompileContext& context) {
+  // Without a condition the stage never runs, and is made only to check the query.
+  if (!command.condition) return make_stage(spl2::FacetsCommand(), context);
   AggregationSpec spec;
   spec.command = "spotlight";
   spec.keys = {TRY(field_key("value", {})), TRY(field_key("stratum", {}))};

@@ -88,6 +88,24 @@ bool set_spotlight_mode(Context& context, Span span, bool is_ranked, bool is_ons
   return true;
 }
 
+// spotlight without a condition, which looks for an onset in everything.
+bool parse_leads(Context& context, std::vector<Command>& commands) {
+  FacetsCommand command;
+  const Span span = context.token_span();
+  std::string since;
+  const auto read_option = [&](const std::string& name) {
+    return name == "since" ? read_text(context, since)
+                           : read_number_into(context, command.limit, 1'000'000);
+  };
+  if (!read_options_and_names(context, "spotlight", {"limit", "since"}, read_option, "",
+                              command.fields) ||
+      !set_spotlight_mode(context, span, false, true, since, command))
+    return false;
+  context.needs = std::max(context.needs, base::FeatureLevel::kLevel9);
+  commands.push_back({.node = std::move(command), .name = "spotlight"});
+  return true;
+}
+
 }  // namespace
 
 std::vector<std::string> PatternsCommand::text_fields() const {
@@ -105,6 +123,9 @@ std::vector<std::string> PatternsCommand::columns() const {
 }
 
 std::vector<std::string> FacetsCommand::columns() const {
+  if (mode == SpotlightMode::kOnset && !condition)
+    return {"kind", "time",  "service", "field",   "value", "before", "after",
+            "unit", "count", "sample",  "details", "host",  "until"};
   if (mode == SpotlightMode::kOnset)
     return {"phase", "time",     "state", "sample",  "details", "host",
             "count", "previous", "hosts", "pattern", "field",   "onset"};
@@ -138,6 +159,9 @@ bool parse_facets_command(Context& context, std::string_view word, std::vector<C
   constexpr std::uint64_t kValuesMax = 1'000'000;
   FacetsCommand command;
   if (word == "spotlight") {
+    // Options need the star, because `spotlight limit=5` is a condition.
+    if (context.at_command_end() || context.cursor.accept('*'))
+      return parse_leads(context, commands);
     command.limit = 20;
     command.condition = parse_expression(context);
     if (!command.condition) return false;

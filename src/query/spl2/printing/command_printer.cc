@@ -274,9 +274,12 @@ std::string text(const PatternsCommand& c) {
 
 std::string text(const FacetsCommand& c) {
   std::string mode;
-  if (c.mode != SpotlightMode::kPlain)
+  if (c.mode != SpotlightMode::kPlain && c.condition)
     mode = c.mode == SpotlightMode::kRanked ? " rank=true" : " onset=true";
   if (!c.since.empty()) mode += " since=" + to_text(Expr{.literal = c.since});
+  if (c.mode == SpotlightMode::kOnset && !c.condition)
+    return fmt::format("spotlight * limit={}{}{}{}", c.limit, mode, c.fields.empty() ? "" : " ",
+                       join_names(c.fields));
   return fmt::format("{} limit={} max_values={}{}{}{}",
                      c.condition ? "spotlight (" + to_text(*c.condition) + ")" : "facets", c.limit,
                      c.max_values, mode, c.fields.empty() ? "" : " ", join_names(c.fields));

@@ -1,0 +1,68 @@
+// What the events of a lead have in common, so that one row can stand for all its aspects.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <unordered_map>
+#include <utility>
+
+#include "data/event/event_batch.h"
+#include "query/engine/leads/lead.h"
+
+namespace lynxdb::query::leads {
+namespace {
+
+constexpr double kCommonShare = 0.7;
+
+// The first row of the group that has at least this share of the rows, which is over a half.
+template <typename GroupOf>
+std::optional<Id> typical_row(RowSpan rows, double share, GroupOf group_of) {
+  std::unordered_map<Id, double> sizes;
+  for (const Id row : rows) ++sizes[group_of(row)];
+  for (const Id row : rows)
+    if (sizes[group_of(row)] >= share * size_of(rows)) return row;
+  return std::nullopt;
+}
+
+std::map<std::string_view, std::string> common_values(const Timeline& timeline, const Lead& lead) {
+  std::vector<Id> counts(timeline.terms.size());
+  for (const Id row : lead.rows)
+    for (const Id term : timeline.terms_of(row)) ++counts[term];
+  // Each source has its own terms for the same values.
+  std::map<std::pair<std::string_view, std::string>, double> shares;
+  for (Id id = 0; id < counts.size(); ++id) {
+    if (100 * std::size_t{counts[id]} < lead.rows.size()) continue;
+    const Timeline::Term& term = timeline.terms[id];
+    const Timeline::Field& field = timeline.fields[term.field];
+    const bool is_usual = term.count > 0.8 * size_of(timeline.sources[field.source].rows);
+    if (field.name != lead.field && field.name != kMessageDuration &&
+        field.name != event::kSource &&
+        (!is_usual || lead.kind == LeadKind::kRare || field.name == event::kHost))
+      shares[{field.name, event::text(term.value)}] += counts[id];
+  }
+  std::map<std::string_view, std::string> common;
+  for (const auto& [value, count] : shares)
+    if (count >= kCommonShare * size_of(lead.rows)) common.insert(value);
+  return common;
+}
+
+}  // namespace
+
+void describe(const Timeline& timeline, Lead& lead) {
+  constexpr std::size_t kDetailsBytesMax = 400;
+  const auto source_of = [&](Id row) { return timeline.stream_of(row).source; };
+  const auto stream_of = [&](Id row) { return timeline.events[row].stream; };
+  if (const auto row = typical_row(lead.rows, 1, source_of))
+    lead.source = timeline.sources[source_of(*row)].name;
+  if (const auto row = typical_row(lead.rows, kCommonShare, stream_of))
+    lead.sample = timeline.events[*row].message;
+  for (const auto& [name, text] : common_values(timeline, lead)) {
+    if (name == event::kHost)
+      lead.host = text;
+    else if (lead.details.size() < kDetailsBytesMax)
+      lead.details += fmt::format("{}{}={}", lead.details.empty() ? "" : " ", name,
+                                  text.substr(0, text.find('\n')));
+  }
+}
+
+}  // namespace lynxdb::query::leads

@@ -1,0 +1,48 @@
+#include "query/engine/leads/timeline.h"
+
+#include <algorithm>
+#include <iterator>
+
+namespace lynxdb::query::leads {
+
+double Period::overlap(Period other) const {
+  return std::max(0.0, std::min(to, other.to) - std::max(from, other.from));
+}
+
+std::size_t Timeline::slot_of(Id row) const {
+  return std::min(kSlots - 1, static_cast<std::size_t>(seconds[row] / slot_length()));
+}
+
+std::span<const Id> Timeline::terms_of(Id row) const {
+  return std::span(cells).subspan(events[row].first_cell, events[row].cell_count);
+}
+
+RowSpan Timeline::within(RowSpan rows, Period period) const {
+  const auto is_before = [&](Id row, double time) { return seconds[row] < time; };
+  const auto first = std::lower_bound(rows.begin(), rows.end(), period.from, is_before);
+  return {first, std::lower_bound(first, rows.end(), period.to, is_before)};
+}
+
+double Timeline::total(RowSpan rows) const {
+  double sum = 0;
+  for (const Id row : rows) sum += events[row].weight;
+  return sum;
+}
+
+double Timeline::per_minute(RowSpan rows, Period period) const {
+  return period.length() > 0 ? 60 * total(within(rows, period)) / period.length() : 0;
+}
+
+Rows united(RowSpan a, RowSpan b) {
+  Rows rows;
+  std::set_union(a.begin(), a.end(), b.begin(), b.end(), std::back_inserter(rows));
+  return rows;
+}
+
+Rows shared(RowSpan a, RowSpan b) {
+  Rows rows;
+  std::set_intersection(a.begin(), a.end(), b.begin(), b.end(), std::back_inserter(rows));
+  return rows;
+}
+
+}  // namespace lynxdb::query::leads

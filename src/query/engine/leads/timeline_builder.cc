@@ -1,0 +1,300 @@
+#include "query/engine/leads/timeline_builder.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "data/patterns/exceptions.h"
+#include "data/patterns/merge.h"
+#include "platform/base/hash.h"
+#include "query/engine/leads/vocabulary.h"
+#include "query/engine/operators/ranked_rows.h"
+#include "query/engine/stages/messages.h"
+#include "query/expression/nodes/field.h"
+#include "query/expression/nodes/level.h"
+
+namespace lynxdb::query::leads {
+namespace {
+
+using event::ColumnPtr;
+using event::Type;
+using event::ValueView;
+
+std::string_view shortened(std::string_view text) {
+  constexpr std::size_t kBytesMax = 300;
+  if (text.size() <= kBytesMax) return text;
+  std::size_t end = kBytesMax;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;
+  return text.substr(0, end);
+}
+
+std::string_view string_at(const ColumnPtr& column, std::size_t row) {
+  const ValueView value = column->view(row);
+  return value.type() == Type::kString ? value.as_string() : "";
+}
+
+std::vector<ColumnPtr> source_columns(const event::EventBatch& batch) {
+  std::vector<ColumnPtr> columns;
+  for (const std::string_view name : kServiceFields)
+    if (const ColumnPtr* column = batch.find(name)) columns.push_back(*column);
+  columns.push_back(resolve_field(batch, std::string(event::kSource)));
+  return columns;
+}
+
+// The place of the last column if all are null.
+std::size_t first_present(const std::vector<ColumnPtr>& columns, std::size_t row) {
+  std::size_t place = 0;
+  while (place + 1 < columns.size() && columns[place]->is_null(row)) ++place;
+  return place;
+}
+
+Severity severity_of_level(std::string_view level) {
+  if (level == "error" || level == "fatal") return Severity::kError;
+  return level == "warn" ? Severity::kWarning : Severity::kNormal;
+}
+
+Severity severity_of_status(ValueView value) {
+  const ValueView code = event::to_number(value);
+  if (code.type() != Type::kInt || code.as_int() < 400 || code.as_int() > 599)
+    return Severity::kNormal;
+  return code.as_int() >= 500 ? Severity::kError : Severity::kWarning;
+}
+
+void order_events(Timeline& timeline) {
+  std::vector<std::size_t> sizes(timeline.fields.size());
+  for (const Timeline::Term& term : timeline.terms) sizes[term.field] += term.count;
+  for (std::size_t i = 0; i < sizes.size(); ++i) {
+    timeline.fields[i].rows.reserve(sizes[i]);
+    timeline.fields[i].terms.reserve(sizes[i]);
+  }
+  auto& events = timeline.events;
+  std::ranges::sort(events, {},
+                    [](const auto& each) { return std::tie(each.time_ns, each.message); });
+  for (Id row = 0; row < events.size(); ++row) {
+    timeline.seconds.push_back(static_cast<double>(events[row].time_ns - events[0].time_ns) / 1e9);
+    Timeline::Stream& stream = timeline.streams[events[row].stream];
+    stream.rows.push_back(row);
+    timeline.sources[stream.source].rows.push_back(row);
+    for (const Id term : timeline.terms_of(row)) {
+      Timeline::Field& field = timeline.fields[timeline.terms[term].field];
+      field.rows.push_back(row);
+      field.terms.push_back(term);
+    }
+  }
+  // A little more, because a period does not include its end.
+  if (!events.empty()) timeline.length = timeline.seconds.back() * (1 + 1e-12);
+}
+
+void index_values(Timeline& timeline) {
+  constexpr std::size_t kNumberedLabelsMax = 12;
+  std::vector<Id> places(timeline.terms.size(), kNoId);
+  for (Timeline::Field& field : timeline.fields) {
+    constexpr std::size_t kValuesTried = 200;
+    const auto tried = std::span(field.terms).first(std::min(field.terms.size(), kValuesTried));
+    const auto is_number = [&](Id term) {
+      return !event::to_number(timeline.terms[term].value).is_null();
+    };
+    field.is_measure =
+        field.name == kMessageDuration ||
+        ((field.distinct > kNumberedLabelsMax || names_duration(field.name)) &&
+         !names_label(field.name) &&
+         static_cast<double>(std::ranges::count_if(tried, is_number)) > 0.8 * size_of(tried));
+    for (std::size_t i = 0; !field.is_measure && i < field.rows.size(); ++i) {
+      const Id term = field.terms[i];
+      if (timeline.terms[term].count < kFrequentRowsMin) continue;
+      if (places[term] == kNoId) {
+        places[term] = static_cast<Id>(field.frequent.size());
+        field.frequent.push_back({.term = term});
+      }
+      field.frequent[places[term]].rows.push_back(field.rows[i]);
+    }
+  }
+}
+
+}  // namespace
+
+struct TimelineBuilder::Input {
+  const event::Field* field = nullptr;
+  bool is_status = false;
+  std::vector<Id> ids{};  // Of the field in each source.
+};
+
+TimelineBuilder::TimelineBuilder(const std::vector<std::string>& message_fields) {
+  for (const std::string& name : message_fields)
+    message_fields_.push_back(timeline_.texts.copy(name));
+}
+
+void TimelineBuilder::add(const event::EventBatch& batch) {
+  std::vector<ColumnPtr> texts;
+  for (const std::string_view name : message_fields_)
+    texts.push_back(resolve_field(batch, std::string(name)));
+  const ColumnPtr messages = messages_of(texts);
+  const ColumnPtr templates = with_root_exceptions(templates_of(messages), texts);
+  const ColumnPtr times = resolve_field(batch, std::string(event::kTime));
+  const ColumnPtr levels = resolve_field(batch, std::string(kLevelField));
+  const ColumnPtr weights = resolve_field(batch, std::string(kWeightField));
+  const std::vector<ColumnPtr> sources = source_columns(batch);
+  std::vector<Input> inputs = inputs_of(batch);
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    const ValueView time = times->view(row);
+    if (time.type() != Type::kTimestamp || time.as_int() < 0) continue;
+    const Id source = source_id(string_at(sources[first_present(sources, row)], row));
+    const auto first_cell = static_cast<Id>(timeline_.cells.size());
+    const Severity severity =
+        std::max(add_cells(inputs, row, source), severity_of_level(string_at(levels, row)));
+    const std::string_view message = string_at(messages, row);
+    const std::string_view pattern = string_at(templates, row);
+    if (pattern.find("<duration>") != std::string_view::npos)
+      if (const auto ms = milliseconds_in(message))
+        add_cell(field_id(source, kMessageDuration), ValueView::floating(*ms));
+    timeline_.events.push_back(
+        {.time_ns = time.as_int(),
+         .message = timeline_.texts.copy(shortened(message)),
+         .stream =
+             stream_id({source, severity, pattern, message_fields_[first_present(texts, row)]}),
+         .first_cell = first_cell,
+         .cell_count = static_cast<Id>(timeline_.cells.size()) - first_cell,
+         .weight = std::clamp(static_cast<float>(weights->view(row).as_int()), 1.0F, 1e9F)});
+  }
+}
+
+std::vector<TimelineBuilder::Input> TimelineBuilder::inputs_of(
+    const event::EventBatch& batch) const {
+  std::vector<Input> inputs;
+  for (const event::Field& field : batch.fields()) {
+    const std::string_view name = field.name;
+    const bool is_time = name == "time" || name == "ts" || name.ends_with("timestamp");
+    if (!is_time && (!name.starts_with('_') || name == event::kSource) &&
+        std::ranges::count(message_fields_, name) == 0 &&
+        std::ranges::count(level_fields(), name) == 0)
+      inputs.push_back({.field = &field, .is_status = names_status(name)});
+  }
+  return inputs;
+}
+
+Severity TimelineBuilder::add_cells(std::vector<Input>& inputs, std::size_t row, Id source) {
+  Severity severity = Severity::kNormal;
+  for (Input& input : inputs) {
+    if (input.field->column->is_null(row)) continue;
+    ValueView value = input.field->column->view(row);
+    if (value.type() == Type::kList || value.type() == Type::kTimestamp) continue;
+    if (value.type() == Type::kString) {
+      if (value.as_string() == timeline_.sources[source].name) continue;
+      value = ValueView::string(shortened(value.as_string()));
+    }
+    if (input.ids.size() <= source) input.ids.resize(source + 1, kNoId);
+    if (input.ids[source] == kNoId) input.ids[source] = field_id(source, input.field->name);
+    add_cell(input.ids[source], value);
+    if (input.is_status) severity = std::max(severity, severity_of_status(value));
+  }
+  return severity;
+}
+
+Id TimelineBuilder::term_id(Id field, ValueView value) {
+  const bool is_text = value.type() == Type::kString;
+  const auto hash = static_cast<Id>(base::mix64(
+      is_text ? base::xxh3(value.as_string()) : static_cast<std::uint64_t>(value.as_int())));
+  auto& terms = timeline_.terms;
+  std::vector<Bucket>& table = term_tables_[field];
+  if (2 * timeline_.fields[field].distinct >= table.size()) grow(table);
+  for (std::size_t at = hash;; ++at) {
+    Bucket& bucket = table[at & (table.size() - 1)];
+    if (bucket.term == kNoId) {
+      bucket = {hash, static_cast<Id>(terms.size())};
+      if (is_text) value = ValueView::string(timeline_.texts.copy(value.as_string()));
+      terms.push_back({.value = value, .field = field});
+      ++timeline_.fields[field].distinct;
+      return bucket.term;
+    }
+    if (bucket.hash != hash) continue;
+    const ValueView known = terms[bucket.term].value;
+    if (known.type() == value.type() &&
+        (is_text ? known.as_string() == value.as_string() : known.as_int() == value.as_int()))
+      return bucket.term;
+  }
+}
+
+void TimelineBuilder::grow(std::vector<Bucket>& table) {
+  std::vector<Bucket> larger(std::max<std::size_t>(16, 2 * table.size()));
+  const std::size_t mask = larger.size() - 1;
+  for (const Bucket& bucket : table) {
+    if (bucket.term == kNoId) continue;
+    std::size_t at = bucket.hash;
+    while (larger[at & mask].term != kNoId) ++at;
+    larger[at & mask] = bucket;
+  }
+  table = std::move(larger);
+}
+
+void TimelineBuilder::add_cell(Id field, ValueView value) {
+  const Id term = term_id(field, value);
+  ++timeline_.terms[term].count;
+  timeline_.cells.push_back(term);
+}
+
+Id TimelineBuilder::source_id(std::string_view name) {
+  constexpr std::size_t kSourcesMax = 1000;  // Further ones share a source without a name.
+  if (sources_.size() >= kSourcesMax && !sources_.contains(name)) name = "";
+  if (const auto found = sources_.find(name); found != sources_.end()) return found->second;
+  name = timeline_.texts.copy(name);
+  timeline_.sources.push_back({.name = name});
+  return sources_[name] = static_cast<Id>(timeline_.sources.size() - 1);
+}
+
+Id TimelineBuilder::field_id(Id source, std::string_view name) {
+  if (const auto found = fields_.find({source, name}); found != fields_.end()) return found->second;
+  name = timeline_.texts.copy(name);
+  term_tables_.emplace_back();
+  timeline_.fields.push_back({.source = source, .name = name});
+  return fields_[{source, name}] = static_cast<Id>(timeline_.fields.size() - 1);
+}
+
+Id TimelineBuilder::stream_id(StreamKey key) {
+  if (const auto found = streams_.find(key); found != streams_.end()) return found->second;
+  auto& [source, severity, text, field] = key;
+  text = timeline_.texts.copy(text);
+  template_bytes_ += patterns::merge_bytes(text);
+  return streams_.emplace(key, static_cast<Id>(streams_.size())).first->second;
+}
+
+std::size_t TimelineBuilder::memory_bytes() const {
+  constexpr std::size_t kEventBytes = 128;
+  constexpr std::size_t kCellBytes = 28;
+  constexpr std::size_t kTermBytes = 96;
+  constexpr std::size_t kGroupBytes = 512;
+  return timeline_.texts.memory_bytes() + template_bytes_ + kEventBytes * timeline_.events.size() +
+         kCellBytes * timeline_.cells.size() + kTermBytes * timeline_.terms.size() +
+         kGroupBytes * (streams_.size() + fields_.size());
+}
+
+Result<> TimelineBuilder::merge_streams(const Cancellation& cancellation) {
+  std::vector<Id> counts(streams_.size());
+  for (const Timeline::Event& each : timeline_.events) ++counts[each.stream];
+  patterns::Templates templates;
+  for (const auto& [key, id] : streams_)
+    templates[std::string(patterns::split_exception(std::get<2>(key)).first)].count += counts[id];
+  TRY(patterns::merge(templates, spl2::PatternsCommand().similar,
+                      [&] { return cancellation.check(); }));
+  std::map<std::tuple<Id, Severity, std::string, std::string_view>, Id> merged;
+  std::vector<Id> new_ids(streams_.size());
+  for (const auto& [key, id] : streams_) {
+    const auto& [source, severity, text, field] = key;
+    const auto [head, exception] = patterns::split_exception(text);
+    std::string pattern = templates.find(head)->second.pattern;
+    if (!exception.empty()) pattern = patterns::with_exception(pattern, exception);
+    const auto [found, is_new] =
+        merged.try_emplace({source, severity, pattern, field}, static_cast<Id>(merged.size()));
+    if (is_new) timeline_.streams.push_back({source, std::move(pattern), field, severity});
+    new_ids[id] = found->second;
+  }
+  for (Timeline::Event& each : timeline_.events) each.stream = new_ids[each.stream];
+  return {};
+}
+
+Result<Timeline> TimelineBuilder::finish(const Cancellation& cancellation) && {
+  TRY(merge_streams(cancellation));
+  order_events(timeline_);
+  index_values(timeline_);
+  return std::move(timeline_);
+}
+
+}  // namespace lynxdb::query::leads

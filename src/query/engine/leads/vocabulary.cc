@@ -1,0 +1,123 @@
+#include "query/engine/leads/vocabulary.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+#include <vector>
+
+#include "platform/base/ascii.h"
+#include "platform/base/text.h"
+
+namespace lynxdb::query::leads {
+namespace {
+
+// In these lists, each word has a space on both sides.
+constexpr std::string_view kFillers =
+    " the and for from with was were has have had not are this that than then after before into out"
+    " now its will been all but because true false null info error failed request ";
+constexpr std::string_view kChangeStems =
+    " activat add adjust alter appli apply block bump cancel chang clear config configur"
+    " configuration cordon creat deactivat decreas delet demot deploy deployment detach disabl"
+    " downgrad drain dropp elect enabl evict expir failover flag flush increas install kill launch"
+    " lower migrat migration modifi mov overrid patch paus promot publish purg rais rebalanc reboot"
+    " reconfigur reduc releas reload remov renam renew replac reset resiz restart restor revert "
+    "revok"
+    " roll rollback rollout rotat rotation scal schedul set shutdown shutt start stopp suspend"
+    " switch terminat toggl updat upgrad ";
+
+bool is_listed(std::string_view word, std::string_view list) {
+  return list.find(" " + std::string(word) + " ") != std::string_view::npos;
+}
+
+// Never empty.
+std::vector<std::string> parts_of_name(std::string_view name) {
+  std::vector<std::string> parts(1);
+  bool follows_lower = false;
+  for (const char c : name) {
+    const bool is_upper = c != base::to_lower(c);
+    if (!base::is_alphanumeric(c) || (is_upper && follows_lower)) parts.emplace_back();
+    if (base::is_alphanumeric(c)) parts.back() += base::to_lower(c);
+    follows_lower = base::is_alpha(c) && !is_upper;
+  }
+  return parts;
+}
+
+bool has_part(std::string_view name, std::string_view list) {
+  return std::ranges::any_of(parts_of_name(name),
+                             [&](const std::string& part) { return is_listed(part, list); });
+}
+
+bool is_in_word(char c) {
+  return base::is_alphanumeric(c) || c == '_' || c == '-' || c == '.' ||
+         static_cast<unsigned char>(c) >= 0x80;
+}
+
+void add_word(std::string_view word, WordSet& words) {
+  const bool is_number = word.find_first_not_of("0123456789.") == std::string_view::npos &&
+                         std::ranges::count(word, '.') < 2;
+  std::string lower = base::lower_case(word);
+  if (word.size() >= 3 && !is_number && !is_listed(lower, kFillers)) words.insert(std::move(lower));
+}
+
+}  // namespace
+
+bool names_duration(std::string_view field) {
+  return has_part(
+      field,
+      " duration dur latency elapsed took time rt rtt ttfb wait delay lag backlog ms millis"
+      " milliseconds us micros ns nanos s sec secs seconds runtime responsetime ");
+}
+
+bool names_status(std::string_view field) { return has_part(field, " status statuscode code "); }
+
+bool names_machine(std::string_view field) {
+  return has_part(
+      field, " host hostname pod node instance server machine computer worker partition shard ");
+}
+
+bool names_label(std::string_view field) {
+  return is_listed(parts_of_name(field).back(),
+                   " id pid tid uid port status statuscode code errno version build release"
+                   " revision partition shard line asn ");
+}
+
+void add_words(std::string_view text, WordSet& words) {
+  for (std::size_t at = 0, end = 0; at < text.size(); at = ++end) {
+    while (end < text.size() && is_in_word(text[end])) ++end;
+    if (at > 0 && text[at - 1] == '<') continue;
+    const std::string_view word = base::trim(text.substr(at, end - at), "._-");
+    add_word(word, words);
+    // The parts of `web-1` would tie it to `web-2`.
+    if (std::ranges::none_of(word, base::is_digit))
+      for (const std::string& part : parts_of_name(word)) add_word(part, words);
+  }
+}
+
+bool tells_of_change(const WordSet& words) {
+  for (const std::string_view word : words)
+    for (const std::string_view ending : {"", "e", "ed", "ing"})
+      if (word.ends_with(ending) &&
+          is_listed(word.substr(0, word.size() - ending.size()), kChangeStems))
+        return true;
+  return false;
+}
+
+std::optional<double> milliseconds_in(std::string_view message) {
+  constexpr std::pair<std::string_view, double> kUnits[] = {
+      {"ms", 1},    {"s", 1e3},   {"sec", 1e3}, {"seconds", 1e3},
+      {"us", 1e-3}, {"µs", 1e-3}, {"ns", 1e-6}};
+  std::optional<double> found;
+  const char* end = message.data() + message.size();
+  for (std::size_t at = 0; at < message.size(); ++at) {
+    if (!base::is_digit(message[at]) || (at > 0 && is_in_word(message[at - 1]))) continue;
+    double number = 0;
+    const char* after = std::from_chars(&message[at], end, number, std::chars_format::fixed).ptr;
+    const std::string_view rest = base::trim_start(std::string_view(after, end));
+    for (const auto& [unit, factor] : kUnits)
+      if (rest.starts_with(unit) && (rest == unit || !base::is_alphanumeric(rest[unit.size()])))
+        found = number * factor;
+  }
+  return found;
+}
+
+}  // namespace lynxdb::query::leads

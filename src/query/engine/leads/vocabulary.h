@@ -1,0 +1,30 @@
+// All that the search for leads assumes about names and English words. The rest is statistics.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace lynxdb::query::leads {
+
+using WordSet = std::set<std::string>;
+
+// What the name of a field says, in any case and with any prefix, as in `http.statusCode`.
+bool names_duration(std::string_view field);
+bool names_status(std::string_view field);
+// Also a partition or a worker: something that has a steady share of the work.
+bool names_machine(std::string_view field);
+// Its numbers identify something, like a port or a partition.
+bool names_label(std::string_view field);
+
+// Adds the words that could tie two messages together, in lower case. Compounds such as `db_user`
+// are also added in parts. Plain numbers, placeholders and filler words are left out.
+void add_words(std::string_view text, WordSet& words);
+// Whether one of them says that something was changed, as "deployed" does.
+bool tells_of_change(const WordSet& words);
+
+// The last duration in a message, such as "1.5 s".
+std::optional<double> milliseconds_in(std::string_view message);
+
+}  // namespace lynxdb::query::leads

@@ -1,0 +1,33 @@
+// Names and words are recognised whole, and any bytes are safe.
+#include "query/engine/leads/vocabulary.h"
+
+#include <gtest/gtest.h>
+
+namespace lynxdb::query::leads {
+namespace {
+
+TEST(Vocabulary, NamesAreMatchedByTheirParts) {
+  EXPECT_TRUE(names_duration("http.responseTime"));
+  EXPECT_FALSE(names_duration("items"));
+  EXPECT_TRUE(names_label("userID"));
+  EXPECT_FALSE(names_label("paid"));
+  EXPECT_FALSE(names_label(""));
+}
+
+TEST(Vocabulary, WordsLeaveOutWhatWouldTieUnrelatedLines) {
+  WordSet words;
+  add_words("The app_user of web-1: 1234 <duration> 10.0.0.1.", words);
+  EXPECT_EQ(words, (WordSet{"10.0.0.1", "app", "app_user", "user", "web-1"}));
+  EXPECT_FALSE(tells_of_change({"address", "settled", "ing"}));
+  EXPECT_TRUE(tells_of_change({"rotating"}));
+}
+
+TEST(Vocabulary, ADurationNeedsItsUnit) {
+  EXPECT_EQ(milliseconds_in("try 3 took 1.5s"), 1500);
+  EXPECT_EQ(milliseconds_in("in 20 ms, 4 seats"), 20);
+  EXPECT_FALSE(milliseconds_in("k8s \xff 12"));
+}
+
+}  // namespace
+
+}  // namespace lynxdb::query::leads

@@ -1,0 +1,167 @@
+// `spotlight` without a condition finds the onset and names the cause, says nothing about healthy
+// logs, and stays within its memory.
+#include <gmock/gmock.h>
+
+#include <algorithm>
+#include <map>
+
+#include "platform/base/hash.h"
+#include "query/engine/engine.h"
+#include "query/execution/testing/batch_source.h"
+#include "query/spl2/parser.h"
+#include "query/spl2/printer.h"
+
+namespace lynxdb::query::leads {
+namespace {
+
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+
+class Spotlight : public ::testing::Test {
+ protected:
+  // An hour of events with the second `_t`, and `_a`, `_b` and `_c`, which are random below 1200.
+  std::vector<event::EventBatch> hour() const {
+    constexpr std::int64_t kBatch = 300;
+    std::vector<event::EventBatch> batches;
+    for (std::int64_t first = 0; first < events_; first += kBatch) {
+      std::map<std::string, event::ColumnBuilder> columns;
+      for (std::int64_t n = first; n < first + kBatch; ++n) {
+        columns["_time"].append_timestamp(n * 3'600'000 / events_ * 1'000'000);
+        columns["_t"].append_int(n * 3600 / events_);
+        std::uint64_t draw = n;
+        for (const char* name : {"_a", "_b", "_c"}) {
+          draw = base::mix64(draw + 1);
+          columns[name].append_int(static_cast<std::int64_t>(draw % 1200));
+        }
+      }
+      batches.emplace_back(kBatch);
+      for (auto& [name, column] : columns) batches.back().set(name, column.finish());
+    }
+    return batches;
+  }
+
+  // Runs the commands on healthy logs. Each row is given as the text of `shown`; an error is one
+  // row.
+  std::vector<std::string> run(
+      const std::string& commands,
+      const std::string& shown = R"(kind . " " . coalesce(value, field, "-"))") {
+    const auto parsed = spl2::parse(
+        R"(| eval service = "shop", pod = "p" . (_a % 24), ms = 20 + _b / 20, message = "sold", )"
+        R"(level = if(_c < 12, "error", "info") | )" +
+        commands + " | eval row = " + shown);
+    if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
+      return {errors->front().message};
+    const auto rows = rows_of(std::get<spl2::Query>(parsed));
+    return rows ? *rows : std::vector{rows.error().message};
+  }
+
+  Result<std::vector<std::string>> rows_of(const spl2::Query& query) {
+    const auto open = [&](const auto&, const auto&, auto&) -> Result<SourcePtr> {
+      return SourcePtr(std::make_shared<testing::BatchSource>(hour()));
+    };
+    const auto running = TRY(start(std::make_shared<spl2::Query>(query), options_, open));
+    std::vector<std::string> rows;
+    while (const auto batch = TRY(running->next()))
+      for (std::size_t row = 0; row < batch->rows(); ++row)
+        rows.push_back(event::text((*batch->find("row"))->view(row)));
+    hints_ = running->hints();
+    return rows;
+  }
+
+  std::int64_t events_ = 3600;
+  QueryOptions options_;
+  std::vector<std::string> hints_;
+};
+
+const std::string kRotation =
+    R"(eval level = if(_t >= 2400 AND _c < 400, "error", level), message = case()"
+    R"(_t = 1700, "ledger password rotated", _t % 340 = 0, "cache looks fine", )"
+    R"(_t >= 2400 AND _c < 400, "wrong password", message) | )";
+
+TEST_F(Spotlight, HealthyLogsHaveNoLeads) {
+  EXPECT_THAT(run(R"(eval message = if(_t = 2000, "deployed", message) | spotlight)"), IsEmpty());
+  EXPECT_THAT(hints_, Contains(HasSubstr("no clear change")));
+}
+
+TEST_F(Spotlight, RegularBurstsAndSlowGrowthAreNoIncident) {
+  EXPECT_THAT(run(R"(eval level = if(_t % 600 > 560, "error", level) | spotlight)"), IsEmpty());
+  EXPECT_THAT(run("where _a < 300 + _t / 4 | eval wait = _t | spotlight"), IsEmpty());
+}
+
+TEST_F(Spotlight, AnEarlierChangeBeatsACloserHarmlessLine) {
+  EXPECT_THAT(run(kRotation + "spotlight"),
+              ::testing::UnorderedElementsAre("errors -", "new wrong password",
+                                              "rare ledger password rotated"));
+  EXPECT_EQ(run(kRotation + "spotlight * limit=1").size(), 2U);
+}
+
+TEST_F(Spotlight, TheOnsetHasItsTimesAndRates) {
+  EXPECT_THAT(
+      run(R"(eval level = if(_t >= 2000 AND _t <= 2600, "error", "info") | spotlight | head 1)",
+          R"(time . " " . until . " " . before . " " . after . " " . count)"),
+      ElementsAre("1970-01-01T00:33:20Z 1970-01-01T00:43:20.001Z 0 60.1 601"));
+}
+
+TEST_F(Spotlight, LatencyIsTracedToAPodAlsoInPlainText) {
+  const std::string slow = R"(eval ms = if(_t > 2000 AND pod = "p7", ms * 9, ms) | )";
+  EXPECT_THAT(run(slow + "spotlight * limit=1"), ElementsAre("latency ms", "focus p7"));
+  EXPECT_THAT(
+      run(slow + R"(eval line = "took " . ms . " ms" | fields - ms | spotlight * limit=1 line)"),
+      ElementsAre("latency duration_ms(message)", "focus p7"));
+}
+
+TEST_F(Spotlight, VolumeIsTracedToAClient) {
+  EXPECT_THAT(
+      run(R"(eval client = if(_c < 600, "c" . _b, "bot") | where _t > 2400 OR _c < 600 | spotlight * limit=1)"),
+      ElementsAre("volume bot", "new bot"));
+}
+
+TEST_F(Spotlight, OnePodOfManyIsGoneUnlessItWasReplaced) {
+  EXPECT_THAT(run(R"(where _t < 2000 OR pod != "p7" | spotlight)"),
+              ElementsAre("silence p7", "gone p7"));
+  EXPECT_THAT(run(R"(eval pod = if(_t > 2000 AND pod = "p7", "p99", pod) | spotlight)"), IsEmpty());
+}
+
+TEST_F(Spotlight, SinceStandsInForAMissingOnset) {
+  const std::string change = R"(eval build = if(_t > 2000, "b", "a") | spotlight * since=)";
+  EXPECT_THAT(run(change + R"("1970-01-01T00:30:00Z")"), Contains("new b"));
+  EXPECT_THAT(run(change + R"("2000-01-01T00:00:00Z")"), IsEmpty());
+  EXPECT_THAT(run(change + "teatime"), ElementsAre(HasSubstr("teatime")));
+}
+
+TEST_F(Spotlight, ASampleKeepsRareLinesAndTooLittleMemoryIsAnError) {
+  events_ = 18'000;
+  options_.memory_limit_bytes = 4U << 20U;
+  for (const std::string times : {"", "eval _raw = tostring(_b) | bin _time span=1s | "}) {
+    EXPECT_THAT(run(kRotation + times + "spotlight"), Contains("rare ledger password rotated"));
+    EXPECT_THAT(hints_, Contains(HasSubstr("sampled")));
+  }
+  const auto errors = run(kRotation + "spotlight | head 1", "count");
+  ASSERT_EQ(errors.size(), 1U);
+  EXPECT_NEAR(std::stod(errors[0]), 2000, 300);
+  events_ = 900;
+  options_.memory_limit_bytes = 200'000;
+  EXPECT_THAT(run("spotlight"), ElementsAre(HasSubstr("memory")));
+}
+
+TEST_F(Spotlight, EventsWithoutDifferentTimesGetAHint) {
+  for (const std::string input :
+       {"where _t < 0", "head 1", "fields - _time", "stats count by pod"}) {
+    EXPECT_THAT(run(input + " | spotlight"), IsEmpty()) << input;
+    EXPECT_THAT(hints_, Contains(HasSubstr("different times"))) << input;
+  }
+}
+
+TEST_F(Spotlight, OptionsFollowAStar) {
+  const std::string text = R"(spotlight * limit=3 since="-1h" line)";
+  EXPECT_EQ(spl2::to_text(std::get<spl2::Query>(spl2::parse("| " + text)).main->commands.back()),
+            text);
+  EXPECT_THAT(run("spotlight * rank=true"), ElementsAre(HasSubstr("rank")));
+  EXPECT_THAT(run("spotlight * a, b"), ElementsAre(HasSubstr("at most one field")));
+}
+
+}  // namespace
+
+}  // namespace lynxdb::query::leads

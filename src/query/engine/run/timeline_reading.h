@@ -1,0 +1,20 @@
+// Reads the events for `spotlight` without a condition: all of them, or a sample that thins out
+// frequent messages and keeps rare ones. The readings are plain SPL2 that older nodes can run.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "query/engine/leads/timeline.h"
+#include "query/engine/run/rereading.h"
+
+namespace lynxdb::query::leads {
+
+// Keeps about 200,000 events at most, and fewer if they would take more than 256 MB or half of the
+// query's memory. Charges `memory`, and adds a hint if it samples. Errors: those of the readings,
+// and kOutOfBudget if not even a small sample fits.
+Result<Timeline> read_timeline(const Rereading& parts,
+                               const std::vector<std::string>& message_fields,
+                               base::MemoryReservation& memory);
+
+}  // namespace lynxdb::query::leads
