@@ -79,11 +79,13 @@ def investigate(call):
     patterns = [(row["pattern"], row["count"]) for row in rows(call("patterns", query="FROM shop", field="msg"))]
     assert patterns == [("sold <*>", levels["info"]), ("pool exhausted after <*> tries", levels["error"])], patterns
 
-    _, by_level, new, values, onset = map(rows, call("what_changed", query="FROM shop", **INCIDENT).split("\n\n"))
+    sections = call("what_changed", query="FROM shop", **INCIDENT).split("\n\n")
+    _, by_level, new, values, onset, leads = map(rows, sections)
     assert {"level": "error", "selected": levels["error"], "baseline": 0} in by_level, by_level
     assert [(row["state"], row["pattern"]) for row in new] == [("new", patterns[1][0])], new
     assert (values[0]["field"], values[0]["value"], values[0]["group"]) == ("build", "new", 1), values
     assert [(row["phase"], row["state"], row["pattern"]) for row in onset] == [("after", "new", patterns[1][0])], onset
+    assert [(row["kind"], row.get("value")) for row in leads[:2]] == [("errors", None), ("new", "new")], leads
 
     [found] = rows(call("query", query="FROM shop | search n=200 | eval tries=n"))
     assert json.loads(found["_raw"]) == EVENTS[200] and "msg" not in found and found["tries"] == 200, found

@@ -156,7 +156,9 @@ Result<std::string> changes_tool(const Arguments& arguments, Backend& backend) {
       {"Rare and new messages around the onset of errors (those before it may be the cause)",
        piped(both,
              fmt::format(R"(spotlight _level IN ("error", "fatal") onset=true since="{}" limit=0)",
-                         start))}};
+                         start))},
+      {"The onset of errors, latency or volume, then the likeliest causes (start with these)",
+       piped(both, fmt::format(R"(spotlight * since="{}" limit=0)", start))}};
   std::string text = fmt::format("selected: {0} to {1}\nbaseline: {2} to {0}\n", start,
                                  time_text(*selected.to_ns), time_text(*both.from_ns));
   for (const auto& [title, search] : sections) {
@@ -231,8 +233,8 @@ constexpr Tool kTools[] = {
      kPatternsParameters, patterns_tool},
     {"what_changed", "What changed?",
      "Compare a time range with the equally long one before it: counts by level, new and vanished "
-     "message patterns, the field values whose share changed most, and rare messages around the "
-     "onset of errors. Start the range shortly "
+     "message patterns, the field values whose share changed most, rare messages around the "
+     "onset of errors, and a ranked list of likely causes. Start the range shortly "
      "before an incident, and do not filter by level, since a cause is often not an error.",
      kChangesParameters, changes_tool},
     {"context", "Show surrounding events",
