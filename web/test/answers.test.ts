@@ -130,7 +130,11 @@ suite(
       // The failing release, its host and its symptoms are one card, which leads with the release.
       const first = me.page.locator(".difference:has(.shares)").first();
       await comesToMatch(() => first.innerText(), /^Same events: release, .*message/);
-      const newMessages = () => me.page.getByRole("region", { name: "new messages" }).innerText();
+      const newMessages = () =>
+        me.page
+          .getByRole("region", { name: "Leads" })
+          .getByRole("button", { name: /new cabin hold/ })
+          .innerText();
       await comesToMatch(
         newMessages,
         new RegExp(`cabin hold timed out.*\\s+booking-3, ${ERRORS} events$`),
@@ -262,6 +266,17 @@ suite(
       await me.checkAccessibility("rare messages", ".results");
       await first.click();
       await me.finds(rollouts.length);
+    });
+
+    visit("the tab opens on the onset, and says so when there is none", async (me) => {
+      await me.run("FROM main");
+      await me.click("What changed?");
+      const leads = me.page.getByRole("region", { name: "Leads" });
+      await comesToMatch(() => leads.innerText(), /^Errors rose in booking.*release=5\.2\.0/s);
+      await me.click("Compare all fields");
+      await me.page.getByLabel("Compared with").waitFor();
+      await me.startOver(`${self.server.url}/ui/#tab=changes&from=${minute(0)}&to=${minute(25)}`);
+      await me.page.getByText("No clear change in errors, latency or volume").waitFor();
     });
 
     visit("a search is saved with a name for everybody, replaced and deleted", async (me) => {

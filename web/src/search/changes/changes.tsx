@@ -1,4 +1,4 @@
-// What changed: the values of all fields in a selection, against the other events.
+// What changed: the onset and its leads, or all fields of a selection against the other events.
 import { rowsOf } from "../../api/search";
 import { addStyles } from "../../ui/on_demand";
 import { describe } from "../../ui/toast";
@@ -6,7 +6,8 @@ import { useTabQuery } from "../tab_query";
 import css from "./changes.css" with { type: "text" };
 import { comparison } from "./comparison";
 import { GroupCard } from "./group_card";
-import { OnsetCard, useOnsetMessages } from "./onset";
+import { LeadsCard, useFindings } from "./leads_card";
+import { Onset } from "./onset";
 import { groupsOf } from "./ranking";
 import { ShiftCard, useShifts } from "./shifts";
 import { Sides } from "./sides";
@@ -24,10 +25,15 @@ const NOTHING_IN_ERRORS =
   "Nothing stands out. The search must match both errors and other events: widen it, or drag over the histogram.";
 
 export function Changes() {
+  const { isAutomatic, news } = comparison.value;
+  return isAutomatic && news ? <Onset {...news} /> : <Differences />;
+}
+
+function Differences() {
   const sides = comparison.value;
   const { events, condition, news, baseline, threshold } = sides;
   const isOfErrors = !baseline && !threshold;
-  const { messages, error: messagesError } = useOnsetMessages(news);
+  const { findings, error: leadsError } = useFindings(news);
   const { shifts, sizes, error: shiftsError } = useShifts(events, condition);
   const load = useTabQuery(
     "changes",
@@ -58,19 +64,19 @@ export function Changes() {
     <>
       <div class="toolbar">
         <Sides {...sides} sizes={sizes} />
-        {messagesError && !load.error.value && (
-          <span class="error">Rare messages could not be listed. {describe(messagesError)}</span>
+        {leadsError && !load.error.value && (
+          <span class="error">Leads could not be listed. {describe(leadsError)}</span>
         )}
         {shiftsError && !load.error.value && (
           <span class="error">Numbers could not be compared. {describe(shiftsError)}</span>
         )}
       </div>
-      {cards.length + messages.length > 0 ? (
+      {cards.length + findings.leads.length > 0 ? (
         <section
           class={`scroll differences ${load.busy.value ? "stale" : ""}`}
           aria-label="Differences"
         >
-          {news && messages.length > 0 && <OnsetCard messages={messages} news={news} />}
+          {news && findings.leads.length > 0 && <LeadsCard {...findings} base={news.base} />}
           {cards}
         </section>
       ) : (

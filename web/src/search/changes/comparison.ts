@@ -14,7 +14,7 @@ const LEAD_IN_SHARE = 1 / 12;
 /** With fewer on one side, shares say nothing. */
 const EVENTS_MIN = 20;
 
-export const ERRORS = '_level IN ("error", "fatal")';
+const ERRORS = '_level IN ("error", "fatal")';
 
 const selection = part("selection");
 const against = part("against");
@@ -35,16 +35,20 @@ export interface Comparison {
   range: Range | null;
   /** What `range` is compared with, unless a threshold divides the events. */
   baseline?: "before" | "rest";
-  /** Where rare messages are looked for. A cause is seldom an error itself, so in all levels. */
+  /** Where leads are looked for. A cause is seldom an error itself, so in all levels. */
   news?: { events: string; base: string; since?: number };
   threshold?: Threshold;
   /** The search finds too little on one side, so its filters are left out. */
   isWidened?: boolean;
+  /** No sides were chosen, so only the onset and its leads are shown. */
+  isAutomatic?: boolean;
 }
 
 const within = ({ from, to }: Range) => `_time >= "${iso(from)}" AND _time < "${iso(to)}"`;
 
 export const compareAbove = ({ field, value }: Threshold) => go({ above: `${field}>${value}` });
+
+export const compareErrors = () => go({ selection: "", above: "", against: "errors" });
 
 function thresholdOf(written: string): Threshold | undefined {
   const [, field, value] = /^(.+)>([^>]+)$/s.exec(written) ?? [];
@@ -103,6 +107,8 @@ export const comparison = computed((): Comparison => {
     : {
         events: withoutLevel(listedText.value),
         condition: ERRORS,
+        isAutomatic:
+          against.value !== "errors" && withoutLevel(text.value).trim() === text.value.trim(),
         base: text.value,
         range,
         news: { events: withoutLevel(listedText.value), base: withoutLevel(text.value) },
@@ -116,6 +122,7 @@ export const comparison = computed((): Comparison => {
     condition: `${field} > ${threshold.value}`,
     baseline: undefined,
     news: undefined,
+    isAutomatic: false,
     threshold,
   };
 });

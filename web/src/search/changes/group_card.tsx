@@ -10,12 +10,10 @@ import { Template } from "../patterns/patterns";
 import { narrow } from "../question";
 import { CardHeading } from "./card_heading";
 import { comparison } from "./comparison";
-import type { Difference, Group } from "./ranking";
+import { type Difference, type Group, messagesOf } from "./ranking";
 
 const ROWS_FOLDED = 3;
 const ROOT_EXCEPTION = "root_exception";
-
-const messagesOf = (field: string) => /^template\((\w+)\)$/.exec(field)?.[1];
 
 const nameOf = (field: string) =>
   messagesOf(field) ? "message" : field === ROOT_EXCEPTION ? "root exception" : field;

@@ -15,12 +15,12 @@ test("rows become groups in the engine's order, without the fields that have a m
   assert.deepEqual(fields, [["status", "level"], ["host"]]);
 });
 
-test("only a common value is gone, and only from a time range", () => {
+test("an absent value is gone whatever its share, but only from a time range", () => {
   const gone = (isOfTime: boolean) =>
     groupsOf(ROWS, isOfTime, [])
       .flatMap(({ values }) => values)
       .filter(({ isGone }) => isGone)
       .map(({ value }) => value);
-  assert.deepEqual(gone(true), ["b"]);
+  assert.deepEqual(gone(true), ["b", "c"]);
   assert.deepEqual(gone(false), []);
 });

@@ -1,14 +1,14 @@
 // The rows of `spotlight rank=true`, as the groups that the page shows as cards.
 import { cell, cutFields, numberOf, type Row, textOf, type Value } from "../../api/values";
 
-/** In percent, as in the engine. A rarer value may be absent by chance. */
-const GONE_SHARE_MIN = 5;
+/** The field that holds the messages, if the values of this one are their patterns. */
+export const messagesOf = (field: string) => /^template\((\w+)\)$/.exec(field)?.[1];
 
 export interface Difference {
   field: string;
   value: Value;
   isCut: boolean;
-  /** A common value that the selected time lacks, such as a host that fell silent. */
+  /** A value that the selected time lacks, such as a host that fell silent. */
   isGone: boolean;
   /** Shares in percent. */
   selected: number;
@@ -35,7 +35,8 @@ export function groupsOf(rows: Row[], isOfTime: boolean, summarised: string[]): 
         field,
         value: cell(row, "value"),
         isCut: cutFields(row).length > 0,
-        isGone: isOfTime && selected === 0 && others >= GONE_SHARE_MIN,
+        // The engine leaves out values that may be absent by chance.
+        isGone: isOfTime && selected === 0,
         selected,
         others,
       },

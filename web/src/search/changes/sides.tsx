@@ -4,7 +4,7 @@ import { counted, rounded } from "../../format/number";
 import { rangeName } from "../../format/time";
 import { go } from "../../state/place";
 import { utc } from "../../state/settings";
-import type { Comparison } from "./comparison";
+import { type Comparison, compareErrors } from "./comparison";
 import type { Sizes } from "./shifts";
 
 export function Sides({
@@ -49,7 +49,7 @@ export function Sides({
         </button>
       )}
       {threshold || range ? (
-        <button type="button" class="link" onClick={() => go({ selection: "", above: "" })}>
+        <button type="button" class="link" onClick={compareErrors}>
           Compare errors instead
         </button>
       ) : (

@@ -1,0 +1,25 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { figuresOf, findingsOf, titleOf } from "./leads";
+
+test("the onset is told from its leads, and may be missing", () => {
+  const { onset, leads } = findingsOf([
+    { kind: "silence", service: "web", value: "web-7" },
+    { kind: "gone" },
+  ]);
+  assert.equal(onset && titleOf(onset), "Volume fell for web-7");
+  assert.equal(leads.length, 1);
+  assert.equal(findingsOf([{ kind: "rare" }]).onset, undefined);
+});
+
+test("each kind of lead has its own unit", () => {
+  const kinds = ["rare", "new", "focus", "higher", "more"];
+  const { leads } = findingsOf(kinds.map((kind) => ({ kind, before: 20, after: 80, count: 9 })));
+  assert.deepEqual(leads.map(figuresOf), [
+    "seen 20 times before",
+    "9 events",
+    "20% → 80% affected",
+    "20 → 80 in 9 events",
+    "20 → 80 events a minute",
+  ]);
+});
