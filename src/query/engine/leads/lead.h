@@ -43,7 +43,9 @@ Result<Leads> find_shifts(const Timeline& timeline, const Incident& incident,
 // Values whose events were healthy, and now fail or are slow far more often than the others.
 Leads find_focus(const Timeline& timeline, const Incident& incident);
 // Single unusual events shortly before the onset. `clues` are the words of the other leads.
-Leads find_rare_events(const Timeline& timeline, const Incident& incident, const WordSet& clues);
+// Errors: those of the cancellation.
+Result<Leads> find_rare_events(const Timeline& timeline, const Incident& incident,
+                               const WordSet& clues, const Cancellation& cancellation);
 
 // Adds what most of its events have in common, as far as that is not true of their whole source.
 void describe(const Timeline& timeline, Lead& lead);

@@ -50,10 +50,11 @@ bool has_same_value(const Lead& a, const Lead& b) {
 bool repeats(const Lead& lead, const Lead& better) {
   const bool is_same = has_same_value(lead, better);
   if (is_same && !lead.value.is_null() && lead.kind != LeadKind::kRare) return true;
-  if (lead.is_fall() != better.is_fall()) return false;
+  if (lead.is_fall() != better.is_fall() || (lead.kind == LeadKind::kRare && !is_same))
+    return false;
   const double common = size_of(shared(lead.rows, better.rows));
   const bool is_part = common >= 0.7 * size_of(lead.rows);
-  if (lead.kind == LeadKind::kRare) return is_same && is_part;
+  if (lead.kind == LeadKind::kRare) return is_part;
   // No description of another lead tells how far a number moved.
   if (lead.value.is_null()) return is_part && better.value.is_null();
   const bool is_described = common >= 0.7 * size_of(better.rows);
@@ -112,7 +113,7 @@ Result<Leads> ranked_leads(const Timeline& timeline, const Incident& incident,
   std::ranges::move(find_focus(timeline, incident), std::back_inserter(candidates));
   TRY(cancellation.check());
   Leads leads = best_of(timeline, std::move(candidates));
-  Leads rare = find_rare_events(timeline, incident, clues_of(incident, leads));
+  Leads rare = TRY(find_rare_events(timeline, incident, clues_of(incident, leads), cancellation));
   std::erase_if(rare, [&](const Lead& each) {
     return std::ranges::any_of(leads, [&](const Lead& other) { return repeats(each, other); });
   });

@@ -59,9 +59,10 @@ class RareSearch {
         add_event(stream.rows[i], count_of(occasions));
   }
 
-  Leads finish() const {
+  Result<Leads> finish(const Cancellation& cancellation) const {
     Leads leads;
     for (const auto& [row, occasions] : candidates_) {
+      TRY(cancellation.check());
       const Timeline::Stream& stream = timeline_.stream_of(row);
       const double time = timeline_.seconds[row];
       const double score = surprise_of(row, occasions) + relevance_of(row);
@@ -162,10 +163,14 @@ class RareSearch {
 
 }  // namespace
 
-Leads find_rare_events(const Timeline& timeline, const Incident& incident, const WordSet& clues) {
+Result<Leads> find_rare_events(const Timeline& timeline, const Incident& incident,
+                               const WordSet& clues, const Cancellation& cancellation) {
   RareSearch search(timeline, incident, clues);
-  for (const Timeline::Stream& stream : timeline.streams) search.add(stream);
-  return search.finish();
+  for (const Timeline::Stream& stream : timeline.streams) {
+    TRY(cancellation.check());
+    search.add(stream);
+  }
+  return search.finish(cancellation);
 }
 
 }  // namespace lynxdb::query::leads

@@ -7,6 +7,8 @@
 
 #include "platform/base/hash.h"
 #include "query/engine/engine.h"
+#include "query/engine/leads/lead.h"
+#include "query/engine/leads/timeline_builder.h"
 #include "query/execution/testing/batch_source.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
@@ -152,6 +154,18 @@ TEST_F(Spotlight, EventsWithoutDifferentTimesGetAHint) {
     EXPECT_THAT(run(input + " | spotlight"), IsEmpty()) << input;
     EXPECT_THAT(hints_, Contains(HasSubstr("different times"))) << input;
   }
+}
+
+TEST_F(Spotlight, TheSearchForRareEventsCanBeCancelled) {
+  TimelineBuilder builder({"message"});
+  builder.add(hour().front());
+  Cancellation cancellation;
+  const auto timeline = std::move(builder).finish(cancellation);
+  ASSERT_TRUE(timeline.has_value());
+  const Incident incident{.period = {100, 200}, .symptoms = {}};
+  EXPECT_TRUE(find_rare_events(*timeline, incident, {}, cancellation).has_value());
+  cancellation.cancel();
+  EXPECT_FALSE(find_rare_events(*timeline, incident, {}, cancellation).has_value());
 }
 
 TEST_F(Spotlight, OptionsFollowAStar) {
