@@ -26,6 +26,10 @@ ValueView number_cell(double number) {
 }
 
 ValueView time_cell(const Timeline& timeline, double seconds) {
+  // An event's own time stays exact, so that a search for it finds the event.
+  const auto next = std::ranges::lower_bound(timeline.seconds, seconds);
+  if (next != timeline.seconds.end() && *next == seconds)
+    return ValueView::timestamp(timeline.events[next - timeline.seconds.begin()].time_ns);
   const std::int64_t first_ns = timeline.events.front().time_ns;
   const std::int64_t length_ms = (timeline.events.back().time_ns - first_ns) / 1'000'000;
   const std::int64_t ms = std::llround(seconds * 1e3);

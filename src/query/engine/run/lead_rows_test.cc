@@ -168,6 +168,14 @@ TEST_F(Spotlight, TheSearchForRareEventsCanBeCancelled) {
   EXPECT_FALSE(find_rare_events(*timeline, incident, {}, cancellation).has_value());
 }
 
+TEST_F(Spotlight, ARareEventHasItsExactTime) {
+  EXPECT_THAT(
+      run(kRotation +
+              R"(eval _time = if(_t = 1700, 1700.0625, _t) | spotlight | where kind = "rare")",
+          "time"),
+      ElementsAre("1970-01-01T00:28:20.0625Z"));
+}
+
 TEST_F(Spotlight, OptionsFollowAStar) {
   const std::string text = R"(spotlight * limit=3 since="-1h" line)";
   EXPECT_EQ(spl2::to_text(std::get<spl2::Query>(spl2::parse("| " + text)).main->commands.back()),
