@@ -55,6 +55,8 @@ def answer(db, name, commands):
     done = subprocess.run([db.binary, "query", "--file", f"{db.directory}/{name}.log", "--format", "ndjson", commands],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120, env=db.environment)
     assert done.returncode == 0, done.stderr
+    if commands.endswith("| spotlight"):
+        assert "no field" not in done.stderr and "no events match" not in done.stderr, done.stderr
     local, stored = ([{key: value for key, value in row.items() if value is not None} for row in rows] for rows in
                      (map(json.loads, done.stdout.splitlines()), db.query(f"FROM {name} {commands}")))
     assert local == stored, (commands, local, stored)
@@ -102,6 +104,7 @@ def finds_the_cause(db):
         assert (onset["kind"], onset["service"]) == ("errors", "labels"), onset
         assert any(row["kind"] == "rare" and row["details"] == "target=ghent" for row in leads[:4]), leads
         assert answer(db, name, '| where service="cron" | spotlight') == []
+        assert answer(db, name, "| eval place=depot | spotlight")[0] == onset
 
         rows = answer(db, name, f'| spotlight code=999 onset=true since="{stamp(ONSET + 600)}"')
         assert [(row["phase"], row["details"]) for row in rows] == [("after", "service=router target=turin")], rows

@@ -75,12 +75,14 @@ Result<> add_findings(const Timeline& timeline, std::int64_t since_ns, std::uint
   const auto incident = TRY(find_incident(timeline, since, execution.cancellation));
   if (!incident) {
     execution.hints.add(
-        "spotlight: errors, latency and volume show no clear change; use a time range that starts "
+        "no rows: errors, latency and volume show no clear change; use a time range that starts "
         "well before the trouble");
     return {};
   }
   if (!incident->symptoms.empty()) TRY(add_onset(timeline, incident->symptoms.front(), out));
   Leads leads = TRY(ranked_leads(timeline, *incident, execution.cancellation));
+  if (incident->symptoms.empty() && leads.empty())
+    execution.hints.add("no rows: spotlight finds no clear change since that time");
   if (limit > 0 && leads.size() > limit) leads.resize(limit);
   for (const Lead& lead : leads) TRY(add_lead(timeline, lead, out));
   return {};

@@ -85,6 +85,8 @@ const std::string kRotation =
 TEST_F(Spotlight, HealthyLogsHaveNoLeads) {
   EXPECT_THAT(run(R"(eval message = if(_t = 2000, "deployed", message) | spotlight)"), IsEmpty());
   EXPECT_THAT(hints_, Contains(HasSubstr("no clear change")));
+  EXPECT_THAT(run(R"(spotlight * since="1970-01-01T00:30:00Z")"), IsEmpty());
+  EXPECT_THAT(hints_, Contains(HasSubstr("no rows: spotlight")));
 }
 
 TEST_F(Spotlight, RegularBurstsAndSlowGrowthAreNoIncident) {

@@ -463,6 +463,11 @@ void PipelineBuilder::watch_fields(const spl2::Pipeline& pipeline, const Plan& p
     if (&pipeline == query_->main.get()) unwatched_ = std::move(missing);
     return;
   }
+  // A reading that only counts skips the inputs of evals, which would seem to be missing.
+  const auto is_scanned = [&](const std::string& name) {
+    return plan.scan.all_fields || std::ranges::count(plan.scan.fields, name) > 0;
+  };
+  if (is_reading_ && !std::ranges::all_of(missing.names(), is_scanned)) return;
   TransformPtr watch = missing.watch();
   if (watch == nullptr) return;
   shard.transforms.insert(shard.transforms.begin(), std::move(watch));
