@@ -55,7 +55,7 @@ suite(
         await me.click("Splunk");
         const errors = countOf(({ level }) => level === "error");
         await me.finds(errors);
-        assert.match(me.page.url(), /dialect=splunk/);
+        assert.match(await me.page.evaluate(() => location.hash), /dialect=splunk/);
         await me.page.reload();
         await me.finds(errors);
         await me.button("Language: Splunk").waitFor();

@@ -28,7 +28,7 @@ suite("logql", startWithPods, (self) => {
     async (me) => {
       await me.click("Run it as LogQL");
       await me.finds(2);
-      assert.match(me.page.url(), /dialect=logql/);
+      assert.match(await me.page.evaluate(() => location.hash), /dialect=logql/);
       for (const name of ["Patterns", "Alert on this"])
         assert.equal(await me.button(name).count(), 0);
 

@@ -111,14 +111,15 @@ export function chartTests({ visit }: Suite) {
       await me.page.getByText("Showing the 30 largest of 70 series.").waitFor();
       await me.histogram.locator(".strip").waitFor();
       const tooltip = chartOf(me).locator(".readings");
+      // A late notice about a slow query moves the chart from under the pointer.
       await eventually(async () => {
         await chartOf(me)
           .locator(".u-over")
           .hover({ position: { x: 200, y: 1 } });
         assert.match((await tooltip.locator(".near").allInnerTexts()).join(), /^89\s+89$/);
+        assert.match((await tooltip.allInnerTexts()).join(), /89\s+89\s+88\s+88.*14 more$/s);
+        assert.ok(await chartOf(me).locator(".highlight").isVisible());
       });
-      await comesToMatch(() => tooltip.innerText(), /89\s+89\s+88\s+88.*14 more$/s);
-      await chartOf(me).locator(".highlight").waitFor();
     },
     {
       address: THE_SHOP,

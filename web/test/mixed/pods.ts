@@ -96,6 +96,7 @@ export function podTests(self: Suite) {
       await me.page.reload();
       await becomes(isClipped, false);
     },
-    { address: `${address}&column=pod` },
+    // Wide enough for the name also when the time has a date before it.
+    { address: `${address}&column=pod`, options: { viewport: { width: 1400, height: 560 } } },
   );
 }
