@@ -273,6 +273,10 @@ suite(
       await me.click("What changed?");
       const leads = me.page.getByRole("region", { name: "Leads" });
       await comesToMatch(() => leads.innerText(), /^Errors rose in booking.*release=5\.2\.0/s);
+      await me.click("Compare errors with other events");
+      // The counts move the link when they arrive.
+      await me.page.getByText(/^[\d,]+ events vs\. [\d,]+$/).waitFor();
+      await me.click("Find the onset");
       await me.click("Compare all fields");
       await me.page.getByLabel("Compared with").waitFor();
       await me.startOver(`${self.server.url}/ui/#tab=changes&from=${minute(0)}&to=${minute(25)}`);

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { expectedAt } from "./cursor";
+import { withIndexChosen } from "./index_scope";
 import { tokenize } from "./lexer";
-import { eventsQuery, madeFields, optionOf, withIndex, withoutTimeOptions } from "./pipeline";
+import { eventsQuery, madeFields, optionOf, withoutTimeOptions } from "./pipeline";
 
 const textsOf = (query: string, wanted: string) =>
   tokenize(query).flatMap(({ kind, text }) => (kind === wanted ? [text] : []));
@@ -36,6 +37,9 @@ test("a range after from is the query's own time range", () => {
   assert.equal(optionOf("from a[-1h]", "latest"), undefined);
   assert.equal(optionOf(query, "index"), undefined);
   assert.equal(withoutTimeOptions(query), "from a, b | take 1");
-  assert.equal(withIndex(query, "c"), "FROM c[-7d..-1d] | take 1");
+  assert.equal(
+    withIndexChosen({ q: query, in: "", dialect: "" }, "c"),
+    "from c[-7d..-1d] | take 1",
+  );
   assert.equal(withoutTimeOptions("from a where x IN [b]"), "from a where x IN [b]");
 });

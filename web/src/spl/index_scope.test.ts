@@ -7,6 +7,7 @@ import {
   typedOffset,
   typedQuery,
   withIndexChosen,
+  withoutFilters,
 } from "./index_scope";
 import { looksLikeLogql } from "./logql";
 
@@ -91,4 +92,21 @@ test("LogQL is recognised without the server", () => {
   for (const q of ['{a="b"}', 'topk(3, sum by (a) (rate({a=~"b"}[1m])))'])
     assert.ok(looksLikeLogql(q));
   for (const q of ['{"a":"b"}', 'up{a="b"}', 'items{}.a="b"']) assert.ok(!looksLikeLogql(q));
+});
+
+test("without its filters, a query keeps its indexes", () => {
+  for (const [query, all] of [
+    ["level=error | stats count", "*"],
+    ["FROM web, db | where ms > 300", "FROM web, db"],
+    ["index=web host=a", "FROM web | search *"],
+    ["(index=web OR index=db-1) host=a", 'FROM web, "db-1" | search *'],
+    ["host=a index IN (web, db)", "FROM web, db | search *"],
+    ["NOT index=web host=a", "*"],
+    ["`errors` host=a", null],
+    ["", null],
+    ["* | top host", null],
+    ["index=web earliest=-1h", null],
+    ["FROM web | search *", null],
+  ] as const)
+    assert.equal(withoutFilters({ q: query, in: "*", dialect: "" }), all, query);
 });

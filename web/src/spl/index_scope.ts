@@ -1,6 +1,7 @@
 // The index scope: what a query reads unless it names an index. The server's default is `main`, so
 // the page writes the scope into the text that it sends or stores. An empty scope changes nothing.
 import { LOGQL } from "./logql";
+import { endOf, leadingStages, type Stage, stagesOf, withoutTimeOptions } from "./pipeline";
 import { quoteString } from "./quote";
 import { type Edit, sourcesOf } from "./sources";
 
@@ -12,10 +13,13 @@ export interface Scoped {
   dialect: string;
 }
 
+const quoteIndex = (index: string) =>
+  /^([a-z_][a-z\d_]*|\*)$/.test(index) ? index : quoteString(index);
+
 const written = ({ from, to, text }: Edit, index: string) => ({
   from,
   to,
-  text: text(/^([a-z_][a-z\d_]*|\*)$/.test(index) ? index : quoteString(index)),
+  text: text(quoteIndex(index)),
 });
 
 const edited = (q: string, edits: ReturnType<typeof written>[]) =>
@@ -76,4 +80,19 @@ export function withIndexChosen({ q, dialect }: Scoped, index: string): string |
   if (sources.some(({ kind }) => kind === "open")) return q;
   const rename = sources.length === 1 && sources[0]?.rename;
   return rename ? edited(q, [written(rename, index)]) : null;
+}
+
+/** All events of the same indexes. Null if the query has no filters, or its indexes are unknown. */
+export function withoutFilters(search: Scoped): string | null {
+  const query = search.q;
+  const stages = leadingStages(withoutTimeOptions(query));
+  const isFilter = ({ command, tokens }: Stage) =>
+    ["search", "where", "regex"].includes(command) &&
+    !/^(search )?(\*|index = \S+)$/.test(tokens.map(({ text }) => text).join(" "));
+  if (!stages.some(isFilter)) return null;
+  const [first] = stagesOf(query);
+  if (first?.command === "from") return query.slice(0, endOf([first]));
+  const { names, setBy } = reachOf(search);
+  if (setBy === "scope") return "*";
+  return names.length > 0 ? `FROM ${names.map(quoteIndex).join(", ")} | search *` : null;
 }

@@ -13,9 +13,7 @@ import {
   searchedWords,
   withFieldRenamed,
   withFilter,
-  withIndex,
   withJsonFilter,
-  withoutFilters,
   withoutLevel,
   withoutTimeOptions,
 } from "./pipeline";
@@ -68,19 +66,6 @@ test("what a query gives", () => {
   ]);
   assert.equal(optionOf('a earliest="-1d" | eval latest=1', "earliest"), "-1d");
   assert.equal(optionOf("| eval latest=1", "latest"), undefined);
-});
-
-test("an index is set or replaced", () => {
-  assert.deepEqual(
-    ["", "a", "| top x", "FROM b | top x", "index=b a"].map((q) => withIndex(q, "web-1")),
-    [
-      'FROM "web-1" | search *',
-      'FROM "web-1" | search a',
-      'FROM "web-1" | top x',
-      'FROM "web-1" | top x',
-      'FROM "web-1" | search a',
-    ],
-  );
 });
 
 test("a time range is taken out of a query", () => {
@@ -163,17 +148,4 @@ test("only a chart of counts is known to be 0 where no events are", () => {
   assert.ok(!endsInCounts("a | head 500 | timechart count"));
   for (const query of ["| timechart count, avg(ms)", "| timechart count | head 3", "count"])
     assert.ok(!endsInCounts(query), query);
-});
-
-test("without its filters, a query keeps its indexes", () => {
-  for (const [query, all] of [
-    ["level=error | stats count", "*"],
-    ["FROM web, db | where ms > 300", "FROM web, db"],
-    ["index=web host=a", "FROM web | search *"],
-    ["", null],
-    ["* | top host", null],
-    ["index=web earliest=-1h", null],
-    ["FROM web | search *", null],
-  ] as const)
-    assert.equal(withoutFilters(query), all, query);
 });

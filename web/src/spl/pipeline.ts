@@ -58,7 +58,7 @@ function sourceRange(query: string): Token[] {
   return open < 0 || hasWhere ? [] : tokens.slice(open, close + 1);
 }
 
-/** What `name=` is set to in the searches at the start: for earliest, latest and index. */
+/** What `name=` is set to in the searches at the start: for earliest and latest. */
 export function optionOf(query: string, name: string): string | undefined {
   const searches = leadingStages(query).filter((stage) => stage.command === "search");
   const tokens = searches.flatMap((stage) => stage.tokens);
@@ -128,31 +128,6 @@ export function withSort(query: string, field: string, sign: number): string {
   const kept =
     stages.at(-1)?.command === "sort" ? query.slice(0, endOf(stages.slice(0, -1))) : query;
   return piped(kept, `sort ${sign < 0 ? "-" : ""}${quoteField(field)}`);
-}
-
-export function withIndex(query: string, index: string): string {
-  const from = `FROM ${/^(\w+|\*)$/.test(index) ? index : quoteString(index)}`;
-  const [first] = stagesOf(query);
-  if (first?.command === "from")
-    return from + query.slice(sourceRange(query)[0]?.from ?? endOf([first]));
-  const rest = query.replace(/\bindex=\S+\s*/, "").trim();
-  // So that words can be typed behind it.
-  if (rest === "" || rest === "*") return `${from} | search *`;
-  if (rest.startsWith("|")) return `${from} ${rest}`;
-  return `${from} | ${first?.tokens[0]?.kind === "command" ? "" : "search "}${rest}`;
-}
-
-/** All events of the same indexes, or null if the query has no filters to leave out. */
-export function withoutFilters(query: string): string | null {
-  const stages = leadingStages(withoutTimeOptions(query));
-  const isFilter = ({ command, tokens }: Stage) =>
-    ["search", "where", "regex"].includes(command) &&
-    !/^(search )?(\*|index = \S+)$/.test(tokens.map(({ text }) => text).join(" "));
-  if (!stages.some(isFilter)) return null;
-  const [first] = stagesOf(query);
-  if (first?.command === "from") return query.slice(0, endOf([first]));
-  const index = optionOf(query, "index");
-  return index === undefined ? "*" : withIndex("", index);
 }
 
 /** Puts a command behind those that choose the events. */

@@ -1,12 +1,13 @@
 // Which events "What changed?" compares with which, as it follows from the address.
 import { computed } from "@preact/signals";
 import { iso, type Range } from "../../format/time";
-import { piped, withoutFilters, withoutLevel } from "../../spl/pipeline";
+import { withoutFilters } from "../../spl/index_scope";
+import { piped, withoutLevel } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { go, part } from "../../state/place";
 import { storedRange } from "../../state/session";
 import { histogram } from "../loads";
-import { listedText, range as searched, text } from "../question";
+import { inScope, listedText, range as searched, text } from "../question";
 import { selectedRange } from "../time/zoom";
 
 /** Of the time that is searched: five minutes of an hour. */
@@ -50,6 +51,11 @@ export const compareAbove = ({ field, value }: Threshold) => go({ above: `${fiel
 
 export const compareErrors = () => go({ selection: "", above: "", against: "errors" });
 
+export const showOnset = () => go({ selection: "", above: "", against: "" });
+
+/** A search for one level opens on the comparison of errors instead. */
+export const opensOnOnset = computed(() => withoutLevel(text.value).trim() === text.value.trim());
+
 function thresholdOf(written: string): Threshold | undefined {
   const [, field, value] = /^(.+)>([^>]+)$/s.exec(written) ?? [];
   return field && Number.isFinite(Number(value)) ? { field, value: Number(value) } : undefined;
@@ -85,7 +91,7 @@ function ofTime(range: Range): Comparison {
   const early = withLeadIn(range);
   const others = [{ from: 0, to: early.from }];
   if (baseline === "rest") others.push({ from: range.to, to: Infinity });
-  const unfiltered = withoutFilters(text.value);
+  const unfiltered = withoutFilters(inScope(text.value));
   const isWidened = unfiltered !== null && (isBare(range) || isBare(...others));
   const both = isWidened ? unfiltered : listedText.value;
   const untilEnd = (q: string) => piped(q, `where _time < "${iso(range.to)}"`);
@@ -107,8 +113,7 @@ export const comparison = computed((): Comparison => {
     : {
         events: withoutLevel(listedText.value),
         condition: ERRORS,
-        isAutomatic:
-          against.value !== "errors" && withoutLevel(text.value).trim() === text.value.trim(),
+        isAutomatic: against.value !== "errors" && opensOnOnset.value,
         base: text.value,
         range,
         news: { events: withoutLevel(listedText.value), base: withoutLevel(text.value) },

@@ -4,7 +4,7 @@ import { counted, rounded } from "../../format/number";
 import { rangeName } from "../../format/time";
 import { go } from "../../state/place";
 import { utc } from "../../state/settings";
-import { type Comparison, compareErrors } from "./comparison";
+import { type Comparison, compareErrors, opensOnOnset, showOnset } from "./comparison";
 import type { Sizes } from "./shifts";
 
 export function Sides({
@@ -54,6 +54,11 @@ export function Sides({
         </button>
       ) : (
         <span class="faint">Drag over the histogram to compare a time range instead.</span>
+      )}
+      {opensOnOnset.value && (
+        <button type="button" class="link" onClick={showOnset}>
+          Find the onset
+        </button>
       )}
       <span class="faint">Percentages are of the events that have the field.</span>
       {isWidened && (

@@ -12,7 +12,7 @@ const LISTED_MAX = 100;
 const SEARCHABLE_MIN = 10;
 const NOTES = {
   scope: "",
-  query: "The query itself says what it reads.",
+  query: "The query sets its own indexes.",
   stored:
     "A macro or saved search reads main unless it names an index. Put FROM before a macro to choose one.",
   dialect: "LogQL selects streams by their labels, in all indexes that you can read.",
