@@ -12,7 +12,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "shippers"))
 from deployment import await_true, run  # noqa: E402
 from role_support import await_roles_possible  # noqa: E402
 
-START_S = (int(time.time()) // 60 - 20) * 60
+# Steps lie on multiples of their length, and the lines must share one step of ten minutes.
+START_S = (int(time.time()) // 600 - 2) * 600
 ODD = 'a"} |= `b\\'
 # Seconds after the start, app, host, line.
 LINES = [(10, "web", "h1", "status=200"), (20, "web", "h2", "status=500"), (70, "web", "h1", "status=503"),
