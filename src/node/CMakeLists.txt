@@ -8,7 +8,7 @@ lynxdb_module(node
           cluster/leader_elections.cc cluster/log_checkpoints.cc cluster/partition_recovery.cc cluster/replica_recovery.cc
           cluster/salvage.cc cluster/salvage_records.cc cluster/salvage_restore.cc
           cluster/clock_skew.cc
-          restore_target.cc single/standalone.cc single/store_reader.cc
+          restore_target.cc view_visibility.cc single/standalone.cc single/store_reader.cc
           cluster/certificate_watch.cc cluster/cluster_admin.cc cluster/cluster_api.cc cluster/cluster_clock.cc cluster/cluster_instance.cc cluster/cluster_node.cc cluster/cluster_monitor.cc cluster/cluster_problems.cc cluster/reported_problems.cc
           cluster/cluster_reports.cc cluster/cluster_settings.cc cluster/cluster_view.cc cluster/contacts.cc cluster/copies.cc cluster/gathering_reader.cc cluster/membership.cc
           cluster/node_log.cc cluster/peers.cc cluster/queries.cc cluster/rebuild.cc cluster/shared_store.cc

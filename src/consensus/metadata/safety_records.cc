@@ -6,6 +6,7 @@
 #include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/lookup_tables.h"
 #include "consensus/metadata/snapshot_pins.h"
+#include "consensus/metadata/views.h"
 
 namespace lynxdb::metadata {
 namespace {
@@ -49,6 +50,7 @@ Result<> check_hiding_records(const State& state) {
 
 Result<> check_durable_records(const State& state) {
   TRY(check_hiding_records(state));
+  TRY(stored_views(state.records));
   return check_lookup_tables(state);
 }
 
@@ -61,6 +63,7 @@ std::vector<Error> unreadable_records(const State& state) {
   note(index_drops(state));
   note(snapshot_pins(state));
   note(check_lookup_tables(state));
+  note(stored_views(state.records));
   note(check_delete_receipts(state));
   return errors;
 }

@@ -17,7 +17,7 @@ Result<> check_delete_receipts(const State& state);
 Result<> check_lookup_tables(const State& state);
 // Deletes and index drops, which decide what queries may see.
 Result<> check_hiding_records(const State& state);
-// Those and lookup tables: what a backup or restore must understand.
+// Those, views and lookup tables: what a backup or restore must understand.
 Result<> check_durable_records(const State& state);
 
 // The first unreadable record of each kind that this module decodes.

@@ -85,6 +85,7 @@ services::ServiceParts ClusterApi::service_parts(auth::RootKeyOptions root_key) 
           .log = node_.log.all(),
           .root_key = std::move(root_key),
           .objects = &node_.objects,
+          .segments = &node_.queries.segments(),
           .flush = std::bind_front(&ClusterFlush::flush, &flush_, false),
           .retention = &node_.peers.retention(),
           .eraser = &eraser_,

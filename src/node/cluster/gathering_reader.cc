@@ -5,6 +5,7 @@
 
 #include "consensus/metadata/safety_records.h"
 #include "node/storage_options.h"
+#include "node/view_visibility.h"
 #include "platform/base/runtime.h"
 #include "query/distributed/picture_source.h"
 #include "query/scan/store_parts.h"
@@ -42,6 +43,7 @@ class GatheredView final : public queries::QueryView {
   }
   bool spreads() const override { return true; }
   std::vector<event::MissingEvents> missing() const override { return picture_->missing(); }
+  const metadata::State* state() const override { return &picture_->state(); }
 
  private:
   const std::shared_ptr<distributed::Picture> picture_;
@@ -72,7 +74,8 @@ Result<std::shared_ptr<queries::QueryView>> GatheringReader::view_with(
   std::vector<storage::TailBatchPtr> own;
   for (const cluster::LeaderTail& tail : picture.tails)
     if (tail.is_own) own = tail.hold.batches;
-  storage::ReadView local = store_.view_of(picture.state, std::move(own));
+  storage::ReadView local =
+      TRY(with_visibility(store_.view_of(picture.state, std::move(own)), *picture.state, options));
   distributed::PictureOptions how{.own_name = own_name_,
                                   .partial = options.partial_results,
                                   .lost_leader_timeout = timeout,

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "consensus/metadata/safety_records.h"
+#include "node/view_visibility.h"
 #include "platform/base/mutex.h"
 #include "query/scan/cached_source.h"
 #include "query/scan/store_parts.h"
@@ -30,6 +31,7 @@ class StoreView final : public queries::QueryView {
   }
 
   const event::ScanCounters& counters() const override { return counters_; }
+  const metadata::State* state() const override { return &view_.state(); }
 
   std::vector<std::string> indexes() const override { return {known().begin(), known().end()}; }
   query::LogPosition log_end() const override { return scan::log_end(view_); }
@@ -65,6 +67,7 @@ Result<std::shared_ptr<queries::QueryView>> StoreReader::view_with(
     const queries::ViewOptions& options) {
   storage::ReadView view = store_.read_view();
   TRY(metadata::check_hiding_records(view.state()));
+  view = TRY(with_visibility(std::move(view), *metadata_.state(), options));
   return std::shared_ptr<queries::QueryView>(
       std::make_shared<StoreView>(std::move(view), segments_, options.cache));
 }

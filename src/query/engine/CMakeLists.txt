@@ -55,7 +55,7 @@ lynxdb_module(query
           stages/timechart_rows.cc stages/timechart_series.cc stages/timechart_span.cc stages/top.cc
           stages/top_candidates.cc
           operators/sorted_walk.cc
-          plan/like_case.cc plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc
+          plan/like_case.cc plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc plan/view_states.cc
           plan/delete_filter.cc
           plan/attached_values.cc plan/dedup_ahead.cc plan/row_condition.cc plan/store_shortcuts.cc transforms/mask_kernels.cc
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc

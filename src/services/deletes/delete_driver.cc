@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "consensus/metadata/views.h"
 #include "platform/base/rare_path.h"
 #include "platform/base/runtime.h"
 #include "platform/base/stop_scope.h"
@@ -92,6 +93,7 @@ Result<Pace> DeleteDriver::advance(metadata::Delete entry) {
 // Segments are checked in the order of their ids. A merge gives its output a higher id than any
 // before, so events that it moves are met again.
 Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
+  TRY(metadata::check_views_corrected(parts_.metadata.state()->records, entry.id));
   const auto until = base::steady_now() + kRewriteTurn;
   const auto segments = unchecked_segments(*parts_.metadata.state(), entry);
   RowSelector selector(TRY(scan::DeleteMatcher::compile(entry.filter)));
@@ -132,14 +134,14 @@ Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
 // absent node is back, because it may have finished an old upload.
 Result<Pace> DeleteDriver::sweep(metadata::Delete entry) {
   const metadata::StatePtr state = parts_.metadata.state();
-  Sweep& sweep = sweeps_.try_emplace(entry.revision, Sweep{state->version}).first->second;
+  Sweep& sweep = sweeps_.try_emplace(entry.revision, Sweep{state}).first->second;
   const std::vector<metadata::UncleanNode> unclean = unclean_nodes(*state, entry);
   if (!std::ranges::all_of(unclean, &metadata::UncleanNode::is_down)) return Pace::kWaiting;
   if (!unclean.empty() && sweep.was_done_early) return Pace::kIdle;
   // First, because an upload that completes becomes a leftover.
   if (!TRY(sweep.uploads.step(parts_.store.erasure().objects(), parts_.clock)))
     return Pace::kWaiting;
-  TRY(remove_shared_leftovers(entry, sweep.since));
+  TRY(remove_shared_leftovers(entry, *sweep.since));
   sweep.was_done_early = true;
   if (!unclean.empty()) return Pace::kIdle;
   if (entry.phase == DeletePhase::kPurging) {
@@ -154,7 +156,7 @@ Result<Pace> DeleteDriver::sweep(metadata::Delete entry) {
 }
 
 Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
-                                               metadata::Version since) {
+                                               const metadata::State& since) {
   const storage::Erasure& erasure = parts_.store.erasure();
   if (entry.phase == DeletePhase::kPurging) {
     RowSelector selector(TRY(scan::DeleteMatcher::compile(entry.filter)));

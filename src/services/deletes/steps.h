@@ -75,7 +75,7 @@ class DeleteDriver {
  private:
   // Of a delete in the purging or scrubbing phase.
   struct Sweep {
-    metadata::Version since = 0;  // At which this node first saw it there.
+    metadata::StatePtr since;  // In which this node first saw it there.
     bool was_done_early = false;
     UploadSweep uploads{};
   };
@@ -83,7 +83,7 @@ class DeleteDriver {
   Result<Pace> advance(metadata::Delete entry);
   Result<Pace> rewrite_some(metadata::Delete entry);
   Result<Pace> sweep(metadata::Delete entry);
-  Result<> remove_shared_leftovers(const metadata::Delete& entry, metadata::Version since);
+  Result<> remove_shared_leftovers(const metadata::Delete& entry, const metadata::State& since);
   Result<Pace> store(const metadata::Delete& entry);
   void report(const metadata::Delete& entry, const Result<>& outcome);
   void track_stall(const metadata::Delete& entry, const Result<Pace>& outcome);

@@ -3,7 +3,7 @@ lynxdb_module(host
   COMPILE cold
   SOURCES backup_source.cc limits.cc services.cc
   DEPS    base retention config io metadata backup ingest auth messages deletes catalog indexes queries tables tails
-          rollout metering shippers alerting)
+          materializer rollout metering shippers alerting)
 
 # One program for the services that share a fixture, since each would link most of the product.
 lynxdb_test(services_test

@@ -23,6 +23,9 @@ class Eraser;
 namespace lynxdb::indexes {
 class RetentionManager;
 }  // namespace lynxdb::indexes
+namespace lynxdb::scan {
+class SegmentOpener;
+}  // namespace lynxdb::scan
 
 namespace lynxdb::services {
 
@@ -39,6 +42,7 @@ struct ServiceParts {
 
   // Tests without segments leave these out.
   io::ObjectStore* objects = nullptr;
+  scan::SegmentOpener* segments = nullptr;
   FlushAll flush{};
   indexes::RetentionManager* retention = nullptr;  // Null: the configuration applies at once.
   deletes::Eraser* eraser = nullptr;               // Started with the services.

@@ -69,9 +69,22 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
                .key_slots = &key_slots,
                .open_tables = std::bind_front(&tables::LookupStore::tables, &lookups),
                .wrap_view =
-                   [this](auto view) { return metering::with_usage_index(std::move(view), usage); },
+                   [this](auto view) {
+                     return metering::with_usage_index(views.add_to(std::move(view)), usage);
+                   },
                .limit_hits = &limit_hits},
               query_limits(config), config.query.global_query_pool_bytes),
+      views({.metadata = parts.metadata,
+             .queries = queries,
+             .messenger = messenger,
+             .clock = parts.clock,
+             .log = parts.log,
+             .now = [this] { return parts.now(); },
+             .objects = parts.objects,
+             .segments = parts.segments,
+             .problems = parts.problems,
+             .catch_up = parts.catch_up,
+             .is_in_charge = parts.leads_metadata}),
       tail_views(parts.reader),
       rates(parts.clock, messenger,
             [this] {
@@ -128,6 +141,7 @@ void Services::start(const config::ServerConfig& config) {
 
 void Services::start_duties() {
   run(evaluator);
+  run(views);
   run(deletes);
   run(segment_check);
 }

@@ -21,6 +21,7 @@
 #include "services/host/ingest_control.h"
 #include "services/host/service_parts.h"
 #include "services/indexes/segment_check.h"
+#include "services/materializer/view_service.h"
 #include "services/metering/rate_history.h"
 #include "services/queries/key_slots.h"
 #include "services/queries/query_definitions.h"
@@ -65,6 +66,7 @@ class Services {
   queries::KeySlots key_slots;
   queries::Activities activities;
   queries::QueryService queries;
+  materializer::ViewService views;
   tails::SharedViews tail_views;
   metering::RateHistory rates;
   alerting::Receivers receivers;

@@ -123,6 +123,7 @@ class ViewWithUsage final : public queries::QueryView {
   query::LogPosition log_end() const override { return view_->log_end(); }
   bool spreads() const override { return view_->spreads(); }
   std::vector<event::MissingEvents> missing() const override { return view_->missing(); }
+  const metadata::State* state() const override { return view_->state(); }
 
  private:
   const std::shared_ptr<queries::QueryView> view_;

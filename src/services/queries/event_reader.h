@@ -17,6 +17,11 @@ namespace lynxdb::auth {
 class Caller;
 }  // namespace lynxdb::auth
 
+namespace lynxdb::metadata {
+struct DeleteFilter;
+struct State;
+}  // namespace lynxdb::metadata
+
 namespace lynxdb::query {
 class ResultCache;  // query/engine/cache/result_cache.h
 }  // namespace lynxdb::query
@@ -29,6 +34,9 @@ struct ViewOptions {
   // Events below these offsets may be left out: they will not be asked for.
   query::LogPosition wanted_from{};
   query::CacheUse cache = query::CacheUse::kOff;
+  // For materialised views, as in views::EventScan. Null: all pending deletes hide their events.
+  const std::vector<metadata::DeleteFilter>* hidden = nullptr;
+  bool includes_expired = false;
 };
 
 // What is stored at one moment; outlives every source opened from it. Thread-safe.
@@ -56,6 +64,8 @@ class QueryView {
   virtual const auth::Caller* caller() const { return nullptr; }
   // What the answers lack so far, by partition.
   virtual std::vector<event::MissingEvents> missing() const { return {}; }
+  // The metadata that it pins, with no restrictions applied. Null if there are no segments.
+  virtual const metadata::State* state() const { return nullptr; }
 };
 
 // Thread-safe.

@@ -7,6 +7,7 @@
 #include "data/event/time/time_expression.h"
 #include "query/lookups/table_write.h"
 #include "query/spl2/traits.h"
+#include "services/queries/materialized.h"
 #include "services/queries/query_service.h"
 #include "services/queries/restricted_view.h"
 #include "services/queries/table_guard.h"
@@ -53,6 +54,15 @@ void write_stats(event::JsonWriter& out, const QueryView& view, std::uint64_t sp
 }
 
 }  // namespace
+
+query::QueryOptions limited_options(const QueryLimits& limits) {
+  query::QueryOptions options;
+  options.memory_limit_bytes = limits.memory_bytes_max;
+  options.threads = limits.threads;
+  options.spill_directory = limits.spill_directory;
+  options.spill_bytes_max = limits.spill_bytes_max;
+  return options;
+}
 
 std::vector<std::string> all_hints(const spl2::Query& query, const query::RunningQuery& running,
                                    std::vector<std::string> hints) {
@@ -137,6 +147,7 @@ Result<QueryView*> QueryContext::view() {
 Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
     std::shared_ptr<const spl2::Query> query, const TimeBounds& bounds, query::OpenSource open) {
   QueryView* view = TRY(this->view());
+  std::call_once(has_query_, [&] { first_query_ = query; });
   query::QueryOptions options = service_.query_options(*view);
   if (cache_use_ != query::CacheUse::kOff) options.describes_shards = true;  // The cache key.
   options.cancellation = &job_.cancellation;
@@ -154,9 +165,11 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
                                std::chrono::milliseconds(0));
   if (!open) open = std::bind_front(&QueryView::open, view);
   if (activity_.is_job())
-    open = [&job = activity_, inner = std::move(open)](const auto& names, const auto& request,
-                                                       query::Execution& execution) {
+    open = [&job = activity_, view, inner = std::move(open)](const auto& names, const auto& request,
+                                                             query::Execution& execution) {
       for (const spl2::SourceName& name : names) job.note_read(name.name);
+      if (const auto found = find_materialized(*view, names); found && *found)
+        for (const spl2::SourceName& input : (*found)->layout->inputs) job.note_read(input.name);
       return inner(names, request, execution);
     };
   return query::start(std::move(query), std::move(options), std::move(open));
@@ -204,7 +217,11 @@ void QueryContext::write_missing(event::JsonWriter& out) const {
   out.end_array();
 }
 
-std::string QueryContext::meta_json(const std::vector<std::string>& hints) const {
+std::string QueryContext::meta_json(std::vector<std::string> hints) const {
+  const std::int64_t slow_ms = limits_.slow_threshold.count();
+  if (first_query_ != nullptr && slow_ms > 0 && took_ms() >= slow_ms)
+    if (std::string hint = view_hint(*view_, *first_query_); !hint.empty())
+      hints.push_back(std::move(hint));
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("took_ms", took_ms()).member("scanned", scanned());

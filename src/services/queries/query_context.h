@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,6 +40,9 @@ struct QueryLimits {
   std::vector<std::string> disabled_shortcuts{};
   spl2::LogqlOptions logql{};
 };
+
+// With the memory, threads and spill space of one query.
+query::QueryOptions limited_options(const QueryLimits& limits);
 
 struct TimeBounds {
   std::optional<std::int64_t> from_ns;  // from <= _time < to
@@ -103,7 +107,7 @@ class QueryContext {
   // "partial": true, "missing": [...] when the answer lacks something; else nothing.
   void write_missing(event::JsonWriter& out) const;
   // "took_ms": 3, "scanned": 9, "query_id": "qry_...", "hints": [...], "stats": {...}
-  std::string meta_json(const std::vector<std::string>& hints) const;
+  std::string meta_json(std::vector<std::string> hints) const;
 
   // For the list of slow queries.
   void note_failure(Failure failure) { failure_ = std::move(failure); }
@@ -120,6 +124,8 @@ class QueryContext {
   std::shared_ptr<lookups::Writer> writer_;
   bool partial_results_ = false;
   query::CacheUse cache_use_ = query::CacheUse::kWhenRepeated;
+  std::once_flag has_query_;
+  std::shared_ptr<const spl2::Query> first_query_;
   std::uint64_t scanned_ = 0;
   std::uint64_t spilled_bytes_ = 0;
   std::optional<Failure> failure_;

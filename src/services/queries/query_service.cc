@@ -8,6 +8,7 @@
 #include "query/engine/cache/result_cache.h"
 #include "services/auth/tenant.h"
 #include "services/queries/key_slots.h"
+#include "services/queries/materialized.h"
 #include "services/queries/query_definitions.h"
 
 namespace lynxdb::queries {
@@ -89,13 +90,13 @@ Result<std::shared_ptr<QueryView>> QueryService::open_view(const ViewOptions& op
 }
 
 query::QueryOptions QueryService::query_options(QueryView& view) {
-  const QueryLimits limits = this->limits();
-  query::QueryOptions options;
-  options.memory_limit_bytes = limits.memory_bytes_max;
+  query::QueryOptions options = limited_options(limits());
   options.memory_pool = &memory_;
-  options.threads = limits.threads;
-  options.spill_directory = limits.spill_directory;
-  options.spill_bytes_max = limits.spill_bytes_max;
+  options.find_view =
+      [&view](const auto& names) -> Result<std::shared_ptr<const query::ViewSchema>> {
+    const auto found = TRY(find_materialized(view, names));
+    return std::shared_ptr<const query::ViewSchema>(found ? found->layout : nullptr);
+  };
   options.newest_first = true;
   options.describes_shards = view.spreads();
   if (parts_.open_tables) options.tables = parts_.open_tables(auth::Access(view.caller()), &view);

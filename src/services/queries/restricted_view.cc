@@ -9,6 +9,7 @@
 #include "query/engine/filtered_scan.h"
 #include "query/engine/restricted_scan.h"
 #include "query/engine/transforms/field_names.h"
+#include "services/queries/materialized.h"
 #include "services/queries/query_text.h"
 
 namespace lynxdb::queries {
@@ -95,6 +96,7 @@ class RestrictedView final : public QueryView {
   Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
                                 const query::ScanRequest& request,
                                 query::Execution& execution) override {
+    if (TRY(find_materialized(*this, names))) return view_->open(names, request, execution);
     const std::vector<spl2::SourceName> allowed = TRY(allowed_of(names));
     const auto open = [&](const query::ScanRequest& scan) {
       return view_->open(allowed, scan, execution);
@@ -136,6 +138,7 @@ class RestrictedView final : public QueryView {
   bool spreads() const override { return view_->spreads(); }
   const auth::Caller* caller() const override { return &caller_; }
   std::vector<event::MissingEvents> missing() const override { return view_->missing(); }
+  const metadata::State* state() const override { return view_->state(); }
 
  private:
   Result<std::vector<spl2::SourceName>> allowed_of(
@@ -151,7 +154,8 @@ class RestrictedView final : public QueryView {
       const query::WildcardPattern glob = query::field_glob(name.name);
       for (const std::string& index : view_->indexes())
         if ((name.glob ? glob.matches(index) : index == name.name) && caller_.sees(index))
-          allowed.push_back({.name = index, .span = name.span});
+          // As a pattern, which never means a materialised view of the same name.
+          allowed.push_back({.name = index, .glob = is_view_name(*this, index), .span = name.span});
     }
     return allowed;
   }

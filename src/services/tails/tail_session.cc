@@ -8,6 +8,7 @@
 
 #include "data/event/time/time_expression.h"
 #include "services/queries/cut_values.h"
+#include "services/queries/materialized.h"
 #include "services/queries/query_result.h"
 #include "services/queries/restricted_view.h"
 
@@ -130,13 +131,15 @@ class TailSession : TailParts {
       options.from_ns = TRY(event::parse_time_expression(query.from, options.now_ns, query.zone));
     else
       options.threads = 1;
-    return query::start(
-        std::move(tree), std::move(options),
-        [view, window = std::move(window)](const auto& names, query::ScanRequest request,
-                                           query::Execution& execution) {
-          request.window = window;
-          return view->open(names, request, execution);
-        });
+    return query::start(std::move(tree), std::move(options),
+                        [view, window = std::move(window)](
+                            const auto& names, query::ScanRequest request,
+                            query::Execution& execution) -> Result<query::SourcePtr> {
+                          if (const auto found = TRY(queries::find_materialized(*view, names)))
+                            return queries::cannot_follow(found->view);
+                          request.window = window;
+                          return view->open(names, request, execution);
+                        });
   }
 
   Result<Rows> read(ViewPtr view) {

@@ -1,6 +1,7 @@
 #include "storage/backup/manifest.h"
 
 #include "consensus/metadata/lookup_tables.h"
+#include "consensus/metadata/views.h"
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
 
@@ -41,6 +42,9 @@ std::vector<Object> objects_of(const metadata::State& state) {
   for (const auto& [id, segment] : state.segments) objects.push_back(object_of(*segment));
   for (const metadata::LookupTable& table : metadata::lookup_tables(state.records))
     objects.push_back({table.object_key, table.size_bytes, table.crc32c});
+  if (const auto parts = metadata::view_parts(state.records))
+    for (const metadata::ViewPart& part : *parts)
+      objects.push_back({part.object_key, part.size_bytes, part.crc32c});
   return objects;
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "consensus/metadata/expiry_plan.h"
+#include "consensus/metadata/views.h"
 #include "platform/base/rare_path.h"
 #include "storage/store/store_impl.h"
 
@@ -34,9 +35,14 @@ ReadView StoreImpl::without_dropped(ReadView view) {
 Result<> StoreImpl::drop_expired() {
   const metadata::StatePtr state = metadata_.state();
   const metadata::IndexDrops drops = TRY(metadata::index_drops(*state));
+  const std::vector<metadata::View> views = TRY(metadata::stored_views(state->records));
+  const auto delete_counted = [&](std::vector<metadata::SegmentPtr> due, std::string_view reason) {
+    std::erase_if(due, [&](const auto& segment) { return is_awaited(views, *segment); });
+    return delete_segments(due, reason);
+  };
   for (std::size_t i = 0; i < drops.size(); ++i)
     if (drops[i].is_final)
-      TRY(delete_segments(metadata::dropped_segments(*state, drops, i), metadata::kByDrop));
+      TRY(delete_counted(metadata::dropped_segments(*state, drops, i), metadata::kByDrop));
 
   const retention::Now now = options_.now();
   if (!now.is_known || (options_.may_expire && !options_.may_expire())) return {};
@@ -44,7 +50,7 @@ Result<> StoreImpl::drop_expired() {
   const metadata::ExpiryPlan plan = metadata::plan_expiry(
       visible_.of(state)->segments, retention_policy()->enforced, now.earliest_ns());
   for (const metadata::ExpiredSegments& group : plan.expired)
-    TRY(delete_segments(group.segments, group.reason));
+    TRY(delete_counted(group.segments, group.reason));
   return {};
 }
 

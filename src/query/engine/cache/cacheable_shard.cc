@@ -19,6 +19,7 @@ namespace {
 // and wherever text such as "-1h", in the query or in an event, is read as a time.
 struct IsRepeatable {
   bool has_stored_time = true;  // No command so far has replaced `_time`.
+  bool trusts_events = false;
 
   // Commands that are not listed may read other state, such as a lookup table.
   bool operator()(const auto& /*command*/) const { return false; }
@@ -66,6 +67,7 @@ struct IsRepeatable {
     using spl2::ExprKind;
     const std::string_view call = expr.kind == ExprKind::kCall ? expr.name : std::string_view();
     if (call == "now" || call == "time" || call == "random") return true;
+    if (trusts_events) return false;
     if (call == "strftime" || call == "time_bucket" || call == "relative_time")
       return !has_stored_time || expr.args[0]->kind != ExprKind::kField ||
              expr.args[0]->name != event::kTime;
@@ -106,6 +108,10 @@ spl2::SearchPtr without_time_bounds(const spl2::SearchPtr& search, std::int64_t 
 }
 
 }  // namespace
+
+bool depends_only_on_events(const spl2::Command& command) {
+  return std::visit(IsRepeatable{.trusts_events = true}, command.node);
+}
 
 std::optional<CacheableShard> cacheable_shard(const ScanRequest& scan, std::int64_t now_ns) {
   if (scan.shard_text.empty() || scan.window || scan.segments) return std::nullopt;

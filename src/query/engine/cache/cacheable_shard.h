@@ -6,6 +6,7 @@
 #include <string>
 
 #include "query/execution/scan_request.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::query {
 
@@ -20,5 +21,9 @@ struct CacheableShard {
 
 // Nullopt if the scan has no shard text, or its result may depend on the clock or on other state.
 std::optional<CacheableShard> cacheable_shard(const ScanRequest& scan, std::int64_t now_ns);
+
+// Whether the command reads neither the clock nor other state. Unlike the cache, it assumes that no
+// event has a text such as "-1h" where a time is expected.
+bool depends_only_on_events(const spl2::Command& command);
 
 }  // namespace lynxdb::query

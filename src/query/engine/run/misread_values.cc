@@ -14,6 +14,7 @@
 #include "query/engine/plan/rewrite.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/json_path.h"
+#include "query/groups/aggregates/stored_states.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/ascii_case.h"
 
@@ -94,6 +95,7 @@ class ValueWatch final : public Transform {
 
   void collect(const std::vector<spl2::Aggregate>& aggregates) {
     for (const spl2::Aggregate& each : aggregates) {
+      if (reads_stored_states(each)) continue;
       if (each.argument) collect(*each.argument);
       for (const std::string_view function : {"avg", "sum", "perc", "min", "max", "stdev"})
         if (each.function == function && each.argument->kind == spl2::ExprKind::kField)

@@ -12,6 +12,7 @@
 #include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/dedup_ahead.h"
 #include "query/engine/plan/store_shortcuts.h"
+#include "query/engine/plan/view_states.h"
 #include "query/engine/run/command_compiler.h"
 #include "query/engine/run/lookup_session.h"
 #include "query/engine/run/misread_values.h"
@@ -96,7 +97,12 @@ PipelineBuilder::PipelineBuilder(std::shared_ptr<const spl2::Query> query,
       open_(std::move(open)),
       execution_(execution) {}
 
-Shape PipelineBuilder::main_shape() const { return shape_of(*query_->main, ctes_.lookup()); }
+Shape PipelineBuilder::main_shape() const {
+  Shape shape = shape_of(*query_->main, ctes_.lookup());
+  if (main_view_ != nullptr && shape.type == ResultType::kEvents)
+    shape.type = ResultType::kAggregate;
+  return shape;
+}
 
 CompileContext PipelineBuilder::context(const spl2::Command& command, const Shape& before) const {
   // Files end where their events end, not now. Readings that are compared need the same span.
@@ -144,6 +150,7 @@ StepCountersPtr PipelineBuilder::step(const spl2::Command& command, std::string 
 }
 
 Result<OperatorPtr> PipelineBuilder::open_main() {
+  if (options_.find_view) main_view_ = TRY(options_.find_view(query_->main->sources));
   const Shape shape = main_shape();
   FieldSet printed = FieldSet::everything();
   if (shape.columns) {
@@ -287,10 +294,21 @@ Result<OpenShard> PipelineBuilder::open_main_shard() {
   return open_shard(plan);
 }
 
+Result<const spl2::Pipeline*> PipelineBuilder::with_view_states(const spl2::Pipeline& pipeline,
+                                                                const Sources& default_sources) {
+  if (!options_.find_view) return &pipeline;
+  const auto view = TRY(options_.find_view(sources_of(pipeline, default_sources)));
+  if (view == nullptr) return &pipeline;
+  spl2::Pipeline& bound = bound_.emplace_back(pipeline);
+  TRY(bind_view_states(*view, bound, execution_.hints));
+  return &bound;
+}
+
 Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written,
                                                    const Reader& reader,
                                                    const Sources& default_sources) {
-  const spl2::Pipeline& pipeline = *TRY(with_subsearch_results(written, default_sources));
+  const spl2::Pipeline& searched = *TRY(with_subsearch_results(written, default_sources));
+  const spl2::Pipeline& pipeline = *TRY(with_view_states(searched, default_sources));
   const FieldSet& needed = reader.needed;
   Plan plan = make_plan(pipeline, needed, default_sources, options_.now_ns, ctes_.lookup(),
                         reader.any_order);
@@ -299,6 +317,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
   TRY(bind_tables(plan, needed));
   if (options_.newest_first) plan_store_shortcuts(plan, needed, options_.now_ns);
   request_attached_values(plan, searches_other_scans_);
+  request_view_states(plan);
   if (options_.describes_shards) describe_shard(plan, options_);
   // A reading may have a filter that other nodes are not told of.
   if (options_.describes_shards && !is_reading_) describe_limit(plan);

@@ -79,6 +79,9 @@ class PipelineBuilder {
   // The pipeline itself if it has no subsearches in its expressions. Lives as long as the builder.
   Result<const spl2::Pipeline*> with_subsearch_results(const spl2::Pipeline& pipeline,
                                                        const Sources& default_sources);
+  // Likewise, unless it reads a materialised view (plan/view_states.h).
+  Result<const spl2::Pipeline*> with_view_states(const spl2::Pipeline& pipeline,
+                                                 const Sources& default_sources);
   // As far as workers can run the plan; `shard` runs its commands before `next`.
   Result<Opened> open_parallel(const Plan& plan, std::size_t next, OpenShard shard,
                                const TransformPtr& filter);
@@ -128,6 +131,7 @@ class PipelineBuilder {
   std::vector<std::unique_ptr<PipelineBuilder>> readings_;
   bool is_reading_ = false;                         // One of another builder's readings_.
   std::optional<std::vector<std::string>> series_;  // Reading::series
+  std::shared_ptr<const ViewSchema> main_view_;     // Null: the main pipeline reads none.
   UnquotedValues unquoted_;
   bool has_rows_ = false;  // In the result so far.
   std::optional<FoundEvents> found_;

@@ -22,6 +22,8 @@ class Writer;  // lookups/table_write.h
 
 namespace lynxdb::query {
 
+struct ViewSchema;  // plan/view_states.h
+
 struct QueryOptions {
   std::size_t memory_limit_bytes = std::size_t{1} << 30U;  // Then operators spill.
   std::size_t threads = 1;
@@ -42,6 +44,9 @@ struct QueryOptions {
   CpuShare* cpu = nullptr;                    // Execution::cpu; outlives the query.
   std::shared_ptr<lookups::Tables> tables{};  // Null: there are none.
   std::shared_ptr<lookups::Writer> writer{};  // Null: commands that write are refused.
+  // The materialised view that these sources name, or null. Empty: there are no views.
+  std::function<Result<std::shared_ptr<const ViewSchema>>(const std::vector<spl2::SourceName>&)>
+      find_view{};
 };
 
 // Opens what a pipeline reads (never CTEs: the engine runs those itself). Called once per pipeline

@@ -7,6 +7,7 @@
 
 #include "platform/base/check.h"
 #include "query/groups/aggregates/makers.h"
+#include "query/groups/aggregates/stored_states.h"
 
 namespace lynxdb::query {
 
@@ -116,7 +117,7 @@ bool can_share_states(const spl2::Aggregate& a, const spl2::Aggregate& b) {
   return a.function == "perc" && b.function == "perc" && a.level == b.level &&
          a.argument != nullptr && b.argument != nullptr &&
          a.argument->kind == spl2::ExprKind::kField && b.argument->kind == spl2::ExprKind::kField &&
-         a.argument->name == b.argument->name;
+         a.argument->name == b.argument->name && !reads_stored_states(a);
 }
 
 StatesPtr make_shared_states(const spl2::Aggregate& aggregate, const AggregateStates& owner) {
@@ -124,6 +125,7 @@ StatesPtr make_shared_states(const spl2::Aggregate& aggregate, const AggregateSt
 }
 
 StatesPtr make_states(const spl2::Aggregate& aggregate) {
+  if (reads_stored_states(aggregate)) return make_merging_states(aggregate);
   const Family* family = find(aggregate.function);
   LYNXDB_CHECK(family != nullptr);
   StatesPtr states = family->make(aggregate);

@@ -7,6 +7,7 @@
 
 #include "query/execution/interrupted.h"
 #include "query/groups/aggregates/makers.h"
+#include "query/groups/aggregates/packed_values.h"
 #include "query/groups/aggregates/quantile_sketch.h"
 #include "query/groups/aggregates/states_base.h"
 #include "query/groups/aggregates/visit.h"
@@ -67,6 +68,10 @@ class Distribution {
     if (size == 0) {
       sketch_ = std::make_unique<QuantileSketch>();
       return sketch_->decode(bytes);
+    }
+    if (size == kPackedValuesTag) {
+      values_ = TRY(unpack_values(bytes));
+      return {};
     }
     if (size - 1 > kGroupValuesMax) return corrupt_state();
     for (std::uint64_t i = 1; i < size; ++i) values_.push_back(TRY(get_float(bytes)));

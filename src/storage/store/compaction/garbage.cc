@@ -8,6 +8,7 @@
 #include "consensus/metadata/lookup_tables.h"
 #include "consensus/metadata/safety_records.h"
 #include "consensus/metadata/snapshot_pins.h"
+#include "consensus/metadata/views.h"
 #include "platform/base/check.h"
 #include "platform/base/invariants.h"
 #include "platform/base/rare_path.h"
@@ -16,6 +17,17 @@ namespace lynxdb::storage {
 namespace {
 
 constexpr std::chrono::hours kListInterval{1};
+
+// The objects that records list: lookup tables and the parts of views.
+Result<std::set<std::string>> table_keys_of(const metadata::State& state) {
+  TRY(metadata::check_lookup_tables(state));
+  std::set<std::string> keys;
+  for (const metadata::LookupTable& table : metadata::lookup_tables(state.records))
+    keys.insert(table.object_key);
+  for (const metadata::ViewPart& part : TRY(metadata::view_parts(state.records)))
+    keys.insert(part.object_key);
+  return keys;
+}
 
 }  // namespace
 
@@ -44,15 +56,13 @@ void Garbage::add(metadata::Version removed_in, std::vector<std::string> keys) {
 
 void Garbage::add_replaced_tables() {
   const metadata::StatePtr state = metadata_.state();
-  if (!metadata::check_lookup_tables(*state)) return;  // remove() reports it.
-  std::set<std::string> current;
-  for (const metadata::LookupTable& table : metadata::lookup_tables(state->records))
-    current.insert(table.object_key);
+  Result<std::set<std::string>> current = table_keys_of(*state);
+  if (!current) return;  // remove() reports it.
   std::vector<std::string> replaced;
   {
     const base::MutexLock lock(mutex_);
-    std::ranges::set_difference(table_keys_, current, std::back_inserter(replaced));
-    table_keys_ = std::move(current);
+    std::ranges::set_difference(table_keys_, *current, std::back_inserter(replaced));
+    table_keys_ = *std::move(current);
   }
   if (!replaced.empty()) add(state->version, std::move(replaced));
 }
@@ -192,14 +202,16 @@ std::vector<std::string> Garbage::orphans_in(const io::ObjectPage& page, KnownKe
   // In this order: what is neither listed as live nor in the state that is read afterwards was
   // given up before.
   const std::set<std::string> live = context_.uploads.keys();
-  known.catch_up(*metadata_.state());
+  const metadata::StatePtr state = metadata_.state();
+  known.catch_up(*state);
   const std::int64_t border_ns = context_.options.now().earliest_ns() -
                                  std::chrono::nanoseconds(context_.options.orphan_age).count();
   const std::set<std::string> waiting = waiting_keys();  // Some view may still read them.
   std::vector<std::string> orphans;
   for (const io::ObjectInfo& object : page.objects) {
     // A repair also uploads under a predecessor's prefix.
-    const bool may_be_pending = object.modified_ns >= border_ns;
+    const bool may_be_pending =
+        object.modified_ns >= border_ns || metadata::may_commit_view_part(*state, object.key);
     const bool needed = may_be_pending || live.contains(object.key) || known.contains(object.key) ||
                         waiting.contains(object.key);
     if (!needed) orphans.push_back(object.key);
@@ -209,8 +221,7 @@ std::vector<std::string> Garbage::orphans_in(const io::ObjectPage& page, KnownKe
 
 std::set<std::string> Garbage::waiting_keys() {
   std::set<std::string> keys;
-  for (const metadata::LookupTable& table : metadata::lookup_tables(metadata_.state()->records))
-    keys.insert(table.object_key);
+  if (auto listed = table_keys_of(*metadata_.state())) keys = *std::move(listed);
   const base::MutexLock lock(mutex_);
   keys.insert(table_keys_.begin(), table_keys_.end());
   for (const Removed& removed : removed_) keys.insert(removed.keys.begin(), removed.keys.end());
@@ -219,7 +230,7 @@ std::set<std::string> Garbage::waiting_keys() {
 
 Result<> Garbage::remove(std::vector<std::string> keys) {
   if (keys.empty()) return {};
-  TRY(metadata::check_lookup_tables(*metadata_.state()));
+  TRY(table_keys_of(*metadata_.state()));
   const DeletionPermit permit = TRY(lease_.permit_deletion());
   // What is protected now is found as an orphan later.
   std::erase_if(keys, [&](const std::string& key) { return !permit.allows(key); });

@@ -71,9 +71,10 @@ class Erasure {
   Result<bool> rewrite(const metadata::SegmentEntry& segment, const MatchRows& match,
                        const Progress& progress) const;
   // Removes the index's objects that have matching rows. No segment of version `since` or later may
-  // have any, so these objects can never be committed, however new they are.
+  // have any, so these objects can never be committed, however new they are. Also removes the parts
+  // that views had replaced by then.
   Result<> remove_unlisted(const std::string& index, const MatchRows& match,
-                           metadata::Version since) const;
+                           const metadata::State& since) const;
   // Leaves only a snapshot of the current metadata in the object store.
   Result<> forget_manifests(bool includes_predecessors) const;
 

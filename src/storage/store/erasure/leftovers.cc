@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "consensus/metadata/views.h"
 #include "storage/store/compaction/garbage.h"
 #include "storage/store/erasure/erasure.h"
 #include "storage/store/manifest/manifest.h"
@@ -61,6 +62,24 @@ Result<> find_unlisted_matches(const SegmentContext& context, const std::string&
   }
 }
 
+// Their groups do not show which events they counted, so all of them go.
+Result<> find_replaced_view_parts(io::ObjectStore& objects, const std::string& writer,
+                                  const metadata::State& state, std::vector<std::string>& keys) {
+  if (state.feature_level < base::FeatureLevel::kLevel9) return {};
+  std::unordered_set<std::string> listed;
+  for (const metadata::ViewPart& part : TRY(metadata::view_parts(state.records)))
+    listed.insert(part.object_key);
+  for (std::string after;;) {
+    const io::ObjectPage page = TRY(objects.list(metadata::view_part_prefix(writer), after));
+    for (const io::ObjectInfo& object : page.objects)
+      if (object.key.ends_with(metadata::kViewPartSuffix) && !listed.contains(object.key) &&
+          !metadata::may_commit_view_part(state, object.key))
+        keys.push_back(object.key);
+    if (!page.more || page.objects.empty()) return {};
+    after = page.objects.back().key;
+  }
+}
+
 Result<bool> has_predecessor_manifests(io::ObjectStore& objects, const DeletionPermit& permit) {
   for (const std::string& id : permit.predecessors)
     if (!TRY(manifest_objects(objects, id)).empty()) return true;
@@ -88,8 +107,9 @@ bool Erasure::is_in_charge() const {
 }
 
 Result<> Erasure::remove_unlisted(const std::string& index, const MatchRows& match,
-                                  metadata::Version since) const {
-  if (const auto snapshot = TRY(parts_.garbage.oldest_snapshot()); snapshot && *snapshot < since)
+                                  const metadata::State& since) const {
+  if (const auto snapshot = TRY(parts_.garbage.oldest_snapshot());
+      snapshot && *snapshot < since.version)
     return Error{ErrorCode::kOverloaded, "a backup that began earlier is still running",
                  "an interrupted backup counts for 10 minutes"};
   // As for any garbage: a rebuild must not find a manifest that lists a removed object.
@@ -105,6 +125,7 @@ Result<> Erasure::remove_unlisted(const std::string& index, const MatchRows& mat
     const std::string prefix =
         parts_.context.options.object_prefix + "/" + writer + "/" + index + "/";
     TRY(find_unlisted_matches(parts_.context, prefix, listed, match, keys));
+    TRY(find_replaced_view_parts(parts_.context.objects, writer, since, keys));
   }
   if (keys.empty()) return {};
 

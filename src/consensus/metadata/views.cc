@@ -1,0 +1,230 @@
+#include "consensus/metadata/views.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "consensus/metadata/safety_records.h"
+#include "platform/base/hash.h"
+
+namespace lynxdb::metadata {
+namespace {
+
+constexpr std::uint8_t kViewFormat = 1;
+constexpr std::size_t kViewKeyBytesMax = 1024;
+
+// The fields in their stored order, for the writer and the reader alike.
+void view_fields(auto& io, ViewPart& part) {
+  io.key(part.object_key);
+  io(part.size_bytes, part.crc32c, part.rows, part.decoded_bytes, part.events, part.overflow_events,
+     part.first_bucket_ns, part.last_bucket_ns);
+}
+void view_fields(auto& io, UncorrectedRange& range) {
+  io(range.delete_id, range.from_ns, range.to_ns);
+}
+void view_fields(auto& io, ViewVersion& version) {
+  io(version.number, version.queries, version.phase, version.started_ns, version.cursor_ns,
+     version.checkpoint, version.parts, version.applied, version.correcting, version.uncorrected,
+     version.history_queries, version.history);
+}
+void view_fields(auto& io, View& view) {
+  io(view.source_view, view.created_ns, view.retention_ns, view.keep_until_ns, view.groups_max,
+     view.is_shared, view.may_drop_history, view.paused_ns, view.paused_end, view.error,
+     view.current, view.masked, view.next);
+}
+
+struct ViewWriter {
+  std::string& out;
+  std::string last_key{};
+
+  void operator()(const auto&... values) { (put(values), ...); }
+  void key(const std::string& key) {
+    const auto shared = std::ranges::mismatch(key, last_key).in1 - key.begin();
+    (*this)(shared, key.substr(static_cast<std::size_t>(shared)));
+    last_key = key;
+  }
+
+  template <typename T>
+  void put(T value) {
+    if constexpr (std::is_scalar_v<T>) {
+      base::put_varint(static_cast<std::uint64_t>(value), out);
+    } else if constexpr (std::is_same_v<T, std::string>) {
+      base::put_string(value, out);
+    } else if constexpr (std::ranges::range<T>) {
+      put(value.size());
+      for (auto& item : value) put(std::move(item));
+    } else if constexpr (requires { value.has_value(); }) {
+      put(value.has_value());
+      if (value) put(*std::move(value));
+    } else {
+      view_fields(*this, value);
+    }
+  }
+};
+
+struct ViewReader {
+  base::ByteReader in;
+  std::string last_key{};
+
+  void operator()(auto&... values) { (get(values), ...); }
+  void key(std::string& key) {
+    const std::uint64_t shared = in.varint();
+    if (shared > std::min(last_key.size(), kViewKeyBytesMax)) in.fail();
+    last_key = key = last_key.substr(0, shared).append(in.string());
+  }
+
+  template <typename T>
+  void get(T& value) {
+    if constexpr (std::is_scalar_v<T>) {
+      value = static_cast<T>(in.varint());
+    } else if constexpr (std::is_same_v<T, std::string>) {
+      value = in.string();
+    } else if constexpr (std::ranges::range<T>) {
+      for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
+        typename T::value_type item{};
+        get(item);
+        value.insert(value.end(), std::move(item));
+      }
+    } else if constexpr (requires { value.has_value(); }) {
+      if (in.varint() != 0) get(value.emplace());
+    } else {
+      view_fields(*this, value);
+    }
+  }
+};
+
+Offset offset_or_zero(const std::vector<Offset>& offsets, std::size_t partition) {
+  return partition < offsets.size() ? offsets[partition] : 0;
+}
+
+}  // namespace
+
+std::vector<const ViewVersion*> View::versions() const {
+  std::vector<const ViewVersion*> all{&current};
+  if (masked) all.push_back(&*masked);
+  if (next) all.push_back(&*next);
+  return all;
+}
+
+std::vector<Offset> View::readable_end(const ViewVersion& version, std::vector<Offset> end) const {
+  for (std::size_t i = 0; i < end.size(); ++i) {
+    if (paused_ns != 0) end[i] = std::min(end[i], offset_or_zero(paused_end, i));
+    end[i] = std::max(end[i], offset_or_zero(version.checkpoint, i));
+  }
+  return end;
+}
+
+void View::rebuild(std::vector<std::string> queries, std::int64_t now_ns) {
+  ViewVersion version{
+      .number = newest().number + 1, .queries = std::move(queries), .started_ns = now_ns};
+  error.clear();
+  // A first version that has stored nothing may be failing, and has no history to hand over.
+  if (current.phase <= ViewPhase::kBackfilling && current.parts.empty())
+    current = std::move(version);
+  else
+    next = std::move(version);
+}
+
+RecordChange put_view(const View& view) {
+  Record record{.kind = std::string(kViewStateKind), .name = view.name};
+  ViewWriter{record.body}(kViewFormat, view);
+  return {.record = std::move(record), .expected = view.revision};
+}
+
+Result<View> decode_view(const Record& record) {
+  View view{.name = record.name, .revision = record.revision};
+  ViewReader reader{base::ByteReader(record.body)};
+  if (reader.in.varint() != kViewFormat) reader.in.fail();
+  reader(view);
+  for (const ViewVersion* version : view.versions())
+    if (version->queries.empty() || version->phase > ViewPhase::kCorrecting) reader.in.fail();
+  if (reader.in.failed() || view.retention_ns < 0)
+    return unreadable_record(record, "no object is deleted and backups are refused");
+  return view;
+}
+
+Result<std::vector<View>> stored_views(const Records& records) {
+  std::vector<View> views;
+  for (const RecordPtr& record : records.list(kViewStateKind))
+    views.push_back(TRY(decode_view(*record)));
+  return views;
+}
+
+Result<std::vector<ViewPart>> view_parts(const Records& records) {
+  std::vector<ViewPart> all;
+  std::set<std::string> keys;
+  for (const View& view : TRY(stored_views(records)))
+    for (const ViewVersion* version : view.versions())
+      for (const ViewParts* parts : {&version->parts, &version->history})
+        for (const ViewPart& part : *parts)
+          if (keys.insert(part.object_key).second) all.push_back(part);
+  return all;
+}
+
+SegmentEntry as_segment(const ViewPart& part) {
+  SegmentEntry entry;
+  entry.id = SegmentId(base::xxh3(part.object_key) | (std::uint64_t{1} << 63U));
+  entry.object_key = part.object_key;
+  entry.size_bytes = part.size_bytes;
+  entry.crc32c = part.crc32c;
+  entry.rows = part.rows;
+  entry.index = "_views";
+  return entry;
+}
+
+std::string_view unqualified_view_name(std::string_view name) {
+  constexpr std::string_view kQualifier = "view.";
+  if (name.starts_with(kQualifier)) name.remove_prefix(kQualifier.size());
+  return name;
+}
+
+// Among the segments, so that leases, backups and orphan collection cover them.
+std::string view_part_prefix(std::string_view cluster_id) {
+  return fmt::format("segments/{}/_views/", cluster_id);
+}
+
+std::string view_part_key(std::string_view cluster_id, const View& view, std::string_view unique) {
+  return fmt::format("{}{}/{}-{}{}", view_part_prefix(cluster_id), view.name, view.revision, unique,
+                     kViewPartSuffix);
+}
+
+bool may_commit_view_part(const State& state, std::string_view key) {
+  if (!key.ends_with(kViewPartSuffix) || !key.starts_with(view_part_prefix(state.cluster_id)))
+    return false;
+  const Records& records = state.records;
+  const std::string_view folder = key.substr(0, key.rfind('/'));
+  const std::string_view file = key.substr(key.rfind('/') + 1);
+  std::uint64_t revision = 0;
+  std::from_chars(file.data(), file.data() + file.size(), revision);
+  const RecordPtr record = records.find(kViewStateKind, folder.substr(folder.rfind('/') + 1));
+  return revision > records.revision() || (record != nullptr && record->revision == revision);
+}
+
+bool is_awaited(const std::vector<View>& views, const SegmentEntry& segment) {
+  for (const View& view : views) {
+    if (!view.error.empty()) continue;
+    for (const ViewVersion* version : view.versions()) {
+      for (const SegmentPart& part : segment.parts) {
+        const std::size_t partition = part.partition.value();
+        Offset end = part.offsets.end;
+        if (view.paused_ns != 0) end = std::min(end, offset_or_zero(view.paused_end, partition));
+        if (std::max(part.offsets.begin, offset_or_zero(version->checkpoint, partition)) < end)
+          return true;
+      }
+    }
+  }
+  return false;
+}
+
+Result<> check_views_corrected(const Records& records, const std::string& delete_id) {
+  for (const View& view : TRY(stored_views(records)))
+    for (const ViewVersion* version : view.versions())
+      if (!version->applied.contains(delete_id))
+        return Error{ErrorCode::kUnavailable, "a materialised view is still being corrected",
+                     "see `lynxdb mv list`"};
+  return {};
+}
+
+}  // namespace lynxdb::metadata

@@ -1,0 +1,13 @@
+// Applies the ViewOptions that let a materialised view see events which queries do not.
+#pragma once
+
+#include "services/queries/event_reader.h"
+#include "storage/store/read_view.h"
+
+namespace lynxdb::node {
+
+// `stored` has the segments of dropped indexes, and is no older than the view.
+Result<storage::ReadView> with_visibility(storage::ReadView view, const metadata::State& stored,
+                                          const queries::ViewOptions& options);
+
+}  // namespace lynxdb::node

@@ -1,0 +1,100 @@
+#include "query/engine/plan/view_states.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "query/execution/error_place.h"
+#include "query/groups/aggregates/stored_states.h"
+
+namespace lynxdb::query {
+namespace {
+
+std::vector<spl2::Aggregate>* grouped_aggregates(spl2::Command& command) {
+  if (auto* stats = std::get_if<spl2::StatsCommand>(&command.node)) return &stats->aggregates;
+  auto* timechart = std::get_if<spl2::TimechartCommand>(&command.node);
+  return timechart == nullptr ? nullptr : &timechart->aggregates;
+}
+
+void hint_at_counted_rows(const ViewSchema& view, Hints& hints) {
+  const auto count = std::ranges::find(view.measures, 0U, &ViewSchema::Measure::state);
+  if (count == view.measures.end()) return hints.add("count is the number of the view's rows");
+  hints.add(fmt::format("count is the number of the view's rows; sum(`{}`) is that of its events",
+                        count->written.output));
+}
+
+Result<> bind_view_aggregate(const ViewSchema& view, std::span<const spl2::Command> before,
+                             spl2::Aggregate& aggregate) {
+  const auto is_preserved = [&](const FieldSet& fields) {
+    return std::ranges::all_of(before, std::bind_front(preserves_fields, fields));
+  };
+  FieldSet read = fields_of(*aggregate.argument);
+  if (!is_preserved(read)) return {};
+  const bool reads_columns = std::ranges::all_of(read.names(), [&](const std::string& name) {
+    return name == event::kTime || std::ranges::count(view.columns, name) > 0;
+  });
+  for (const ViewSchema::Measure& measure : view.measures) {
+    const bool is_of_events = have_same_states(measure.of_events, aggregate);
+    if (!is_of_events && !have_same_states(measure.written, aggregate)) continue;
+    read.add(state_field(measure.state));
+    if (!is_preserved(read)) return {};
+    // A count's state is not a sum's, which per_second() and its kin would need.
+    if (!is_of_events && aggregate.function != measure.written.function) continue;
+    if (!is_of_events) aggregate.function = measure.of_events.function;
+    aggregate.of_levels = measure.of_events.of_levels;
+    aggregate = over_stored_states(std::move(aggregate), measure.state);
+    return {};
+  }
+  if (reads_columns || aggregate.argument->kind != spl2::ExprKind::kField) return {};
+  return placed(Error{ErrorCode::kInvalidArgument,
+                      fmt::format("the view stores neither this aggregate nor a column '{}'",
+                                  aggregate.argument->name),
+                      fmt::format("its columns are {}", fmt::join(view.columns, ", "))},
+                aggregate.span);
+}
+
+}  // namespace
+
+bool preserves_fields(const FieldSet& fields, const spl2::Command& command) {
+  if (const auto* rename = std::get_if<spl2::RenameCommand>(&command.node))
+    return std::ranges::none_of(rename->pairs, [&](const spl2::RenameCommand::Pair& pair) {
+      return fields.may_read(pair.from) || fields.may_read(pair.to);
+    });
+  if (const auto* unroll = std::get_if<spl2::UnrollCommand>(&command.node))
+    return !fields.may_read(unroll->field);
+  if (const auto* list = std::get_if<spl2::FieldsCommand>(&command.node); list && list->remove)
+    return std::ranges::none_of(list->fields, [&](const spl2::FieldName& field) {
+      return field.glob || fields.may_read(field.name);
+    });
+  return is_filter(command) || commutes(fields, command) ||
+         std::holds_alternative<spl2::HeadCommand>(command.node);
+}
+
+Result<> bind_view_states(const ViewSchema& view, spl2::Pipeline& pipeline, Hints& hints) {
+  const auto first = std::ranges::find_if(pipeline.commands, is_aggregating);
+  if (first == pipeline.commands.end() || grouped_aggregates(*first) == nullptr) return {};
+  if (view.bucket_column.empty() && std::holds_alternative<spl2::TimechartCommand>(first->node))
+    return placed(Error{ErrorCode::kInvalidArgument, "the view has no time buckets to chart",
+                        "add time_bucket(_time, \"1h\") to the keys of its query"},
+                  first->span);
+  for (spl2::Aggregate& aggregate : *grouped_aggregates(*first)) {
+    if (aggregate.argument == nullptr)
+      hint_at_counted_rows(view, hints);
+    else if (!reads_stored_states(aggregate))
+      TRY(bind_view_aggregate(view, {pipeline.commands.begin(), first}, aggregate));
+  }
+  return {};
+}
+
+void request_view_states(Plan& plan) {
+  if (!plan.scan.all_fields) return;
+  for (PlannedCommand& planned : plan.commands)
+    if (const auto* aggregates = grouped_aggregates(planned.command))
+      for (const spl2::Aggregate& aggregate : *aggregates)
+        if (reads_stored_states(aggregate)) plan.scan.fields.push_back(aggregate.argument->name);
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,4 @@
+# Materialised views: what a view's query stores, and how those rows are written, merged and read.
+lynxdb_module(views
+  SOURCES key_filter.cc layout.cc matching.cc parts.cc projection.cc rows.cc view_groups.cc view_source.cc
+  DEPS    base io event segment metadata spl2 execution expression groups query scan)

@@ -1,0 +1,247 @@
+#include "services/catalog/kinds/view.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "consensus/metadata/expiry_plan.h"
+#include "consensus/metadata/index_drops.h"
+#include "consensus/metadata/views.h"
+#include "platform/base/units.h"
+#include "platform/config/server_config.h"
+#include "platform/retention/history.h"
+#include "platform/retention/period.h"
+#include "query/views/matching.h"
+#include "services/catalog/kinds/index.h"
+
+namespace lynxdb::catalog {
+namespace {
+
+constexpr std::size_t kViewNameBytesMax = 64;
+constexpr std::size_t kViewQueryBytesMax = std::size_t{8} << 10U;
+constexpr std::size_t kViewDepthMax = 4;
+constexpr std::uint64_t kViewGroupsMax = 1'000'000;
+
+Result<bool> read_view_switch(const Node& document, std::string_view key) {
+  const Node* const node = document.find(key);
+  if (node == nullptr || node->text == "false") return false;
+  if (node->text == "true") return true;
+  return node->error(fmt::format("{} must be true or false", key));
+}
+
+Result<std::int64_t> view_retention_ns(const std::string& text) {
+  if (text.empty()) return 0;
+  constexpr std::chrono::seconds kLongest = std::chrono::years(200);
+  return std::chrono::nanoseconds(std::min(TRY(retention::parse_period(text)), kLongest)).count();
+}
+
+Result<ViewDefinition> stored_view_definition(const metadata::Record& record) {
+  return read_view_definition(TRY(parse_document(record.body)));
+}
+
+Result<> check_view(const Node& document, std::vector<std::string>& warnings) {
+  const ViewDefinition definition = TRY(read_view_definition(document));
+  if (const auto parsed = views::parse_view_query(definition.query); !parsed)
+    return document.find("query")->error(parsed.error().message, parsed.error().suggestion);
+  if (!definition.name.starts_with("mv_"))
+    warnings.emplace_back("start a view's name with mv_, so that it cannot clash with an index");
+  if (const std::string warning = retention::period_warning(definition.retention); !warning.empty())
+    warnings.push_back("retention " + warning);
+  return {};
+}
+
+// The maintainer checks every bucket. This catches the usual case while the user is still there.
+bool has_outlived_events(const Proposal& proposal, const metadata::ViewVersion& version,
+                         const views::Layout& layout) {
+  if (version.parts.empty()) return false;
+  const auto rules = with_overrides(proposal.config.retention, index_rules(proposal.state.records));
+  const metadata::StatePtr visible = metadata::VisibleStates().filter(proposal.state);
+  std::int64_t oldest_ns = INT64_MAX;
+  for (const auto& [name, index] : (visible ? *visible : proposal.state).segments.indexes()) {
+    const std::int64_t border_ns =
+        metadata::expiry_border_ns(rules.period_of(name), proposal.now_ns);
+    if (layout.reads(name))
+      oldest_ns = std::min(oldest_ns, std::max(index.time_min_ns(), border_ns));
+  }
+  return version.parts.front().first_bucket_ns < layout.buckets.floor(oldest_ns);
+}
+
+Result<> change_view_query(const Proposal& proposal, std::vector<std::string> queries,
+                           metadata::View& view, Effects& effects) {
+  if (queries == view.newest().queries) return {};
+  if (queries == view.current.queries) {
+    view.next.reset();
+    view.error.clear();
+    return {};
+  }
+  const views::LayoutPtr before = TRY(views::make_layout(view.current.queries));
+  const views::LayoutPtr after = TRY(views::make_layout(queries));
+  const bool has_history = has_outlived_events(proposal, view.current, *before);
+  const auto note = [&](std::string_view text) {
+    effects.notes.push_back(fmt::format("view '{}' {}", view.name, text));
+  };
+  note("keeps answering with its old query until the new version is built");
+  if (views::keeps_history(*before, *after)) {
+    if (has_history) note("keeps the buckets whose events are gone; new columns are empty there");
+  } else if (view.may_drop_history) {
+    effects.is_destructive = true;
+    note(views::can_inherit(*before, *after)
+             ? "loses the removed columns or finer buckets, also where the events are gone"
+             : "loses all buckets whose events are gone");
+  } else if (has_history) {
+    return views::history_would_be_lost(view.name);
+  }
+  view.rebuild(std::move(queries), proposal.now_ns);
+  return {};
+}
+
+Result<> change_view_settings(const Proposal& proposal, const ViewDefinition& definition,
+                              metadata::View& view, Effects& effects) {
+  const std::int64_t retention_ns = TRY(view_retention_ns(definition.retention));
+  if (view.revision != 0 && retention_ns != 0 &&
+      (view.retention_ns == 0 || retention_ns < view.retention_ns)) {
+    const config::Duration grace = proposal.config.storage.deletion_grace;
+    view.keep_until_ns = retention::grace_end_ns(proposal.now_ns, grace);
+    effects.is_destructive = true;
+    effects.notes.push_back(
+        fmt::format("view '{}' hides buckets older than {} now, and deletes them after {}",
+                    view.name, definition.retention, base::duration_text(grace.count())));
+  }
+  if (definition.is_paused && view.paused_ns == 0) {
+    view.paused_ns = proposal.now_ns;
+    if (proposal.log_end) view.paused_end = TRY(proposal.log_end());
+    effects.notes.push_back(fmt::format(
+        "view '{}' catches up when it is resumed, except for events that have expired by then",
+        view.name));
+  } else if (!definition.is_paused) {
+    view.paused_ns = 0;
+    view.paused_end.clear();
+  }
+  if (definition.is_shared && !view.is_shared)
+    effects.notes.push_back(
+        fmt::format("everyone who may run queries can read view '{}'", view.name));
+  view.retention_ns = retention_ns;
+  view.groups_max = definition.groups_max;
+  view.is_shared = definition.is_shared;
+  view.may_drop_history = definition.may_drop_history;
+  return {};
+}
+
+Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definition,
+                        Effects& effects) {
+  ViewChain chain = TRY(resolve_view(proposal.after, definition));
+  metadata::View view{.name = definition.name,
+                      .created_ns = proposal.now_ns,
+                      .current = {.queries = chain.queries, .started_ns = proposal.now_ns}};
+  if (const auto record = proposal.state.records.find(metadata::kViewStateKind, view.name))
+    view = TRY(metadata::decode_view(*record));
+  else if (proposal.state.segments.indexes().contains(view.name))
+    return Error{ErrorCode::kConflict, fmt::format("'{}' is the name of an index", view.name),
+                 "choose another name for the view"};
+  if (!view.source_view.empty() && chain.source_view.empty() &&
+      definition.query == view.newest().queries.back())
+    return Error{ErrorCode::kConflict,
+                 fmt::format("view '{}' is built on '{}'", view.name, view.source_view),
+                 "drop it first, or drop both with `lynxdb mv drop --force`"};
+  if (const auto layout = views::make_layout(chain.queries); !layout)
+    return Error(layout.error()).in(fmt::format("view '{}'", view.name));
+  const metadata::View before = view;
+  view.source_view = chain.source_view;
+  TRY(change_view_settings(proposal, definition, view, effects));
+  TRY(change_view_query(proposal, std::move(chain.queries), view, effects));
+  // Sharing must not expose the old version, whose query the administrator has just replaced.
+  if (view.next && view.is_shared && !before.is_shared)
+    return Error{
+        ErrorCode::kConflict,
+        fmt::format("view '{}' would be shared while it still has its old query", view.name),
+        "share it once the new version is built"};
+  if (view.revision == 0 || view != before) effects.records.push_back(put_view(view));
+  return {};
+}
+
+Result<Effects> preview_views(const Proposal& proposal) {
+  if (proposal.state.feature_level < views::kViewLevel)
+    return Error{ErrorCode::kUnavailable, "views need feature level 9",
+                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+  if (proposal.after.list(kViewKind.name).size() > kViewsMax)
+    return Error{ErrorCode::kConflict, fmt::format("there can be at most {} views", kViewsMax),
+                 "combine views that have the same filter"};
+  Effects effects;
+  for (const metadata::RecordPtr& record : proposal.after.list(kViewKind.name)) {
+    const ViewDefinition definition = TRY(stored_view_definition(*record));
+    TRY(put_view_state(proposal, definition, effects));
+  }
+  for (const metadata::RecordPtr& record : proposal.state.records.list(metadata::kViewStateKind)) {
+    if (proposal.after.find(kViewKind.name, record->name) != nullptr) continue;
+    std::uint64_t rows = 0;
+    if (const auto view = metadata::decode_view(*record))
+      for (const metadata::ViewPart& part : view->current.parts) rows += part.rows;
+    effects.notes.push_back(fmt::format(
+        "view '{}' loses its {} stored rows; only those whose events remain can be rebuilt",
+        record->name, rows));
+    effects.records.push_back({.action = metadata::RecordChange::Action::kDelete,
+                               .record = {.kind = record->kind, .name = record->name}});
+  }
+  return effects;
+}
+
+}  // namespace
+
+const Kind kViewKind = {.name = "view", .check = check_view, .preview = preview_views};
+
+Result<ViewDefinition> read_view_definition(const Node& document) {
+  TRY(document.allow_keys(
+      {"view", "query", "retention", "max_groups", "paused", "shared", "drop_history"}));
+  const Node* const name = document.find("view");
+  const Node* const query = document.find("query");
+  if (name == nullptr || query == nullptr) return document.error("a view needs a name and a query");
+  ViewDefinition view;
+  view.name = TRY(name->scalar());
+  view.query = TRY(query->scalar());
+  if (view.name.empty() || view.name.size() > kViewNameBytesMax || view.name[0] < 'a' ||
+      view.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos)
+    return name->error("a view's name has up to 64 lowercase letters, digits and underscores",
+                       "start it with mv_, as in mv_errors");
+  if (view.name == "main") return name->error("'main' is the default index", "name it mv_main");
+  if (view.query.size() > kViewQueryBytesMax) return query->error("the query is longer than 8 KB");
+  if (const Node* const period = document.find("retention")) {
+    view.retention = TRY(period->scalar());
+    if (const auto parsed = view_retention_ns(view.retention); !parsed)
+      return period->error(parsed.error().message, parsed.error().suggestion);
+  }
+  if (const Node* const groups = document.find("max_groups")) {
+    const char* const end = groups->text.data() + groups->text.size();
+    view.groups_max = 0;
+    if (std::from_chars(groups->text.data(), end, view.groups_max).ptr != end ||
+        view.groups_max == 0 || view.groups_max > kViewGroupsMax)
+      return groups->error(fmt::format("max_groups must be a number from 1 to {}", kViewGroupsMax));
+  }
+  view.is_paused = TRY(read_view_switch(document, "paused"));
+  view.is_shared = TRY(read_view_switch(document, "shared"));
+  view.may_drop_history = TRY(read_view_switch(document, "drop_history"));
+  return view;
+}
+
+Result<ViewChain> resolve_view(const metadata::Records& records, const ViewDefinition& definition) {
+  ViewChain chain{.queries = {definition.query}};
+  while (chain.queries.size() <= kViewDepthMax) {
+    const spl2::Pipeline pipeline = TRY(views::parse_view_query(chain.queries.front()));
+    metadata::RecordPtr parent;
+    for (const spl2::SourceName& source : pipeline.sources)
+      if (auto found = records.find(kViewKind.name, metadata::unqualified_view_name(source.name)))
+        parent = std::move(found);
+    if (parent == nullptr) return chain;
+    if (pipeline.sources.size() > 1)
+      return Error{ErrorCode::kInvalidArgument,
+                   fmt::format("view '{}' can read either indexes or one view", definition.name)};
+    if (chain.source_view.empty()) chain.source_view = parent->name;
+    chain.queries.insert(chain.queries.begin(), TRY(stored_view_definition(*parent)).query);
+  }
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("view '{}' is built on itself, or on more than {} other views",
+                           definition.name, kViewDepthMax - 1)};
+}
+
+}  // namespace lynxdb::catalog

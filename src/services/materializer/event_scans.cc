@@ -1,0 +1,54 @@
+#include "services/materializer/event_scans.h"
+
+#include <utility>
+
+#include "platform/base/runtime.h"
+#include "query/engine/shard.h"
+
+namespace lynxdb::materializer {
+namespace {
+
+Result<> scan_view_events(queries::EventReader& reader, query::QueryOptions options,
+                          const views::Layout& root, const views::EventScan& scan,
+                          const views::TakeGroups& take) {
+  queries::ViewOptions wanted{.wanted_from = scan.window.from,
+                              .hidden = &scan.hidden,
+                              .includes_expired = scan.includes_expired};
+  if (options.timeout) wanted.deadline = base::steady_now() + *options.timeout;
+  const std::shared_ptr<queries::QueryView> events = TRY(reader.view_with(wanted));
+  std::vector<spl2::SourceName> indexes;
+  for (const std::string& index : events->indexes())
+    if (root.reads(index)) indexes.push_back({.name = index, .span = {}});
+  if (indexes.empty()) return {};
+
+  options.newest_first = true;
+  if (scan.range.from_ns != INT64_MIN) options.from_ns = scan.range.from_ns;
+  if (scan.range.to_ns != INT64_MAX) options.to_ns = scan.range.to_ns;
+  query::ScanRequest shard;
+  shard.shard_text = root.shard_text;
+  shard.level = views::kViewLevel;
+  const auto open = [&](const auto& /*names*/, query::ScanRequest request,
+                        query::Execution& execution) {
+    request.window = scan.window;
+    request.level = shard.level;
+    request.shard_text = shard.shard_text;
+    request.query_from_ns = options.from_ns;
+    request.query_to_ns = options.to_ns;
+    return events->open(indexes, request, execution);
+  };
+  Result<> taken;
+  const auto scanned = query::run_shard(shard, options, open, [&](const std::string& groups) {
+    if (taken) taken = take(groups);
+    return taken.has_value();
+  });
+  if (taken && !scanned) return scanned.error();
+  return taken;
+}
+
+}  // namespace
+
+views::ScanEvents event_scans(queries::EventReader& reader, query::QueryOptions options) {
+  return std::bind_front(scan_view_events, std::ref(reader), std::move(options));
+}
+
+}  // namespace lynxdb::materializer

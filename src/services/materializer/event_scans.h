@@ -1,0 +1,13 @@
+// Aggregates events for a view, on the nodes that hold them.
+#pragma once
+
+#include "query/views/view_groups.h"
+#include "services/queries/event_reader.h"
+
+namespace lynxdb::materializer {
+
+// Each scan takes a read view of its own, with no caller's restrictions. `reader`, and what
+// `options` points to, must outlive the result.
+views::ScanEvents event_scans(queries::EventReader& reader, query::QueryOptions options);
+
+}  // namespace lynxdb::materializer

@@ -1,0 +1,171 @@
+#include "services/materializer/maintainer.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "platform/base/random_id.h"
+#include "platform/base/stop_scope.h"
+#include "query/views/view_source.h"
+#include "services/materializer/transitions.h"
+#include "services/materializer/version_update.h"
+#include "storage/backup/restore.h"
+
+namespace lynxdb::materializer {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto kIdlePause = 250ms;
+constexpr auto kLastingFailure = 60s;
+constexpr std::int64_t kSweepSpanMinNs = 1'000'000'000;
+constexpr std::int64_t kSweepSpanMaxNs = 366 * 86'400'000'000'000;
+constexpr std::uint64_t kStepEventsMin = 1000;
+constexpr std::size_t kPartIdDigits = 16;
+constexpr std::size_t kViewErrorBytesMax = 1000;
+
+// In the order of urgency.
+std::vector<metadata::ViewVersion*> versions_to_update(metadata::View& view) {
+  std::vector<metadata::ViewVersion*> all;
+  if (view.masked) all.push_back(&*view.masked);
+  all.push_back(&view.current);
+  if (view.next) all.push_back(&*view.next);
+  return all;
+}
+
+}  // namespace
+
+void Maintainer::start() {
+  thread_.start([this] { return step() ? 1ms : kIdlePause; });
+}
+
+bool Maintainer::step() {
+  const metadata::Records records = parts_.metadata.state()->records;
+  std::erase_if(paces_, [&](const auto& pace) {
+    return records.find(metadata::kViewStateKind, pace.first) == nullptr;
+  });
+  const auto must_stop = [this] { return is_stopping_.load(); };
+  const base::StopScope scope(must_stop);
+  bool has_more = false;
+  for (const metadata::RecordPtr& listed : records.list(metadata::kViewStateKind)) {
+    if (is_stopping_ || (parts_.is_in_charge && !parts_.is_in_charge())) {
+      paces_.clear();
+      return false;
+    }
+    const metadata::StatePtr state = parts_.metadata.state();
+    const metadata::RecordPtr record = state->records.find(listed->kind, listed->name);
+    if (record == nullptr) continue;
+    const Result<metadata::View> view = metadata::decode_view(*record);
+    if (!view) continue;  // Reported among the unreadable records.
+    Pace& pace = paces_[view->name];
+    if (pace.revision != view->revision) pace = {.revision = view->revision};
+    if (pace.failed && parts_.clock.monotonic() - *pace.failed < (view->error.empty() ? 1s : 10s))
+      continue;
+    const Result<bool> advanced = advance(*state, *view, pace);
+    if (!advanced) note_failure(*view, advanced.error(), pace);
+    has_more = has_more || (advanced && *advanced);
+  }
+  return has_more;
+}
+
+Result<bool> Maintainer::advance(const metadata::State& state, const metadata::View& stored,
+                                 Pace& pace) {
+  metadata::View view = stored;
+  std::vector<metadata::RecordChange> changes = TRY(make_transitions(state, view));
+  const auto now = parts_.clock.monotonic();
+  // A version that fails must not hold up the others: the old one still serves.
+  std::optional<Error> failure;
+  if (view == stored) {
+    const bool is_due = !pace.stored || now - *pace.stored >= parts_.store_interval;
+    bool is_behind = false;
+    for (metadata::ViewVersion* version : versions_to_update(view)) {
+      if (version->phase == metadata::ViewPhase::kNew ||
+          (version->phase == metadata::ViewPhase::kReady && !is_due))
+        continue;
+      const metadata::ViewVersion before = *version;
+      const Result<bool> updated = update(state, view, *version, pace);
+      is_behind = is_behind || !updated || *updated;
+      if (updated) continue;
+      *version = before;
+      failure = updated.error();
+    }
+    if (is_due && !is_behind && view != stored) pace.stored = now;
+    if (!failure) view.error.clear();
+  }
+  // Work that was told to stop may have left anything in its results.
+  if (is_stopping_) return false;
+  const bool has_changed = view != stored;
+  if (has_changed) {
+    changes.push_back(put_view(view));
+    const auto after = metadata::change_records(parts_.metadata, std::move(changes));
+    if (!after) {
+      pace.stored.reset();
+      return after.error();
+    }
+    // Someone else may have changed it again already.
+    const auto record = (*after)->records.find(metadata::kViewStateKind, view.name);
+    if (record == nullptr || record->body != put_view(view).record.body) return true;
+    pace.revision = view.revision = record->revision;
+  }
+  if (failure)
+    note_failure(view, *failure, pace);
+  else
+    pace.failed = pace.failing_since = std::nullopt;
+  return has_changed;
+}
+
+Result<bool> Maintainer::update(const metadata::State& state, const metadata::View& view,
+                                metadata::ViewVersion& version, Pace& pace) {
+  const views::LayoutPtr layout = TRY(views::make_layout(version.queries));
+  const std::int64_t now_ns = parts_.now().earliest_ns();
+  const bool expires = now_ns > view.keep_until_ns && !backup::is_expiry_paused(state);
+  base::MemoryBudget memory(parts_.memory_bytes);
+  const auto new_key = [&] {
+    return view_part_key(state.cluster_id, view, base::random_id().substr(0, kPartIdDigits));
+  };
+  VersionUpdate update{
+      .state = state,
+      .view = view,
+      .version = version,
+      .editor = {version.parts,
+                 {*layout, view.groups_max, memory},
+                 parts_.segments,
+                 parts_.objects,
+                 new_key,
+                 parts_.sizes},
+      .events = parts_.events,
+      .retained_from_ns = expires ? views::retained_from_ns(view, *layout, now_ns) : INT64_MIN};
+  bool is_behind = false;
+  if (version.phase == metadata::ViewPhase::kReady) {
+    is_behind = TRY(update.add_flushed(pace.events_max));
+    if (is_behind) pace.events_max = std::min(pace.events_max * 5 / 4, Pace().events_max);
+    TRY(update.expire());
+  } else if (TRY(update.sweep(pace.sweep_span_ns))) {
+    pace.sweep_span_ns = std::min(2 * pace.sweep_span_ns, kSweepSpanMaxNs);
+  }
+  TRY(update.editor.compact());
+  return is_behind;
+}
+
+void Maintainer::note_failure(metadata::View view, const Error& error, Pace& pace) {
+  if (is_stopping_) return;
+  pace.failed = parts_.clock.monotonic();
+  if (!pace.failing_since) pace.failing_since = pace.failed;
+  if (error.code == ErrorCode::kOutOfBudget || error.code == ErrorCode::kTimeout) {
+    pace.sweep_span_ns = std::max(pace.sweep_span_ns / 4, kSweepSpanMinNs);
+    pace.events_max = std::max(pace.events_max / 4, kStepEventsMin);
+  }
+  if (!view.error.empty() || (error.code != ErrorCode::kInvalidArgument &&
+                              *pace.failed - *pace.failing_since < kLastingFailure))
+    return;
+  view.error = error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion);
+  view.error.resize(std::min(view.error.size(), kViewErrorBytesMax));
+  const auto after = metadata::change_records(parts_.metadata, {put_view(view)});
+  if (!after) return;
+  pace.revision = (*after)->records.revision(metadata::kViewStateKind);
+  parts_.log(base::Severity::kError,
+             fmt::format("view '{}' is failing: {}", view.name, view.error));
+}
+
+}  // namespace lynxdb::materializer

@@ -1,0 +1,120 @@
+#include "services/materializer/transitions.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "consensus/metadata/safety_records.h"
+#include "query/views/layout.h"
+#include "services/deletes/eraser.h"
+
+namespace lynxdb::materializer {
+namespace {
+
+using metadata::ViewPhase;
+using metadata::ViewVersion;
+using HidingDeletes = std::map<std::string, metadata::Delete>;
+
+bool can_be_undone(const metadata::Delete& entry) {
+  return entry.phase == metadata::DeletePhase::kHidden;
+}
+
+void begin_from_events(const metadata::State& state, const HidingDeletes& hiding,
+                       ViewVersion& version) {
+  version.phase = ViewPhase::kBackfilling;
+  version.checkpoint = deletes::flushed_offsets(state);
+  for (const auto& [id, entry] : hiding)
+    if (!can_be_undone(entry)) version.applied.insert(id);
+}
+
+// Waits for a correction, during which the donor's buckets disagree on which deletes they reflect.
+void begin_from_history(const ViewVersion& donor, const HidingDeletes& hiding,
+                        ViewVersion& version) {
+  if (donor.phase == ViewPhase::kNew || donor.phase == ViewPhase::kCorrecting) return;
+  version.phase = ViewPhase::kBackfilling;
+  version.checkpoint = donor.checkpoint;
+  for (const auto& [id, entry] : hiding)
+    if (!can_be_undone(entry) && donor.applied.contains(id)) version.applied.insert(id);
+  version.uncorrected = donor.uncorrected;
+  version.history_queries = donor.queries;
+  version.history = donor.parts;
+}
+
+// Discards it after an undo, and makes it current once nothing that it hides can come back.
+void settle_masked(const HidingDeletes& hiding, metadata::View& view) {
+  std::set<std::string> own = view.masked->applied;
+  own.insert(view.masked->correcting.begin(), view.masked->correcting.end());
+  for (const std::string& id : view.current.applied) own.erase(id);
+  const auto is_hiding = [&](const std::string& id) { return hiding.contains(id); };
+  const auto is_final = [&](const std::string& id) { return !can_be_undone(hiding.at(id)); };
+  if (own.empty() || !std::ranges::all_of(own, is_hiding))
+    view.masked.reset();
+  else if (view.masked->phase == ViewPhase::kReady && std::ranges::all_of(own, is_final) &&
+           std::ranges::includes(view.masked->applied, view.current.applied))
+    view.current = *std::exchange(view.masked, std::nullopt);
+}
+
+Result<> begin_correction(const HidingDeletes& hiding, bool hides_all, ViewVersion& version) {
+  std::erase_if(version.applied, [&](const std::string& id) { return !hiding.contains(id); });
+  if (version.phase == ViewPhase::kNew || version.applied.size() == hiding.size()) return {};
+  const views::LayoutPtr layout = TRY(views::make_layout(version.queries));
+  for (const auto& [id, entry] : hiding) {
+    if (!layout->reads(entry.filter.index)) version.applied.insert(id);
+    if (version.phase == ViewPhase::kReady && !version.applied.contains(id) &&
+        (hides_all || !can_be_undone(entry)))
+      version.correcting.insert(id);
+  }
+  if (version.phase != ViewPhase::kReady || version.correcting.empty()) return {};
+  version.phase = ViewPhase::kCorrecting;
+  version.cursor_ns = INT64_MIN;
+  return {};
+}
+
+}  // namespace
+
+Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::State& state,
+                                                             metadata::View& view) {
+  TRY(metadata::check_hiding_records(state));
+  HidingDeletes hiding;
+  for (const metadata::Delete& entry : metadata::pending_deletes(state))
+    if (entry.hides_events()) hiding.emplace(entry.id, entry);
+
+  std::vector<metadata::RecordChange> conditions;
+  if (view.current.phase == ViewPhase::kNew) {
+    if (const auto record = state.records.find(metadata::kViewStateKind, view.source_view)) {
+      const metadata::View parent = TRY(metadata::decode_view(*record));
+      if (!parent.next && parent.current.phase == ViewPhase::kReady)
+        begin_from_history(parent.current, hiding, view.current);
+      // Its parts may be deleted once it has replaced them.
+      conditions.push_back({.action = metadata::RecordChange::Action::kCheck,
+                            .record = {.kind = record->kind, .name = record->name},
+                            .expected = record->revision});
+    } else {
+      begin_from_events(state, hiding, view.current);
+    }
+  }
+  if (view.next && view.next->phase == ViewPhase::kNew && view.current.history.empty())
+    begin_from_history(view.current, hiding, *view.next);
+  if (view.next) TRY(begin_correction(hiding, false, *view.next));
+  if (view.next && view.next->phase == ViewPhase::kReady) {
+    view.current = *std::exchange(view.next, std::nullopt);
+    view.masked.reset();
+  }
+  if (view.masked) settle_masked(hiding, view);
+  TRY(begin_correction(hiding, false, view.current));
+  if (!view.masked && view.current.phase == ViewPhase::kReady &&
+      view.current.applied.size() < hiding.size())
+    view.masked = view.current;
+  if (view.masked) TRY(begin_correction(hiding, true, *view.masked));
+  return conditions;
+}
+
+std::vector<metadata::DeleteFilter> filters_of(const metadata::State& state,
+                                               const std::set<std::string>& ids) {
+  std::vector<metadata::DeleteFilter> filters;
+  for (const metadata::Delete& entry : metadata::pending_deletes(state))
+    if (entry.hides_events() && ids.contains(entry.id)) filters.push_back(entry.filter);
+  return filters;
+}
+
+}  // namespace lynxdb::materializer

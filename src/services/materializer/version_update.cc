@@ -1,0 +1,191 @@
+#include "services/materializer/version_update.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "query/views/key_filter.h"
+#include "query/views/matching.h"
+#include "query/views/projection.h"
+#include "services/deletes/eraser.h"
+#include "services/materializer/transitions.h"
+
+namespace lynxdb::materializer {
+namespace {
+
+using views::Rows;
+using views::TimeRange;
+
+constexpr std::uint64_t kSmallSliceEvents = 5'000'000;
+constexpr std::size_t kSmallSliceBytes = std::size_t{8} << 20U;
+constexpr std::int64_t kExpiredKeptNs = 86'400'000'000'000;
+
+// Those whose events are partly gone: expired, evicted by a size limit, or in a dropped index.
+std::set<std::int64_t> incomplete_buckets(const Rows& stored, const Rows& recounted) {
+  std::set<std::int64_t> buckets;
+  auto remaining = views::events_by_bucket(recounted);
+  for (const auto& [ns, events] : views::events_by_bucket(stored))
+    if (remaining[ns] < events) buckets.insert(ns);
+  return buckets;
+}
+
+}  // namespace
+
+std::optional<std::int64_t> VersionUpdate::next_data_ns(TimeRange range) const {
+  std::optional<std::int64_t> found;
+  const auto note = [&](std::int64_t first_ns, std::int64_t last_ns) {
+    if (range.from_ns < range.to_ns && range.overlaps(first_ns, last_ns))
+      found = std::min(found.value_or(INT64_MAX), std::max(first_ns, range.from_ns));
+  };
+  const bool is_backfill = version.phase == metadata::ViewPhase::kBackfilling;
+  for (const metadata::ViewPart& part : is_backfill ? version.history : version.parts)
+    note(part.first_bucket_ns, part.last_bucket_ns);
+  for (const auto& [name, index] : state.segments.indexes())
+    if (is_backfill && layout().reads(name))
+      for (const auto& [key, segment] : index.by_end)
+        note(segment->time_min_ns, segment->time_max_ns);
+  return found;
+}
+
+Result<bool> VersionUpdate::sweep(std::int64_t span_ns) {
+  const views::Buckets& buckets = layout().buckets;
+  const bool is_backfill = version.phase == metadata::ViewPhase::kBackfilling;
+  TimeRange range = is_backfill ? TimeRange{retained_from_ns} : TimeRange{INT64_MAX, INT64_MIN};
+  for (const metadata::DeleteFilter& filter : filters_of(state, version.correcting))
+    range = {std::min(range.from_ns, buckets.floor(filter.from_ns)),
+             std::max(range.to_ns, buckets.ceil(filter.to_ns))};
+  range.from_ns = std::max(range.from_ns, version.cursor_ns);
+  Rows rows;
+  if (const auto first_ns = next_data_ns(range)) {
+    const std::int64_t from_ns = buckets.floor(*first_ns);
+    const std::int64_t to_ns =
+        std::min(buckets.ceil(std::min(from_ns, INT64_MAX - span_ns) + span_ns), range.to_ns);
+    rows = TRY(is_backfill ? backfill({from_ns, to_ns}) : correct({from_ns, to_ns}));
+    range.from_ns = version.cursor_ns = to_ns;
+  }
+  if (!next_data_ns(range)) {
+    version.phase = metadata::ViewPhase::kReady;
+    version.applied.merge(std::exchange(version.correcting, {}));
+    version.history_queries.clear();
+    version.history.clear();
+  }
+  return views::total_events(rows) < kSmallSliceEvents && rows.memory_bytes() < kSmallSliceBytes;
+}
+
+Result<Rows> VersionUpdate::backfill(TimeRange slice) {
+  const views::EventScan scan{{{}, version.checkpoint}, slice, filters_of(state, version.applied)};
+  Rows rows = TRY(views::aggregate_events(editor.grouping, events, scan));
+  // In this order: events that were complete in the later scan were so in the earlier one.
+  if (!version.history.empty()) rows = TRY(with_history(scan, rows));
+  TRY(editor.add(rows));
+  return rows;
+}
+
+Result<Rows> VersionUpdate::with_history(const views::EventScan& scan, const Rows& rows) const {
+  const views::LayoutPtr donor = TRY(views::make_layout(version.history_queries));
+  const bool is_parent =
+      &version == &view.current && version.history_queries.size() + 1 == version.queries.size();
+  const bool inherits = is_parent || views::can_inherit(*donor, layout());
+  if (!inherits && view.may_drop_history) return rows;
+
+  const views::Grouping grouping{*donor, view.groups_max, editor.grouping.memory};
+  views::EventScan recount = scan;
+  recount.range = {donor->buckets.floor(scan.range.from_ns), donor->buckets.ceil(scan.range.to_ns)};
+  const views::PartEditor history{version.history, grouping, editor.segments, editor.objects, {}};
+  const Rows stored = TRY(history.read(recount.range));
+  if (stored.rows() == 0) return rows;
+  const Rows recounted = TRY(views::aggregate_events(grouping, events, recount));
+  std::set<std::int64_t> inherited;
+  for (const std::int64_t ns : incomplete_buckets(stored, recounted))
+    inherited.insert(layout().buckets.floor(ns));
+  if (inherited.empty()) return rows;
+  if (!is_parent && !view.may_drop_history && !views::keeps_history(*donor, layout()))
+    return views::history_would_be_lost(view.name);
+
+  const auto is_inherited = [&](std::int64_t ns) {
+    return inherited.contains(layout().buckets.floor(ns));
+  };
+  const views::Projection projection =
+      TRY(is_parent ? views::Projection::from_parent(layout())
+                    : views::Projection::from_version(*donor, layout()));
+  views::ViewGroups groups(editor.grouping);
+  const Rows projected = TRY(projection.apply(views::filter_buckets(stored, is_inherited)));
+  TRY(groups.add(projected));
+  return views::interleave({views::filter_buckets(rows, std::not_fn(is_inherited)), groups.rows()});
+}
+
+Result<Rows> VersionUpdate::correct(TimeRange slice) {
+  const Rows stored = TRY(editor.read(slice));
+  if (stored.rows() == 0) return stored;
+  const views::EventScan before{
+      {{}, version.checkpoint}, slice, filters_of(state, version.applied)};
+  views::EventScan after = before;
+  std::ranges::move(filters_of(state, version.correcting), std::back_inserter(after.hidden));
+  const Rows corrected = TRY(views::aggregate_events(editor.grouping, events, after));
+  const auto counts = views::events_by_bucket(stored);
+  // As in backfill(), the scan that proves completeness comes second.
+  const Rows recounted = TRY(views::aggregate_events(editor.grouping, events, before));
+  const std::set<std::int64_t> incomplete = incomplete_buckets(stored, recounted);
+  const auto is_incomplete = [&](std::int64_t ns) { return incomplete.contains(ns); };
+  Rows older = views::filter_buckets(stored, is_incomplete);
+  for (const metadata::Delete& entry : metadata::pending_deletes(state))
+    if (version.correcting.contains(entry.id)) older = TRY(correct_by_keys(entry, older));
+  const Rows rows =
+      views::interleave({views::filter_buckets(corrected, std::not_fn(is_incomplete)), older});
+  if (views::events_by_bucket(rows) != counts ||
+      views::total_events(corrected) != views::total_events(recounted))
+    TRY(editor.add(rows, slice));
+  return stored;
+}
+
+Result<Rows> VersionUpdate::correct_by_keys(const metadata::Delete& entry, Rows rows) {
+  const auto filter = TRY(views::KeyFilter::make(layout(), entry.filter));
+  if (filter) rows = TRY(filter->apply(rows));
+  const auto overflowed = views::events_by_bucket(views::overflow_rows(rows));
+  const Rows left = views::filter_buckets(
+      views::rows_in(rows, {layout().buckets.floor(entry.filter.from_ns), entry.filter.to_ns}),
+      [&](std::int64_t ns) {
+        return !filter || !filter->buckets().has(ns) || overflowed.contains(ns);
+      });
+  if (left.rows() == 0) return rows;
+  auto& ranges = version.uncorrected;
+  std::erase_if(ranges, [&](const metadata::UncorrectedRange& range) {
+    return !metadata::find_delete(state, range.delete_id);
+  });
+  auto range = std::ranges::find(ranges, entry.id, &metadata::UncorrectedRange::delete_id);
+  if (range == ranges.end())
+    range = ranges.insert(range, {entry.id, views::bucket_times(left).back()});
+  range->to_ns = layout().buckets.next(views::bucket_times(left).front());
+  return rows;
+}
+
+Result<bool> VersionUpdate::add_flushed(std::uint64_t events_max) {
+  query::LogWindow window{version.checkpoint,
+                          view.readable_end(version, deletes::flushed_offsets(state))};
+  window.from.resize(window.to.size());
+  std::uint64_t waiting = 0;
+  for (std::size_t i = 0; i < window.to.size(); ++i) waiting += window.to[i] - window.from[i];
+  const std::uint64_t steps = (waiting / events_max) + 1;
+  for (std::size_t i = 0; i < window.to.size(); ++i)
+    window.to[i] = window.from[i] + ((window.to[i] - window.from[i] + steps - 1) / steps);
+  const views::EventScan scan{.window = window,
+                              .range = {retained_from_ns},
+                              .hidden = filters_of(state, version.applied),
+                              .includes_expired = true};
+  const Rows rows = TRY(views::aggregate_events(editor.grouping, events, scan));
+  TRY(editor.add(rows));
+  version.checkpoint = std::move(window.to);
+  return steps > 1;
+}
+
+// Reads leave expired buckets out, so the oldest part is rewritten only about once a day.
+Result<> VersionUpdate::expire() {
+  if (version.parts.empty() || retained_from_ns < INT64_MIN + kExpiredKeptNs) return {};
+  const metadata::ViewPart& oldest = version.parts.front();
+  if (oldest.last_bucket_ns >= retained_from_ns &&
+      oldest.first_bucket_ns >= retained_from_ns - kExpiredKeptNs)
+    return {};
+  return editor.add({}, TimeRange{.to_ns = retained_from_ns});
+}
+
+}  // namespace lynxdb::materializer

@@ -1,0 +1,37 @@
+// The steps that change the stored rows of one version of a view. Each uploads new parts and edits
+// the version, which the caller then commits or, after an error, discards.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "query/views/parts.h"
+
+namespace lynxdb::materializer {
+
+struct VersionUpdate {
+  const metadata::State& state;
+  const metadata::View& view;
+  metadata::ViewVersion& version;
+  views::PartEditor editor;  // Of the version's parts.
+  const views::ScanEvents& events;
+  std::int64_t retained_from_ns;
+
+  // Backfills or corrects the next `span_ns` of buckets, at least one. True if that was so little
+  // work that the next span can be longer.
+  Result<bool> sweep(std::int64_t span_ns);
+  // Adds flushed events beyond the checkpoint, up to about `events_max`. True if more are left.
+  Result<bool> add_flushed(std::uint64_t events_max);
+  Result<> expire();
+
+ private:
+  const views::Layout& layout() const { return editor.grouping.layout; }
+  // Where the next slice begins. Nothing at the end of the sweep.
+  std::optional<std::int64_t> next_data_ns(views::TimeRange range) const;
+  Result<views::Rows> backfill(views::TimeRange slice);
+  Result<views::Rows> with_history(const views::EventScan& scan, const views::Rows& rows) const;
+  Result<views::Rows> correct(views::TimeRange slice);
+  Result<views::Rows> correct_by_keys(const metadata::Delete& entry, views::Rows rows);
+};
+
+}  // namespace lynxdb::materializer
