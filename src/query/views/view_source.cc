@@ -20,6 +20,18 @@ namespace {
 
 using metadata::ViewPhase;
 
+// An undo takes effect at once, before the maintainer discards the masked version.
+const metadata::ViewVersion& version_to_read(const ViewRead& read) {
+  const metadata::View& view = read.view;
+  if (!view.masked) return view.current;
+  for (const auto* ids : {&view.masked->applied, &view.masked->correcting})
+    for (const std::string& id : *ids)
+      if (const auto entry = metadata::find_delete(read.state, id);
+          entry && entry->is_undone && !view.current.applied.contains(id))
+        return view.current;
+  return *view.masked;
+}
+
 class ViewSource final : public query::Source {
  public:
   ViewSource(const ViewRead& read, const query::ScanRequest& request, query::Execution& execution)
@@ -34,7 +46,7 @@ class ViewSource final : public query::Source {
   }
 
   Result<> open(const ViewRead& read) {
-    const metadata::ViewVersion& version = read.view.serving();
+    const metadata::ViewVersion& version = version_to_read(read);
     const Grouping grouping{*layout_, read.view.groups_max, execution_.memory};
     TRY(add_key_filters(read));
     recent_ = TRY(read_unstored(read, grouping));
@@ -108,7 +120,7 @@ class ViewSource final : public query::Source {
   }
 
   Result<> add_key_filters(const ViewRead& read) {
-    const metadata::ViewVersion& version = read.view.serving();
+    const metadata::ViewVersion& version = version_to_read(read);
     for (const metadata::Delete& entry : metadata::pending_deletes(read.state)) {
       if (!entry.hides_events() || version.applied.contains(entry.id) ||
           !layout_->reads(entry.filter.index))
@@ -124,7 +136,7 @@ class ViewSource final : public query::Source {
   }
 
   Result<Rows> read_unstored(const ViewRead& read, const Grouping& grouping) const {
-    const metadata::ViewVersion& version = read.view.serving();
+    const metadata::ViewVersion& version = version_to_read(read);
     EventScan scan{.window = {version.checkpoint, read.view.readable_end(version, read.log_end)},
                    .range = range_,
                    .hidden = metadata::hiding_filters(read.state),

@@ -1,0 +1,246 @@
+#include "services/materializer/maintainer.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <random>
+
+#include "query/execution/spill.h"
+#include "query/scan/store_parts.h"
+#include "query/scan/store_source.h"
+#include "query/views/view_source.h"
+#include "services/deletes/testing.h"
+#include "services/materializer/event_scans.h"
+
+namespace lynxdb::materializer {
+namespace {
+
+using namespace std::chrono_literals;
+using deletes::testing::kNow;
+using deletes::testing::kSecond;
+using Counts = std::map<std::pair<std::int64_t, std::string>, std::int64_t>;  // By hour and id.
+
+constexpr std::int64_t kHour = 3600 * kSecond;
+constexpr std::int64_t kFirstHour = ((kNow / kHour) - 100) * kHour;
+
+struct StoredEvents : queries::QueryView {
+  StoredEvents(storage::ReadView its_view, scan::SegmentOpener& its_opener)
+      : view(std::move(its_view)), opener(its_opener) {}
+
+  Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
+                                const query::ScanRequest& request,
+                                query::Execution& execution) override {
+    return scan::open_store_source(view, opener, names, request, execution, scanned);
+  }
+  const event::ScanCounters& counters() const override { return scanned; }
+  std::vector<std::string> indexes() const override { return scan::known_indexes(view); }
+  query::LogPosition log_end() const override { return scan::log_end(view); }
+  std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& /*names*/,
+                                           const query::ScanRequest& /*request*/) const override {
+    return {};
+  }
+
+  storage::ReadView view;
+  scan::SegmentOpener& opener;
+  event::ScanCounters scanned;
+};
+
+struct Maintaining : ::testing::Test, queries::EventReader {
+  Maintaining() {
+    node.commit(metadata::put_view({.name = "v",
+                                    .groups_max = 100,
+                                    .current = {.queries = {"| timechart span=1h count by id"}}}));
+  }
+
+  Result<std::shared_ptr<queries::QueryView>> view() override { return view_with({}); }
+  Result<std::shared_ptr<queries::QueryView>> view_with(const queries::ViewOptions& how) override {
+    if (before_scan) TRY(before_scan());
+    storage::ReadView events = node.store->read_view();
+    if (how.hidden != nullptr) events.hide(*how.hidden);
+    return std::shared_ptr<queries::QueryView>(
+        std::make_shared<StoredEvents>(events, *node.segments));
+  }
+
+  Maintainer::Parts parts() {
+    return {.metadata = *node.metadata,
+            .objects = *node.objects,
+            .segments = *node.segments,
+            .clock = node.clock,
+            .now = [this] { return retention::trust(node.clock.wall_ns()); },
+            .events = event_scans(*this, {}),
+            .log = [](base::Severity, std::string_view) {},
+            .sizes = {2000, 500},
+            .store_interval = 0ms};
+  }
+  void settle() {
+    for (int steps = 0; maintainer.step(); ++steps) ASSERT_LT(steps, 100);
+  }
+  metadata::View stored() { return stored_views(node.metadata->state()->records)->front(); }
+  void change(const std::function<void(metadata::View&)>& edit) {
+    metadata::View changed = stored();
+    edit(changed);
+    node.commit(put_view(changed));
+  }
+  void add(std::int64_t hour, const std::string& id) {
+    node.append({id}, kFirstHour + (hour * kHour));
+    ++model[{hour, id}];
+  }
+  void store_all() {
+    node.store->flush_now().value();
+    settle();
+  }
+  void lose_all_events() {
+    metadata::DropSegments drop;
+    const metadata::StatePtr state = node.metadata->state();
+    for (const auto& [id, segment] : state->segments) drop.removed.push_back(id);
+    node.metadata->propose(drop).value();
+  }
+
+  Counts read() {
+    const storage::ReadView events = node.store->read_view();
+    const metadata::View current = stored();
+    query::SpillSpace spill("", 0);
+    query::Execution execution(std::size_t{1} << 30U, spill);
+    const auto source = views::open_view_source(
+        {events.state(), current, views::make_layout(current.serving().queries).value(),
+         scan::log_end(events), node.clock.wall_ns(), *node.segments, event_scans(*this, {})},
+        {}, execution);
+    Counts counts;
+    std::int64_t previous = INT64_MAX;
+    while (const auto rows = source.value()->next().value()) {
+      for (std::size_t row = 0; row < rows->rows(); ++row) {
+        const std::int64_t hour = (views::bucket_times(*rows)[row] - kFirstHour) / kHour;
+        EXPECT_LE(hour, std::exchange(previous, hour));
+        const std::string id((*rows->find("id"))->view(row).as_string());
+        EXPECT_TRUE(counts.insert({{hour, id}, (*rows->find("count"))->view(row).as_int()}).second);
+      }
+    }
+    return counts;
+  }
+
+  deletes::testing::ErasingNode node;
+  std::function<Result<>()> before_scan;
+  Maintainer maintainer{parts()};
+  Counts model;
+};
+
+TEST_F(Maintaining, CountsLateEventsOnceAcrossManyParts) {
+  std::mt19937 random(71);
+  for (unsigned round = 1; round <= 40; ++round) {
+    for (int i = 0; i < 6; ++i)
+      add(static_cast<std::int64_t>(i < 4 ? round : random() % round),
+          "k" + std::to_string(random() % 5));
+    if (random() % 2 == 0) node.store->flush_now().value();
+    if (round == 25) change([](auto& v) { v.rebuild(v.current.queries, 0); });
+    if (round > 10) maintainer.step();
+    ASSERT_EQ(read(), model) << round;
+  }
+  store_all();
+  lose_all_events();
+  EXPECT_EQ(read(), model);
+  EXPECT_EQ(stored().current.number, 2U);
+  EXPECT_GT(stored().current.parts.size(), 3U);
+}
+
+TEST_F(Maintaining, TwoMaintainersCountNothingTwice) {
+  settle();
+  add(1, "a");
+  bool has_raced = false;
+  before_scan = [&] {
+    if (!std::exchange(has_raced, true)) Maintainer(parts()).step();
+    return Result<>();
+  };
+  store_all();
+  EXPECT_TRUE(has_raced);
+  EXPECT_EQ(read(), model);
+}
+
+TEST_F(Maintaining, ALastingFailureIsRecordedAndReleasesExpiry) {
+  settle();
+  add(1, "a");
+  before_scan = [] { return Result<>(Error{ErrorCode::kIo, "bad disk"}); };
+  store_all();
+  const metadata::SegmentEntry segment = *node.metadata->state()->segments.begin()->second;
+  EXPECT_TRUE(is_awaited({stored()}, segment));
+  node.pass(61s);
+  settle();
+  EXPECT_EQ(stored().error, "bad disk");
+  EXPECT_FALSE(is_awaited({stored()}, segment));
+  before_scan = nullptr;
+  node.pass(11s);
+  settle();
+  EXPECT_EQ(stored().error, "");
+  EXPECT_EQ(stored().current.parts.size(), 1U);
+}
+
+TEST_F(Maintaining, AnErasureWaitsForTheViewAndLeavesNoCopy) {
+  add(1, "hunter2");
+  add(1, "a");
+  store_all();
+  lose_all_events();
+  EXPECT_THAT(node.files_with(), ::testing::Contains(::testing::EndsWith(".lxv")));
+  add(2, "hunter2");
+  store_all();
+  node.request_delete(node.filter_for("id=hunter2"));
+  const Counts left{{{1, "a"}, 1}};
+  EXPECT_EQ(read(), left);
+  EXPECT_FALSE(node.run_until(metadata::DeletePhase::kPurging));
+  settle();
+  EXPECT_TRUE(node.run_until(metadata::DeletePhase::kDone));
+  EXPECT_EQ(read(), left);
+  EXPECT_THAT(node.files_with(), ::testing::IsEmpty());
+  EXPECT_TRUE(stored().current.uncorrected.empty());
+}
+
+TEST_F(Maintaining, AnUndoRestoresOnlyItsOwnEventsEvenIfTheyAreGone) {
+  for (const char* id : {"aa", "bb", "cc"}) add(1, id);
+  store_all();
+  node.request_delete(node.filter_for("aa"), 1h, "undone");
+  node.request_delete(node.filter_for("bb"));
+  node.step();
+  settle();
+  EXPECT_TRUE(node.run_until(metadata::DeletePhase::kDone));
+  EXPECT_EQ(read(), (Counts{{{1, "cc"}, 1}}));
+  lose_all_events();
+  metadata::Delete entry = node.entry("undone");
+  entry.is_undone = true;
+  entry.forget_filter();
+  node.commit(put_delete(entry));
+  model.erase({1, "bb"});
+  EXPECT_EQ(read(), model);
+  settle();
+  EXPECT_EQ(read(), model);
+}
+
+TEST_F(Maintaining, TheOldVersionServesUntilTheLossOfHistoryIsAccepted) {
+  add(1, "a");
+  store_all();
+  lose_all_events();
+  change([](auto& v) { v.rebuild({"id=b | timechart span=1h count by id"}, 0); });
+  add(2, "b");
+  store_all();
+  EXPECT_THAT(stored().error, ::testing::HasSubstr("would lose history"));
+  EXPECT_EQ(read(), model);
+  change([](auto& v) { v.may_drop_history = true; });
+  settle();
+  EXPECT_EQ(read(), (Counts{{{2, "b"}, 1}}));
+}
+
+TEST_F(Maintaining, ExpiredBucketsAreHiddenAtOnceAndDeletedAfterTheGracePeriod) {
+  add(1, "a");
+  add(99, "a");
+  store_all();
+  change([](auto& v) {
+    v.retention_ns = 10 * kHour;
+    v.keep_until_ns = kNow + kHour;
+  });
+  settle();
+  EXPECT_EQ(read(), (Counts{{{99, "a"}, 1}}));
+  EXPECT_EQ(stored().current.parts.front().first_bucket_ns, kFirstHour + kHour);
+  node.pass(2h);
+  settle();
+  EXPECT_EQ(stored().current.parts.front().first_bucket_ns, kFirstHour + (99 * kHour));
+}
+
+}  // namespace
+}  // namespace lynxdb::materializer

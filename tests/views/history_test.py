@@ -1,0 +1,100 @@
+"""A view keeps what its events no longer show: through a new query, a delete, a pause and a restore."""
+
+import json
+import shutil
+import statistics
+from collections import Counter
+from pathlib import Path
+
+from view_support import DAY_S, await_stored, await_true, define, flush, hints, ingest, lynxdb, run, try_define
+from deployment import Deployment
+
+OLD = [{"at": i * 70, "user": f"u{i % 3}", "ms": i * i % 97} for i in range(100)]
+NEW = [{"at": DAY_S + i * 70, "user": f"u{i % 4}", "ms": i} for i in range(40)]
+QUERY = 'FROM web | stats count, median(ms) by user, time_bucket(_time, "1h") AS hour'
+
+
+def summary(db, view="mv_web"):
+    return {row["user"]: (row["n"], row["m"])
+            for row in db.query(f"FROM {view} | stats sum(count) AS n, median(ms) AS m by user")}
+
+
+def expected(events):
+    return {user: (count, statistics.median(event["ms"] for event in events if event["user"] == user))
+            for user, count in Counter(event["user"] for event in events).items()}
+
+
+def check_outlives_its_events(db):
+    define(db, "mv_web", QUERY)
+    await_stored(db, "mv_web", 0)
+    ingest(db, "web", OLD)
+    lynxdb(db, "indexes", "drop", "web", "--yes")
+    assert summary(db) == expected(OLD)
+    await_stored(db, "mv_web", 6)
+    await_true("the drop", lambda: all(db.count("FROM web") == 0 for _ in db.nodes))
+    ingest(db, "web", NEW)
+    assert summary(db) == expected(OLD + NEW)
+    define(db, "mv_days", 'FROM mv_web | stats sum(count) AS count, median(ms) by user, time_bucket(hour, "1d")')
+    await_stored(db, "mv_days", 3)
+    assert summary(db, "view.mv_days") == expected(OLD + NEW)
+
+
+def check_new_query_keeps_history(db):
+    status, body = try_define(db, "mv_web", QUERY.replace("FROM web", "FROM web | where ms > 5"))
+    assert status == 400 and b"would lose history" in body, body
+    define(db, "mv_web", QUERY.replace("count", "count, max(ms)"))
+    for view in "mv_web", "mv_days":
+        await_stored(db, view)
+        assert summary(db, view) == expected(OLD + NEW)
+    assert db.query("FROM mv_web | stats max(ms) AS top") == [{"top": 39}]
+
+
+def check_backup_and_restore(db):
+    backups = f"{db.directory}/backups"
+    lynxdb(db, "backup", "create", backups)
+    lynxdb(db, "backup", "verify", backups)
+    with Deployment(db.binary, 1) as copy:
+        node = copy.nodes[0]
+        node.stop()
+        shutil.rmtree(Path(node.directory, "data"))
+        lynxdb(copy, "restore", backups, "--config", f"{node.directory}/config.yaml")
+        copy.start()
+        ingest(copy, "web", OLD[:10])
+        assert summary(copy) == summary(copy, "mv_days") == expected(OLD + NEW + OLD[:10])
+
+
+def check_deletes(db):
+    ids = [db.post("/api/v1/deletes", {"index": "web", "filter": text, "now": True})["data"]["id"]
+           for text in ("user=u1", "ms<10")]
+
+    def receipt(delete):
+        return json.loads(db.request("GET", f"/api/v1/deletes/{delete}")[1])["data"]
+
+    await_true("the erasure", lambda: all(receipt(delete)["status"] == "erased" for delete in ids), 180)
+    left = [event for event in OLD + NEW[10:] if event["user"] != "u1"]
+    assert summary(db) == summary(db, "mv_days") == expected(left)
+    assert ["mv_web" in str(receipt(delete)) for delete in ids] == [False, True]
+
+
+def check_pause_and_overflow(db):
+    query = "FROM ids | timechart span=1d count by id"
+    ingest(db, "ids", [{"at": i, "id": "busy" if i % 2 else f"r{i}"} for i in range(100)])
+    define(db, "mv_ids", query, max_groups=1, paused=True)
+    ingest(db, "ids", [{"at": 5, "id": "busy"}])
+    flush(db)
+    for busy, hint in (50, "is paused"), (51, "(overflow)"):
+        assert {row["id"]: row["count"] for row in db.query("FROM mv_ids")} == {"busy": busy, "(overflow)": 50}
+        assert hint in hints(db, "FROM mv_ids")
+        define(db, "mv_ids", query, max_groups=1)
+
+
+def check_slow_query_hint(db):
+    db.reload({"query.slow_query_threshold_ms": 1})
+    ingest(db, "web", [{"at": i, "user": f"u{i}", "ms": i} for i in range(30_000)])
+    assert "FROM mv_web" in hints(db, "FROM web | search user=u* | timechart span=2h p90(ms) by user")
+    assert "mv_web" not in hints(db, "FROM web | stats avg(ms) by user")
+
+
+if __name__ == "__main__":
+    run([check_outlives_its_events, check_new_query_keeps_history, check_backup_and_restore, check_deletes,
+         check_pause_and_overflow, check_slow_query_hint])
