@@ -84,6 +84,11 @@ def running(db, app):
     return [each for each in listed if f'"{app}' in each["query"]]
 
 
+def await_only_the_idle_tail(db):
+    """A tail gives its slot back some time after its client has closed it."""
+    await_true("the tails to end", lambda: b"\nlynxdb_tail_sessions 1\n" in db.request("GET", "/metrics")[1])
+
+
 def check_setup(db):
     await_roles_possible(db)
     if not db.is_cluster:
@@ -204,11 +209,13 @@ def check_control_frames(db):
 def check_limits(db):
     if db.is_cluster:
         return
+    await_only_the_idle_tail(db)
     tails = [connect(db, '{app="many"}') for _ in range(TAILS_MAX - 1)]  # And the idle one.
     assert refusal(db, '{app="many"}') == 429
     for tail in tails:
         tail.close()
-    await_true("the tails to end", lambda: not running(db, "many"))
+    await_only_the_idle_tail(db)
+    assert not running(db, "many")
     stalled = connect(db, '{app="stalled"}', options={"sockopt": [(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)]})
     for _ in range(8):
         push(db, {"app": "stalled"}, *["." * 50_000] * 20)
