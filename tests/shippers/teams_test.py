@@ -1,5 +1,6 @@
 """Teams own and share things, results stay with those who could compute them, and authors answer for their texts."""
 
+import contextlib
 import http.server
 import json
 import os
@@ -306,7 +307,8 @@ def check_undo_until_an_erasure(db):
     assert ask(db, lead, "GET", "/definitions/macro/who/versions")["versions"] == []
     for path in Path(db.directory).rglob("*"):
         is_metadata = any(word in str(path.relative_to(db.directory)) for word in ("meta", "raft", "manifest"))
-        assert not (is_metadata and path.is_file() and b"hunter2" in path.read_bytes()), path
+        with contextlib.suppress(FileNotFoundError):  # The servers go on replacing files.
+            assert not (is_metadata and path.is_file() and b"hunter2" in path.read_bytes()), path
     save(db, lead, "macro", "who", definition="user=d")
     assert "1" in lynxdb(db, lead, "definitions", "forget", "macro", "who")
     ask(db, lead, "POST", "/definitions/macro/who/undo", status=404)
