@@ -63,6 +63,7 @@ IndexLimit::Names IndexLimit::admit(const event::EventBatch& batch, const IndexO
     }
     if (share) share->take(owner.tenant);
     tenants_[name] = owner.tenant;
+    unstored_[name] = now;
     names_.insert(std::move(name));
   }
   return refused;
@@ -94,6 +95,10 @@ Error IndexLimit::refusal(const std::string& index) {
 void IndexLimit::read_stored() {
   names_.clear();
   for (std::string& name : stored_()) names_.insert(std::move(name));
+  std::erase_if(unstored_, [names = &names_, due = *read_ - stored_within_](const auto& entry) {
+    return names->contains(entry.first) || entry.second <= due;
+  });
+  for (const auto& [name, admitted] : unstored_) names_.insert(name);
   std::erase_if(tenants_,
                 [names = &names_](const auto& entry) { return !names->contains(entry.first); });
 }

@@ -29,9 +29,10 @@ class IndexLimit {
   static constexpr std::size_t kIndexesMax = ingest::kIndexesMax;
 
   // `stored`: names of the indexes that hold events; asked for when the limit seems to be reached,
-  // at most once a second.
-  IndexLimit(std::function<std::vector<std::string>()> stored, const base::Clock& clock)
-      : stored_(std::move(stored)), clock_(clock) {}
+  // at most once a second. It may lack a new index for up to `stored_within`.
+  IndexLimit(std::function<std::vector<std::string>()> stored, const base::Clock& clock,
+             std::chrono::seconds stored_within = {})
+      : stored_(std::move(stored)), clock_(clock), stored_within_(stored_within) {}
 
   using Names = std::set<std::string, std::less<>>;
 
@@ -47,9 +48,12 @@ class IndexLimit {
 
   const std::function<std::vector<std::string>()> stored_;
   const base::Clock& clock_;
+  const std::chrono::seconds stored_within_;
   base::Mutex mutex_;
   Names names_ GUARDED_BY(mutex_);                                 // Perhaps more than are stored.
   std::map<std::string, std::string> tenants_ GUARDED_BY(mutex_);  // By index, where known.
+  // When each index was admitted, until it is found among the stored ones.
+  std::map<std::string, base::Clock::Monotonic> unstored_ GUARDED_BY(mutex_);
   std::optional<base::Clock::Monotonic> read_ GUARDED_BY(mutex_);
 };
 

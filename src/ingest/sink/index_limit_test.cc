@@ -72,6 +72,16 @@ TEST(IndexLimit, OneTenantCannotTakeTheIndexesOfOthersOrOfTheServer) {
     EXPECT_TRUE(limit.admit(events_of(index)).empty());
 }
 
+TEST(IndexLimit, CountsIndexesThatOtherLeadersHaveNotFlushed) {
+  base::ManualClock clock(0);
+  IndexLimit limit([] { return std::vector<std::string>(); }, clock, std::chrono::minutes(10));
+  EXPECT_EQ(create_indexes(limit, "a-", {}), 1000U);
+  clock.advance(std::chrono::minutes(9));
+  EXPECT_EQ(create_indexes(limit, "b-", {}), 0U);
+  clock.advance(std::chrono::minutes(2));
+  EXPECT_EQ(create_indexes(limit, "b-", {}), 1000U);
+}
+
 TEST(IndexLimit, ARestartGivesABoundTenantNoNewShare) {
   std::vector<std::string> stored;
   for (std::size_t i = 0; i < IndexLimit::kIndexesMax; ++i)

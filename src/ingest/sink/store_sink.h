@@ -34,7 +34,9 @@ class StoreSink final : public EventSink {
         append_(std::move(append)),
         makes_batch_ids_(makes_batch_ids),
         cluster_(std::move(cluster)),
-        indexes_([&store] { return scan::known_indexes(store.read_view()); }, base::real_clock()) {}
+        // This node sees the events of other leaders only once they are flushed.
+        indexes_([&store] { return scan::known_indexes(store.read_view()); }, base::real_clock(),
+                 std::chrono::minutes(cluster_ ? 10 : 0)) {}
 
   void append(IngestBatch batch, IngestDone done) override;
   std::chrono::seconds retry_after() const override { return store_.retry_after(); }
