@@ -325,8 +325,9 @@ TEST(StoreMemory, IsFlushedWhileThereIsRoomForWhatComesMeanwhile) {
   node->options.flush.threshold_bytes = 300'000;
   node->options.flush.immutable_max = 2;
   ASSERT_TRUE(node->open());
-  append(*node, request(events({std::string(90'000, 'a')})));
+  // The small one first: the large one starts the flush, which would not wait for a later event.
   append(*node, request(events({"b"})));
+  append(*node, request(events({std::string(90'000, 'a')})));
   const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(20);
   while (!node->store->read_view().tail().empty() && std::chrono::steady_clock::now() < until)
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
