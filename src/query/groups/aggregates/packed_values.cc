@@ -12,8 +12,8 @@ namespace {
 constexpr std::array kPackingScales = {1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6};
 
 bool packs_exactly(double value, double scale) {
-  constexpr double kUnitsMax = 1e15;
-  return std::abs(value * scale) < kUnitsMax && std::round(value * scale) / scale == value;
+  constexpr double kExactUnitsMax = 1e15;
+  return std::abs(value * scale) < kExactUnitsMax && std::round(value * scale) / scale == value;
 }
 
 }  // namespace
