@@ -4744,7 +4744,10 @@ components:
         name: {type: string}
         audience: {type: string}
         from_apply: {type: boolean}
-        type: {type: string, enum: [event, window]}
+        type: {type: string, enum: [event, window, record]}
+        write_to: {type: string, description: The receiver of a recording rule.}
+        queued_ticks: {type: integer, description: Ticks that a recording rule has yet to write.}
+        dropped_ticks: {type: integer, description: Ticks that a recording rule has given up.}
         expr: {type: string}
         dialect: {type: string, enum: [logql], description: Absent if `expr` is SPL2.}
         position: {type: integer, description: "In its group's list, from 0."}

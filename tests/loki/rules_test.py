@@ -77,7 +77,7 @@ def check_file(db):
     Path(db.directory, "rules.yaml").write_text(RULES)
     lynxdb(db, "apply", "rules.yaml", code=2)
     done = lynxdb(db, "apply", "--dialect", "logql", "rules.yaml")
-    assert "rules.yaml:8: rule shop:lines:rate1m: recording rules" in done.stdout + done.stderr, done
+    assert "receiver 'prometheus' is not configured" in done.stdout + done.stderr, done
     alert, = eventually("the alert", lambda: inbox.alerts("Errors", "firing"))
     assert alert["labels"] == {"alertname": "Errors", "pod": "a", "code": "500", "severity": "page", "team": "web"}
     assert (alert["value"], alert["annotations"]["summary"]) == (3, "a had 3.0 of 500"), alert
@@ -99,6 +99,7 @@ def check_file(db):
 
 
 def check_states(db):
+    eventually("the missing target", lambda: "no receiver" in rule(db, "shop:lines:rate1m").get("error", ""))
     group, = prometheus(db, "rules?rule_group[]=shop")["groups"]
     assert (group["file"], group["name"], group["interval"]) == ("rules", "shop", 1), group
     assert [(one["name"], one["type"], one.get("state"), one["health"]) for one in group["rules"]] == [

@@ -20,7 +20,6 @@
 #include "services/alerts/rule_hints.h"
 #include "services/alerts/test_report.h"
 #include "services/catalog/kinds/alerts.h"
-#include "services/catalog/kinds/loki_groups.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -31,8 +30,11 @@ using RuleWarnings = std::set<std::pair<std::string, std::string>>;  // A rule's
 
 RuleWarnings warn_of_rule_mistakes(const Session& session, const DefinitionFiles& loaded) {
   for (const catalog::Definition& definition : loaded.definitions)
-    for (const std::string& text : definition.warnings)
-      if (text.ends_with(catalog::kRecordingRuleWarning)) session.console.print("warning: " + text);
+    if (const auto group = catalog::read_rules(definition.text))
+      for (const alerts::Rule& rule : *group)
+        if (rule.is_recording())
+          session.console.print(
+              fmt::format("warning: rule {}: recording rules are not tested", rule.name));
   RuleWarnings warnings;
   const Result<std::vector<alerts::Rule>> rules = catalog::read_rule_files(loaded.files);
   if (!rules) return warnings;

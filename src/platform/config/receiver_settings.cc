@@ -8,6 +8,7 @@
 
 #include "platform/base/ascii.h"
 #include "platform/base/suggest.h"
+#include "platform/config/prometheus_receiver.h"
 #include "platform/config/receiver_values.h"
 #include "platform/config/setting_keys.h"
 #include "platform/config/values.h"
@@ -19,8 +20,10 @@ constexpr std::size_t kReceiversMax = 100;  // Each has a thread.
 constexpr std::size_t kReceiverNameMax = 64;
 
 // In the order of ReceiverType.
-constexpr std::array<std::string_view, 8> kReceiverTypes = {
-    "webhook", "alertmanager", "email", "slack", "teams", "pagerduty", "discord", "telegram"};
+constexpr std::array<std::string_view, 9> kReceiverTypes = {
+    "webhook",   "alertmanager", "email",    "slack",     "teams",
+    "pagerduty", "discord",      "telegram", "prometheus"};
+static_assert(kReceiverTypes[static_cast<std::size_t>(kPrometheusReceiver)] == "prometheus");
 
 constexpr std::array<std::string_view, 19> kReceiverSettings = {
     "type",       "url",         "url_file",         "urls",      "token",
@@ -126,14 +129,19 @@ class ReceiverReader {
     return {};
   }
 
+  Result<> read_http_login() {
+    receiver_.token = TRY(secret("token", false));
+    TRY(read_login());
+    if (receiver_.token.empty() || receiver_.username.empty()) return {};
+    return invalid("username", "conflicts with token", "keep one of them");
+  }
+
   Result<> read_details() {
+    if (receiver_.type == kPrometheusReceiver) return read_http_login();
     switch (receiver_.type) {
       case ReceiverType::kWebhook:
       case ReceiverType::kAlertmanager:
-        receiver_.token = TRY(secret("token", false));
-        TRY(read_login());
-        if (receiver_.token.empty() || receiver_.username.empty()) return {};
-        return invalid("username", "conflicts with token", "keep one of them");
+        return read_http_login();
       case ReceiverType::kEmail:
         TRY(read_login());
         return read_mail();

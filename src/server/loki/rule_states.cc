@@ -55,7 +55,7 @@ class ListedStates {
           {rule.text("audience"), rule.text("group"), std::string(rule.json("position"))}, rule);
   }
 
-  // Empty for a recording rule, and for one that the evaluator has not read.
+  // Empty for a rule that the evaluator has not read.
   ListedState of(const RulerGroup& group, std::size_t position) const {
     const auto found =
         rules_.find({group.record->audience, group.record->name, std::to_string(position)});
@@ -109,7 +109,9 @@ void write_prometheus_alerts(event::JsonWriter& out, const ListedState& rule) {
   }
 }
 
-void write_rule_health(event::JsonWriter& out, const std::string& error, const std::string& tick) {
+void write_rule_health(event::JsonWriter& out, const ListedState& rule, std::string error) {
+  if (rule.text("state") == "paused") error = "paused: its author's key was revoked";
+  const std::string tick = rule.text("last_evaluation");
   const std::string_view without_error = tick.empty() ? "unknown" : "ok";
   out.member("health", error.empty() ? without_error : "err").member("lastError", error);
   out.member("lastEvaluation", tick.empty() ? kNeverEvaluated : tick).member("evaluationTime", 0);
@@ -126,17 +128,12 @@ void write_alerting_rule(event::JsonWriter& out, const ListedState& rule, bool h
   out.name("alerts").begin_array();
   if (has_alerts) write_prometheus_alerts(out, rule);
   out.end_array();
-  const bool is_paused = rule.text("state") == "paused";
-  write_rule_health(out, is_paused ? "paused: its author's key was revoked" : rule.text("error"),
-                    rule.text("last_evaluation"));
+  write_rule_health(out, rule, rule.text("error"));
 }
 
-void write_recording_rule(event::JsonWriter& out, const catalog::Node& rule) {
-  out.member("type", "recording").name("labels").begin_object();
-  if (const catalog::Node* const labels = rule.find("labels"))
-    for (const catalog::Node& label : labels->children) out.member(label.key, label.text);
-  out.end_object();
-  write_rule_health(out, std::string(catalog::kRecordingRuleWarning), "");
+void write_recording_rule(event::JsonWriter& out, const ListedState& rule) {
+  out.member("type", "recording").name("labels").raw(rule.json("labels"));
+  write_rule_health(out, rule, rule.text(rule.text("error").empty() ? "delivery_error" : "error"));
 }
 
 // Writes nothing if the filter leaves none of its rules.
@@ -154,7 +151,7 @@ void write_prometheus_group(event::JsonWriter& out, const RulerGroup& group,
     list.begin_object().member("name", member_text(rule, kind));
     list.member("query", member_text(rule, "expr"));
     if (kind == "record")
-      write_recording_rule(list, rule);
+      write_recording_rule(list, state);
     else
       write_alerting_rule(list, state, filter.parameters.get("exclude_alerts") != "true");
     list.end_object();

@@ -9,6 +9,7 @@
 #include "platform/base/percent_encoding.h"
 #include "services/alerts/evidence.h"
 #include "services/alerts/logql_rule.h"
+#include "services/alerts/recording.h"
 #include "services/auth/audience.h"
 #include "services/notify/normalize.h"
 
@@ -53,13 +54,13 @@ notify::Kind message_kind(const alerts::Notice& notice) {
   return notice.kind == NoticeKind::kBroken ? notify::Kind::kBroken : notify::Kind::kFiring;
 }
 
+}  // namespace
+
 // Bindings are too long for a label, and not for everyone who sees the alert.
 std::string owner_name(const std::string& audience) {
   const std::string_view team = auth::team_of(audience);
   return team.empty() ? fmt::format("{:08x}", base::crc32c(audience)) : std::string(team);
 }
-
-}  // namespace
 
 notify::Message message_of(const RuleSlot& slot, const alerts::Notice& notice,
                            const std::string& base_url) {
@@ -72,11 +73,11 @@ notify::Message message_of(const RuleSlot& slot, const alerts::Notice& notice,
   if (!slot.audience.empty()) {
     const std::string owner = owner_name(slot.audience);
     message.group += "@" + owner;
-    message.owner_labels = {{"lynxdb_team", owner}, {"lynxdb_group", rule.group}};
+    message.owner_labels = {{alerts::kTeamLabel, owner}, {"lynxdb_group", rule.group}};
   }
   // Or an Alertmanager would take the alerts of two tenants for one.
   if (rule.query.logql != nullptr && rule.query.logql->tenant)
-    message.owner_labels["lynxdb_tenant"] = *rule.query.logql->tenant;
+    message.owner_labels[alerts::kTenantLabel] = *rule.query.logql->tenant;
   std::int64_t from_ns = INT64_MAX;
   std::int64_t to_ns = 0;
   for (const alerts::Alert& alert : notice.alerts) {

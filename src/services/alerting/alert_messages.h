@@ -18,4 +18,7 @@ std::string fingerprint_of(const RuleSlot& slot, const alerts::Alert& alert);
 // The alerts that receivers know to be firing, for those that need reminders.
 notify::Message firing_set_of(const RuleSlot& slot, const std::string& base_url);
 
+// How labels name a restricted audience.
+std::string owner_name(const std::string& audience);
+
 }  // namespace lynxdb::alerting

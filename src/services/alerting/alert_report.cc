@@ -8,6 +8,7 @@
 
 #include "platform/base/units.h"
 #include "services/alerts/evidence.h"
+#include "services/alerts/recording.h"
 #include "services/alerts/test_report.h"
 #include "services/auth/access.h"
 #include "services/auth/audience.h"
@@ -46,6 +47,8 @@ AlertTotals alert_totals(const EvaluatorStatus& status) {
     for (const alerts::Alert& alert : slot->state->alerts)
       ++(alert.fired_ns == 0 ? totals.pending : totals.firing);
     totals.queued += slot->state->outbox.size();
+    // An outage of Prometheus delays no alert.
+    if (slot->rule->is_recording()) continue;
     totals.lag_ns = std::max(totals.lag_ns, rule_lag_ns(status, *slot));
   }
   return totals;
@@ -69,6 +72,10 @@ std::string delivery_error(const EvaluatorStatus& status, const RuleSlot& slot) 
     if (!auth::is_open_to_audience(status.dispatcher.teams_of(receiver), slot.audience))
       return fmt::format("receiver '{}' is restricted to other teams; notify another", receiver);
   if (!slot.state) return {};
+  if (has_recent_drop(*slot.state, status.now_ns))
+    return fmt::format(
+        "samples were dropped recently (ticks lost so far: {}); `lynxdb alerts history` says why",
+        slot.state->dropped_ticks);
   for (const auto& [receiver, error] : slot.state->delivery_errors)
     return fmt::format("receiver '{}' did not accept a message: {}", receiver, error);
   for (const alerts::Notice& notice : slot.state->outbox)
@@ -117,8 +124,11 @@ void write_rule_definition(event::JsonWriter& out, const RuleSlot& slot) {
   out.member("group", rule.group).member("name", rule.name);
   if (!slot.audience.empty()) out.member("audience", slot.audience);
   auth::write_owner(out, slot.audience, {.author = slot.author});
-  out.member("from_apply", slot.from_apply)
-      .member("type", rule.is_event_rule() ? "event" : "window");
+  out.member("from_apply", slot.from_apply);
+  if (rule.is_recording())
+    out.member("type", "record").member("write_to", rule.write_to);
+  else
+    out.member("type", rule.is_event_rule() ? "event" : "window");
   out.member("expr", rule.query.text).member("interval", base::duration_text(rule.interval_ns));
   if (rule.query.logql != nullptr) out.member("dialect", "logql");
   out.member("position", rule.position);
@@ -185,6 +195,11 @@ void write_rule_state(event::JsonWriter& out, const EvaluatorStatus& status, con
   alerts::write_time(out, "last_evaluation", state.was_evaluated ? state.tick_ns : 0);
   alerts::write_time(out, "last_fired", state.last_fired_ns);
   out.member("late_events", state.late_events).member("queued_messages", state.outbox.size());
+  if (slot.rule->is_recording()) {
+    out.member("queued_ticks",
+               &state == &none ? 0 : queued_ticks(*slot.rule, state, status.now_ns));
+    out.member("dropped_ticks", state.dropped_ticks);
+  }
   write_active_alerts(out, status, slot, state);
 }
 

@@ -229,7 +229,8 @@ void Evaluator::send_heartbeat() {
   if (counters_.evaluations == evaluations_at_heartbeat_) return;
   const EvaluatorStatus now = status();
   if (!now.problem.empty() || std::ranges::any_of(table_.slots(), [&](const auto& entry) {
-        return is_stalled(now, *entry.second) || !entry.second->commit_error.empty();
+        return (is_stalled(now, *entry.second) && !entry.second->rule->is_recording()) ||
+               !entry.second->commit_error.empty();
       }))
     return;
   evaluations_at_heartbeat_ = counters_.evaluations;

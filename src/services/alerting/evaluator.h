@@ -91,6 +91,7 @@ class Evaluator {
  private:
   using Steady = std::chrono::steady_clock;
   struct Workers;
+  struct Recording;
   // A slot as it was when its work was queued.
   struct Job {
     RuleSlotPtr slot;
@@ -134,6 +135,13 @@ class Evaluator {
   void apply(RuleSlot& slot, std::int64_t tick_ns, TickResult result) REQUIRES(mutex_);
   void fail(RuleSlot& slot, const Error& error) REQUIRES(mutex_);
   void replay(const Job& job, const std::vector<alerts::TimeRange>& ranges) EXCLUDES(mutex_);
+
+  // evaluator_recording.cc
+  void schedule_recording(const RuleSlotPtr& slot) REQUIRES(mutex_);
+  void record(const Job& job) EXCLUDES(mutex_);
+  Result<> prepare_recording(const Job& job, Recording& attempt) EXCLUDES(mutex_);
+  Result<> send_recording(const Job& job, Recording& attempt) EXCLUDES(mutex_);
+  void end_series(const Job& job) EXCLUDES(mutex_);
 
   // evaluator_delivery.cc
   void offer_notices(const RuleSlotPtr& slot) REQUIRES(mutex_);
@@ -187,6 +195,7 @@ struct Evaluator::Workers {
   base::FairPool replays{1, kWaitingMax};
   base::FairPool redactions{2, kWaitingMax};
   base::FairPool deliveries{1, kWaitingMax};
+  base::FairPool recordings{4, kWaitingMax};
 };
 
 }  // namespace lynxdb::alerting

@@ -68,6 +68,8 @@ void Evaluator::follow_deletes(const metadata::State& state, bool has_taken_over
 
 bool Evaluator::schedule_redaction(const RuleSlotPtr& slot) {
   if (slot->redaction != RedactionStep::kDue) return false;
+  // Its request may be on the way, with labels from the deleted events.
+  if (slot->rule->is_recording() && slot->is_evaluating) return true;
   const alerts::Redaction redaction = table_.redaction();
   std::set<alerts::Evidence> wanted;
   if (slot->state) wanted = quoted_evidence(*slot->rule, *slot->state, redaction);

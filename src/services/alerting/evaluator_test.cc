@@ -1,11 +1,13 @@
 // One node evaluates the rules, and its successor goes on without losing or repeating a match.
 #include "services/alerting/evaluator.h"
 
+#include "platform/config/prometheus_receiver.h"
 #include "services/alerting/alert_report.h"
 #include "services/alerting/receivers.h"
 #include "services/alerting/rule_lists.h"
 #include "services/auth/ownership.h"
 #include "services/notify/mail_testing.h"
+#include "services/notify/remote_write.h"
 #include "services/notify/testing.h"
 #include "services/queries/testing/service_fixture.h"
 
@@ -166,6 +168,53 @@ TEST_F(EvaluatorTest, TheSuccessorSendsAMessageThatWasCommittedButNotDelivered) 
   await_empty_outbox(b_);
   ASSERT_EQ(webhook_.requests().size(), 2U);
   EXPECT_THAT(webhook_.requests()[1].head + webhook_.requests()[1].body, HasSubstr(id));
+}
+
+TEST_F(EvaluatorTest, TheSuccessorWritesTheQueuedTicksInOrderAndPassesARefusedCopy) {
+  config_.alerts.receivers.front().type = config::kPrometheusReceiver;
+  a_.receivers.reload(config_);
+  b_.receivers.reload(config_);
+  define("alerts", "g", "alerts: g\nwrite_to: ops\nrules: [{record: m, expr: x | stats count}]");
+  settle(a_);
+  const std::int64_t first_ns = committed().tick_ns;
+  webhook_.answer({"503 Busy", "503 Busy", "400 Duplicate", "200 OK"});
+  pass_minutes(2, a_);
+  EXPECT_THAT(committed().error, HasSubstr("503"));
+
+  ASSERT_TRUE(metadata_->propose(metadata::FenceNode{a_.entry.id, a_.entry.epoch}));
+  pass_minutes(1, b_);
+  settle(a_);
+  std::size_t at = 0;
+  for (const int minute : {0, 1, 1, 1, 2, 3})
+    EXPECT_EQ(webhook_.requests().at(at++).body,
+              notify::encode_remote_write({{{{"__name__", "m"}}, 0}}, {},
+                                          first_ns + (minute * alerts::kMinuteNs))
+                  .body);
+  EXPECT_EQ(webhook_.requests().size(), at);
+  EXPECT_THAT(a_.lists.list("").problems, ElementsAre(HasSubstr("ticks lost so far: 1")));
+  pass_minutes(10, b_);
+  EXPECT_TRUE(a_.lists.list("").problems.empty());
+}
+
+TEST_F(EvaluatorTest, AReceiverThatHangsDelaysNeitherAnotherTeamsSamplesNorAStop) {
+  notify::ScriptedServer hanging;
+  hanging.answer({notify::ScriptedServer::kHang});
+  config_.alerts.receivers = {
+      {.name = "a", .type = config::kPrometheusReceiver, .urls = {hanging.url()}},
+      {.name = "b", .type = config::kPrometheusReceiver, .urls = {webhook_.url()}}};
+  a_.receivers.reload(config_);
+  for (const std::string team : {"a", "b"}) {
+    std::string body = "alerts: g\ndialect: logql\nwrite_to: " + team + "\nrules:\n";
+    for (int i = 0; i < 40; ++i) body += "- {record: m, expr: vector(1)}\n";
+    const std::string audience = R"({"indexes":[")" + team + R"("],"sources":[]})";
+    ASSERT_TRUE(metadata::change_records(
+        *metadata_,
+        {{.record = {.kind = "alerts", .name = "g", .audience = audience, .body = body}}}));
+  }
+  a_.evaluator.step();
+  EXPECT_TRUE(webhook_.await_requests(40));
+  a_.evaluator.stop();
+  EXPECT_LT(hanging.requests().size(), 40U);
 }
 
 TEST_F(EvaluatorTest, ANodeThatIsCutOffStopsSendingAndThenEvaluating) {

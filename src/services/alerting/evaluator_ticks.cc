@@ -39,9 +39,10 @@ void Evaluator::schedule(const RuleSlotPtr& slot) {
   const bool is_ahead = slot->state && slot->state->tick_ns > now_ns + kClockErrorNs;
   if (slot->state && (slot->is_deleted || slot->is_paused || is_ahead)) {
     alerts::retire(table_.step(*slot, now_ns));
-    if (!slot->is_paused || is_ahead)
+    if ((!slot->is_paused && !rule.is_recording()) || is_ahead)
       slot->state->tick_ns = std::min(slot->state->tick_ns, now_ns - rule.interval_ns);
   }
+  if (rule.is_recording()) return schedule_recording(slot);
   // A rule whose state cannot be stored waits, and catches up later.
   if (slot->is_deleted || slot->is_paused || slot->history.size() > kUncommittedHistoryMax) return;
   const base::Clock::Monotonic now = parts_.clock.monotonic();

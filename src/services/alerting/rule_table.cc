@@ -24,6 +24,7 @@ void withdraw_offers(RuleSlot& slot) {
   ++slot.offer_epoch;
   slot.offered.clear();
   slot.samples.clear();
+  slot.written_series.reset();
   slot.has_new_firing_set = true;
 }
 
@@ -44,7 +45,9 @@ void load_state(const metadata::Record* record, RuleSlot& slot) {
 }
 
 bool is_finished(const RuleSlot& slot) {
-  return slot.is_deleted &&
+  const bool owes_stale_markers =
+      slot.written_series || (slot.rule->is_recording() && slot.is_evaluating);
+  return slot.is_deleted && !owes_stale_markers &&
          (!slot.state ||
           (slot.state->outbox.empty() && slot.state->alerts.empty() && slot.state->failures == 0));
 }
@@ -178,6 +181,7 @@ void RuleTable::follow_roles(RuleSlot& slot, std::int64_t now_ns) const {
     state.last_fired_ns = 0;
     state.late_events = 0;
     slot.samples.clear();
+    slot.written_series.reset();
     slot.has_new_firing_set = true;
   }
   for (alerts::HistoryEntry& entry : slot.history)
@@ -291,6 +295,7 @@ void RuleTable::sync_group(const metadata::Record& group) {
   }
   for (alerts::Rule& rule : *rules) {
     RuleSlot& slot = slot_for({state_name(rule), group.audience});
+    if (rule.write_to != slot.rule->write_to) slot.written_series.reset();
     slot.rule = std::make_shared<const alerts::Rule>(std::move(rule));
     slot.is_deleted = slot.is_slow = false;
     slot.from_apply = group.from_apply;

@@ -53,6 +53,11 @@ struct RuleSlot {
   bool has_new_firing_set = false;
   std::map<alerts::Labels, std::vector<std::string>> samples{};  // Of firing alerts, as last sent.
 
+  // Of a recording rule's last request (notify/remote_write.h), unless this node does not know
+  // them.
+  std::optional<std::vector<std::string>> written_series{};
+  std::uint32_t write_retries = 0;
+
   RedactionStep redaction = RedactionStep::kNone;
   // Changes when the state is reloaded or redacted, which voids messages that were made from it.
   std::uint64_t offer_epoch = 0;

@@ -23,13 +23,6 @@ constexpr std::size_t kSampleBytesMax = 4096;
 constexpr std::string_view kTotals =
     "\n| stats count AS _matches, min(_time) AS _first, max(_time) AS _last";
 
-ValueView cell(const EventBatch& batch, std::string_view name, std::size_t row) {
-  const event::ColumnPtr* column = batch.find(name);
-  if (column == nullptr)
-    if (const auto target = event::alias_target(name)) column = batch.find(*target);
-  return column == nullptr ? ValueView() : (*column)->view(row);
-}
-
 // A query may drop or replace `_time`.
 Row totals_of(const EventBatch& batch, std::size_t row, std::int64_t default_ns) {
   const auto time = [&](std::string_view name) {
@@ -134,18 +127,6 @@ Result<std::vector<std::string>> input_searches(const Runner& runner, const Rule
   return searches;
 }
 
-Result<> read_series(const Runner& runner, const LogqlRule& rule, std::int64_t tick_ns,
-                     RowCollector& rows) {
-  const query::LogqlSeriesQuery series =
-      TRY(query::logql_series_query(*rule.expr, {tick_ns, tick_ns}, rule.scope(runner.parsing)));
-  Result<> added;
-  TRY(runner.run({series.text, tick_ns, series.from_ns, series.to_ns},
-                 [&](const EventBatch& batch, std::size_t row) {
-                   if (added) added = rows.add_series(batch, row);
-                 }));
-  return added;
-}
-
 Result<std::vector<std::string>> read_logql_lines(const Runner& runner, const LogqlRule& rule,
                                                   const LogqlEvidence& evidence,
                                                   std::size_t count) {
@@ -172,6 +153,21 @@ Result<std::vector<std::string>> read_logql_samples(const Runner& runner, const 
 }
 
 }  // namespace
+
+ValueView cell(const EventBatch& batch, std::string_view name, std::size_t row) {
+  const event::ColumnPtr* column = batch.find(name);
+  if (column == nullptr)
+    if (const auto target = event::alias_target(name)) column = batch.find(*target);
+  return column == nullptr ? ValueView() : (*column)->view(row);
+}
+
+Result<Scan> window_scan(const Runner& runner, const Rule& rule, std::int64_t tick_ns) {
+  if (rule.query.logql == nullptr)
+    return Scan{rule.query.text, tick_ns, tick_ns - rule.window_ns, tick_ns};
+  const query::LogqlSeriesQuery series = TRY(query::logql_series_query(
+      *rule.query.logql->expr, {tick_ns, tick_ns}, rule.query.logql->scope(runner.parsing)));
+  return Scan{series.text, tick_ns, series.from_ns, series.to_ns};
+}
 
 std::set<std::string> template_columns(const Rule& rule) {
   std::set<std::string> names;
@@ -204,12 +200,15 @@ Result<> Runner::run(const Scan& scan, const RowVisitor& visit) const {
 Result<Rows> read_window(const Runner& runner, const Rule& rule, std::int64_t tick_ns,
                          const std::set<Labels>& known) {
   RowCollector rows(rule, known);
-  if (rule.query.logql != nullptr) {
-    TRY(read_series(runner, *rule.query.logql, tick_ns, rows));
-    return rows.take();
-  }
-  TRY(runner.run({rule.query.text, tick_ns, tick_ns - rule.window_ns, tick_ns},
-                 [&](const EventBatch& batch, std::size_t row) { rows.add(batch, row, tick_ns); }));
+  const Scan scan = TRY(window_scan(runner, rule, tick_ns));
+  Result<> added;
+  TRY(runner.run(scan, [&](const EventBatch& batch, std::size_t row) {
+    if (rule.query.logql == nullptr)
+      rows.add(batch, row, tick_ns);
+    else if (added)
+      added = rows.add_series(batch, row);
+  }));
+  if (!added) return added.error();
   return rows.take();
 }
 

@@ -35,6 +35,11 @@ struct Runner {
   Result<> run(const Scan& scan, const RowVisitor& visit) const;
 };
 
+// Null if the result has no such column. `name` may be an alias.
+event::ValueView cell(const event::EventBatch& batch, std::string_view name, std::size_t row);
+// The query of one tick. Not for event rules.
+Result<Scan> window_scan(const Runner& runner, const Rule& rule, std::int64_t tick_ns);
+
 // The columns that the rule's templates take from `$row`.
 std::set<std::string> template_columns(const Rule& rule);
 

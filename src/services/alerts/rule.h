@@ -21,7 +21,7 @@ inline constexpr std::size_t kAlertsPerRuleMax = 1000;
 struct Rule {
   std::string group{};
   std::string name{};
-  std::string shared_name{};  // As written, if an earlier LogQL rule of the group has that name.
+  std::string shared_name{};  // As written, if an earlier rule of the group has that name.
   std::size_t position = 0;   // In its group's list.
   RuleQuery query{};
   std::int64_t interval_ns = kMinuteNs;
@@ -37,7 +37,9 @@ struct Rule {
   std::vector<std::string> notify{};
   std::map<std::string, Template> labels{};
   std::map<std::string, Template> annotations{};
+  std::string write_to{};  // The receiver of a recording rule, whose metric is alertname().
 
+  bool is_recording() const { return !write_to.empty(); }
   bool is_event_rule() const { return query.is_row_wise; }
   const std::string& alertname() const { return shared_name.empty() ? name : shared_name; }
   // A tick reads the events with window_from() <= _time < window_to().

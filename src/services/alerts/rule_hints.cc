@@ -135,6 +135,7 @@ std::vector<std::string> rule_warnings(const Rule& rule) {
   for (std::size_t i = 0; i < main.commands.size(); ++i)
     for (std::string& hint : query::missing_column_hints(main.commands[i], shapes[i]))
       warnings.push_back(std::move(hint));
+  if (rule.is_recording()) return warnings;
   if (std::string hint = absence_hint(main, CountTest::kZero); !hint.empty())
     warnings.push_back(std::move(hint));
   add_key_warnings(rule, shapes.back(), warnings);

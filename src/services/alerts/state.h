@@ -85,6 +85,8 @@ struct State {
   std::string error{};
   Labels delivery_errors{};  // By receiver, until it next accepts a message.
   std::string reads{};  // Of a rule with roles: what its alerts were computed from (auth/reads.h).
+  std::uint64_t dropped_ticks = 0;  // That a recording rule never wrote.
+  std::int64_t dropped_ns = 0;      // When it last gave one up.
 
   friend bool operator==(const State&, const State&) = default;
 };

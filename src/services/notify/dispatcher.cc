@@ -8,6 +8,7 @@
 
 #include "platform/base/random_id.h"
 #include "platform/base/suggest.h"
+#include "platform/config/prometheus_receiver.h"
 #include "services/notify/heartbeat.h"
 #include "services/notify/normalize.h"
 #include "services/notify/receiver_queue.h"
@@ -101,6 +102,17 @@ Result<Outcome> Dispatcher::test(const std::string& receiver) {
        .annotations = {{"summary", "This is a test from LynxDB. No action is needed."}},
        .samples = {"Matching log lines will appear here."}});
   return queue->test(normalized(std::move(message), options_.clock->wall_ns()));
+}
+
+Verdict Dispatcher::write(const std::string& receiver, const std::string& body) {
+  const Result<std::shared_ptr<ReceiverQueue>> queue = find(receiver);
+  return queue ? (*queue)->write(body) : Verdict{Verdict::Action::kRetry, queue.error().message};
+}
+
+bool Dispatcher::takes_samples(const std::string& receiver) const {
+  const base::MutexLock lock(mutex_);
+  const auto found = std::ranges::find(config_.receivers, receiver, &config::ReceiverConfig::name);
+  return found != config_.receivers.end() && found->type == config::kPrometheusReceiver;
 }
 
 bool Dispatcher::has_receiver(const std::string& name) const {

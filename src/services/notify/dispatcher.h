@@ -63,8 +63,9 @@ struct DispatcherOptions {
 
 class Heartbeat;
 class ReceiverQueue;
+struct Verdict;
 
-// Thread-safe. No call waits for the network, except test().
+// Thread-safe. No call waits for the network, except test() and write().
 class Dispatcher {
  public:
   explicit Dispatcher(DispatcherOptions options = {});
@@ -105,6 +106,10 @@ class Dispatcher {
   // Sends a marked message from the calling thread, once, bypassing the queue and `may_send`.
   // Errors: kNotFound.
   Result<Outcome> test(const std::string& receiver) EXCLUDES(mutex_);
+
+  // Sends a body of remote_write.h in the same way. Without such a receiver, the verdict is kRetry.
+  Verdict write(const std::string& receiver, const std::string& body) EXCLUDES(mutex_);
+  bool takes_samples(const std::string& receiver) const EXCLUDES(mutex_);
 
   bool has_receiver(const std::string& name) const EXCLUDES(mutex_);
   // Those that the receiver is restricted to; none if it is open to all, or unknown.

@@ -5,6 +5,7 @@
 
 #include "platform/base/backoff.h"
 #include "platform/base/random_id.h"
+#include "platform/config/prometheus_receiver.h"
 #include "platform/config/receiver_values.h"
 #include "services/notify/normalize.h"
 
@@ -178,6 +179,25 @@ Outcome ReceiverQueue::test(Message message) {
   return {is_delivered, verdict.error, 1};
 }
 
+Verdict ReceiverQueue::write(const std::string& body) {
+  TargetPtr target;
+  {
+    const base::MutexLock lock(mutex_);
+    target = target_;
+  }
+  if (target->receiver.type != config::kPrometheusReceiver)
+    return {Verdict::Action::kRetry, "its type is not prometheus"};
+  Sender sender(options_, [this] { return is_stopping_.load(); });
+  Verdict verdict = sender.send(target->receiver, "", body);
+  const base::MutexLock lock(mutex_);
+  if (verdict.action != Verdict::Action::kRetry)
+    ++(verdict.action == Verdict::Action::kAccepted ? status_.delivered : status_.failed);
+  // Refused content is one rule's problem, and the reply may quote its labels.
+  if (target == target_ && !is_stopping_ && verdict.action != Verdict::Action::kShorten)
+    record(verdict);
+  return verdict;
+}
+
 ReceiverStatus ReceiverQueue::status() const {
   const base::MutexLock lock(mutex_);
   ReceiverStatus status = status_;
@@ -288,6 +308,10 @@ void ReceiverQueue::attempt(const Work& work) {
   Entry& entry = *work.entry;
   const TargetPtr& target = work.target;
   const bool is_mail = target->receiver.type == ReceiverType::kEmail;
+  if (target->receiver.type == config::kPrometheusReceiver) {
+    entry.outcome.error = "a receiver of type prometheus takes no alerts; notify another";
+    return finish(work.entry);
+  }
   if (entry.target != target) entry.next_body = 0;
   // Bodies may hold the current time, so they are encoded again after waiting.
   if (entry.target != target || entry.failures > 0 || is_mail)

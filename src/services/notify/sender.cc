@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "platform/config/prometheus_receiver.h"
 #include "services/notify/encoders/encoder.h"
 #include "services/notify/smtp.h"
 #include "services/notify/transport.h"
@@ -105,7 +106,8 @@ Transfer Sender::request(const config::ReceiverConfig& receiver, std::string url
   using config::ReceiverType;
   Transfer transfer{receiver, std::move(url), {}, {}, options_.timeout, is_cancelled_};
   if (!receiver.token.empty() &&
-      (receiver.type == ReceiverType::kWebhook || receiver.type == ReceiverType::kAlertmanager))
+      (receiver.type == ReceiverType::kWebhook || receiver.type == ReceiverType::kAlertmanager ||
+       receiver.type == config::kPrometheusReceiver))
     transfer.headers.push_back("Authorization: Bearer " + receiver.token);
   return transfer;
 }

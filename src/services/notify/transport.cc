@@ -12,6 +12,7 @@
 
 #include "platform/base/text.h"
 #include "platform/client/address.h"
+#include "platform/config/prometheus_receiver.h"
 #include "platform/config/receiver_values.h"
 #include "platform/curl/handles.h"
 #include "services/notify/smtp.h"
@@ -116,7 +117,14 @@ class CurlTransfer {
     set(CURLOPT_TIMEOUT_MS, static_cast<long>(transfer_.timeout.count()));
     set(CURLOPT_USERAGENT, "lynxdb");
     for (const std::string& header : transfer_.headers) list_.add(header);
-    if (!transfer_.body.empty()) list_.add("Content-Type: application/json");
+    if (transfer_.receiver.type == config::kPrometheusReceiver) {
+      list_.add("Content-Type: application/x-protobuf");
+      list_.add("Content-Encoding: snappy");
+      list_.add("X-Prometheus-Remote-Write-Version: 0.1.0");
+      list_.add("User-Agent: lynxdb/" LYNXDB_RELEASE);
+    } else if (!transfer_.body.empty()) {
+      list_.add("Content-Type: application/json");
+    }
     list_.add("Expect:");
     set(CURLOPT_HTTPHEADER, list_.get());
     if (transfer_.body.empty()) return;

@@ -10,6 +10,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "platform/config/prometheus_receiver.h"
 #include "services/notify/text.h"
 
 namespace lynxdb::notify {
@@ -80,6 +81,8 @@ Verdict judge_mail(const config::ReceiverConfig& receiver, const Reply& reply) {
 }
 
 Action http_action(config::ReceiverType type, int status) {
+  // Remote write forbids retrying any 4xx but 429.
+  if (status == 408 && type == config::kPrometheusReceiver) return Action::kRefused;
   if (status == 408 || status == 429 || status >= 500) return Action::kRetry;
   if (status == 400 || status == 413) return Action::kShorten;
   return status == 404 && type == config::ReceiverType::kDiscord ? Action::kGone : Action::kRefused;

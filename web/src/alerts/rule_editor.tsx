@@ -16,7 +16,7 @@ import { IndexNote } from "./index_note";
 import { Preview, usePreview } from "./preview";
 import { RuleFields } from "./rule_fields";
 import { outlineOf, type RuleForm, readRule, withRules, writeRule } from "./rule_text";
-import { canEdit, keyOf, overview, placeOf, reload } from "./state";
+import { alertReceivers, canEdit, keyOf, placeOf, reload } from "./state";
 import { BLANK_RULE } from "./templates";
 
 interface Draft {
@@ -56,11 +56,11 @@ function previewTextOf({ text, index, form, isYaml }: Draft): string {
   return withRules(writeRule(text, index, unnamed, "preview"), (i) => i === index);
 }
 
-/** Null for LogQL, which only the YAML editor understands. */
+/** Null for LogQL and recording rules, which only the YAML editor understands. */
 function queryOf({ text, index, form, isYaml }: Draft): string | null {
   try {
     const { query, dialect } = isYaml ? readRule(text, index) : form;
-    return dialect === LOGQL ? null : query;
+    return dialect === LOGQL || outlineOf(text).isRecording[index] ? null : query;
   } catch {
     return "";
   }
@@ -69,7 +69,9 @@ function queryOf({ text, index, form, isYaml }: Draft): string | null {
 /** Recording rules, which have no `alert`, are not replayed. */
 function replayIndexOf({ text, index }: Draft): number {
   try {
-    return outlineOf(text).rules.slice(0, index).filter(Boolean).length;
+    return outlineOf(text)
+      .isRecording.slice(0, index)
+      .filter((is) => !is).length;
   } catch {
     return index;
   }
@@ -86,7 +88,8 @@ function Editor({ id, first, rule }: { id: string; first: Draft; rule?: Rule }) 
   const { isYaml, index } = draft;
   const previewText = useMemo(() => previewTextOf(draft), [draft]);
   const query = queryOf(draft);
-  const preview = usePreview(previewText, isYaml ? replayIndexOf(draft) : 0, query);
+  const records = rule?.type === "record";
+  const preview = usePreview(records ? "" : previewText, isYaml ? replayIndexOf(draft) : 0, query);
   const { error, run, submit } = useAction();
 
   const show = (asYaml: boolean) =>
@@ -186,14 +189,14 @@ function Editor({ id, first, rule }: { id: string; first: Draft; rule?: Rule }) 
             </Button>
           </div>
         </form>
-        <Preview preview={preview} explain={explain} />
+        {!records && <Preview preview={preview} explain={explain} />}
       </div>
     </>
   );
 }
 
 export function NewRule({ id, form }: { id: string; form: RuleForm }) {
-  const receivers = overview.data.value?.receivers ?? [];
+  const receivers = alertReceivers();
   const notify = receivers.length === 1 ? receivers.map(({ name }) => name) : [];
   const first = { text: "", revision: 0, index: 0, form: { ...form, notify }, isYaml: false };
   return <Editor key={id} id={id} first={first} />;
@@ -207,7 +210,13 @@ export function EditRule({ rule }: { rule: Rule }) {
     try {
       const index = Math.max(0, outlineOf(text).rules.indexOf(rule.name));
       const form = readRule(text, index);
-      return { text, revision, index, form, isYaml: form.dialect === LOGQL };
+      return {
+        text,
+        revision,
+        index,
+        form,
+        isYaml: form.dialect === LOGQL || rule.type === "record",
+      };
     } catch {
       // The server's YAML parser is more lenient than the page's.
       return { text, revision, index: 0, form: BLANK_RULE, isYaml: true };

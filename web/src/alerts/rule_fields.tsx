@@ -8,7 +8,7 @@ import { useLoad } from "../state/load";
 import { type Condition, isEventRule, isRowWise } from "./condition";
 import { IndexNote } from "./index_note";
 import type { RuleForm } from "./rule_text";
-import { overview } from "./state";
+import { alertReceivers } from "./state";
 
 interface FieldsProps {
   form: RuleForm;
@@ -56,7 +56,7 @@ function ColumnField({ form, change }: FieldsProps) {
 }
 
 function Receivers({ form: { notify }, change }: FieldsProps) {
-  const known = overview.data.value?.receivers ?? [];
+  const known = alertReceivers();
   const names = [...new Set([...known.map(({ name }) => name), ...notify])];
   const toggle = (name: string) =>
     change({

@@ -112,6 +112,7 @@ test("an alert counts once in each bucket that it touches", () => {
 test("a Loki file's rules have its dialect, and the names that the server gives them", () => {
   const rules = "[{alert: A, expr: x}, {record: r, expr: y}, {alert: A, expr: z}]";
   const text = `groups:\n- {name: g, rules: ${rules}}\ndialect: logql\n`;
-  assert.deepEqual(outlineOf(text).rules, ["A", "", "A (2)"]);
+  assert.deepEqual(outlineOf(text).rules, ["A", "r", "A (2)"]);
+  assert.deepEqual(outlineOf(text).isRecording, [false, true, false]);
   assert.equal(readRule(text, 2).dialect, "logql");
 });

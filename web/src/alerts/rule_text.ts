@@ -42,7 +42,7 @@ const listOf = (node: unknown) =>
 const print = (document: Document) =>
   document.toString({ lineWidth: 0, flowCollectionPadding: false });
 
-/** LogQL rules may share a name. The server then knows the later ones by a number. */
+/** LogQL and recording rules may share a name. The server then knows the later ones by a number. */
 function numbered(names: string[]): string[] {
   const taken = new Set<string>();
   return names.map((written) => {
@@ -58,8 +58,11 @@ export function outlineOf(text: string) {
   return {
     group: textOf(group.get(nameKey, true)),
     rules: numbered(
-      rules.items.map((rule) => (isMap(rule) ? textOf(rule.get("alert", true)) : "")),
+      rules.items.map((rule) =>
+        isMap(rule) ? textOf(rule.get("alert", true) ?? rule.get("record", true)) : "",
+      ),
     ),
+    isRecording: rules.items.map((rule) => isMap(rule) && rule.has("record")),
   };
 }
 

@@ -77,13 +77,14 @@ function Definition({ rule }: { rule: Rule }) {
     Schedule: scheduleOf(rule),
     "Fires after": rule.type === "window" && rule.for !== "0s" && rule.for,
     "Grouped by": rule.by.join(", "),
+    "Writes to": rule.write_to,
     Notifies: rule.notify.join(", ") || "Nobody",
-    "Repeats every": rule.repeat,
+    "Repeats every": !rule.write_to && rule.repeat,
     Labels: Object.keys(rule.labels).length > 0 && <LabelList labels={rule.labels} />,
     Group: rule.group !== rule.name && rule.group,
     Audience: rule.audience,
     "Last checked": <When time={rule.last_evaluation} />,
-    "Last fired": <When time={rule.last_fired} />,
+    "Last fired": !rule.write_to && <When time={rule.last_fired} />,
     "Waiting to be sent": rule.queued_messages > 0 && counted(rule.queued_messages, "message"),
     "Too late to check": rule.late_events > 0 && counted(rule.late_events, "event"),
   };
@@ -142,7 +143,10 @@ export function RuleView({ rule }: { rule: Rule }) {
       </div>
       {rule.error && <p class="banner bad">The last check failed. {sentence(rule.error)}</p>}
       {rule.delivery_error && (
-        <p class="banner bad">A notification was not delivered. {sentence(rule.delivery_error)}</p>
+        <p class="banner bad">
+          {!rule.write_to && "A notification was not delivered. "}
+          {sentence(rule.delivery_error)}
+        </p>
       )}
       <ActiveAlerts rule={rule} onSilence={setToSilence} />
       {muting.length > 0 && (
@@ -165,7 +169,9 @@ export function RuleView({ rule }: { rule: Rule }) {
         >
           <pre class="code-block">{rule.expr}</pre>
           <p>
-            Nobody will be notified about this query any more.
+            {rule.write_to
+              ? "Its metric will get no more samples."
+              : "Nobody will be notified about this query any more."}
             {rule.alerts.length > 0 && ` It has ${counted(rule.alerts.length, "active alert")}.`}
             {rule.from_apply &&
               " The next lynxdb apply restores it, unless you also remove it from its file."}

@@ -57,3 +57,7 @@ export function silencesOf(rule: Rule): Silence[] {
       (!silence.audience || silence.audience === rule.audience),
   );
 }
+
+/** Without those that take only the samples of recording rules. */
+export const alertReceivers = () =>
+  (overview.data.value?.receivers ?? []).filter(({ type }) => type !== "prometheus");

@@ -18,7 +18,8 @@ export interface Rule {
   name: string;
   audience?: string;
   from_apply: boolean;
-  type: "window" | "event";
+  type: "window" | "event" | "record";
+  write_to?: string;
   expr: string;
   dialect?: "logql";
   interval: string;

@@ -12,6 +12,7 @@
 #include "query/spl2/expansion/expansion.h"
 #include "services/alerts/logql_rule.h"
 #include "services/alerts/prometheus_template.h"
+#include "services/alerts/recording.h"
 #include "services/alerts/rule_hints.h"
 #include "services/alerts/rule_labels.h"
 #include "services/catalog/kinds/alerts.h"
@@ -32,6 +33,7 @@ constexpr std::size_t kRuleListItemsMax = 20;
 constexpr std::size_t kSamplesMax = 20;
 // Loki's files name no receiver, because its ruler sends everything to one Alertmanager.
 constexpr const char* kDefaultLogqlReceiver = "alertmanager";
+constexpr const char* kDefaultRecordingReceiver = "prometheus";
 
 Result<> read_rule_duration(const Node* node, std::int64_t min_ns, std::int64_t& ns) {
   if (node == nullptr) return {};
@@ -72,12 +74,16 @@ Result<std::vector<std::string>> read_rule_names(const Node* node) {
   return names;
 }
 
-Result<> read_rule_templates(const Node* node, const Rule& rule, Templates& templates) {
-  if (node == nullptr || node->type == Node::Type::kNull) return {};
+Result<std::span<const Node>> rule_map_members(const Node* node) {
+  if (node == nullptr || node->type == Node::Type::kNull) return std::span<const Node>();
   if (node->type != Node::Type::kMap || node->children.size() > kRuleListItemsMax)
     return node->error(fmt::format("invalid {}", node->key),
                        fmt::format("write up to {} `name: text` lines", kRuleListItemsMax));
-  for (const Node& member : node->children) {
+  return std::span<const Node>(node->children);
+}
+
+Result<> read_rule_templates(const Node* node, const Rule& rule, Templates& templates) {
+  for (const Node& member : TRY(rule_map_members(node))) {
     const std::string text = TRY(member.scalar());
     Result<alerts::Template> parsed = rule.query.logql == nullptr
                                           ? alerts::parse_template(text)
@@ -89,10 +95,15 @@ Result<> read_rule_templates(const Node* node, const Rule& rule, Templates& temp
 }
 
 Result<std::string> read_rule_name(const Node& node) {
-  const Node* const alert = node.find("alert");
+  const std::string_view key = node.find("record") != nullptr ? "record" : "alert";
+  const Node* const alert = node.find(key);
   if (alert == nullptr || node.find("expr") == nullptr)
-    return node.error("a rule needs `alert` and `expr`", "give it a name and a query");
+    return node.error(fmt::format("a rule needs `{}` and `expr`", key),
+                      "give it a name and a query");
   std::string name = TRY(alert->scalar());
+  if (key == "record" && !alerts::is_metric_name(name))
+    return alert->error("invalid metric name",
+                        "use letters, digits, _ and :, and no leading digit");
   if (name.empty() || name.size() > kRuleNameBytesMax ||
       std::ranges::any_of(name, [](unsigned char c) { return c < ' ' || c == '*'; }))
     return alert->error("invalid rule name", "use 1 to 200 bytes, without * or control characters");
@@ -138,7 +149,7 @@ void warn_about_rule(const Node& node, const Rule& rule, std::vector<std::string
     warnings.push_back(node.error(fmt::format("rule {}: {}", rule.name, text)).message);
   };
   for (const std::string& hint : alerts::rule_warnings(rule)) warn(hint);
-  if (rule.notify.empty()) warn("no `notify`, so it will send no messages");
+  if (rule.notify.empty() && !rule.is_recording()) warn("no `notify`, so it will send no messages");
   if (!rule.is_event_rule() && rule.window_ns < rule.interval_ns)
     warn(fmt::format("{} is shorter than `interval`, so some events are never examined",
                      rule.query.logql == nullptr ? "`window`" : "its range"));
@@ -189,7 +200,7 @@ Result<alerts::RuleQuery> read_rule_query(const RuleKeys& keys,
 // number that was given to each.
 Result<> claim_rule_name(const Node& node, Rule& rule, std::map<std::string, int>& names) {
   while (!names.try_emplace(rule.name, 1).second) {
-    if (rule.query.logql == nullptr)
+    if (rule.query.logql == nullptr && !rule.is_recording())
       return node.error(fmt::format("this group already has a rule named {}", rule.name),
                         "rename it, or move it to another group");
     if (rule.shared_name.empty()) rule.shared_name = rule.name;
@@ -198,29 +209,56 @@ Result<> claim_rule_name(const Node& node, Rule& rule, std::map<std::string, int
   return {};
 }
 
-Result<> warn_about_recording_rule(const Node& node, std::vector<std::string>& warnings) {
-  TRY(node.allow_keys({"record", "expr", "labels"}));
-  const std::string name = TRY(node.find("record")->scalar());
-  warnings.push_back(node.error(fmt::format("rule {}: {}", name, kRecordingRuleWarning)).message);
+// As in Prometheus, they are not templates.
+Result<> read_recorded_labels(const Node* node, Templates& labels) {
+  for (const Node& member : TRY(rule_map_members(node))) {
+    if (!alerts::is_free_label_name(member.key))
+      return member.error(
+          fmt::format("a recording rule cannot set the label '{}'", member.key),
+          "use letters, digits and _; lynxdb_team, lynxdb_tenant and __* are reserved");
+    labels[member.key].text = TRY(member.scalar());
+  }
   return {};
+}
+
+Result<> read_recording_keys(const RuleKeys& keys, Rule& rule) {
+  if (const Result<> checked = alerts::check_recording_query(rule.query); !checked)
+    return keys["expr"]->error(checked.error().message, checked.error().suggestion);
+  rule.write_to = kDefaultRecordingReceiver;
+  if (const Node* const node = keys["write_to"]) {
+    const std::vector<std::string> names = TRY(read_rule_names(node));
+    if (names.size() != 1 || names.front().find('/') != std::string::npos)
+      return node->error("invalid write_to", "name one of the server's alerts.receivers");
+    rule.write_to = names.front();
+  }
+  TRY(read_recorded_labels(keys.group.find("labels"), rule.labels));
+  return read_recorded_labels(keys.rule.find("labels"), rule.labels);
 }
 
 Result<Rule> read_rule(const Node& node, const Node& group, const std::optional<LokiPlace>& place,
                        const QueryDefinitionsPtr& definitions) {
-  if (const Node* const record = node.find("record"))
-    return record->error("recording rules are not supported", "keep only rules with `alert`");
-  TRY(node.allow_keys({"alert", "expr", "window", "for", "keep_firing_for", "late", "by", "repeat",
-                       "samples", "notify", "limit", "labels", "annotations", "dialect"}));
+  const bool records = node.find("record") != nullptr;
+  if (records)
+    TRY(node.allow_keys({"record", "expr", "window", "late", "by", "notify", "limit", "labels",
+                         "dialect", "write_to"}));
+  else
+    TRY(node.allow_keys({"alert", "expr", "window", "for", "keep_firing_for", "late", "by",
+                         "repeat", "samples", "notify", "limit", "labels", "annotations",
+                         "dialect"}));
   const RuleKeys keys{node, group};
   Rule rule{.group = TRY(group.find("alerts")->scalar()), .name = TRY(read_rule_name(node))};
   if (place) rule.group = place->definition_name();
   rule.query = TRY(read_rule_query(keys, place, definitions));
-  if (rule.query.logql != nullptr) rule.limit = 0;
+  if (rule.query.logql != nullptr || records) rule.limit = 0;
   TRY(read_rule_timing(keys, rule));
   TRY(read_rule_count(keys["samples"], kSamplesMax, rule.samples));
   TRY(read_rule_count(keys["limit"], alerts::kAlertsPerRuleMax, rule.limit));
   if (rule.limit == 0) rule.limit = alerts::kAlertsPerRuleMax;  // Prometheus' "no limit".
   rule.notify = TRY(read_rule_names(keys["notify"]));
+  if (records) {
+    TRY(read_recording_keys(keys, rule));
+    return rule;
+  }
   if (rule.query.logql != nullptr && keys["notify"] == nullptr)
     rule.notify = {kDefaultLogqlReceiver};
   TRY(read_rule_templates(group.find("labels"), rule, rule.labels));
@@ -251,7 +289,7 @@ Result<std::vector<Rule>> read_rules(const Node& document, std::vector<std::stri
   const Node group = TRY(group_of(document));
   TRY(group.allow_keys({"alerts", "rules", "interval", "query_offset", "window", "late", "by",
                         "repeat", "samples", "notify", "limit", "labels", "dialect", "namespace",
-                        "tenant"}));
+                        "tenant", "write_to"}));
   const std::optional<LokiPlace> place = TRY(read_loki_place(group));
   const Node* const list = group.find("rules");
   if (list == nullptr || list->type != Node::Type::kList)
@@ -261,10 +299,6 @@ Result<std::vector<Rule>> read_rules(const Node& document, std::vector<std::stri
   std::size_t query_bytes = 0;
   for (const Node& node : list->children) {
     if (base::must_stop()) return abandoned_request();
-    if (place && node.find("record") != nullptr) {
-      TRY(warn_about_recording_rule(node, warnings));
-      continue;
-    }
     Rule& rule = rules.emplace_back(TRY(read_rule(node, group, place, definitions)));
     rule.position = static_cast<std::size_t>(&node - list->children.data());
     query_bytes += rule.query.text.size();

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "platform/config/prometheus_receiver.h"
 #include "platform/config/server_config.h"
 #include "services/alerts/state.h"
 #include "services/auth/access.h"
@@ -70,14 +71,21 @@ bool has_oversized_rules(const metadata::Records& records, std::string_view audi
 }
 
 Result<> check_receivers(const Proposal& proposal, const alerts::Rule& rule) {
-  for (const config::ReceiverConfig& receiver : proposal.config.alerts.receivers)
-    if (std::ranges::count(rule.notify, receiver.name) > 0 &&
-        !auth::is_open_to_audience(receiver.teams, proposal.audience))
+  for (const config::ReceiverConfig& receiver : proposal.config.alerts.receivers) {
+    const bool notifies = std::ranges::count(rule.notify, receiver.name) > 0;
+    const bool writes = rule.write_to == receiver.name;
+    if ((notifies || writes) && !auth::is_open_to_audience(receiver.teams, proposal.audience))
       return Error{ErrorCode::kForbidden,
-                   fmt::format("rule {} may not notify the receiver '{}', which is restricted to "
+                   fmt::format("rule {} may not {} the receiver '{}', which is restricted to "
                                "other teams",
-                               state_name(rule), receiver.name),
+                               state_name(rule), writes ? "write to" : "notify", receiver.name),
                    "use another receiver, or have your team added to its `teams`"};
+    if (receiver.type == config::kPrometheusReceiver ? notifies : writes)
+      return Error{ErrorCode::kInvalidArgument,
+                   fmt::format("rule {} cannot use the receiver '{}', whose type is {}",
+                               state_name(rule), receiver.name, to_string(receiver.type)),
+                   "`write_to` takes the type prometheus, and `notify` all others"};
+  }
   return {};
 }
 
@@ -97,13 +105,16 @@ Result<> check_rule_roles(const Proposal& proposal, const auth::RoleSet& roles,
 }
 
 // Older nodes could not read the group, and one of them may be the evaluator.
-Result<> check_logql_level(const Proposal& proposal, const metadata::Record& group,
-                           const std::vector<alerts::Rule>& rules) {
+Result<> check_rule_level(const Proposal& proposal, const metadata::Record& group,
+                          const std::vector<alerts::Rule>& rules) {
   if (proposal.state.feature_level >= base::FeatureLevel::kLevel9) return {};
   const Node document = TRY(parse_document(group.body));
-  const auto is_logql = [](const alerts::Rule& rule) { return rule.query.logql != nullptr; };
+  const auto is_new = [](const alerts::Rule& rule) {
+    return rule.query.logql != nullptr || rule.is_recording();
+  };
   const bool has_file_keys = document.find("groups") != nullptr && document.children.size() > 1;
-  if (!has_file_keys && !loki_place_of(document) && std::ranges::none_of(rules, is_logql))
+  if (!has_file_keys && !loki_place_of(document) && std::ranges::none_of(rules, is_new) &&
+      TRY(group_of(document)).find("write_to") == nullptr)
     return {};
   return Error{ErrorCode::kUnavailable,
                fmt::format("the rules '{}' need feature level 9", group.name),
@@ -126,10 +137,11 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
     if (record->revision <= proposal.state.records.revision()) continue;
     TRY(check_rule_roles(proposal, roles, *record, effects));
     const std::vector<alerts::Rule> rules = TRY(read_rules(record->body, definitions));
-    TRY(check_logql_level(proposal, *record, rules));
+    TRY(check_rule_level(proposal, *record, rules));
     for (const alerts::Rule& rule : rules) {
       TRY(check_receivers(proposal, rule));
       receivers.insert(rule.notify.begin(), rule.notify.end());
+      if (rule.is_recording()) receivers.insert(rule.write_to);
       const std::string name = state_name(rule);
       if (!proposal.log_end || proposal.after.find(alerts::kStateKind, name, record->audience))
         continue;
@@ -195,7 +207,7 @@ Result<std::vector<alerts::Rule>> read_rule_files(std::span<const SourceFile> fi
   for (const Definition& definition : checked.definitions)
     if (definition.kind->name == kAlertsKind.name)
       for (alerts::Rule& rule : TRY(read_rules(definition.text, all)))
-        rules.push_back(std::move(rule));
+        if (!rule.is_recording()) rules.push_back(std::move(rule));
   if (rules.empty())
     return Error{ErrorCode::kInvalidArgument, "no alert rules were found",
                  "start a file with `groups:` or `alerts: NAME`"};

@@ -33,7 +33,7 @@ Result<std::vector<alerts::Rule>> read_rules(std::string_view text,
 // Every node parses all rules, so those of a restricted audience may not grow without bound
 // through aliases and macros. Errors: kConflict.
 Result<> check_expanded_rules(const Proposal& proposal);
-// Of files that may hold other kinds too; their macros add to `definitions`.
+// The alert rules of files that may hold other kinds too; their macros add to `definitions`.
 // Errors: the first one, or that there is no rule.
 Result<std::vector<alerts::Rule>> read_rule_files(std::span<const SourceFile> files,
                                                   const QueryDefinitionsPtr& definitions = nullptr);

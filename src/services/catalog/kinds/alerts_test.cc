@@ -84,7 +84,11 @@ TEST(AlertRules, MistakesHaveALineAndARemedy) {
       {"{alert: B, expr: x, by: 'a, b'}", "invalid name"},
       {"{alert: B, expr: x, annotations: {summary: '{{ if 1 }}'}}", "unsupported template"},
       {"{alert: B}", "needs `alert` and `expr`"},
-      {"{record: B, expr: x}", "recording rules"},
+      {"{record: B, expr: x}", "aggregated value"},
+      {"{record: B, expr: 'x | stats count, sum(n)'}", "needs one value"},
+      {"{record: a-b, expr: x | stats count}", "invalid metric name"},
+      {"{record: B, expr: x | stats count, labels: {lynxdb_team: b}}", "cannot set the label"},
+      {"{record: B, expr: x | stats count, write_to: 'http://localhost'}", "invalid write_to"},
       {"{alert: A, expr: x}", "already has a rule"}};
   for (const auto& [rule, message] : cases) {
     const CheckedFiles checked = check_rule_file(

@@ -12,8 +12,6 @@ namespace lynxdb::catalog {
 
 inline constexpr std::array<std::string_view, 3> kRuleFileKeys = {"dialect", "namespace", "tenant"};
 inline constexpr std::string_view kDefaultRuleNamespace = "default";
-inline constexpr std::string_view kRecordingRuleWarning =
-    "recording rules are stored, but not evaluated";
 
 struct LokiPlace {
   std::optional<std::string> tenant{};  // Nullopt: its rules read the events of all tenants.

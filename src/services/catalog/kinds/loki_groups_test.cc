@@ -95,19 +95,20 @@ TEST(LokiGroups, AConfigMapIsNamedAsSuch) {
 
 TEST(LokiGroups, RulesFollowPrometheus) {
   const CheckedFiles checked = check_loki_file(
-      "groups:\n- name: g\n  interval: 0s\n  rules:\n  - {record: 'a:rate', expr: x}\n" +
+      "groups:\n- name: g\n  interval: 0s\n  rules:\n  - {record: 'a:rate', expr: vector(1)}\n" +
       fmt::format("  - {0}\n  - {0}\n", kLokiRule));
   ASSERT_THAT(names_in(checked), ElementsAre("f:g"));
-  EXPECT_THAT(checked.definitions[0].warnings,
-              ElementsAre("f.yaml:5: rule a:rate: recording rules are stored, but not evaluated"));
+  EXPECT_TRUE(checked.definitions[0].warnings.empty());
   const std::vector<alerts::Rule> rules = read_rules(checked.definitions[0].text).value();
-  ASSERT_EQ(rules.size(), 2U);
-  EXPECT_EQ(rules[1].name, "A (2)");
-  EXPECT_EQ(rules[1].alertname(), "A");
-  EXPECT_EQ(rules[1].position, 2U);
-  EXPECT_EQ(rules[1].interval_ns, alerts::kMinuteNs);
-  EXPECT_EQ(rules[1].limit, alerts::kAlertsPerRuleMax);
-  EXPECT_THAT(rules[1].notify, ElementsAre("alertmanager"));
+  ASSERT_EQ(rules.size(), 3U);
+  EXPECT_EQ(rules[0].write_to, "prometheus");
+  EXPECT_TRUE(rules[0].notify.empty());
+  EXPECT_EQ(rules[2].name, "A (2)");
+  EXPECT_EQ(rules[2].alertname(), "A");
+  EXPECT_EQ(rules[2].position, 2U);
+  EXPECT_EQ(rules[2].interval_ns, alerts::kMinuteNs);
+  EXPECT_EQ(rules[2].limit, alerts::kAlertsPerRuleMax);
+  EXPECT_THAT(rules[2].notify, ElementsAre("alertmanager"));
 }
 
 TEST(LokiGroups, MistakesHaveTheirLineAndARemedy) {
