@@ -103,7 +103,9 @@ void Evaluator::record(const Job& job) {
   if (attempt.is_written ? slot.offer_epoch != job.offer_epoch
                          : done || is_stopped_ || slot.generation != job.generation)
     return;
+  const std::string old_error = slot.state ? slot.state->error : "";
   if (!done) fail(slot, done.error());
+  if (slot.state && slot.state->error != old_error) slot.must_commit = true;  // For other nodes.
   if (!done && !attempt.is_hopeless) {
     slot.retry_at =
         parts_.clock.monotonic() + std::max<std::chrono::nanoseconds>(
