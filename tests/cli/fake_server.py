@@ -203,6 +203,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.chunk('{"n":0}\n{"n":1}\n')
         elif "pruned" in q:
             self.chunk('{"__meta":{"total":0,"scanned":0,"took_ms":1}}\n')
+        elif "elsewhere" in q:
+            self.chunk('{"__meta":{"total":0,"scanned":9,"took_ms":1,"hints":["only main was searched; see web"]}}\n')
         elif "nothing" in q:
             self.chunk('{"__meta":{"total":0,"scanned":9,"took_ms":1}}\n')
         elif "zero" in q:

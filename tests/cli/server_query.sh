@@ -64,6 +64,8 @@ for query in nothing 'zero | stats count' '| stats count by source' '| top index
   run query "$query"
   expect_code 0; expect_err_has 'only main was searched; there is also web: begin with index=web or index=*'
 done
+run query elsewhere
+expect_err_has 'there is also web'; expect_err_lacks 'see web'
 forget_requests
 for query in '*' '| stats count' '| stats count by host' 'FROM main | search nothing' 'index=web nothing' \
   'nothing | append [FROM web]'; do

@@ -30,6 +30,7 @@
 #include "query/engine/run/found_events.h"
 #include "query/output/number_text.h"
 #include "query/spl2/expansion/expansion.h"
+#include "services/queries/unsearched_indexes.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -130,8 +131,8 @@ class RemoteQuery {
   QueryWatch::Options watch_options();
   int failure(const Error& error, const QueryWatch& watch) const;
   void report(const client::StreamEnd& end);
-  void report_hints(const client::StreamEnd& end) const;
-  void report_other_indexes();
+  void report_hints(const client::StreamEnd& end);
+  std::string other_indexes();
   void report_statistics(const client::StreamEnd& end) const;
   std::string timeout_text() const {
     return "query timed out after " + session_.arguments.timeout.value_or("its time limit");
@@ -299,11 +300,10 @@ int RemoteQuery::failure(const Error& error, const QueryWatch& watch) const {
 void RemoteQuery::report(const client::StreamEnd& end) {
   if (!end.partial.empty()) console_.print("warning: " + end.partial);
   report_hints(end);
-  report_other_indexes();
   report_statistics(end);
 }
 
-void RemoteQuery::report_hints(const client::StreamEnd& end) const {
+void RemoteQuery::report_hints(const client::StreamEnd& end) {
   std::vector<std::string> hints = shape_.hints;
   hints.insert(hints.end(), end.hints.begin(), end.hints.end());
   const config::Settings::Value* since = session_.settings.find("default_since");
@@ -317,15 +317,20 @@ void RemoteQuery::report_hints(const client::StreamEnd& end) const {
     hints.emplace_back(shape_.reads_table ? "no rows match"
                        : end.scanned == 0 ? "no events match in this index and time range"
                                           : "no events match");
+  // It lists more indexes than the server's hint does.
+  if (std::string others = other_indexes(); !others.empty()) {
+    std::erase_if(hints, [](const auto& hint) { return hint.starts_with(queries::kOnlyMainHint); });
+    hints.push_back(std::move(others));
+  }
   std::set<std::string_view> shown;
   for (const std::string& hint : hints)
     if (shown.insert(hint).second) console_.hint(hint);
 }
 
-void RemoteQuery::report_other_indexes() {
-  if (!shape_.names_no_index || (has_found_ && !shape_.groups_by_origin)) return;
-  if (session_.arguments.quiet || session_.is_half_of_answer) return;
-  if (const std::string hint = other_indexes_hint(client_); !hint.empty()) console_.hint(hint);
+std::string RemoteQuery::other_indexes() {
+  if (!shape_.names_no_index || (has_found_ && !shape_.groups_by_origin)) return "";
+  if (session_.arguments.quiet || session_.is_half_of_answer) return "";
+  return other_indexes_hint(client_);
 }
 
 void RemoteQuery::report_statistics(const client::StreamEnd& end) const {

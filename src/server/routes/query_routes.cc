@@ -16,6 +16,7 @@
 #include "services/queries/cut_values.h"
 #include "services/queries/job.h"
 #include "services/queries/query_result.h"
+#include "services/queries/unsearched_indexes.h"
 
 namespace lynxdb::server {
 namespace {
@@ -52,7 +53,7 @@ std::string with_escaped_formulas(std::string_view rows, queries::ResultFormat f
   return escaped;
 }
 
-Result<Response> run_query(queries::QueryContext& context, const QueryRequest& request,
+Result<Response> run_query(Api& api, queries::QueryContext& context, const QueryRequest& request,
                            const QueryPtr& query) {
   const queries::QueryLimits& limits = context.limits();
   const queries::TimeBounds bounds =
@@ -68,7 +69,10 @@ Result<Response> run_query(queries::QueryContext& context, const QueryRequest& r
     const std::string data = TRY(queries::page_json(
         page, running->result_type(),
         queries::timechart_interval(*query, *running, bounds, context.now_ns())));
-    return data_response(data, context.meta_json(queries::all_hints(*query, *running, page.hints)));
+    std::vector<std::string> hints = queries::all_hints(*query, *running, page.hints);
+    for (std::string& hint : queries::unsearched_index_hints(api.queries, context, *query, bounds))
+      hints.push_back(std::move(hint));
+    return data_response(data, context.meta_json(hints));
   }
   Response response;
   response.content_type = content_type_of(request.format);
@@ -80,7 +84,7 @@ Result<Response> run_query(queries::QueryContext& context, const QueryRequest& r
   return response;
 }
 
-Result<> run_query_job(queries::QueryContext& context, const QueryRequest& request,
+Result<> run_query_job(Api& api, queries::QueryContext& context, const QueryRequest& request,
                        const QueryPtr& query) {
   const queries::QueryLimits& limits = context.limits();
   context.set_partial_results(request.partial_results.value_or(limits.partial_results));
@@ -114,8 +118,12 @@ Result<> run_query_job(queries::QueryContext& context, const QueryRequest& reque
     kept.is_full = is_full;
     return kept;
   };
-  return queries::run_job(context,
-                          {queries::limited(context, query, request.offset, limit), bounds, read});
+  return queries::run_job(
+      context,
+      {.query = queries::limited(context, query, request.offset, limit),
+       .bounds = bounds,
+       .read = read,
+       .first_hints = queries::unsearched_index_hints(api.queries, context, *query, bounds)});
 }
 
 void start_job(Api& api, const ExchangePtr& exchange, const QueryRequest& request) {
@@ -131,7 +139,7 @@ void start_job(Api& api, const ExchangePtr& exchange, const QueryRequest& reques
         QueryPtr vetted = query;
         const auto writer = make_query_writer(api, head, request, vetted);
         context.allow_writes(*vetted, writer);
-        return run_query_job(context, request, vetted);
+        return run_query_job(api, context, request, vetted);
       });
 }
 
@@ -227,7 +235,11 @@ void feed(Api& api, queries::QueryContext& context, const ExchangePtr& exchange,
     return stream->abort();
   }
   if (!rows.has_value()) api.query.count_failure(rows.error());
-  out.append(last_line(context, rows, queries::all_hints(*query, running, {}),
+  std::vector<std::string> hints;
+  if (const auto bounds = context.time_bounds(request.from, request.to, request.zone);
+      bounds && rows && !request.exact)
+    hints = queries::unsearched_index_hints(api.queries, context, *query, *bounds);
+  out.append(last_line(context, rows, queries::all_hints(*query, running, std::move(hints)),
                        exchange->request().caller.get()));
   if (!out.flush().has_value() || !sink.commit().has_value()) stream->abort();
 }
@@ -273,7 +285,7 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
         prepare_context(context, request);
         const auto writer = make_query_writer(api, exchange->request(), request, query);
         context.allow_writes(*query, writer);
-        Result<Response> response = run_query(context, request, query);
+        Result<Response> response = run_query(api, context, request, query);
         return response.has_value() ? std::move(*response) : api.query.failure(response.error());
       },
       request.text);

@@ -108,7 +108,7 @@ class JobScan {
 }  // namespace
 
 std::vector<std::string> JobWork::hints(const query::RunningQuery& running) const {
-  std::vector<std::string> all = all_hints(*query, running);
+  std::vector<std::string> all = all_hints(*query, running, first_hints);
   if (reword != nullptr)
     for (std::string& hint : all) reword(hint);
   return all;

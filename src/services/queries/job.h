@@ -16,6 +16,7 @@ struct JobWork {
   std::function<Result<KeptResult>(query::RunningQuery&, bool is_partial)> read;
   // Where the server wrote a part of the query: makes a hint fit what the client asked.
   void (*reword)(std::string& hint) = nullptr;
+  std::vector<std::string> first_hints{};
 
   std::vector<std::string> hints(const query::RunningQuery& running) const;
 };
