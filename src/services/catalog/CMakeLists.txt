@@ -7,7 +7,7 @@ lynxdb_module(catalog NO_TSAN
           kinds.cc kinds/index.cc
           list_items.cc kinds/alerts.cc kinds/alert_rules.cc kinds/loki_groups.cc
           kinds/pipeline.cc kinds/quota.cc kinds/role.cc
-          role_changes.cc
+          role_changes.cc kinds/tracing.cc
   TESTS   definition_test.cc edit_test.cc kinds_test.cc kinds/alerts_test.cc kinds/dashboard_test.cc
           kinds/loki_groups_test.cc kinds/role_test.cc ownership_test.cc role_changes_test.cc
   DEPS    alerts auth base config dashboards event io metadata query retention spl2

@@ -7,13 +7,14 @@
 #include "services/catalog/kinds/pipeline.h"
 #include "services/catalog/kinds/quota.h"
 #include "services/catalog/kinds/role.h"
+#include "services/catalog/kinds/tracing.h"
 
 namespace lynxdb::catalog {
 
 Kinds builtin_kinds() {
-  static const std::vector<Kind> kinds = {kAlertsKind,   kDashboardKind, kEventTypeKind,
-                                          kIndexKind,    kKeyKind,       kMacroKind,
-                                          kPipelineKind, kRoleKind,      kTagKind};
+  static const std::vector<Kind> kinds = {kAlertsKind, kDashboardKind, kEventTypeKind, kIndexKind,
+                                          kKeyKind,    kMacroKind,     kPipelineKind,  kRoleKind,
+                                          kTagKind,    kTracingKind};
   return kinds;
 }
 

@@ -1,5 +1,7 @@
 #include "services/dashboards/dashboard.h"
 
+#include <fmt/format.h>
+
 #include "data/event/json_writer.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/lexer.h"
@@ -18,12 +20,23 @@ void write_variable_json(const Variable& variable, event::JsonWriter& out) {
   out.end_object();
 }
 
+void write_thresholds_json(const Thresholds& thresholds, event::JsonWriter& out) {
+  out.name("thresholds").begin_object();
+  if (thresholds.warn) out.name("warn").raw(fmt::to_string(*thresholds.warn));
+  if (thresholds.critical) out.name("critical").raw(fmt::to_string(*thresholds.critical));
+  if (thresholds.below) out.member("below", true);
+  out.end_object();
+}
+
 void write_panel_json(const Panel& panel, event::JsonWriter& out) {
   out.begin_object().member("title", panel.title);
   out.member(panel.is_text() ? "text" : "query", panel.is_text() ? panel.text : panel.query);
   out.member("width", panel.width).member("height", panel.height);
   if (!panel.type.empty()) out.member("type", panel.type);
   if (!panel.unit.empty()) out.member("unit", panel.unit);
+  if (panel.thresholds.is_set()) write_thresholds_json(panel.thresholds, out);
+  if (panel.sparkline) out.member("sparkline", true);
+  if (panel.compare) out.member("compare", true);
   if (!panel.description.empty()) out.member("description", panel.description);
   if (!panel.comment.empty()) out.member("comment", panel.comment);
   out.end_object();

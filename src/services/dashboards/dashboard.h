@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,16 @@ inline constexpr std::size_t kColumns = 12;
 inline constexpr std::size_t kDefaultHeight = 2;
 inline constexpr std::string_view kDefaultSince = "1h";
 
+// A value that reaches one is marked.
+struct Thresholds {
+  std::optional<double> warn{};
+  std::optional<double> critical{};
+  bool below = false;  // Lower values are worse.
+
+  bool is_set() const { return warn || critical; }
+  friend bool operator==(const Thresholds&, const Thresholds&) = default;
+};
+
 struct Panel {
   std::string title{};
   std::string description{};
@@ -27,8 +38,12 @@ struct Panel {
   std::size_t width = kColumns;
   std::size_t height = kDefaultHeight;
   std::string comment{};  // The comment lines above it, without their `#`.
+  Thresholds thresholds{};
+  bool sparkline = false;
+  bool compare = false;  // With the previous period.
 
   bool is_text() const { return type == "text"; }
+  bool has_signals() const { return thresholds.is_set() || sparkline || compare; }
   friend bool operator==(const Panel&, const Panel&) = default;
 };
 

@@ -83,6 +83,14 @@ std::string variable_yaml(const Variable& variable) {
   return yaml + optional_member("    ", "label", variable.label);
 }
 
+std::string thresholds_yaml(const Thresholds& thresholds) {
+  std::vector<std::string> members;
+  if (thresholds.warn) members.push_back(fmt::format("warn: {}", *thresholds.warn));
+  if (thresholds.critical) members.push_back(fmt::format("critical: {}", *thresholds.critical));
+  if (thresholds.below) members.emplace_back("below: true");
+  return fmt::format("thresholds: {{{}}}\n", fmt::join(members, ", "));
+}
+
 std::string panel_yaml(const Panel& panel) {
   constexpr std::string_view kIndent = "    ";
   std::string yaml = optional_member(kIndent, "title", panel.title);
@@ -91,6 +99,9 @@ std::string panel_yaml(const Panel& panel) {
                           : yaml_member(kIndent, "query", panel.query) +
                                 optional_member(kIndent, "type", panel.type);
   yaml += optional_member(kIndent, "unit", panel.unit);
+  if (panel.thresholds.is_set()) yaml.append(kIndent).append(thresholds_yaml(panel.thresholds));
+  if (panel.sparkline) yaml += yaml_member(kIndent, "sparkline", "true");
+  if (panel.compare) yaml += yaml_member(kIndent, "compare", "true");
   if (panel.width != kColumns) yaml += fmt::format("{}width: {}\n", kIndent, panel.width);
   if (panel.height != kDefaultHeight) yaml += fmt::format("{}height: {}\n", kIndent, panel.height);
   yaml[2] = '-';

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <utility>
 
 #include "data/event/time/time_expression.h"
@@ -125,11 +126,57 @@ Result<> read_panel_type(const Node& node, Panel& panel) {
       "remove `type`");
 }
 
+Result<bool> read_panel_switch(const Node& parent, std::string_view key) {
+  const Node* const node = parent.find(key);
+  if (node == nullptr || node->text == "false") return false;
+  if (node->text == "true") return true;
+  return node->error(fmt::format("invalid {} '{}'", key, node->text), "use true or false");
+}
+
+Result<std::optional<double>> read_panel_threshold(const Node& parent, std::string_view key) {
+  const Node* const node = parent.find(key);
+  if (node == nullptr) return std::optional<double>();
+  double value = 0;
+  const char* const end = node->text.data() + node->text.size();
+  const auto [last, error] = std::from_chars(node->text.data(), end, value);
+  if (error == std::errc() && last == end && std::isfinite(value)) return std::optional(value);
+  return node->error("invalid threshold '" + node->text + "'", "use a number without a unit");
+}
+
+Result<dashboards::Thresholds> read_panel_thresholds(const Node& node) {
+  if (node.find("warn") == nullptr && node.find("critical") == nullptr)
+    return node.error("thresholds need `warn` or `critical`",
+                      "for example, thresholds: {warn: 100, critical: 500}");
+  TRY(node.allow_keys({"warn", "critical", "below"}));
+  const auto warn = TRY(read_panel_threshold(node, "warn"));
+  const auto critical = TRY(read_panel_threshold(node, "critical"));
+  const bool below = TRY(read_panel_switch(node, "below"));
+  if (warn && critical && (below ? *critical > *warn : *critical < *warn))
+    return node.error("the critical threshold is reached before the warning",
+                      below ? "swap them" : "swap them, or set `below: true` if lower is worse");
+  return dashboards::Thresholds{warn, critical, below};
+}
+
+Result<> read_panel_signals(const Node& node, Panel& panel) {
+  if (const Node* const thresholds = node.find("thresholds"))
+    panel.thresholds = TRY(read_panel_thresholds(*thresholds));
+  panel.sparkline = TRY(read_panel_switch(node, "sparkline"));
+  panel.compare = TRY(read_panel_switch(node, "compare"));
+  if ((panel.sparkline || panel.compare) && !panel.type.empty() && panel.type != "stat")
+    return node.error("`sparkline` and `compare` are for stat panels",
+                      "remove them, or use type: stat");
+  if (panel.thresholds.is_set() &&
+      (panel.is_text() || panel.type == "table" || panel.type == "events"))
+    return node.error("thresholds are for stat panels and charts", "remove them, or change `type`");
+  return {};
+}
+
 Result<Panel> read_panel(const Node& node) {
-  TRY(node.allow_keys(
-      {"title", "description", "query", "text", "type", "unit", "width", "height", "comment"}));
+  TRY(node.allow_keys({"title", "description", "query", "text", "type", "unit", "width", "height",
+                       "comment", "thresholds", "sparkline", "compare"}));
   Panel panel;
   TRY(read_panel_type(node, panel));
+  TRY(read_panel_signals(node, panel));
   TRY(read_text_member(node, "title", panel.title));
   TRY(read_text_member(node, "description", panel.description));
   TRY(read_text_member(node, "query", panel.query));
@@ -220,13 +267,17 @@ Result<> check_dashboard(const Node& document, std::vector<std::string>& warning
   return {};
 }
 
-// Older nodes could not read a dashboard in LogQL.
+// Older nodes could not read a dashboard in LogQL, or one with signals.
 Result<Effects> preview_dashboards(const Proposal& proposal) {
   if (proposal.state.feature_level >= base::FeatureLevel::kLevel9) return Effects{};
   for (const metadata::RecordPtr& record : proposal.after.list(kDashboardKind.name)) {
     const Result<Dashboard> dashboard = read_dashboard(record->body);
     if (dashboard && dashboard->dialect == spl2::Dialect::kLogql)
       return Error{ErrorCode::kUnavailable, "a dashboard in LogQL needs feature level 9",
+                   "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+    if (dashboard && std::ranges::any_of(dashboard->panels, &Panel::has_signals))
+      return Error{ErrorCode::kUnavailable,
+                   "thresholds, sparkline and compare need feature level 9",
                    "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   }
   return Effects{};

@@ -38,6 +38,9 @@ panels:
       level="error"
       | stats count
     unit: percent
+    thresholds: {warn: 99.9, critical: -5, below: true}
+    sparkline: true
+    compare: true
     width: 6
   - text: |
       # A heading
@@ -51,6 +54,7 @@ panels:
               (spl2::Variables{{"slow", std::int64_t{500}}, {"build", "1.10"}}));
   EXPECT_THAT(to_json(dashboard), ::testing::HasSubstr(R"("values":["007","1.10",1.5,true])"));
   EXPECT_EQ(to_yaml(dashboard), yaml);
+  EXPECT_EQ(to_yaml(read_dashboard(to_json(dashboard)).value()), yaml);
 }
 
 TEST(DashboardKind, KeepsAnyTextInBothForms) {
@@ -107,6 +111,13 @@ TEST(DashboardKind, ErrorsNameTheLineAndARemedy) {
       {"panels:\n- text: a\n  type: bar", "4: a bar panel needs `query`"},
       {"panels:\n- query: a\n  width: 13", "4: invalid width"},
       {"panels:\n- query: a\n  height: 1.5", "4: invalid height"},
+      {"panels:\n- query: a\n  thresholds: 5", "4: thresholds need"},
+      {"panels:\n- query: a\n  thresholds: {warn: 5ms}", "4: invalid threshold"},
+      {"panels:\n- query: a\n  thresholds: {warn: nan}", "4: invalid threshold"},
+      {"panels:\n- query: a\n  thresholds: {warn: 2, critical: 1}", "4: the critical threshold"},
+      {"panels:\n- text: a\n  thresholds: {warn: 2}", "3: thresholds are for"},
+      {"panels:\n- query: a\n  compare: 1d", "4: invalid compare"},
+      {"panels:\n- query: a\n  type: bar\n  sparkline: true", "3: `sparkline` and `compare`"},
       {"panels:\n- query: ''", "3: the query is empty"},
       {"panels:\n- text: a\n- query: a | staats", "4: invalid query"},
       {"panels:\n- query: a | where ms > $slow", "3: invalid query"},
