@@ -28,7 +28,7 @@ lynxdb_module(cli
           definitions/change_plan.cc definitions/definition_files.cc
           deletes/delete_output.cc deletes/find_text.cc
           demo/child_process.cc demo/demo_alerts.cc demo/live_view.cc demo/local_cluster.cc demo/logs.cc
-          demo/memory_server.cc demo/picture.cc demo/question.cc demo/sender.cc
+          demo/history.cc demo/memory_server.cc demo/picture.cc demo/question.cc demo/sender.cc
           diff/compared_rows.cc diff/written_range.cc
           follow/delivery.cc follow/follow_files.cc
           import/converted_stream.cc import/document_lines.cc import/transformed_lines.cc
@@ -77,6 +77,6 @@ endif()
 lynxdb_compile_apart("${LYNXDB_BUILD_INFO}")
 lynxdb_compile_apart(follow/delivery.cc follow/follow_files.cc status/attention.cc status/readable.cc status/node_table.cc status/overview.cc)
 lynxdb_compile_apart(cluster/cluster_rebuild.cc commands/health.cc commands/jobs.cc commands/keys.cc demo/logs.cc
-  demo/sender.cc arguments/file_words.cc terminal/json_rows.cc terminal/local_times.cc terminal/screen.cc shell/history_file.cc)
+  demo/history.cc demo/sender.cc arguments/file_words.cc terminal/json_rows.cc terminal/local_times.cc terminal/screen.cc shell/history_file.cc)
 lynxdb_compile_apart(commands/saved.cc commands/shell.cc import/document_lines.cc query/last_query.cc
   terminal/progress_line.cc query/remote_fields.cc)

@@ -9,6 +9,7 @@
 
 #include "cli/command.h"
 #include "cli/demo/demo_alerts.h"
+#include "cli/demo/history.h"
 #include "cli/demo/live_view.h"
 #include "cli/demo/local_cluster.h"
 #include "cli/demo/question.h"
@@ -33,7 +34,8 @@ constexpr auto kNever = std::numeric_limits<std::uint64_t>::max();
 
 void declare_demo_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--rate", "N", arguments.rate,
-              "events per second (default 200); 0 with --nodes only runs the cluster");
+              "events per second (default 5, or 200 with --nodes or --events); 0 with --nodes only "
+              "runs the cluster");
   flags.value("--events", "N", arguments.events, "stop after this many events (default: no limit)");
   flags.value("--nodes", "N", arguments.nodes,
               "run a local cluster of N nodes; a killed node restarts after 15 s");
@@ -61,11 +63,14 @@ struct Plan {
   std::uint64_t nodes = 0;  // 0 = no cluster of its own.
   std::uint16_t port = 3100;
   bool owns_servers = false;  // Only then does it define alert rules.
+  bool has_history = false;
 };
 
 Result<Plan> plan_of(const Arguments& arguments) {
   Plan plan;
   plan.nodes = TRY(number(arguments.nodes, "--nodes", plan.nodes, 1, kNodesMax));
+  plan.has_history = plan.nodes == 0 && !arguments.events;
+  if (plan.has_history) plan.rate = kDemoHistoryRate;
   plan.rate = TRY(number(arguments.rate, "--rate", plan.rate, plan.nodes == 0 ? 1 : 0, kRateMax));
   plan.events = TRY(number(arguments.events, "--events", plan.events, 1, kNever));
   constexpr std::uint64_t kPortMax = 65'535;
@@ -100,6 +105,7 @@ class Demo {
   bool is_cancelled() EXCLUDES(mutex_);
   void pause(milliseconds time) EXCLUDES(mutex_);
   Result<> wait_for_cluster();
+  Result<> send_history();
   Result<> send_events();
   void explain() const;
   int check_count(std::uint64_t before);
@@ -184,6 +190,16 @@ void Demo::explain() const {
   session_.console.note(text);
 }
 
+// Only once for each server.
+Result<> Demo::send_history() {
+  if (!plan_.has_history || events_before_ != std::uint64_t{0}) return {};
+  const std::uint64_t stored = TRY(sender_.send_history());
+  events_before_ = stored;
+  session_.console.note("loaded a day of history (" + output::counted(stored, "event") +
+                        "). Something went wrong in its last hour: open \"What changed?\"");
+  return {};
+}
+
 Result<> Demo::send_events() {
   const bool shows = session_.streams.error_is_terminal && !session_.arguments.quiet;
   std::unique_ptr<LiveView> view;
@@ -234,6 +250,9 @@ int Demo::run() {
       events_before_ = *before;
     else
       session_.console.note("events are not counted: " + before.error().message);
+    sent = send_history();
+  }
+  if (sent.has_value() && !is_cancelled()) {
     if (plan_.owns_servers && plan_.rate > 0)
       if (const Result<> defined = define_demo_alerts(asking_); !defined)
         session_.console.note("the demo has no alert rules: " + defined.error().message);

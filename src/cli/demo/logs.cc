@@ -56,6 +56,17 @@ int DemoLogs::status() {
   return dice < 98 ? 500 : 503;
 }
 
+bool DemoLogs::order_fails() { return is_faulty_ && below(10) < 9; }
+
+std::string DemoLogs::deploy(bool is_faulty, std::int64_t time_ns) {
+  is_faulty_ = is_faulty;
+  return fmt::format(
+      R"({{"timestamp":"{}.{:03}Z","level":"info","service":"orders","host":"gw-1","message":"{}"}})",
+      time_text(time_ns, "%Y-%m-%dT%H:%M:%S"), milliseconds_of(time_ns),
+      is_faulty ? "deployed orders 2.14.0: connection pool size changed from 50 to 5"
+                : "rolled back orders to 2.13.2");
+}
+
 std::string DemoLogs::line(std::size_t source, std::int64_t time_ns) {
   switch (source) {
     case 0:
@@ -73,7 +84,7 @@ std::string DemoLogs::nginx(std::int64_t time_ns) {
   const std::uint64_t client = 1 + below(200);
   const std::string_view method = one_of(kMethods);
   const std::string_view path = one_of(kPaths);
-  const int code = status();
+  const int code = path == "/api/v1/orders" && order_fails() ? 504 : status();
   const std::uint64_t bytes = 100 + below(20'000);
   return fmt::format(R"(10.0.3.{} - - [{}] "{} {} HTTP/1.1" {} {} "-" "{}")", client,
                      time_text(time_ns, "%d/%b/%Y:%H:%M:%S +0000"), method, path, code, bytes,
@@ -81,17 +92,18 @@ std::string DemoLogs::nginx(std::int64_t time_ns) {
 }
 
 std::string DemoLogs::gateway(std::int64_t time_ns) {
-  const int code = status();
-  const std::string_view level = code >= 500 ? "error" : code >= 400 ? "warn" : "info";
   const std::string_view service = one_of(kServices);
+  const bool is_starved = service == "orders" && order_fails();
+  const std::string_view failure = is_starved ? "connection pool exhausted in" : "upstream failed:";
+  const int code = is_starved ? 504 : status();
+  const std::string_view level = code >= 500 ? "error" : code >= 400 ? "warn" : "info";
   const std::uint64_t duration = code >= 500 ? 900 + below(4000) : 2 + below(250);
   const std::uint64_t user = 1000 + below(500);
   return fmt::format(
       R"({{"timestamp":"{}.{:03}Z","level":"{}","service":"{}","host":"gw-{}","status":{},)"
       R"("duration_ms":{},"user_id":"u{}","trace_id":"{:016x}","message":"{} {}"}})",
       time_text(time_ns, "%Y-%m-%dT%H:%M:%S"), milliseconds_of(time_ns), level, service,
-      1 + below(3), code, duration, user, random_(),
-      code >= 500 ? "upstream failed:" : "proxied to", service);
+      1 + below(3), code, duration, user, random_(), code >= 500 ? failure : "proxied to", service);
 }
 
 std::string DemoLogs::postgres(std::int64_t time_ns) {

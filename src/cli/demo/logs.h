@@ -11,6 +11,7 @@ namespace lynxdb::cli {
 
 inline constexpr std::array<std::string_view, 4> kDemoSources = {"nginx", "api-gateway", "postgres",
                                                                  "redis"};
+inline constexpr std::size_t kDemoGateway = 1;
 
 // Belongs to one thread. The same seed and times give the same lines.
 class DemoLogs {
@@ -23,6 +24,8 @@ class DemoLogs {
   std::string host(std::size_t source);
   // One line of it, without line end.
   std::string line(std::size_t source, std::int64_t time_ns);
+  // Begins or ends the incident, in which most orders fail. Gives the gateway's line about it.
+  std::string deploy(bool is_faulty, std::int64_t time_ns);
 
  private:
   std::uint64_t below(std::uint64_t bound);
@@ -31,12 +34,14 @@ class DemoLogs {
     return words[below(N)];
   }
   int status();
+  bool order_fails();
   std::string nginx(std::int64_t time_ns);
   std::string gateway(std::int64_t time_ns);
   std::string postgres(std::int64_t time_ns);
   std::string redis(std::int64_t time_ns);
 
   std::mt19937_64 random_;
+  bool is_faulty_ = false;
 };
 
 }  // namespace lynxdb::cli

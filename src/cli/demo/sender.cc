@@ -5,6 +5,7 @@
 #include <random>
 #include <utility>
 
+#include "cli/demo/history.h"
 #include "platform/base/clock.h"
 
 namespace lynxdb::cli {
@@ -38,6 +39,18 @@ void DemoSender::stop() {
 std::uint64_t DemoSender::due(Clock::time_point started) const {
   const double seconds = std::chrono::duration<double>(Clock::now() - started).count();
   return std::min(events_max_, static_cast<std::uint64_t>(seconds * static_cast<double>(rate_)));
+}
+
+Result<std::uint64_t> DemoSender::send_history() {
+  std::uint64_t stored = 0;
+  const auto deliver = [&](std::string_view source, const std::string& host,
+                           const LineBatch& batch) -> Result<> {
+    sender_.set_labels({{"X-Source", std::string(source)}, {"X-Host", host}});
+    stored += TRY(sender_.send(batch)).accepted;
+    return {};
+  };
+  TRY(make_demo_history(base::real_clock().wall_ns(), deliver));
+  return stored;
 }
 
 Result<> DemoSender::run() {

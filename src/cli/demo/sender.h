@@ -20,6 +20,8 @@ class DemoSender {
   // `rate` events per second, `events_max` in all.
   DemoSender(client::HttpClient::Options client, std::uint64_t rate, std::uint64_t events_max);
 
+  // Before run(). Gives the number of stored events, which acknowledged() leaves out.
+  Result<std::uint64_t> send_history();
   // Returns when all is sent or stop() was called. Errors: those of BatchSender::send.
   Result<> run() EXCLUDES(mutex_);
   void stop() EXCLUDES(mutex_);
