@@ -7,12 +7,23 @@ import { parseExact } from "./values";
 export type PanelType = "stat" | "line" | "area" | "bar" | "table" | "events" | "text";
 export type Scalar = string | number | boolean;
 
+export interface Thresholds {
+  warn?: number;
+  critical?: number;
+  /** Lower values are worse. */
+  below?: boolean;
+}
+
 export interface PanelSpec {
   title: string;
   query?: string;
   text?: string;
   type?: PanelType;
   unit?: string;
+  thresholds?: Thresholds;
+  sparkline?: boolean;
+  /** With the previous period. */
+  compare?: boolean;
   description?: string;
   /** In twelfths of the page. */
   width: number;

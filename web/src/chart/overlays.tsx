@@ -52,3 +52,20 @@ export function Strip({ plot, data, series: { name, values, colour } }: OverlayP
     </svg>
   );
 }
+
+export const Marks = ({ plot, data }: Omit<OverlayProps, "series">) => (
+  <svg class="overlay marks" aria-hidden="true">
+    {data.marks?.map(({ name, colour, value }, i) => (
+      <g
+        key={name}
+        class={name}
+        transform={`translate(${plot.over.offsetLeft} ${plot.over.offsetTop + (plot.valToPos(value, "y") || 0)})`}
+      >
+        <path d={`M0 0h${plot.over.clientWidth}`} style={{ stroke: `var(${colour})` }} />
+        <text x={4 + 110 * i} y={-3}>
+          {name} {(data.format ?? compact)(value)}
+        </text>
+      </g>
+    ))}
+  </svg>
+);

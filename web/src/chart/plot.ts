@@ -90,6 +90,11 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
     const hasWidth = kind === "bars" || times.length < 2;
     return [times[0] ?? 0, (times.at(-1) ?? 0) + (hasWidth ? stepMs : 0)];
   };
+  const valueRange: uPlot.Range.Function = (_, min, max) => {
+    const marks = current().marks?.map(({ value }) => value) ?? [];
+    const top = Math.max(max, ...marks);
+    return [Math.min(0, min ?? 0, ...marks), top > 0 ? top * 1.04 : 1];
+  };
   return {
     ms: 1,
     tzDate: utc ? (ms) => uPlot.tzDate(new Date(ms), "Etc/UTC") : (ms) => new Date(ms),
@@ -98,7 +103,7 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
     padding: [8, 26, 0, 0],
     scales: {
       x: { range: timeRange },
-      y: { range: (_, min, max) => [Math.min(0, min ?? 0), max > 0 ? max * 1.04 : 1] },
+      y: { range: valueRange },
     },
     axes: [
       {

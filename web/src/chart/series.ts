@@ -10,6 +10,13 @@ export interface Series {
   repeat?: number;
 }
 
+/** A threshold. */
+export interface Mark {
+  name: string;
+  colour: string;
+  value: number;
+}
+
 export interface TimeData {
   /** Where each bucket begins, in ms. */
   times: number[];
@@ -25,6 +32,7 @@ export interface TimeData {
   format?: (value: number) => string;
   /** The axis steps in powers of two, as bytes do. */
   isBinary?: boolean;
+  marks?: Mark[];
 }
 
 export type ChartKind = "lines" | "areas" | "bars";

@@ -7,7 +7,7 @@ import { duration, rounded } from "../format/number";
 import { type Range, rangeName } from "../format/time";
 import { utc } from "../state/settings";
 import { ClippedName } from "../ui/clipped_name";
-import { Highlight, Strip } from "./overlays";
+import { Highlight, Marks, Strip } from "./overlays";
 import {
   bucketAt,
   type ChartKind,
@@ -185,6 +185,7 @@ export function TimeChart(props: TimeChartProps) {
     >
       <div ref={frame} class="plot" />
       {plot && near && kind === "lines" && <Highlight plot={plot} data={data} series={near} />}
+      {plot && data.marks && <Marks plot={plot} data={data} />}
       {plot && strip && <Strip plot={plot} data={data} series={strip} />}
       {plot &&
         series.length > 0 &&

@@ -18,6 +18,7 @@ import { useDashboards } from "./dashboard_list";
 import { createDashboard, editChecked, NEW_SPEC } from "./dialogs";
 import { drafts, withNewKey } from "./draft";
 import { LayoutFields, PanelPreview, tidy } from "./panel_dialog";
+import { SignalFields } from "./signal_fields";
 
 const EVENTS_SHOWN = 100;
 const CHART_TYPES: Record<string, PanelType> = { areas: "area", bars: "bar" };
@@ -134,6 +135,7 @@ export function AddToDashboard() {
           )}
         </div>
         <LayoutFields panel={panel} onChange={setPanel} hasQuery />
+        <SignalFields panel={panel} onChange={setPanel} />
         <PanelPreview panel={panel} scope={scope} />
         <Fault>
           {error ? describeWithoutLine(error) : list.error.value && describe(list.error.value)}

@@ -26,7 +26,7 @@ import { type Action, ActionMenu } from "./panel";
 import { nameOfRange, RangeMenu, zoomTo } from "./range_menu";
 import type { Results } from "./results";
 import { pauseAfter, rangeOf, refreshOf, scopeOf } from "./scope";
-import { queriesOf, useResults } from "./use_results";
+import { useResults } from "./use_results";
 
 function Freshness({ results, refresh }: { results: Results; refresh: string }) {
   const pauseMs = pauseAfter(results.finished.value?.tookMs ?? 0, refresh);
@@ -141,7 +141,7 @@ function Loaded({ dashboard, load }: { dashboard: Dashboard; load: Load<Dashboar
         ? { ...reply, data: dashboard }
         : reply;
     });
-  const { results, reload } = useResults(queriesOf(spec.panels), scope, refresh, followEdits);
+  const { results, reload } = useResults(spec.panels, scope, refresh, followEdits);
   const [opened, setOpened] = useState<number | null>(null);
   useEscapeFromKiosk(isKiosk);
   const onSaved = (saved: Dashboard) => {

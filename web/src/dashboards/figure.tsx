@@ -3,7 +3,7 @@
 import type { PanelSpec } from "../api/dashboards";
 import { now } from "../api/http";
 import { addressOf } from "../api/search";
-import { cell, type Row, textOf } from "../api/values";
+import { cell, numberOf, type Row, textOf } from "../api/values";
 import { LegendChart } from "../chart/legend_chart";
 import { LEVELS, overRange, withLastingColours } from "../chart/series";
 import { Link, searchFor } from "../editing/link";
@@ -20,8 +20,10 @@ import { endsInCounts } from "../spl/pipeline";
 import { go } from "../state/place";
 import { utc } from "../state/settings";
 import { VirtualList } from "../ui/virtual_list";
-import type { Answer } from "./results";
+import type { Answer, Results } from "./results";
 import { searchQueryOf } from "./search_query";
+import { marksOf, reachedMark } from "./signals";
+import { Change, Course } from "./stat_signals";
 import { formatFor } from "./units";
 
 const CHART_KINDS = { line: "lines", area: "areas", bar: "bars" } as const;
@@ -36,7 +38,7 @@ export function searchWithin({ from, to, dialect = "" }: Answer, { q, range }: T
 
 /** `colours` lasts as long as the panel: see withLastingColours. */
 export function drawingOf(
-  { query = "", unit }: PanelSpec,
+  { query = "", unit, thresholds }: PanelSpec,
   answer: Answer,
   colours: Map<string, number>,
 ) {
@@ -61,7 +63,14 @@ export function drawingOf(
       (a, b) => rank(a.name) - rank(b.name),
     );
     const overlaid = shape.data.overlaid || series.length === 1;
-    const data = { ...shape.data, series, overlaid, format, isBinary: unit === "bytes" };
+    const data = {
+      ...shape.data,
+      series,
+      overlaid,
+      format,
+      isBinary: unit === "bytes",
+      marks: marksOf(thresholds),
+    };
     // A LogQL point is no bucket: it stands at the end of its window.
     shape.data = isLogql ? data : overRange({ ...data, covered }, covered, isZero ? 0 : null);
   }
@@ -70,17 +79,21 @@ export function drawingOf(
 
 type Drawing = ReturnType<typeof drawingOf>;
 
-function Stats({ drawing: { answer, table, drill, format } }: { drawing: Drawing }) {
+function Stats({ panel, results, drawing }: Omit<FigureProps, "asTable">) {
+  const { answer, table, drill, format } = drawing;
   const [row = {}] = table.rows;
   return (
     <dl class="stats" style={{ "--count": table.columns.length }}>
       {table.columns.map((name) => {
         const value = cell(row, name);
+        const number = numberOf(value);
+        const mark = number === null ? undefined : reachedMark(panel.thresholds, number);
+        const signal = { panel, results, column: name };
         const figure = <Cell name={name} value={value} format={format} isMeasure />;
         return (
           <div key={name}>
             <dt class={table.columns.length > 1 ? "clip" : "unseen"}>{name}</dt>
-            <dd>
+            <dd class={mark?.name}>
               {value === null ? (
                 <span class="no-value">No events</span>
               ) : drill ? (
@@ -89,6 +102,17 @@ function Stats({ drawing: { answer, table, drill, format } }: { drawing: Drawing
                 figure
               )}
             </dd>
+            {(mark || panel.compare) && (
+              <dd class="signals">
+                {mark && <small class={mark.name}>{mark.name}</small>}
+                {panel.compare && <Change {...signal} answer={answer} />}
+              </dd>
+            )}
+            {panel.sparkline && (
+              <dd class="signals course">
+                <Course {...signal} colour={mark?.colour} />
+              </dd>
+            )}
           </div>
         );
       })}
@@ -135,13 +159,14 @@ function Events({
 
 interface FigureProps {
   panel: PanelSpec;
+  results: Results;
   drawing: Drawing;
   asTable: boolean;
   onZoom?: (range: Range) => void;
 }
 
 /** A type that does not fit the data gives a table. */
-export function Figure({ panel, drawing, asTable, onZoom }: FigureProps) {
+export function Figure({ panel, results, drawing, asTable, onZoom }: FigureProps) {
   const { answer, table, shape, drill, format } = drawing;
   if (table.rows.length === 0) return <p class="panel-message">No events</p>;
   const type = asTable ? "table" : (panel.type ?? answer.panel_type ?? "table");
@@ -152,7 +177,7 @@ export function Figure({ panel, drawing, asTable, onZoom }: FigureProps) {
   if (type === "events" && isEvents && table.columns.includes("_raw"))
     return <Events drawing={drawing} label={label} />;
   if (type === "stat" && table.rows.length === 1 && table.columns.length <= STATS_MAX)
-    return <Stats drawing={drawing} />;
+    return <Stats panel={panel} results={results} drawing={drawing} />;
   if (shape.kind === "time" && (type === "line" || type === "area" || type === "bar"))
     return (
       <div class="series-chart">
@@ -166,6 +191,14 @@ export function Figure({ panel, drawing, asTable, onZoom }: FigureProps) {
       </div>
     );
   if (type === "bar" && shape.kind === "bars")
-    return <Bars table={table} shape={shape} format={format} onPick={onPick} />;
+    return (
+      <Bars
+        table={table}
+        shape={shape}
+        format={format}
+        markOf={(value) => reachedMark(panel.thresholds, value)}
+        onPick={onPick}
+      />
+    );
   return <DataTable table={table} onPick={onPick} />;
 }

@@ -72,7 +72,10 @@ function PanelWith({ panel, results, onZoom, tools, grip, slot }: PanelProps & {
   const { answer, error, isBehind } = slot;
   const [asTable, setAsTable] = useState(false);
   const colours = useMemo(() => new Map<string, number>(), [query]);
-  const drawing = useMemo(() => answer && drawingOf(panel, answer, colours), [answer, panel.unit]);
+  const drawing = useMemo(
+    () => answer && drawingOf(panel, answer, colours),
+    [answer, panel.unit, JSON.stringify(panel.thresholds)],
+  );
   const hints = answer?.meta?.hints?.map(sentence).join(" ");
   const events = answer?.drill?.query;
   const actions: Action[] = drawing
@@ -124,7 +127,13 @@ function PanelWith({ panel, results, onZoom, tools, grip, slot }: PanelProps & {
           {hasFailed && (isBehind || !(answer || error)) ? (
             <p class="panel-message">Not loaded</p>
           ) : drawing ? (
-            <Figure panel={panel} drawing={drawing} asTable={asTable} onZoom={onZoom} />
+            <Figure
+              results={results}
+              panel={panel}
+              drawing={drawing}
+              asTable={asTable}
+              onZoom={onZoom}
+            />
           ) : error ? (
             <p class="panel-message error scroll" role="alert" tabIndex={0}>
               {describe(new ApiError(400, error))}

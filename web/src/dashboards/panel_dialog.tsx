@@ -7,8 +7,10 @@ import { LOGQL } from "../spl/logql";
 import { Dialog } from "../ui/dialog";
 import { COLUMNS } from "./draft";
 import { Panel } from "./panel";
+import { SignalFields } from "./signal_fields";
+import { marksOf, mayBeStat, takesThresholds } from "./signals";
 import { UNITS } from "./units";
-import { queriesOf, useResults } from "./use_results";
+import { useResults } from "./use_results";
 
 const TYPING_PAUSE_MS = 400;
 const TYPES = Object.entries({
@@ -32,6 +34,8 @@ const HEIGHTS = Object.entries({ 1: "Small", 2: "Medium", 3: "Large", 4: "Tall" 
 export function tidy({ query, text, unit, description, ...panel }: PanelSpec): PanelSpec {
   const content =
     panel.type === "text" ? { text } : { query: query?.trim(), unit: unit || undefined };
+  if (!takesThresholds(panel) || marksOf(panel.thresholds).length === 0) delete panel.thresholds;
+  if (!mayBeStat(panel)) panel.sparkline = panel.compare = undefined;
   return { ...panel, ...content, description: description || undefined };
 }
 
@@ -84,7 +88,7 @@ export function PanelPreview({ panel, scope }: { panel: PanelSpec; scope: Scope 
     return () => clearTimeout(timer);
   }, [panel.query]);
   const shown = tidy({ ...panel, query, title: panel.title || "Preview" });
-  const { results } = useResults(queriesOf([shown]), scope);
+  const { results } = useResults([shown], scope);
   const isBlank = !shown.query && !shown.text;
   return (
     // Inert: a click on the figure would leave the form for the search page.
@@ -131,6 +135,7 @@ export function PanelDialog(props: {
           />
         )}
         <LayoutFields panel={panel} onChange={setPanel} />
+        <SignalFields panel={panel} onChange={setPanel} />
         <Field label="Description" {...bind("description")} />
         <PanelPreview panel={panel} scope={props.scope} />
         <Fault>{error && describeWithoutLine(error)}</Fault>

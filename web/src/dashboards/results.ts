@@ -4,6 +4,7 @@ import { batch, type Signal, signal } from "@preact/signals";
 import { type BatchResult, runBatch, type Scope } from "../api/dashboards";
 import { type ApiError, asApiError, type Meta, now } from "../api/http";
 import { type Result, VALUE_BYTES } from "../api/search";
+import { iso } from "../format/time";
 import { LOGQL } from "../spl/logql";
 import { givesEvents, piped } from "../spl/pipeline";
 
@@ -54,6 +55,13 @@ export class Results {
   private running: AbortController | undefined;
   private scope = "";
   private lastTookMs = Infinity;
+  private earlier: Results | undefined;
+
+  /** Its slots hold the compared queries' answers for the period before. */
+  get previous(): Results {
+    this.earlier ??= new Results();
+    return this.earlier;
+  }
 
   slot(query: string): Signal<Slot> {
     const slot = this.slots.get(query) ?? signal({});
@@ -67,12 +75,13 @@ export class Results {
   }
 
   /** Cancels the load before. */
-  async load(queries: string[], scope: Scope) {
+  async load(queries: string[], scope: Scope, compared: string[] = []) {
     this.running?.abort();
     this.running = new AbortController();
     const { signal } = this.running;
     const began = performance.now();
     const isRefresh = this.prepare(queries, scope);
+    this.previous.prepare(compared, scope);
     let held: (() => void)[] | null = isRefresh ? [] : null;
     const release = () => {
       if (!signal.aborted) batch(() => held?.map((change) => change()));
@@ -84,9 +93,18 @@ export class Results {
     }, OVERDUE_MS);
     let error: ApiError | null = null;
     try {
-      await this.read(queries, scope, signal, (change) =>
-        held ? held.push(change) : batch(change),
-      );
+      const apply = (change: () => void) => (held ? held.push(change) : batch(change));
+      const read = await this.read(queries, scope, signal, apply);
+      if (read?.from != null) {
+        const before = {
+          ...scope,
+          from: iso(Math.min(read.from, Math.max(0, 2 * read.from - read.to))),
+          to: iso(read.from),
+        };
+        await this.previous.read(compared, before, signal, apply);
+        if (compared.length > 0 && this.previous.meta.peek().partial)
+          this.meta.value = this.previous.meta.peek();
+      }
     } catch (thrown) {
       error = asApiError(thrown);
     }
@@ -142,6 +160,7 @@ export class Results {
       } else if ("__meta" in line) this.meta.value = line.__meta;
       else apply(() => this.take(queries[Number(line.id)] ?? "", line, snapshot, scope));
     }
+    return snapshot;
   }
 
   private take(

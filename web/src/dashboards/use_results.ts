@@ -3,10 +3,11 @@ import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { PanelSpec, Scope } from "../api/dashboards";
 import { Results } from "./results";
 import { pauseAfter } from "./scope";
+import { sparklineQuery } from "./signals";
 
 /** Once each, in the order of the panels. */
-export const queriesOf = (panels: PanelSpec[]) => [
-  ...new Set(panels.flatMap(({ query }) => query || [])),
+const queriesOf = (panels: PanelSpec[]) => [
+  ...new Set(panels.flatMap((panel) => [panel.query || [], sparklineQuery(panel) ?? []].flat())),
 ];
 
 /**
@@ -14,21 +15,25 @@ export const queriesOf = (panels: PanelSpec[]) => [
  * dashboard still finishes. A hidden tab waits until it is shown.
  */
 export function useResults(
-  queries: string[],
+  panels: PanelSpec[],
   scope: Scope,
   refresh = "off",
   onRefresh?: () => void,
 ) {
   const results = useMemo(() => new Results(), []);
+  const queries = queriesOf(panels);
+  const compared = queries.filter((each) =>
+    panels.some(({ query, compare }) => compare && query === each),
+  );
   const reload = useRef(() => {});
   reload.current = () => {
     onRefresh?.();
-    results.load(queries, scope);
+    results.load(queries, scope, compared);
   };
   // Moving a panel asks nothing new.
-  const question = JSON.stringify([[...queries].sort(), scope]);
+  const question = JSON.stringify([[...queries].sort(), [...compared].sort(), scope]);
   useEffect(() => {
-    results.load(queries, scope);
+    results.load(queries, scope, compared);
     return () => results.stop();
   }, [question]);
   useEffect(

@@ -1,6 +1,7 @@
 // The line below the query: how much was found, and the ways to look at it.
 
 import { counted, duration, rounded } from "../format/number";
+import { COUNT_OVER_TIME, withRecipe } from "../spl/chart_recipe";
 import { keepsTimeOrder } from "../spl/pipeline";
 import type { Tab } from "../state/address";
 import { go, linkTo, pinned, place } from "../state/place";
@@ -11,7 +12,7 @@ import { entries } from "./events/entries";
 import { rest } from "./events/pages";
 import { LiveControls } from "./live/live_controls";
 import { histogram, main } from "./loads";
-import { asksForEvents, isLive, isLogql, tab, text } from "./question";
+import { asksForEvents, isLive, isLogql, narrow, tab, text, typedText } from "./question";
 import { DownloadMenu } from "./share/download_menu";
 import { SavedMenu } from "./share/saved_menu";
 import { WatchButtons } from "./share/watch_buttons";
@@ -63,6 +64,14 @@ function Tabs() {
           {label}
         </button>
       ))}
+      {asksForEvents.value && !isLogql.value && (
+        <button
+          type="button"
+          onClick={() => narrow(withRecipe(typedText(), COUNT_OVER_TIME), { tab: "", live: false })}
+        >
+          Visualize
+        </button>
+      )}
     </nav>
   );
 }

@@ -30,8 +30,8 @@ import { useTypedHints } from "./scope/typed_hints";
 
 const SLOW_MS = 3000;
 const MANY_EVENTS = 100_000;
-/** The page does what these advise. */
-const NEEDLESS_HINT = /^(earliest|latest)= (is read|narrows)/;
+/** The page does what these advise, or its index picker says it. */
+const NEEDLESS_HINT = /^(earliest|latest)= (is read|narrows)|^only main was searched/;
 
 const MISSPELT_FIELD = /field '([^']+)'.*did you mean '([^']+)'/;
 

@@ -18,6 +18,7 @@ import { Welcome } from "./welcome";
 import "./shell.css";
 
 const PAGES = new Map([
+  ["services", onDemand(async () => (await import("../services/services_page")).ServicesPage)],
   ["cluster", onDemand(async () => (await import("../cluster/cluster_page")).ClusterPage)],
   ["alerts", onDemand(async () => (await import("../alerts/alerts_page")).AlertsPage)],
   ["dashboards", onDemand(async () => (await import("../dashboards/dashboards")).DashboardsPage)],

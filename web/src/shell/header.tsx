@@ -76,6 +76,7 @@ export function Header() {
       <b>LynxDB</b>
       <nav aria-label="Pages">
         <PageLink to="search">Search</PageLink>
+        <PageLink to="services">Services</PageLink>
         <PageLink to="dashboards">Dashboards</PageLink>
         <PageLink to="alerts">
           Alerts

@@ -4,6 +4,9 @@ import { SEARCH_KEYS } from "../search/keys";
 import { place } from "../state/place";
 import { stored } from "../state/stored";
 import { Dialog } from "../ui/dialog";
+import { onDemand } from "../ui/on_demand";
+
+const Reference = onDemand(async () => (await import("./reference")).Reference);
 
 export const showsHelp = signal(false);
 /** Speech input would press them by accident. */
@@ -77,6 +80,7 @@ export function Help() {
       />
       <Keys title="In the query" as="kbd" keys={EDITOR_KEYS} />
       <Keys title="Queries" as="code" keys={EXAMPLES} />
+      <Reference />
       <label>
         <input type="checkbox" checked={usesLetters.value} onChange={toggleLetters} /> Enable
         single-key shortcuts

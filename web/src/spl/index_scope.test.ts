@@ -110,3 +110,14 @@ test("without its filters, a query keeps its indexes", () => {
   ] as const)
     assert.equal(withoutFilters({ q: query, in: "*", dialect: "" }), all, query);
 });
+
+test("the indexes of append, join and union are among those that a search reads", () => {
+  for (const [q, names] of [
+    ["x | append [FROM a | join id [index=b y]]", "web,a,b"],
+    ["FROM a | append [search y]", "a"],
+    ["FROM a | union maxout=5 b, c [FROM d]", "a,b,c,d"],
+    ["| union a, b", "a,b"],
+    ["union station", "web"],
+  ] as const)
+    assert.equal(reachOf(inWeb(q)).names.join(), names, q);
+});

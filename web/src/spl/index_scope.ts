@@ -3,7 +3,7 @@
 import { LOGQL } from "./logql";
 import { endOf, leadingStages, type Stage, stagesOf, withoutTimeOptions } from "./pipeline";
 import { quoteString } from "./quote";
-import { type Edit, sourcesOf } from "./sources";
+import { addedIndexesOf, type Edit, sourcesOf } from "./sources";
 
 export const ALL_INDEXES = "*";
 
@@ -71,6 +71,7 @@ export function reachOf({ q, in: scope, dialect }: Scoped): Reach {
   if (sources.some(({ kind }) => kind === "stored")) return { names: [], setBy: "stored" };
   const open = sources.filter(({ kind }) => kind === "open" || (kind === "filter" && !scope));
   const names = sources.flatMap((each) => (open.includes(each) ? [scope || "main"] : each.names));
+  if (!names.includes(ALL_INDEXES)) names.push(...addedIndexesOf(q, dialect));
   return { names: [...new Set(names)], setBy: open.length > 0 ? "scope" : "query" };
 }
 
@@ -92,7 +93,7 @@ export function withoutFilters(search: Scoped): string | null {
   if (!stages.some(isFilter)) return null;
   const [first] = stagesOf(query);
   if (first?.command === "from") return query.slice(0, endOf([first]));
-  const { names, setBy } = reachOf(search);
+  const { names, setBy } = reachOf({ ...search, q: query.slice(0, endOf(leadingStages(query))) });
   if (setBy === "scope") return "*";
   return names.length > 0 ? `FROM ${names.map(quoteIndex).join(", ")} | search *` : null;
 }

@@ -164,13 +164,45 @@ function endsDefinition(code: string, tokens: Token[], at: number): boolean {
   );
 }
 
-/** One for each pipeline that reads indexes, in the order of the text. */
-export function sourcesOf(query: string, dialect: string): Source[] {
-  const code = query.replace(/"(?:[^"\\]|\\.)*"|```.*?```/gs, (part) =>
+const withoutBlockComments = (query: string) =>
+  query.replace(/"(?:[^"\\]|\\.)*"|```.*?```/gs, (part) =>
     // The lexer does not know these comments. Spaces keep the positions.
     part[0] === "`" ? " ".repeat(part.length) : part,
   );
-  const tokens = tokenize(code).filter(({ kind }) => kind !== "comment");
+
+const tokensOf = (code: string) => tokenize(code).filter(({ kind }) => kind !== "comment");
+
+/** The indexes that subsearches and `union` name, beside those of the pipelines around them. */
+export function addedIndexesOf(query: string, dialect: string): string[] {
+  const addedIn = (tokens: Token[]): Source[] => {
+    const { own, subsearches } = withoutSubsearches(tokens);
+    const datasets = splitAt(own, /^[|;]$/)
+      .filter((stage, i) => i > 0 && wordOf(stage[0]) === "union")
+      .flatMap((stage) =>
+        stage.filter(
+          ({ kind }, i) =>
+            i > 0 &&
+            kind !== "punctuation" &&
+            !stage.slice(i - 1, i + 2).some(({ text }) => text === "="),
+        ),
+      );
+    return [
+      ...datasets.flatMap((name) => sourcesOfFrom([name])),
+      ...subsearches.flatMap((each) => [
+        ...sourcesOfPipeline(each, dialect === "splunk", true),
+        ...addedIn(each),
+      ]),
+    ];
+  };
+  return addedIn(tokensOf(withoutBlockComments(query))).flatMap(({ kind, names }) =>
+    kind === "named" ? names : [],
+  );
+}
+
+/** One for each pipeline that reads indexes, in the order of the text. */
+export function sourcesOf(query: string, dialect: string): Source[] {
+  const code = withoutBlockComments(query);
+  const tokens = tokensOf(code);
   const sources: Source[] = [];
   let rest = tokens;
   while (isDefinition(rest, 0)) {

@@ -1,16 +1,18 @@
 // Answers that are not events draw themselves.
 import type { Row } from "../../api/values";
 import { iso, type Range } from "../../format/time";
+import { recipeOf } from "../../spl/chart_recipe";
 import { withSort } from "../../spl/pipeline";
 import { answer } from "../loads";
 import { NothingFound } from "../nothing_found";
 import { isLogql, narrow, range, tab, text } from "../question";
 import { Bars } from "./bars";
+import { ChartBuilder } from "./chart_builder";
 import { DataTable } from "./data_table";
 import { drawing } from "./drawing";
 import { drillOf, type Target } from "./drill";
 import { Numbers } from "./numbers";
-import { SeriesChart } from "./series_chart";
+import { KindButtons, SeriesChart } from "./series_chart";
 import "./answer.css";
 
 /** A partial bucket counted only the events within the range. */
@@ -28,7 +30,7 @@ function sortOnServer(name: string, sign: number) {
   if (answer.data.peek()?.has_more && !isLogql.peek()) narrow(withSort(text.peek(), name, sign));
 }
 
-export function Answer() {
+function Drawn() {
   if (!drawing.value) return null;
   const { query, table, shape, covered } = drawing.value;
   const drill = isLogql.value ? null : drillOf(query, table, shape);
@@ -46,3 +48,21 @@ export function Answer() {
   if (shape.kind === "bars") return <Bars table={table} shape={shape} onPick={onPick} />;
   return <Numbers table={table} onPick={onPick} />;
 }
+
+function Controls() {
+  if (tab.value === "table") return null;
+  const recipe = !isLogql.value && recipeOf(text.value);
+  if (recipe) return <ChartBuilder recipe={recipe} />;
+  return drawing.value?.shape.kind === "time" ? (
+    <div class="toolbar">
+      <KindButtons />
+    </div>
+  ) : null;
+}
+
+export const Answer = () => (
+  <>
+    <Controls />
+    <Drawn />
+  </>
+);

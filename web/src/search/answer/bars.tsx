@@ -2,7 +2,7 @@
 
 import { useMemo } from "preact/hooks";
 import { cell, numberOf, type Row, textOf } from "../../api/values";
-import { colourOf, namesFailure } from "../../chart/series";
+import { colourOf, type Mark, namesFailure } from "../../chart/series";
 import { Swatch } from "../../chart/time_chart";
 import { rounded } from "../../format/number";
 import { VirtualList } from "../../ui/virtual_list";
@@ -17,16 +17,18 @@ interface BarsProps {
   onPick?: (row: Row, column: string) => void;
   /** Writes a measure with its unit. */
   format?: (value: number) => string;
+  /** Says that a value has reached a threshold. */
+  markOf?: (value: number) => Mark | undefined;
 }
 
 const sizeOf = (row: Row, name: string) => numberOf(cell(row, name)) ?? 0;
 const totalOf = (row: Row, names: string[]) =>
   names.reduce((sum, name) => sum + sizeOf(row, name), 0);
 
-export function Bars({ table: { rows }, shape, onPick, format }: BarsProps) {
-  const { keys, measures, isStacked } = shape;
+export function Bars({ table: { rows }, shape, onPick, format, markOf }: BarsProps) {
+  const { keys, measures, isStacked, others = [] } = shape;
   // Each measure has its own scale, unless they are parts of one bar.
-  const lanes = isStacked ? [measures] : measures.map((name) => [name]);
+  const lanes = isStacked ? [[...measures, ...others]] : measures.map((name) => [name]);
   const { largest, widths, tints } = useMemo(() => {
     const lengthOf = (name: string) =>
       Math.max(name.length, ...rows.slice(0, 200).map((row) => textOf(cell(row, name)).length));
@@ -58,7 +60,7 @@ export function Bars({ table: { rows }, shape, onPick, format }: BarsProps) {
           </span>
         ))}
         {isStacked ? (
-          <span class="legend">
+          <span class="legend" tabIndex={0}>
             {measures.map((name, i) => (
               <span key={name}>
                 <Swatch colour={colourOf(name, i)} /> {name.slice(0, 40)}
@@ -75,6 +77,12 @@ export function Bars({ table: { rows }, shape, onPick, format }: BarsProps) {
           ))
         )}
       </div>
+      {others.length > 0 && (
+        <p class="faint omitted">
+          Showing the {measures.length} largest of {rounded(measures.length + others.length)} parts.
+          The rest are grey.
+        </p>
+      )}
       <VirtualList
         count={rows.length}
         rowHeight={28}
@@ -94,9 +102,12 @@ export function Bars({ table: { rows }, shape, onPick, format }: BarsProps) {
               ))}
               {lanes.map((lane, at) => {
                 const [first = ""] = lane;
+                const mark = markOf?.(totalOf(row, lane));
+                const share = (size: number) => `${(100 * Math.abs(size)) / (largest[at] ?? 1)}%`;
                 return (
                   <span key={first} class="lane" data-column={isStacked ? undefined : first}>
-                    <span class="number">
+                    <span class={`number ${mark?.name ?? ""}`}>
+                      {mark && <span class="unseen">{mark.name}: </span>}
                       <Cell
                         name={first}
                         value={isStacked ? totalOf(row, lane) : cell(row, first)}
@@ -105,7 +116,7 @@ export function Bars({ table: { rows }, shape, onPick, format }: BarsProps) {
                       />
                     </span>
                     <span class="parts">
-                      {lane
+                      {(isStacked ? measures : lane)
                         .filter((name) => sizeOf(row, name) !== 0)
                         .map((name) => (
                           <i
@@ -113,11 +124,20 @@ export function Bars({ table: { rows }, shape, onPick, format }: BarsProps) {
                             data-column={name}
                             title={`${name}: ${rounded(sizeOf(row, name))}`}
                             style={{
-                              width: `${(100 * Math.abs(sizeOf(row, name))) / (largest[at] ?? 1)}%`,
-                              background: `var(${paint(row, name)})`,
+                              width: share(sizeOf(row, name)),
+                              background: `var(${mark && !isStacked ? mark.colour : paint(row, name)})`,
                             }}
                           />
                         ))}
+                      {totalOf(row, others) !== 0 && (
+                        <i
+                          title={`The rest: ${rounded(totalOf(row, others))}`}
+                          style={{
+                            width: share(totalOf(row, others)),
+                            background: "var(--chart-debug)",
+                          }}
+                        />
+                      )}
                     </span>
                   </span>
                 );

@@ -15,6 +15,24 @@ const KINDS: [ChartKind, string][] = [
   ["bars", "Bars"],
 ];
 const chosenKind = part("chart");
+const currentKind = () => KINDS.find(([name]) => name === chosenKind.value)?.[0] ?? "lines";
+
+/** `instead` takes the clicks while the answer is no chart over time. */
+export const KindButtons = ({ instead }: { instead?: (kind: ChartKind) => void }) => (
+  <>
+    {KINDS.map(([name, label]) => (
+      <button
+        key={name}
+        type="button"
+        class="quiet"
+        aria-pressed={!instead && name === currentKind()}
+        onClick={() => (instead ? instead(name) : go({ chart: name }))}
+      >
+        {label}
+      </button>
+    ))}
+  </>
+);
 
 /** Otherwise a time without rows may be one that was not read. */
 function coversRange(): boolean {
@@ -32,30 +50,16 @@ interface SeriesChartProps {
 }
 
 export function SeriesChart({ data, covered, onPoint }: SeriesChartProps) {
-  const kind = KINDS.find(([name]) => name === chosenKind.value)?.[0] ?? "lines";
   const shown = useMemo(() => {
     const empty = endsInCounts(text.peek()) && coversRange() ? 0 : null;
     return covered ? overRange({ ...data, covered }, covered, empty) : data;
   }, [data]);
   return (
     <div class="series-chart">
-      <div class="toolbar">
-        {KINDS.map(([name, label]) => (
-          <button
-            key={name}
-            type="button"
-            class="quiet"
-            aria-pressed={name === kind}
-            onClick={() => go({ chart: name })}
-          >
-            {label}
-          </button>
-        ))}
-      </div>
       <LegendChart
         label="Result over time"
         data={shown}
-        kind={kind}
+        kind={currentKind()}
         advice={onPoint ? "Click a point to see its events, drag to zoom" : "Drag to zoom"}
         onRange={(dragged, withShift) => (withShift ? select : zoomIn)(dragged)}
         onPoint={onPoint}

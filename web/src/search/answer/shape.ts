@@ -23,6 +23,8 @@ export interface BarShape {
   measures: string[];
   /** The measures are parts of one bar. */
   isStacked: boolean;
+  /** Smaller parts of a stack, which are drawn as one. */
+  others?: string[];
 }
 
 export type Shape =
@@ -137,8 +139,10 @@ export function shapeOf(result: Result, table: Table, query = ""): Shape {
   const measures = values.filter((name, i) => name !== "percent" || i === 0);
   const isStacked = isWhole && grouping?.pivot !== undefined;
   const [key = "", measure] = [keys[0], measures[0]];
-  const fits = measures.length <= (isStacked ? SERIES_MAX : BAR_MEASURES_MAX);
-  return measure !== undefined && fits && keys.length <= BAR_KEYS_MAX
-    ? { kind: "bars", key, measure, keys, measures, isStacked }
-    : { kind: "table" };
+  const fits = isStacked || measures.length <= BAR_MEASURES_MAX;
+  if (measure === undefined || !fits || keys.length > BAR_KEYS_MAX) return { kind: "table" };
+  const bars: BarShape = { kind: "bars", key, measure, keys, measures, isStacked };
+  if (measures.length <= SERIES_MAX) return bars;
+  const kept = withLargestColumns({ ...table, columns: [key, ...measures] }).columns.slice(1);
+  return { ...bars, measures: kept, others: measures.filter((name) => !kept.includes(name)) };
 }

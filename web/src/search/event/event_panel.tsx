@@ -18,6 +18,7 @@ import { closeEvent, neighbour } from "../events/moves";
 import { hasOwnRange, isLogql, narrow, range } from "../question";
 import { FieldTree } from "./field_tree";
 import { type Trace, traceOf, traceQuery } from "./trace";
+import { TraceLinks } from "./trace_links";
 import "./event.css";
 
 const Surroundings = onDemand(async () => (await import("./surroundings")).Surroundings);
@@ -99,6 +100,7 @@ function Actions({ address, row }: { address: EventAddress; row: Row }) {
       >
         Copy link
       </button>
+      {trace?.kind === "trace" && <TraceLinks id={trace.id} ms={Date.parse(address.time)} />}
     </div>
   );
 }

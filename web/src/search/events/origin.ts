@@ -10,6 +10,10 @@ export const SERVICE_FIELDS = [
   "k8s.container.name",
   "kubernetes.container_name",
   "container_name",
+  "container",
+  "application",
+  "appname",
+  "program",
   "SYSLOG_IDENTIFIER",
   "_source",
 ];

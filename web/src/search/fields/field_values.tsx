@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import { type Field, type Result, rowsOf, runQuery } from "../../api/search";
 import { cell, textOf } from "../../api/values";
 import { counted, percent, rounded } from "../../format/number";
+import { COUNT_OVER_TIME, type Recipe, recipeOf, withRecipe } from "../../spl/chart_recipe";
 import { choiceOf, isChosen, withoutTerm, withValueToggled } from "../../spl/filters";
 import { type Filter, piped, withFilter } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
@@ -45,24 +46,22 @@ function Spread({ field }: { field: string }) {
 }
 
 function Actions({ field }: { field: Field }) {
-  const name = quoteField(field.name);
-  const count = field.name === "count" ? "events" : "count";
-  const counting = count === "count" ? count : `count AS ${count}`;
-
-  const show = (commands: string) =>
-    narrow(piped(eventsText.peek(), commands), { tab: "", chart: "", live: false });
+  // What is already charted stays: a split keeps the measure, and a measure keeps the split.
+  const show = (changes: Partial<Recipe>) => {
+    const recipe = { ...COUNT_OVER_TIME, ...recipeOf(text.peek()), overTime: true, ...changes };
+    if (changes.field === recipe.split) recipe.split = "";
+    narrow(withRecipe(text.peek(), recipe), { tab: "", chart: "", live: false });
+  };
   return (
     <div class="actions">
-      <button type="button" onClick={() => show(`stats ${counting} by ${name} | sort -${count}`)}>
+      <button type="button" onClick={() => show({ split: field.name, overTime: false })}>
         Group by
       </button>
       <button
         type="button"
         onClick={() =>
           show(
-            isMeasure(field)
-              ? `timechart avg(${name}), p95(${name})`
-              : `timechart usenull=false ${counting} by ${name}`,
+            isMeasure(field) ? { aggregates: "avg,p95", field: field.name } : { split: field.name },
           )
         }
       >

@@ -29,7 +29,7 @@ export interface Pattern {
   services?: string[];
 }
 
-const MESSAGE_FIELD = `case(${MESSAGE_FIELDS.map((name) =>
+export const MESSAGE_FIELD = `case(${MESSAGE_FIELDS.map((name) =>
   name === "_raw" ? '"_raw"' : `isnotnull(${name}), "${name}"`,
 ).join(", ")})`;
 

@@ -1,0 +1,124 @@
+// An overview to start from: each service with its volume, errors and newest new pattern.
+import { useState } from "preact/hooks";
+import { Button, Fault, Field } from "../editing/controls";
+import { Link } from "../editing/link";
+import { Page } from "../editing/page";
+import { counted, rounded } from "../format/number";
+import { askFor, isAllTime } from "../search/question";
+import { TimePicker } from "../search/time/time_picker";
+import { go, part } from "../state/place";
+import { isEmpty } from "../state/session";
+import { addStyles } from "../ui/on_demand";
+import { describe } from "../ui/toast";
+import { ServiceCard } from "./service_card";
+import { SERVICES_MAX, type Service, searchOf } from "./service_queries";
+import css from "./services.css" with { type: "text" };
+import { useServices } from "./use_services";
+
+addStyles(css);
+
+const CARDS_AT_ONCE = 48;
+const ORDERS: Record<string, (a: Service, b: Service) => number> = {
+  Errors: (a, b) => b.errors - a.errors,
+  "Error rate": (a, b) => b.errors / b.events - a.errors / a.events,
+  Events: (a, b) => b.events - a.events,
+  Name: (a, b) => a.name.localeCompare(b.name),
+};
+const groupedBy = part("view");
+const optionsOf = (names: string[]) => names.map((name) => [name, name] as const);
+
+const NoEvents = () => (
+  <div class="placeholder">
+    <h2>No events in this time range</h2>
+    {isEmpty.value || isAllTime.value ? (
+      <Link class="link" to={{ page: "add-data" }}>
+        Add data
+      </Link>
+    ) : (
+      <Button onClick={() => askFor({ from: "all", to: "now" })}>Show all time</Button>
+    )}
+  </div>
+);
+
+export function ServicesPage() {
+  const { services, patterns, fields } = useServices(groupedBy.value);
+  const [wanted, setWanted] = useState("");
+  const [order, setOrder] = useState("Errors");
+  const [shown, setShown] = useState(CARDS_AT_ONCE);
+  const error = services.error.value ?? patterns.error.value ?? fields.error.value;
+  const all = (!services.error.value && services.data.value) || [];
+  const names = all.map(({ name }) => name);
+  const found = all
+    .filter(({ name }) => name.toLowerCase().includes(wanted.toLowerCase()))
+    .sort(ORDERS[order]);
+  const newest = new Map(patterns.isBehind.value ? [] : patterns.data.value);
+  const noPattern = patterns.busy.value
+    ? "Looking for new patterns…"
+    : patterns.error.value
+      ? "Patterns not loaded"
+      : "No new pattern";
+  const groups = (fields.data.value?.fields ?? [])
+    .filter(({ name, type }) => type === "string" && !/^_(raw|id)$/.test(name))
+    .map(({ name }) => name)
+    .sort();
+  const progress = services.progress.value;
+  return (
+    <Page class="services">
+      <div class="page-head">
+        <h1>Services</h1>
+        <span class="faint" role="status">
+          {services.busy.value
+            ? `Counting… ${progress === null ? "" : `${Math.floor(progress)}%`}`
+            : all.length > 0 &&
+              `${all.length === SERVICES_MAX ? "The busiest " : ""}${rounded(all.length)} in all indexes, with ${counted(
+                all.reduce((sum, { events }) => sum + events, 0),
+                "event",
+              )}`}
+        </span>
+        <div class="buttons">
+          <TimePicker />
+        </div>
+      </div>
+      <div class="form-row">
+        <Field label="Find a service" value={wanted} onChange={setWanted} />
+        <Field
+          label="Group by"
+          value={groupedBy.value}
+          options={[["", "Automatic"], ...optionsOf(groups)]}
+          onChange={(view) => go({ view })}
+        />
+        <Field
+          label="Sort by"
+          value={order}
+          options={optionsOf(Object.keys(ORDERS))}
+          onChange={setOrder}
+        />
+      </div>
+      <Fault>{error && describe(error)}</Fault>
+      {(services.meta.value.partial || patterns.meta.value.partial) && (
+        <p class="banner wary">
+          Some partitions cannot be reached, so their newest events are missing.
+        </p>
+      )}
+      {services.data.value?.length === 0 && !services.isBehind.value && <NoEvents />}
+      {all.length > 0 && found.length === 0 && <p class="placeholder">No service has that name.</p>}
+      <ul class={services.busy.value ? "stale" : ""}>
+        {found.slice(0, shown).map((service) => (
+          <ServiceCard
+            key={service.name}
+            service={service}
+            search={searchOf(service, names)}
+            pattern={newest.get(service.name) ?? noPattern}
+          />
+        ))}
+      </ul>
+      {found.length > shown && (
+        <p>
+          <Button onClick={() => setShown(shown + CARDS_AT_ONCE)}>
+            Show more ({rounded(found.length - shown)} left)
+          </Button>
+        </p>
+      )}
+    </Page>
+  );
+}

@@ -1,0 +1,33 @@
+// The documentation that the server itself has.
+import { type Language, loadLanguage } from "../api/search";
+import { useLoad } from "../state/load";
+import { describe } from "../ui/toast";
+
+export function Reference() {
+  const { data, error } = useLoad<Language>(({ signal }) => loadLanguage(signal), []);
+  return (
+    <>
+      <h3>Documentation</h3>
+      <details class="reference">
+        <summary>All commands</summary>
+        {error.value && <p class="error">{describe(error.value)}</p>}
+        {Object.entries(data.value?.command_details ?? {}).map(([name, command]) => (
+          <p key={name}>
+            <code>
+              <b>{name}</b> {command.arguments}
+            </code>
+            <br />
+            <span class="faint">{command.summary}</span>
+          </p>
+        ))}
+      </details>
+      <a class="link" href="../api/v1/openapi.yaml" target="_blank" rel="noreferrer">
+        HTTP API reference (OpenAPI)
+      </a>
+      <p class="faint">
+        Packages install the guide in <code>/usr/share/doc/lynxdb</code>. In the sources, it is{" "}
+        <code>docs/guide</code>.
+      </p>
+    </>
+  );
+}

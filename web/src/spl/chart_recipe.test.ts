@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { recipeOf, withRecipe } from "./chart_recipe";
+
+test("a recipe is read back from its query, whatever the fields are called", () => {
+  for (const field of ["", "ms", "a | b", "by"])
+    for (const split of ["", "count", "k8s.pod", "x y"])
+      for (const span of ["", "5m"]) {
+        const recipe = {
+          aggregates: field ? "avg,p95" : "count",
+          field,
+          split,
+          overTime: span !== "",
+          span,
+        };
+        const query = withRecipe("error | eval a=1 | top host", recipe);
+        assert.match(query, /^error \| eval a=1 \| (stats|timechart) /);
+        assert.deepEqual(recipeOf(query), recipe, query);
+      }
+});
+
+test("a query that says more has no recipe", () => {
+  for (const query of [
+    "error",
+    "| top host",
+    "| dedup a | stats count",
+    "| stats count by a, b",
+    "| stats avg(a), max(b)",
+    "| stats count by a | head 3",
+    "| timechart limit=3 count by a",
+  ])
+    assert.equal(recipeOf(query), null, query);
+});

@@ -1,0 +1,65 @@
+// The choices of the chart builder, as a query and back. The query is their only store.
+import { groupingOf } from "./grouping";
+import { eventsQuery, leadingStages, piped, stagesOf } from "./pipeline";
+import { quoteField } from "./quote";
+
+export interface Recipe {
+  /** One, or several with commas between them. */
+  aggregates: string;
+  /** What they measure. Empty for a count of events. */
+  field: string;
+  split: string;
+  overTime: boolean;
+  span: string;
+}
+
+export const COUNT_OVER_TIME: Recipe = {
+  aggregates: "count",
+  field: "",
+  split: "",
+  overTime: true,
+  span: "",
+};
+
+/** In place of whatever the query computes from its events. */
+export function withRecipe(query: string, { aggregates, field, split, overTime, span }: Recipe) {
+  const count = split === "count" ? "events" : "count";
+  const calls = field
+    ? aggregates.split(",").map((name) => `${name}(${quoteField(field)})`)
+    : [count === "count" ? count : `count AS ${count}`];
+  const measures = calls.join(", ") + (split && ` by ${quoteField(split)}`);
+  return piped(
+    eventsQuery(query),
+    overTime
+      ? `timechart ${span && `span=${span} `}${split && "usenull=false "}${measures}`
+      : `stats ${measures}${split && ` | sort -${field ? calls[0] : count}`}`,
+  );
+}
+
+const computing = (query: string) =>
+  stagesOf(query)
+    .slice(leadingStages(query).length)
+    .map(({ tokens }) =>
+      tokens
+        .map(({ text }) => text)
+        .join(" ")
+        .replace("usenull = false ", ""),
+    );
+
+/** Null if the query says more than a recipe can, which a change would lose. */
+export function recipeOf(query: string): Recipe | null {
+  const grouping = groupingOf(query);
+  if (!grouping) return null;
+  const typed = computing(query);
+  const [first = ""] = typed;
+  const overTime = first.startsWith("timechart");
+  const recipe = {
+    aggregates: grouping.measures.map(({ aggregate }) => aggregate).join(),
+    field: grouping.measures[0]?.field ?? "",
+    split: (overTime ? grouping.pivot : grouping.keys[0])?.field ?? "",
+    overTime,
+    span: /^timechart span = (\w+)/.exec(first)?.[1] ?? "",
+  };
+  const written = computing(withRecipe(query, recipe));
+  return typed.every((stage, i) => stage === written[i]) ? recipe : null;
+}
