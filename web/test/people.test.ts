@@ -121,6 +121,22 @@ suite("people", start, (self) => {
     await me.leave();
   });
 
+  it("are listed under Admin, where their session can be ended", async () => {
+    const ana = await Visitor.arrive(self.browser, `${front}/logs/ui/#page=lookups`);
+    await logIn(ana, "ana");
+    await becomes(personOf(ana), "ana@example.com");
+    await ana.leave();
+    await becomes(async () => (await call("auth/sessions")).sessions.length, 1);
+    const me = await Visitor.arrive(self.browser, `${self.server.url}/ui/#page=admin&view=keys`);
+    await me.page.getByLabel("API key").fill(self.server.key);
+    await me.press("Enter");
+    await me.click("Sign out ana@example.com");
+    await comesToMatch(() => me.page.getByRole("dialog").innerText(), /scope query.*main/s);
+    await me.click("End session");
+    await becomes(async () => (await call("auth/sessions")).sessions.length, 0);
+    await me.leave();
+  });
+
   it("are told when no group lets them in, or the sign-in is not theirs", async () => {
     // At a node's own address, which is not the one that the provider knows.
     const me = await Visitor.arrive(self.browser, `${nodes[1]?.url}/ui/`);

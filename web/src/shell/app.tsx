@@ -23,6 +23,7 @@ const PAGES = new Map([
   ["dashboards", onDemand(async () => (await import("../dashboards/dashboards")).DashboardsPage)],
   ["add-data", onDemand(async () => (await import("../add_data/add_data_page")).AddDataPage)],
   ["lookups", onDemand(async () => (await import("../lookups/lookups_page")).LookupsPage)],
+  ["admin", onDemand(async () => (await import("../admin/admin_page")).AdminPage)],
 ]);
 const AddToDashboard = onDemand(
   async () => (await import("../dashboards/dashboards")).AddToDashboard,

@@ -84,6 +84,7 @@ export function Header() {
         <PageLink to="lookups">Lookups</PageLink>
         {server.error.value?.status !== 403 && <PageLink to="cluster">Cluster</PageLink>}
         <PageLink to="add-data">Add data</PageLink>
+        <PageLink to="admin">Admin</PageLink>
       </nav>
       <RejectionsButton />
       {mood && (

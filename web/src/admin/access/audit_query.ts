@@ -1,0 +1,28 @@
+// The search behind the audit log's controls.
+import { quotePieces } from "../../spl/quote";
+
+export const TOPICS: Record<string, string> = {
+  // Lists, previews and tests are recorded under the same actions as the changes themselves.
+  Changes: [
+    'action IN (query, audit, refused, "sign-in", "sign-out")',
+    'route="GET *"',
+    'route="*/test"',
+    'route="*/verify"',
+    '(action=cluster parameters="*dry_run=true*")',
+  ]
+    .map((condition) => `NOT ${condition}`)
+    .join(" "),
+  Searches: "action=query query=*",
+  Refusals: "action=refused",
+  "Sign-ins": 'action IN ("sign-in", "sign-out")',
+  Everything: "*",
+};
+
+export function auditQuery({ topic, who, text }: { topic: string; who: string; text: string }) {
+  const terms = [
+    TOPICS[topic],
+    who.trim() && `key=${quotePieces([who.trim()])}`,
+    text.trim() && quotePieces([text.trim()]),
+  ];
+  return `FROM _audit | search ${terms.filter(Boolean).join(" ")}`;
+}
