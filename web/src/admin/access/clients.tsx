@@ -86,6 +86,7 @@ export function RefusedClients() {
             ),
           },
           { name: "Key", cell: ({ key }) => key || "–" },
+          { name: "Wanted", cell: ({ wanted }) => wanted },
           {
             name: "Reason",
             cell: ({ reason, mode }) => (

@@ -42,6 +42,7 @@ interface RefusedClient {
   client: string;
   user_agent: string;
   key: string;
+  wanted: string;
   reason: string;
   mode: string;
   requests: number;

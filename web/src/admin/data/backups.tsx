@@ -50,7 +50,7 @@ function LastBackup({ time }: { time?: string }) {
       <p class="faint">
         {time ? (
           <>
-            It has the events that were stored at <When time={time} />.
+            It has the events that were stored by <When time={time} />.
           </>
         ) : (
           "Replication does not protect against a deleted bucket or a mistake. Schedule the first command below."

@@ -80,7 +80,7 @@ const COLUMNS: Column<Delete>[] = [
         note={
           isWaiting(entry) ? (
             <>
-              to be erased at <When time={entry.erase_at} />
+              to be erased <When time={entry.erase_at} />
             </>
           ) : (
             entry.waiting_for?.join("; ")

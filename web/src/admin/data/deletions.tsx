@@ -36,7 +36,7 @@ export const Deletions = ({
         cell: ({ exact, events }) => (exact ? "" : "up to ") + rounded(events),
       },
       { name: "Size", isNumber: true, cell: (row) => bytes(row.bytes) },
-      !isUndated && { name: "Deleted at", cell: ({ delete_at }) => <When time={delete_at} /> },
+      !isUndated && { name: "Due", cell: ({ delete_at }) => <When time={delete_at} /> },
     ]}
   />
 );

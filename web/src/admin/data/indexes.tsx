@@ -107,7 +107,7 @@ const pendingActions = ({ index, reason }: Deletion) => (
 );
 
 function Retention() {
-  const status = useWatched(loadStorageStatus);
+  const status = useWatched(loadStorageStatus, [], () => 2000);
   const { pending, warnings, policy } = status.data.value?.retention ?? {};
   return (
     <>

@@ -52,13 +52,15 @@ export function Verify() {
     <div class="admin-card">
       <div class="admin-heading">
         <h2>Check the stored data</h2>
-        {load.busy.value && <Button onClick={() => load.stop()}>Stop</Button>}
-        <Button disabled={load.busy.value} onClick={() => start(true)}>
-          Quick check
-        </Button>
-        <Button disabled={load.busy.value} onClick={() => start(false)}>
-          Full check
-        </Button>
+        <div class="buttons">
+          {load.busy.value && <Button onClick={() => load.stop()}>Stop</Button>}
+          <Button disabled={load.busy.value} onClick={() => start(true)}>
+            Quick check
+          </Button>
+          <Button disabled={load.busy.value} onClick={() => start(false)}>
+            Full check
+          </Button>
+        </div>
       </div>
       <p role="status">
         {result ? (

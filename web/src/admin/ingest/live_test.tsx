@@ -17,6 +17,7 @@ const TYPING_PAUSE_MS = 400;
 const EVENTS = 20;
 const LINES_PER_EVENT = 40;
 
+/** In the order in which they are shown. */
 const MOODS = { failed: "bad", changed: "good", dropped: "wary", unchanged: "" } as const;
 
 /** So that a pipeline can be tried before it has a name. */
@@ -26,6 +27,9 @@ function named(text: string) {
     ? text
     : withSetting(text, "pipeline", "draft");
 }
+
+const byOutcome = (events: TestedEvent[]) =>
+  Object.keys(MOODS).flatMap((name) => events.filter(({ outcome }) => outcome === name));
 
 function summaryOf(events: TestedEvent[]) {
   if (events.length === 0)
@@ -101,7 +105,7 @@ export function LiveTest({ text }: { text: string }) {
           </p>
           <Steps steps={result.steps} />
           <section class="stack admin-tested" aria-label="Tested events" tabIndex={0}>
-            {result.events.map((event, i) => (
+            {byOutcome(result.events).map((event, i) => (
               <Tested key={i} {...event} />
             ))}
           </section>

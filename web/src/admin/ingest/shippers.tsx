@@ -14,7 +14,7 @@ const idOf = ({ protocol, client, agent, key_id }: ShipperTraffic) =>
 
 const Sender = ({ agent, client, protocol }: ShipperTraffic) => (
   <Noted note={client ? `${client} over ${protocol}` : protocol}>
-    <b>{agent ?? "Unknown sender"}</b>
+    <b title={agent ?? undefined}>{agent?.split(" (")[0] ?? "Unknown sender"}</b>
   </Noted>
 );
 

@@ -1,7 +1,7 @@
 // What the cells of tables and the lines of previews are made of.
 import type { ComponentChildren } from "preact";
 import { now } from "../../api/http";
-import { moment } from "../../format/time";
+import { isSameDay, moment } from "../../format/time";
 import { utc } from "../../state/settings";
 
 export type Mood = "" | "good" | "wary" | "bad";
@@ -23,6 +23,7 @@ export const When = ({
 }) =>
   time ? (
     <time dateTime={time} title={time}>
+      {isSameDay(Date.parse(time), now(), utc.value) && "today "}
       {moment(Date.parse(time), now(), utc.value, seconds)}
     </time>
   ) : (
