@@ -5,13 +5,14 @@ if(LYNXDB_SANITIZE)
 endif()
 
 # The simulated operating system, devices and model, which do not need a node.
-add_library(simulation_parts STATIC bucket.cc disk.cc journal.cc model.cc network.cc plan.cc scheduler.cc)
+add_library(simulation_parts STATIC bucket.cc disk.cc journal.cc model.cc network.cc plan.cc scheduler.cc view_model.cc)
 target_include_directories(simulation_parts PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(simulation_parts PUBLIC lynxdb_options lynxdb_cluster lynxdb_s3)
 lynxdb_compile_as(simulation_parts cold)
 
 add_executable(cluster_simulation
-  clients.cc faults.cc final_checks.cc machine.cc main.cc operations.cc reader.cc runner.cc world.cc)
+  clients.cc faults.cc final_checks.cc machine.cc main.cc operations.cc reader.cc runner.cc
+  view_access.cc view_edits.cc views.cc world.cc)
 target_link_libraries(cluster_simulation PRIVATE simulation_parts lynxdb_node)
 lynxdb_compile_as(cluster_simulation cold)
 
@@ -19,7 +20,8 @@ if(LYNXDB_SANITIZE)
   return()
 endif()
 
-lynxdb_test(simulation_parts_test SOURCES model_test.cc network_test.cc scheduler_test.cc LIBS simulation_parts)
+lynxdb_test(simulation_parts_test SOURCES model_test.cc network_test.cc scheduler_test.cc view_model_test.cc
+  LIBS simulation_parts)
 
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   add_test(NAME simulation_seeds COMMAND cluster_simulation --seeds=180)

@@ -108,6 +108,7 @@ void World::check_every_node() {
     if (!stranded.empty())
       journal_.fail("lost despite an intact copy: " + model_.describe(stranded.front()));
   }
+  if (plan_.has_views) check_views();
 }
 
 // Expiry may lag if the clock was wrong, or if time passed while no node ran.
@@ -118,11 +119,19 @@ void World::check_expiry() {
     journal_.fail("read after it expired: " + model_.describe(*id));
 }
 
-void World::check_no_trace_of(EventId id) {
+void World::check_no_trace_of(EventId id, std::size_t deletion) {
+  const auto is_excused = [&](const deletes::FileFinding& file) {
+    const auto is_uncorrected = [&](const auto& view) {
+      return (file.format == "cache" || file.name.find(view.first) != std::string::npos) &&
+             view.second.is_uncorrected(deletion, model_.events()[id]);
+    };
+    // The guide leaves damaged log files to the operator.
+    return file.name.ends_with(".damaged") ||
+           std::ranges::any_of(uncorrected_views_, is_uncorrected);
+  };
   const auto report = [&](const std::string& where) {
-    return [this, id, where](const deletes::FileFinding& file) {
-      // The guide leaves damaged log files to the operator.
-      if (file.has_text && !file.name.ends_with(".damaged"))
+    return [&, where](const deletes::FileFinding& file) {
+      if (file.has_text && !is_excused(file))
         journal_.fail(
             fmt::format("not erased from {} in {}: {}", file.name, where, model_.describe(id)));
     };
@@ -176,11 +185,11 @@ void World::check_erasure() {
                               metadata::delete_note(*state_, entry.id).problem));
   }
   for (const metadata::Delete& receipt : metadata::delete_receipts(*state_)) {
-    const std::vector<EventId> erased =
-        model_.erased_by(model_.deletions().at(std::stoul(receipt.requested_by)));
+    const std::size_t number = std::stoul(receipt.requested_by);
+    const std::vector<EventId> erased = model_.erased_by(model_.deletions().at(number));
     if (erased.empty() || receipt.is_undone) continue;
-    check_no_trace_of(erased.back());
-    check_no_trace_of(erased[random_.below(erased.size())]);
+    check_no_trace_of(erased.back(), number);
+    check_no_trace_of(erased[random_.below(erased.size())], number);
     journal_.count("erasures checked");
   }
   if (model_.deletions().empty()) return;
@@ -196,6 +205,7 @@ void World::check_garbage() {
     if (key.starts_with("segments/")) unused.insert(key);
   const auto leaked = [&]() -> std::string {
     for (const auto& [id, segment] : state_->segments) unused.erase(segment->object_key);
+    for (const std::string& key : view_parts_) unused.erase(key);
     std::erase_if(unused, [&](const std::string& key) { return !bucket_.objects().contains(key); });
     return unused.empty() ? "" : *unused.begin();
   };
@@ -232,6 +242,7 @@ void World::check_rebuild() {
       (source->unlisted_events > 0 && !harmed_disks_))
     journal_.fail("the manifest of a cluster that stopped in order is incomplete");
   expect(journal_, node::order_rebuild(*objects, *source, {}), "cannot rebuild");
+  const std::size_t views = views_in(*state_).size();
   state_ = std::make_shared<const metadata::State>();
   update_seeds();
   for (Machine* machine : members_) {
@@ -240,6 +251,7 @@ void World::check_rebuild() {
   }
   await_recovery();
   check_every_node();
+  if (views_in(*state_).size() != views) journal_.fail("a rebuild lost a view");
   journal_.count("rebuilds checked");
 }
 
@@ -278,6 +290,8 @@ void World::check_backup(const Backup& taken) {
   std::ranges::copy(taken.events, then.events().begin());
   if (const Verdict verdict = then.judge(reading); !verdict.violation.empty())
     journal_.fail("in a backup: " + verdict.violation);
+  for (const metadata::View& view : taken.views)
+    check_view(machine, view.name, then, &taken.reading);
   machine.hold();
   machine.kill();
   journal_.count("backups restored");

@@ -3,6 +3,7 @@
 #include "platform/base/check.h"
 #include "platform/config/settings.h"
 #include "tests/simulation/reader.h"
+#include "tests/simulation/view_access.h"
 
 namespace lynxdb::simulation {
 namespace {
@@ -109,6 +110,7 @@ Result<> Machine::start_services(Node& node) {
   node.deletes->start();
   serve_tails(node);
   node.core->serve([&node](std::string_view message) { return node.messenger->receive(message); });
+  if (options_.maintains_views) start_maintainer(node, options_.serves, random_);
   return {};
 }
 
@@ -136,6 +138,7 @@ void Machine::run(Node& node) {
     for (const Time end = scheduler_.time() + 30s; node.requests > 0 && scheduler_.time() < end;)
       scheduler_.sleep(50ms);
     node.deletes->stop();
+    if (node.maintainer) node.maintainer->stop();
   });
   if (!stopped) log(base::Severity::kWarning, stopped.error().message);
   scheduler_.exit(0);

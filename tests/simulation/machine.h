@@ -12,6 +12,7 @@
 
 #include "node/cluster/cluster_node.h"
 #include "services/deletes/delete_service.h"
+#include "services/materializer/maintainer.h"
 #include "tests/simulation/bucket.h"
 #include "tests/simulation/disk.h"
 #include "tests/simulation/journal.h"
@@ -23,6 +24,9 @@ namespace lynxdb::simulation {
 // Among the settings, all rules of retention in the form of retention::rules_text().
 inline constexpr const char* kRetentionRules = "retention rules";
 
+// Whether the node of that name is serving.
+using Serves = std::function<bool(const std::string&)>;
+
 // One process. It is never destroyed, because its threads end without unwinding.
 struct Node {
   Scheduler::Process& process;
@@ -32,6 +36,7 @@ struct Node {
   std::optional<server::ServerParts> api{};
   std::optional<messages::Messenger> messenger{};
   std::optional<deletes::DeleteService> deletes{};
+  std::optional<materializer::Maintainer> maintainer{};
   bool is_serving = false;
   bool must_stop = false;
   bool must_reload = false;
@@ -52,7 +57,9 @@ class Machine {
     std::map<std::string, std::string> settings{};
     std::uint64_t log_file_bytes = 0;  // Smaller than the setting allows.
     std::uint64_t l2_target_bytes = 0;
+    bool maintains_views = false;
     // None of these may block.
+    Serves serves{};
     std::function<void(const metadata::StatePtr&)> on_state = [](const metadata::StatePtr&) {};
     std::function<void(std::string_view)> on_log_write = [](std::string_view) {};
   };

@@ -113,15 +113,31 @@ bool Model::must_hide(const Deletion& deletion, const Event& event) {
          stored_at < deletion.requested_at;
 }
 
-bool Model::must_be_hidden(const Event& event, const Reading& reading) const {
-  return std::ranges::any_of(deletions_, [&](const Deletion& deletion) {
-    return deletion.recorded_at < reading.began_at &&
-           reading.ended_at < deletion.undo_requested_at && must_hide(deletion, event);
-  });
+bool Model::must_be_hidden(const Event& event, const Reading& reading, const Leeway& leeway) const {
+  for (std::size_t i = 0; i < deletions_.size(); ++i) {
+    const Deletion& deletion = deletions_[i];
+    if (deletion.recorded_at < reading.began_at && reading.ended_at < deletion.undo_requested_at &&
+        must_hide(deletion, event) && !leeway.may_keep(i, event))
+      return true;
+  }
+  return false;
 }
 
 bool Model::is_expired(const Event& event, Time at) const {
   return event.time_ns + retention_.at(event.index).count() <= kStartWallNs + at.count();
+}
+
+bool Model::may_be_older(const Event& event, Time age, Time at) const {
+  const auto drift = std::chrono::duration_cast<Time>(at * drift_max_);
+  return event.time_ns + age.count() <= kStartWallNs + (at + clock_slack_ + drift).count();
+}
+
+bool Model::may_be_gone(const Event& event, Time at) const {
+  const auto may_drop = [&](const IndexDrop& drop) {
+    return drop.index == event.index && drop.requested_at <= at && event.sent_at <= drop.done_at;
+  };
+  return may_be_older(event, retention_.at(event.index), at) ||
+         std::ranges::any_of(drops_, may_drop);
 }
 
 bool Model::may_be_absent(const Event& event, const Reading& reading) const {
@@ -130,24 +146,28 @@ bool Model::may_be_absent(const Event& event, const Reading& reading) const {
            event.sent_at < deletion.recorded_at && deletion.requested_at < reading.ended_at &&
            reading.began_at <= deletion.undone_at;
   };
-  const auto drift = std::chrono::duration_cast<Time>(reading.expiry_at * drift_max_);
   return event.committed_at() >= reading.began_at || event.may_be_lost() ||
-         is_expired(event, reading.expiry_at + clock_slack_ + drift) ||
          std::ranges::any_of(deletions_, may_hide);
 }
 
 Verdict Model::judge(const Reading& reading) const {
+  return judge(reading, {[&](EventId id) { return may_be_gone(events_[id], reading.expiry_at); },
+                         [](std::size_t /*deletion*/, const Event& /*event*/) { return false; }});
+}
+
+Verdict Model::judge(const Reading& reading, const Leeway& leeway) const {
   std::vector<bool> was_read(events_.size());
   for (const EventId id : reading.events) {
     if (id >= events_.size() || events_[id].sent_at > reading.ended_at)
       return {fmt::format("event {} was read before it was sent", id)};
     if (was_read[id] && !events_[id].may_be_doubled()) return {"read twice: " + describe(id)};
-    if (must_be_hidden(events_[id], reading)) return {"read after its delete: " + describe(id)};
+    if (must_be_hidden(events_[id], reading, leeway))
+      return {"read after its delete: " + describe(id)};
     was_read[id] = true;
   }
   Verdict verdict;
   for (EventId id = 0; id < events_.size(); ++id) {
-    if (was_read[id] || may_be_absent(events_[id], reading)) continue;
+    if (was_read[id] || may_be_absent(events_[id], reading) || leeway.may_lack(id)) continue;
     const Event& event = events_[id];
     const bool has_two_bad_disks =
         event.damaged_at != kNever && std::popcount(event.committed_by & event.lost_on) >= 2;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -62,6 +63,12 @@ struct Deletion {
   bool is_immediate = false;
 };
 
+struct IndexDrop {
+  std::string index;
+  Time requested_at = kNever;
+  Time done_at = kNever;
+};
+
 // Also a backup, which is read long after it was taken.
 struct Reading {
   Time began_at{};
@@ -76,6 +83,12 @@ struct Verdict {
   std::vector<EventId> stranded{};
 };
 
+// How a reading may differ from the committed events that are not deleted.
+struct Leeway {
+  std::function<bool(EventId)> may_lack;
+  std::function<bool(std::size_t deletion, const Event&)> may_keep;
+};
+
 class Model {
  public:
   // The cluster's time may be ahead by `clock_slack`, and by `drift_max` of the time that passed.
@@ -84,6 +97,8 @@ class Model {
 
   EventId add(Event event);
   std::vector<Event>& events() { return events_; }
+  const std::vector<Event>& events() const { return events_; }
+  std::vector<IndexDrop>& drops() { return drops_; }
   std::vector<Deletion>& deletions() { return deletions_; }
   const std::vector<Deletion>& deletions() const { return deletions_; }
   void set_retention(const std::string& index, Time period) { retention_[index] = period; }
@@ -101,7 +116,12 @@ class Model {
   // From now on these events must stay, like acknowledged ones. `in_sync` is by partition.
   void note_read(const Reading& reading, const std::vector<NodeSet>& in_sync);
 
+  // Of a query of the events, which may lack those that are gone.
   Verdict judge(const Reading& reading) const;
+  Verdict judge(const Reading& reading, const Leeway& leeway) const;
+  // Expired, or dropped with its index.
+  bool may_be_gone(const Event& event, Time at) const;
+  bool may_be_older(const Event& event, Time age, Time at) const;
   // An event of `index` that is older than its retention by `margin`, and was read all the same.
   std::optional<EventId> find_expired(const Reading& reading, const std::string& index,
                                       Time margin) const;
@@ -111,7 +131,7 @@ class Model {
 
  private:
   static bool must_hide(const Deletion& deletion, const Event& event);
-  bool must_be_hidden(const Event& event, const Reading& reading) const;
+  bool must_be_hidden(const Event& event, const Reading& reading, const Leeway& leeway) const;
   bool may_be_absent(const Event& event, const Reading& reading) const;
   bool is_expired(const Event& event, Time at) const;
 
@@ -119,6 +139,7 @@ class Model {
   const double drift_max_;
   std::vector<Event> events_;
   std::vector<Deletion> deletions_;
+  std::vector<IndexDrop> drops_;
   std::map<std::string, Time> retention_;
 };
 

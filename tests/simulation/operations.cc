@@ -201,7 +201,8 @@ void World::take_backup(bool is_slow, base::Random& random) {
     const auto location = backup_bucket_.connect();
     auto repository = TRY(backup::Repository::open_or_create(*location, base::real_clock()));
     backup::Progress progress;
-    return Backup{TRY(repository.add(manifest, source, progress)).id, reading, events};
+    return Backup{TRY(repository.add(manifest, source, progress)).id, reading, events,
+                  views_in(manifest.state)};
   };
   const Result<Backup> backup = copy();
   journal_.trace("operator", "{}: {}", id, backup ? backup->id : backup.error().message);

@@ -124,6 +124,7 @@ Plan make_plan(std::uint64_t seed) {
   plan.patience = one_of<Time>(random, {0s, 0s, 5s, 30s});
   plan.checks_garbage = random.chance(40);
   plan.rebuilds = random.chance(20);
+  plan.has_views = seed % 3 == 0;
   choose_steps(random, plan);
   // With the small target, several nodes merge one bucket at the same time.
   plan.l2_target_bytes = one_of<std::uint64_t>(random, {64'000, 1'000'000'000});

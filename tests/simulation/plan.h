@@ -78,6 +78,7 @@ struct Plan {
   Time patience{};        // How long a step waits for the earlier ones, and for recovery.
   bool checks_garbage = false;
   bool rebuilds = false;
+  bool has_views = false;
   std::vector<Step> steps{};  // By time.
 
   bool has(Action action) const;

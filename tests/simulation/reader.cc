@@ -6,10 +6,13 @@
 #include <utility>
 #include <variant>
 
+#include "node/view_visibility.h"
 #include "platform/io/record_log.h"
 #include "query/execution/spill.h"
 #include "query/scan/deleted_rows.h"
+#include "query/scan/store_parts.h"
 #include "storage/segment/encoding/compression.h"
+#include "storage/segment/log_positions.h"
 #include "storage/store/dedup_snapshot.h"
 #include "storage/store/encoded_events.h"
 #include "storage/store/object_source.h"
@@ -28,13 +31,10 @@ struct Row {
   EventId id = 0;
   std::int64_t time_ns = 0;
   std::string index;
+  std::string key;
+  std::uint64_t partition = 0;
+  std::uint64_t offset = 0;
 };
-
-// An event whose text is damaged gets an id that the model does not know.
-EventId id_at(const event::EventBatch& batch, std::size_t row) {
-  const std::vector<EventId> ids = markers_in((*batch.find(event::kRaw))->view(row).as_string());
-  return ids.size() == 1 ? ids.front() : ~EventId{0};
-}
 
 std::int64_t time_at(const event::EventBatch& batch, std::size_t row) {
   return (*batch.find(event::kTime))->view(row).as_int();
@@ -45,8 +45,10 @@ Result<std::string> encode_tail(const std::vector<storage::TailBatchPtr>& tail) 
   for (const storage::TailBatchPtr& batch : tail) {
     const auto events = TRY(batch->read());
     for (std::size_t row = 0; row < events->rows(); ++row)
-      text += fmt::format("{} {} {}\n", id_at(*events, row), time_at(*events, row),
-                          (*events->find(event::kIndex))->view(row).as_string());
+      text += fmt::format("{} {} {} {} {} {}\n", id_at(*events, row), time_at(*events, row),
+                          (*events->find(event::kIndex))->view(row).as_string(),
+                          (*events->find("key"))->view(row).as_string(), batch->partition.value(),
+                          batch->base_offset + row);
   }
   return text;
 }
@@ -94,17 +96,23 @@ Result<> read_segment(Node& node, const storage::ReadView& view,
   return {};
 }
 
+Result<> read_tail(Node& node, const storage::ReadView& view, const cluster::LeaderTail& tail,
+                   const Serves& serves, const std::function<void(const Row&)>& take) {
+  if (!serves(view.state().nodes.at(tail.node).name))
+    return Error{ErrorCode::kUnavailable, "a leader is starting or stopping"};
+  std::istringstream text(TRY(fetch_tail(node.core->queries().cluster_reader(), tail)));
+  for (Row row;
+       text >> row.id >> row.time_ns >> row.index >> row.key >> row.partition >> row.offset;)
+    if (row.time_ns >= view.visible_from_ns(row.index)) take(row);
+  return {};
+}
+
 Result<std::vector<EventId>> read_picture(Node& node, const cluster::ClusterPicture& picture,
-                                          const std::function<bool(const std::string&)>& serves) {
+                                          const Serves& serves) {
   const storage::ReadView view = node.core->copies().store().view_of(picture.state, {});
   std::vector<EventId> ids;
-  for (const cluster::LeaderTail& tail : picture.tails) {
-    if (!serves(picture.state->nodes.at(tail.node).name))
-      return Error{ErrorCode::kUnavailable, "a leader is starting or stopping"};
-    std::istringstream text(TRY(fetch_tail(node.core->queries().cluster_reader(), tail)));
-    for (Row row; text >> row.id >> row.time_ns >> row.index;)
-      if (row.time_ns >= view.visible_from_ns(row.index)) ids.push_back(row.id);
-  }
+  for (const cluster::LeaderTail& tail : picture.tails)
+    TRY(read_tail(node, view, tail, serves, [&](const Row& row) { ids.push_back(row.id); }));
   for (const auto& [id, entry] : view.state().segments) {
     const Result<> read = read_segment(node, view, *entry, ids);
     if (read) continue;
@@ -113,6 +121,53 @@ Result<std::vector<EventId>> read_picture(Node& node, const cluster::ClusterPict
     return node.core->queries().segments().failed(read.error(), entry->object_key);
   }
   return ids;
+}
+
+Result<> scan_segment(Node& node, const storage::ReadView& view,
+                      const metadata::SegmentEntry& entry,
+                      const std::function<void(const Row&)>& take) {
+  const std::vector<std::string> fields{std::string(event::kTime), std::string(event::kRaw), "key",
+                                        std::string(segment::kLogPartition),
+                                        std::string(segment::kLogOffset)};
+  const SegmentReaderPtr reader = TRY(node.core->queries().segments().open(entry));
+  for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group) {
+    event::EventBatch batch = TRY(reader->read(group, fields));
+    segment::unpack_log_offsets(batch);
+    const std::set<std::uint32_t> deleted = TRY(deleted_rows(view, entry, reader, group));
+    for (std::uint32_t row = 0; row < batch.rows(); ++row) {
+      const auto value = [&](std::string_view field) { return (*batch.find(field))->view(row); };
+      if (!deleted.contains(row) && time_at(batch, row) >= view.visible_from_ns(entry.index))
+        take({id_at(batch, row), time_at(batch, row), entry.index,
+              std::string(value("key").as_string()),
+              static_cast<std::uint64_t>(value(segment::kLogPartition).as_int()),
+              static_cast<std::uint64_t>(value(segment::kLogOffset).as_int())});
+    }
+  }
+  return {};
+}
+
+// May also take rows outside the scan's window and range.
+Result<> scan_picture(Node& node, const cluster::ClusterPicture& picture, const Serves& serves,
+                      const views::EventScan& scan, const std::function<void(const Row&)>& take) {
+  const storage::ReadView view = TRY(
+      node::with_visibility(node.core->copies().store().view_of(picture.state, {}), *picture.state,
+                            {.hidden = &scan.hidden, .includes_expired = scan.includes_expired}));
+  const auto is_wanted = [&](const cluster::HeldPart& part) {
+    return scan.window.overlaps(part.partition.value(), part.offsets.begin, part.offsets.end);
+  };
+  for (const cluster::LeaderTail& tail : picture.tails)
+    if (std::ranges::any_of(tail.hold.parts, is_wanted))
+      TRY(read_tail(node, view, tail, serves, take));
+  query::ScanRequest request;
+  request.window = scan.window;
+  request.from_ns = scan.range.from_ns;
+  request.to_ns = scan.range.to_ns;
+  std::vector<std::string> indexes;
+  for (const auto& [name, index] : view.state().segments.indexes()) indexes.push_back(name);
+  for (const metadata::SegmentPtr& entry : scan::wanted_segments(view, indexes, request))
+    if (const Result<> read = scan_segment(node, view, *entry, take); !read)
+      return node.core->queries().segments().failed(read.error(), entry->object_key);
+  return {};
 }
 
 using LogBatches =
@@ -147,6 +202,11 @@ Result<> replay_file(Disk& disk, const std::string& path, LogBatches& logs) {
 
 }  // namespace
 
+EventId id_at(const event::EventBatch& batch, std::size_t row) {
+  const std::vector<EventId> ids = markers_in((*batch.find(event::kRaw))->view(row).as_string());
+  return ids.size() == 1 ? ids.front() : ~EventId{0};
+}
+
 void serve_tails(Node& node) {
   constexpr std::size_t kRunningMax = 64;
   node.core->copies().leaders().set_share_runner(
@@ -158,8 +218,7 @@ void serve_tails(Node& node) {
       kRunningMax);
 }
 
-Result<std::vector<EventId>> read_events(Node& node,
-                                         const std::function<bool(const std::string&)>& serves) {
+Result<std::vector<EventId>> read_events(Node& node, const Serves& serves) {
   cluster::ClusterReader& reader = node.core->queries().cluster_reader();
   const auto picture = reader.read(base::steady_now() + kReadTimeout);
   if (!picture) return Error{ErrorCode::kUnavailable, picture.error().message};
@@ -168,6 +227,36 @@ Result<std::vector<EventId>> read_events(Node& node,
   if (!ids && ids.error().code != ErrorCode::kNotFound)
     return Error{ErrorCode::kIo, ids.error().message};
   return ids;
+}
+
+Result<event::EventBatch> scan_events(Node& node, const Serves& serves, const views::Layout& root,
+                                      const views::EventScan& scan) {
+  event::ColumnBuilder times;
+  event::ColumnBuilder markers;
+  event::ColumnBuilder indexes;
+  event::ColumnBuilder keys;
+  std::size_t rows = 0;
+  const auto take = [&](const Row& row) {
+    if (!scan.window.has(row.partition, row.offset) || !scan.range.has(row.time_ns) ||
+        !root.reads(row.index))
+      return;
+    times.append_timestamp(row.time_ns);
+    markers.append_string(marker_of(row.id));
+    indexes.append_string(row.index);
+    keys.append_string(row.key);
+    ++rows;
+  };
+  cluster::ClusterReader& reader = node.core->queries().cluster_reader();
+  const auto picture = TRY(reader.read(base::steady_now() + kReadTimeout, false, scan.window.from));
+  const Result<> scanned = scan_picture(node, picture, serves, scan, take);
+  for (const cluster::LeaderTail& tail : picture.tails) reader.release(tail);
+  if (!scanned) return scanned.error();
+  event::EventBatch batch(rows);
+  batch.set(event::kTime, times.finish());
+  batch.set(event::kRaw, markers.finish());
+  batch.set(event::kIndex, indexes.finish());
+  batch.set("key", keys.finish());
+  return batch;
 }
 
 Result<std::vector<EventId>> events_in_segment(const std::string& bytes) {

@@ -1,7 +1,6 @@
 // Finds the simulated events wherever they are stored.
 #pragma once
 
-#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -17,8 +16,13 @@ void serve_tails(Node& node);
 // the leaders' unflushed events, and segments through the node's cache, without what is deleted or
 // has expired. `serves` says whether a node has called serve_tails(). Errors: kUnavailable if a
 // partition cannot be read; kNotFound if a segment is gone; else kIo.
-Result<std::vector<EventId>> read_events(Node& node,
-                                         const std::function<bool(const std::string&)>& serves);
+Result<std::vector<EventId>> read_events(Node& node, const Serves& serves);
+// The same for a materialised view: the time, marker, index and key of the events that it asks for.
+Result<event::EventBatch> scan_events(Node& node, const Serves& serves, const views::Layout& root,
+                                      const views::EventScan& scan);
+
+// An event whose text is damaged gets an id that the model does not know.
+EventId id_at(const event::EventBatch& batch, std::size_t row);
 
 // Without the product's caches, filters or delays.
 Result<std::vector<EventId>> events_in_segment(const std::string& bytes);

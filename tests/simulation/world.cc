@@ -45,8 +45,9 @@ World::World(const Plan& plan, Scheduler& scheduler, Journal& journal)
   model_.set_retention("medium", std::chrono::days(2));
   model_.set_retention("brief", 1h);
   bucket_.on_removal = [this](const std::string& key) { check_removal(key); };
-  for (const char* name : {"backups restored", "erasures checked", "garbage checks",
-                           "losses accepted", "rebuilds checked"})
+  for (const char* name :
+       {"backups restored", "erasures checked", "garbage checks", "losses accepted",
+        "rebuilds checked", "view reads checked", "views restored"})
     journal_.count(name, 0);
   for (std::size_t action = 0; action < kActionCount; ++action)
     journal_.count(fmt::format("step {}", name_of(static_cast<Action>(action))), 0);
@@ -58,6 +59,10 @@ void World::run(const std::set<std::size_t>& skipped_steps) {
   for (std::size_t i = 0; i < plan_.writers; ++i)
     scheduler_.spawn([this, seed = random_.next()] { run_writer(seed); });
   scheduler_.spawn([this, seed = random_.next()] { run_reader(seed); });
+  if (plan_.has_views) {
+    scheduler_.spawn([this, seed = random_.next()] { run_view_owner(seed); });
+    scheduler_.spawn([this, seed = random_.next()] { run_view_reader(seed); });
+  }
   const auto has_run_out = [this] { return scheduler_.time() - suspended_for_ >= plan_.duration; };
   for (std::size_t number = 0; number < plan_.steps.size(); ++number) {
     if (skipped_steps.contains(number)) continue;
@@ -128,7 +133,9 @@ Machine::Options World::machine_options(std::size_t number, Bucket& bucket) {
           .seed = base::Random(plan_.seed + (number << 32U)).next(),
           .settings = settings_,
           .log_file_bytes = plan_.log_file_bytes,
-          .l2_target_bytes = plan_.l2_target_bytes};
+          .l2_target_bytes = plan_.l2_target_bytes,
+          .maintains_views = plan_.has_views,
+          .serves = std::bind_front(&World::is_serving, this)};
 }
 
 Machine& World::add_machine() {
@@ -156,6 +163,7 @@ void World::observe(const metadata::StatePtr& state) {
   observe_segments(*state);
   observe_partitions(*state);
   observe_deletes(*state);
+  observe_views(*state);
   state_ = state;
 }
 
@@ -218,6 +226,7 @@ void World::observe_deletes(const metadata::State& state) {
 }
 
 void World::check_removal(const std::string& key) {
+  if (view_parts_.contains(key)) journal_.fail("deleted an object that a view lists: " + key);
   for (const auto& [id, segment] : state_->segments)
     if (segment->object_key == key) journal_.fail("deleted an object that is listed: " + key);
 }

@@ -11,6 +11,7 @@
 #include "storage/backup/repository.h"
 #include "tests/simulation/machine.h"
 #include "tests/simulation/plan.h"
+#include "tests/simulation/view_model.h"
 
 namespace lynxdb::simulation {
 
@@ -33,6 +34,7 @@ class World {
     std::string id;
     Reading reading;
     std::vector<Event> events;  // As the model knew them then.
+    std::vector<metadata::View> views;
   };
 
   // world.cc: the cluster, and what its metadata shows.
@@ -104,6 +106,20 @@ class World {
   Time prolong_backup(const std::string& id, Time pinned_at, base::Random& random);
   void accept_loss(Machine& machine);
 
+  // views.cc
+  std::vector<metadata::View> views_in(const metadata::State& state);
+  void observe_views(const metadata::State& state);
+  void run_view_owner(std::uint64_t seed);
+  void edit_some_view(std::size_t position, base::Random& random);
+  void drop_index(base::Random& random);
+  void run_view_reader(std::uint64_t seed);
+  // `backup`: the one that the machine was restored from, or null.
+  Result<Verdict> read_and_judge_view(Machine& machine, const std::string& name, const Model& model,
+                                      const Reading* backup);
+  void check_view(Machine& machine, const std::string& name, const Model& model,
+                  const Reading* backup);
+  void check_views();
+
   // final_checks.cc
   void await_recovery();
   std::string why_unhealthy();
@@ -114,7 +130,7 @@ class World {
   bool is_erasing() const;
   void ask_for_erasure_again();
   void check_erasure();
-  void check_no_trace_of(EventId id);
+  void check_no_trace_of(EventId id, std::size_t deletion);
   void check_garbage();
   void check_backup(const Backup& backup);
   void check_rebuild();
@@ -137,6 +153,12 @@ class World {
   std::set<std::string> seen_segments_;
   // Events that were acknowledged or read without these in-sync replicas, which must be leaving.
   std::map<EventId, NodeSet> unreplicated_;
+
+  // By name and time of creation.
+  std::map<std::pair<std::string, std::int64_t>, ViewModel> view_models_;
+  std::set<std::string> view_parts_;  // The keys that `state_` lists.
+  // Also earlier ones, since replaced parts wait for garbage collection.
+  std::multimap<std::string, ViewStatus> uncorrected_views_;
 
   Machines last_victims_;
   bool has_faults_ = true;
