@@ -63,7 +63,7 @@ Result<std::optional<KeyFilter>> KeyFilter::make(const Layout& layout,
   return std::optional(std::move(result));
 }
 
-Result<Rows> KeyFilter::apply(const Rows& rows) const {
+Result<Rows> KeyFilter::select(const Rows& rows, bool wants_removed) const {
   std::vector<std::int64_t> numbers(rows.rows());
   std::iota(numbers.begin(), numbers.end(), 0);
   Rows matches = rows;
@@ -83,7 +83,7 @@ Result<Rows> KeyFilter::apply(const Rows& rows) const {
   if (!keys_.empty()) mark(overflow_rows(matches), false);
   std::vector<std::uint32_t> kept;
   for (std::uint32_t row = 0; row < rows.rows(); ++row)
-    if (!is_removed[row]) kept.push_back(row);
+    if (is_removed[row] == wants_removed) kept.push_back(row);
   return rows.take(kept);
 }
 

@@ -21,9 +21,13 @@ class KeyFilter {
   // The buckets that lie wholly in the delete's time range.
   TimeRange buckets() const { return buckets_; }
   // Without the matching groups of those buckets. The overflow group has no keys to match.
-  Result<Rows> apply(const Rows& rows) const;
+  Result<Rows> apply(const Rows& rows) const { return select(rows, false); }
+  // The groups that apply() removes.
+  Result<Rows> matching(const Rows& rows) const { return select(rows, true); }
 
  private:
+  Result<Rows> select(const Rows& rows, bool wants_removed) const;
+
   TimeRange buckets_;
   std::vector<std::pair<std::string, std::size_t>> keys_;  // By the field of the events.
   std::vector<query::TransformPtr> conditions_;

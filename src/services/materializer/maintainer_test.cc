@@ -192,6 +192,19 @@ TEST_F(Maintaining, AnErasureWaitsForTheViewAndLeavesNoCopy) {
   EXPECT_TRUE(stored().current.uncorrected.empty());
 }
 
+TEST_F(Maintaining, ADeleteByKeysKeepsTheEventsThatArrivedAfterIt) {
+  add(1, "a");
+  add(1, "b");
+  store_all();
+  lose_all_events();
+  node.request_delete(node.filter_for("id=a"), 1h);
+  add(1, "a");
+  store_all();
+  change([](auto& v) { v.rebuild(v.current.queries, 0); });
+  settle();
+  EXPECT_EQ(read(), (Counts{{{1, "a"}, 1}, {{1, "b"}, 1}}));
+}
+
 TEST_F(Maintaining, AnUndoRestoresOnlyItsOwnEventsEvenIfTheyAreGone) {
   for (const char* id : {"aa", "bb", "cc"}) add(1, id);
   store_all();

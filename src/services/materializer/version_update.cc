@@ -128,8 +128,10 @@ Result<Rows> VersionUpdate::correct(TimeRange slice) {
   const std::set<std::int64_t> incomplete = incomplete_buckets(stored, recounted);
   const auto is_incomplete = [&](std::int64_t ns) { return incomplete.contains(ns); };
   Rows older = views::filter_buckets(stored, is_incomplete);
+  const Rows remaining = views::filter_buckets(corrected, is_incomplete);
   for (const metadata::Delete& entry : metadata::pending_deletes(state))
-    if (version.correcting.contains(entry.id)) older = TRY(correct_by_keys(entry, older));
+    if (version.correcting.contains(entry.id))
+      older = TRY(correct_by_keys(entry, older, remaining));
   const Rows rows =
       views::interleave({views::filter_buckets(corrected, std::not_fn(is_incomplete)), older});
   if (views::events_by_bucket(rows) != counts ||
@@ -138,10 +140,22 @@ Result<Rows> VersionUpdate::correct(TimeRange slice) {
   return stored;
 }
 
-Result<Rows> VersionUpdate::correct_by_keys(const metadata::Delete& entry, Rows rows) {
+Result<Rows> VersionUpdate::correct_by_keys(const metadata::Delete& entry, Rows rows,
+                                            const Rows& remaining) {
   const auto filter = TRY(views::KeyFilter::make(layout(), entry.filter));
-  if (filter) rows = TRY(filter->apply(rows));
   const auto overflowed = views::events_by_bucket(views::overflow_rows(rows));
+  if (filter) {
+    // Events that arrived after the delete have the same keys. They are not added back where
+    // another group may count them: the overflow, or one that was inherited without that key.
+    const Rows later = TRY(filter->matching(remaining));
+    auto added = views::events_by_bucket(later);
+    auto removed = views::events_by_bucket(TRY(filter->matching(rows)));
+    const auto is_exact = [&](std::int64_t ns) {
+      return !overflowed.contains(ns) && added[ns] <= removed[ns];
+    };
+    rows = TRY(filter->apply(rows));
+    rows = views::interleave({rows, views::filter_buckets(later, is_exact)});
+  }
   const Rows left = views::filter_buckets(
       views::rows_in(rows, {layout().buckets.floor(entry.filter.from_ns), entry.filter.to_ns}),
       [&](std::int64_t ns) {

@@ -31,7 +31,9 @@ struct VersionUpdate {
   Result<views::Rows> backfill(views::TimeRange slice);
   Result<views::Rows> with_history(const views::EventScan& scan, const views::Rows& rows) const;
   Result<views::Rows> correct(views::TimeRange slice);
-  Result<views::Rows> correct_by_keys(const metadata::Delete& entry, views::Rows rows);
+  // `remaining`: the groups of the events that those buckets still have.
+  Result<views::Rows> correct_by_keys(const metadata::Delete& entry, views::Rows rows,
+                                      const views::Rows& remaining);
 };
 
 }  // namespace lynxdb::materializer
