@@ -35,6 +35,8 @@ tags:
     description: Stored YAML or JSON documents. Requires the `query` scope, and whatever the kind requires.
   - name: Lookups
     description: Stored lookup tables. Reading requires the `query` scope, and changing the `full` or `admin` scope.
+  - name: Views
+    description: Materialised views. Reading requires the `query` scope, and changing the `admin` scope on an unrestricted key.
   - name: Fields
     description: Discover fields, sources, indexes and the query language.
   - name: Monitoring
@@ -1524,6 +1526,119 @@ paths:
         - $ref: "#/components/parameters/dry_run"
       responses:
         "200": {$ref: "#/components/responses/IndexChange"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/views:
+    get:
+      tags: [Views]
+      operationId: listViews
+      summary: List the views that the caller may read
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/offset"
+      responses:
+        "200": {$ref: "#/components/responses/Views"}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [Views]
+      operationId: createView
+      summary: Create a view, or replace its query
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/plan"
+        - $ref: "#/components/parameters/If-None-Match"
+        - {name: force, in: query, description: Let the new query lose history., schema: {type: boolean}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [name]
+              properties:
+                retention: {type: [string, "null"], description: Null keeps the buckets forever.}
+                max_groups: {type: integer, minimum: 1, maximum: 1000000}
+                shared: {type: boolean}
+                name: {type: string}
+                q: {type: string}
+                query: {type: string, description: Alias of `q`.}
+                partition_by: {description: Has no effect.}
+      responses:
+        "200": {$ref: "#/components/responses/View"}
+        "201": {$ref: "#/components/responses/View"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/views/{name}:
+    parameters:
+      - $ref: "#/components/parameters/path_name"
+    get:
+      tags: [Views]
+      operationId: getView
+      summary: Get a view
+      responses:
+        "200": {$ref: "#/components/responses/View"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+    patch:
+      tags: [Views]
+      operationId: changeView
+      summary: Change a view's settings
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/plan"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                retention: {type: [string, "null"], description: Null keeps the buckets forever.}
+                max_groups: {type: integer, minimum: 1, maximum: 1000000}
+                shared: {type: boolean}
+                paused: {type: boolean}
+      responses:
+        "200": {$ref: "#/components/responses/View"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [Views]
+      operationId: dropView
+      summary: Drop a view and its history
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/plan"
+        - {name: force, in: query, description: Also drop the views built on it., schema: {type: boolean}}
+      responses:
+        "200": {$ref: "#/components/responses/DefinitionPlan"}
+        "204": {description: It was dropped without warnings.}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/views/{name}/backfill:
+    parameters:
+      - $ref: "#/components/parameters/path_name"
+    get:
+      tags: [Views]
+      operationId: getViewBackfill
+      summary: Get the progress of a view's backfill
+      responses:
+        "200": {$ref: "#/components/responses/ViewBackfill"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [Views]
+      operationId: startViewBackfill
+      summary: Recompute the buckets whose events remain
+      responses:
+        "202": {$ref: "#/components/responses/ViewBackfill"}
+        "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/deletes:
@@ -4155,6 +4270,33 @@ components:
                 properties:
                   silent_nodes: {$ref: "#/components/schemas/SilentNodes"}
                   other_indexes: {$ref: "#/components/schemas/OtherIndexMatches"}
+    Views:
+      description: The views, by name.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [data]
+            properties:
+              data: {type: object, properties: {views: {type: array, items: {$ref: "#/components/schemas/View"}}}}
+    View:
+      description: The view. A change adds the members of a definition plan, and a dry run has only those.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [data]
+            properties:
+              data: {$ref: "#/components/schemas/View"}
+    ViewBackfill:
+      description: The progress.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [data]
+            properties:
+              data: {$ref: "#/components/schemas/ViewBackfill"}
     IndexChange:
       description: What the change deletes or restores.
       content:
@@ -4514,7 +4656,7 @@ components:
       type: object
       required: [type, columns, rows, total_rows, has_more]
       properties:
-        type: {type: string, enum: [aggregate, timechart]}
+        type: {type: string, enum: [aggregate, timechart, view_created]}
         columns: {type: array, items: {type: string}}
         rows: {type: array, items: {type: array, items: {}}}
         total_rows: {type: [integer, "null"]}
@@ -5008,6 +5150,16 @@ components:
         segments_to_check: {type: integer}
         waiting_for: {type: array, items: {type: string}}
         may_remain_in: {type: object, additionalProperties: {type: string}}
+        uncorrected_views:
+          description: Views that may still count the events, or null if they could not be checked.
+          type: [array, "null"]
+          items:
+            type: object
+            properties:
+              name: {type: string}
+              from: {type: string, format: date-time}
+              to: {type: string, format: date-time}
+        other_uncorrected_views: {type: integer, description: Those that the caller may not read.}
         dry_run: {type: boolean, description: Only a preview has this and the following members.}
         hidden_events:
           description: Stored matches that queries do not show. Their samples have the reason in `_hidden`.
@@ -5021,6 +5173,57 @@ components:
         samples: {type: array, items: {$ref: "#/components/schemas/Event"}}
         hints: {type: array, items: {type: string}}
         other_indexes: {$ref: "#/components/schemas/OtherIndexMatches"}
+        views:
+          description: Views that read the index, or null if they could not be checked.
+          type: [array, "null"]
+          items:
+            type: object
+            properties:
+              name: {type: string}
+              matches_by_key: {type: boolean, description: Whether groups whose events are gone can be corrected.}
+              effect: {type: string}
+        other_views: {type: integer, description: Those that the caller may not read.}
+    View:
+      type: object
+      properties:
+        name: {type: string}
+        kind: {type: string, enum: [aggregation]}
+        status: {type: string, enum: [active, backfilling, rebuilding, paused, error]}
+        query: {type: string}
+        version: {type: integer}
+        serving_query: {type: string, description: Only during a rebuild.}
+        serving_version: {type: integer, description: Only during a rebuild.}
+        retention: {type: [string, "null"]}
+        max_groups: {type: integer}
+        paused: {type: boolean}
+        shared: {type: boolean}
+        source_view: {type: [string, "null"]}
+        created_at: {type: string, format: date-time}
+        lag_ms: {type: integer, description: Zero unless it is paused.}
+        error: {type: [string, "null"]}
+        rows: {type: integer}
+        segments: {type: integer}
+        storage_bytes: {type: integer}
+        overflow_events: {type: integer}
+        first_event: {type: [string, "null"], format: date-time, description: The start of the oldest stored bucket.}
+        last_event: {type: [string, "null"], format: date-time, description: The start of the newest stored bucket.}
+        stats: {type: object, description: Repeats the members from `rows` to `last_event`.}
+        bucket: {type: string}
+        columns: {type: array, items: {type: string}}
+        group_by: {type: array, items: {type: string}}
+        aggregations: {type: array, items: {type: string}}
+        backfill: {oneOf: [{$ref: "#/components/schemas/ViewBackfill"}, {type: "null"}]}
+    ViewBackfill:
+      type: object
+      properties:
+        status: {type: string, enum: [backfilling, rebuilding, idle]}
+        percent: {type: integer}
+        total: {type: integer}
+        processed: {type: integer}
+        rate: {type: integer, description: Events a second.}
+        eta_seconds: {type: [integer, "null"]}
+        started_at: {type: string, format: date-time}
+        errors: {type: array, items: {type: string}}
     OtherIndexMatches:
       description: The other indexes in which a delete's filter matches, or null if they could not be searched.
       type: [array, "null"]

@@ -20,7 +20,7 @@ lynxdb_module(cli
           commands/definitions.cc commands/delete.cc commands/demo.cc commands/diff.cc commands/doctor.cc
           commands/examples.cc commands/explain.cc commands/fields.cc commands/formats.cc commands/health.cc
           commands/help.cc commands/import.cc commands/indexes.cc commands/ingest.cc commands/jobs.cc
-          commands/keys.cc commands/last.cc commands/login.cc commands/lookups.cc commands/mcp.cc
+          commands/keys.cc commands/last.cc commands/login.cc commands/lookups.cc commands/mcp.cc commands/mv.cc
           commands/pipelines.cc commands/query.cc commands/restore.cc commands/sample.cc commands/saved.cc
           commands/server.cc commands/shell.cc commands/shippers.cc commands/status.cc commands/tail.cc
           commands/usage.cc commands/verify.cc commands/version.cc commands/watch.cc

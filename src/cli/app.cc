@@ -143,10 +143,11 @@ bool searches_for_catalog_word(const StandardStreams& streams,
          (names_file(word) || looks_like_path(word));
 }
 
-// `lynxdb alerts app.log` and `... | lynxdb alerts` search for the word.
-bool searches_for_alerts(const StandardStreams& streams, std::span<const std::string> arguments,
-                         std::size_t position) {
-  if (arguments[position] != kAlertsCommand.name || has_server_flag(arguments) ||
+// `lynxdb alerts app.log` and `... | lynxdb mv` search for the word.
+bool searches_for_alerts_or_mv(const StandardStreams& streams,
+                               std::span<const std::string> arguments, std::size_t position) {
+  const bool is_mv = arguments[position] == kMvCommand.name;
+  if ((!is_mv && arguments[position] != kAlertsCommand.name) || has_server_flag(arguments) ||
       has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
       misspelt_flag(arguments))  // A flag that queries do not take.
     return false;
@@ -154,7 +155,8 @@ bool searches_for_alerts(const StandardStreams& streams, std::span<const std::st
   const std::optional<std::size_t> next = command_position(rest);
   if (!next) return has_input(streams, arguments);
   const std::string& word = rest[*next];
-  return !is_alert_action(word) && (names_file(word) || looks_like_path(word));
+  return !(is_mv ? is_mv_action(word) : is_alert_action(word)) &&
+         (names_file(word) || looks_like_path(word));
 }
 
 // `lynxdb cache app.log` and `... | lynxdb dashboards` are searches: they name no action.
@@ -262,7 +264,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   Request request;
   request.command = find_command(word);
   if (searches_for_catalog_word(streams, arguments, *position)) request.command = nullptr;
-  if (searches_for_alerts(streams, arguments, *position)) request.command = nullptr;
+  if (searches_for_alerts_or_mv(streams, arguments, *position)) request.command = nullptr;
   if (searches_for_backup_word(streams, arguments, *position)) request.command = nullptr;
   if (searches_for_delete_word(streams, arguments, *position)) request.command = nullptr;
   if (searches_instead_of_action(streams, arguments, *position)) request.command = nullptr;
@@ -292,7 +294,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
     if (is_backup_word(name) || name == kAlertsCommand.name) return true;
     if (is_delete_word(name)) return true;
     if (name == kCacheCommand.name || name == kDashboardsCommand.name) return true;
-    if (name == kLookupsCommand.name) return true;
+    if (name == kLookupsCommand.name || name == kMvCommand.name) return true;
     if (name == kPipelinesCommand.name || name == kUsageCommand.name) return true;
     // Logs are full of words like these.
     constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top",

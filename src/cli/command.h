@@ -52,6 +52,7 @@ extern const Command kHealthCommand;
 extern const Command kCacheCommand;
 extern const Command kIndexesCommand;
 extern const Command kLookupsCommand;
+extern const Command kMvCommand;
 extern const Command kDeleteCommand;
 extern const Command kDeletesCommand;
 extern const Command kShippersCommand;
@@ -72,6 +73,9 @@ extern const Command kExamplesCommand;
 extern const Command kCompletionCommand;
 extern const Command kVersionCommand;
 extern const Command kHelpCommand;
+
+// Whether it is a subcommand of `lynxdb mv`.
+bool is_mv_action(std::string_view word);
 
 struct CommandGroup {
   std::string_view title;

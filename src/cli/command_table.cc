@@ -18,7 +18,8 @@ constexpr std::array kSearchGroup = {&kQueryCommand,  &kShellCommand, &kTailComm
 constexpr std::array kExploreGroup = {&kFieldsCommand,  &kFormatsCommand,  &kIndexesCommand,
                                       &kExplainCommand, &kExamplesCommand, &kDashboardsCommand};
 constexpr std::array kSavedGroup = {&kSaveCommand, &kSavedCommand, &kRunCommand, &kJobsCommand};
-constexpr std::array kDefinitionsGroup = {&kApplyCommand, &kDefinitionsCommand, &kLookupsCommand};
+constexpr std::array kDefinitionsGroup = {&kApplyCommand, &kDefinitionsCommand, &kLookupsCommand,
+                                          &kMvCommand};
 constexpr std::array kAlertsGroup = {&kAlertsCommand};
 constexpr std::array kSendGroup = {&kIngestCommand, &kImportCommand, &kShippersCommand,
                                    &kPipelinesCommand, &kUsageCommand};
@@ -46,7 +47,7 @@ constexpr CommandGroup kCommandGroups[] = {
 };
 
 constexpr auto kUnbuilt = std::to_array<std::string_view>(
-    {"mv", "install", "uninstall", "ui", "open", "share", "init", "upgrade"});
+    {"install", "uninstall", "ui", "open", "share", "init", "upgrade"});
 
 std::string flag_usage(const FlagSet::Flag& flag) {
   std::string names;

@@ -8,7 +8,7 @@ lynxdb_module(server
           cluster/flush_route.cc cluster/share_store_route.cc
           dashboards/dashboard_routes.cc
           definitions/definition_json.cc definitions/definition_routes.cc definitions/version_routes.cc
-          deletes/delete_api.cc deletes/delete_json.cc deletes/delete_request.cc
+          deletes/delete_api.cc deletes/delete_json.cc deletes/delete_request.cc deletes/delete_views.cc
           doors/datadog_routes.cc doors/grpc_acceptor.cc doors/hec_routes.cc doors/http_door.cc
           doors/journal_route.cc doors/loki_routes.cc doors/otlp_grpc.cc doors/otlp_grpc_call.cc
           doors/otlp_routes.cc
@@ -41,11 +41,13 @@ lynxdb_module(server
           shippers/delivery.cc shippers/shippers_route.cc
           ui/page.cc
           usage/usage_route.cc
+          views/view_changes.cc views/view_queries.cc views/view_report.cc views/view_review.cc views/view_routes.cc
+          views/view_settings.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           connection_limit_test.cc loki/loki_test.cc http/websocket_messages_test.cc loki/tail_messages_test.cc
   DEPS    base retention indexes config io event ingest protocols metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
           deletes pipelines usage metrics messages queries tables tails rollout metering shippers alerting host
-          patterns logql_labels logql_syntax logql_stages logql_series
+          patterns logql_labels logql_syntax logql_stages logql_series views materializer
   LIBS    lynxdb_openapi lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB PkgConfig::DEFLATE PkgConfig::ZSTD simdjson::simdjson)
 
 lynxdb_test(server_api_test
@@ -53,7 +55,7 @@ lynxdb_test(server_api_test
           testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
           routes/query_routes_test.cc routes/readiness_test.cc starting_test.cc auth/gate_test.cc auth/people_test.cc auth/restricted_view_test.cc
           routes/auth_routes_test.cc routes/live_routes_test.cc routes/openapi_route_test.cc
-          definitions/definition_routes_test.cc
+          definitions/definition_routes_test.cc views/views_test.cc
           routes/fair_share_routes_test.cc
           routes/page_routes_test.cc routes/search_routes_test.cc ui/page_test.cc
   LIBS    lynxdb_server yaml-cpp)
@@ -83,3 +85,6 @@ lynxdb_compile_apart(routes/ingest_routes.cc)
 lynxdb_compile_apart(loki/parameters.cc loki/streams_json.cc
   loki/field_lists.cc loki/line_patterns.cc loki/loki_query.cc loki/pattern_counts.cc
   loki/range_queries.cc loki/read_routes.cc loki/stream_lists.cc loki/volumes.cc)
+lynxdb_compile_apart(views/view_changes.cc views/view_queries.cc views/view_report.cc views/view_review.cc
+  views/view_routes.cc views/view_settings.cc deletes/delete_views.cc)
+lynxdb_compile_apart(views/views_test.cc)

@@ -33,6 +33,8 @@
 #include "server/sockets/socket_doors.h"
 #include "server/ui/page.h"
 #include "server/usage/usage_route.h"
+#include "server/views/view_review.h"
+#include "server/views/view_routes.h"
 #include "services/host/services.h"
 
 namespace lynxdb::server {
@@ -190,7 +192,8 @@ class RunningServer final : public Server {
             .metric_names = &metric_names_,
             .metadata = &node_.metadata,
             .catch_up = node_.catch_up,
-            .sink = &node_.sink};
+            .sink = &node_.sink,
+            .definitions = &definitions_};
   }
 
   void add_routes(const config::ServerConfig& config, const ServerParts& parts) {
@@ -201,7 +204,13 @@ class RunningServer final : public Server {
     add_share_store_route(router, parts.share_store, workers_.flushes);
     definitions_.add_to(router, workers_.searches);
     definitions_.after_changing("pipeline", [this] { return services_.pipelines.await_nodes(); });
-    definitions_.review_with(std::bind_front(role_warnings, std::ref(services_.queries)));
+    definitions_.after_changing("view", [this] { return services_.views.announce(); });
+    definitions_.review_with([this](const Request& request, catalog::Plan& plan) {
+      std::ranges::move(role_warnings(services_.queries, request, plan),
+                        std::back_inserter(plan.warnings));
+      review_views(services_.views, node_.metadata.state()->records, request, plan);
+    });
+    add_view_routes(router, api_, services_.views);
     add_loki_rule_routes(
         router,
         {definitions_, services_.rule_lists, services_.queries, node_.metadata, node_.catch_up},

@@ -89,8 +89,8 @@ expect_err_has 'level="error"'; expect_err_lacks '| rex'
 run qurey '*'
 expect_code 2; expect_err "error: unknown command 'qurey'
 hint: did you mean query?"
-run mv
-expect_code 2; expect_err_has "command 'mv' is not part of this build"
+run install
+expect_code 2; expect_err_has "command 'install' is not part of this build"
 
 run version x
 expect_code 2; expect_err_has 'version takes no arguments'

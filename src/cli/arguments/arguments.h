@@ -134,6 +134,7 @@ struct Arguments {
   std::optional<std::string> min_isr;
   std::optional<std::string> retention;
   std::optional<std::string> max_size;
+  std::optional<std::string> max_groups;
   std::optional<std::string> ingest_rate;
   std::optional<std::string> daily_bytes;
   std::optional<std::string> over_limit;

@@ -37,6 +37,28 @@ std::string delete_progress_text(const status::Json& entry) {
   return text;
 }
 
+// Of the list `name`. Empty if it has no views, or the server is too old to have any.
+std::string delete_views_text(const std::string& object, const std::string& name,
+                              const std::string& title) {
+  if (json_member(object, name) == "null")
+    return "The materialised views could not be checked; see `lynxdb status`.\n";
+  const status::Json answer(object);
+  std::string text;
+  for (const status::Json& view : answer[name].items())
+    text += fmt::format("  {}: {}\n", view["name"].string(),
+                        view["effect"].exists()
+                            ? view["effect"].string()
+                            : "from " + view["from"].string() + " to " + view["to"].string());
+  if (const status::Json others = answer["other_" + name]; others.number() > 0)
+    text += "  " + delete_count_text(others, "view") + " that you may not read\n";
+  return text.empty() ? "" : title + ":\n" + text;
+}
+
+std::string uncorrected_views_text(const std::string& entry) {
+  return delete_views_text(entry, "uncorrected_views",
+                           "These views could not be corrected, and may still count the events");
+}
+
 std::string delete_receipt_text(const std::string& json) {
   const status::Json entry(json);
   std::string text = fmt::format(
@@ -51,7 +73,7 @@ std::string delete_receipt_text(const std::string& json) {
   if (places)
     for (const event::JsonMember& place : *places)
       text += "  - " + status::Json(place.json).string() + "\n";
-  return text;
+  return text + uncorrected_views_text(json);
 }
 
 std::string hidden_matches_text(const status::Json& hidden) {
@@ -96,7 +118,7 @@ std::string delete_preview_text(const std::string& preview) {
             status::clipped(sample["_raw"].string(), kSampleColumns) + "\n";
   if (const std::string others = other_indexes_text(preview); !others.empty())
     text += others + "\n";
-  return text;
+  return text + delete_views_text(preview, "views", "These views read the index");
 }
 
 std::string delete_status_text(const std::string& entry) {
@@ -108,6 +130,7 @@ std::string delete_status_text(const std::string& entry) {
   std::string text =
       fmt::format("Delete {} hides {}.\n{}", id, delete_count_text(json["matched_events"], "event"),
                   delete_scope_text(json));
+  text += uncorrected_views_text(entry);
   const bool is_due = json["erase_at"].time_ns() <= base::real_clock().wall_ns();
   if (state == "hidden" && !is_due)
     return text + fmt::format(

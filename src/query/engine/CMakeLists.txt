@@ -24,6 +24,7 @@ lynxdb_module(query
           cache/cacheable_shard.cc cache/result_cache.cc
           commands/correlate.cc commands/describe.cc commands/explode.cc commands/pack.cc commands/registry.cc
           commands/rollup.cc commands/sessionize.cc commands/trace.cc commands/trendline.cc commands/unpack.cc commands/unpack_aliases.cc
+          commands/view_commands.cc
           rows/batch_spool.cc rows/batch_store.cc rows/external_sort.cc rows/ordered_results.cc
           rows/partition_files.cc rows/run_merge.cc rows/top_rows.cc rows/row_spool.cc
           transforms/bin.cc transforms/eval.cc transforms/field_names.cc transforms/fields.cc
@@ -104,3 +105,4 @@ lynxdb_compile_apart(${logql_sources})
 lynxdb_compile_apart(logql/written_text.cc)
 lynxdb_compile_apart(logql/written_text_test.cc)
 lynxdb_compile_apart(operators/commands_guide_test.cc operators/dedup_test.cc)
+lynxdb_compile_apart(commands/view_commands.cc)

@@ -231,13 +231,6 @@ struct Missing {
   std::string_view suggestion;
 };
 
-// Commands of the language that this release does not have.
-constexpr std::array kLater{
-    Missing{"materialize", ""},
-    Missing{"views", ""},
-    Missing{"dropview", ""},
-};
-
 // Words of other dialects.
 constexpr std::array kElsewhere{
     Missing{"mstats", "stats"},
@@ -340,10 +333,6 @@ bool is_leading_command(std::string_view word) {
 }
 
 Failure fail_unknown_command(Context& context, std::string_view word, Span span) {
-  const Missing* later = find_missing(kLater, word);
-  if (later != nullptr)
-    return context.fail(span, fmt::format("command '{}' is not supported yet", word),
-                        std::string(later->suggestion));
   if (const Missing* elsewhere = find_missing(kElsewhere, word))
     return context.fail(span, fmt::format("command '{}' is not supported", word),
                         std::string(elsewhere->suggestion));

@@ -63,6 +63,9 @@ class GateTest : public testing::KeysTest {
     if (has(route, "^/api/v1/lookups"))
       return route.method == Method::kGet ? Who{"query", "admin", "full", "bound"}
                                           : Who{"admin", "full", "bound"};
+    if (has(route, "^/api/v1/views"))
+      return route.method == Method::kGet ? Who{"query", "admin", "full", "bound"}
+                                          : Who{"admin", "full"};
     if (has(route, "^/api/v1/cache$")) return {"admin", "full"};
     if (has(route, "^/api/v1/(usage|pipelines)$")) return {"query", "admin", "full"};
     if (has(route, "^/api/v1/pipelines/test$")) return {"admin", "full"};

@@ -52,14 +52,6 @@ bool meets_conditions(const Request& request, const catalog::Plan& plan) {
          (!none_match || !lists_revision(*none_match, revision));
 }
 
-// For a change to one definition.
-std::function<bool(const catalog::Plan&)> conditions_of(const Request& request) {
-  return [&request](const catalog::Plan& plan) {
-    const std::string* const seen = request.query.find("plan");
-    return meets_conditions(request, plan) && (seen == nullptr || plan.fingerprint() == *seen);
-  };
-}
-
 catalog::CheckedFiles check_unless_abandoned(catalog::Kinds kinds,
                                              std::span<const catalog::SourceFile> files,
                                              Exchange* exchange) {
@@ -88,6 +80,20 @@ void add_revision_tag(std::uint64_t revision, Response& response) {
 }
 
 }  // namespace
+
+std::function<bool(const catalog::Plan&)> definition_conditions(const Request& request) {
+  return [&request](const catalog::Plan& plan) {
+    const std::string* const seen = request.query.find("plan");
+    return meets_conditions(request, plan) && (seen == nullptr || plan.fingerprint() == *seen);
+  };
+}
+
+Response stale_plan_response() {
+  return error_response(ApiError{.status = 412,
+                                 .code = "PRECONDITION_FAILED",
+                                 .message = "the stored definitions changed since you read them",
+                                 .suggestion = "review the current version, then try again"});
+}
 
 DefinitionRoutes::DefinitionRoutes(Parts parts, const config::ServerConfig& config)
     : parts_(std::move(parts)) {
@@ -311,14 +317,10 @@ Result<Response> DefinitionRoutes::apply(const Request& request, Exchange* excha
 }
 
 Result<Response> DefinitionRoutes::commit(const Request& request, catalog::Edit edit) {
-  if (!edit.from_apply) edit.precondition = conditions_of(request);
+  if (!edit.from_apply) edit.precondition = definition_conditions(request);
   edit.dry_run = TRY(flag_parameter(request, "dry_run"));
   const catalog::Plan plan = TRY(change(request, edit));
-  if (plan.is_stale)
-    return error_response(ApiError{.status = 412,
-                                   .code = "PRECONDITION_FAILED",
-                                   .message = "the stored definitions changed since you read them",
-                                   .suggestion = "review the current version, then try again"});
+  if (plan.is_stale) return stale_plan_response();
   Response response = data_response(definition_plan_json(plan, edit.audience, edit.dry_run));
   if (!edit.from_apply) add_revision_tag(plan.changes.front().revision, response);
   return response;
@@ -349,7 +351,7 @@ Result<catalog::Plan> DefinitionRoutes::change(const Request& request, catalog::
     if (!edit.dry_run && std::ranges::any_of(plan.changes, is_of_kind))
       std::ranges::move(settle(), std::back_inserter(plan.warnings));
   }
-  if (review_) std::ranges::move(review_(request, plan), std::back_inserter(plan.warnings));
+  if (review_) review_(request, plan);
   return plan;
 }
 

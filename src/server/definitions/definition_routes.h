@@ -20,6 +20,11 @@ namespace lynxdb::server {
 
 class RouteQueue;  // server/routes/route_queue.h
 
+// The request's If-Match and If-None-Match, for the first change, and its `plan` parameter. The
+// request must outlive the result.
+std::function<bool(const catalog::Plan&)> definition_conditions(const Request& request);
+Response stale_plan_response();
+
 // Thread-safe. The handlers block while they wait for the metadata.
 class DefinitionRoutes {
  public:
@@ -41,9 +46,9 @@ class DefinitionRoutes {
   // before the first request.
   using Settle = std::function<std::vector<std::string>()>;
   void after_changing(std::string_view kind, Settle settle) { settlers_[kind] = std::move(settle); }
-  // `review` runs before any change or dry run is answered, and returns warnings. It may block. Set
-  // before the first request.
-  using Review = std::function<std::vector<std::string>(const Request&, const catalog::Plan&)>;
+  // `review` runs before any change or dry run is answered, and adds notes and warnings. It may
+  // block. Set before the first request.
+  using Review = std::function<void(const Request&, catalog::Plan&)>;
   void review_with(Review review) { review_ = std::move(review); }
 
   Result<Response> list(const Request& request);

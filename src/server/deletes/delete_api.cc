@@ -111,7 +111,8 @@ Response DeleteApi::create(queries::QueryContext& context, const Request& reques
   const auto& filter = std::get<metadata::DeleteFilter>(fixed);
 
   if (wanted->is_dry_run) {
-    const Result<std::string> preview = preview_delete(context, filter, *service_.eraser());
+    const Result<std::string> preview =
+        preview_delete(context, filter, *service_.eraser(), **state, request.caller.get());
     return preview ? data_response(*preview) : api_.query.failure(preview.error());
   }
   const Result<std::uint64_t> matched = count_delete_matches(context, filter);
@@ -135,35 +136,37 @@ Result<Response> DeleteApi::list(const Request& request) {
   items.reserve(all.size());
   for (const metadata::Delete& entry : all)
     if (may_delete_in(request, entry.filter.index))
-      items.push_back(delete_json(*state, entry, DeleteDetail::kBrief));
+      items.push_back(delete_json(*state, entry, DeleteDetail::kBrief, request.caller.get()));
   return list_response(page, "deletes", items, "", "");
 }
 
 Result<Response> DeleteApi::show(const Request& request) {
   const metadata::Delete entry = TRY(service_.find(delete_id(request)));
   TRY(require_delete_in(request, entry.filter.index));
-  return describe(entry);
+  return describe(request, entry);
 }
 
 Result<Response> DeleteApi::undo(const Request& request) {
   TRY(require_addressed_delete(service_, request));
   const deletes::DeleteService::Change change = TRY(service_.undo(delete_id(request)));
-  return change.was_needed ? announce(request, change.entry, "undone") : describe(change.entry);
+  return change.was_needed ? announce(request, change.entry, "undone")
+                           : describe(request, change.entry);
 }
 
 Result<Response> DeleteApi::erase_now(const Request& request) {
   TRY(require_addressed_delete(service_, request));
   const deletes::DeleteService::Change change = TRY(service_.erase_now(delete_id(request)));
   return change.was_needed ? announce(request, change.entry, "told to erase now")
-                           : describe(change.entry);
+                           : describe(request, change.entry);
 }
 
 // The eraser may have moved it on meanwhile.
-Response DeleteApi::describe(const metadata::Delete& entry, std::string_view meta) const {
+Response DeleteApi::describe(const Request& request, const metadata::Delete& entry,
+                             std::string_view meta) const {
   const metadata::StatePtr state = metadata_.state();
-  return data_response(
-      delete_json(*state, find_delete(*state, entry.id).value_or(entry), DeleteDetail::kFull),
-      meta);
+  return data_response(delete_json(*state, find_delete(*state, entry.id).value_or(entry),
+                                   DeleteDetail::kFull, request.caller.get()),
+                       meta);
 }
 
 Response DeleteApi::announce(const Request& request, const metadata::Delete& entry,
@@ -179,7 +182,7 @@ Response DeleteApi::announce(const Request& request, const metadata::Delete& ent
   out.end_array();
   if (!other_indexes.empty()) out.name("other_indexes").raw(other_indexes);
   out.end_object();
-  return describe(entry, meta);
+  return describe(request, entry, meta);
 }
 
 }  // namespace lynxdb::server

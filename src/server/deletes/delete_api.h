@@ -30,7 +30,8 @@ class DeleteApi {
   Result<Response> show(const Request& request);
   Result<Response> undo(const Request& request);
   Result<Response> erase_now(const Request& request);
-  Response describe(const metadata::Delete& entry, std::string_view meta = {}) const;
+  Response describe(const Request& request, const metadata::Delete& entry,
+                    std::string_view meta = {}) const;
   // Logs the change, and waits until the other nodes have applied it.
   // `other_indexes` is JSON for the response's meta, or empty.
   Response announce(const Request& request, const metadata::Delete& entry, std::string_view change,

@@ -4,6 +4,8 @@
 #include <string_view>
 #include <utility>
 
+#include "server/deletes/delete_views.h"
+
 namespace lynxdb::server {
 namespace {
 
@@ -80,7 +82,7 @@ void write_delete_filter(event::JsonWriter& out, const metadata::DeleteFilter& f
 }
 
 std::string delete_json(const metadata::State& state, const metadata::Delete& entry,
-                        DeleteDetail detail) {
+                        DeleteDetail detail, const auth::Caller* caller) {
   const bool is_done = entry.phase == DeletePhase::kDone;
   std::string json;
   event::JsonWriter out(json);
@@ -95,6 +97,8 @@ std::string delete_json(const metadata::State& state, const metadata::Delete& en
   out.member("rewritten_segments", entry.rewritten_segments);
   out.member("rewritten_bytes", entry.rewritten_bytes);
   if (!is_done) write_delete_progress(out, state, entry);
+  if (!entry.is_undone && detail == DeleteDetail::kFull)
+    write_uncorrected_views(out, state.records, caller, entry.id);
   if (is_done && !entry.is_undone && detail == DeleteDetail::kFull) {
     out.name("may_remain_in").begin_object();
     for (const auto& [place, description] : kPlacesBeyondErasure) out.member(place, description);

@@ -7,6 +7,10 @@
 #include "consensus/metadata/deletes.h"
 #include "data/event/json_writer.h"
 
+namespace lynxdb::auth {
+class Caller;
+}  // namespace lynxdb::auth
+
 namespace lynxdb::server {
 
 enum class DeleteDetail : std::uint8_t {
@@ -15,7 +19,7 @@ enum class DeleteDetail : std::uint8_t {
 };
 
 std::string delete_json(const metadata::State& state, const metadata::Delete& entry,
-                        DeleteDetail detail);
+                        DeleteDetail detail, const auth::Caller* caller);
 
 // The members `filter`, `from` and `to`, where it has them.
 void write_delete_filter(event::JsonWriter& out, const metadata::DeleteFilter& filter);

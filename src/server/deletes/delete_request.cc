@@ -14,6 +14,7 @@
 #include "query/engine/plan/delete_filter.h"
 #include "query/engine/run/shard_text.h"
 #include "server/deletes/delete_json.h"
+#include "server/deletes/delete_views.h"
 #include "server/query/query_request.h"
 #include "services/alerts/message_template.h"
 #include "services/auth/audit_log.h"
@@ -186,7 +187,8 @@ std::string matches_in_other_indexes(queries::QueryContext& context,
 
 Result<std::string> preview_delete(queries::QueryContext& context,
                                    const metadata::DeleteFilter& filter,
-                                   const deletes::Eraser& eraser) {
+                                   const deletes::Eraser& eraser, const metadata::State& state,
+                                   const auth::Caller* caller) {
   std::string json;
   event::JsonWriter out(json);
   out.begin_object().member("dry_run", true).member("index", filter.index);
@@ -215,6 +217,7 @@ Result<std::string> preview_delete(queries::QueryContext& context,
   out.end_array().name("hints").begin_array();
   for (const std::string& hint : samples->hints()) out.string(hint);
   out.end_array().name("other_indexes").raw(matches_in_other_indexes(context, filter));
+  write_affected_views(out, state.records, caller, filter);
   out.end_object();
   return json;
 }

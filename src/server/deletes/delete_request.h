@@ -40,9 +40,10 @@ Result<std::uint64_t> count_delete_matches(queries::QueryContext& context,
 // A JSON array of the other indexes with matches, or `null` if they could not be searched.
 std::string matches_in_other_indexes(queries::QueryContext& context,
                                      const metadata::DeleteFilter& filter);
-// A JSON object with those counts, samples, and what would be rewritten.
+// A JSON object with those counts, samples, what would be rewritten, and the affected views.
 Result<std::string> preview_delete(queries::QueryContext& context,
                                    const metadata::DeleteFilter& filter,
-                                   const deletes::Eraser& eraser);
+                                   const deletes::Eraser& eraser, const metadata::State& state,
+                                   const auth::Caller* caller);
 
 }  // namespace lynxdb::server

@@ -12,6 +12,7 @@
 #include "server/lookups/query_writer.h"
 #include "server/query/query_request.h"
 #include "server/routes/routes.h"
+#include "server/views/view_queries.h"
 #include "services/auth/caller.h"
 #include "services/queries/cut_values.h"
 #include "services/queries/job.h"
@@ -43,6 +44,15 @@ QueryPtr parse(const QueryRequest& request, const queries::QueryService& service
   return nullptr;
 }
 
+// Lets the query write if the request may, and carries out a command about views. Replaces `query`.
+Result<> prepare_effects(Api& api, const Request& head, const QueryRequest& request,
+                         queries::QueryContext& context, QueryPtr& query) {
+  const auto writer = make_query_writer(api, head, request, query);
+  TRY(run_view_command(api, head, request, context, writer.get(), query));
+  context.allow_writes(*query, writer);
+  return {};
+}
+
 std::string with_escaped_formulas(std::string_view rows, queries::ResultFormat format) {
   output::FormulaGuard guard(format == queries::ResultFormat::kTsv ? output::Delimited::kTsv
                                                                    : output::Delimited::kCsv);
@@ -65,9 +75,10 @@ Result<Response> run_query(queries::QueryContext& context, const QueryRequest& r
       TRY(queries::read_page(*running, request.offset, limit, request.value_bytes_max));
   context.finished(*running);
   if (request.format == queries::ResultFormat::kJson) {
-    const std::string data = TRY(queries::page_json(
+    std::string data = TRY(queries::page_json(
         page, running->result_type(),
         queries::timechart_interval(*query, *running, bounds, context.now_ns())));
+    set_view_result_type(*query, data);
     return data_response(data, context.meta_json(queries::all_hints(*query, *running, page.hints)));
   }
   Response response;
@@ -125,14 +136,13 @@ void start_job(Api& api, const ExchangePtr& exchange, const QueryRequest& reques
   Response failure;
   QueryPtr query = parse(request, api.queries, exchange->request().caller.get(), failure);
   if (query == nullptr) return exchange->respond(std::move(failure));
-  api.query.submit_job(
-      exchange, {"job", request.text, request.from, request.to},
-      [&api, head = exchange->request(), request, query](queries::QueryContext& context) {
-        QueryPtr vetted = query;
-        const auto writer = make_query_writer(api, head, request, vetted);
-        context.allow_writes(*vetted, writer);
-        return run_query_job(context, request, vetted);
-      });
+  api.query.submit_job(exchange, {"job", request.text, request.from, request.to},
+                       [&api, head = exchange->request(), request,
+                        query](queries::QueryContext& context) -> Result<> {
+                         QueryPtr vetted = query;
+                         TRY(prepare_effects(api, head, request, context, vetted));
+                         return run_query_job(context, request, vetted);
+                       });
 }
 
 void query(Api& api, const ExchangePtr& exchange) {
@@ -249,8 +259,9 @@ void stream(Api& api, const ExchangePtr& exchange) {
         const auto bounds = context.time_bounds(request.from, request.to, request.zone);
         if (!bounds.has_value()) return exchange->respond(api.query.failure(bounds.error()));
         prepare_context(context, request);
-        const auto writer = make_query_writer(api, exchange->request(), request, query);
-        context.allow_writes(*query, writer);
+        const Result<> prepared =
+            prepare_effects(api, exchange->request(), request, context, query);
+        if (!prepared) return exchange->respond(api.query.failure(prepared.error()));
         const auto running =
             context.start(query, *bounds, request.exact ? with_attached_names(context) : nullptr);
         if (!running.has_value()) return exchange->respond(api.query.failure(running.error()));
@@ -271,8 +282,9 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
         QueryPtr query = parse(request, api.queries, exchange->request().caller.get(), failure);
         if (query == nullptr) return failure;
         prepare_context(context, request);
-        const auto writer = make_query_writer(api, exchange->request(), request, query);
-        context.allow_writes(*query, writer);
+        const Result<> prepared =
+            prepare_effects(api, exchange->request(), request, context, query);
+        if (!prepared) return api.query.failure(prepared.error());
         Result<Response> response = run_query(context, request, query);
         return response.has_value() ? std::move(*response) : api.query.failure(response.error());
       },

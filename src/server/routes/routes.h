@@ -45,14 +45,15 @@ class SharedViews;
 
 namespace lynxdb::server {
 
-class BackupApi;        // server/backup/backup_api.h
-class ClusterAdmin;     // server/cluster/cluster_admin.h
-class ConnectionLimit;  // server/connection_limit.h
-class EventStreams;     // server/live/event_streams.h
-class Gate;             // server/auth/gate.h
-class MetricNames;      // server/metrics/metric_names.h
-class RouteQueue;       // server/routes/route_queue.h
-struct QueryRequest;    // server/query/query_request.h
+class BackupApi;         // server/backup/backup_api.h
+class ClusterAdmin;      // server/cluster/cluster_admin.h
+class ConnectionLimit;   // server/connection_limit.h
+class DefinitionRoutes;  // server/definitions/definition_routes.h
+class EventStreams;      // server/live/event_streams.h
+class Gate;              // server/auth/gate.h
+class MetricNames;       // server/metrics/metric_names.h
+class RouteQueue;        // server/routes/route_queue.h
+struct QueryRequest;     // server/query/query_request.h
 
 // What routes have to work with.
 struct Api {
@@ -92,6 +93,7 @@ struct Api {
   metadata::MetadataStore* metadata = nullptr;
   std::function<bool()> catch_up{};  // Empty on a single server.
   const ingest::EventSink* sink = nullptr;
+  DefinitionRoutes* definitions = nullptr;
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
 };
 

@@ -8,8 +8,10 @@
 
 #include "platform/base/index_name.h"
 #include "platform/base/random_id.h"
+#include "query/engine/commands/view_commands.h"
 #include "services/auth/access.h"
 #include "services/auth/caller.h"
+#include "services/catalog/kinds/view.h"
 #include "services/tables/collect.h"
 #include "services/tables/lookup_store.h"
 
@@ -33,6 +35,7 @@ class QueryWriter final : public lookups::Writer {
 
   Result<> check(const spl2::Command& command) override {
     TRY(require_write_permission(author_.caller.get(), command));
+    if (query::as_view_command(command) != nullptr) return {};
     if (const auto* collect = std::get_if<spl2::CollectCommand>(&command.node))
       return check_collect(*collect);
     return check_table(std::get<spl2::OutputLookupCommand>(command.node));
@@ -145,6 +148,11 @@ class QueryWriter final : public lookups::Writer {
 }  // namespace
 
 Result<> require_write_permission(const auth::Caller* caller, const spl2::Command& command) {
+  if (query::as_view_command(command) != nullptr) {
+    if (caller == nullptr || caller->require(catalog::kViewKind.write)) return {};
+    return Error{ErrorCode::kForbidden, write_description(command) + ", which this key may not do",
+                 "use an unrestricted key with the scope admin"};
+  }
   const auth::Permission needs = std::holds_alternative<spl2::CollectCommand>(command.node)
                                      ? auth::Permission::kIngest
                                      : auth::Permission::kTables;
@@ -155,6 +163,7 @@ Result<> require_write_permission(const auth::Caller* caller, const spl2::Comman
 }
 
 std::string write_description(const spl2::Command& command) {
+  if (const auto* view = query::as_view_command(command)) return view->effect();
   if (const auto* collect = std::get_if<spl2::CollectCommand>(&command.node))
     return fmt::format("collect adds events to the index '{}'", collect->index);
   const auto& output = std::get<spl2::OutputLookupCommand>(command.node);

@@ -114,7 +114,8 @@ std::vector<std::string> descriptor_examples() {
                                        "| logfmt(_raw)"};
   for (const spl2::RegisteredWords& words : spl2::registered_words())
     for (const spl2::CommandEntry& entry : words.entries)
-      examples.push_back(fmt::format("| {} {}", entry.word, entry.example));
+      if (words.entries.front().word != "materialize")  // They need a server: see tests/views.
+        examples.push_back(fmt::format("| {} {}", entry.word, entry.example));
   return examples;
 }
 

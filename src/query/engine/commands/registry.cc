@@ -29,6 +29,7 @@ static std::vector<spl2::RegisteredWords> all_command_words() {
   LYNXDB_REGISTER_COMMAND(kCorrelateWords, "changes");
   LYNXDB_REGISTER_COMMAND(kTrendlineWords, "autoregress");
   LYNXDB_REGISTER_COMMAND(kSpathWords, "replace");
+  LYNXDB_REGISTER_COMMAND(kViewWords, "collect");
   LYNXDB_REGISTER_COMMAND(kLogqlLogWords, "");
   LYNXDB_REGISTER_COMMAND(kLogqlSampleWords, "");
   LYNXDB_REGISTER_COMMAND(kLogqlSeriesWords, "");

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "query/engine/commands/view_commands.h"
 #include "query/engine/operators/operators.h"
 #include "query/engine/rows/batch_store.h"
 #include "query/engine/run/lookup_session.h"
@@ -53,6 +54,7 @@ Result<std::shared_ptr<BatchStore>> hold_rows(Operator& rows, Execution& executi
 }  // namespace
 
 Result<> LookupSession::check_write(const spl2::Command& command) {
+  if (const ViewCommand* view = as_view_command(command)) return misplaced_view_command(*view);
   if (writer_ != nullptr) return writer_->check(command);
   return Error{
       ErrorCode::kInvalidArgument,

@@ -253,7 +253,6 @@ TEST(Commands, UnknownOnesGetASuggestion) {
   EXPECT_EQ(error_of("a | qwertz"), "unknown command 'qwertz'");
   EXPECT_THAT(error_of("a | unpack_yaml"), HasSubstr("unknown command"));
   EXPECT_THAT(error_of("a | makeresults"), HasSubstr("must be the first command"));
-  EXPECT_THAT(error_of("a | materialize x"), HasSubstr("not supported yet"));
   EXPECT_EQ(error_of("a | mstats count"), "command 'mstats' is not supported; stats");
   EXPECT_EQ(error_of("a | summarize x"), "command 'summarize' is not supported; stats");
   EXPECT_THAT(error_of("a | `macro(1)`"), HasSubstr("macro 'macro' is not defined"));

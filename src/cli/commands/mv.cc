@@ -1,0 +1,144 @@
+// lynxdb mv: create, inspect, change and drop a server's materialised views.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+
+#include "cli/command.h"
+#include "cli/definitions/change_plan.h"
+#include "cli/exit_code.h"
+#include "cli/remote/server_call.h"
+#include "data/event/json_writer.h"
+#include "platform/base/percent_encoding.h"
+
+namespace lynxdb::cli {
+namespace {
+
+constexpr const char* kViewsPath = "/api/v1/views";
+
+void declare_mv_flags(FlagSet& flags, Arguments& arguments) {
+  flags.value("--retention", "DURATION", arguments.retention,
+              "create: how long to keep the buckets; 0, the default, keeps them forever");
+  flags.value("--max-groups", "N", arguments.max_groups,
+              "create: the most groups in one bucket (default 10000)");
+  flags.toggle("--dry-run", arguments.dry_run, "show the change without making it");
+  flags.toggle("--force", arguments.force,
+               "create: let a new query lose history; drop: do not ask, and also drop the views "
+               "built on it");
+  flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
+}
+
+std::string mv_path(const Session& session) {
+  return fmt::format("{}/{}", kViewsPath, base::percent_encode(session.arguments.positionals[1]));
+}
+
+std::string mv_list_row(const std::string& view) {
+  std::string row;
+  event::JsonWriter out(row);
+  out.begin_object();
+  for (const char* name : {"name", "status", "version", "retention", "rows", "storage_bytes",
+                           "lag_ms", "shared", "overflow_events", "query", "error"})
+    out.name(name).raw(json_member(view, name).value_or("null"));
+  out.end_object();
+  return row;
+}
+
+int mv_list(const Session& session) {
+  const CallOutcome outcome = get_from_server(session, kViewsPath);
+  if (!outcome.data) return outcome.exit_code;
+  auto rows = json_elements(json_member(*outcome.data, "views").value_or("[]"));
+  if (rows.empty()) session.console.hint("no views yet; add one with lynxdb mv create NAME QUERY");
+  std::ranges::transform(rows, rows.begin(), mv_list_row);
+  return print_rows(session, rows);
+}
+
+int mv_status(const Session& session) {
+  const CallOutcome outcome = get_from_server(session, mv_path(session));
+  return outcome.data ? print_object(session, *outcome.data) : outcome.exit_code;
+}
+
+int mv_create(const Session& session) {
+  const Arguments& arguments = session.arguments;
+  std::string body;
+  event::JsonWriter out(body);
+  out.begin_object().member("name", arguments.positionals[1]).member("q", arguments.positionals[2]);
+  if (arguments.retention) out.member("retention", *arguments.retention);
+  if (arguments.max_groups) {
+    const std::optional<event::ValueView> number = event::parse_number(*arguments.max_groups);
+    if (!number) return wrong_arguments(session, kMvCommand, "--max-groups must be a number");
+    out.member("max_groups", *number);
+  }
+  out.end_object();
+  return preview_and_commit(session, "POST",
+                            fmt::format("{}?force={}", kViewsPath, arguments.force), body);
+}
+
+int mv_drop(const Session& session) {
+  Session confirmed = session;
+  if (session.arguments.force) confirmed.arguments.yes = true;
+  return preview_and_commit(confirmed, "DELETE",
+                            fmt::format("{}?force={}", mv_path(session), session.arguments.force));
+}
+
+int mv_switch(const Session& session) {
+  const std::string& action = session.arguments.positionals[0];
+  return preview_and_commit(
+      session, "PATCH", mv_path(session),
+      fmt::format(R"({{"{}":{}}})", action.ends_with("share") ? "shared" : "paused",
+                  action == "share" || action == "pause"));
+}
+
+int mv_backfill(const Session& session) {
+  const CallOutcome outcome = ask_server(session, "POST", mv_path(session) + "/backfill");
+  if (!outcome.data) return outcome.exit_code;
+  session.console.note("to follow it, run: lynxdb mv status " + session.arguments.positionals[1]);
+  return print_object(session, *outcome.data);
+}
+
+struct MvAction {
+  std::string_view word;
+  std::size_t operands;
+  int (*run)(const Session&);
+};
+
+constexpr MvAction kMvActions[] = {
+    {"list", 0, mv_list},    {"create", 2, mv_create},  {"status", 1, mv_status},
+    {"drop", 1, mv_drop},    {"pause", 1, mv_switch},   {"resume", 1, mv_switch},
+    {"share", 1, mv_switch}, {"unshare", 1, mv_switch}, {"backfill", 1, mv_backfill}};
+
+int run_mv_command(const Session& session) {
+  const Arguments& arguments = session.arguments;
+  const std::vector<std::string>& words = arguments.positionals;
+  const std::string word = words.empty() ? "list" : words[0];
+  const auto* const action = std::ranges::find(kMvActions, word, &MvAction::word);
+  if (action == std::end(kMvActions))
+    return wrong_arguments(session, kMvCommand, "unknown subcommand '" + word + "'");
+  if (!words.empty() && (words.size() != action->operands + 1 || std::ranges::count(words, "") > 0))
+    return wrong_arguments(session, kMvCommand, "wrong arguments for " + word);
+  const bool creates = word == "create";
+  for (const auto& [flag, is_given, applies] :
+       {std::tuple("--retention", arguments.retention.has_value(), creates),
+        std::tuple("--max-groups", arguments.max_groups.has_value(), creates),
+        std::tuple("--force", arguments.force, creates || word == "drop"),
+        std::tuple("--dry-run", arguments.dry_run, word != "backfill")})
+    if (is_given && !applies)
+      return wrong_arguments(session, kMvCommand, fmt::format("{} does not take {}", word, flag));
+  return action->run(session);
+}
+
+}  // namespace
+
+bool is_mv_action(std::string_view word) {
+  return std::ranges::count(kMvActions, word, &MvAction::word) > 0;
+}
+
+const Command kMvCommand = {
+    "mv",
+    "",
+    "[list | create NAME QUERY | status|drop|pause|resume|backfill|share|unshare NAME]",
+    "create, list or change a server's materialised views",
+    declare_mv_flags,
+    run_mv_command,
+    true};
+
+}  // namespace lynxdb::cli
