@@ -214,6 +214,13 @@ def check_mistakes_are_refused(db):
         assert words in error["message"] + error.get("suggestion", ""), error
 
 
+def check_tested_events_stay_out_of_the_audit_log(db):
+    preview(db, [{"mask": "card"}], [f"paid with {CARD}"])
+    records = await_true("the record", lambda: db.query('FROM _audit | search "pipelines/test"'))
+    assert "mask" in str(records) and CARD not in str(records), records
+
+
+run([check_tested_events_stay_out_of_the_audit_log], keys=True)
 run([check_no_protocol_stores_a_secret, check_masks, check_masked_json_is_the_same_json_without_the_secret,
      check_steps_and_counts, check_a_retry_after_an_edit_stores_nothing_twice,
      check_elasticsearch_pipelines_are_reported, check_mistakes_are_refused], listeners=LISTENERS)

@@ -63,7 +63,10 @@ void add_question(const Request& request, auth::AuditRecord& record) {
   std::string parameters;
   // A delete's filter may hold the very secret, under whatever name it was sent by mistake.
   const bool is_delete = base::percent_decode(request.path).starts_with("/api/v1/deletes");
+  // So may the sample events of a pipeline's test, which are sent before they are masked.
+  const bool is_test = base::percent_decode(request.path).starts_with("/api/v1/pipelines/test");
   const auto add = [&](const std::string& name, std::string_view value) {
+    if (is_test && name != "definitions" && name != "index" && name != "source") return;
     constexpr std::string_view kOfDeletes[] = {"id", "index", "from", "to", "now", "dry_run"};
     if (is_delete && std::ranges::count(kOfDeletes, name) == 0) return;
     if (name == "q" || name == "query")

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { sleep } from "../../api/http";
 import { Field } from "../../editing/controls";
 import { counted } from "../../format/number";
-import { indexes, usesKeys } from "../../state/session";
+import { indexes } from "../../state/session";
 import { type TestedEvent, testPipeline } from "../api/ingest";
 import { settingsOf, withSetting } from "../definitions/text";
 import { State, shortened } from "../parts/cells";
@@ -95,7 +95,7 @@ export function LiveTest({ text }: { text: string }) {
         value={events}
         onChange={setEvents}
         placeholder="Leave empty to use the newest stored events"
-        hint={`Up to ${EVENTS} are shown.${usesKeys.value ? " Lines that you enter are kept in the audit log, so use made-up secrets." : ""}`}
+        hint={`Up to ${EVENTS} are shown.`}
       />
       <LoadState load={load} />
       {result && (
