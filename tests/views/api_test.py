@@ -157,7 +157,7 @@ def check_query_language(db):
                                ("alerts/a", {"alerts": "a", "rules": [{"alert": "A", "expr": write}]})):
             assert "cannot run" in call(db, "PUT", "definitions/" + path, document, expect=400)["message"]
         assert b"cannot run" in db.request("POST", "/api/v1/query/batch", {"queries": [{"q": write}]})[1]
-        tool = {"name": "search", "arguments": {"query": write}}
+        tool = {"name": "query", "arguments": {"query": write}}
         answer = db.post("/mcp", {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": tool})
         assert "only on a server" in str(answer), answer
         call(db, "PUT", "definitions/macro/trap", {"macro": "trap", "definition": write[2:]}, author)
@@ -228,7 +228,7 @@ def check_deletes(db):
     call(db, "DELETE", "indexes/people")
     for _ in db.nodes:
         call(db, "GET", "views")  # A read catches up with the cluster.
-    other_query = {"name": "mv_total", "q": "FROM people | stats count by ms"}
+    other_query = {"name": "mv_total", "q": "FROM people | where ms > 1 | stats count"}
     assert "lose history" in call(db, "POST", "views", other_query, expect=400)["message"]
     assert call(db, "POST", "views?force=true&dry_run=true", other_query)["destructive"]
     delete_id = call(db, "POST", "deletes", delete)["id"]
