@@ -180,7 +180,8 @@ def check_rights(db):
                           "rows": {"where": "user=a"}, "fields": {"hide": ["ms"]}}.items():
         assert define_role(db, name, **{"can": ["read"], **members}) == 200
         callers[name] = key_with(db, name)
-    for name, members in {"bound": {"indexes": ["web"]}, "other": {"indexes": ["x"]}, "source": {"sources": ["x"]}}.items():
+    for name, members in {"bound": {"indexes": ["web"]}, "other": {"indexes": ["x"]},
+                          "source": {"sources": ["x"]}}.items():
         callers[name] = {"Authorization": "Bearer " + db.create_key(name=name, scope="full", **members)}
     for is_shared in False, True, False:
         call(db, "PATCH", "views/mv_web", {"shared": is_shared})
@@ -189,7 +190,8 @@ def check_rights(db):
             may = is_shared or reads_input
             assert ("mv_web" in listed(db, headers)) == may, name
             call(db, "GET", "views/mv_web", None, headers, 200 if may else 404)
-            assert ("total" in call(db, "GET", "views/mv_web/backfill", None, headers, 200 if may else 404)) == reads_input
+            progress = call(db, "GET", "views/mv_web/backfill", None, headers, 200 if may else 404)
+            assert ("total" in progress) == reads_input
             answer = ask(db, "FROM mv_web | stats sum(count)", headers, 200 if may else 403)
             assert not may or answer["rows"] == [[6]], (name, answer)
     for headers in callers.values():
