@@ -50,7 +50,7 @@ TEST(ViewSettings, KeepTheUsersTextAsText) {
   EXPECT_EQ(view.query, query);
   EXPECT_FALSE(view.is_shared);
   EXPECT_THAT(define_view({.name = "a\nshared: true", .query = query}, "").error().message,
-              ::testing::StartsWith("a view's name"));
+              ::testing::StartsWith("invalid name"));
 }
 
 TEST(ViewSettings, ConsentToLosingHistoryCoversOneQuery) {
