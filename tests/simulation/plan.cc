@@ -125,6 +125,8 @@ Plan make_plan(std::uint64_t seed) {
   plan.checks_garbage = random.chance(40);
   plan.rebuilds = random.chance(20);
   plan.has_views = seed % 3 == 0;
+  // Fewer events make up for some of the time that views take.
+  if (plan.has_views) plan.writers = std::min<std::size_t>(plan.writers, 4);
   choose_steps(random, plan);
   // With the small target, several nodes merge one bucket at the same time.
   plan.l2_target_bytes = one_of<std::uint64_t>(random, {64'000, 1'000'000'000});
