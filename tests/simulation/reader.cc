@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "node/view_visibility.h"
+#include "platform/base/check.h"
 #include "platform/io/record_log.h"
 #include "query/execution/spill.h"
 #include "query/scan/deleted_rows.h"
@@ -132,6 +133,7 @@ Result<> scan_segment(Node& node, const storage::ReadView& view,
   const SegmentReaderPtr reader = TRY(node.core->queries().segments().open(entry));
   for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group) {
     event::EventBatch batch = TRY(reader->read(group, fields));
+    LYNXDB_CHECK(batch.find(segment::kLogOffset) != nullptr);
     segment::unpack_log_offsets(batch);
     const std::set<std::uint32_t> deleted = TRY(deleted_rows(view, entry, reader, group));
     for (std::uint32_t row = 0; row < batch.rows(); ++row) {
