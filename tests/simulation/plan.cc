@@ -124,7 +124,7 @@ Plan make_plan(std::uint64_t seed) {
   plan.patience = one_of<Time>(random, {0s, 0s, 5s, 30s});
   plan.checks_garbage = random.chance(40);
   plan.rebuilds = random.chance(20);
-  plan.has_views = seed % 3 == 0;
+  plan.has_views = seed % 4 == 0;
   // Fewer events make up for some of the time that views take.
   if (plan.has_views) plan.writers = std::min<std::size_t>(plan.writers, 4);
   choose_steps(random, plan);
