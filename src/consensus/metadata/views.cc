@@ -206,6 +206,10 @@ bool is_awaited(const std::vector<View>& views, const SegmentEntry& segment) {
   for (const View& view : views) {
     if (!view.error.empty()) continue;
     for (const ViewVersion* version : view.versions()) {
+      // It will start at the checkpoint of another version, which holds those segments already.
+      if (version->phase == ViewPhase::kNew &&
+          (version != &view.current || !view.source_view.empty()))
+        continue;
       for (const SegmentPart& part : segment.parts) {
         const std::size_t partition = part.partition.value();
         Offset end = part.offsets.end;

@@ -239,6 +239,27 @@ TEST_F(Maintaining, TheOldVersionServesUntilTheLossOfHistoryIsAccepted) {
   EXPECT_EQ(read(), (Counts{{{2, "b"}, 1}}));
 }
 
+TEST_F(Maintaining, AViewThatWaitsForAFailingSourceSaysSoAndHoldsNoSegments) {
+  add(1, "a");
+  store_all();
+  const metadata::SegmentEntry counted = *node.metadata->state()->segments.begin()->second;
+  lose_all_events();
+  change([](auto& v) { v.rebuild({"id=b | timechart span=1h count by id"}, 0); });
+  settle();
+  const metadata::View child{
+      .name = "w",
+      .source_view = "v",
+      .groups_max = 100,
+      .current = {.queries = {stored().newest().queries[0], "FROM v | stats sum(count)"}}};
+  node.commit(put_view(child));
+  EXPECT_FALSE(is_awaited({child}, counted));
+  settle();
+  node.pass(61s);
+  settle();
+  EXPECT_THAT(stored_views(node.metadata->state()->records)->back().error,
+              ::testing::HasSubstr("'v' is failing"));
+}
+
 TEST_F(Maintaining, ExpiredBucketsAreHiddenAtOnceAndDeletedAfterTheGracePeriod) {
   add(1, "a");
   add(99, "a");

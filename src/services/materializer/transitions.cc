@@ -85,6 +85,9 @@ Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::Sta
       const metadata::View parent = TRY(metadata::decode_view(*record));
       if (!parent.next && parent.current.phase == ViewPhase::kReady)
         begin_from_history(parent.current, hiding, view.current);
+      else if (!parent.error.empty())
+        return Error{ErrorCode::kUnavailable, "its source view '" + parent.name + "' is failing",
+                     "repair that view first"};
       // Its parts may be deleted once it has replaced them.
       conditions.push_back({.action = metadata::RecordChange::Action::kCheck,
                             .record = {.kind = record->kind, .name = record->name},
