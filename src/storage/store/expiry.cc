@@ -9,6 +9,23 @@
 #include "storage/store/store_impl.h"
 
 namespace lynxdb::storage {
+namespace {
+
+// A summarized segment may hold any offsets below those of its summary.
+SegmentEntry with_summarized_offsets(SegmentEntry segment, const metadata::Segments& all) {
+  const auto summaries = all.summaries();
+  if (summaries.empty() || !is_summarized(segment)) return segment;
+  const auto summary = std::find_if(summaries.begin(), summaries.end() - 1,
+                                    [&](const auto& each) { return each.last >= segment.id; });
+  for (std::uint32_t i = 0; i < summary->ends.size(); ++i) {
+    metadata::SegmentPart& part = segment.parts.emplace_back();
+    part.partition = PartitionId(i);
+    part.offsets = {0, summary->ends[i]};
+  }
+  return segment;
+}
+
+}  // namespace
 
 retention::PolicyPtr StoreImpl::retention_policy() const {
   if (options_.current_retention) return options_.current_retention();
@@ -37,7 +54,10 @@ Result<> StoreImpl::drop_expired() {
   const metadata::IndexDrops drops = TRY(metadata::index_drops(*state));
   const std::vector<metadata::View> views = TRY(metadata::stored_views(state->records));
   const auto delete_counted = [&](std::vector<metadata::SegmentPtr> due, std::string_view reason) {
-    std::erase_if(due, [&](const auto& segment) { return is_awaited(views, *segment); });
+    std::erase_if(due, [&](const auto& segment) {
+      return !views.empty() &&
+             is_awaited(views, with_summarized_offsets(*segment, state->segments));
+    });
     return delete_segments(due, reason);
   };
   for (std::size_t i = 0; i < drops.size(); ++i)
