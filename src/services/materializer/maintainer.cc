@@ -34,6 +34,16 @@ std::vector<metadata::ViewVersion*> versions_to_update(metadata::View& view) {
   return all;
 }
 
+// Expiry does not wait for a failing view, so the old version may have counted events that the new
+// one can no longer read. Starting again inherits their buckets.
+bool restart_outrun_version(metadata::View& view) {
+  if (!view.next || view.next->checkpoint == view.current.checkpoint) return false;
+  view.next = metadata::ViewVersion{.number = view.next->number,
+                                    .queries = view.next->queries,
+                                    .started_ns = view.next->started_ns};
+  return true;
+}
+
 }  // namespace
 
 void Maintainer::start() {
@@ -93,6 +103,9 @@ Result<bool> Maintainer::advance(const metadata::State& state, const metadata::V
     if (is_due && !is_behind && view != stored) pace.stored = now;
     if (!failure) view.error.clear();
   }
+  // Only once, or a long backfill that fails now and then would never end.
+  const bool restarts = !stored.error.empty() && view.error.empty() && !pace.has_restarted_next &&
+                        restart_outrun_version(view);
   // Work that was told to stop may have left anything in its results.
   if (is_stopping_) return false;
   const bool has_changed = view != stored;
@@ -107,6 +120,7 @@ Result<bool> Maintainer::advance(const metadata::State& state, const metadata::V
     const auto record = (*after)->records.find(metadata::kViewStateKind, view.name);
     if (record == nullptr || record->body != put_view(view).record.body) return true;
     pace.revision = view.revision = record->revision;
+    pace.has_restarted_next |= restarts;
   }
   if (failure)
     note_failure(view, *failure, pace);

@@ -53,6 +53,7 @@ class Maintainer {
     std::uint64_t revision = 0;  // As this node last saw or wrote it.
     std::int64_t sweep_span_ns = 3'600'000'000'000;
     std::uint64_t events_max = 50'000'000;
+    bool has_restarted_next = false;
     std::optional<base::Clock::Monotonic> stored{};
     std::optional<base::Clock::Monotonic> failing_since{};
     std::optional<base::Clock::Monotonic> failed{};

@@ -260,6 +260,22 @@ TEST_F(Maintaining, AViewThatWaitsForAFailingSourceSaysSoAndHoldsNoSegments) {
               ::testing::HasSubstr("'v' is failing"));
 }
 
+TEST_F(Maintaining, ANewVersionInheritsWhatExpiredWhileItWasFailing) {
+  change([](auto& v) { v.current.queries = {"| timechart span=30m count by id"}; });
+  add(1, "a");
+  store_all();
+  lose_all_events();
+  change([](auto& v) { v.rebuild({"| timechart span=1h count by id"}, 0); });
+  add(2, "b");
+  store_all();
+  ASSERT_THAT(stored().error, ::testing::HasSubstr("would lose history"));
+  lose_all_events();
+  change([](auto& v) { v.may_drop_history = true; });
+  settle();
+  EXPECT_EQ(stored().current.number, 2U);
+  EXPECT_EQ(read(), model);
+}
+
 TEST_F(Maintaining, ExpiredBucketsAreHiddenAtOnceAndDeletedAfterTheGracePeriod) {
   add(1, "a");
   add(99, "a");
