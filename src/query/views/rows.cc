@@ -4,8 +4,13 @@
 #include <numeric>
 
 namespace lynxdb::views {
+namespace {
 
-std::string key_field(std::size_t key) { return "_key#" + std::to_string(key); }
+constexpr const char* kKeyFieldPrefix = "_key#";
+
+}  // namespace
+
+std::string key_field(std::size_t key) { return kKeyFieldPrefix + std::to_string(key); }
 
 std::string value_field(const Layout& layout, std::size_t measure) {
   if (layout.measures[measure].state == 0) return std::string(kEventsField);
@@ -46,11 +51,17 @@ std::uint64_t total_events(const Rows& rows) {
 }
 
 Rows overflow_rows(const Rows& rows) {
-  const event::ColumnPtr keys = column_or_nulls(rows, key_field(0));
+  // Any key, because those that a later version added are empty.
+  std::vector<event::ColumnPtr> keys;
+  for (const event::Field& field : rows.fields())
+    if (field.name.starts_with(kKeyFieldPrefix)) keys.push_back(field.column);
   std::vector<std::uint32_t> found;
   for (std::uint32_t row = 0; row < rows.rows(); ++row) {
-    const event::ValueView key = keys->view(row);
-    if (key.type() == event::Type::kString && key.as_string() == kOverflowKey) found.push_back(row);
+    const auto is_overflow = [row](const event::ColumnPtr& column) {
+      const event::ValueView key = column->view(row);
+      return key.type() == event::Type::kString && key.as_string() == kOverflowKey;
+    };
+    if (std::ranges::any_of(keys, is_overflow)) found.push_back(row);
   }
   return rows.take(found);
 }

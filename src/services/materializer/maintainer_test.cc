@@ -276,6 +276,22 @@ TEST_F(Maintaining, ANewVersionInheritsWhatExpiredWhileItWasFailing) {
   EXPECT_EQ(read(), model);
 }
 
+TEST_F(Maintaining, ADeleteByANewKeyKeepsAndReportsTheBucketsWithoutIt) {
+  change([](auto& v) { v.current.queries = {"| timechart span=1h count"}; });
+  add(1, "a");
+  add(1, "b");
+  store_all();
+  lose_all_events();
+  change([](auto& v) { v.rebuild({"| timechart span=1h count by id"}, 0); });
+  settle();
+  node.request_delete(node.filter_for("NOT id=a"), 1h);
+  settle();
+  const metadata::ViewVersion version = stored().serving();
+  ASSERT_EQ(version.parts.size(), 1U);
+  EXPECT_EQ(version.parts[0].events, 2U);
+  EXPECT_EQ(version.uncorrected.size(), 1U);
+}
+
 TEST_F(Maintaining, ExpiredBucketsAreHiddenAtOnceAndDeletedAfterTheGracePeriod) {
   add(1, "a");
   add(99, "a");

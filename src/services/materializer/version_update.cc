@@ -29,6 +29,26 @@ std::set<std::int64_t> incomplete_buckets(const Rows& stored, const Rows& recoun
   return buckets;
 }
 
+// Those in which a key that the filter needs is empty throughout, as it is in the buckets of a
+// version that did not have it yet.
+Result<std::set<std::int64_t>> buckets_without_keys(const views::Layout& layout,
+                                                    const metadata::DeleteFilter& filter,
+                                                    const Rows& rows) {
+  std::set<std::int64_t> buckets;
+  const auto times = views::bucket_times(rows);
+  for (std::size_t key = 0; key < layout.keys.size(); ++key) {
+    std::set<std::int64_t> empty(times.begin(), times.end());
+    const event::ColumnPtr values = views::column_or_nulls(rows, views::key_field(key));
+    for (std::size_t row = 0; row < times.size(); ++row)
+      if (!values->view(row).is_null()) empty.erase(times[row]);
+    if (empty.empty()) continue;
+    views::Layout earlier = layout;
+    earlier.keys.erase(earlier.keys.begin() + static_cast<std::ptrdiff_t>(key));
+    if (!TRY(views::KeyFilter::make(earlier, filter))) buckets.merge(empty);
+  }
+  return buckets;
+}
+
 }  // namespace
 
 std::optional<std::int64_t> VersionUpdate::next_data_ns(TimeRange range) const {
@@ -144,7 +164,13 @@ Result<Rows> VersionUpdate::correct_by_keys(const metadata::Delete& entry, Rows 
                                             const Rows& remaining) {
   const auto filter = TRY(views::KeyFilter::make(layout(), entry.filter));
   const auto overflowed = views::events_by_bucket(views::overflow_rows(rows));
+  std::set<std::int64_t> unkeyed;
+  if (filter && (version.number > 1 || layout().parent))
+    unkeyed = TRY(buckets_without_keys(layout(), entry.filter, rows));
+  const auto is_unkeyed = [&](std::int64_t ns) { return unkeyed.contains(ns); };
   if (filter) {
+    const Rows undecided = views::filter_buckets(rows, is_unkeyed);
+    rows = views::filter_buckets(rows, std::not_fn(is_unkeyed));
     // Events that arrived after the delete have the same keys. They are not added back where
     // another group may count them: the overflow, or one that was inherited without that key.
     const Rows later = TRY(filter->matching(remaining));
@@ -154,12 +180,12 @@ Result<Rows> VersionUpdate::correct_by_keys(const metadata::Delete& entry, Rows 
       return !overflowed.contains(ns) && added[ns] <= removed[ns];
     };
     rows = TRY(filter->apply(rows));
-    rows = views::interleave({rows, views::filter_buckets(later, is_exact)});
+    rows = views::interleave({rows, undecided, views::filter_buckets(later, is_exact)});
   }
   const Rows left = views::filter_buckets(
       views::rows_in(rows, {layout().buckets.floor(entry.filter.from_ns), entry.filter.to_ns}),
       [&](std::int64_t ns) {
-        return !filter || !filter->buckets().has(ns) || overflowed.contains(ns);
+        return !filter || !filter->buckets().has(ns) || overflowed.contains(ns) || is_unkeyed(ns);
       });
   if (left.rows() == 0) return rows;
   auto& ranges = version.uncorrected;
