@@ -128,8 +128,7 @@ Result<spl2::Aggregate> through_parent(const Layout& parent, const spl2::Aggrega
 }
 
 Result<> add_view_measure(Layout& layout, const spl2::Aggregate& written) {
-  if (query::needs_order(written) || written.function.starts_with("per_") ||
-      query::reads_stored_states(written))
+  if (query::needs_order(written) || written.function.starts_with("per_"))
     return invalid_view(fmt::format("a view cannot store {}()", written.function),
                         "use count, sum, avg, min, max, range, stdev, var, sumsq, dc, estdc, "
                         "values, mode or a percentile");

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "query/groups/aggregates/stored_states.h"
 #include "query/spl2/parser.h"
 #include "query/views/key_filter.h"
 #include "query/views/matching.h"
@@ -47,6 +48,12 @@ TEST(ViewLayout, RefusesWhatCannotBeKeptExact) {
   EXPECT_THAT(refusal({kErrors, "| timechart span=7m sum(count)"}), HasSubstr("multiple"));
   EXPECT_EQ(refusal({kErrors, "| timechart span=1mon sum(count), p99(ms)"}), "accepted");
   EXPECT_FALSE(layout_of("FROM * | stats count")->reads("_audit"));
+}
+
+TEST(ViewStates, AFieldWithTheirNameIsOnlyAField) {
+  const spl2::Aggregate written = layout_of("| stats p95(`_state#1`)")->states.back();
+  EXPECT_FALSE(query::reads_stored_states(written));
+  EXPECT_TRUE(query::reads_stored_states(query::over_stored_states(written, 1)));
 }
 
 TEST(ViewMatching, AnswersOnlyWhatItStores) {

@@ -45,7 +45,6 @@ class MergingStates final : public AggregateStates {
   using AggregateStates::finish;
   event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
     if (!is_damaged_) return states_->finish(groups, hints);
-    // Segments have checksums, so the bytes came from a field that only has a state's name.
     hints.add("'" + plain_.output + "' is empty, because its input is not a view's stored state");
     return event::Column::nulls(groups.size());
   }
@@ -76,14 +75,16 @@ std::string state_field(std::size_t column) {
   return std::string(kStateFieldPrefix) + std::to_string(column);
 }
 
+// No parsed field has a literal, so a query cannot pass its own text off as a state.
 spl2::Aggregate over_stored_states(spl2::Aggregate aggregate, std::size_t column) {
   aggregate.argument = std::make_shared<const spl2::Expr>(
-      spl2::Expr{.kind = spl2::ExprKind::kField, .name = state_field(column)});
+      spl2::Expr{.kind = spl2::ExprKind::kField, .name = state_field(column), .literal = true});
   return aggregate;
 }
 
 bool reads_stored_states(const spl2::Aggregate& aggregate) {
   return aggregate.argument != nullptr && aggregate.argument->kind == spl2::ExprKind::kField &&
+         std::holds_alternative<bool>(aggregate.argument->literal) &&
          aggregate.argument->name.starts_with(kStateFieldPrefix);
 }
 
