@@ -51,16 +51,20 @@ void ViewService::start() {
   const auto events = [this](const auto&... arguments) {
     return event_scans(parts_.queries.reader(), scan_options())(arguments...);
   };
-  maintainer_ = std::make_unique<Maintainer>(
-      Maintainer::Parts{.metadata = parts_.metadata,
-                        .objects = *parts_.objects,
-                        .segments = *parts_.segments,
-                        .clock = parts_.clock,
-                        .now = parts_.now,
-                        .events = events,
-                        .log = parts_.log,
-                        .is_in_charge = parts_.is_in_charge,
-                        .memory_bytes = parts_.queries.limits().memory_bytes_max});
+  const std::size_t memory_bytes = parts_.queries.limits().memory_bytes_max;
+  // A part that is too large to read back would fail every later step.
+  views::PartSizes sizes;
+  sizes.bytes_max = std::min(sizes.bytes_max, memory_bytes / 4);
+  maintainer_ = std::make_unique<Maintainer>(Maintainer::Parts{.metadata = parts_.metadata,
+                                                               .objects = *parts_.objects,
+                                                               .segments = *parts_.segments,
+                                                               .clock = parts_.clock,
+                                                               .now = parts_.now,
+                                                               .events = events,
+                                                               .log = parts_.log,
+                                                               .is_in_charge = parts_.is_in_charge,
+                                                               .memory_bytes = memory_bytes,
+                                                               .sizes = sizes});
   maintainer_->start();
 }
 
