@@ -86,6 +86,13 @@ Result<> bind_view_states(const ViewSchema& view, spl2::Pipeline& pipeline, Hint
     else if (!reads_stored_states(aggregate))
       TRY(bind_view_aggregate(view, {pipeline.commands.begin(), first}, aggregate));
   }
+  const auto computes_with_time = [](const spl2::Command& command) {
+    return !is_filter(command) &&
+           fields_before(command, {}).names().contains(std::string(event::kTime));
+  };
+  if (view.bucket_column.empty() &&
+      std::any_of(pipeline.commands.begin(), first + 1, computes_with_time))
+    hints.add("the view has no time buckets, so all of its rows have the same _time");
   return {};
 }
 
