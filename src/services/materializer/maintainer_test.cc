@@ -239,6 +239,59 @@ TEST_F(Maintaining, TheOldVersionServesUntilTheLossOfHistoryIsAccepted) {
   EXPECT_EQ(read(), (Counts{{{2, "b"}, 1}}));
 }
 
+TEST_F(Maintaining, AViewThatWaitsForAFailingSourceSaysSoAndHoldsNoSegments) {
+  add(1, "a");
+  store_all();
+  const metadata::SegmentEntry counted = *node.metadata->state()->segments.begin()->second;
+  lose_all_events();
+  change([](auto& v) { v.rebuild({"id=b | timechart span=1h count by id"}, 0); });
+  settle();
+  const metadata::View child{
+      .name = "w",
+      .source_view = "v",
+      .groups_max = 100,
+      .current = {.queries = {stored().newest().queries[0], "FROM v | stats sum(count)"}}};
+  node.commit(put_view(child));
+  EXPECT_FALSE(is_awaited({child}, counted));
+  settle();
+  node.pass(61s);
+  settle();
+  EXPECT_THAT(stored_views(node.metadata->state()->records)->back().error,
+              ::testing::HasSubstr("'v' is failing"));
+}
+
+TEST_F(Maintaining, ANewVersionInheritsWhatExpiredWhileItWasFailing) {
+  change([](auto& v) { v.current.queries = {"| timechart span=30m count by id"}; });
+  add(1, "a");
+  store_all();
+  lose_all_events();
+  change([](auto& v) { v.rebuild({"| timechart span=1h count by id"}, 0); });
+  add(2, "b");
+  store_all();
+  ASSERT_THAT(stored().error, ::testing::HasSubstr("would lose history"));
+  lose_all_events();
+  change([](auto& v) { v.may_drop_history = true; });
+  settle();
+  EXPECT_EQ(stored().current.number, 2U);
+  EXPECT_EQ(read(), model);
+}
+
+TEST_F(Maintaining, ADeleteByANewKeyKeepsAndReportsTheBucketsWithoutIt) {
+  change([](auto& v) { v.current.queries = {"| timechart span=1h count"}; });
+  add(1, "a");
+  add(1, "b");
+  store_all();
+  lose_all_events();
+  change([](auto& v) { v.rebuild({"| timechart span=1h count by id"}, 0); });
+  settle();
+  node.request_delete(node.filter_for("NOT id=a"), 1h);
+  settle();
+  const metadata::ViewVersion version = stored().serving();
+  ASSERT_EQ(version.parts.size(), 1U);
+  EXPECT_EQ(version.parts[0].events, 2U);
+  EXPECT_EQ(version.uncorrected.size(), 1U);
+}
+
 TEST_F(Maintaining, ExpiredBucketsAreHiddenAtOnceAndDeletedAfterTheGracePeriod) {
   add(1, "a");
   add(99, "a");
