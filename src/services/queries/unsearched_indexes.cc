@@ -8,7 +8,10 @@
 #include <optional>
 #include <utility>
 
+#include "query/execution/cpu_share.h"
 #include "query/spl2/traits.h"
+#include "services/auth/caller.h"
+#include "services/queries/materialized.h"
 #include "services/queries/query_service.h"
 #include "services/queries/restricted_view.h"
 
@@ -16,6 +19,8 @@ namespace lynxdb::queries {
 namespace {
 
 constexpr std::size_t kProbeMemoryBytes = std::size_t{64} << 20U;
+// A restricted view compares each name with every index, and no deadline interrupts that.
+constexpr std::size_t kProbedIndexesMax = 100;
 
 bool reads_main_by_default(const spl2::Query& query) {
   return query.ctes.empty() && query.main->sources.empty() &&
@@ -49,21 +54,28 @@ struct IndexProbe {
   // The `_index` of the first row, which is empty if the query has removed it.
   Result<std::optional<std::string>> run(std::shared_ptr<const spl2::Query> query,
                                          const TimeBounds& bounds) {
-    std::shared_ptr<QueryView> view =
-        TRY(service.open_view({.deadline = std::chrono::steady_clock::now() + limits.time}));
+    if (context.lacks_events())  // Opening another view would only wait for the deadline.
+      return Error{ErrorCode::kUnavailable, "some partitions cannot be read"};
+    const auto deadline = std::chrono::steady_clock::now() + limits.time;
+    const std::shared_ptr<QueryView> whole = TRY(service.open_view({.deadline = deadline}));
     const auth::Caller* const caller = TRY(context.view())->caller();
-    if (caller != nullptr) view = restricted_view(view, *caller);
-    query::QueryOptions options = service.tail_options(*view);
+    const auto visible = caller == nullptr ? whole : restricted_view(whole, *caller);
+    // Observe mode hides nothing, but would audit a refusal of indexes that the query never named.
+    QueryView& view = caller != nullptr && caller->only_observes() ? *whole : *visible;
+    query::CpuShare cpu;
+    query::QueryOptions options = service.tail_options(*visible);
+    options.cpu = &cpu;
     options.threads = 1;
     options.memory_limit_bytes = std::min(options.memory_limit_bytes, kProbeMemoryBytes);
-    options.timeout = limits.time;
+    options.timeout =
+        std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
     options.now_ns = context.now_ns();
     options.from_ns = bounds.from_ns;
     options.to_ns = bounds.to_ns;
     const auto open = [&](const auto& names, query::ScanRequest scan, query::Execution& execution) {
-      const std::int64_t start = start_of_newest(view->segments(names, scan), scan, limits.rows);
-      is_cut = std::exchange(scan.from_ns, start) != start;
-      return view->open(names, scan, execution);
+      const std::int64_t start = start_of_newest(view.segments(names, scan), scan, limits.rows);
+      if (std::exchange(scan.from_ns, start) != start) is_cut = true;
+      return view.open(names, scan, execution);
     };
     const auto running = TRY(query::start(std::move(query), std::move(options), open));
     const std::optional<event::EventBatch> batch = TRY(running->next());
@@ -107,11 +119,12 @@ std::vector<std::string> unsearched_index_hints(QueryService& service, QueryCont
   const Result<QueryView*> view = context.view();
   if (!view) return {};  // The query itself reports that.
   std::vector<std::string> others = (*view)->indexes();
-  std::erase_if(others, [](const std::string& name) {
-    return name == "main" || name.starts_with('_') || name.starts_with("view.");
+  std::erase_if(others, [&](const std::string& name) {
+    return name == "main" || name.starts_with('_') || is_view_name(**view, name);
   });
   if (others.empty()) return {};
-  IndexProbe probe{service, context, limits};
+  IndexProbe probe{service, context, limits, others.size() > kProbedIndexesMax};
+  others.resize(std::min(others.size(), kProbedIndexesMax));
   const auto found = probe.run(probe_query(query, others), bounds);
   if (found && !found->has_value() && !probe.is_cut) return {};
   const std::string index = found ? found->value_or("") : "";

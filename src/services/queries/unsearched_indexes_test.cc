@@ -61,6 +61,19 @@ TEST_F(UnsearchedIndexesTest, SaysNothingOfWhatTheCallerCannotRead) {
   EXPECT_EQ(hint("app=cart"), "");
 }
 
+TEST_F(UnsearchedIndexesTest, AuditsNoRefusalInObserveMode) {
+  metadata::ApiKey key{.name = "ana", .scope = metadata::KeyScope::kQuery};
+  key.indexes = {"main"};
+  auth::Caller::Request request;
+  request.key = std::make_shared<const metadata::ApiKey>(key);
+  request.only_observes = true;
+  caller_ = std::make_shared<const auth::Caller>(request, audit_);
+  EXPECT_THAT(hint("app=pay"), ::testing::HasSubstr("events in billing:"));
+  audit_->flush();
+  EXPECT_THAT(run(service_, activities_, "FROM _audit"),
+              ::testing::Not(::testing::HasSubstr("may not read")));
+}
+
 TEST_F(UnsearchedIndexesTest, GivesUpAtItsDeadline) {
   events_.stall_whole_scans();
   limits_.time = std::chrono::milliseconds(1);
