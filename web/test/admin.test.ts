@@ -2,6 +2,7 @@
 import { accessTests } from "./admin/access";
 import { dataTests } from "./admin/data";
 import { ingestTests } from "./admin/ingest";
+import { viewTests } from "./admin/views";
 import { startWithKeys } from "./support/admin";
 import { suite } from "./support/suite";
 
@@ -12,6 +13,7 @@ suite(
     dataTests(self);
     ingestTests(self);
     accessTests(self);
+    viewTests(self);
   },
   "#page=admin",
 );

@@ -150,6 +150,7 @@ suite(
         const { status } = await fetch(`${self.server.url}/api/v1/definitions/tracing/Jaeger`, {
           method: "PUT",
           body,
+          headers: { Connection: "close" },
         });
         assert.equal(status, 200);
         const target = (name: string) =>

@@ -6,6 +6,8 @@ import { ROLE, Roles } from "./access/roles";
 import { Backups } from "./data/backups";
 import { Deletes } from "./data/deletes";
 import { INDEX, Indexes } from "./data/indexes";
+import { VIEW } from "./data/view_kind";
+import { Views } from "./data/views";
 import type { Kind } from "./definitions/kind";
 import { PIPELINE, Pipelines } from "./ingest/pipelines";
 import { INDEX_QUOTA, KEY_QUOTA, Quotas } from "./ingest/quotas";
@@ -35,6 +37,14 @@ export const FIRST_SECTION: Section = {
 export const GROUPS: Record<string, Section[]> = {
   Data: [
     FIRST_SECTION,
+    {
+      id: "views",
+      title: "Views",
+      about: "Aggregations that stay up to date, and outlive their events.",
+      needs: "read",
+      kinds: [VIEW],
+      Body: Views,
+    },
     {
       id: "deletes",
       title: "Deletes",

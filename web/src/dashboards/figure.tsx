@@ -15,6 +15,7 @@ import { drillOf, type Target } from "../search/answer/drill";
 import { shapeOf, tableOf } from "../search/answer/shape";
 import { Level } from "../search/events/event_line";
 import { lineOf } from "../search/events/message";
+import { isOfView } from "../search/view_source";
 import { LOGQL, withLogqlVariables } from "../spl/logql";
 import { endsInCounts } from "../spl/pipeline";
 import { go } from "../state/place";
@@ -49,7 +50,10 @@ export function drawingOf(
     : searchQueryOf(query, answer.dialect ? undefined : answer.drill?.query, answer.variables);
   const table = tableOf(answer.data);
   const shape = shapeOf(answer.data, table, isLogql ? "" : search);
-  const drill = answer.drill && !isLogql ? drillOf(search, table, shape) : null;
+  const drill =
+    answer.drill && !isLogql && !isOfView(search, answer.dialect)
+      ? drillOf(search, table, shape)
+      : null;
   const format = formatFor(unit);
   if (shape.kind === "time") {
     const covered = {

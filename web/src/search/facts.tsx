@@ -12,13 +12,26 @@ import { entries } from "./events/entries";
 import { rest } from "./events/pages";
 import { LiveControls } from "./live/live_controls";
 import { histogram, main } from "./loads";
-import { asksForEvents, isLive, isLogql, narrow, tab, text, typedText } from "./question";
+import {
+  asksForEvents,
+  isLive,
+  isLogql,
+  narrow,
+  readsView,
+  tab,
+  text,
+  typedText,
+} from "./question";
 import { DownloadMenu } from "./share/download_menu";
 import { SavedMenu } from "./share/saved_menu";
 import { WatchButtons } from "./share/watch_buttons";
 import { openChanges } from "./time/zoom";
 
 function found(): string {
+  if (readsView.value)
+    return drawing.value && !main.value.isBehind.value
+      ? `${counted(drawing.value.table.rows.length, "row")} from a view`
+      : "";
   const total = histogram.data.value?.total;
   if (total === undefined || main.value.error.value) return "";
   if (histogram.isBehind.value && histogram.progress.value !== null)
@@ -49,8 +62,9 @@ function Tabs() {
           ["table", "Table"],
         ]
       : [["", "Table"]];
-  const tabs: [Tab, string][] = [...own, ["events", "Events"]];
-  if (!isLogql.value) tabs.push(["patterns", "Patterns"], ["changes", "What changed?"]);
+  const tabs: [Tab, string][] = readsView.value ? own : [...own, ["events", "Events"]];
+  if (!isLogql.value && !readsView.value)
+    tabs.push(["patterns", "Patterns"], ["changes", "What changed?"]);
   const current = tabs.some(([name]) => name === tab.value) ? tab.value : tabs[0]?.[0];
   return (
     <nav class="tabs" aria-label="Views">
@@ -101,14 +115,16 @@ export function Facts({
       </span>
       <LiveControls />
       <div class="keep">
-        <button
-          type="button"
-          class="quiet fields-switch"
-          aria-pressed={showsFields}
-          onClick={toggleFields}
-        >
-          Fields
-        </button>
+        {!readsView.value && (
+          <button
+            type="button"
+            class="quiet fields-switch"
+            aria-pressed={showsFields}
+            onClick={toggleFields}
+          >
+            Fields
+          </button>
+        )}
         <WatchButtons />
         <SavedMenu />
         <DownloadMenu />

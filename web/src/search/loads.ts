@@ -3,13 +3,14 @@
 import { computed, effect, signal, untracked } from "@preact/signals";
 import { now, sleep } from "../api/http";
 import { type Histogram, loadFields, loadHistogram, type Result, runQuery } from "../api/search";
+import { loadViews } from "../api/views";
 import { iso, spanMs } from "../format/time";
 import { offsetOfByte } from "../spl/cursor";
 import { typedOffset } from "../spl/index_scope";
 import { stagesOf } from "../spl/pipeline";
 import { Load } from "../state/load";
 import { adjust, part } from "../state/place";
-import { server } from "../state/session";
+import { indexes, server } from "../state/session";
 import { refreshEvery, zone } from "../state/settings";
 import { firstPage, startPages, stopPages, withLevel } from "./events/pages";
 import { FIELD_SAMPLE, fields } from "./fields/field_data";
@@ -26,10 +27,12 @@ import {
   isLogql,
   isOldestFirst,
   queryOf,
+  readsView,
   scoped,
   tab,
   text,
 } from "./question";
+import { possibleView, views } from "./view_source";
 
 export const ANSWER_ROWS = 10_000;
 const LIVE_REFRESH_MS = 5000;
@@ -80,6 +83,10 @@ const listText = computed(() => {
   return tab.value === "events" ? eventsText.value : null;
 });
 const answerText = computed(() => (asksForEvents.value ? null : text.value));
+
+const unknownSource = computed(() =>
+  indexes.data.value ? possibleView(text.value, dialect.value) : "",
+);
 
 /** Asking again loads again, also where the time range is the same. */
 function whenAsked(load: () => void) {
@@ -151,13 +158,17 @@ export function startSearching() {
       answer.start((watcher) => runQuery("answer", query, watcher));
     }),
     whenAsked(() => {
+      if (unknownSource.value) views.start(({ signal }) => loadViews(signal));
+    }),
+    whenAsked(() => {
+      fittedRange.value = null;
+      if (readsView.value) return histogram.rest();
       const query = {
         ...queryOf(eventsText.value),
         by: colouredBy.value,
         buckets: innerWidth < 700 ? 60 : 180,
       };
       const load = isAllTime.value && !isLogql.value ? loadFitted : loadHistogram;
-      fittedRange.value = null;
       histogram.start((watcher) =>
         sleep(HEAD_START_MS, watcher.signal).then(() => load(query, watcher)),
       );
@@ -178,6 +189,6 @@ export function startSearching() {
   return () => {
     for (const end of ends) end();
     stopPages();
-    for (const load of [answer, histogram, fields]) load.rest();
+    for (const load of [answer, histogram, fields, views]) load.rest();
   };
 }

@@ -5,7 +5,7 @@ import { moment } from "../format/time";
 import { storedRange } from "../state/session";
 import { utc } from "../state/settings";
 import { allLoads } from "./loads";
-import { ask, hasOwnRange, range } from "./question";
+import { ask, hasOwnRange, isAllTime, range, readsView } from "./question";
 import { RejectionsNote } from "./rejections/rejections";
 import { SearchAllIndexes } from "./scope/index_picker";
 
@@ -17,12 +17,14 @@ export function NothingFound() {
         <p>The Cluster page shows which nodes are down.</p>
       </div>
     );
-  const all = storedRange.value;
+  const all = readsView.value ? null : storedRange.value;
   const { from, to } = range.value;
-  const hasOtherTimes = all && (all.from < from || all.to >= to) && !hasOwnRange.value;
+  const hasOtherTimes =
+    (readsView.value ? !isAllTime.value : all && (all.from < from || all.to >= to)) &&
+    !hasOwnRange.value;
   return (
     <div class="placeholder">
-      <h2>No events match</h2>
+      <h2>{readsView.value ? "No rows match" : "No events match"}</h2>
       {all && all.to < from && (
         <p>The newest stored event is from {moment(all.to, now(), utc.value)}.</p>
       )}
@@ -33,7 +35,7 @@ export function NothingFound() {
             Search all time
           </button>
         )}
-        <SearchAllIndexes />
+        {!readsView.value && <SearchAllIndexes />}
       </div>
     </div>
   );

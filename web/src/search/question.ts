@@ -22,6 +22,7 @@ import { go, part, place } from "../state/place";
 import { storedRange } from "../state/session";
 import { utc, zone } from "../state/settings";
 import { stored } from "../state/stored";
+import { isOfView } from "./view_source";
 
 const HISTORY_LENGTH = 50;
 
@@ -29,9 +30,14 @@ export const text = part("q");
 export const dialect = part("dialect");
 /** Then nothing may add SPL2 to the query, or read it as SPL2. */
 export const isLogql = computed(() => dialect.value === LOGQL);
+/** Then there are no events to list, count or compare. */
+export const readsView = computed(() => isOfView(text.value, dialect.value));
 const chosenTab = part("tab");
 export const tab = computed(() =>
-  isLogql.value && ["patterns", "changes"].includes(chosenTab.value) ? "" : chosenTab.value,
+  (readsView.value && chosenTab.value !== "table") ||
+  (isLogql.value && ["patterns", "changes"].includes(chosenTab.value))
+    ? ""
+    : chosenTab.value,
 );
 dialect.subscribe((name) => {
   quoting.dots = name === "splunk";
@@ -46,7 +52,8 @@ export const askedAt = part("at");
 const from = part("from");
 const to = part("to");
 
-const listsEvents = (q: string) => (isLogql.value ? isLogQuery(q) : givesEvents(q));
+const listsEvents = (q: string) =>
+  isLogql.value ? isLogQuery(q) : givesEvents(q) && !isOfView(q, dialect.value);
 export const asksForEvents = computed(() => listsEvents(text.value));
 export const eventsText = computed(() => (isLogql.value ? logsOf : eventsQuery)(text.value));
 /** The events that the list shows: with `dedup` or `head` where the query ends in events. */
@@ -77,8 +84,11 @@ export const range = computed((): Range => {
   const ends = hasOwnRange.value ? [own("earliest"), own("latest")] : [from.value, to.value];
   const [start, end] = ends.map((each) => parseTime(each, at, utc.value));
   if (start != null && end != null) return { from: start, to: Math.max(end, start + 1) };
-  // Only peeked: new events must not start the search again.
-  const all = (knowsStoredRange.value && storedRange.peek()) || { from: 0, to: at };
+  // Only peeked: new events must not start the search again. A view outlives the stored events.
+  const all = (!readsView.value && knowsStoredRange.value && storedRange.peek()) || {
+    from: 0,
+    to: at,
+  };
   const last = end ?? Math.max(at, all.to + 1);
   return { from: Math.min(start ?? all.from, last - 1), to: last };
 });

@@ -12,7 +12,7 @@ import { FilterChips } from "./filter_chips";
 import { Histogram } from "./histogram/histogram";
 import { allLoads, answer, asksToWrite, startSearching } from "./loads";
 import { Notice } from "./notice";
-import { asksForEvents, tab, text } from "./question";
+import { asksForEvents, readsView, tab, text } from "./question";
 import "./search.css";
 
 const Answer = onDemand(async () => (await import("./answer/answer")).Answer);
@@ -84,10 +84,10 @@ export function SearchPage() {
       <QueryBar />
       <FilterChips />
       <Facts showsFields={showsFields} toggleFields={() => setShowsFields(!showsFields)} />
-      <Histogram />
+      {!readsView.value && <Histogram />}
       <Notice />
-      <div class={`panes ${showsFields ? "with-fields" : ""}`}>
-        <FieldList />
+      <div class={`panes ${showsFields && !readsView.value ? "with-fields" : ""}`}>
+        {!readsView.value && <FieldList />}
         <Results />
         <OpenedEvent />
       </div>

@@ -3,7 +3,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { refusal } from "../api/http";
 
 import { showFirstEvents } from "../search/first_view";
-import { text } from "../search/question";
+import { readsView, text } from "../search/question";
 import { Rejections } from "../search/rejections/rejections";
 import { SearchPage } from "../search/search_page";
 import { isAddingPanel } from "../search/share/watch_buttons";
@@ -35,7 +35,7 @@ const kiosk = part("kiosk");
 function SignedIn() {
   useLayoutEffect(watchServer, []);
   useLayoutEffect(showFirstEvents, []);
-  const Page = PAGES.get(page.value) ?? (isEmpty.value ? Welcome : SearchPage);
+  const Page = PAGES.get(page.value) ?? (isEmpty.value && !readsView.value ? Welcome : SearchPage);
   return (
     <>
       {!(page.value === "dashboards" && opened.value && kiosk.value) && <Header />}

@@ -24,7 +24,7 @@ export interface Source {
 }
 
 const STORED: Source = { kind: "stored", names: [], inserts: [] };
-const MAKES_ROWS = /^(makeresults|inputlookup|inputcsv|multisearch|union)$/;
+const MAKES_ROWS = /^(makeresults|inputlookup|inputcsv|multisearch|union|views|dropview)$/;
 const COUNTS_EVENTS = /^(tstats|metadata|eventcount)$/;
 
 const wordOf = (token?: Token) => token?.text.toLowerCase() ?? "";

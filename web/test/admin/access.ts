@@ -138,8 +138,9 @@ export function accessTests(self: Suite) {
         const refused = [];
         for (const [title, route] of Object.entries(routes)) {
           const headers = { Authorization: `Bearer ${key}`, Connection: "close" };
-          if ((await fetch(`${self.server.url}/api/v1/${route}`, { headers })).status === 403)
-            refused.push(title);
+          const response = await fetch(`${self.server.url}/api/v1/${route}`, { headers });
+          await response.text();
+          if (response.status === 403) refused.push(title);
         }
         if (i > 0) await me.startOver(`${self.server.url}/ui/#page=admin`, NARROW_AND_DARK);
         await admin.signIn(key);

@@ -65,6 +65,9 @@ export interface DeletePreview extends DeleteRequest {
   hints: string[];
   /** Null if they could not be searched. */
   other_indexes: { index: string; matched_events: number }[] | null;
+  views?: { name: string; matches_by_key: boolean; effect: string }[] | null;
+  /** Those that the caller may not read. */
+  other_views?: number;
 }
 
 export interface Delete extends DeleteRequest {
@@ -78,6 +81,8 @@ export interface Delete extends DeleteRequest {
   erased_events: number;
   waiting_for?: string[];
   may_remain_in?: Record<string, string>;
+  uncorrected_views?: { name: string; from: string; to: string }[] | null;
+  other_uncorrected_views?: number;
 }
 
 export const previewDelete = (wanted: DeleteRequest, signal: AbortSignal) =>

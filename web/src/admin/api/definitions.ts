@@ -29,10 +29,14 @@ interface Version {
   text: string;
 }
 
-const pathOf = ({ kind, name }: Edit) => `definitions/${kind}/${encodeURIComponent(name)}`;
+const pathOf = ({ kind, name }: Pick<Edit, "kind" | "name">) =>
+  `definitions/${kind}/${encodeURIComponent(name)}`;
 
 export const loadDefinitions = (kind: string, signal: AbortSignal) =>
   request<{ definitions: Definition[] }>(`definitions/${kind}`, { signal });
+
+export const loadDefinition = (kind: string, name: string, signal: AbortSignal) =>
+  request<Definition>(pathOf({ kind, name }), { signal });
 
 export const loadVersions = (definition: Definition, signal: AbortSignal) =>
   request<{ versions: Version[] }>(`${pathOf(definition)}/versions`, { signal });

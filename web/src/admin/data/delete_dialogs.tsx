@@ -14,6 +14,7 @@ import {
 import { Facts, Period, shortened, When } from "../parts/cells";
 import { Details, Preview } from "../parts/dialogs";
 import { Notes, Prose } from "../parts/notes";
+import { AffectedViews, UncorrectedViews } from "./delete_views";
 
 const unconfirmed = ({ meta }: Reply<Delete>) =>
   meta.silent_nodes?.length ? ` Not yet confirmed by ${meta.silent_nodes.join(", ")}.` : "";
@@ -71,6 +72,7 @@ export function NewDeleteDialog({ wanted, onDone }: { wanted: DeleteRequest; onD
               ))}
             </ul>
           )}
+          <AffectedViews {...preview} />
           <Notes texts={warningsOf(preview)} />
           <Notes
             mood="bad"
@@ -137,6 +139,7 @@ export const ReceiptDialog = ({ id }: { id: string }) => (
     {(entry) => (
       <>
         <DeleteFacts {...entry} />
+        <UncorrectedViews {...entry} />
         <h3>Copies may remain in</h3>
         <ul>
           {Object.values(entry.may_remain_in ?? {}).map((place) => (

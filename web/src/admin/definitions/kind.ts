@@ -10,6 +10,7 @@ export interface Setting {
   placeholder?: string;
   /** Makes it a text area. */
   rows?: number;
+  isCode?: boolean;
   isList?: boolean;
   /** `[value, label]`: a drop-down, or check boxes for a list. */
   options?: readonly (readonly [string, string])[];

@@ -8,7 +8,38 @@ import { DiffView } from "../parts/diff_view";
 import { Notes } from "../parts/notes";
 import type { Kind } from "./kind";
 
-const isUnchanged = ({ changes }: Plan) => changes.every(({ action }) => action === "unchanged");
+export const isUnchanged = ({ changes }: Plan) =>
+  changes.every(({ action }) => action === "unchanged");
+
+export const PlanView = ({
+  plan,
+  caveat,
+  isFromFile,
+}: {
+  plan: Plan;
+  caveat?: string;
+  isFromFile?: boolean;
+}) =>
+  isUnchanged(plan) ? (
+    <p>Nothing has changed.</p>
+  ) : (
+    <>
+      {plan.changes.map(({ name, before, after }) => (
+        <DiffView key={name} lines={diffTexts(before, after)} />
+      ))}
+      <Notes
+        texts={[...plan.notes, plan.destructive && caveat]}
+        mood={plan.destructive ? "bad" : ""}
+      />
+      <Notes
+        texts={[
+          ...plan.warnings,
+          isFromFile &&
+            "It came from a file. Change that too, or the next `lynxdb apply` undoes this",
+        ]}
+      />
+    </>
+  );
 
 export function PlanDialog({
   kind,
@@ -42,28 +73,7 @@ export function PlanDialog({
       commit={commit}
       onDone={onDone}
     >
-      {(plan) =>
-        isUnchanged(plan) ? (
-          <p>Nothing has changed.</p>
-        ) : (
-          <>
-            {plan.changes.map(({ name, before, after }) => (
-              <DiffView key={name} lines={diffTexts(before, after)} />
-            ))}
-            <Notes
-              texts={[...plan.notes, plan.destructive && kind.caveat]}
-              mood={plan.destructive ? "bad" : ""}
-            />
-            <Notes
-              texts={[
-                ...plan.warnings,
-                edit.from_apply &&
-                  "It came from a file. Change that too, or the next `lynxdb apply` undoes this",
-              ]}
-            />
-          </>
-        )
-      }
+      {(plan) => <PlanView plan={plan} caveat={kind.caveat} isFromFile={edit.from_apply} />}
     </Preview>
   );
 }

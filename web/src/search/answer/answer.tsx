@@ -5,7 +5,7 @@ import { recipeOf } from "../../spl/chart_recipe";
 import { withSort } from "../../spl/pipeline";
 import { answer } from "../loads";
 import { NothingFound } from "../nothing_found";
-import { isLogql, narrow, range, tab, text } from "../question";
+import { isLogql, narrow, range, readsView, tab, text } from "../question";
 import { Bars } from "./bars";
 import { ChartBuilder } from "./chart_builder";
 import { DataTable } from "./data_table";
@@ -33,7 +33,7 @@ function sortOnServer(name: string, sign: number) {
 function Drawn() {
   if (!drawing.value) return null;
   const { query, table, shape, covered } = drawing.value;
-  const drill = isLogql.value ? null : drillOf(query, table, shape);
+  const drill = isLogql.value || readsView.value ? null : drillOf(query, table, shape);
   if (table.rows.length === 0) return answer.busy.value ? null : <NothingFound />;
   const onPick = drill
     ? (row: Row, column: string) => showEvents(drill.cell(row, column))
@@ -51,7 +51,8 @@ function Drawn() {
 
 function Controls() {
   if (tab.value === "table") return null;
-  const recipe = !isLogql.value && recipeOf(text.value);
+  // Its count would be that of a view's rows, not of events.
+  const recipe = !isLogql.value && !readsView.value && recipeOf(text.value);
   if (recipe) return <ChartBuilder recipe={recipe} />;
   return drawing.value?.shape.kind === "time" ? (
     <div class="toolbar">
