@@ -5,6 +5,7 @@ import { type BatchResult, runBatch, type Scope } from "../api/dashboards";
 import { type ApiError, asApiError, type Meta, now } from "../api/http";
 import { type Result, VALUE_BYTES } from "../api/search";
 import { iso } from "../format/time";
+import { isOfView } from "../search/view_source";
 import { LOGQL } from "../spl/logql";
 import { givesEvents, piped } from "../spl/pipeline";
 
@@ -146,7 +147,7 @@ export class Results {
   ) {
     if (queries.length === 0) return;
     const asked = queries.map((q) => ({
-      q: scope.dialect !== LOGQL && givesEvents(q) ? piped(q, LEVEL) : q,
+      q: scope.dialect !== LOGQL && givesEvents(q) && !isOfView(q) ? piped(q, LEVEL) : q,
       limit: ROWS_MAX,
       max_value_bytes: VALUE_BYTES,
     }));

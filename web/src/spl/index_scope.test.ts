@@ -53,6 +53,8 @@ test("a query that says what it reads is left alone", () => {
     ["(index=a x) OR y", "*", "splunk"],
     ["| tstats count where index=a by x", "a"],
     ["| inputlookup t", ""],
+    ["| views", ""],
+    ["| dropview mv_a", ""],
     ["| savedsearch s", ""],
     ["`macro` x", ""],
     ['{a="b"}', "*", "logql"],
