@@ -113,7 +113,7 @@ export function Facts({
           </span>
         )}
       </span>
-      <LiveControls />
+      {(isLive.value || !readsView.value) && <LiveControls />}
       <div class="keep">
         {!readsView.value && (
           <button

@@ -160,6 +160,11 @@ export function accessTests(self: Suite) {
       await admin.link("See your access").click();
       await admin.reads(/Only a root key.*role hand read crew hides n/);
       await me.checkAccessibility("a restricted key");
+      const pages = me.page.getByRole("navigation", { name: "Pages" });
+      for (const width of [390, 640, 960]) {
+        await me.page.setViewportSize({ width, height: 700 });
+        await becomes(() => pages.evaluate((nav) => nav.scrollWidth - nav.clientWidth), 0);
+      }
     },
   );
 }

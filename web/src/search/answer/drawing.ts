@@ -1,8 +1,9 @@
 // The answer on screen, with the picture that fits it.
 import { computed } from "@preact/signals";
+import { givesEvents } from "../../spl/pipeline";
 import { answer } from "../loads";
-import { coveredRange, isLogql, text } from "../question";
-import { shapeOf, tableOf } from "./shape";
+import { coveredRange, isLogql, readsView, text } from "../question";
+import { type Shape, shapeOf, tableOf } from "./shape";
 
 export const drawing = computed(() => {
   const result = answer.data.value;
@@ -12,5 +13,8 @@ export const drawing = computed(() => {
   const table = tableOf(result);
   // A LogQL point is no bucket: it stands at the end of its window.
   const covered = isLogql.peek() ? undefined : coveredRange();
-  return { query, table, shape: shapeOf(result, table, query), covered };
+  // Nothing in the query tells a view's keys from its measures.
+  const isPlain = readsView.peek() && givesEvents(query);
+  const shape: Shape = isPlain ? { kind: "table" } : shapeOf(result, table, query);
+  return { query, table, shape, covered };
 });
