@@ -138,8 +138,9 @@ export function accessTests(self: Suite) {
         const refused = [];
         for (const [title, route] of Object.entries(routes)) {
           const headers = { Authorization: `Bearer ${key}`, Connection: "close" };
-          if ((await fetch(`${self.server.url}/api/v1/${route}`, { headers })).status === 403)
-            refused.push(title);
+          const response = await fetch(`${self.server.url}/api/v1/${route}`, { headers });
+          await response.text();
+          if (response.status === 403) refused.push(title);
         }
         if (i > 0) await me.startOver(`${self.server.url}/ui/#page=admin`, NARROW_AND_DARK);
         await admin.signIn(key);
@@ -159,6 +160,11 @@ export function accessTests(self: Suite) {
       await admin.link("See your access").click();
       await admin.reads(/Only a root key.*role hand read crew hides n/);
       await me.checkAccessibility("a restricted key");
+      const pages = me.page.getByRole("navigation", { name: "Pages" });
+      for (const width of [390, 640, 960]) {
+        await me.page.setViewportSize({ width, height: 700 });
+        await becomes(() => pages.evaluate((nav) => nav.scrollWidth - nav.clientWidth), 0);
+      }
     },
   );
 }
