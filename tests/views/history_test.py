@@ -76,6 +76,16 @@ def check_deletes(db):
     assert ["mv_web" in str(receipt(delete)) for delete in ids] == [False, True]
 
 
+def check_force_covers_the_views_on_top_once(db):
+    define(db, "mv_web", QUERY, drop_history=True)
+    await_stored(db, "mv_days")
+    by_user = 'FROM mv_web | stats sum(count) AS count by user, time_bucket(hour, "1d")'
+    assert try_define(db, "mv_days", by_user)[0] == 400
+    define(db, "mv_web", QUERY.replace("FROM web", "FROM web | where ms >= 0"), drop_history=True)
+    await_stored(db, "mv_days")
+    assert summary(db, "mv_days") == expected([event for event in NEW[10:] if event["user"] != "u1"])
+
+
 def check_pause_and_overflow(db):
     query = "FROM ids | timechart span=1d count by id"
     ingest(db, "ids", [{"at": i, "id": "busy" if i % 2 else f"r{i}"} for i in range(100)])
@@ -89,12 +99,13 @@ def check_pause_and_overflow(db):
 
 
 def check_slow_query_hint(db):
+    define(db, "mv_slow", QUERY)
     db.reload({"query.slow_query_threshold_ms": 1})
     ingest(db, "web", [{"at": i, "user": f"u{i}", "ms": i} for i in range(30_000)])
-    assert "FROM mv_web" in hints(db, "FROM web | search user=u* | timechart span=2h p90(ms) by user")
-    assert "mv_web" not in hints(db, "FROM web | stats avg(ms) by user")
+    assert "FROM mv_slow" in hints(db, "FROM web | search user=u* | timechart span=2h p90(ms) by user")
+    assert "mv_slow" not in hints(db, "FROM web | stats avg(ms) by user")
 
 
 if __name__ == "__main__":
     run([check_outlives_its_events, check_new_query_keeps_history, check_backup_and_restore, check_deletes,
-         check_pause_and_overflow, check_slow_query_hint])
+         check_pause_and_overflow, check_force_covers_the_views_on_top_once, check_slow_query_hint])

@@ -25,6 +25,7 @@
 #include "data/event/value.h"
 #include "platform/base/clock.h"
 #include "platform/client/row_stream.h"
+#include "query/engine/commands/view_commands.h"
 #include "query/engine/explain.h"
 #include "query/engine/parse_query.h"
 #include "query/engine/run/found_events.h"
@@ -66,7 +67,7 @@ struct Shape {
   bool aggregate = false;
   std::optional<std::vector<std::string>> columns;
   std::vector<std::string> hints;
-  bool reads_table = false;  // It starts with inputlookup.
+  bool reads_table = false;  // It starts with inputlookup, or manages views.
   bool names_no_index = false;
   bool groups_by_origin = false;
 };
@@ -82,8 +83,9 @@ Shape shape_of(const std::string& text, const spl2::ParseOptions& parsing,
   for (const spl2::Hint& hint : query->hints)
     if (!is_splunk) shape.hints.push_back(hint.message);
   const std::vector<spl2::Command>& commands = query->main->commands;
-  shape.reads_table =
-      !commands.empty() && std::holds_alternative<spl2::InputLookupCommand>(commands.front().node);
+  shape.reads_table = query::find_view_command(*query) != nullptr ||
+                      (!commands.empty() &&
+                       std::holds_alternative<spl2::InputLookupCommand>(commands.front().node));
   shape.names_no_index = !shape.reads_table && names_no_index(*query);
   shape.groups_by_origin = groups_by_origin(*query);
   const std::vector<query::PipelineDescription> plan = query::describe(*query, options);

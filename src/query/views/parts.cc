@@ -26,10 +26,19 @@ Rows without_dictionaries(const Rows& rows) {
 
 }  // namespace
 
+Error part_failure(scan::SegmentOpener& segments, const Error& error, std::string_view object_key) {
+  Error failure = segments.failed(error, object_key);
+  if (failure.code == ErrorCode::kCorruption)
+    failure.suggestion =
+        "it belongs to a view: copy it back from a backup, or give up its history with `lynxdb mv "
+        "create NAME QUERY --force` and `lynxdb mv backfill NAME`";
+  return failure;
+}
+
 Result<std::shared_ptr<const segment::SegmentReader>> open_part(scan::SegmentOpener& segments,
                                                                 const metadata::ViewPart& part) {
   auto reader = segments.open(metadata::as_segment(part));
-  if (!reader) return segments.failed(reader.error(), part.object_key);
+  if (!reader) return part_failure(segments, reader.error(), part.object_key);
   return reader;
 }
 
@@ -42,7 +51,7 @@ Result<> read_parts(scan::SegmentOpener& segments, std::span<const metadata::Vie
     for (std::size_t i = 0; i < groups.size(); ++i) {
       if (!range.overlaps(groups[i].time_min_ns, groups[i].time_max_ns)) continue;
       const Result<Rows> rows = reader->read(i, reader->field_names(i));
-      if (!rows) return segments.failed(rows.error(), part->object_key);
+      if (!rows) return part_failure(segments, rows.error(), part->object_key);
       TRY(take(rows_in(*rows, range)));
     }
   }

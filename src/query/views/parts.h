@@ -15,6 +15,9 @@
 
 namespace lynxdb::views {
 
+// What the user is told of an error in reading a part.
+Error part_failure(scan::SegmentOpener& segments, const Error& error, std::string_view object_key);
+
 // Errors of both: those of segments.
 Result<std::shared_ptr<const segment::SegmentReader>> open_part(scan::SegmentOpener& segments,
                                                                 const metadata::ViewPart& part);

@@ -232,7 +232,7 @@ class ViewSource final : public query::Source {
   Result<Rows> read_unit(const Unit& unit, const std::set<std::string>& fields) const {
     const Result<Rows> rows =
         unit.reader->read(unit.group, std::vector(fields.begin(), fields.end()));
-    if (!rows) return segments_.failed(rows.error(), unit.object_key);
+    if (!rows) return part_failure(segments_, rows.error(), unit.object_key);
     return without_deleted(rows_in(*rows, range_));
   }
 

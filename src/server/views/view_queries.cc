@@ -73,6 +73,9 @@ Result<> run_view_command(Api& api, const Request& request, const QueryRequest& 
   if (found == nullptr) return {};
   const ViewCommand& command = *query::as_view_command(*found);
   spl2::Query answered = *query;
+  if (command.verb == ViewCommand::Verb::kMaterialize && asked.dialect == spl2::Dialect::kSplunk)
+    return Error{ErrorCode::kInvalidArgument, "a view's query cannot be in Splunk's dialect",
+                 "run it in the default dialect"};
   if (command.writes()) {
     if (writer == nullptr) return query::misplaced_view_command(command);
     TRY(writer->check(*found));

@@ -81,6 +81,7 @@ void describe_view_sample(const catalog::ViewDefinition& view,
                   std::ceil(static_cast<double>(sample.rows) * samples_a_day),
                   kilobytes < 1024 ? fmt::format("{:.0f} KB", std::ceil(kilobytes))
                                    : fmt::format("{:.1f} MB", kilobytes / 1024)));
+  if (sample.backfill_events == 0) return;
   const double backfill_s =
       ratio(sample.took_ns, 1e9) * ratio(sample.backfill_events, sample.scanned_events);
   plan.notes.push_back(
@@ -97,9 +98,6 @@ void review_views(const materializer::ViewService& service, const metadata::Reco
   for (const catalog::Change& change : plan.changes) {
     const auto view = view_with_new_query(change);
     if (!view) continue;
-    if (change.before && view->is_shared)
-      plan.warnings.push_back(fmt::format(
-          "view '{}' is shared, so everyone can read the results of its new query", view->name));
     const Result<> sampled = std::chrono::steady_clock::now() < deadline
                                  ? sample_view(service, records, request.caller.get(), *view, plan)
                                  : Error{ErrorCode::kTimeout, "the other views used up the time"};

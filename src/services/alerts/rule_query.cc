@@ -1,4 +1,5 @@
 #include "services/alerts/rule_query.h"
+#include "query/engine/commands/view_commands.h"
 
 #include <fmt/format.h>
 
@@ -64,6 +65,8 @@ Result<std::shared_ptr<const spl2::Query>> parse_rule_query(std::string_view tex
   if (tree->expansion != nullptr) text = tree->expansion->text;
   if (const Command* write = spl2::first_write(*tree))
     return invalid_query("a rule cannot run " + write->name, "rules only read; remove the command");
+  if (query::find_view_command(*tree) != nullptr)
+    return invalid_query("a rule cannot list views", "read one with FROM");
   if (sets_time_range(*tree->main, text) || std::ranges::any_of(tree->ctes, [&](auto& cte) {
         return sets_time_range(*cte.pipeline, text);
       }))

@@ -18,6 +18,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto kIdlePause = 250ms;
+constexpr auto kSweepStep = 4s;
 constexpr auto kLastingFailure = 60s;
 constexpr std::int64_t kSweepSpanMinNs = 1'000'000'000;
 constexpr std::int64_t kSweepSpanMaxNs = 366 * 86'400'000'000'000;
@@ -66,14 +67,19 @@ bool Maintainer::step() {
     const metadata::StatePtr state = parts_.metadata.state();
     const metadata::RecordPtr record = state->records.find(listed->kind, listed->name);
     if (record == nullptr) continue;
+    Pace& pace = paces_[record->name];
+    if (pace.idle_in == state->version && parts_.clock.monotonic() < pace.idle_until) continue;
     const Result<metadata::View> view = metadata::decode_view(*record);
     if (!view) continue;  // Reported among the unreadable records.
-    Pace& pace = paces_[view->name];
     if (pace.revision != view->revision) pace = {.revision = view->revision};
     if (pace.failed && parts_.clock.monotonic() - *pace.failed < (view->error.empty() ? 1s : 10s))
       continue;
     const Result<bool> advanced = advance(*state, *view, pace);
     if (!advanced) note_failure(*view, advanced.error(), pace);
+    if (advanced && !*advanced) {
+      pace.idle_in = state->version;
+      pace.idle_until = parts_.clock.monotonic() + (parts_.store_interval / 5);
+    }
     has_more = has_more || (advanced && *advanced);
   }
   return has_more;
@@ -100,7 +106,8 @@ Result<bool> Maintainer::advance(const metadata::State& state, const metadata::V
       *version = before;
       failure = updated.error();
     }
-    if (is_due && !is_behind && view != stored) pace.stored = now;
+    if (is_due && !is_behind && view.current.checkpoint != stored.current.checkpoint)
+      pace.stored = now;
     if (!failure) view.error.clear();
   }
   // Only once, or a long backfill that fails now and then would never end.
@@ -155,8 +162,15 @@ Result<bool> Maintainer::update(const metadata::State& state, const metadata::Vi
     is_behind = TRY(update.add_flushed(pace.events_max));
     if (is_behind) pace.events_max = std::min(pace.events_max * 5 / 4, Pace().events_max);
     TRY(update.expire());
-  } else if (TRY(update.sweep(pace.sweep_span_ns))) {
-    pace.sweep_span_ns = std::min(2 * pace.sweep_span_ns, kSweepSpanMaxNs);
+  } else {
+    // The other views wait meanwhile, and a selective filter scans much for few rows.
+    const auto began = parts_.clock.monotonic();
+    const bool was_small = TRY(update.sweep(pace.sweep_span_ns));
+    const auto took = parts_.clock.monotonic() - began;
+    if (was_small && took < kSweepStep / 2)
+      pace.sweep_span_ns = std::min(2 * pace.sweep_span_ns, kSweepSpanMaxNs);
+    if (took > 2 * kSweepStep)
+      pace.sweep_span_ns = std::max(pace.sweep_span_ns / 2, kSweepSpanMinNs);
   }
   TRY(update.editor.compact());
   return is_behind;

@@ -54,6 +54,8 @@ class Maintainer {
     std::int64_t sweep_span_ns = 3'600'000'000'000;
     std::uint64_t events_max = 50'000'000;
     bool has_restarted_next = false;
+    metadata::Version idle_in = 0;  // There was nothing to do.
+    base::Clock::Monotonic idle_until{};
     std::optional<base::Clock::Monotonic> stored{};
     std::optional<base::Clock::Monotonic> failing_since{};
     std::optional<base::Clock::Monotonic> failed{};

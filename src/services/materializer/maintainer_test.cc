@@ -292,6 +292,20 @@ TEST_F(Maintaining, ADeleteByANewKeyKeepsAndReportsTheBucketsWithoutIt) {
   EXPECT_EQ(version.uncorrected.size(), 1U);
 }
 
+TEST_F(Maintaining, ARebuildReplacesAMissingPartOnlyWhenForced) {
+  add(1, "a");
+  store_all();
+  node.objects->remove(std::vector{stored().current.parts.front().object_key}).value();
+  change([](auto& v) { v.rebuild(v.current.queries, 0); });
+  settle();
+  node.pass(61s);
+  settle();
+  EXPECT_THAT(stored().error, ::testing::HasSubstr("--force"));
+  change([](auto& v) { v.may_drop_history = true; });
+  settle();
+  EXPECT_EQ(read(), model);
+}
+
 TEST_F(Maintaining, ExpiredBucketsAreHiddenAtOnceAndDeletedAfterTheGracePeriod) {
   add(1, "a");
   add(99, "a");

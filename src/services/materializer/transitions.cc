@@ -27,10 +27,9 @@ void begin_from_events(const metadata::State& state, const HidingDeletes& hiding
     if (!can_be_undone(entry)) version.applied.insert(id);
 }
 
-// Waits for a correction, during which the donor's buckets disagree on which deletes they reflect.
 void begin_from_history(const ViewVersion& donor, const HidingDeletes& hiding,
                         ViewVersion& version) {
-  if (donor.phase == ViewPhase::kNew || donor.phase == ViewPhase::kCorrecting) return;
+  if (donor.phase == ViewPhase::kNew) return;
   version.phase = ViewPhase::kBackfilling;
   version.checkpoint = donor.checkpoint;
   for (const auto& [id, entry] : hiding)
@@ -96,7 +95,9 @@ Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::Sta
       begin_from_events(state, hiding, view.current);
     }
   }
-  if (view.next && view.next->phase == ViewPhase::kNew && view.current.history.empty())
+  // The new version would have to repeat a correction, so it waits for one unless that is stuck.
+  if (view.next && view.next->phase == ViewPhase::kNew && view.current.history.empty() &&
+      (view.current.phase != ViewPhase::kCorrecting || !view.error.empty()))
     begin_from_history(view.current, hiding, *view.next);
   if (view.next) TRY(begin_correction(hiding, false, *view.next));
   if (view.next && view.next->phase == ViewPhase::kReady) {

@@ -112,6 +112,12 @@ Result<Rows> VersionUpdate::with_history(const views::EventScan& scan, const Row
   views::EventScan recount = scan;
   recount.range = {donor->buckets.floor(scan.range.from_ns), donor->buckets.ceil(scan.range.to_ns)};
   const views::PartEditor history{version.history, grouping, editor.segments, editor.objects, {}};
+  if (view.may_drop_history)
+    std::erase_if(version.history, [&](const metadata::ViewPart& part) {
+      const Result<> read = views::read_parts(editor.segments, {&part, 1}, recount.range,
+                                              [](const Rows&) { return Result<>(); });
+      return !read && read.error().code == ErrorCode::kCorruption;
+    });
   const Rows stored = TRY(history.read(recount.range));
   if (stored.rows() == 0) return rows;
   const Rows recounted = TRY(views::aggregate_events(grouping, events, recount));

@@ -18,7 +18,7 @@ namespace {
 using ApplyViews = messages::EmptyMessage<30, messages::Ack>;
 
 constexpr std::uint64_t kSampledEvents = 1'000'000;
-constexpr std::chrono::seconds kSampleTimeout{20};
+constexpr std::chrono::seconds kSampleTimeout{5};
 
 }  // namespace
 

@@ -68,6 +68,21 @@ bool has_outlived_events(const Proposal& proposal, const metadata::ViewVersion& 
   return version.parts.front().first_bucket_ns < layout.buckets.floor(oldest_ns);
 }
 
+// `drop_history` counts in the edit that sets it or changes the query, and then also for the views
+// on top. Otherwise it would linger in the definition and excuse some later loss.
+Result<bool> accepts_lost_history(const Proposal& proposal, const ViewDefinition& definition) {
+  if (const auto record = proposal.state.records.find(kViewKind.name, definition.name)) {
+    const ViewDefinition before = TRY(stored_view_definition(*record));
+    if (definition.may_drop_history &&
+        (!before.may_drop_history || before.query != definition.query))
+      return true;
+  }
+  const ViewChain chain = TRY(resolve_view(proposal.after, definition));
+  const auto parent = proposal.after.find(kViewKind.name, chain.source_view);
+  if (parent == nullptr) return false;
+  return accepts_lost_history(proposal, TRY(stored_view_definition(*parent)));
+}
+
 Result<> change_view_query(const Proposal& proposal, std::vector<std::string> queries,
                            metadata::View& view, Effects& effects) {
   if (queries == view.newest().queries) return {};
@@ -93,6 +108,9 @@ Result<> change_view_query(const Proposal& proposal, std::vector<std::string> qu
   } else if (has_history) {
     return views::history_would_be_lost(view.name);
   }
+  if (view.is_shared)
+    effects.warnings.push_back(fmt::format(
+        "view '{}' is shared, so everyone can read the results of its new query", view.name));
   view.rebuild(std::move(queries), proposal.now_ns);
   return {};
 }
@@ -125,7 +143,6 @@ Result<> change_view_settings(const Proposal& proposal, const ViewDefinition& de
   view.retention_ns = retention_ns;
   view.groups_max = definition.groups_max;
   view.is_shared = definition.is_shared;
-  view.may_drop_history = definition.may_drop_history;
   return {};
 }
 
@@ -150,6 +167,8 @@ Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definiti
   const metadata::View before = view;
   view.source_view = chain.source_view;
   TRY(change_view_settings(proposal, definition, view, effects));
+  view.may_drop_history = TRY(accepts_lost_history(proposal, definition)) ||
+                          (view.may_drop_history && chain.queries == view.newest().queries);
   TRY(change_view_query(proposal, std::move(chain.queries), view, effects));
   // Sharing must not expose the old version, whose query the administrator has just replaced.
   if (view.next && view.is_shared && !before.is_shared)
