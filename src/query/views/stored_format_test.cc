@@ -34,12 +34,20 @@ std::string state_of(const std::string& function, const event::ColumnPtr& values
 
 TEST(ViewFormat, StatesKeepTheirBytes) {
   const std::pair<const char*, const char*> known[] = {
-      {"count", "03"}, {"median", "924e000203010400"},
-      {"sum", "?"},    {"avg", "?"},
-      {"min", "?"},    {"max", "?"},
-      {"range", "?"},  {"stdev", "?"},
-      {"sumsq", "?"},  {"dc", "?"},
-      {"values", "?"}, {"mode", "?"}};
+      {"count", "03"},
+      {"median", "924e000203010400"},
+      {"sum", "03000d000000000000000000000000000000"},
+      {"avg", "03000d000000000000000000000000000000"},
+      {"min", "020300000000000000"},
+      {"max", "020700000000000000"},
+      {"range", "020300000000000000020700000000000000"},
+      {"stdev",
+       "0300000000000008400000000000001c40000d00000000000000000000000000000000430000000000000000000"
+       "0000000000000"},
+      {"sumsq", "030043000000000000000000000000000000"},
+      {"dc", "03e32cb66b0001ae112dbf4527f9cbe3da"},
+      {"values", "00020202030000000000000001020700000000000000"},
+      {"mode", "020202030000000000000001020700000000000000"}};
   for (const auto& [function, hex] : known)
     EXPECT_EQ(as_hex(state_of(function, event::Column::ints({3, 7, 3}))), hex) << function;
 }
