@@ -6,7 +6,8 @@ import statistics
 from collections import Counter
 from pathlib import Path
 
-from view_support import DAY_S, await_stored, await_true, define, flush, hints, ingest, lynxdb, run, try_define
+from view_support import (DAY_S, START_S, await_stored, await_true, define, flush, hints, ingest, iso, lynxdb, run,
+                          try_define)
 from deployment import Deployment
 
 OLD = [{"at": i * 70, "user": f"u{i % 3}", "ms": i * i % 97} for i in range(100)]
@@ -98,6 +99,24 @@ def check_pause_and_overflow(db):
         define(db, "mv_ids", query, max_groups=1)
 
 
+def check_misleading_uses_get_a_warning(db):
+    assert "view's rows" in hints(db, "FROM mv_ids | top id")
+    assert "not a multiple" in hints(db, "FROM mv_ids | timechart span=1h sum(count)")
+    for offset in 0, 60:
+        bounds = f'earliest="{iso(START_S + offset)}" latest="{iso(START_S + DAY_S)}"'
+        assert ("whole buckets" in hints(db, f"FROM mv_ids | search {bounds}")) == (offset > 0)
+    chart = db.post("/api/v1/query", {"q": "FROM mv_ids | timechart sum(count)", "from": iso(START_S)})["data"]
+    assert chart["interval"] == "1d", chart
+    assert db.request("PUT", "/api/v1/dashboards/d", {"dashboard": "d", "panels": [{"query": "FROM mv_ids"}]})[0] == 200
+    assert b"dashboard 'd' mentions" in db.request("DELETE", "/api/v1/views/mv_ids?dry_run=true")[1]
+
+
+def check_a_delete_previews_the_index_of_a_views_name(db):
+    ingest(db, "mv_ids", NEW)
+    preview = db.post("/api/v1/deletes", {"index": "mv_ids", "filter": "ms<7", "dry_run": True})["data"]
+    assert preview["matched_events"] == 7, preview
+
+
 def check_slow_query_hint(db):
     define(db, "mv_slow", QUERY)
     db.reload({"query.slow_query_threshold_ms": 1})
@@ -108,4 +127,5 @@ def check_slow_query_hint(db):
 
 if __name__ == "__main__":
     run([check_outlives_its_events, check_new_query_keeps_history, check_backup_and_restore, check_deletes,
-         check_pause_and_overflow, check_force_covers_the_views_on_top_once, check_slow_query_hint])
+         check_pause_and_overflow, check_force_covers_the_views_on_top_once, check_misleading_uses_get_a_warning,
+         check_a_delete_previews_the_index_of_a_views_name, check_slow_query_hint])

@@ -47,19 +47,20 @@ struct ViewWriter {
   }
 
   template <typename T>
-  void put(T value) {
+  void put(const T& value) {
     if constexpr (std::is_scalar_v<T>) {
       base::put_varint(static_cast<std::uint64_t>(value), out);
     } else if constexpr (std::is_same_v<T, std::string>) {
       base::put_string(value, out);
     } else if constexpr (std::ranges::range<T>) {
       put(value.size());
-      for (auto& item : value) put(std::move(item));
+      for (const auto& item : value) put(item);
     } else if constexpr (requires { value.has_value(); }) {
       put(value.has_value());
-      if (value) put(*std::move(value));
+      if (value) put(*value);
     } else {
-      view_fields(*this, value);
+      T copy = value;  // view_fields() also serves the reader, so it takes no constants.
+      view_fields(*this, copy);
     }
   }
 };

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "query/engine/cache/cacheable_shard.h"
@@ -30,7 +31,7 @@ Result<Buckets> make_buckets(spl2::TimeSpan span, std::string zone_name) {
   if (span.months == 0 && span.ns < kBucketMinNs)
     return invalid_view("a view's buckets must be at least a second long");
   event::TimeZone zone = TRY(query::zone_named(zone_name));
-  return Buckets{std::move(span), std::move(zone_name), std::move(zone)};
+  return Buckets{std::move(span), std::move(zone_name), zone};
 }
 
 bool names_time(const Layout& layout, std::string_view field) {
@@ -92,6 +93,7 @@ Result<> add_view_keys(Layout& layout, const std::vector<spl2::ByKey>& keys) {
     if (buckets) {
       layout.buckets = *buckets;
       layout.bucket_column = key.output;
+      layout.bucket_ns = buckets->span.ns;
     } else if (is_time || key.output == event::kTime) {
       return invalid_view("a view groups _time into buckets", "use time_bucket(_time, \"5m\")");
     } else {
@@ -148,8 +150,8 @@ Result<> add_view_measure(Layout& layout, const spl2::Aggregate& written) {
 Result<> check_reads_parent_keys(const Layout& layout) {
   query::FieldSet read;
   for (const spl2::ByKey& key : layout.keys) read.add(query::fields_of(*key.expr));
-  for (auto command = layout.transforms.rbegin(); command != layout.transforms.rend(); ++command)
-    read = query::fields_before(*command, std::move(read));
+  for (const spl2::Command& command : std::views::reverse(layout.transforms))
+    read = query::fields_before(command, std::move(read));
   const auto is_key = [&](const std::string& name) {
     return names_time(layout, name) ||
            std::ranges::count(layout.parent->keys, name, &spl2::ByKey::output) > 0;

@@ -1,5 +1,6 @@
 #include "query/views/parts.h"
 
+#include <ranges>
 #include <utility>
 
 #include "platform/base/hash.h"
@@ -44,14 +45,14 @@ Result<std::shared_ptr<const segment::SegmentReader>> open_part(scan::SegmentOpe
 
 Result<> read_parts(scan::SegmentOpener& segments, std::span<const metadata::ViewPart> parts,
                     TimeRange range, const std::function<Result<>(const Rows&)>& take) {
-  for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
-    if (!range.overlaps(part->first_bucket_ns, part->last_bucket_ns)) continue;
-    const auto reader = TRY(open_part(segments, *part));
+  for (const metadata::ViewPart& part : std::views::reverse(parts)) {
+    if (!range.overlaps(part.first_bucket_ns, part.last_bucket_ns)) continue;
+    const auto reader = TRY(open_part(segments, part));
     const auto& groups = reader->footer().row_groups;
     for (std::size_t i = 0; i < groups.size(); ++i) {
       if (!range.overlaps(groups[i].time_min_ns, groups[i].time_max_ns)) continue;
       const Result<Rows> rows = reader->read(i, reader->field_names(i));
-      if (!rows) return part_failure(segments, rows.error(), part->object_key);
+      if (!rows) return part_failure(segments, rows.error(), part.object_key);
       TRY(take(rows_in(*rows, range)));
     }
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -30,6 +31,21 @@ const metadata::ViewVersion& version_to_read(const ViewRead& read) {
           entry && entry->is_undone && !view.current.applied.contains(id))
         return view.current;
   return *view.masked;
+}
+
+// Stays quiet while the partial buckets at the ends are under a twentieth of the range.
+void hint_at_partial_buckets(const ViewRead& read, const query::ScanRequest& request,
+                             query::Hints& hints) {
+  const Buckets& buckets = read.layout->buckets;
+  const auto shift = [&](std::int64_t ns) { return static_cast<double>(buckets.ceil(ns) - ns); };
+  const double length = static_cast<double>(std::min(request.to_ns, read.now_ns)) -
+                        static_cast<double>(request.from_ns);
+  const double shifted = std::max(shift(request.from_ns), shift(request.to_ns));
+  if (shifted > 0 && 20 * shifted > length)
+    hints.add(
+        fmt::format("view '{}' counts whole buckets of {}, and only those that start in the time "
+                    "range; align the range with them",
+                    read.view.name, buckets.span.text));
 }
 
 class ViewSource final : public query::Source {
@@ -150,15 +166,15 @@ class ViewSource final : public query::Source {
   }
 
   Result<> add_units(const metadata::ViewParts& parts) {
-    for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
-      if (!range_.overlaps(part->first_bucket_ns, part->last_bucket_ns)) continue;
+    for (const metadata::ViewPart& part : std::views::reverse(parts)) {
+      if (!range_.overlaps(part.first_bucket_ns, part.last_bucket_ns)) continue;
       TRY(execution_.cancellation.check());
-      const auto reader = TRY(open_part(segments_, *part));
+      const auto reader = TRY(open_part(segments_, part));
       const auto& groups = reader->footer().row_groups;
       for (std::size_t i = 0; i < groups.size(); ++i)
         if (range_.overlaps(groups[i].time_min_ns, groups[i].time_max_ns))
           units_.push_back(
-              {reader, part->object_key, i, groups[i].time_min_ns, groups[i].time_max_ns});
+              {reader, part.object_key, i, groups[i].time_min_ns, groups[i].time_max_ns});
     }
     return {};
   }
@@ -274,6 +290,7 @@ Result<query::SourcePtr> open_view_source(const ViewRead& read, const query::Sca
   const auto source = std::make_shared<ViewSource>(read, request, execution);
   // The parts of the log, and the segments, hold none of a view's rows.
   if (!request.window && request.wants_unflushed()) TRY(source->open(read));
+  hint_at_partial_buckets(read, request, execution.hints);
   return query::SourcePtr(source);
 }
 

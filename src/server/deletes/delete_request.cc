@@ -20,6 +20,7 @@
 #include "services/auth/audit_log.h"
 #include "services/deletes/eraser.h"
 #include "services/queries/cut_values.h"
+#include "services/queries/materialized.h"
 #include "services/queries/query_result.h"
 
 namespace lynxdb::server {
@@ -65,7 +66,10 @@ Result<std::unique_ptr<query::RunningQuery>> start_over_matches(
       TRY(query::read_shard_text(filter.text + " | " + std::string(command), filter.level));
   auto pipeline = std::make_shared<spl2::Pipeline>(*query.main);
   pipeline->sources.clear();
-  for (const std::string& index : indexes) pipeline->sources.push_back({.name = index, .span = {}});
+  const queries::QueryView* events = TRY(context.view());
+  // A pattern never means a materialised view of the same name.
+  for (const std::string& index : indexes)
+    pipeline->sources.push_back({.name = index, .glob = is_view_name(*events, index), .span = {}});
   query.main = std::move(pipeline);
   queries::TimeBounds bounds;
   if (filter.from_ns != std::numeric_limits<std::int64_t>::min()) bounds.from_ns = filter.from_ns;

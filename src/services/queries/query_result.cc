@@ -227,7 +227,8 @@ std::string timechart_interval(const spl2::Query& query, const query::RunningQue
     if (const auto* timechart = std::get_if<spl2::TimechartCommand>(&command.node)) {
       const auto span =
           query::timechart_span(*timechart, bounds.from_ns, bounds.to_ns.value_or(now_ns));
-      return span ? span->text : running.fitted_span();
+      const std::string fitted = timechart->span ? "" : running.fitted_span();
+      return span && fitted.empty() ? span->text : fitted;
     }
   return running.result_type() == ResultType::kTimechart ? running.fitted_span() : "";
 }

@@ -53,6 +53,7 @@ test("a series keeps its colour when others come and go", () => {
       slots,
     ).map(({ colour }) => colour);
   assert.deepEqual(colours("error", "api", "cart"), ["--chart-error", "--chart-0", "--chart-1"]);
+  assert.deepEqual(colours("E", "W"), ["--chart-error", "--chart-warn"]);
   assert.deepEqual(colours("cart"), ["--chart-1"]);
   assert.deepEqual(colours("shop", "cart", "api"), ["--chart-2", "--chart-1", "--chart-0"]);
   for (let i = 0; i < 100; i++) {

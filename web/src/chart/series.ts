@@ -53,7 +53,11 @@ const REDS = new Map([
 /** Of a series, or of a value that events are grouped by. */
 export const namesFailure = (name: string) => FAILURE.test(name);
 
+/** As Kubernetes and glog write levels. */
+const LEVEL_LETTERS = new Map(LEVELS.slice(0, 4).map((level) => [level.charAt(0).toUpperCase(), level]));
+
 function fixedColour(name: string): string | undefined {
+  if (LEVEL_LETTERS.has(name)) return `--chart-${LEVEL_LETTERS.get(name)}`;
   if (LEVELS.includes(name.toLowerCase())) return `--chart-${name.toLowerCase()}`;
   if (namesFailure(name)) return REDS.get(name) ?? "--chart-error";
   if (/^(4xx|warnings?)$/i.test(name)) return "--chart-warn";

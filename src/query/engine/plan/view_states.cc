@@ -1,4 +1,5 @@
 #include "query/engine/plan/view_states.h"
+#include "platform/base/units.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -26,6 +27,15 @@ void hint_at_counted_rows(const ViewSchema& view, Hints& hints) {
                         count->written.output));
 }
 
+void fit_to_view_buckets(const ViewSchema& view, spl2::TimechartCommand& chart, Hints& hints) {
+  if (!chart.span)
+    chart.span_min_ns = std::max(chart.span_min_ns, view.bucket_ns);
+  else if (view.bucket_ns > 0 && chart.span->ns % view.bucket_ns != 0)
+    hints.add(
+        fmt::format("the chart is uneven, because its span is not a multiple of the view's {}",
+                    base::duration_text(view.bucket_ns)));
+}
+
 Result<> bind_view_aggregate(const ViewSchema& view, std::span<const spl2::Command> before,
                              spl2::Aggregate& aggregate) {
   const auto is_preserved = [&](const FieldSet& fields) {
@@ -49,11 +59,11 @@ Result<> bind_view_aggregate(const ViewSchema& view, std::span<const spl2::Comma
     return {};
   }
   if (reads_columns || aggregate.argument->kind != spl2::ExprKind::kField) return {};
-  return placed(Error{ErrorCode::kInvalidArgument,
-                      fmt::format("the view stores neither this aggregate nor a column '{}'",
-                                  aggregate.argument->name),
-                      fmt::format("its columns are {}", fmt::join(view.columns, ", "))},
-                aggregate.span);
+  return placed(
+      Error{ErrorCode::kInvalidArgument,
+            fmt::format("the view stores neither this aggregate nor a column '{}'; it has {}",
+                        aggregate.argument->name, fmt::join(view.columns, ", "))},
+      aggregate.span);
 }
 
 }  // namespace
@@ -75,16 +85,20 @@ bool preserves_fields(const FieldSet& fields, const spl2::Command& command) {
 
 Result<> bind_view_states(const ViewSchema& view, spl2::Pipeline& pipeline, Hints& hints) {
   const auto first = std::ranges::find_if(pipeline.commands, is_aggregating);
-  if (first == pipeline.commands.end() || grouped_aggregates(*first) == nullptr) return {};
+  if (first == pipeline.commands.end()) return {};
+  if (std::holds_alternative<spl2::TopCommand>(first->node)) hint_at_counted_rows(view, hints);
+  if (auto* chart = std::get_if<spl2::TimechartCommand>(&first->node))
+    fit_to_view_buckets(view, *chart, hints);
+  if (grouped_aggregates(*first) == nullptr) return {};
   if (view.bucket_column.empty() && std::holds_alternative<spl2::TimechartCommand>(first->node))
     return placed(Error{ErrorCode::kInvalidArgument, "the view has no time buckets to chart",
                         "add time_bucket(_time, \"1h\") to the keys of its query"},
                   first->span);
   for (spl2::Aggregate& aggregate : *grouped_aggregates(*first)) {
-    if (aggregate.argument == nullptr)
-      hint_at_counted_rows(view, hints);
-    else if (!reads_stored_states(aggregate))
+    if (aggregate.argument != nullptr && !reads_stored_states(aggregate))
       TRY(bind_view_aggregate(view, {pipeline.commands.begin(), first}, aggregate));
+    if (aggregate.function == "count" && !reads_stored_states(aggregate))
+      hint_at_counted_rows(view, hints);
   }
   const auto computes_with_time = [](const spl2::Command& command) {
     return !is_filter(command) &&

@@ -22,6 +22,7 @@ struct ViewSchema {
   std::vector<Measure> measures{};
   std::vector<std::string> columns{};  // The keys, then the measures.
   std::string bucket_column{};         // Empty: the query has no time bucket.
+  std::int64_t bucket_ns = 0;          // 0 for months.
 };
 
 // Whether the command leaves these fields as they are, in the rows that it keeps.

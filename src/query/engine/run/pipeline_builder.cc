@@ -22,6 +22,7 @@
 #include "query/engine/run/series_first.h"
 #include "query/engine/run/shard_text.h"
 #include "query/engine/stages/messages.h"
+#include "query/engine/stages/timechart_span.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/cpu_turns.h"
 #include "query/execution/error_place.h"
@@ -301,6 +302,12 @@ Result<const spl2::Pipeline*> PipelineBuilder::with_view_states(const spl2::Pipe
   if (view == nullptr) return &pipeline;
   spl2::Pipeline& bound = bound_.emplace_back(pipeline);
   TRY(bind_view_states(*view, bound, execution_.hints));
+  // The view's buckets may have widened a span that the time range would otherwise decide.
+  for (const spl2::Command& command : bound.commands)
+    if (const auto* chart = std::get_if<spl2::TimechartCommand>(&command.node);
+        chart && !chart->span && options_.from_ns)
+      execution_.fitted_span_ns =
+          timechart_span(*chart, options_.from_ns, options_.to_ns.value_or(options_.now_ns))->ns;
   return &bound;
 }
 

@@ -1,4 +1,6 @@
 #include "services/catalog/kinds/view.h"
+#include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/dashboard.h"
 
 #include <fmt/format.h>
 
@@ -19,6 +21,7 @@
 namespace lynxdb::catalog {
 namespace {
 
+constexpr std::string_view kViewNameBytes = "abcdefghijklmnopqrstuvwxyz0123456789_";
 constexpr std::size_t kViewNameBytesMax = 64;
 constexpr std::size_t kViewQueryBytesMax = std::size_t{8} << 10U;
 constexpr std::size_t kViewDepthMax = 4;
@@ -180,6 +183,22 @@ Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definiti
   return {};
 }
 
+void warn_of_view_readers(const Proposal& proposal, const std::string& name, Effects& effects) {
+  constexpr std::size_t kWarningsMax = 20;
+  const auto names_view = [&](std::string_view text) {
+    for (auto at = text.find(name); at != std::string::npos; at = text.find(name, at + 1))
+      if (text.substr(at + name.size(), 1).find_first_of(kViewNameBytes) == std::string::npos)
+        return true;
+    return false;
+  };
+  for (const Kind* kind : {&kAlertsKind, &kDashboardKind})
+    for (const metadata::RecordPtr& record : proposal.after.list(kind->name))
+      if (effects.warnings.size() < kWarningsMax && names_view(record->body))
+        effects.warnings.push_back(
+            fmt::format("{} '{}' mentions view '{}', which will return no rows", kind->name,
+                        record->name, name));
+}
+
 Result<Effects> preview_views(const Proposal& proposal) {
   if (proposal.state.feature_level < views::kViewLevel)
     return Error{ErrorCode::kUnavailable, "views need feature level 9",
@@ -194,6 +213,7 @@ Result<Effects> preview_views(const Proposal& proposal) {
   }
   for (const metadata::RecordPtr& record : proposal.state.records.list(metadata::kViewStateKind)) {
     if (proposal.after.find(kViewKind.name, record->name) != nullptr) continue;
+    warn_of_view_readers(proposal, record->name, effects);
     std::uint64_t rows = 0;
     if (const auto view = metadata::decode_view(*record))
       for (const metadata::ViewPart& part : view->current.parts) rows += part.rows;
@@ -220,7 +240,7 @@ Result<ViewDefinition> read_view_definition(const Node& document) {
   view.name = TRY(name->scalar());
   view.query = TRY(query->scalar());
   if (view.name.empty() || view.name.size() > kViewNameBytesMax || view.name[0] < 'a' ||
-      view.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos)
+      view.name.find_first_not_of(kViewNameBytes) != std::string::npos)
     return name->error("a view's name has up to 64 lowercase letters, digits and underscores",
                        "start it with mv_, as in mv_errors");
   if (view.name == "main") return name->error("'main' is the default index", "name it mv_main");
