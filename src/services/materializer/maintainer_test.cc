@@ -142,6 +142,20 @@ TEST_F(Maintaining, CountsLateEventsOnceAcrossManyParts) {
   EXPECT_GT(stored().current.parts.size(), 3U);
 }
 
+TEST_F(Maintaining, APauseBeforeTheBackfillHoldsBackLaterEvents) {
+  add(1, "a");
+  change([](auto& v) {
+    v.paused_ns = kNow;
+    v.paused_end = {1};
+  });
+  add(1, "b");
+  store_all();
+  EXPECT_EQ(read(), (Counts{{{1, "a"}, 1}}));
+  change([](auto& v) { v.paused_ns = 0; });
+  settle();
+  EXPECT_EQ(read(), model);
+}
+
 TEST_F(Maintaining, TwoMaintainersCountNothingTwice) {
   settle();
   add(1, "a");

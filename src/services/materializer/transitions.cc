@@ -20,9 +20,10 @@ bool can_be_undone(const metadata::Delete& entry) {
 }
 
 void begin_from_events(const metadata::State& state, const HidingDeletes& hiding,
-                       ViewVersion& version) {
+                       metadata::View& view) {
+  ViewVersion& version = view.current;
   version.phase = ViewPhase::kBackfilling;
-  version.checkpoint = deletes::flushed_offsets(state);
+  version.checkpoint = view.readable_end(version, deletes::flushed_offsets(state));
   for (const auto& [id, entry] : hiding)
     if (!can_be_undone(entry)) version.applied.insert(id);
 }
@@ -92,7 +93,7 @@ Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::Sta
                             .record = {.kind = record->kind, .name = record->name},
                             .expected = record->revision});
     } else {
-      begin_from_events(state, hiding, view.current);
+      begin_from_events(state, hiding, view);
     }
   }
   // The new version would have to repeat a correction, so it waits for one unless that is stuck.
