@@ -54,7 +54,9 @@ const REDS = new Map([
 export const namesFailure = (name: string) => FAILURE.test(name);
 
 /** As Kubernetes and glog write levels. */
-const LEVEL_LETTERS = new Map(LEVELS.slice(0, 4).map((level) => [level.charAt(0).toUpperCase(), level]));
+const LEVEL_LETTERS = new Map(
+  LEVELS.slice(0, 4).map((level) => [level.charAt(0).toUpperCase(), level]),
+);
 
 function fixedColour(name: string): string | undefined {
   if (LEVEL_LETTERS.has(name)) return `--chart-${LEVEL_LETTERS.get(name)}`;
