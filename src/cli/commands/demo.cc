@@ -38,7 +38,7 @@ void declare_demo_flags(FlagSet& flags, Arguments& arguments) {
               "runs the cluster");
   flags.value("--events", "N", arguments.events, "stop after this many events (default: no limit)");
   flags.value("--nodes", "N", arguments.nodes,
-              "run a local cluster of N nodes; a killed node restarts after 15 s");
+              "run a local cluster of N nodes, without history; a killed node restarts after 15 s");
   flags.value("--port", "N", arguments.port,
               "with --nodes: the first of the nodes' consecutive ports (default 3100)");
   flags.value("--dir", "DIR", arguments.directory,

@@ -17,6 +17,7 @@ enum class ReceiverType : std::uint8_t {
   kPagerDuty,
   kDiscord,
   kTelegram,
+  kPrometheus,  // Takes the samples of recording rules, and no alerts.
 };
 
 // As written in `type`.

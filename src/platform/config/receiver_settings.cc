@@ -8,7 +8,6 @@
 
 #include "platform/base/ascii.h"
 #include "platform/base/suggest.h"
-#include "platform/config/prometheus_receiver.h"
 #include "platform/config/receiver_values.h"
 #include "platform/config/setting_keys.h"
 #include "platform/config/values.h"
@@ -23,7 +22,7 @@ constexpr std::size_t kReceiverNameMax = 64;
 constexpr std::array<std::string_view, 9> kReceiverTypes = {
     "webhook",   "alertmanager", "email",    "slack",     "teams",
     "pagerduty", "discord",      "telegram", "prometheus"};
-static_assert(kReceiverTypes[static_cast<std::size_t>(kPrometheusReceiver)] == "prometheus");
+static_assert(kReceiverTypes[static_cast<std::size_t>(ReceiverType::kPrometheus)] == "prometheus");
 
 constexpr std::array<std::string_view, 19> kReceiverSettings = {
     "type",       "url",         "url_file",         "urls",      "token",
@@ -137,10 +136,10 @@ class ReceiverReader {
   }
 
   Result<> read_details() {
-    if (receiver_.type == kPrometheusReceiver) return read_http_login();
     switch (receiver_.type) {
       case ReceiverType::kWebhook:
       case ReceiverType::kAlertmanager:
+      case ReceiverType::kPrometheus:
         return read_http_login();
       case ReceiverType::kEmail:
         TRY(read_login());

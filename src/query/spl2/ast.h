@@ -475,7 +475,7 @@ struct PatternsCommand {
 };
 enum class SpotlightMode : std::uint8_t { kPlain, kRanked, kOnset };
 struct FacetsCommand {
-  ExprPtr condition;         // With one, it is spotlight.
+  ExprPtr condition;         // Selects the events that spotlight compares with the rest.
   std::uint64_t limit = 10;  // 0 = all.
   std::uint64_t max_values = 10'000;
   std::vector<std::string> fields;  // Empty: all.

@@ -1,7 +1,6 @@
 // One node evaluates the rules, and its successor goes on without losing or repeating a match.
 #include "services/alerting/evaluator.h"
 
-#include "platform/config/prometheus_receiver.h"
 #include "services/alerting/alert_report.h"
 #include "services/alerting/receivers.h"
 #include "services/alerting/rule_lists.h"
@@ -171,7 +170,7 @@ TEST_F(EvaluatorTest, TheSuccessorSendsAMessageThatWasCommittedButNotDelivered) 
 }
 
 TEST_F(EvaluatorTest, TheSuccessorWritesTheQueuedTicksInOrderAndPassesARefusedCopy) {
-  config_.alerts.receivers.front().type = config::kPrometheusReceiver;
+  config_.alerts.receivers.front().type = config::ReceiverType::kPrometheus;
   a_.receivers.reload(config_);
   b_.receivers.reload(config_);
   define("alerts", "g", "alerts: g\nwrite_to: ops\nrules: [{record: m, expr: x | stats count}]");
@@ -200,8 +199,8 @@ TEST_F(EvaluatorTest, AReceiverThatHangsDelaysNeitherAnotherTeamsSamplesNorAStop
   notify::ScriptedServer hanging;
   hanging.answer({notify::ScriptedServer::kHang});
   config_.alerts.receivers = {
-      {.name = "a", .type = config::kPrometheusReceiver, .urls = {hanging.url()}},
-      {.name = "b", .type = config::kPrometheusReceiver, .urls = {webhook_.url()}}};
+      {.name = "a", .type = config::ReceiverType::kPrometheus, .urls = {hanging.url()}},
+      {.name = "b", .type = config::ReceiverType::kPrometheus, .urls = {webhook_.url()}}};
   a_.receivers.reload(config_);
   for (const std::string team : {"a", "b"}) {
     std::string body = "alerts: g\ndialect: logql\nwrite_to: " + team + "\nrules:\n";

@@ -8,7 +8,6 @@
 
 #include "platform/base/random_id.h"
 #include "platform/base/suggest.h"
-#include "platform/config/prometheus_receiver.h"
 #include "services/notify/heartbeat.h"
 #include "services/notify/normalize.h"
 #include "services/notify/receiver_queue.h"
@@ -112,7 +111,7 @@ Verdict Dispatcher::write(const std::string& receiver, const std::string& body) 
 bool Dispatcher::takes_samples(const std::string& receiver) const {
   const base::MutexLock lock(mutex_);
   const auto found = std::ranges::find(config_.receivers, receiver, &config::ReceiverConfig::name);
-  return found != config_.receivers.end() && found->type == config::kPrometheusReceiver;
+  return found != config_.receivers.end() && found->type == config::ReceiverType::kPrometheus;
 }
 
 bool Dispatcher::has_receiver(const std::string& name) const {

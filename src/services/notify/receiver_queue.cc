@@ -5,7 +5,6 @@
 
 #include "platform/base/backoff.h"
 #include "platform/base/random_id.h"
-#include "platform/config/prometheus_receiver.h"
 #include "platform/config/receiver_values.h"
 #include "services/notify/normalize.h"
 
@@ -185,7 +184,7 @@ Verdict ReceiverQueue::write(const std::string& body) {
     const base::MutexLock lock(mutex_);
     target = target_;
   }
-  if (target->receiver.type != config::kPrometheusReceiver)
+  if (target->receiver.type != config::ReceiverType::kPrometheus)
     return {Verdict::Action::kRetry, "its type is not prometheus"};
   Sender sender(options_, [this] { return is_stopping_.load(); });
   Verdict verdict = sender.send(target->receiver, "", body);
@@ -308,7 +307,7 @@ void ReceiverQueue::attempt(const Work& work) {
   Entry& entry = *work.entry;
   const TargetPtr& target = work.target;
   const bool is_mail = target->receiver.type == ReceiverType::kEmail;
-  if (target->receiver.type == config::kPrometheusReceiver) {
+  if (target->receiver.type == config::ReceiverType::kPrometheus) {
     entry.outcome.error = "a receiver of type prometheus takes no alerts; notify another";
     return finish(work.entry);
   }

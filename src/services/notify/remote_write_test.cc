@@ -7,7 +7,6 @@
 
 #include <bit>
 
-#include "platform/config/prometheus_receiver.h"
 #include "services/notify/dispatcher.h"
 #include "services/notify/testing.h"
 #include "services/notify/verdict.h"
@@ -40,7 +39,7 @@ TEST(RemoteWriteRequest, IsRetriedOnlyAfter429And5xxAndKeepsItsSecret) {
   ScriptedServer server;
   Dispatcher dispatcher;
   dispatcher.configure({.receivers = {{.name = "p",
-                                       .type = config::kPrometheusReceiver,
+                                       .type = config::ReceiverType::kPrometheus,
                                        .urls = {server.url()},
                                        .token = "s3cret"}}});
   for (const int status : {204, 400, 413, 401, 404, 408, 429, 500, 503}) {

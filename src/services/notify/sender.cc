@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "platform/config/prometheus_receiver.h"
 #include "services/notify/encoders/encoder.h"
 #include "services/notify/smtp.h"
 #include "services/notify/transport.h"
@@ -107,7 +106,7 @@ Transfer Sender::request(const config::ReceiverConfig& receiver, std::string url
   Transfer transfer{receiver, std::move(url), {}, {}, options_.timeout, is_cancelled_};
   if (!receiver.token.empty() &&
       (receiver.type == ReceiverType::kWebhook || receiver.type == ReceiverType::kAlertmanager ||
-       receiver.type == config::kPrometheusReceiver))
+       receiver.type == config::ReceiverType::kPrometheus))
     transfer.headers.push_back("Authorization: Bearer " + receiver.token);
   return transfer;
 }

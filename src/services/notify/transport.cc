@@ -12,7 +12,6 @@
 
 #include "platform/base/text.h"
 #include "platform/client/address.h"
-#include "platform/config/prometheus_receiver.h"
 #include "platform/config/receiver_values.h"
 #include "platform/curl/handles.h"
 #include "services/notify/smtp.h"
@@ -117,7 +116,7 @@ class CurlTransfer {
     set(CURLOPT_TIMEOUT_MS, static_cast<long>(transfer_.timeout.count()));
     set(CURLOPT_USERAGENT, "lynxdb");
     for (const std::string& header : transfer_.headers) list_.add(header);
-    if (transfer_.receiver.type == config::kPrometheusReceiver) {
+    if (transfer_.receiver.type == config::ReceiverType::kPrometheus) {
       list_.add("Content-Type: application/x-protobuf");
       list_.add("Content-Encoding: snappy");
       list_.add("X-Prometheus-Remote-Write-Version: 0.1.0");

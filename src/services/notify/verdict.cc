@@ -10,7 +10,6 @@
 #include <charconv>
 #include <cmath>
 
-#include "platform/config/prometheus_receiver.h"
 #include "services/notify/text.h"
 
 namespace lynxdb::notify {
@@ -82,7 +81,7 @@ Verdict judge_mail(const config::ReceiverConfig& receiver, const Reply& reply) {
 
 Action http_action(config::ReceiverType type, int status) {
   // Remote write forbids retrying any 4xx but 429.
-  if (status == 408 && type == config::kPrometheusReceiver) return Action::kRefused;
+  if (status == 408 && type == config::ReceiverType::kPrometheus) return Action::kRefused;
   if (status == 408 || status == 429 || status >= 500) return Action::kRetry;
   if (status == 400 || status == 413) return Action::kShorten;
   return status == 404 && type == config::ReceiverType::kDiscord ? Action::kGone : Action::kRefused;

@@ -6,7 +6,6 @@
 #include <optional>
 #include <set>
 
-#include "platform/config/prometheus_receiver.h"
 #include "platform/config/server_config.h"
 #include "services/alerts/state.h"
 #include "services/auth/access.h"
@@ -80,7 +79,7 @@ Result<> check_receivers(const Proposal& proposal, const alerts::Rule& rule) {
                                "other teams",
                                state_name(rule), writes ? "write to" : "notify", receiver.name),
                    "use another receiver, or have your team added to its `teams`"};
-    if (receiver.type == config::kPrometheusReceiver ? notifies : writes)
+    if (receiver.type == config::ReceiverType::kPrometheus ? notifies : writes)
       return Error{ErrorCode::kInvalidArgument,
                    fmt::format("rule {} cannot use the receiver '{}', whose type is {}",
                                state_name(rule), receiver.name, to_string(receiver.type)),

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "platform/config/prometheus_receiver.h"
 #include "services/notify/remote_write.h"
 
 namespace lynxdb::notify {
@@ -12,9 +11,6 @@ using config::ReceiverType;
 constexpr std::string_view kAlertsPath = "/api/v2/alerts";
 
 Bodies encode(const Envelope& envelope) {
-  // Only a test gets here, and it writes no sample.
-  if (envelope.receiver.type == config::kPrometheusReceiver)
-    return {encode_remote_write({}, {}, 0).body};
   switch (envelope.receiver.type) {
     case ReceiverType::kWebhook:
       return encode_webhook(envelope);
@@ -32,6 +28,9 @@ Bodies encode(const Envelope& envelope) {
       return encode_discord(envelope);
     case ReceiverType::kTelegram:
       return encode_telegram(envelope);
+    case ReceiverType::kPrometheus:
+      // Only a test gets here, and it writes no sample.
+      return {encode_remote_write({}, {}, 0).body};
   }
   return {};
 }
