@@ -211,6 +211,32 @@ def recovers_from_a_log_of_events_without_any_raft_files(binary):
         events.check(cluster.nodes)
 
 
+def names_emptied_nodes_that_formed_a_new_cluster(binary):
+    with new_cluster(binary) as cluster:
+        survivor, *lost = cluster.nodes
+        start_with_all_voters(cluster)
+        events = Events()
+        events.send(survivor, 300)
+        flush_into_manifest(survivor, 300)
+        events.send(survivor, 300)
+        kill_all(cluster.nodes)
+        for node in lost:
+            node.wipe()
+            node.start()
+        await_true("a new cluster", lambda: all((node.status() or {}).get("cluster_id") for node in lost), 120)
+        warnings = recover(survivor, "--dry-run").stderr.splitlines()
+        for node in lost:
+            assert any(node.name in line and "another cluster" in line for line in warnings), warnings
+        kill_all(lost)
+        for node in lost:
+            node.wipe()
+        assert "cannot count" in recover_for_real(survivor)[1]
+        survivor.start()
+        await_true("the survivor", survivor.status)
+        start_with_all_voters(cluster, lost)
+        events.check(cluster.nodes)
+
+
 def two_survivors_of_five_keep_the_events_of_both(binary):
     with new_cluster(binary, 5) as cluster:
         start_with_all_voters(cluster)
@@ -255,5 +281,6 @@ if __name__ == "__main__":
         recovers_everything_from_one_survivor,
         old_disks_that_return_do_not_run_beside_a_survivor_that_was_behind,
         recovers_from_a_log_of_events_without_any_raft_files,
+        names_emptied_nodes_that_formed_a_new_cluster,
         two_survivors_of_five_keep_the_events_of_both,
         needs_no_command_with_etcd)})

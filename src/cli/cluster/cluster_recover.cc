@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view kAfterRecovery =
     "start this node, then the others under their old names: lost ones with an empty data_dir, "
-    "surviving ones as they are";
+    "surviving ones as they are. The cluster is unavailable until they are back";
 
 int recovery_failed(const Session& session, const Error& error) {
   session.console.error(error.message, error.suggestion);

@@ -52,6 +52,12 @@ void preview_partitions(const RecoveryFindings& found, RecoveryPreview& preview)
 
 void preview_other_nodes(const RecoveryFindings& found, RecoveryPreview& preview) {
   for (const ProbedNode& node : found.nodes) {
+    if (node.is_listening && !node.answer)
+      preview.warnings.push_back(
+          node.name +
+          " accepts connections but does not answer this node. If it started with an empty "
+          "data_dir, it may belong to another cluster: export any events that it has received, "
+          "stop it, and empty its data_dir again");
     const std::string other = node.answer ? node.answer->cluster_id : "";
     if (other.empty() || other == found.metadata.state.cluster_id) continue;
     preview.warnings.push_back(
@@ -130,9 +136,15 @@ RecoveryPreview preview_recovery(const RecoveryFindings& found) {
   if (found.metadata.was_behind)
     preview.warnings.emplace_back(
         "this node's metadata is behind the manifest in the object store, which is used instead; "
-        "events that were acknowledged without this node and not flushed are lost, and so are "
+        "events that were acknowledged without this node and not flushed are lost, although "
+        "lost_events cannot count them, and so are "
         "the last seconds' changes to keys and definitions: check that revoked keys are still "
         "revoked");
+  else
+    preview.warnings.emplace_back(
+        "if this node stopped or fell behind before the others were lost, it lacks their last "
+        "events and changes, which lost_events cannot count: resend the events from that time, "
+        "and check with `lynxdb keys list` that revoked keys are still revoked");
   if (!found.wal.damage.empty())
     preview.warnings.push_back(
         "the write-ahead log is damaged, and later events are not counted: " + found.wal.damage);

@@ -19,7 +19,8 @@ namespace lynxdb::node {
 struct ProbedNode {
   std::string name;  // Its address, if no node is registered there.
   std::optional<cluster::Introduction> answer{};
-  bool is_stopped = false;  // Its machine refused the connection.
+  bool is_stopped = false;    // Its machine refused the connection.
+  bool is_listening = false;  // Without an answer too, as when its TLS does not trust this node.
 };
 
 struct RecoveryFindings {

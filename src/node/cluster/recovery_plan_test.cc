@@ -47,7 +47,8 @@ TEST_F(RecoveryPlan, CountsWhatIsHeld) {
   const RecoveryPreview preview = preview_recovery(found_);
   EXPECT_EQ(preview.flushed_events, 10U);
   EXPECT_EQ(preview.unflushed_events, 5U);
-  EXPECT_TRUE(preview.at_risk.empty() && preview.warnings.empty());
+  EXPECT_TRUE(preview.at_risk.empty());
+  EXPECT_THAT(preview.warnings, ::testing::ElementsAre(::testing::HasSubstr("cannot count")));
   EXPECT_EQ(refusal(), "");
   EXPECT_FALSE(is_recovered(found_));
 }
@@ -89,6 +90,14 @@ TEST_F(RecoveryPlan, WaitsForTheLeaseOfANodeThatMayOnlyBeCutOff) {
   EXPECT_THAT(refusal(), ::testing::HasSubstr("c cannot be reached"));
   found_.lease_holders = {"a"};
   EXPECT_EQ(refusal(), "");
+}
+
+TEST_F(RecoveryPlan, NamesANodeThatListensWithoutAnswering) {
+  const auto names_b = ::testing::Contains(::testing::StartsWith("b accepts connections"));
+  found_.nodes[0] = {.name = "b", .is_listening = true};
+  EXPECT_THAT(preview_recovery(found_).warnings, names_b);
+  run_b();
+  EXPECT_THAT(preview_recovery(found_).warnings, ::testing::Not(names_b));
 }
 
 TEST_F(RecoveryPlan, ResumesItsOwnRecoveryButNotThatOfAnotherNode) {

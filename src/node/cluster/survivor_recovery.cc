@@ -83,8 +83,9 @@ Result<std::vector<ProbedNode>> probe_other_nodes(const config::ServerConfig& co
   for (const auto& entry : names)
     probes.emplace_back([&links, &entry, &node = nodes[probes.size()]] {
       node.name = entry.second;
-      node.is_stopped =
-          cluster::probe_port(entry.first, kSurvivorProbeTimeout) == cluster::PortState::kRefused;
+      const cluster::PortState port = cluster::probe_port(entry.first, kSurvivorProbeTimeout);
+      node.is_stopped = port == cluster::PortState::kRefused;
+      node.is_listening = port == cluster::PortState::kListening;
       if (node.is_stopped) return;
       for (cluster::PeerLinks& link : links) {
         auto answer = link.hello(entry.first, {}, cluster::in(kSurvivorProbeTimeout));

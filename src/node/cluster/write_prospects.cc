@@ -62,10 +62,10 @@ std::optional<Error> WriteProspects::too_few_nodes() {
   const bool is_known = now_ms - too_few_seen_ms_.exchange(now_ms) < kElectionMax.count();
   if (!is_known || static_cast<std::size_t>(running) >= state->min_isr) too_few_since_ms_ = now_ms;
   if (now_ms - too_few_since_ms_ < kElectionMax.count()) return std::nullopt;
-  return Error{
-      ErrorCode::kUnavailable,
-      fmt::format("{} nodes are running, and events need {} replicas", running, state->min_isr),
-      "start the others; retry with the same batch id"};
+  return Error{ErrorCode::kUnavailable,
+               fmt::format("{} {} running, and events need {} replicas", running,
+                           running == 1 ? "node is" : "nodes are", state->min_isr),
+               "start the others; retry with the same batch id"};
 }
 
 }  // namespace lynxdb::node
