@@ -5324,7 +5324,7 @@ components:
           type: object
           properties:
             total: {type: integer}
-            today: {type: integer}
+            today: {type: integer, description: Received by this node today since it started.}
             ingest_rate: {type: number}
         queries:
           type: object

@@ -55,6 +55,8 @@ def active(db, name):
 def listed(db, headers=None):
     names = [view["name"] for view in call(db, "GET", "views", None, headers)["views"]]
     assert ask(db, "| views | table name", headers)["rows"] == [[name] for name in names]
+    if headers is None:
+        await_true("the views in the status", lambda: call(db, "GET", "status")["views"]["total"] == len(names))
     return names
 
 

@@ -1,6 +1,7 @@
 // lynxdb definitions: lists, exports, deletes, shares and restores stored definitions, and checks
 // files offline.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <filesystem>
 #include <set>
@@ -87,6 +88,24 @@ Result<> write_definitions(const std::vector<std::string>& definitions,
   return {};
 }
 
+// An export holds only the caller's own definitions, so that applying it changes no owner.
+void warn_of_other_teams(const Session& session, const std::vector<std::string>& exported) {
+  const CallOutcome visible =
+      get_from_server(session, for_team(session, "/api/v1/definitions?all=true"));
+  if (!visible.data) return;
+  std::set<std::string> teams;
+  for (const std::string& definition : listed_definitions(*visible.data))
+    teams.insert(json_string_member(definition, "team"));
+  for (const std::string& definition : exported)
+    teams.erase(json_string_member(definition, "team"));
+  teams.erase("");
+  if (teams.empty()) return;
+  session.console.print(
+      fmt::format("warning: the definitions of other teams ({}) are not included; export each "
+                  "team's with --team NAME",
+                  fmt::join(teams, ", ")));
+}
+
 int export_definitions(const Session& session, const std::string& directory) {
   const CallOutcome outcome = get_from_server(session, for_team(session, "/api/v1/definitions"));
   if (!outcome.data) return outcome.exit_code;
@@ -97,6 +116,7 @@ int export_definitions(const Session& session, const std::string& directory) {
     return kExitFailure;
   }
   session.console.note("exported " + count_definitions(definitions.size()) + " to " + directory);
+  warn_of_other_teams(session, definitions);
   return kExitOk;
 }
 

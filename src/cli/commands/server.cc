@@ -154,8 +154,11 @@ class Running {
     // Setting auth.mode turns keys on, even where its value stays the default.
     const bool had_mode = settings_.find("auth.mode") != nullptr;
     settings_ = std::move(merged);
+    const char* const keys_on = config.auth.mode == config::AuthMode::kObserve
+                                    ? "reloaded: API keys are observed, but not enforced"
+                                    : "reloaded: API keys are on";
     if (had_mode != (settings_.find("auth.mode") != nullptr))
-      log_.write(LogLevel::kWarn, config.auth.enabled ? "reloaded: API keys are on"
+      log_.write(LogLevel::kWarn, config.auth.enabled ? keys_on
                                   : had_mode
                                       ? "reloaded: API keys are off"
                                       : "auth.mode has no effect while auth.enabled is false");

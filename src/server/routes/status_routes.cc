@@ -2,6 +2,8 @@
 #include <atomic>
 #include <memory>
 
+#include "consensus/metadata/metadata_store.h"
+#include "consensus/metadata/views.h"
 #include "data/event/json_writer.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
@@ -226,7 +228,9 @@ void status(Api& api, const ExchangePtr& exchange) {
   write_connections(out, api);
   write_queries(out, api);
   write_limit_status(out, api.limit_hits->recent(), indexes);
-  out.name("views").begin_object().member("total", 0).end_object();
+  const std::size_t views =
+      api.metadata ? api.metadata->state()->records.list(metadata::kViewStateKind).size() : 0;
+  out.name("views").begin_object().member("total", views).end_object();
   out.name("tail").begin_object().member("active_sessions", api.tails.active()).end_object();
   out.name("retention").begin_object().member("policy", store.retention);
   write_retention(out, api, store);

@@ -56,7 +56,9 @@ void explain_silence(const Runner& runner, const Rule& rule, const Replay& repla
                   rule.window_to(replay.ticks.last_ns)};
   if (rule.query.logql == nullptr && !add_query_hints(runner, scan, hints)) return;
   if (const Result<std::uint64_t> count = count_inputs(runner, rule, scan); count && *count == 0)
-    hints.emplace_back("no events in the tested range match its search");
+    hints.emplace_back(
+        "no events in the tested range match its search; the range ends at the last evaluation, "
+        "before the newest events");
   else if (!rule.is_event_rule() && rule.window_ns < rule.interval_ns)
     hints.emplace_back("`window` is shorter than `interval`, so some events are never examined");
 }

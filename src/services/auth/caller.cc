@@ -32,6 +32,8 @@ std::string role_index_hint(const Rights& rights, Ability ability, std::string_v
   if (ability == Ability::kRead && refused == "main")
     hint += fmt::format("; a query without FROM reads main, so begin with FROM {} or FROM *",
                         shown.front());
+  if (ability == Ability::kIngest && refused == "main")
+    hint += "; events go to main unless the request names an index, as with ?index=NAME";
   return hint;
 }
 
