@@ -1,9 +1,13 @@
-"""A bound key learns no field name, value, source or index of other events, on any route that reads."""
+"""A bound key learns no field name, value, source or index of other events, on any route that reads.
+
+It cannot write such events either, however late in a request they come.
+"""
 
 import json
 from urllib.parse import urlencode
 
 from deployment import await_true, run
+from payloads import ndjson
 
 # Every foreign name and value contains this, and no request does.
 SECRET = b"ecret"
@@ -98,4 +102,36 @@ def check_bound_keys(db):
     assert [source["storage_bytes"] for source in by_source.data("/api/v1/sources")["sources"]] == [0]
 
 
-run([check_bound_keys], keys=True, settings={"query.slow_query_threshold_ms": 1})
+def check_a_forbidden_event_at_the_end(db):
+    """Nothing is stored, or the error says that earlier parts are."""
+    token = db.create_key(name="late", scope="ingest", indexes=["late-*"], sources=["own"])
+    headers = {"Authorization": f"Bearer {token}"}
+    # Parts are limited by rows times fields, so many field names make a small body large.
+    for number, (path, count, forbidden, is_partial) in enumerate([
+            ("/api/v1/ingest", 10, {"index": "forbidden"}, False),
+            ("/api/v1/ingest", 3000, {"index": "forbidden"}, True),
+            ("/api/v1/ingest", 3000, {"source": "forbidden"}, True),
+            ("/services/collector/event", 10, {"index": "forbidden"}, False),
+            ("/services/collector/event", 3000, {"index": "forbidden"}, True),
+            ("/services/collector/event", 3000, {"source": "forbidden"}, True)]):
+        index = f"late-{number}"
+        events = [{"index": index, "source": "own", "host": "h", "event": {"n": n, f"field_{n % 1000}": 1}}
+                  for n in range(count)]
+        events[-1].update(forbidden)
+        status, answer = db.request("POST", path, ndjson(events), headers)
+        stored = sorted(row["n"] for row in db.query(f"FROM {index}* | table n"))
+        case = (path, count, forbidden, status, answer, len(stored))
+        assert status == 403 and b"forbidden" in answer, case
+        assert (b"earlier parts of this large request are stored" in answer) == bool(stored) == is_partial, case
+        assert len(stored) < count and stored == list(range(len(stored))), case
+
+    # A bulk request names its sources in its actions, so they are checked before the first part.
+    lines = [line for n in range(3000) for line in ({"create": {"_index": "own"}}, {f"field_{n % 1000}": 1})]
+    lines[-2] = {"create": {"_index": "forbidden"}}
+    status, answer = db.request("POST", "/_bulk", ndjson(lines), {**headers, "X-Index": "late-bulk"})
+    assert status == 403 and b"'forbidden'" in answer and db.count("FROM late-bulk*") == 0, (status, answer[:400])
+    assert db.count('FROM * | where _index="forbidden" OR _source="forbidden"') == 0
+
+
+run([check_bound_keys, check_a_forbidden_event_at_the_end], keys=True,
+    settings={"query.slow_query_threshold_ms": 1})

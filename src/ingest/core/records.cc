@@ -176,6 +176,8 @@ class RecordStore : public std::enable_shared_from_this<RecordStore> {
 
   void go_on(const DocumentsOutcome& part) {
     outcome_.refusal = part.refusal;
+    if (outcome_.refusal && outcome_.stored > 0)
+      outcome_.refusal->error.message += " (earlier parts of this large request are stored)";
     for (const DocumentOutcome& document : part.documents) {
       const std::size_t number = numbers_[taken_++];
       if (document.state == DocumentOutcome::State::kRefused)
