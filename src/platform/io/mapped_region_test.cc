@@ -2,7 +2,9 @@
 // memory of the process stays within its limit.
 #include "platform/io/mapped_region.h"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -36,14 +38,26 @@ class MappedRegions : public ::testing::Test {
     return sum;
   }
 
-  // Bytes of the file's mappings that count as memory of this process.
-  std::size_t resident_bytes() const {
+  // The kernel may unmap a file's pages at any time, even on tmpfs without swap, unless some
+  // mapping has them locked. This is a second one, because a locked region could not let go.
+  // Null if `ulimit -l` is too low. Sanitizers ignore mlock(), but not MAP_LOCKED.
+  std::shared_ptr<void> lock_pages(std::size_t bytes) const {
+    const int descriptor = ::open(path_.c_str(), O_RDONLY | O_CLOEXEC);
+    void* address = ::mmap(nullptr, bytes, PROT_READ, MAP_SHARED | MAP_LOCKED, descriptor, 0);
+    ::close(descriptor);
+    if (address == MAP_FAILED) return nullptr;
+    return {address, [bytes](void* locked) { ::munmap(locked, bytes); }};
+  }
+
+  // Bytes of the region that count as memory of this process.
+  static std::size_t resident_bytes(const MappedRegion& region) {
+    const auto begin = reinterpret_cast<std::uintptr_t>(region.bytes().data());
     std::ifstream maps("/proc/self/smaps");
     std::size_t bytes = 0;
     bool ours = false;
     for (std::string line; std::getline(maps, line);) {
       const bool names_mapping = line.find(' ') < line.find(':');  // Others are "Rss: 4 kB".
-      if (names_mapping) ours = line.ends_with(std::filesystem::canonical(path_).string());
+      if (names_mapping) ours = std::stoull(line, nullptr, 16) - begin < region.bytes().size();
       if (ours && line.starts_with("Rss:")) bytes += std::stoul(line.substr(4)) * 1024;
     }
     return bytes;
@@ -84,14 +98,16 @@ TEST_F(MappedRegions, ShowZerosAndSayThatBytesAreGone) {
 TEST_F(MappedRegions, AreLetGoBeyondTheLimitAndComeBack) {
   const auto region = mapped(8 * kMegabyte);
   ASSERT_NE(region, nullptr);
+  const auto lock = lock_pages(8 * kMegabyte);
+  SCOPED_TRACE(lock ? "pages are locked" : "the kernel may reclaim pages: set `ulimit -l 8192`");
   const std::size_t expected = sum(region->bytes());
-  EXPECT_EQ(resident_bytes(), 8 * kMegabyte);
+  EXPECT_EQ(resident_bytes(*region), 8 * kMegabyte);
 
   ResidentSpans spans(3 * kMegabyte);
   for (std::size_t at = 0; at < 8 * kMegabyte; at += kMegabyte / 2)
     spans.touch(region, at, kMegabyte / 2);
   EXPECT_EQ(spans.spans(), 3U);
-  EXPECT_EQ(resident_bytes(), 3 * kMegabyte);
+  EXPECT_EQ(resident_bytes(*region), 3 * kMegabyte);
   EXPECT_EQ(sum(region->bytes()), expected);
 }
 
