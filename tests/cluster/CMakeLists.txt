@@ -31,7 +31,8 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME cluster_log_damage COMMAND ${damage} keeps_all_in_every_order_of_registration)
   add_test(NAME cluster_log_damage_etcd COMMAND ${damage} --metadata etcd keeps_all_in_every_order_of_registration)
   add_test(NAME cluster_salvage COMMAND ${damage} waits_for_the_only_intact_replica_and_salvages_it
-    salvages_after_an_election_among_torn_logs continues_with_two_of_three_unless_a_loss_is_known)
+    salvages_after_an_election_among_torn_logs continues_with_two_of_three_unless_a_loss_is_known
+    discards_salvaged_events_for_good)
   foreach(engine raft etcd)
     add_test(NAME cluster_log_damage_all_${engine} COMMAND ${damage} --metadata ${engine}
       keeps_all_with_every_damage_in_every_order keeps_all_through_random_damage)

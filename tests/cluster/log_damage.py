@@ -296,33 +296,66 @@ def tear_the_log(node, sizes):
     os.truncate(grown[0], max(sizes.get(grown[0], 0), LOG_HEADER_BYTES) + 40)
 
 
+def elect_among_torn_logs(scene):
+    """The ids of the events that the last node salvages when it returns."""
+    *torn, intact = scene.nodes
+    scene.send(2)
+    before = set(scene.acknowledged)
+    time.sleep(CHECKPOINT_SECONDS)
+    sizes = [{path: path.stat().st_size for path in log_files(node)} for node in torn]
+    checkpoints = [data_of(node).joinpath("high-watermarks").read_bytes() for node in torn]
+    scene.send(1)
+    scene.kill_all()
+    # With newer checkpoints, the nodes would know of their loss and wait for the third.
+    for node, size, checkpoint in zip(torn, sizes, checkpoints):
+        tear_the_log(node, size)
+        data_of(node).joinpath("high-watermarks").write_bytes(checkpoint)
+        node.start()
+    for node in torn:
+        scene.await_registration(node)
+    scene.send(1, torn[0])
+    lost = scene.acknowledged - scene.found(torn[0]).keys()
+    assert len(lost) == 60 and not lost & before, lost
+
+    intact.start()
+    await_true("all salvaged events", lambda: sum(
+        each["events"] for each in scene.get(torn[0], "/api/v1/cluster/salvage")["salvage"]) == len(lost))
+    return lost
+
+
 def salvages_after_an_election_among_torn_logs(binary):
     with Cluster(binary) as cluster:
         scene = Scene(cluster)
-        *torn, intact = cluster.nodes
-        scene.send(2)
-        before = set(scene.acknowledged)
-        time.sleep(CHECKPOINT_SECONDS)
-        sizes = [{path: path.stat().st_size for path in log_files(node)} for node in torn]
-        checkpoints = [data_of(node).joinpath("high-watermarks").read_bytes() for node in torn]
-        scene.send(1)
-        scene.kill_all()
-        # With newer checkpoints, the nodes would know of their loss and wait for the third.
-        for node, size, checkpoint in zip(torn, sizes, checkpoints):
-            tear_the_log(node, size)
-            data_of(node).joinpath("high-watermarks").write_bytes(checkpoint)
-            node.start()
-        for node in torn:
-            scene.await_registration(node)
-        scene.send(1, torn[0])
-        lost = scene.acknowledged - scene.found(torn[0]).keys()
-        assert len(lost) == 60 and not lost & before, lost
-
-        intact.start()
-        await_true("all salvaged events", lambda: sum(
-            each["events"] for each in scene.get(torn[0], "/api/v1/cluster/salvage")["salvage"]) == len(lost))
-        scene.lynxdb(torn[0], "cluster", "salvage", "restore")
+        elect_among_torn_logs(scene)
+        scene.lynxdb(cluster.nodes[0], "cluster", "salvage", "restore")
         scene.check("after the restore")
+
+
+def discards_salvaged_events_for_good(binary):
+    with Cluster(binary) as cluster:
+        scene = Scene(cluster)
+        first, _, intact = cluster.nodes
+        lost = elect_among_torn_logs(scene)
+        scene.await_problem(first, "salvaged_events")
+        scene.lynxdb(first, "delete", "id=e0", "--index", "main", "--now", "--yes")
+        await_true("the erasure waits", lambda: "salvaged events" in scene.lynxdb(first, "deletes"))
+        discard = ("cluster", "salvage", "discard", "--accept-loss")
+        assert "would be discarded" in scene.lynxdb(first, *discard, "--dry-run")
+        assert list(data_of(intact).glob("salvage/*"))
+
+        scene.lynxdb(first, *discard)
+        await_true("an empty list", lambda: scene.get(first, "/api/v1/cluster/salvage").get("salvage") == [])
+        await_true("no salvage files", lambda: not list(data_of(intact).glob("salvage/*")))
+        # A replay of the node's log must not salvage them again.
+        epoch = await_true("the node's epoch", lambda: scene.own_epoch(intact))
+        intact.kill()
+        intact.start()
+        scene.await_registration(intact, epoch)
+        await_true("the receipt", lambda: '"erased"' in scene.lynxdb(first, "deletes", "--format", "json"), 120)
+        scene.await_healthy()
+        assert not list(data_of(intact).glob("salvage/*"))
+        scene.acknowledged -= lost | {"e0"}
+        scene.check("after the discard")
 
 
 def continues_with_two_of_three_unless_a_loss_is_known(binary):
@@ -362,5 +395,6 @@ if __name__ == "__main__":
         keeps_all_through_random_damage,
         waits_for_the_only_intact_replica_and_salvages_it,
         salvages_after_an_election_among_torn_logs,
+        discards_salvaged_events_for_good,
         continues_with_two_of_three_unless_a_loss_is_known,
     ]})

@@ -243,6 +243,25 @@ def check_refusals(db):
     assert_rows(db.nodes[0], "intact", events)
 
 
+def check_the_longest_filter(db):
+    """The limit applies to the filter as it is stored, which the preview shows."""
+    index, limit = "long", 32 * 1024
+    users = [f"user-{n:05}" for n in range(2000)]
+    events = send(db, index, [{"n": n, "user": user} for n, user in enumerate(["ann", users[0], users[-1]])])
+
+    def padded(length):
+        return f'user IN ({", ".join(map(json.dumps, ["x" * length, *users]))})'
+
+    room = 1 + limit - len(delete(db, index, padded(1), dry_run=True)["filter"])
+    for dry_run in True, False:
+        body = {"index": index, "filter": padded(room + 1), "dry_run": dry_run}
+        assert "longer than 32 KB" in call(db.nodes[0], "POST", "deletes", body, 400)["message"]
+    assert_rows(db.nodes[0], index, events)
+    assert len(delete(db, index, padded(room), dry_run=True)["filter"]) == limit
+    await_receipt(db, delete(db, index, padded(room), now=True))
+    assert_rows(db.nodes[0], index, events[:1])
+
+
 def check_searches_for_the_word(db):
     lines = "it deletes a row\nit was deleted\nnothing\n"
     Path(db.directory, "app.log").write_text(lines)
@@ -251,6 +270,6 @@ def check_searches_for_the_word(db):
             assert len(done.stdout.splitlines()) == matches and "treated as" not in done.stderr, done
 
 
-run([check_searches_for_the_word, check_refusals, check_hiding_and_undo, check_erasure,
+run([check_searches_for_the_word, check_refusals, check_hiding_and_undo, check_erasure, check_the_longest_filter,
      check_overlapping_deletes_in_a_dropped_index, check_a_fixed_filter, check_copies_elsewhere, check_hidden_matches],
     keys=True, settings={"storage.compaction_interval": "1h"})  # A merge would change the segments that are compared.

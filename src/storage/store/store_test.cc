@@ -289,6 +289,36 @@ TEST(StoreRetry, OfABatchIsKnownHoweverManyEventsWithIdsCame) {
   EXPECT_TRUE(append(*node, request(events({"a"}), "id", 1)).duplicate);
 }
 
+TEST(StoreRetry, IsStoredAgainOnceTheNodeHasEvictedItsId) {
+  EXPECT_EQ(DedupOptions().total_max, 10'000'000U) << "the guide gives this number";
+  base::ManualClock clock(kNow);
+  const auto node = std::make_unique<TestNode>();
+  node->options.clock = &clock;
+  node->options.partition_count = 3;
+  node->options.dedup.total_max = 8;
+  ASSERT_TRUE(node->open());
+  // Batch ids and event ids alternate, and no partition reaches the cap on its own.
+  const auto is_stored = [&](std::uint32_t n) {
+    const std::string id = std::to_string(n);
+    AppendRequest one = request(events({id}), n % 2 == 0 ? id : "", 1);
+    if (n % 2 == 1) one.event_ids = {id};
+    one.partition = PartitionId(n % 3);
+    const std::size_t before = node->ids().size();
+    append(*node, std::move(one));
+    return node->ids().size() > before;
+  };
+  for (std::uint32_t n = 0; n < 8; ++n) {
+    EXPECT_TRUE(is_stored(n)) << n;
+    clock.advance(std::chrono::seconds(1));
+  }
+  for (std::uint32_t n = 0; n < 8; ++n) EXPECT_FALSE(is_stored(n)) << n;
+
+  // One too many evicts the oldest quarter of the eight seconds, in every partition.
+  EXPECT_TRUE(is_stored(8));
+  for (std::uint32_t n = 3; n <= 8; ++n) EXPECT_FALSE(is_stored(n)) << n;
+  for (std::uint32_t n = 0; n < 3; ++n) EXPECT_TRUE(is_stored(n)) << n;
+}
+
 // --- Refusals ------------------------------------------------------------------------------------
 
 TEST(StoreRefusal, OfWhatNoSegmentWouldTake) {
