@@ -19,4 +19,7 @@ if(NOT LYNXDB_SANITIZE)
   add_test(NAME client_doors_cluster COMMAND ${doors} --cluster)
   set_tests_properties(client_doors client_doors_all client_doors_cluster PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 3600)
   set_tests_properties(client_doors_all client_doors_cluster PROPERTIES LABELS long RUN_SERIAL TRUE)
+  add_test(NAME client_disk_queues
+    COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/doors/disk_queues.py" $<TARGET_FILE:lynxdb>)
+  set_tests_properties(client_disk_queues PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
 endif()

@@ -24,6 +24,8 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parents[1] / "cluster"))
+# `scripts/fetch-deps syslog-ng` fills the last one.
+os.environ["PATH"] += f":/usr/sbin:/lib/systemd:{HERE.parents[2]}/build/debian/syslog-ng"
 
 from servers import Servers, one_server, three_nodes  # noqa: E402
 from shipper import Delivery, Promise, Shipper  # noqa: E402
@@ -41,7 +43,7 @@ def all_shippers() -> dict[str, Shipper]:
 
 
 def is_installed(program: str) -> bool:
-    return shutil.which(program, path=os.environ["PATH"] + ":/usr/sbin:/lib/systemd") is not None
+    return shutil.which(program) is not None
 
 
 @contextlib.contextmanager

@@ -1,6 +1,5 @@
 """logger, rsyslog and syslog-ng at the syslog ports."""
 
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -33,6 +32,4 @@ def client(name: str, program: str, transport: str) -> Shipper:
 
 SHIPPERS = [client("logger", "logger", transport) for transport in ("udp", "tcp")]
 SHIPPERS += [client("rsyslog", "rsyslogd", transport) for transport in ("udp", "tcp", "tls")]
-# Debian installs only one of the two daemons.
-if shutil.which("syslog-ng"):
-    SHIPPERS += [client("syslog-ng", "syslog-ng", transport) for transport in ("tcp", "tls")]
+SHIPPERS += [client("syslog-ng", "syslog-ng", transport) for transport in ("tcp", "tls")]

@@ -3,7 +3,6 @@
 The daemons are set up as docs/guide/shippers has it.
 """
 
-import os
 import socket
 import subprocess
 import sys
@@ -16,6 +15,28 @@ from paced_batches import paced_batches
 HERE = Path.cwd()
 
 
+def rsyslog_command(directory: Path, rules: str) -> list[str]:
+    """Configures a daemon that applies `rules` to what arrives at the socket `in`."""
+    (directory / "daemon.conf").write_text(f"""
+global(workDirectory="{directory}")
+module(load="imuxsock" SysSock.Use="off")
+input(type="imuxsock" Socket="{directory}/in" ParseHostname="on" UseSpecialParser="off")
+{rules}
+""")
+    return ["rsyslogd", "-n", "-f", f"{directory}/daemon.conf", "-i", f"{directory}/daemon.pid"]
+
+
+def syslog_ng_command(directory: Path, rules: str) -> list[str]:
+    """The same for syslog-ng, where the socket is the source `s_src`."""
+    (directory / "daemon.conf").write_text(f"""@version: 3.38
+options {{ time-reopen(1); keep-hostname(yes); use-dns(no); }};
+source s_src {{ unix-dgram("{directory}/in" flags(expect-hostname)); }};
+{rules}
+""")
+    return ["syslog-ng", "-F", "--no-caps", "-f", f"{directory}/daemon.conf", "-p", f"{directory}/daemon.pid",
+            "-R", f"{directory}/daemon.persist", "-c", f"{directory}/daemon.ctl"]
+
+
 def rsyslog(host: str, port: str, transport: str) -> list[str]:
     way = {"udp": 'protocol="udp"',
            "tcp": 'protocol="tcp" TCP_Framing="octet-counted"',
@@ -23,28 +44,21 @@ def rsyslog(host: str, port: str, transport: str) -> list[str]:
                   'StreamDriverAuthMode="x509/name" StreamDriverPermittedPeers="localhost"'}[transport]
     files = (f'DefaultNetstreamDriverCAFile="{HERE}/server.pem" DefaultNetstreamDriverCertFile="{HERE}/sender.pem" '
              f'DefaultNetstreamDriverKeyFile="{HERE}/sender.key"') if transport == "tls" else ""
-    Path("daemon.conf").write_text(f"""
-global(workDirectory="{HERE}" {files})
-module(load="imuxsock" SysSock.Use="off")
-input(type="imuxsock" Socket="{HERE}/in" ParseHostname="on" UseSpecialParser="off")
+    return rsyslog_command(HERE, f"""
+global({files})
 action(type="omfwd" target="{host}" port="{port}" {way} template="RSYSLOG_SyslogProtocol23Format"
   queue.type="linkedlist" queue.size="200000" queue.timeoutshutdown="60000"
   action.resumeRetryCount="-1" action.resumeInterval="1")
 """)
-    return ["rsyslogd", "-n", "-f", f"{HERE}/daemon.conf", "-i", f"{HERE}/daemon.pid"]
 
 
 def syslog_ng(host: str, port: str, transport: str) -> list[str]:
     files = (f'tls(ca-file("{HERE}/server.pem") cert-file("{HERE}/sender.pem") key-file("{HERE}/sender.key"))'
              if transport == "tls" else "")
-    Path("daemon.conf").write_text(f"""@version: 3.38
-options {{ time-reopen(1); keep-hostname(yes); use-dns(no); }};
-source here {{ unix-dgram("{HERE}/in" flags(expect-hostname)); }};
+    return syslog_ng_command(HERE, f"""
 destination lynxdb {{ syslog("{host}" port({port}) transport("{transport}") {files}); }};
-log {{ source(here); destination(lynxdb); flags(flow-control); }};
+log {{ source(s_src); destination(lynxdb); flags(flow-control); }};
 """)
-    return ["syslog-ng", "-F", "--no-caps", "-f", f"{HERE}/daemon.conf", "-p", f"{HERE}/daemon.pid",
-            "-R", f"{HERE}/daemon.persist", "-c", f"{HERE}/daemon.ctl"]
 
 
 def through_daemon(words: list[str], name: str, batches: Iterator[range]) -> None:
@@ -75,7 +89,6 @@ def main() -> None:
     program, transport = name.rsplit("-", 1)
     host, port = address.split(":")
     batches = paced_batches(int(events), float(seconds))
-    os.environ["PATH"] += ":/usr/sbin"
     if program == "logger":
         through_logger(host, port, transport, name, batches)
     else:
