@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by the benchmarks: installs the peers, builds LynxDB, makes up the logs. Not run by itself.
-# Takes $lines, $data, $work and $tools (program:package pairs); sets $lynxdb, $duckdb_library,
-# $chdb_library and $data.
+# Takes $lines, $data, $work and $tools (program:package pairs); sets $duckdb_library and
+# $chdb_library, and $lynxdb and $data if they are empty.
 missing=()
 for tool in "${tools[@]}" hyperfine:hyperfine npm:npm time:time; do
   [ -n "$(type -P "${tool%%:*}")" ] || missing+=("${tool#*:}")
@@ -12,7 +12,7 @@ if [ ${#missing[@]} -gt 0 ]; then
   $sudo apt-get update -qq >&2
   DEBIAN_FRONTEND=noninteractive $sudo apt-get install -y -qq --no-install-recommends "${missing[@]}" >&2
 fi
-lynxdb=$("$root/scripts/build" | tail -1)
+[ -n "${lynxdb:-}" ] || lynxdb=$("$root/scripts/build" | tail -1)
 
 if [ ! -d "$work/npm/node_modules/chdb" ]; then
   step "installing DuckDB and ClickHouse from npm"
