@@ -78,11 +78,6 @@ Result<> World::send(Machine& machine, const Batch& batch, Time timeout) {
   const auto handle = [this, batch, request](Node& node) -> Result<bool> {
     if (node.parts->sink.upgrade_status().version == ingest::Rules::Version::kLevel7)
       return Error{ErrorCode::kUnavailable, "the cluster is below level 8"};
-    // A known gap: a leader that has not seen the rise yet flushes events without their places in
-    // the log, and a view that exists by then may miss them.
-    if (std::ranges::none_of(members_, &Machine::is_at_first_level)) has_left_first_level_ = true;
-    if (plan_.has_views && !has_left_first_level_)
-      return Error{ErrorCode::kUnavailable, "a node is below level 8"};
     const Time began_at = scheduler_.time();
     const base::Future<Result<bool>> answer;
     node.parts->sink.append(request, [=, this](const Result<ingest::Ingested>& stored) {

@@ -151,7 +151,6 @@ void Machine::watch_metadata(Node& node) {
         node.is_serving ? node.parts->metadata.wait_beyond(version, 10s) : node.core->state();
     if (state != nullptr && state->version > version) {
       version = state->version;
-      node.knows_a_raised_level = state->feature_level > base::FeatureLevel::kFirst;
       options_.on_state(state);
     } else {
       scheduler_.sleep(node.is_serving ? 0ms : 20ms);

@@ -38,7 +38,6 @@ struct Node {
   std::optional<deletes::DeleteService> deletes{};
   std::optional<materializer::Maintainer> maintainer{};
   bool is_serving = false;
-  bool knows_a_raised_level = false;
   bool must_stop = false;
   bool must_reload = false;
   int requests = 0;
@@ -77,7 +76,6 @@ class Machine {
 
   bool is_running() const { return node_ != nullptr && !node_->process.is_dead; }
   bool is_serving() const { return is_running() && node_->is_serving; }
-  bool is_at_first_level() const { return is_running() && !node_->knows_a_raised_level; }
   const std::string& last_error() const { return last_error_; }
 
   // The supervisor runs the node while there are no holds. A new machine has one.

@@ -171,7 +171,6 @@ class World {
   bool is_changing_members_ = false;  // Or a voter is being repaired.
   std::size_t failing_disks_ = 0;
   bool has_acknowledged_ = false;
-  bool has_left_first_level_ = false;  // On all running nodes.
   bool is_suspended_ = false;
   Time suspended_for_{0};
   NodeSet rolled_back_ = 0;

@@ -1,15 +1,24 @@
 #include "storage/store/uploader.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "consensus/metadata/views.h"
 #include "platform/base/rare_path.h"
+#include "storage/segment/log_positions.h"
 #include "storage/store/dedup_snapshot.h"
 #include "storage/store/recovery.h"
 
 namespace lynxdb::storage {
 namespace {
+
+bool lacks_log_positions(const StagedSegmentPtr& staged) {
+  const auto& reader = staged->reader();
+  return !reader->footer().row_groups.empty() &&
+         std::ranges::count(reader->field_names(0), segment::kLogOffset) == 0;
+}
 
 // A log file that holds this much is closed after a flush, so that it can be removed after one.
 constexpr std::uint64_t kRotateBytes = std::uint64_t{2} << 20U;
@@ -85,6 +94,11 @@ void Uploader::end(const StagedFlush& flush, bool is_committed) {
     return;
   }
   ++flushes_;
+  if (!metadata_.state()->records.list(metadata::kViewStateKind).empty() &&
+      std::ranges::any_of(flush.segments(), lacks_log_positions))
+    context_.options.log(Severity::kWarning,
+                         "materialised views may miss the events of a flush that began before the "
+                         "feature level rose; run `lynxdb mv backfill` for each view");
   context_.options.log(Severity::kInfo,
                        fmt::format("flushed {} events into {} segments, {} bytes", flush.rows(),
                                    flush.segments().size(), flush.size_bytes()));
