@@ -32,6 +32,7 @@ struct DamagedSegment {
   bool is_resolved = false;
 
   std::uint64_t number(std::string_view name) const { return verify_number(json, name); }
+  bool is_of_view() const { return json_string_member(json, "index") == "_views"; }
   std::string path() const { return fmt::format("/segments/{}", number("id")); }
 };
 
@@ -94,6 +95,7 @@ Result<> repair_from_backups(const Session& session, RetryingClient& api,
   std::map<Content, DamagedSegment*> wanted;
   backup::Progress progress;
   for (DamagedSegment& segment : damaged) {
+    if (segment.is_of_view()) continue;
     segment.action = "no intact copy";
     wanted[{json_string_member(segment.json, "index"), json_string_member(segment.json, "from"),
             segment.number("bytes"), segment.number("crc32c")}] = &segment;
@@ -126,7 +128,7 @@ Result<> repair_from_backups(const Session& session, RetryingClient& api,
 Result<> drop_lost_segments(const Arguments& arguments, RetryingClient& api,
                             std::vector<DamagedSegment>& damaged) {
   for (DamagedSegment& segment : damaged) {
-    if (segment.has_copy) continue;
+    if (segment.has_copy || segment.is_of_view()) continue;
     segment.action = "would drop";
     if (arguments.yes && !arguments.dry_run)
       TRY(resolve_segment(segment, "dropped",
@@ -139,6 +141,7 @@ Result<int> report_damage(const Session& session, const std::vector<DamagedSegme
   std::vector<std::string> rows;
   std::uint64_t segments = 0;
   std::uint64_t events = 0;
+  std::uint64_t of_views = 0;
   for (const DamagedSegment& segment : damaged) {
     event::JsonWriter out(rows.emplace_back());
     out.begin_object();
@@ -148,6 +151,7 @@ Result<int> report_damage(const Session& session, const std::vector<DamagedSegme
     out.end_object();
     if (segment.is_resolved) continue;
     ++segments;
+    if (segment.is_of_view()) ++of_views;
     events += segment.number("events");
   }
   const int code = print_rows(session, rows);
@@ -157,6 +161,10 @@ Result<int> report_damage(const Session& session, const std::vector<DamagedSegme
   if (arguments.repair) advice = "try another backup location, or add --accept-loss";
   if (arguments.accept_loss) advice = "nothing was dropped; add --yes to give these events up";
   if (arguments.dry_run) advice = "nothing was changed, because of --dry-run";
+  if (of_views == segments)
+    advice =
+        "copy a view's object back from a backup, or give up its history with `lynxdb mv create "
+        "NAME QUERY --force` and `lynxdb mv backfill NAME`";
   return Error{ErrorCode::kCorruption,
                fmt::format("{} with {} cannot be read", output::counted(segments, "segment"),
                            output::counted(events, "event")),

@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <span>
 #include <utility>
 
 #include "consensus/metadata/arrival.h"
+#include "consensus/metadata/views.h"
 #include "platform/base/bytes.h"
 #include "platform/base/random_id.h"
 #include "platform/base/stop_scope.h"
@@ -23,15 +25,57 @@ constexpr std::uint64_t kPageBytes = std::uint64_t{512} << 20U;
 
 using Findings = std::map<metadata::SegmentId, Fault>;
 
+// Views' segments are checked last, under ids that are still exact as numbers in JavaScript.
+constexpr std::uint64_t kFirstViewSegmentId = std::uint64_t{1} << 52U;
+
+// The segments of events and of views. The views' records are decoded on first use.
+class CheckedSegments {
+ public:
+  explicit CheckedSegments(const metadata::State& state) : state_(state) {}
+
+  bool contains(metadata::SegmentId id) {
+    return id.value() < kFirstViewSegmentId ? state_.segments.contains(id)
+                                            : of_views().contains(id);
+  }
+  std::vector<metadata::SegmentPtr> by_id() {
+    std::vector<metadata::SegmentPtr> all;
+    for (const auto& [id, segment] : state_.segments) all.push_back(segment);
+    for (const auto& [id, segment] : of_views()) all.push_back(segment);
+    return all;
+  }
+
+ private:
+  const std::map<metadata::SegmentId, metadata::SegmentPtr>& of_views() {
+    if (std::exchange(has_decoded_, true)) return of_views_;
+    const auto parts = metadata::view_parts(state_.records);
+    if (!parts) return of_views_;  // Reported among the unreadable records.
+    for (const metadata::ViewPart& part : *parts) {
+      const auto entry = std::make_shared<metadata::SegmentEntry>(as_segment(part));
+      entry->id =
+          metadata::SegmentId(kFirstViewSegmentId + (entry->id.value() % kFirstViewSegmentId));
+      entry->rows = part.events;
+      entry->time_min_ns = part.first_bucket_ns;
+      entry->time_max_ns = part.last_bucket_ns;
+      of_views_[entry->id] = entry;
+    }
+    return of_views_;
+  }
+
+  const metadata::State& state_;
+  bool has_decoded_ = false;
+  std::map<metadata::SegmentId, metadata::SegmentPtr> of_views_;
+};
+
 // Leaves out segments that have since been replaced, dropped or expired.
 Findings read_findings(const metadata::State& state) {
   Findings findings;
   const metadata::RecordPtr record = state.records.find(kFindingsKind, kFindingsName);
   if (record == nullptr) return findings;
+  CheckedSegments listed(state);
   for (base::ByteReader in(record->body); in.remaining() > 0;) {
     const metadata::SegmentId id(in.varint());
     const auto fault = static_cast<Fault>(in.fixed<std::uint8_t>());
-    if (!in.failed() && state.segments.contains(id)) findings[id] = fault;
+    if (!in.failed() && listed.contains(id)) findings[id] = fault;
   }
   return findings;
 }
@@ -61,9 +105,10 @@ Result<> update_findings(metadata::MetadataStore& store, std::span<const Segment
 using ExpectedSizes = std::map<std::string_view, std::uint64_t>;
 
 // The segments that a listing does not show with the right size.
-Result<ExpectedSizes> unlisted_segments(io::ObjectStore& objects, const metadata::State& state) {
+Result<ExpectedSizes> unlisted_segments(io::ObjectStore& objects,
+                                        std::span<const metadata::SegmentPtr> all) {
   ExpectedSizes expected;
-  for (const auto& [id, segment] : state.segments)
+  for (const metadata::SegmentPtr& segment : all)
     expected[segment->object_key] = segment->size_bytes;
   if (expected.empty()) return expected;
   TRY(for_each_object(objects, kSegmentPrefix, [&](const io::ObjectInfo& object) -> Result<> {
@@ -78,10 +123,12 @@ Result<ExpectedSizes> unlisted_segments(io::ObjectStore& objects, const metadata
 Result<VerifyPage> plan_page(const LiveStore& store, const VerifyRequest& request) {
   const metadata::StatePtr state = store.metadata.state();
   const Findings findings = read_findings(*state);
+  const std::vector<metadata::SegmentPtr> all = CheckedSegments(*state).by_id();
   ExpectedSizes unlisted;
-  if (request.quick) unlisted = TRY(unlisted_segments(store.objects, *state));
+  if (request.quick) unlisted = TRY(unlisted_segments(store.objects, all));
   VerifyPage page;
-  for (const auto& [id, segment] : state->segments) {
+  for (const metadata::SegmentPtr& segment : all) {
+    const metadata::SegmentId id = segment->id;
     if (id.value() <= request.after || (!request.index.empty() && segment->index != request.index))
       continue;
     if (page.faults.size() >= kPageSegmentsMax ||
@@ -115,6 +162,10 @@ Result<metadata::SegmentPtr> find_segment(const LiveStore& store, metadata::Segm
   TRY(store.catch_up());
   const metadata::StatePtr state = store.metadata.state();
   if (state->segments.contains(id)) return state->segments.at(id);
+  if (CheckedSegments(*state).contains(id))
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("segment {} belongs to a view", id.value()),
+                 "copy its object back from a backup, or rebuild the view"};
   return Error{ErrorCode::kNotFound, fmt::format("there is no segment {}", id.value()),
                "it may have been repaired, dropped or expired; run `lynxdb verify` again"};
 }
@@ -144,9 +195,9 @@ Result<VerifyPage> verify_segments(const LiveStore& store, const VerifyRequest& 
   // Compaction or retention may have deleted a segment in the meantime.
   TRY(store.catch_up());
   const metadata::StatePtr state = store.metadata.state();
-  std::erase_if(page.faults, [&](const SegmentFault& checked) {
-    return !state->segments.contains(checked.segment->id);
-  });
+  CheckedSegments listed(*state);
+  std::erase_if(page.faults,
+                [&](const SegmentFault& checked) { return !listed.contains(checked.segment->id); });
   TRY(update_findings(store.metadata, page.faults));
   std::erase_if(page.faults, [](const SegmentFault& each) { return each.fault == Fault::kNone; });
   return page;
