@@ -5203,6 +5203,8 @@ components:
         source_view: {type: [string, "null"]}
         created_at: {type: string, format: date-time}
         lag_ms: {type: integer, description: Zero unless it is paused.}
+        missed_from: {type: [string, "null"], format: date-time, description: The first bucket that may lack events which expired while it was paused or failing.}
+        missed_to: {type: [string, "null"], format: date-time}
         error: {type: [string, "null"]}
         rows: {type: integer}
         segments: {type: integer}

@@ -231,8 +231,18 @@ Result<std::vector<EventId>> read_events(Node& node, const Serves& serves) {
   return ids;
 }
 
+Result<> with_picture(Node& node, const query::LogPosition& wanted_from,
+                      const std::function<Result<>(const cluster::ClusterPicture&)>& use) {
+  cluster::ClusterReader& reader = node.core->queries().cluster_reader();
+  const auto picture = TRY(reader.read(base::steady_now() + kReadTimeout, false, wanted_from));
+  Result<> used = use(picture);
+  for (const cluster::LeaderTail& tail : picture.tails) reader.release(tail);
+  return used;
+}
+
 Result<event::EventBatch> scan_events(Node& node, const Serves& serves, const views::Layout& root,
-                                      const views::EventScan& scan) {
+                                      const views::EventScan& scan,
+                                      const cluster::ClusterPicture* pinned) {
   event::ColumnBuilder times;
   event::ColumnBuilder markers;
   event::ColumnBuilder indexes;
@@ -248,11 +258,10 @@ Result<event::EventBatch> scan_events(Node& node, const Serves& serves, const vi
     keys.append_string(row.key);
     ++rows;
   };
-  cluster::ClusterReader& reader = node.core->queries().cluster_reader();
-  const auto picture = TRY(reader.read(base::steady_now() + kReadTimeout, false, scan.window.from));
-  const Result<> scanned = scan_picture(node, picture, serves, scan, take);
-  for (const cluster::LeaderTail& tail : picture.tails) reader.release(tail);
-  if (!scanned) return scanned.error();
+  const auto use = [&](const cluster::ClusterPicture& picture) {
+    return scan_picture(node, picture, serves, scan, take);
+  };
+  TRY(pinned != nullptr ? use(*pinned) : with_picture(node, scan.window.from, use));
   event::EventBatch batch(rows);
   batch.set(event::kTime, times.finish());
   batch.set(event::kRaw, markers.finish());

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/route/cluster_reader.h"
 #include "tests/simulation/machine.h"
 
 namespace lynxdb::simulation {
@@ -18,8 +19,13 @@ void serve_tails(Node& node);
 // partition cannot be read; kNotFound if a segment is gone; else kIo.
 Result<std::vector<EventId>> read_events(Node& node, const Serves& serves);
 // The same for a materialised view: the time, marker, index and key of the events that it asks for.
+// Takes a new picture if `pinned` is null.
 Result<event::EventBatch> scan_events(Node& node, const Serves& serves, const views::Layout& root,
-                                      const views::EventScan& scan);
+                                      const views::EventScan& scan,
+                                      const cluster::ClusterPicture* pinned);
+// Holds the leaders' unflushed events while `use` runs.
+Result<> with_picture(Node& node, const query::LogPosition& wanted_from,
+                      const std::function<Result<>(const cluster::ClusterPicture&)>& use);
 
 // An event whose text is damaged gets an id that the model does not know.
 EventId id_at(const event::EventBatch& batch, std::size_t row);

@@ -23,9 +23,11 @@ Result<std::string> encode_view_groups(const views::Layout& root, const event::E
   return bytes;
 }
 
-Result<> scan_groups(Node& node, const Serves& serves, const views::Layout& root,
-                     const views::EventScan& scan, const views::TakeGroups& take) {
-  const event::EventBatch events = TRY(scan_events(node, serves, root, scan));
+Result<> scan_groups(Node& node, const Serves& serves, const cluster::ClusterPicture* pinned,
+                     const views::Layout& root, const views::EventScan& scan,
+                     const views::TakeGroups& take) {
+  const event::EventBatch events =
+      TRY(scan_events(node, serves, root, scan, scan.includes_expired ? pinned : nullptr));
   if (events.rows() == 0) return {};
   return take(TRY(encode_view_groups(root, events)));
 }
@@ -59,7 +61,7 @@ void start_maintainer(Node& node, const Serves& serves, base::Random& random) {
       .segments = *parts.segments,
       .clock = parts.clock,
       .now = [&parts] { return parts.now(); },
-      .events = std::bind_front(scan_groups, std::ref(node), serves),
+      .events = std::bind_front(scan_groups, std::ref(node), serves, nullptr),
       .log = parts.log,
       .is_in_charge = parts.leads_metadata,
       .sizes = {.bytes_max = part_bytes, .newest_bytes_max = part_bytes / 4},
@@ -90,21 +92,24 @@ ViewStatus status_of(const metadata::State& state, const metadata::View& view) {
 
 Result<ViewAnswer> read_view(Node& node, const Serves& serves, const std::string& name) {
   const auto events = TRY(node.parts->reader.view());
-  const metadata::State& state = *events->state();
-  const metadata::View view = TRY(find_view(state, name));
-  const views::LayoutPtr layout = TRY(views::make_layout(view.serving().queries));
-  query::SpillSpace spill{"", 0};
-  query::Execution execution{std::size_t{1} << 30U, spill};
-  const query::SourcePtr source = TRY(views::open_view_source(
-      {state, view, layout, events->log_end(), node.parts->now().earliest_ns(),
-       *node.parts->segments, std::bind_front(scan_groups, std::ref(node), serves)},
-      query::ScanRequest(), execution));
-  const Result<metadata::View> after = find_view(*node.parts->metadata.state(), name);
-  ViewAnswer answer{view.created_ns,
-                    {.status = status_of(state, view),
-                     .was_overtaken = !after || after->revision != view.revision}};
-  while (const auto rows = TRY(source->next()))
-    add_counted_events(*rows, answer.read.reading.events);
+  ViewAnswer answer;
+  // As in materializer::open_pinned_view(), one picture has the record and the unstored events.
+  const auto read = [&](const cluster::ClusterPicture& picture) -> Result<> {
+    const metadata::State& state = *picture.state;
+    const metadata::View view = TRY(find_view(state, name));
+    const views::LayoutPtr layout = TRY(views::make_layout(view.serving().queries));
+    query::SpillSpace spill{"", 0};
+    query::Execution execution{std::size_t{1} << 30U, spill};
+    const query::SourcePtr source = TRY(views::open_view_source(
+        {state, view, layout, events->log_end(), node.parts->now().earliest_ns(),
+         *node.parts->segments, std::bind_front(scan_groups, std::ref(node), serves, &picture)},
+        query::ScanRequest(), execution));
+    answer = {view.created_ns, {.status = status_of(state, view)}};
+    while (const auto rows = TRY(source->next()))
+      add_counted_events(*rows, answer.read.reading.events);
+    return {};
+  };
+  TRY(with_picture(node, {}, read));
   return answer;
 }
 

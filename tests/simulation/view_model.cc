@@ -33,7 +33,7 @@ void ViewModel::observe(const ViewStatus& status, Time now) {
 }
 
 void ViewModel::note_read(const ViewReading& read) {
-  if (!read.status.is_built || read.was_overtaken || read.reading.began_at <= built_at_) return;
+  if (!read.status.is_built || read.reading.began_at <= built_at_) return;
   for (const EventId id : read.reading.events) first_read_at_.emplace(id, read.reading.ended_at);
 }
 
@@ -65,8 +65,7 @@ bool ViewModel::may_lack(const Model& model, EventId id, const ViewReading& read
         (may_be_gone || read.status.correcting.contains(i)))
       return true;
   }
-  return may_be_gone &&
-         (!read.status.is_built || read.was_overtaken || may_have_missed(model, id, reading));
+  return may_be_gone && (!read.status.is_built || may_have_missed(model, id, reading));
 }
 
 Verdict ViewModel::judge(const Model& model, const ViewReading& read) const {

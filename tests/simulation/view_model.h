@@ -31,8 +31,6 @@ struct ViewStatus {
 struct ViewReading {
   Reading reading{};  // Has each event as often as it was counted.
   ViewStatus status{};
-  // The view changed before its unstored events were scanned, so expiry no longer waited for them.
-  bool was_overtaken = false;
 };
 
 // One view, from its creation until it is dropped.
@@ -41,7 +39,7 @@ class ViewModel {
   struct Options {
     bool has_delete_keys = false;  // It groups by all that deletes select by.
     Time retention = kNever;
-    // Expired events then come back, and a recount may take them for others that are gone.
+    // Expired events then come back, possibly between the two scans of a recount.
     bool clocks_jump = false;
     const ViewModel* source = nullptr;
   };

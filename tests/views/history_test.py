@@ -1,15 +1,17 @@
 """A view keeps what its events no longer show: through a new query, a delete, a pause and a restore."""
 
 import json
+import os
 import shutil
 import statistics
 from collections import Counter
 from pathlib import Path
 
-from view_support import (DAY_S, START_S, await_stored, await_true, define, flush, hints, ingest, iso, lynxdb, run,
-                          try_define)
+from view_support import (DAY_S, START_S, await_stored, await_true, define, details, flush, hints, ingest, iso, lynxdb,
+                          run, try_define)
 from deployment import Deployment
 
+ON_S3 = "VIEWS_ON_S3" in os.environ
 OLD = [{"at": i * 70, "user": f"u{i % 3}", "ms": i * i % 97} for i in range(100)]
 NEW = [{"at": DAY_S + i * 70, "user": f"u{i % 4}", "ms": i} for i in range(40)]
 QUERY = 'FROM web | stats count, median(ms) by user, time_bucket(_time, "1h") AS hour'
@@ -75,6 +77,7 @@ def check_deletes(db):
     left = [event for event in OLD + NEW[10:] if event["user"] != "u1"]
     assert summary(db) == summary(db, "mv_days") == expected(left)
     assert ["mv_web" in str(receipt(delete)) for delete in ids] == [False, True]
+    assert "list" in receipt(ids[0])["may_remain_in"]["views"]
 
 
 def check_force_covers_the_views_on_top_once(db):
@@ -125,7 +128,53 @@ def check_slow_query_hint(db):
     assert "mv_slow" not in hints(db, "FROM web | stats avg(ms) by user")
 
 
+def check_missed_events_are_reported(db):
+    def is_warned():
+        return b"view_missing_events" in db.request("GET", "/api/v1/status")[1]
+
+    query = "FROM gone | timechart span=1h count"
+    define(db, "mv_gone", query, paused=True)
+    ingest(db, "gone", NEW)
+    assert not is_warned()
+    lynxdb(db, "indexes", "drop", "gone", "--now", "--yes")
+    await_true("the warning", is_warned)
+    await_true("the gap", lambda: details(db, "mv_gone")["missed_from"], 180)
+    define(db, "mv_gone", query)
+    await_true("the end of the warning", lambda: not is_warned())
+    assert "may lack events" in hints(db, "FROM mv_gone")
+    table = lynxdb(db, "mv", "status", "mv_gone", "-F", "table")
+    assert iso(START_S + DAY_S)[:-1] in table and max(map(len, table.splitlines())) < 100, table
+
+
+def check_each_lost_segment_is_found_and_forced_away(db):
+    if ON_S3:
+        lynxdb(db, "verify", "--index", "_views")
+        return
+    query = "FROM lost | timechart span=1h count"
+    ingest(db, "lost", NEW)
+    flush(db)
+    define(db, "mv_lost", query)
+    await_stored(db, "mv_lost")
+    objects = Path(db.directory, "objects") if db.is_cluster else Path(db.nodes[0].directory, "data/objects")
+    for flags in [], ["--quick", "--accept-loss", "--yes"]:
+        for part in objects.glob("segments/*/_views/mv_lost/*.lxv"):
+            part.unlink(missing_ok=True)
+        assert "_views/mv_lost" in lynxdb(db, "verify", *flags, code=1)
+        lynxdb(db, "mv", "create", "mv_lost", query, "--force", "--yes")
+        lynxdb(db, "mv", "backfill", "mv_lost")
+        await_stored(db, "mv_lost")
+        lynxdb(db, "verify")
+    assert db.query("FROM mv_lost | stats sum(count) AS n") == [{"n": len(NEW)}]
+
+
+def s3_settings():
+    return {"storage.object_store": "", "storage.s3_bucket": os.environ["LYNXDB_S3_TEST_BUCKET"],
+            "storage.s3_prefix": f"views-{os.getpid()}", "storage.s3_endpoint": os.environ["LYNXDB_S3_TEST_ENDPOINT"],
+            "storage.s3_force_path_style": True}
+
+
 if __name__ == "__main__":
     run([check_outlives_its_events, check_new_query_keeps_history, check_backup_and_restore, check_deletes,
          check_pause_and_overflow, check_force_covers_the_views_on_top_once, check_misleading_uses_get_a_warning,
-         check_a_delete_previews_the_index_of_a_views_name, check_slow_query_hint])
+         check_a_delete_previews_the_index_of_a_views_name, check_slow_query_hint, check_missed_events_are_reported,
+         check_each_lost_segment_is_found_and_forced_away], settings=s3_settings() if ON_S3 else None)

@@ -52,9 +52,9 @@ def hints(db, query):
     return " ".join(db.post("/api/v1/query", {"q": query})["meta"].get("hints", []))
 
 
-def lynxdb(db, *words):
+def lynxdb(db, *words, code=0):
     environment = {**db.environment, "LYNXDB_SERVER": "http://%s:%d" % db.address(), "HOME": db.directory}
     done = subprocess.run([db.binary, *words], env=environment, capture_output=True, text=True, timeout=120,
                           stdin=subprocess.DEVNULL)
-    assert done.returncode == 0, (words, done.stdout, done.stderr)
+    assert done.returncode == code, (words, done.stdout, done.stderr)
     return done.stdout

@@ -8,6 +8,7 @@
 #include "cli/definitions/change_plan.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
+#include "cli/terminal/result_output.h"
 #include "data/event/json_writer.h"
 #include "platform/base/percent_encoding.h"
 
@@ -54,7 +55,12 @@ int mv_list(const Session& session) {
 
 int mv_status(const Session& session) {
   const CallOutcome outcome = get_from_server(session, mv_path(session));
-  return outcome.data ? print_object(session, *outcome.data) : outcome.exit_code;
+  if (!outcome.data) return outcome.exit_code;
+  const auto options = writer_options(session);
+  if (!options || options->format != output::OutputFormat::kTable)
+    return print_object(session, *outcome.data);
+  // As one row, it would have some 30 columns.
+  return print_data(session.console, json_outline(*outcome.data)) ? kExitOk : kExitFailure;
 }
 
 int mv_create(const Session& session) {

@@ -24,6 +24,7 @@ void view_fields(auto& io, ViewPart& part) {
 void view_fields(auto& io, UncorrectedRange& range) {
   io(range.delete_id, range.from_ns, range.to_ns);
 }
+void view_fields(auto& io, ViewGap& gap) { io(gap.index, gap.from_ns, gap.to_ns); }
 void view_fields(auto& io, ViewVersion& version) {
   io(version.number, version.queries, version.phase, version.started_ns, version.cursor_ns,
      version.checkpoint, version.parts, version.applied, version.correcting, version.uncorrected,
@@ -100,6 +101,23 @@ Offset offset_or_zero(const std::vector<Offset>& offsets, std::size_t partition)
   return partition < offsets.size() ? offsets[partition] : 0;
 }
 
+bool has_uncounted_events(const View& view, const SegmentEntry& segment, bool ends_at_pause) {
+  for (const ViewVersion* version : view.versions()) {
+    // It will start at the checkpoint of another version, which holds those segments already.
+    if (version->phase == ViewPhase::kNew &&
+        (version != &view.current || !view.source_view.empty()))
+      continue;
+    for (const SegmentPart& part : segment.parts) {
+      const std::size_t partition = part.partition.value();
+      Offset end = part.offsets.end;
+      if (ends_at_pause) end = std::min(end, offset_or_zero(view.paused_end, partition));
+      if (std::max(part.offsets.begin, offset_or_zero(version->checkpoint, partition)) < end)
+        return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 std::vector<const ViewVersion*> View::versions() const {
@@ -117,6 +135,23 @@ std::vector<Offset> View::readable_end(const ViewVersion& version, std::vector<O
   return end;
 }
 
+void View::add_gap(const SegmentEntry& removed) {
+  if (removed.index.starts_with('_')) return;  // No view can read it.
+  // Whole hours, so that expiry rarely competes with the maintainer for the record.
+  constexpr std::int64_t kHourNs = 3'600'000'000'000;
+  const auto hour_of = [](std::int64_t ns) {
+    ns = std::clamp(ns, INT64_MIN + kHourNs, INT64_MAX - kHourNs);
+    return ns - (((ns % kHourNs) + kHourNs) % kHourNs);
+  };
+  const bool has_room =
+      gaps.size() < kViewGapsMax || std::ranges::count(gaps, removed.index, &ViewGap::index) > 0;
+  const std::string index = has_room ? removed.index : "";
+  auto gap = std::ranges::find(gaps, index, &ViewGap::index);
+  if (gap == gaps.end()) gap = gaps.insert(gap, ViewGap{index, INT64_MAX, INT64_MIN});
+  gap->from_ns = std::min(gap->from_ns, hour_of(removed.time_min_ns));
+  gap->to_ns = std::max(gap->to_ns, hour_of(removed.time_max_ns) + kHourNs);
+}
+
 void View::rebuild(std::vector<std::string> queries, std::int64_t now_ns) {
   ViewVersion version{
       .number = newest().number + 1, .queries = std::move(queries), .started_ns = now_ns};
@@ -131,6 +166,7 @@ void View::rebuild(std::vector<std::string> queries, std::int64_t now_ns) {
 RecordChange put_view(const View& view) {
   Record record{.kind = std::string(kViewStateKind), .name = view.name};
   ViewWriter{record.body}(kViewFormat, view);
+  if (!view.gaps.empty()) ViewWriter{record.body}(view.gaps);
   return {.record = std::move(record), .expected = view.revision};
 }
 
@@ -139,6 +175,7 @@ Result<View> decode_view(const Record& record) {
   ViewReader reader{base::ByteReader(record.body)};
   if (reader.in.varint() != kViewFormat) reader.in.fail();
   reader(view);
+  if (reader.in.remaining() > 0) reader(view.gaps);
   for (const ViewVersion* version : view.versions())
     if (version->queries.empty() || version->phase > ViewPhase::kCorrecting) reader.in.fail();
   if (reader.in.failed() || view.retention_ns < 0)
@@ -203,24 +240,27 @@ bool may_commit_view_part(const State& state, std::string_view key) {
   return revision > records.revision() || (record != nullptr && record->revision == revision);
 }
 
-bool is_awaited(const std::vector<View>& views, const SegmentEntry& segment) {
-  for (const View& view : views) {
-    if (!view.error.empty()) continue;
-    for (const ViewVersion* version : view.versions()) {
-      // It will start at the checkpoint of another version, which holds those segments already.
-      if (version->phase == ViewPhase::kNew &&
-          (version != &view.current || !view.source_view.empty()))
-        continue;
-      for (const SegmentPart& part : segment.parts) {
-        const std::size_t partition = part.partition.value();
-        Offset end = part.offsets.end;
-        if (view.paused_ns != 0) end = std::min(end, offset_or_zero(view.paused_end, partition));
-        if (std::max(part.offsets.begin, offset_or_zero(version->checkpoint, partition)) < end)
-          return true;
-      }
-    }
+SegmentEntry with_summarized_offsets(SegmentEntry segment, const Segments& all) {
+  const auto summaries = all.summaries();
+  if (summaries.empty() || !is_summarized(segment)) return segment;
+  const auto summary = std::find_if(summaries.begin(), summaries.end() - 1,
+                                    [&](const auto& each) { return each.last >= segment.id; });
+  for (std::uint32_t i = 0; i < summary->ends.size(); ++i) {
+    SegmentPart& part = segment.parts.emplace_back();
+    part.partition = PartitionId(i);
+    part.offsets = {0, summary->ends[i]};
   }
-  return false;
+  return segment;
+}
+
+bool is_uncounted(const View& view, const SegmentEntry& segment) {
+  return has_uncounted_events(view, segment, false);
+}
+
+bool is_awaited(const std::vector<View>& views, const SegmentEntry& segment) {
+  return std::ranges::any_of(views, [&](const View& view) {
+    return view.error.empty() && has_uncounted_events(view, segment, view.paused_ns != 0);
+  });
 }
 
 Result<> check_views_corrected(const Records& records, const std::string& delete_id) {

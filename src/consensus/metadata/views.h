@@ -1,5 +1,5 @@
 // What is stored about each materialised view, as one record (docs/formats/views.md). The catalog
-// writes its settings, and the maintainer everything else. Feature level 9.
+// writes its settings, expiry its gaps, and the maintainer everything else. Feature level 9.
 #pragma once
 
 #include <cstdint>
@@ -41,6 +41,17 @@ struct UncorrectedRange {
 
   friend bool operator==(const UncorrectedRange&, const UncorrectedRange&) = default;
 };
+
+// Events of these hours were removed while the view was paused or failing, so it may lack them.
+// Expiry cannot parse queries, so it also lists indexes that the view does not read.
+struct ViewGap {
+  std::string index{};  // Empty: any index beyond the first kViewGapsMax.
+  std::int64_t from_ns = 0;
+  std::int64_t to_ns = 0;
+
+  friend bool operator==(const ViewGap&, const ViewGap&) = default;
+};
+inline constexpr std::size_t kViewGapsMax = 64;
 
 enum class ViewPhase : std::uint8_t {
   kNew,          // Nothing is stored, and there is no checkpoint yet.
@@ -89,12 +100,15 @@ struct View {
   // `current` without the events of deletes that can still be undone.
   std::optional<ViewVersion> masked{};
   std::optional<ViewVersion> next{};  // Replaces `current` once it is backfilled.
+  std::vector<ViewGap> gaps{};
 
   const ViewVersion& serving() const { return masked ? *masked : current; }
   const ViewVersion& newest() const { return next ? *next : current; }
   std::vector<const ViewVersion*> versions() const;
   // `end`, held back by a pause, and no lower than the version's checkpoint.
   std::vector<Offset> readable_end(const ViewVersion& version, std::vector<Offset> end) const;
+  bool is_stalled() const { return paused_ns != 0 || !error.empty(); }
+  void add_gap(const SegmentEntry& removed);
   // Starts building a version with these queries, in place of any that is unfinished.
   void rebuild(std::vector<std::string> queries, std::int64_t now_ns);
 
@@ -121,6 +135,10 @@ std::string view_part_key(std::string_view cluster_id, const View& view, std::st
 // Whether a part with that key may still be added to a later state.
 bool may_commit_view_part(const State& state, std::string_view key);
 
+// For the next two. A summarized segment may hold any offsets below those of its summary.
+SegmentEntry with_summarized_offsets(SegmentEntry segment, const Segments& all);
+// Whether some of the segment's events lie beyond a checkpoint of the view.
+bool is_uncounted(const View& view, const SegmentEntry& segment);
 // Whether a working view has yet to count some of the segment's events, which delays its expiry.
 bool is_awaited(const std::vector<View>& views, const SegmentEntry& segment);
 // Errors: kUnavailable while a view still needs the delete's events to correct itself; kCorruption.

@@ -231,6 +231,10 @@ class ViewSource final : public query::Source {
           std::max<std::int64_t>((read.now_ns - view.paused_ns) / kSecondNs, 1);
       hint(fmt::format("is paused, and {} behind", base::duration_text(seconds * kSecondNs)));
     }
+    if (const auto missed = missed_range(view, *layout_, read.now_ns);
+        missed && range_.overlaps(missed->from_ns, missed->to_ns - 1))
+      hint("may lack events that expired while it was paused or failing; `lynxdb mv status " +
+           view.name + "` has their times");
     if (layout_->parent && view.serving().phase <= ViewPhase::kBackfilling)
       hint("is still being built, and may lack buckets whose events have expired");
   }
@@ -283,6 +287,18 @@ class ViewSource final : public query::Source {
 std::int64_t retained_from_ns(const metadata::View& view, const Layout& layout,
                               std::int64_t now_ns) {
   return view.retention_ns == 0 ? INT64_MIN : layout.buckets.floor(now_ns - view.retention_ns);
+}
+
+std::optional<TimeRange> missed_range(const metadata::View& view, const Layout& layout,
+                                      std::int64_t now_ns) {
+  const std::int64_t retained_ns = retained_from_ns(view, layout, now_ns);
+  TimeRange all{INT64_MAX, INT64_MIN};
+  for (const metadata::ViewGap& gap : view.gaps)
+    if (gap.to_ns > retained_ns && (gap.index.empty() || layout.reads(gap.index)))
+      all = {std::min(all.from_ns, gap.from_ns), std::max(all.to_ns, gap.to_ns)};
+  if (all.from_ns >= all.to_ns) return std::nullopt;
+  return TimeRange{std::max(layout.buckets.floor(all.from_ns), retained_ns),
+                   layout.buckets.ceil(all.to_ns)};
 }
 
 Result<query::SourcePtr> open_view_source(const ViewRead& read, const query::ScanRequest& request,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "consensus/metadata/views.h"
 #include "query/scan/segment_opener.h"
@@ -24,6 +25,10 @@ struct ViewRead {
 // The first bucket that has not expired.
 std::int64_t retained_from_ns(const metadata::View& view, const Layout& layout,
                               std::int64_t now_ns);
+
+// Spans the retained buckets that may lack events which expired while it was paused or failing.
+std::optional<TimeRange> missed_range(const metadata::View& view, const Layout& layout,
+                                      std::int64_t now_ns);
 
 // One row for each group whose bucket starts in the request's time range, newest first.
 Result<query::SourcePtr> open_view_source(const ViewRead& read, const query::ScanRequest& request,

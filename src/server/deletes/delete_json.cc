@@ -1,4 +1,5 @@
 #include "server/deletes/delete_json.h"
+#include "consensus/metadata/views.h"
 
 #include <limits>
 #include <string_view>
@@ -102,6 +103,10 @@ std::string delete_json(const metadata::State& state, const metadata::Delete& en
   if (is_done && !entry.is_undone && detail == DeleteDetail::kFull) {
     out.name("may_remain_in").begin_object();
     for (const auto& [place, description] : kPlacesBeyondErasure) out.member(place, description);
+    if (!state.records.list(metadata::kViewStateKind).empty())
+      out.member("views",
+                 "views that group by a list: buckets with expired events still count a deleted "
+                 "event under the list's other elements");
     if (!state.nodes.empty() && state.feature_level < base::FeatureLevel::kLevel9)
       out.member("old_nodes", "alert states and queued alert messages, if a node runs 0.9.0");
     out.end_object();

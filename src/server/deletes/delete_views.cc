@@ -60,7 +60,8 @@ void write_affected_views(event::JsonWriter& out, const metadata::Records& recor
     item.member(
         "effect",
         std::string("buckets whose events remain are recomputed; older groups ") +
-            (has_keys ? "are dropped if their keys match"
+            (has_keys ? "are dropped if their keys match, but an event whose key is a list stays "
+                        "counted under its other elements"
                       : "cannot be corrected, because their keys do not decide the filter"));
     return reads_index;
   };

@@ -8,6 +8,34 @@
 #include "services/catalog/kinds/view.h"
 
 namespace lynxdb::server {
+namespace {
+
+// The definition keeps `drop_history` after a rebuild has used it up, so the catalog sees no change
+// when the same query is forced again.
+Result<> renew_drop_history(Api& api, const std::string& name) {
+  constexpr int kAttemptsMax = 16;
+  for (int attempt = 1;; ++attempt) {
+    const auto record = current_views(api)->records.find(metadata::kViewStateKind, name);
+    if (record == nullptr) return {};
+    metadata::View view = TRY(metadata::decode_view(*record));
+    if (std::exchange(view.may_drop_history, true)) return {};
+    const auto stored = metadata::change_records(*api.metadata, {put_view(view)});
+    if (stored) return {};
+    if (stored.error().code != ErrorCode::kConflict || attempt == kAttemptsMax)
+      return stored.error();
+  }
+}
+
+Result<> force_view_again(Api& api, const catalog::Change& change) {
+  if (!change.before || view_with_new_query(change)) return {};
+  const catalog::Node before = TRY(catalog::parse_document(change.before->body));
+  if (!TRY(catalog::read_view_definition(before)).may_drop_history) return {};
+  for (const std::string& name : dependent_views(current_views(api)->records, change.name))
+    TRY(renew_drop_history(api, name));
+  return renew_drop_history(api, change.name);
+}
+
+}  // namespace
 
 metadata::StatePtr current_views(const Api& api) {
   if (api.catch_up) api.catch_up();
@@ -30,6 +58,8 @@ Result<catalog::Plan> change_view(Api& api, const Request& request, const ViewSe
       return is_current(plan) && (!of_client || of_client(plan));
     };
     catalog::Plan plan = TRY(api.definitions->change(request, edit));
+    if (settings.is_forced && !edit.dry_run && !plan.is_stale)
+      TRY(force_view_again(api, plan.changes.front()));
     if (!plan.is_stale || is_current(plan)) return plan;
   }
   return Error{ErrorCode::kConflict, "other requests keep changing view '" + settings.name + "'",

@@ -9,6 +9,7 @@
 
 #include "data/event/json_writer.h"
 #include "query/spl2/printer.h"
+#include "query/views/view_source.h"
 #include "services/catalog/kinds/view.h"
 #include "services/queries/materialized.h"
 
@@ -114,6 +115,10 @@ std::string ViewReport::json(std::int64_t now_ns) const {
   out.member("created_at", event::ValueView::timestamp(view.created_ns));
   const std::int64_t lag_ns = view.paused_ns == 0 ? 0 : now_ns - std::min(view.paused_ns, now_ns);
   out.member("lag_ms", lag_ns / 1'000'000).member("error", view_text_or_null(view.error));
+  const auto missed = views::missed_range(view, *layout, now_ns);
+  out.member("missed_from",
+             missed ? event::ValueView::timestamp(missed->from_ns) : event::ValueView());
+  out.member("missed_to", missed ? event::ValueView::timestamp(missed->to_ns) : event::ValueView());
   write_view_sizes(out, view.serving().parts);
   write_view_columns(out, *layout);
   write_view_sizes(out.name("stats").begin_object(), view.serving().parts);

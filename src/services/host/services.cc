@@ -84,7 +84,11 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
              .segments = parts.segments,
              .problems = parts.problems,
              .catch_up = parts.catch_up,
-             .is_in_charge = parts.leads_metadata}),
+             .is_in_charge = parts.leads_metadata,
+             .policy =
+                 [this] {
+                   return parts.retention != nullptr ? parts.retention->policy() : nullptr;
+                 }}),
       tail_views(parts.reader),
       rates(parts.clock, messenger,
             [this] {

@@ -8,14 +8,9 @@
 namespace lynxdb::materializer {
 namespace {
 
-Result<> scan_view_events(queries::EventReader& reader, query::QueryOptions options,
-                          const views::Layout& root, const views::EventScan& scan,
-                          const views::TakeGroups& take) {
-  queries::ViewOptions wanted{.wanted_from = scan.window.from,
-                              .hidden = &scan.hidden,
-                              .includes_expired = scan.includes_expired};
-  if (options.timeout) wanted.deadline = base::steady_now() + *options.timeout;
-  const std::shared_ptr<queries::QueryView> events = TRY(reader.view_with(wanted));
+Result<> scan_pinned_events(const std::shared_ptr<queries::QueryView>& events,
+                            query::QueryOptions options, const views::Layout& root,
+                            const views::EventScan& scan, const views::TakeGroups& take) {
   std::vector<spl2::SourceName> indexes;
   for (const std::string& index : events->indexes())
     if (root.reads(index)) indexes.push_back({.name = index, .span = {}});
@@ -45,10 +40,26 @@ Result<> scan_view_events(queries::EventReader& reader, query::QueryOptions opti
   return taken;
 }
 
+Result<> scan_view_events(queries::EventReader& reader, query::QueryOptions options,
+                          const views::Layout& root, const views::EventScan& scan,
+                          const views::TakeGroups& take) {
+  queries::ViewOptions wanted{.wanted_from = scan.window.from,
+                              .hidden = &scan.hidden,
+                              .includes_expired = scan.includes_expired};
+  if (options.timeout) wanted.deadline = base::steady_now() + *options.timeout;
+  const std::shared_ptr<queries::QueryView> events = TRY(reader.view_with(wanted));
+  return scan_pinned_events(events, std::move(options), root, scan, take);
+}
+
 }  // namespace
 
 views::ScanEvents event_scans(queries::EventReader& reader, query::QueryOptions options) {
   return std::bind_front(scan_view_events, std::ref(reader), std::move(options));
+}
+
+views::ScanEvents scans_of(std::shared_ptr<queries::QueryView> events,
+                           query::QueryOptions options) {
+  return std::bind_front(scan_pinned_events, std::move(events), std::move(options));
 }
 
 }  // namespace lynxdb::materializer

@@ -10,4 +10,7 @@ namespace lynxdb::materializer {
 // `options` points to, must outlive the result.
 views::ScanEvents event_scans(queries::EventReader& reader, query::QueryOptions options);
 
+// Scans only `events`, whose options decide what is hidden, whatever a scan asks for.
+views::ScanEvents scans_of(std::shared_ptr<queries::QueryView> events, query::QueryOptions options);
+
 }  // namespace lynxdb::materializer

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "consensus/metadata/index_drops.h"
 #include "platform/base/random_id.h"
 #include "platform/base/stop_scope.h"
 #include "query/views/view_source.h"
@@ -166,6 +167,10 @@ Result<bool> Maintainer::update(const metadata::State& state, const metadata::Vi
     // The other views wait meanwhile, and a selective filter scans much for few rows.
     const auto began = parts_.clock.monotonic();
     const bool was_small = TRY(update.sweep(pace.sweep_span_ns));
+    // After an undrop between its two scans, a recount would vouch for an incomplete result.
+    if (parts_.metadata.state()->records.revision(metadata::kDropsKind) !=
+        state.records.revision(metadata::kDropsKind))
+      return Error{ErrorCode::kUnavailable, "an index was just dropped or restored"};
     const auto took = parts_.clock.monotonic() - began;
     if (was_small && took < kSweepStep / 2)
       pace.sweep_span_ns = std::min(2 * pace.sweep_span_ns, kSweepSpanMaxNs);

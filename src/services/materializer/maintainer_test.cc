@@ -5,12 +5,17 @@
 
 #include <random>
 
+#include "consensus/metadata/index_drops.h"
+#include "data/event/attached_fields.h"
 #include "query/execution/spill.h"
 #include "query/scan/store_parts.h"
 #include "query/scan/store_source.h"
 #include "query/views/view_source.h"
 #include "services/deletes/testing.h"
 #include "services/materializer/event_scans.h"
+#include "services/materializer/expiry_warning.h"
+#include "services/materializer/view_reader.h"
+#include "storage/segment/log_positions.h"
 
 namespace lynxdb::materializer {
 namespace {
@@ -34,6 +39,7 @@ struct StoredEvents : queries::QueryView {
   }
   const event::ScanCounters& counters() const override { return scanned; }
   std::vector<std::string> indexes() const override { return scan::known_indexes(view); }
+  const metadata::State* state() const override { return &view.state(); }
   query::LogPosition log_end() const override { return scan::log_end(view); }
   std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& /*names*/,
                                            const query::ScanRequest& /*request*/) const override {
@@ -96,12 +102,29 @@ struct Maintaining : ::testing::Test, queries::EventReader {
     node.metadata->propose(drop).value();
   }
 
+  void set_dropped(bool is_dropped) {
+    const metadata::StatePtr state = node.metadata->state();
+    metadata::IndexDrops drops;
+    if (is_dropped) drops.push_back({"main", state->segments.begin()->first.next(), INT64_MAX});
+    node.commit(put_drops(*state, drops));
+  }
+  bool warns(std::chrono::hours period) {
+    std::vector<base::Problem> problems;
+    warn_of_expiry(*node.metadata->state(), {.all = period}, kNow, problems);
+    return !problems.empty();
+  }
+  std::optional<views::TimeRange> missed() {
+    return views::missed_range(stored(), *views::make_layout(stored().current.queries).value(),
+                               kNow);
+  }
+
   Counts read() {
     const storage::ReadView events = node.store->read_view();
     const metadata::View current = stored();
     query::SpillSpace spill("", 0);
     query::Execution execution(std::size_t{1} << 30U, spill);
-    const auto source = views::open_view_source(
+    const auto source = open_pinned_view(
+        *this, {},
         {events.state(), current, views::make_layout(current.serving().queries).value(),
          scan::log_end(events), node.clock.wall_ns(), *node.segments, event_scans(*this, {})},
         {}, execution);
@@ -251,6 +274,7 @@ TEST_F(Maintaining, TheOldVersionServesUntilTheLossOfHistoryIsAccepted) {
   change([](auto& v) { v.may_drop_history = true; });
   settle();
   EXPECT_EQ(read(), (Counts{{{2, "b"}, 1}}));
+  EXPECT_FALSE(stored().may_drop_history);
 }
 
 TEST_F(Maintaining, AViewThatWaitsForAFailingSourceSaysSoAndHoldsNoSegments) {
@@ -334,6 +358,127 @@ TEST_F(Maintaining, ExpiredBucketsAreHiddenAtOnceAndDeletedAfterTheGracePeriod) 
   node.pass(2h);
   settle();
   EXPECT_EQ(stored().current.parts.front().first_bucket_ns, kFirstHour + (99 * kHour));
+}
+
+TEST_F(Maintaining, APausedViewWarnsBeforeEventsExpireAndRemembersTheirHours) {
+  add(1, "counted");
+  store_all();
+  change([](auto& v) {
+    v.paused_ns = kNow;
+    v.paused_end = {1};
+  });
+  node.flush({"unread"}, kFirstHour, "other");
+  add(50, "lost");
+  store_all();
+  EXPECT_FALSE(warns(80h));
+  EXPECT_TRUE(warns(70h));
+  node.store->set_retention({.all = 70h});
+  node.store->maintain_now().value();
+  EXPECT_FALSE(missed());
+  node.store->set_retention({.all = 10h});
+  node.store->maintain_now().value();
+  EXPECT_EQ(node.metadata->state()->segments.size(), 0U);
+  EXPECT_TRUE(warns(10h));
+  change([](auto& v) { v.paused_ns = 0; });
+  settle();
+  EXPECT_FALSE(warns(10h));
+  ASSERT_TRUE(missed());
+  EXPECT_EQ(missed()->from_ns, kFirstHour + (50 * kHour));
+  EXPECT_EQ(missed()->to_ns, kFirstHour + (51 * kHour));
+  change([](auto& v) { v.retention_ns = 40 * kHour; });
+  EXPECT_FALSE(missed());
+}
+
+TEST_F(Maintaining, TheGapsOfAFailingViewAreBounded) {
+  change([](metadata::View& v) {
+    v.error = "bad disk";
+    metadata::SegmentEntry segment;
+    for (int i = 0; i < 100; ++i) {
+      segment.index = std::to_string(i);
+      v.add_gap(segment);
+    }
+  });
+  node.flush({"lost"}, kFirstHour);
+  node.store->set_retention({.all = 10h});
+  node.store->maintain_now().value();
+  EXPECT_EQ(stored().gaps.size(), metadata::kViewGapsMax + 1);
+  EXPECT_EQ(missed().value().to_ns, kFirstHour + kHour);
+}
+
+TEST(ViewInput, ALeaderAtTheFirstLevelRecordsThePositionsOfEventsFromLevel8) {
+  for (const bool is_from_level_8 : {false, true}) {
+    storage::testing::TestNode node;
+    node.open().value();
+    event::EventBatch batch = storage::testing::events({"a"});
+    if (is_from_level_8) batch.set(event::kAttachedNames, event::Column::nulls(1));
+    node.store->append_and_wait(storage::testing::request(batch)).value();
+    node.store->flush_now().value();
+    const auto reader = segment::SegmentReader::open(
+        storage::object_source(*node.objects, *node.metadata->state()->segments.begin()->second));
+    EXPECT_EQ(std::ranges::count(reader.value()->field_names(0), segment::kLogOffset) > 0,
+              is_from_level_8);
+  }
+}
+
+TEST_F(Maintaining, AQueryHasTheEventsThatAreStoredAndExpireWhileItRuns) {
+  settle();
+  add(1, "a");
+  bool has_raced = false;
+  before_scan = [&] {
+    if (!std::exchange(has_raced, true)) {
+      store_all();
+      lose_all_events();
+    }
+    return Result<>();
+  };
+  EXPECT_EQ(read(), model);
+  EXPECT_TRUE(has_raced);
+}
+
+TEST_F(Maintaining, RestoredEventsDoNotStandInForThoseOfAnotherGroup) {
+  node.flush({"restored"}, kFirstHour + kHour);
+  set_dropped(true);
+  add(1, "expired");
+  store_all();
+  const metadata::SegmentId second = node.metadata->state()->segments.begin()->first.next();
+  node.metadata->propose(metadata::DropSegments{{second}}).value();
+  set_dropped(false);
+  change([](auto& v) { v.rebuild(v.current.queries, 0); });
+  settle();
+  EXPECT_EQ(stored().current.number, 2U);
+  EXPECT_EQ(read(), model);
+}
+
+TEST_F(Maintaining, AnUndropBetweenTheScansOfARecountRepeatsIt) {
+  add(1, "a");
+  store_all();
+  set_dropped(true);
+  change([](auto& v) { v.rebuild(v.current.queries, 0); });
+  int scans = 0;
+  before_scan = [&] {
+    if (++scans == 2) set_dropped(false);
+    return Result<>();
+  };
+  settle();
+  node.pass(2s);
+  settle();
+  EXPECT_EQ(stored().current.number, 2U);
+  EXPECT_EQ(read(), model);
+}
+
+TEST_F(Maintaining, ADeleteByANewKeyReportsABucketWhereOnlyLateEventsHaveIt) {
+  change([](auto& v) { v.current.queries = {"| timechart span=1h count"}; });
+  add(1, "a");
+  store_all();
+  lose_all_events();
+  change([](auto& v) { v.rebuild({"| timechart span=1h count by id"}, 0); });
+  settle();
+  add(1, "a");
+  store_all();
+  node.request_delete(node.filter_for("id=a"), 1h);
+  settle();
+  EXPECT_EQ(stored().serving().parts.at(0).events, 1U);
+  EXPECT_EQ(stored().serving().uncorrected.size(), 1U);
 }
 
 }  // namespace

@@ -88,6 +88,7 @@ Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::Sta
       else if (!parent.error.empty())
         return Error{ErrorCode::kUnavailable, "its source view '" + parent.name + "' is failing",
                      "repair that view first"};
+      if (view.current.phase != ViewPhase::kNew) view.gaps = parent.gaps;
       // Its parts may be deleted once it has replaced them.
       conditions.push_back({.action = metadata::RecordChange::Action::kCheck,
                             .record = {.kind = record->kind, .name = record->name},
@@ -103,6 +104,7 @@ Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::Sta
   if (view.next) TRY(begin_correction(hiding, false, *view.next));
   if (view.next && view.next->phase == ViewPhase::kReady) {
     view.current = *std::exchange(view.next, std::nullopt);
+    view.may_drop_history = false;  // The consent was for this rebuild.
     view.masked.reset();
   }
   if (view.masked) settle_masked(hiding, view);

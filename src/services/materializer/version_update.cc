@@ -1,7 +1,9 @@
 #include "services/materializer/version_update.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "query/views/key_filter.h"
@@ -20,31 +22,73 @@ constexpr std::uint64_t kSmallSliceEvents = 5'000'000;
 constexpr std::size_t kSmallSliceBytes = std::size_t{8} << 20U;
 constexpr std::int64_t kExpiredKeptNs = 86'400'000'000'000;
 
+// Groups go by the text of their keys.
+using GroupKeys = std::vector<std::optional<std::string>>;
+
+std::map<GroupKeys, std::int64_t> events_by_group(const views::Layout& layout, const Rows& bucket) {
+  std::vector<GroupKeys> groups(bucket.rows(), GroupKeys(layout.keys.size()));
+  for (std::size_t key = 0; key < layout.keys.size(); ++key) {
+    const event::ColumnPtr values = views::column_or_nulls(bucket, views::key_field(key));
+    for (std::size_t row = 0; row < bucket.rows(); ++row)
+      if (!values->view(row).is_null()) groups[row][key] = event::text(values->view(row));
+  }
+  std::map<GroupKeys, std::int64_t> counts;
+  const event::ColumnPtr events = views::column_or_nulls(bucket, views::kEventsField);
+  for (std::size_t row = 0; row < bucket.rows(); ++row)
+    counts[std::move(groups[row])] += events->view(row).as_int();
+  return counts;
+}
+
+// Events that came back, as after an undrop, must not stand in for those of another group.
+bool has_shrunken_group(const views::Layout& layout, const Rows& stored, const Rows& recounted) {
+  // Which groups overflow depends on the order of the events.
+  if (views::overflow_rows(stored).rows() > 0 || views::overflow_rows(recounted).rows() > 0)
+    return false;
+  auto remaining = events_by_group(layout, recounted);
+  return std::ranges::any_of(events_by_group(layout, stored), [&](const auto& group) {
+    // A null may stand for a key that was added later, and that a recount fills in.
+    return std::ranges::all_of(group.first, [](const auto& key) { return key.has_value(); }) &&
+           remaining[group.first] < group.second;
+  });
+}
+
 // Those whose events are partly gone: expired, evicted by a size limit, or in a dropped index.
-std::set<std::int64_t> incomplete_buckets(const Rows& stored, const Rows& recounted) {
+std::set<std::int64_t> incomplete_buckets(const views::Layout& layout, const Rows& stored,
+                                          const Rows& recounted) {
   std::set<std::int64_t> buckets;
   auto remaining = views::events_by_bucket(recounted);
   for (const auto& [ns, events] : views::events_by_bucket(stored))
-    if (remaining[ns] < events) buckets.insert(ns);
+    if (remaining[ns] < events || has_shrunken_group(layout, views::rows_in(stored, {ns, ns + 1}),
+                                                     views::rows_in(recounted, {ns, ns + 1})))
+      buckets.insert(ns);
   return buckets;
 }
 
-// Those in which a key that the filter needs is empty throughout, as it is in the buckets of a
-// version that did not have it yet.
-Result<std::set<std::int64_t>> buckets_without_keys(const views::Layout& layout,
-                                                    const metadata::DeleteFilter& filter,
-                                                    const Rows& rows) {
-  std::set<std::int64_t> buckets;
+// The buckets in which a key that a filter needs is empty, as it is for the events of a version
+// that did not have it yet. Late events do have it.
+struct UnkeyedBuckets {
+  std::set<std::int64_t> throughout;
+  std::set<std::int64_t> anywhere;
+};
+
+Result<UnkeyedBuckets> buckets_without_keys(const views::Layout& layout,
+                                            const metadata::DeleteFilter& filter,
+                                            const Rows& rows) {
+  UnkeyedBuckets buckets;
   const auto times = views::bucket_times(rows);
   for (std::size_t key = 0; key < layout.keys.size(); ++key) {
-    std::set<std::int64_t> empty(times.begin(), times.end());
+    std::set<std::int64_t> empty;
+    std::set<std::int64_t> filled;
     const event::ColumnPtr values = views::column_or_nulls(rows, views::key_field(key));
     for (std::size_t row = 0; row < times.size(); ++row)
-      if (!values->view(row).is_null()) empty.erase(times[row]);
+      (values->view(row).is_null() ? empty : filled).insert(times[row]);
     if (empty.empty()) continue;
     views::Layout earlier = layout;
     earlier.keys.erase(earlier.keys.begin() + static_cast<std::ptrdiff_t>(key));
-    if (!TRY(views::KeyFilter::make(earlier, filter))) buckets.merge(empty);
+    if (TRY(views::KeyFilter::make(earlier, filter))) continue;
+    for (const std::int64_t ns : empty)
+      if (!filled.contains(ns)) buckets.throughout.insert(ns);
+    buckets.anywhere.merge(empty);
   }
   return buckets;
 }
@@ -122,7 +166,7 @@ Result<Rows> VersionUpdate::with_history(const views::EventScan& scan, const Row
   if (stored.rows() == 0) return rows;
   const Rows recounted = TRY(views::aggregate_events(grouping, events, recount));
   std::set<std::int64_t> inherited;
-  for (const std::int64_t ns : incomplete_buckets(stored, recounted))
+  for (const std::int64_t ns : incomplete_buckets(*donor, stored, recounted))
     inherited.insert(layout().buckets.floor(ns));
   if (inherited.empty()) return rows;
   if (!is_parent && !view.may_drop_history && !views::keeps_history(*donor, layout()))
@@ -151,7 +195,7 @@ Result<Rows> VersionUpdate::correct(TimeRange slice) {
   const auto counts = views::events_by_bucket(stored);
   // As in backfill(), the scan that proves completeness comes second.
   const Rows recounted = TRY(views::aggregate_events(editor.grouping, events, before));
-  const std::set<std::int64_t> incomplete = incomplete_buckets(stored, recounted);
+  const std::set<std::int64_t> incomplete = incomplete_buckets(layout(), stored, recounted);
   const auto is_incomplete = [&](std::int64_t ns) { return incomplete.contains(ns); };
   Rows older = views::filter_buckets(stored, is_incomplete);
   const Rows remaining = views::filter_buckets(corrected, is_incomplete);
@@ -170,10 +214,10 @@ Result<Rows> VersionUpdate::correct_by_keys(const metadata::Delete& entry, Rows 
                                             const Rows& remaining) {
   const auto filter = TRY(views::KeyFilter::make(layout(), entry.filter));
   const auto overflowed = views::events_by_bucket(views::overflow_rows(rows));
-  std::set<std::int64_t> unkeyed;
+  UnkeyedBuckets unkeyed;
   if (filter && (version.number > 1 || layout().parent))
     unkeyed = TRY(buckets_without_keys(layout(), entry.filter, rows));
-  const auto is_unkeyed = [&](std::int64_t ns) { return unkeyed.contains(ns); };
+  const auto is_unkeyed = [&](std::int64_t ns) { return unkeyed.throughout.contains(ns); };
   if (filter) {
     const Rows undecided = views::filter_buckets(rows, is_unkeyed);
     rows = views::filter_buckets(rows, std::not_fn(is_unkeyed));
@@ -191,7 +235,8 @@ Result<Rows> VersionUpdate::correct_by_keys(const metadata::Delete& entry, Rows 
   const Rows left = views::filter_buckets(
       views::rows_in(rows, {layout().buckets.floor(entry.filter.from_ns), entry.filter.to_ns}),
       [&](std::int64_t ns) {
-        return !filter || !filter->buckets().has(ns) || overflowed.contains(ns) || is_unkeyed(ns);
+        return !filter || !filter->buckets().has(ns) || overflowed.contains(ns) ||
+               unkeyed.anywhere.contains(ns);
       });
   if (left.rows() == 0) return rows;
   auto& ranges = version.uncorrected;

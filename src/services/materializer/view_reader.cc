@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "platform/base/runtime.h"
-#include "query/views/view_source.h"
 #include "services/materializer/event_scans.h"
 #include "services/queries/materialized.h"
 
@@ -29,10 +28,11 @@ class EventsAndViews final : public queries::QueryView {
     if (std::ranges::count(events_->indexes(), names.front().name) > 0)
       execution.hints.add(fmt::format("'{0}' is a view; FROM {0}* reads the index of that name",
                                       names.front().name));
-    return views::open_view_source(
-        {*state(), found->view, found->layout, log_end(), now_.earliest_ns(), segments_,
-         event_scans(queries_.reader(), options_within(execution))},
-        request, execution);
+    const query::QueryOptions options = options_within(execution);
+    return open_pinned_view(queries_.reader(), options,
+                            {*state(), found->view, found->layout, log_end(), now_.earliest_ns(),
+                             segments_, event_scans(queries_.reader(), options)},
+                            request, execution);
   }
 
   std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
@@ -69,6 +69,49 @@ class EventsAndViews final : public queries::QueryView {
 };
 
 }  // namespace
+
+Result<query::SourcePtr> open_pinned_view(queries::EventReader& reader,
+                                          const query::QueryOptions& options,
+                                          const views::ViewRead& read,
+                                          const query::ScanRequest& request,
+                                          query::Execution& execution) {
+  const auto is_behind = [&](const metadata::ViewVersion* version) {
+    return version->checkpoint != read.view.readable_end(*version, read.log_end);
+  };
+  if (request.window || !request.wants_unflushed() ||
+      std::ranges::none_of(read.view.versions(), is_behind))
+    return views::open_view_source(read, request, execution);
+
+  struct Pinned {
+    std::shared_ptr<queries::QueryView> events;
+    query::SourcePtr source;
+  };
+  const auto pinned = std::make_shared<Pinned>();
+  pinned->events = TRY(
+      reader.view_with({.deadline = execution.cancellation.deadline(), .includes_expired = true}));
+  const metadata::State& state = *pinned->events->state();
+  metadata::View view;
+  if (const auto record = state.records.find(metadata::kViewStateKind, read.view.name))
+    view = TRY(metadata::decode_view(*record));
+  // The query was planned, and its caller admitted, for the earlier definition.
+  if (view.created_ns != read.view.created_ns ||
+      view.serving().queries != read.view.serving().queries) {
+    execution.hints.add(
+        fmt::format("view '{}' was replaced during this query, which may lack events that expired "
+                    "meanwhile; run it again",
+                    read.view.name));
+    return views::open_view_source(read, request, execution);
+  }
+  const views::ScanEvents unstored = scans_of(pinned->events, options);
+  const auto events = [&](const views::Layout& root, const views::EventScan& scan,
+                          const views::TakeGroups& take) {
+    return (scan.includes_expired ? unstored : read.events)(root, scan, take);
+  };
+  pinned->source = TRY(views::open_view_source(
+      {state, view, read.layout, read.log_end, read.now_ns, read.segments, events}, request,
+      execution));
+  return query::SourcePtr(pinned, pinned->source.get());
+}
 
 std::shared_ptr<queries::QueryView> with_views(std::shared_ptr<queries::QueryView> events,
                                                queries::QueryService& queries,

@@ -6,9 +6,18 @@
 
 #include "platform/retention/now.h"
 #include "query/scan/segment_opener.h"
+#include "query/views/view_source.h"
 #include "services/queries/query_service.h"
 
 namespace lynxdb::materializer {
+
+// Like views::open_view_source(), but takes the view's record and its unstored events from one new
+// read view. Since `read.state`, the view may have stored events that expiry has then removed.
+Result<query::SourcePtr> open_pinned_view(queries::EventReader& reader,
+                                          const query::QueryOptions& options,
+                                          const views::ViewRead& read,
+                                          const query::ScanRequest& request,
+                                          query::Execution& execution);
 
 // `queries` and `segments` must outlive the result.
 std::shared_ptr<queries::QueryView> with_views(std::shared_ptr<queries::QueryView> events,

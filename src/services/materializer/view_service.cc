@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "services/materializer/event_scans.h"
+#include "services/materializer/expiry_warning.h"
 #include "services/materializer/maintainer.h"
 #include "services/materializer/view_reader.h"
 #include "services/messages/fixed_frame.h"
@@ -142,6 +143,9 @@ std::vector<std::string> ViewService::announce() const {
 void ViewService::report_problems(std::vector<base::Problem>& out) const {
   const auto all = metadata::stored_views(parts_.metadata.state()->records);
   if (!all) return;  // Reported among the unreadable records.
+  if (std::ranges::none_of(*all, &metadata::View::is_stalled)) return;
+  if (const retention::PolicyPtr policy = parts_.policy())
+    warn_of_expiry(*parts_.metadata.state(), policy->enforced, parts_.now().earliest_ns(), out);
   const auto failing = std::ranges::count_if(*all, [](const auto& v) { return !v.error.empty(); });
   if (failing == 0) return;
   out.push_back({.cause = "view_failing",

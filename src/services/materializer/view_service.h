@@ -13,6 +13,7 @@
 #include "platform/base/problems.h"
 #include "platform/io/object_store.h"
 #include "platform/retention/now.h"
+#include "platform/retention/rules.h"
 #include "services/messages/messenger.h"
 #include "services/queries/query_service.h"
 
@@ -53,6 +54,7 @@ class ViewService {
     base::Problems* problems = nullptr;
     std::function<bool()> catch_up{};  // Empty on a single server, like the next.
     std::function<bool()> is_in_charge{};
+    std::function<retention::PolicyPtr()> policy = [] { return nullptr; };  // Null: unknown.
   };
 
   explicit ViewService(Parts parts);

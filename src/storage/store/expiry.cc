@@ -11,18 +11,36 @@
 namespace lynxdb::storage {
 namespace {
 
-// A summarized segment may hold any offsets below those of its summary.
-SegmentEntry with_summarized_offsets(SegmentEntry segment, const metadata::Segments& all) {
-  const auto summaries = all.summaries();
-  if (summaries.empty() || !is_summarized(segment)) return segment;
-  const auto summary = std::find_if(summaries.begin(), summaries.end() - 1,
-                                    [&](const auto& each) { return each.last >= segment.id; });
-  for (std::uint32_t i = 0; i < summary->ends.size(); ++i) {
-    metadata::SegmentPart& part = segment.parts.emplace_back();
-    part.partition = PartitionId(i);
-    part.offsets = {0, summary->ends[i]};
+// Commits what stalled views lose with these segments, and updates `views`. False if one of them
+// has just changed, so that the segments must wait for the next round.
+Result<bool> record_view_gaps(metadata::MetadataStore& store, const metadata::Segments& all,
+                              std::span<const metadata::SegmentPtr> due, const Log& log,
+                              std::vector<metadata::View>& views) {
+  for (metadata::View& view : views) {
+    if (!view.is_stalled()) continue;
+    const std::vector<metadata::ViewGap> before = view.gaps;
+    for (const metadata::SegmentPtr& segment : due)
+      if (is_uncounted(view, with_summarized_offsets(*segment, all))) view.add_gap(*segment);
+    if (view.gaps == before) continue;
+    const auto after = metadata::change_records(store, {put_view(view)});
+    const auto record =
+        (after ? *after : store.state())->records.find(metadata::kViewStateKind, view.name);
+    if (record == nullptr || (!after && record->revision != view.revision)) {
+      view.gaps = before;
+      return false;
+    }
+    if (after) {
+      view = TRY(metadata::decode_view(*record));
+      continue;
+    }
+    const Error& error = after.error();
+    if (error.code != ErrorCode::kConflict && error.code != ErrorCode::kInvalidArgument)
+      return error;
+    // A record without room must not stop expiry and fill the disk.
+    log(Severity::kError, "cannot record that view '" + view.name +
+                              "' may miss events that expire now: " + error.message);
   }
-  return segment;
+  return true;
 }
 
 }  // namespace
@@ -52,12 +70,14 @@ ReadView StoreImpl::without_dropped(ReadView view) {
 Result<> StoreImpl::drop_expired() {
   const metadata::StatePtr state = metadata_.state();
   const metadata::IndexDrops drops = TRY(metadata::index_drops(*state));
-  const std::vector<metadata::View> views = TRY(metadata::stored_views(state->records));
-  const auto delete_counted = [&](std::vector<metadata::SegmentPtr> due, std::string_view reason) {
+  std::vector<metadata::View> views = TRY(metadata::stored_views(state->records));
+  const auto delete_counted = [&](std::vector<metadata::SegmentPtr> due,
+                                  std::string_view reason) -> Result<> {
     std::erase_if(due, [&](const auto& segment) {
       return !views.empty() &&
              is_awaited(views, with_summarized_offsets(*segment, state->segments));
     });
+    if (!TRY(record_view_gaps(metadata_, state->segments, due, options_.log, views))) return {};
     return delete_segments(due, reason);
   };
   for (std::size_t i = 0; i < drops.size(); ++i)

@@ -173,6 +173,8 @@ Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definiti
   view.may_drop_history = TRY(accepts_lost_history(proposal, definition)) ||
                           (view.may_drop_history && chain.queries == view.newest().queries);
   TRY(change_view_query(proposal, std::move(chain.queries), view, effects));
+  // No version is left to take over, which would use up the consent.
+  if (!view.next && view.current.queries != before.newest().queries) view.may_drop_history = false;
   // Sharing must not expose the old version, whose query the administrator has just replaced.
   if (view.next && view.is_shared && !before.is_shared)
     return Error{
