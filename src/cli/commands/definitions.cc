@@ -88,21 +88,27 @@ Result<> write_definitions(const std::vector<std::string>& definitions,
   return {};
 }
 
+std::set<std::string> owning_teams(const std::vector<std::string>& definitions) {
+  std::set<std::string> teams;
+  // A role names a team without belonging to it.
+  for (const std::string& definition : definitions)
+    if (json_string_member(definition, "kind") != "role")
+      teams.insert(json_string_member(definition, "team"));
+  teams.erase("");
+  return teams;
+}
+
 // An export holds only the caller's own definitions, so that applying it changes no owner.
 void warn_of_other_teams(const Session& session, const std::vector<std::string>& exported) {
   const CallOutcome visible =
       get_from_server(session, for_team(session, "/api/v1/definitions?all=true"));
   if (!visible.data) return;
-  std::set<std::string> teams;
-  for (const std::string& definition : listed_definitions(*visible.data))
-    teams.insert(json_string_member(definition, "team"));
-  for (const std::string& definition : exported)
-    teams.erase(json_string_member(definition, "team"));
-  teams.erase("");
+  std::set<std::string> teams = owning_teams(listed_definitions(*visible.data));
+  for (const std::string& team : owning_teams(exported)) teams.erase(team);
   if (teams.empty()) return;
   session.console.print(
-      fmt::format("warning: the definitions of other teams ({}) are not included; export each "
-                  "team's with --team NAME",
+      fmt::format("warning: the definitions of other teams ({}) are not included; an "
+                  "administrator can export them with --team NAME",
                   fmt::join(teams, ", ")));
 }
 
