@@ -263,6 +263,16 @@ void RaftGroup::take_ticks() {
   ticked_ns_ = now_ns;
 }
 
+// A rebuild's first command has tens of megabytes, and heartbeats queue behind it. Unless members
+// wait for it, each leader is replaced before its command arrives. Followers learn the size from
+// the first attempt, even if that comes too late.
+void RaftGroup::allow_for_founding_entry(std::size_t bytes) {
+  constexpr std::size_t kSlowLinkBytesPerSecond = std::size_t{1} << 20U;
+  const std::chrono::seconds transfer(bytes / kSlowLinkBytesPerSecond);
+  if (transfer.count() > 0 && state()->version == 0)
+    raft_.set_extra_patience(static_cast<std::uint32_t>(transfer / options_.tick));
+}
+
 Result<> RaftGroup::take_inputs() {
   std::deque<raft::Message> messages;
   std::vector<Completion> completions;
@@ -275,7 +285,11 @@ Result<> RaftGroup::take_inputs() {
   }
   // A member whose disk is this far behind stops listening. If it leads, it then steps down.
   if (disk_.is_full()) messages.clear();
-  for (raft::Message& message : messages) raft_.receive(std::move(message));
+  for (raft::Message& message : messages) {
+    if (const auto* append = std::get_if<raft::AppendRequest>(&message.body))
+      for (const raft::Entry& entry : append->entries) allow_for_founding_entry(size_bytes(entry));
+    raft_.receive(std::move(message));
+  }
   for (Input& input : calls) std::visit([this](auto& call) { take(call); }, input);
   // Last, so that fail_waiting() finds every call after a failure.
   for (const Completion& completion : completions) TRY(completion());
@@ -283,6 +297,7 @@ Result<> RaftGroup::take_inputs() {
 }
 
 void RaftGroup::take(Call<std::string>& call) {
+  allow_for_founding_entry(call.what.size());
   await_entry(raft_.propose(std::make_shared<const std::string>(std::move(call.what))),
               std::move(call.done));
 }
@@ -319,8 +334,10 @@ void RaftGroup::await_entry(const Result<raft::EntryId>& entry, Answer done) {
 Result<> RaftGroup::pump() {
   while (auto ready = raft_.take_ready()) TRY(carry_out(std::move(*ready)));
   if (raft_.has_diverged()) return diverged_from_leader();
+  const metadata::Version version = state()->version;
+  if (version != 0) raft_.set_extra_patience(0);
   // Each version takes at least one entry.
-  if (const metadata::Version version = state()->version; version < options_.committed_version)
+  if (version < options_.committed_version)
     raft_.expect_committed(applied_ + options_.committed_version - version);
   forget_when_asked();
   snapshot_when_due();

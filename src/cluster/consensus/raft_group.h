@@ -136,6 +136,7 @@ class RaftGroup {
   // --- The group's thread ------------------------------------------------------------------------
   void run();
   void take_ticks();
+  void allow_for_founding_entry(std::size_t bytes);
   Result<> take_inputs();
   void take(Call<std::string>& call);
   void take(Call<raft::MembershipChange>& call);

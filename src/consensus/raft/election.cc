@@ -41,7 +41,8 @@ void Raft::tick_guard() {
 void Raft::tick_election() {
   // Requests and votes wait for the disk, so the election has not begun yet.
   if (!term_is_durable()) return;
-  if (++election_elapsed_ < election_timeout_) return;
+  const std::uint32_t patience = leader_ == kNobody ? 0 : extra_patience_ticks_;
+  if (++election_elapsed_ < election_timeout_ + patience) return;
   reset_election_timer();
   leader_ = kNobody;  // Silent for so long, it is none to send reads to.
   if (may_stand()) pre_campaign();

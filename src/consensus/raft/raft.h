@@ -66,6 +66,8 @@ class Raft {
   void tick();
   // How many of the next ticks start no heartbeat or election. The owner may sleep through them.
   std::uint32_t quiet_ticks() const;
+  // A leader and its followers wait this much longer for each other. Leases are not affected.
+  void set_extra_patience(std::uint32_t ticks) { extra_patience_ticks_ = ticks; }
   // Anything may come in: what makes no sense is dropped and counted.
   void receive(Message message);
 
@@ -273,6 +275,7 @@ class Raft {
 
   std::uint64_t ticks_;             // Starts so high that 0 is long ago.
   std::uint64_t contact_tick_ = 0;  // When a leader was last heard.
+  std::uint32_t extra_patience_ticks_ = 0;
   std::uint32_t election_elapsed_ = 0;
   std::uint32_t election_timeout_ = 0;
   std::uint32_t campaigns_ = 0;  // Since a leader was last known.

@@ -92,6 +92,27 @@ TEST(RaftElection, ALeaderWithoutAMajorityStepsDown) {
   EXPECT_EQ(node->role(), Role::kFollower);
 }
 
+TEST(RaftElection, ExtraPatienceDelaysSteppingDown) {
+  Lone node = leader_of_three();
+  node->set_extra_patience(100);
+  node.tick(110);
+  EXPECT_EQ(node->role(), Role::kLeader);
+  node.tick(1);
+  EXPECT_EQ(node->role(), Role::kFollower);
+}
+
+TEST(RaftElection, ExtraPatienceDelaysOnlyThoseThatHaveALeader) {
+  Lone node(with_log({}, 0));
+  node->set_extra_patience(100);
+  node.tick(20);
+  EXPECT_EQ(node->role(), Role::kPreCandidate);
+  node.receive(2, 1, AppendRequest{});
+  node.tick(109);
+  EXPECT_EQ(node->role(), Role::kFollower);
+  node.tick(11);
+  EXPECT_EQ(node->role(), Role::kPreCandidate);
+}
+
 TEST(RaftElection, ALearnerNeverStands) {
   Lone node(with_log({}, 0, members({2, 3}, {1})));
   node.tick(100);

@@ -26,7 +26,8 @@ void Raft::tick_leader() {
 }
 
 bool Raft::hears_a_majority() const {
-  return ticks_ - majority_of(ticks_, &Progress::heard_tick) <= options_.election_ticks;
+  return ticks_ - majority_of(ticks_, &Progress::heard_tick) <=
+         options_.election_ticks + extra_patience_ticks_;
 }
 
 const Progress* Raft::find_follower(NodeId node) const {
