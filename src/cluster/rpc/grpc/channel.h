@@ -18,8 +18,14 @@ namespace lynxdb::cluster {
 // taken.
 inline constexpr int kRpcMessageBytesMax = 96 << 20;
 
+inline constexpr int kConnectAttemptMs = 2000;
+// A node that is short of CPU must be able to finish its handshakes with all others at once, or
+// repeating them keeps it overloaded. An unreachable address still fails after the keepalive
+// timeout, which gRPC sets as TCP_USER_TIMEOUT.
+inline constexpr int kTlsHandshakeMs = 10'000;
+
 // Of every channel.
-inline grpc::ChannelArguments channel_arguments() {
+inline grpc::ChannelArguments channel_arguments(int attempt_ms = kConnectAttemptMs) {
   grpc::ChannelArguments arguments;
   arguments.SetMaxReceiveMessageSize(kRpcMessageBytesMax);
   arguments.SetMaxSendMessageSize(kRpcMessageBytesMax);
@@ -29,8 +35,8 @@ inline grpc::ChannelArguments channel_arguments() {
   arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
   // Whoever comes back is found at once.
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
-  // Despite its name, this limits each attempt. A busy node must be able to finish the handshake.
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 2000);
+  // Despite its name, this limits each attempt.
+  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, attempt_ms);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 500);
   // A restarted pod keeps its name and changes its address. gRPC's default is 30 s.
   arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 500);
@@ -50,14 +56,15 @@ inline std::shared_ptr<grpc::ChannelCredentials> channel_credentials(const TlsMa
 // To a node. `tls`: null, in the clear.
 inline std::shared_ptr<grpc::Channel> open_channel(const std::string& address, Traffic traffic,
                                                    const TlsMaterialPtr& tls) {
-  grpc::ChannelArguments arguments = channel_arguments();
+  const bool encrypts = tls != nullptr && tls->encrypts_to(address);
+  grpc::ChannelArguments arguments =
+      channel_arguments(encrypts ? kTlsHandshakeMs : kConnectAttemptMs);
   // One that has fallen silent is given up.
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, 2000);
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 2000);
   arguments.SetInt(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
   arguments.SetInt("lynxdb.purpose", static_cast<int>(traffic));
-  const bool encrypts = tls != nullptr && tls->encrypts_to(address);
   if (encrypts && tls->is_automatic) arguments.SetSslTargetNameOverride(kNodeCertificateName);
   return grpc::CreateCustomChannel(address, channel_credentials(encrypts ? tls : nullptr),
                                    arguments);
