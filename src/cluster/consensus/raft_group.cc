@@ -253,7 +253,7 @@ void RaftGroup::run() {
 }
 
 // Ticks that have passed come before anything else: leases depend on it. More than some elections'
-// worth make no difference.
+// worth are dropped, since every lease has ended by then.
 void RaftGroup::take_ticks() {
   const std::int64_t tick_ns = std::chrono::nanoseconds(options_.tick).count();
   const std::int64_t now_ns = boot_time_ns();
