@@ -29,13 +29,14 @@ bool Forwarder::forward(const metadata::State& state, Write write) {
       state.nodes, [&](const auto& node) { return node.second.name == own_name_; });
   const auto leader = state.nodes.find(write.leader);
   if (self == state.nodes.end() || leader == state.nodes.end()) return false;
-  if (!is_usable(self->first, write.leader)) return false;
+  const std::uint64_t stream_breaks = calls_.stream_breaks(write.leader);
+  if (!is_usable(self->first, write.leader, stream_breaks)) return false;
 
   Pending pending{.partitions = {},
                   .bytes = write.bytes,
                   .deadline = write.deadline,
                   .leader_node_epoch = leader->second.epoch,
-                  .stream_breaks = calls_.stream_breaks(write.leader),
+                  .stream_breaks = stream_breaks,
                   .done = std::move(write.done)};
   pending.partitions.reserve(write.parts.size());
   for (const auto& part : write.parts) pending.partitions.push_back(part.partition);
@@ -48,12 +49,15 @@ bool Forwarder::forward(const metadata::State& state, Write write) {
 }
 
 // If not, asks for a reply, for the sake of later writes.
-bool Forwarder::is_usable(metadata::NodeId self, metadata::NodeId leader) {
+bool Forwarder::is_usable(metadata::NodeId self, metadata::NodeId leader,
+                          std::uint64_t stream_breaks) {
   const auto now = base::steady_now();
   Forward ping;
   {
     const base::MutexLock lock(mutex_);
     Link& link = links_[leader];
+    // Reconnecting can take seconds, and a write would wait for it in the stream's queue.
+    if (std::exchange(link.stream_breaks, stream_breaks) != stream_breaks) link.usable_until = {};
     if (now < link.usable_until) return true;
     if (now < link.next_ping) return false;
     link.next_ping = now + kPingInterval;

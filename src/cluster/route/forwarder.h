@@ -53,12 +53,14 @@ class Forwarder {
   struct Link {
     std::map<std::uint64_t, Pending> pending;
     std::size_t pending_bytes = 0;
+    std::uint64_t stream_breaks = 0;
     Deadline usable_until;
     Deadline next_ping;
   };
   using IsLost = std::function<bool(metadata::NodeId, const Pending&)>;
 
-  bool is_usable(metadata::NodeId self, metadata::NodeId leader) EXCLUDES(mutex_);
+  bool is_usable(metadata::NodeId self, metadata::NodeId leader, std::uint64_t stream_breaks)
+      EXCLUDES(mutex_);
   std::optional<std::uint64_t> add(metadata::NodeId leader, Pending pending) EXCLUDES(mutex_);
   std::optional<Pending> take(metadata::NodeId leader, std::uint64_t id) REQUIRES(mutex_);
   void fail_if(const IsLost& is_lost) EXCLUDES(mutex_);

@@ -111,6 +111,18 @@ TEST_F(ForwarderTest, FailsAWriteWhoseStreamBreaks) {
   expect_unknown_outcome();
 }
 
+TEST_F(ForwarderTest, SendsNoWriteOnAStreamThatHasBrokenSinceTheLastOne) {
+  const Forward write = forward_one();
+  const std::uint64_t breaks = calls.stream_breaks(leader);
+  server->stop();
+  for (int i = 0; i < 6000 && calls.stream_breaks(leader) == breaks; ++i) {
+    calls.send({{}, leader, Forward{}});
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  forwarder.receive(leader, {write.id, {storage::Appended{}}});
+  EXPECT_FALSE(try_forward());
+}
+
 TEST_F(ForwarderTest, RejectsAReplyWithoutAnOutcomeForEachPart) {
   forwarder.receive(leader, {forward_one().id, {}});
   expect_unknown_outcome();
