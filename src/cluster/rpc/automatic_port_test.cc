@@ -1,6 +1,7 @@
 // With automatic TLS, a real port serves only trusted certificates, and plain text only while that
 // is allowed. Both also hold for connections that are already open.
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <atomic>
 #include <chrono>
@@ -8,8 +9,10 @@
 #include <initializer_list>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "cluster.pb.h"
+#include "cluster/rpc/grpc/port_acceptor.h"
 #include "cluster/rpc/network.h"
 #include "cluster/rpc/node_certificate.h"
 #include "cluster/rpc/tls_probe.h"
@@ -184,6 +187,30 @@ TEST_F(AutomaticPortTest, ClosingEndsPlainConnectionsAndKeepsSwitchedOnes) {
   EXPECT_FALSE(is_served(*plain));
   EXPECT_TRUE(is_served(*calls));
   EXPECT_TRUE(delivers(*stream));
+}
+
+// Nodes that are short of CPU never reconnect if they keep abandoning their handshakes.
+TEST_F(AutomaticPortTest, AHandshakeGetsLongerThanAPlainAttempt) {
+  TlsMaterial open = material(server_, {&server_, &peer_});
+  open.allows_plain = true;
+  std::vector<int> unanswered;
+  std::atomic<int> tls_attempts{0};
+  std::atomic<int> plain_attempts{0};
+  PortAcceptor silent(tls_with(open));
+  address_ = "127.0.0.1:" + std::to_string(silent.bind("127.0.0.1:0"));
+  silent.start([&](int /*listener*/, int connection, bool is_tls) {
+    unanswered.push_back(connection);
+    ++(is_tls ? tls_attempts : plain_attempts);
+  });
+
+  const auto encrypted = stream_with(tls_with(material(peer_, {&server_})));
+  EXPECT_TRUE(eventually([&] { return tls_attempts > 0; }));
+  const auto plain = stream_with(nullptr);
+  EXPECT_TRUE(eventually([&] { return plain_attempts > 1; }));
+  EXPECT_EQ(encrypted->breaks(), 0U);
+
+  silent.stop();
+  for (const int connection : unanswered) ::close(connection);
 }
 
 TEST_F(AutomaticPortTest, APortThatIsTakenIsAnError) {
