@@ -1,5 +1,6 @@
 """`lynxdb demo --nodes 3`, as a person at a terminal sees it. Run: demo.py BINARY [TEST...]"""
 
+import json
 import os
 import pty
 import re
@@ -12,7 +13,7 @@ import sys
 import tempfile
 import time
 
-from cluster import await_true, run_tests
+from cluster import await_true, request, run_tests
 
 PORTS_BETWEEN = 6300  # From where a node takes events to where it talks to the others.
 
@@ -36,12 +37,13 @@ class Demo:
     """One on a terminal of its own; `seen` is what it wrote there."""
 
     def __init__(self, binary, *flags):
+        self.port = free_base_port()
         self.temporary = tempfile.mkdtemp(prefix="lynxdb-demo-test-")
         self.seen = ""
         self.pid, self.terminal = pty.fork()
         if self.pid == 0:
             os.environ["TMPDIR"] = self.temporary
-            os.execv(binary, [binary, "demo", "--nodes", "3", "--port", str(free_base_port()), *flags])
+            os.execv(binary, [binary, "demo", "--nodes", "3", "--port", str(self.port), *flags])
 
     def __enter__(self):
         return self
@@ -80,6 +82,13 @@ class Demo:
         found = re.search(pattern, self.seen[start:])
         self.position = start + found.end()
         return found
+
+    def get(self, node, path):
+        """The JSON answer of the node with this number, or {} if it does not listen yet."""
+        try:
+            return json.loads(request(("127.0.0.1", self.port + node - 1), "GET", path)[1])
+        except OSError:
+            return {}
 
     def directory(self):
         found = re.search(r"settings, logs and data: (\S+)", self.seen)
@@ -158,6 +167,29 @@ def counts_what_it_sent_and_keeps_its_directory(binary):
             assert not [name for name in os.listdir(directory) if name.endswith(".pid")]
 
 
+def waits_for_a_node_that_has_joined_but_does_not_serve_yet(binary):
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
+        # A node reads this file after joining, and a FIFO blocks it until a writer opens the other end.
+        history = os.path.join(directory, "node-3", "usage")
+        os.makedirs(os.path.dirname(history))
+        os.mkfifo(history)
+        with Demo(binary, "--dir", directory, "--rate", "0") as demo:
+            def has_formed():
+                status = demo.get(1, "/api/v1/cluster/status").get("data", {})
+                return (status.get("status"), status.get("node_count")) == ("healthy", 3)
+            await_true("a healthy cluster", has_formed)
+            time.sleep(1)  # Time for a premature announcement.
+            demo.read()
+            assert "Ctrl-C to stop" not in demo.seen
+            assert demo.get(3, "/health") == {
+                "status": "starting", "reason": "joining its cluster", "waits_for": "cluster"}
+            with open(history, "r+b", buffering=0):
+                demo.await_seen("Ctrl-C to stop")
+            assert "data" in demo.get(3, "/api/v1/indexes")
+            os.write(demo.terminal, b"\x03")
+            assert demo.wait() == 130
+
+
 def says_why_a_node_does_not_start(binary):
     base = free_base_port()
     with socket.socket() as taken:
@@ -181,5 +213,6 @@ if __name__ == "__main__":
         shows_a_cluster_that_loses_a_node_and_no_event,
         leaves_no_nodes_behind_when_it_is_killed,
         counts_what_it_sent_and_keeps_its_directory,
+        waits_for_a_node_that_has_joined_but_does_not_serve_yet,
         says_why_a_node_does_not_start,
     ]})

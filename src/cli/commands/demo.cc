@@ -104,6 +104,7 @@ class Demo {
   void cancel() EXCLUDES(mutex_);
   bool is_cancelled() EXCLUDES(mutex_);
   void pause(milliseconds time) EXCLUDES(mutex_);
+  bool every_node_is_ready();
   Result<> wait_for_cluster();
   Result<> send_history();
   Result<> send_events();
@@ -152,7 +153,19 @@ void Demo::pause(milliseconds time) {
   }
 }
 
-// Until each partition has all its copies on all nodes.
+// A node joins the cluster before it serves requests, so each one has to be asked.
+bool Demo::every_node_is_ready() {
+  for (std::size_t node = 0; node < asking_.server_count(); ++node) {
+    asking_.pass_on();
+    const std::string server = asking_.server();
+    const auto health = asking_.send({.path = "/health", .total_max = std::chrono::seconds(2)});
+    // The client skips a server that it cannot reach.
+    if (!health.has_value() || !health->ok() || asking_.server() != server) return false;
+  }
+  return true;
+}
+
+// Until each partition has all its replicas and every node serves requests.
 Result<> Demo::wait_for_cluster() {
   constexpr std::chrono::seconds kFormMax{60};
   const auto deadline = Clock::now() + kFormMax;
@@ -163,10 +176,12 @@ Result<> Demo::wait_for_cluster() {
     if (const auto end = cluster_->first_end()) return Error{ErrorCode::kUnavailable, *end};
     const auto response = asking_.send(request);
     const auto picture = response.has_value() ? read_cluster_picture(response->body) : std::nullopt;
-    if (picture && picture->status == "healthy" && picture->nodes.size() == plan_.nodes) return {};
+    if (picture && picture->status == "healthy" && picture->nodes.size() == plan_.nodes &&
+        every_node_is_ready())
+      return {};
     if (Clock::now() > deadline)
       return Error{ErrorCode::kTimeout, "the cluster did not form within a minute",
-                   "see node-1.log in " + cluster_->directory()};
+                   "see the nodes' logs in " + cluster_->directory()};
     pause(milliseconds(100));
   }
   return {};

@@ -46,6 +46,7 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
                            " with what the cluster knows; if it does not answer, this node starts "
                            "without that"});
   TRY(check_objects(objects_, *objects_check_, membership_->metadata(), *copies_, *peers_, log_));
+  waits({.waits_for = "cluster", .reason = "joining its cluster"});
   foreign_data_ =
       std::make_unique<ForeignData>(objects_, state->cluster_id, log_.problems(), log_.all());
   foreign_data_->start();
