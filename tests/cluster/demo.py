@@ -38,6 +38,7 @@ class Demo:
 
     def __init__(self, binary, *flags):
         self.port = free_base_port()
+        self.given_directory = flags[flags.index("--dir") + 1] if "--dir" in flags else None
         self.temporary = tempfile.mkdtemp(prefix="lynxdb-demo-test-")
         self.seen = ""
         self.pid, self.terminal = pty.fork()
@@ -92,7 +93,7 @@ class Demo:
 
     def directory(self):
         found = re.search(r"settings, logs and data: (\S+)", self.seen)
-        return found and found.group(1)
+        return found.group(1) if found else self.given_directory
 
     def node_pids(self):
         if not self.directory() or not os.path.isdir(self.directory()):

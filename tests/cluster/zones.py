@@ -14,7 +14,8 @@ from rebuild import lose_all_disks, rebuild
 def start(cluster, nodes):
     for node in nodes:
         node.start()
-    await_ready(nodes[0], len(cluster.running()))
+    for node in nodes:
+        await_ready(node, len(cluster.running()))
 
 
 def zone_report(status):
