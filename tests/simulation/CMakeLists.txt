@@ -21,7 +21,7 @@ if(LYNXDB_SANITIZE)
 endif()
 
 lynxdb_test(simulation_parts_test SOURCES model_test.cc network_test.cc scheduler_test.cc view_model_test.cc
-  LIBS simulation_parts)
+  LIBS simulation_parts lynxdb_execution)
 
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   add_test(NAME simulation_seeds COMMAND cluster_simulation --seeds=180)

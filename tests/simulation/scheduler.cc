@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "platform/base/check.h"
+#include "query/execution/query_scopes.h"
 
 #if __has_feature(address_sanitizer)
 #include <sanitizer/asan_interface.h>
@@ -63,6 +64,7 @@ struct Scheduler::Fiber {
   char* stack = nullptr;  // Taken when it first runs.
   ucontext_t context{};
   base::ThreadScopes scopes{};
+  query::QueryScopes query_scopes{};
   const void* key = nullptr;
   std::optional<Timers::iterator> timer{};
   bool timed_out = false;
@@ -138,11 +140,13 @@ void Scheduler::resume(Fiber& fiber) {
   hash_ = base::Random(hash_ ^ fiber.id ^ (static_cast<std::uint64_t>(now_.count()) << 16U)).next();
   current_ = &fiber;
   base::thread_scopes = fiber.scopes;
+  query::query_scopes = fiber.query_scopes;
   void* sanitizer_state = nullptr;
   begin_switch(&sanitizer_state, fiber.stack, kStackBytes);
   LYNXDB_CHECK(::swapcontext(&loop_context_, &fiber.context) == 0);
   end_switch(sanitizer_state, nullptr, nullptr);
   fiber.scopes = std::exchange(base::thread_scopes, {});
+  fiber.query_scopes = std::exchange(query::query_scopes, {});
   current_ = nullptr;
 }
 

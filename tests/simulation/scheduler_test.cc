@@ -8,6 +8,8 @@
 #include "platform/base/clock.h"
 #include "platform/base/stop_scope.h"
 #include "platform/base/thread.h"
+#include "query/execution/cpu_turns.h"
+#include "query/execution/query_scopes.h"
 
 namespace lynxdb::simulation {
 namespace {
@@ -42,6 +44,20 @@ TEST(Scheduler, TheSeedAloneDecidesTheOrderOfThreads) {
     orders.insert(interleaving(seed));
   }
   EXPECT_GT(orders.size(), 15U);
+}
+
+TEST(Scheduler, EachThreadHasItsOwnQueryScopes) {
+  Scheduler scheduler(1);
+  const auto hold_scope = [] {
+    EXPECT_EQ(query::query_scopes.turn, nullptr);
+    const query::TurnScope scope(nullptr);
+    base::sleep_for(1s);
+    EXPECT_EQ(query::query_scopes.turn, &scope);
+  };
+  EXPECT_TRUE(scheduler.run([&] {
+    const base::Thread other(hold_scope);
+    hold_scope();
+  }));
 }
 
 TEST(Scheduler, AMutexExcludesOthersWhileItsHolderSleeps) {

@@ -8,6 +8,7 @@
 #include "platform/base/machine_limits.h"
 #include "platform/base/stop_scope.h"
 #include "query/execution/execution.h"
+#include "query/execution/query_scopes.h"
 #include "query/execution/spare_core.h"
 
 namespace lynxdb::query {
@@ -20,7 +21,6 @@ constexpr std::chrono::milliseconds kQuantum{4};
 constexpr std::chrono::milliseconds kOperatorQuantum{50};
 constexpr std::chrono::milliseconds kHeavyLease{200};
 
-thread_local TurnScope* current_turn_scope = nullptr;
 thread_local CpuLane::Time quantum_end{};
 // Where an operator has left a slot without waking anybody. It leaves for every batch of its input,
 // and would lose the slot each time to the worker that it woke.
@@ -63,9 +63,9 @@ CpuLane* CpuShare::lane() {
   return spare.is_kept() && &lanes_ == process_lanes ? &spare.lane() : &lanes_.heavy;
 }
 
-TurnScope::TurnScope(CpuShare* share) : share_(share), outer_(current_turn_scope) {
+TurnScope::TurnScope(CpuShare* share) : share_(share), outer_(query_scopes.turn) {
   if (outer_ != nullptr) outer_->end_turn();
-  current_turn_scope = this;
+  query_scopes.turn = this;
 }
 
 TurnScope::TurnScope(CpuShare* share, const Cancellation& cancellation) : TurnScope(share) {
@@ -75,7 +75,7 @@ TurnScope::TurnScope(CpuShare* share, const Cancellation& cancellation) : TurnSc
 TurnScope::~TurnScope() {
   end_turn();
   if (outer_ == nullptr) hand_over_left_slot();
-  current_turn_scope = outer_;
+  query_scopes.turn = outer_;
 }
 
 void TurnScope::wait_for_turn() {
@@ -104,7 +104,7 @@ void TurnScope::end_turn() {
 }
 
 void TurnScope::take() {
-  TurnScope* const scope = current_turn_scope;
+  TurnScope* const scope = query_scopes.turn;
   if (scope == nullptr || scope->share_ == nullptr) return;
   scope->end_turn();
   if (scope->cancellation_ == nullptr) return scope->wait_for_turn();
@@ -114,12 +114,12 @@ void TurnScope::take() {
 }
 
 void TurnScope::leave() {
-  if (current_turn_scope != nullptr) current_turn_scope->end_turn();
+  if (query_scopes.turn != nullptr) query_scopes.turn->end_turn();
   hand_over_left_slot();
 }
 
 void TurnScope::yield() {
-  const TurnScope* const scope = current_turn_scope;
+  const TurnScope* const scope = query_scopes.turn;
   if (scope != nullptr && scope->cancellation_ != nullptr && scope->lane_ != nullptr) take();
 }
 

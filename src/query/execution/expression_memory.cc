@@ -4,6 +4,7 @@
 
 #include "query/execution/budget_error.h"
 #include "query/execution/interrupted.h"
+#include "query/execution/query_scopes.h"
 
 namespace lynxdb::query {
 namespace {
@@ -13,17 +14,15 @@ namespace {
 constexpr std::size_t kFreeBytes = std::size_t{4} << 20U;
 constexpr std::size_t kStepBytes = std::size_t{1} << 20U;
 
-thread_local ExpressionMemory* current_scope = nullptr;
-
 }  // namespace
 
 ExpressionMemory::ExpressionMemory(Execution& execution, std::size_t bytes_before)
-    : execution_(execution), outer_(current_scope), memory_(execution.memory) {
-  current_scope = this;
+    : execution_(execution), outer_(query_scopes.memory), memory_(execution.memory) {
+  query_scopes.memory = this;
   take(bytes_before);
 }
 
-ExpressionMemory::~ExpressionMemory() { current_scope = outer_; }
+ExpressionMemory::~ExpressionMemory() { query_scopes.memory = outer_; }
 
 bool ExpressionMemory::take(std::size_t bytes) {
   bytes_ += bytes;
@@ -45,32 +44,32 @@ Result<> ExpressionMemory::check(std::string_view command) {
 }
 
 bool take_expression_memory(std::size_t bytes) {
-  return current_scope == nullptr || (!interrupted() && current_scope->take(bytes));
+  return query_scopes.memory == nullptr || (!interrupted() && query_scopes.memory->take(bytes));
 }
 
 bool interrupted() {
   constexpr std::uint32_t kCalls = 64;  // Between two looks; a power of two.
-  if (current_scope == nullptr) return false;
-  if (current_scope->interrupted_) return true;
-  if ((++current_scope->looks_ & (kCalls - 1)) != 0) return false;
+  if (query_scopes.memory == nullptr) return false;
+  if (query_scopes.memory->interrupted_) return true;
+  if ((++query_scopes.memory->looks_ & (kCalls - 1)) != 0) return false;
   return interrupted_now();
 }
 
 bool interrupted_now() {
-  if (current_scope == nullptr) return false;
-  if (!current_scope->interrupted_)
-    current_scope->interrupted_ = !current_scope->execution_.cancellation.check();
-  return current_scope->interrupted_;
+  if (query_scopes.memory == nullptr) return false;
+  if (!query_scopes.memory->interrupted_)
+    query_scopes.memory->interrupted_ = !query_scopes.memory->execution_.cancellation.check();
+  return query_scopes.memory->interrupted_;
 }
 
 const Cancellation& current_cancellation() {
   static const Cancellation kNever;
-  return current_scope == nullptr ? kNever : current_scope->execution_.cancellation;
+  return query_scopes.memory == nullptr ? kNever : query_scopes.memory->execution_.cancellation;
 }
 
 bool fits_as_value(std::size_t bytes) {
   if (bytes <= kMadeValueBytesMax) return true;
-  if (current_scope != nullptr) current_scope->value_refused_ = true;
+  if (query_scopes.memory != nullptr) query_scopes.memory->value_refused_ = true;
   return false;
 }
 

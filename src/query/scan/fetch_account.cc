@@ -3,13 +3,9 @@
 #include <utility>
 
 #include "query/execution/cpu_turns.h"
+#include "query/execution/query_scopes.h"
 
 namespace lynxdb::scan {
-namespace {
-
-thread_local FetchScope* current_fetch_scope = nullptr;
-
-}  // namespace
 
 bool FetchAccount::is_new(std::string_view key, std::uint64_t offset) {
   const auto block = static_cast<std::size_t>(offset / io::RangeCache::kBlockBytes);
@@ -33,11 +29,11 @@ void FetchAccount::set_waiting(bool is_waiting) {
 }
 
 FetchScope::FetchScope(FetchAccount& account, Reader reader)
-    : account_(account), reader_(reader), outer_(std::exchange(current_fetch_scope, this)) {}
+    : account_(account), reader_(reader), outer_(std::exchange(query::query_scopes.fetch, this)) {}
 
-FetchScope::~FetchScope() { current_fetch_scope = outer_; }
+FetchScope::~FetchScope() { query::query_scopes.fetch = outer_; }
 
-FetchScope* FetchScope::current() { return current_fetch_scope; }
+FetchScope* FetchScope::current() { return query::query_scopes.fetch; }
 
 void FetchScope::found(std::string_view key, std::uint64_t offset) {
   if (account_.is_new(key, offset)) ++account_.counters_.fetch_cache_hits;

@@ -1,0 +1,21 @@
+// The innermost scopes that the query engine has open on this thread, or null. They stay open
+// across locks and waits, so the simulator swaps them together with base::thread_scopes.
+#pragma once
+
+namespace lynxdb::scan {
+class FetchScope;
+}  // namespace lynxdb::scan
+
+namespace lynxdb::query {
+
+class ExpressionMemory;
+class TurnScope;
+
+struct QueryScopes {
+  ExpressionMemory* memory = nullptr;
+  TurnScope* turn = nullptr;
+  scan::FetchScope* fetch = nullptr;
+};
+inline thread_local QueryScopes query_scopes;
+
+}  // namespace lynxdb::query
