@@ -216,7 +216,8 @@ def check_mistakes_are_refused(db):
 
 def check_tested_events_stay_out_of_the_audit_log(db):
     preview(db, [{"mask": "card"}], [f"paid with {CARD}"])
-    records = await_true("the record", lambda: db.query('FROM _audit | search "pipelines/test"'))
+    # Queries are audited too, so a search of the whole text would find its own record.
+    records = await_true("the record", lambda: db.query('FROM _audit | search route="*pipelines/test"'))
     assert "mask" in str(records) and CARD not in str(records), records
 
 
