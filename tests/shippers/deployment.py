@@ -135,6 +135,12 @@ class Deployment(Cluster):
             await_true("the new key", lambda: node.request("GET", "/api/v1/auth/status", None, headers)[0] != 401)
         return token
 
+    def await_agreed_time(self):
+        """A node can serve before it has compared clocks. Until then it accepts events of any age, and answers
+        every change to an index with 503, even this one that has nothing to undo."""
+        for node in self.nodes:
+            await_true("the agreed time", lambda: node.request("POST", "/api/v1/indexes/absent/undrop")[0] == 404)
+
     def await_flushed(self):
         """Until all events are in segments. Set storage.flush_idle_timeout, or this takes 30 s."""
         for node in self.nodes:
