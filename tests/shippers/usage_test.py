@@ -154,6 +154,8 @@ def check_forward_pauses_only_the_key_that_is_over(db):
     assert db.count("source=fluent-over") == 0
     undefine(db, "key", "fluent-over")
     await_true("the paused event", lambda: db.count("source=fluent-over") == 1)
+    # An event is visible on its leader before the node that received it learns so and counts it.
+    await_true("its usage", lambda: usage(db, "by=key&source=fluent-over"))
     assert [(row["key"], row["events"]) for row in usage(db, "by=key&source=fluent-*")] == [
         ("fluent-fine", 1), ("fluent-over", 1)]
 
