@@ -104,8 +104,10 @@ def refused_deletions(binary):
         await_true("the problem", lambda: causes() == ["deletion_fails"], 30)
         code, answer = node.request("GET", "/health")
         assert (code, json.loads(answer)["status"]) == (200, "degraded"), answer
-        folder.unlink()
-        aside.rename(folder)
+        # In one step: a retry that found no folder would take the segment for deleted.
+        link = Path(db.directory, "link")
+        link.symlink_to(aside)
+        link.replace(folder)
         await_true("the recovery", lambda: not causes() and not segment.exists(), 30)
 
 
