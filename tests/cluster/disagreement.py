@@ -36,6 +36,17 @@ def give_clocks(cluster, nodes):
         node.launcher = node.launcher + ["env", f"LD_PRELOAD={library}", f"CLOCK_SHIFT={clock_file(node)}"]
 
 
+def start_with_founder(cluster, node):
+    """A Raft leader hands over to the other voter with the lowest id. A seed that misses the founding gets a high one,
+    and let_lead_the_metadata() would never reach it."""
+    partner, last = (each for each in cluster.nodes if each is not node)
+    node.start()
+    partner.start()
+    await_true("the founding", lambda: cluster.etcd or "founding a group" in node.log_text())
+    last.start()
+    cluster.await_whole()
+
+
 def let_lead_the_metadata(cluster, node):
     for _ in range(10):
         leader = cluster.metadata_leader()
@@ -58,7 +69,7 @@ def a_node_with_another_retention_drops_nothing_for_the_others(binary):
         cluster.storage_settings.append('compaction_interval: "1s"')
         other = cluster.nodes[1]
         other.launcher = other.launcher + ["env", "LYNXDB_RETENTION=1s"]
-        cluster.start()
+        start_with_founder(cluster, other)
         with Writers(cluster) as writers:
             writers.await_more(2000)
             let_lead_the_metadata(cluster, other)
@@ -120,7 +131,7 @@ def a_clock_that_is_far_off_is_reported_and_harms_nothing(binary):
         wrong = cluster.nodes[1]
         give_clocks(cluster, [wrong])
         set_clock(wrong, ahead_s)
-        cluster.start()
+        start_with_founder(cluster, wrong)
         with Writers(cluster) as writers:
             writers.await_more(2000)
             for node in cluster.nodes:
