@@ -69,7 +69,7 @@ def a_disk_over_its_mark_costs_no_event(binary):
             await_true("others lead", lambda: leads(node).get(full.name) == 0, 20)
             assert await_shown(cluster, node, "degraded", f"{full.name} is not accepting events (the disk is") == 0
             assert f'lynxdb_cluster_problem{{node="{full.name}",cause="disk_full"}} 1' in metrics(node)
-            assert f"{full.name} is not accepting events (the disk is" in node.log_text()
+            await_true("a log line", lambda: f"{full.name} is not accepting events (the disk is" in node.log_text(), 20)
             assert node.is_healthy()  # It brings events to those who take them.
         assert cluster.nodes[0].query("| stats count")[0]["count"] == 2000
         full.stop()

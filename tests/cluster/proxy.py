@@ -62,8 +62,9 @@ class Proxy:
             return
         with self.lock:
             self.connections |= {client, server}
+            is_up = self.is_up  # A hang_up() since accept() has missed this connection.
         try:
-            while True:
+            while is_up:
                 for ready in select.select([client, server], [], [])[0]:
                     data = ready.recv(1 << 16)
                     if not data:

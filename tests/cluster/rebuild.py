@@ -131,7 +131,8 @@ def refuses_to_rebuild_what_lacks_objects(binary):
         cluster.start()
         with Writers(cluster) as writers:
             writers.await_more()
-        await_true("a manifest", lambda: events_in_manifests(cluster) > 0, 120)
+        # Damage to a segment that the manifest does not list yet would go unnoticed.
+        await_true("a manifest with all events", lambda: events_in_manifests(cluster) == writers.count(), 120)
         lose_all_disks(cluster)
         segments = [os.path.join(folder, name)
                     for folder, _, names in os.walk(os.path.join(cluster.directory, "objects"))

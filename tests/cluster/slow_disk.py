@@ -85,6 +85,7 @@ def start(cluster, sync_mode="write"):
     give_slow_disks(cluster)
     cluster.start()
     await_true("balanced leaders", lambda: is_balanced(cluster))
+    c.check_metadata(cluster.nodes)  # Only the first node is known to have applied the last move.
     await_true("health", lambda: all(health(node) == (200, "ok") for node in cluster.nodes))
 
 

@@ -119,8 +119,12 @@ def first_cursors(db):
 
 def versions(db, index, level):
     """The last byte of a segment is its version."""
-    paths = Path(db.directory).rglob(f"{index}/*/l{level}-*.lsg")
-    return {path.read_bytes()[-1:] for path in paths if "objects" in path.parts}
+    found = set()
+    for path in Path(db.directory).rglob(f"{index}/*/l{level}-*.lsg"):
+        if "objects" in path.parts:
+            with contextlib.suppress(FileNotFoundError):  # A merge's inputs are deleted just after its output appears.
+                found.add(path.read_bytes()[-1:])
+    return found
 
 
 def check_grouped(db, level):
