@@ -21,7 +21,10 @@ def ends_in_time(server: Server) -> None:
 def ends_without_client(server: Server, port: int) -> None:
     connection = http.client.HTTPConnection("127.0.0.1", port)
     connection.request("POST", "/_msearch", ("{}\n" + json.dumps(SLOW) + "\n") * 100)
-    c.await_true("the search", lambda: ask(server, "GET", "/api/v1/query/running")["data"]["queries"])
+    # The previous search may still be listed, and one that is abandoned in the queue is not counted.
+    c.await_true("the search", lambda: any(
+        SLOW["query"]["query_string"]["query"] in each["query"] and each["progress"]["phase"] != "queued"
+        for each in ask(server, "GET", "/api/v1/query/running")["data"]["queries"]))
     connection.close()
     c.await_true("its end", lambda: b'lynxdb_query_failures_total{reason="cancelled"} 1\n'
                  in server.request("GET", "/metrics")[1])
