@@ -8,6 +8,7 @@ trap '[ -z "$server_pid" ] || kill -9 $server_pid 2>/dev/null; rm -rf "$work"' E
 
 # Starts a server on the data directory `data`; its address is then in $url.
 start_server() {
+  : >server.err  # Or the first look may find the previous server's address.
   "$lynxdb" server --addr 127.0.0.1:0 --data-dir data --retention 0 "$@" >server.out 2>server.err &
   server_pid=$!
   url=''

@@ -129,6 +129,7 @@ expect_code 1; expect_err_has 'cannot write standard output'
 
 # Rows of a slow input are shown as they come.
 mkfifo slow
+: >out  # The background job may truncate it only after the first look.
 "$lynxdb" query '*' -F raw <slow >out 2>err &
 exec 3>slow
 echo 'one line' >&3
