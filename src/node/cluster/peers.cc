@@ -16,7 +16,8 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kReportTimeout{500};
 constexpr milliseconds kHelloTimeout{150};
-constexpr milliseconds kClockTimeout{1000};
+// Covers the second round of reports: nodes that start together miss each other in the first.
+constexpr milliseconds kClockTimeout{1500};
 constexpr milliseconds kClockLook{5};
 
 }  // namespace
