@@ -5483,7 +5483,7 @@ components:
         feature_level_held_by: {type: array, items: {type: string}}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         ready_for_restart:
-          description: All nodes are up and their replicas are in sync.
+          description: All nodes are up, their replicas are in sync, and none is waiting to become a voter.
           type: boolean
         problems: {$ref: "#/components/schemas/Problems"}
         partitions:

@@ -131,7 +131,7 @@ std::optional<server::ClusterStatus> ClusterMonitor::cluster() const {
   status.tls = certificates_.kind();
   status.problems = find_problems(view);
   status.effect = effect_of(view, counts);
-  status.is_ready_for_restart = is_ready_for_restart(status.problems, counts);
+  status.is_ready_for_restart = is_ready_for_restart(view, status.problems, counts);
   // An engine may know only who led before.
   const std::string leader = view.is_metadata_led ? metadata_.leader_address() : "";
   for (const auto& [id, node] : state->nodes) {

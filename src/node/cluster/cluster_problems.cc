@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "cluster/membership/voters.h"
 #include "data/event/value.h"
 #include "node/cluster/reported_problems.h"
 #include "node/cluster/zone_problem.h"
@@ -182,6 +183,18 @@ std::optional<ClusterProblem> ended_certificates(const std::vector<ClusterProble
           "restart: it is read without one"};
 }
 
+// A new node's replicas can be in sync before it votes. Stopping a voter then may cost the quorum.
+bool has_pending_promotion(const ClusterView& view) {
+  if (!view.voters) return false;
+  raft::Configuration members;
+  for (const std::uint64_t voter : *view.voters) members.voters.emplace_back(voter);
+  for (const auto& [id, node] : view.state.nodes)
+    if (!view.voters->contains(node.raft_id)) members.learners.emplace_back(node.raft_id);
+  std::ranges::sort(members.learners);
+  const auto change = cluster::plan_voters(view.state, members, raft::kNobody);
+  return change && change->kind == raft::MembershipChange::Kind::kPromote;
+}
+
 }  // namespace
 
 std::vector<ClusterProblem> find_problems(const ClusterView& view) {
@@ -247,7 +260,7 @@ std::string summary_of(const std::vector<ClusterProblem>& problems, const std::s
   return text;
 }
 
-bool is_ready_for_restart(const std::vector<ClusterProblem>& problems,
+bool is_ready_for_restart(const ClusterView& view, const std::vector<ClusterProblem>& problems,
                           const PartitionCounts& counts) {
   // Restarting the nodes one by one may be what mends these.
   const auto is_no_obstacle = [](const ClusterProblem& each) {
@@ -255,7 +268,7 @@ bool is_ready_for_restart(const std::vector<ClusterProblem>& problems,
            each.cause == kZonesCause;
   };
   return counts.total > 0 && counts.stopped + counts.incomplete == 0 &&
-         std::ranges::all_of(problems, is_no_obstacle);
+         std::ranges::all_of(problems, is_no_obstacle) && !has_pending_promotion(view);
 }
 
 }  // namespace lynxdb::node

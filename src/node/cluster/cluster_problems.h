@@ -17,8 +17,9 @@ std::string effect_of(const ClusterView& view, const PartitionCounts& counts);
 std::string summary_of(const std::vector<server::ClusterProblem>& problems,
                        const std::string& effect);
 // Another node may be restarted: nothing is wrong with the others and their copies, though there
-// may be fewer nodes than copies.
-bool is_ready_for_restart(const std::vector<server::ClusterProblem>& problems,
+// may be fewer nodes than copies, and no node is waiting to become a voter.
+bool is_ready_for_restart(const ClusterView& view,
+                          const std::vector<server::ClusterProblem>& problems,
                           const PartitionCounts& counts);
 
 }  // namespace lynxdb::node

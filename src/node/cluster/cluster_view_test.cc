@@ -213,12 +213,26 @@ TEST_F(ClusterViewTest, ANodeThatWasRemovedIsNotAskedForAgain) {
 
 TEST_F(ClusterViewTest, ALackOfNodesHoldsUpNoRestart) {
   const auto is_ready = [&] {
-    return is_ready_for_restart(find_problems(view_), count_partitions(view_));
+    return is_ready_for_restart(view_, find_problems(view_), count_partitions(view_));
   };
   create(2);
   EXPECT_TRUE(is_ready());
   view_.contacts[NodeId(2)] = silent_since(40'000);
   EXPECT_FALSE(is_ready());
+}
+
+TEST_F(ClusterViewTest, ARestartWaitsUntilANewNodeVotes) {
+  create(3);
+  view_.voters = std::set<std::uint64_t>{1, 2};
+  EXPECT_FALSE(is_ready_for_restart(view_, find_problems(view_), count_partitions(view_)));
+  view_.voters->insert(3);
+  EXPECT_TRUE(is_ready_for_restart(view_, find_problems(view_), count_partitions(view_)));
+}
+
+TEST_F(ClusterViewTest, ANodeThatStaysALearnerHoldsUpNoRestart) {
+  create(2);
+  view_.voters = std::set<std::uint64_t>{1};
+  EXPECT_TRUE(is_ready_for_restart(view_, find_problems(view_), count_partitions(view_)));
 }
 
 TEST_F(ClusterViewTest, ACertificateThatKeepsANodeAwayIsNamedInsteadOfItsSilence) {
@@ -273,7 +287,7 @@ TEST_F(ClusterViewTest, AnObjectStoreThatIsAwayIsNamedAndHoldsUpNoRestart) {
   EXPECT_EQ(summary(),
             "node-1, node-3: no access to bucket logs: the cluster accepts all events; first: "
             "look at it");
-  EXPECT_TRUE(is_ready_for_restart(find_problems(view_), count_partitions(view_)));
+  EXPECT_TRUE(is_ready_for_restart(view_, find_problems(view_), count_partitions(view_)));
 }
 
 TEST_F(ClusterViewTest, AnotherNodesProblemNamesItAndMayHoldUpRestarts) {
@@ -286,7 +300,7 @@ TEST_F(ClusterViewTest, AnotherNodesProblemNamesItAndMayHoldUpRestarts) {
   EXPECT_EQ(problems[0].node, "node-2");
   EXPECT_EQ(problems[0].message, "node-2: writes take 2 s");
   EXPECT_EQ(problems[0].since_ns, 5);
-  EXPECT_FALSE(is_ready_for_restart(problems, count_partitions(view_)));
+  EXPECT_FALSE(is_ready_for_restart(view_, problems, count_partitions(view_)));
 }
 
 TEST_F(ClusterViewTest, AClusterWideProblemIsShownOnce) {
