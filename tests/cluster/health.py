@@ -193,6 +193,21 @@ def says_what_it_waits_for(binary):
             node.status()["status"] == "healthy" for node in cluster.nodes), 30)
 
 
+def reports_a_seed_that_never_started(binary):
+    """A fourth node takes over the seed's replicas, but not its vote."""
+    if c.engine == "etcd":
+        return print("skipped: only Raft has voters")
+    with Cluster(binary, spare=1) as cluster:
+        first, second, seed, spare = cluster.nodes
+        for node in first, second, spare:
+            node.start()
+        await_shown(cluster, first, "degraded", "only 2 of 3 voters", "start the original seeds")
+        seed.start()
+        cluster.await_whole()
+        await_true("three voters", lambda: sum(node["voter"] for node in first.status()["nodes"]) == 3)
+        assert "missing_voters" not in metrics(first)
+
+
 def says_that_nobody_leads_the_metadata(binary):
     """etcd is gone, or most of the nodes that hold it: those that run hear each other, and soon none of
     them may lead partitions."""
@@ -270,6 +285,7 @@ if __name__ == "__main__":
         no_disk_has_room,
         the_last_of_three_names_the_others,
         says_what_it_waits_for,
+        reports_a_seed_that_never_started,
         says_that_nobody_leads_the_metadata,
         waits_for_its_bucket,
         says_how_far_it_has_read_its_log,

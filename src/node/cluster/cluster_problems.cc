@@ -135,6 +135,27 @@ std::optional<ClusterProblem> lack_of_nodes(const ClusterView& view) {
   return problem;
 }
 
+// A seed counts towards the majority even if it never starts. Fewer than three nodes cannot
+// survive a loss either way.
+std::optional<ClusterProblem> missing_voters(const ClusterView& view) {
+  if (!view.voters || view.state.nodes.size() < 3) return std::nullopt;
+  std::set<std::uint64_t> absent = *view.voters;
+  for (const auto& [id, node] : view.state.nodes) absent.erase(node.raft_id);
+  for (const std::uint64_t removed : view.state.removed_members) absent.erase(removed);
+  const std::size_t voters = view.voters->size();
+  const std::size_t joined = voters - absent.size();
+  if (absent.empty() || joined > voters / 2 + 1) return std::nullopt;
+  return ClusterProblem{
+      .cause = "missing_voters",
+      .node = {},
+      .since_ns = {},
+      .message = fmt::format(
+          "only {} of {} voters have joined, so losing one would stop the cluster", joined, voters),
+      .advice = "start the original seeds that `lynxdb cluster status` does not list",
+      // No event is at risk, and a seed that is gone for good must not prevent upgrades.
+      .blocks_restart = false};
+}
+
 // Of the way from this node to the metadata.
 std::optional<ClusterProblem> lost_touch(const ClusterView& view) {
   // Who cannot write its log does not say that it lives.
@@ -218,6 +239,7 @@ std::vector<ClusterProblem> find_problems(const ClusterView& view) {
   add(lack_of_nodes(view));
   if (!is_outside && !view.is_shut_out()) add(lost_touch(view));
   std::ranges::remove_copy_if(reported, std::back_inserter(problems), is_root_cause);
+  add(missing_voters(view));
   add(zone_problem(view));
   if (!view.retention_disagreement.empty())
     problems.push_back({.cause = "retention",

@@ -235,6 +235,20 @@ TEST_F(ClusterViewTest, ANodeThatStaysALearnerHoldsUpNoRestart) {
   EXPECT_TRUE(is_ready_for_restart(view_, find_problems(view_), count_partitions(view_)));
 }
 
+TEST_F(ClusterViewTest, SeedsThatNeverStartedAreReportedIfNoVoterCanBeLost) {
+  create(3);
+  view_.voters = std::set<std::uint64_t>{1, 2, 3};
+  EXPECT_THAT(causes(), IsEmpty());
+  view_.voters = std::set<std::uint64_t>{1, 2, 3, 8, 9};
+  EXPECT_THAT(summary(), HasSubstr("only 3 of 5 voters"));
+  view_.voters = std::set<std::uint64_t>{1, 2, 8};
+  EXPECT_THAT(causes(), ElementsAre("missing_voters"));
+  EXPECT_THAT(summary(), HasSubstr("first: start the original seeds"));
+  EXPECT_TRUE(is_ready_for_restart(view_, find_problems(view_), count_partitions(view_)));
+  state_.removed_members.insert(8);
+  EXPECT_THAT(causes(), IsEmpty());
+}
+
 TEST_F(ClusterViewTest, ACertificateThatKeepsANodeAwayIsNamedInsteadOfItsSilence) {
   create(3);
   view_.contacts[NodeId(2)] = silent_since(40'000);
