@@ -237,12 +237,22 @@ def names_emptied_nodes_that_formed_a_new_cluster(binary):
         events.check(cluster.nodes)
 
 
+def balanced_replicas(cluster):
+    """Each partition's nodes, or None while replicas are still moving to the nodes that registered last."""
+    rows = call(cluster.nodes[0], "GET", "/cluster/partitions")
+    held = [sum(node.name in row["isr"] for row in rows) for node in cluster.nodes]
+    is_settled = all(len(row["replicas"]) == len(row["isr"]) == 3 for row in rows) and max(held) - min(held) <= 1
+    return [set(row["isr"]) for row in rows] if is_settled else None
+
+
 def two_survivors_of_five_keep_the_events_of_both(binary):
     with new_cluster(binary, 5) as cluster:
+        # Five nodes form ten groups of three. With fewer partitions, some two nodes hold them all.
+        cluster.cluster_settings[0] = "partition_count: 9"
         start_with_all_voters(cluster)
         events = Events()
         events.send(cluster.nodes[0], 1000)
-        replicas = [set(row["isr"]) for row in call(cluster.nodes[0], "GET", "/cluster/partitions")]
+        replicas = await_true("balanced replicas", lambda: balanced_replicas(cluster), 120)
         first, second = next((a, b) for a in cluster.nodes for b in cluster.nodes
                              if all(a.name in each or b.name in each for each in replicas))
         lost = [node for node in cluster.nodes if node not in (first, second)]

@@ -6,7 +6,7 @@
 
 namespace lynxdb::node {
 
-bool LogCheckpoints::verify(RestoredLogs& logs, bool lost_power) {
+bool LogCheckpoints::verify(RestoredLogs& logs, bool lost_power, const RemovedLogs& removed) {
   const auto checkpoints = storage::read_checkpoints(files_, directory_);
   if (!checkpoints) {
     log_(base::Severity::kError,
@@ -16,6 +16,11 @@ bool LogCheckpoints::verify(RestoredLogs& logs, bool lost_power) {
   std::size_t partitions = 0;
   for (const auto& [partition, checkpoint] : *checkpoints) {
     if (checkpoint.committed == 0) continue;
+    // A removed replica's checkpoint stays in the file until the next save.
+    const auto removal = removed.find(partition);
+    if (removal != removed.end() && checkpoint.committed <= removal->second &&
+        !logs.contains(partition))
+      continue;
     replication::Restored& log = logs[partition];
     add_checkpoint(checkpoint, log);
     partitions += log.missing ? 1 : 0;

@@ -14,6 +14,7 @@
 namespace lynxdb::node {
 
 using RestoredLogs = std::map<metadata::PartitionId, replication::Restored>;
+using RemovedLogs = std::map<metadata::PartitionId, metadata::Offset>;  // Where each ended.
 
 // For one thread at a time. `files` must outlive it.
 class LogCheckpoints {
@@ -24,7 +25,7 @@ class LogCheckpoints {
   // Adds the saved checkpoints to the logs that were read from disk. Returns false, and says why
   // in the log, if the disk has lost committed records or the checkpoints themselves. After a power
   // loss, logs that end before their checkpoints are expected.
-  bool verify(RestoredLogs& logs, bool lost_power);
+  bool verify(RestoredLogs& logs, bool lost_power, const RemovedLogs& removed);
   // Writes only what has changed. A failure leaves older checkpoints, which are safe; it is logged.
   void save(replication::Checkpoints checkpoints);
 

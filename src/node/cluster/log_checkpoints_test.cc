@@ -30,22 +30,36 @@ class SavedCheckpoints : public ::testing::Test {
 
 TEST_F(SavedCheckpoints, AWholeLogLearnsWhatIsCommitted) {
   RestoredLogs logs = log_to(12);
-  EXPECT_TRUE(checkpoints_.verify(logs, false));
+  EXPECT_TRUE(checkpoints_.verify(logs, false, {}));
   EXPECT_EQ(logs.at(kSaved).high_watermark, 10U);
   EXPECT_TRUE(lines_.empty());
 }
 
 TEST_F(SavedCheckpoints, AShortOrMissingLogIsDamaged) {
   for (RestoredLogs logs : {log_to(8), RestoredLogs()}) {
-    EXPECT_FALSE(checkpoints_.verify(logs, false));
+    EXPECT_FALSE(checkpoints_.verify(logs, false, {}));
     EXPECT_EQ(logs.at(kSaved).missing->committed, 10U);
     EXPECT_THAT(lines_.back(), ::testing::HasSubstr("data/wal has lost committed events"));
   }
 }
 
+TEST_F(SavedCheckpoints, AReplicaRemovedSinceTheLastSaveIsNoDamage) {
+  RestoredLogs logs;
+  EXPECT_TRUE(checkpoints_.verify(logs, false, {{kSaved, 10}}));
+  EXPECT_TRUE(logs.empty());
+  EXPECT_TRUE(lines_.empty());
+}
+
+TEST_F(SavedCheckpoints, AnEarlierRemovalDoesNotExcuseALaterLoss) {
+  RestoredLogs gone;
+  EXPECT_FALSE(checkpoints_.verify(gone, false, {{kSaved, 9}}));
+  RestoredLogs cut = log_to(8);
+  EXPECT_FALSE(checkpoints_.verify(cut, false, {{kSaved, 10}}));
+}
+
 TEST_F(SavedCheckpoints, APowerLossExplainsAShortLog) {
   RestoredLogs logs = log_to(8);
-  EXPECT_TRUE(checkpoints_.verify(logs, true));
+  EXPECT_TRUE(checkpoints_.verify(logs, true, {}));
   EXPECT_FALSE(logs.at(kSaved).missing);
   EXPECT_THAT(lines_, ::testing::ElementsAre(::testing::HasSubstr("power loss")));
 }
@@ -53,7 +67,7 @@ TEST_F(SavedCheckpoints, APowerLossExplainsAShortLog) {
 TEST_F(SavedCheckpoints, AnUnreadableFileDoesNotCountAsEmpty) {
   disk_.flip_bit("data/high-watermarks", 80);
   RestoredLogs logs = log_to(12);
-  EXPECT_FALSE(checkpoints_.verify(logs, false));
+  EXPECT_FALSE(checkpoints_.verify(logs, false, {}));
 }
 
 TEST_F(SavedCheckpoints, AFailedSaveIsLoggedOnceAndRepeated) {
@@ -63,7 +77,7 @@ TEST_F(SavedCheckpoints, AFailedSaveIsLoggedOnceAndRepeated) {
   disk_.set_free_bytes(1'000'000);
   checkpoints_.save({{kSaved, {12, 2}}});
   RestoredLogs logs = log_to(12);
-  EXPECT_TRUE(checkpoints_.verify(logs, false));
+  EXPECT_TRUE(checkpoints_.verify(logs, false, {}));
   EXPECT_EQ(logs.at(kSaved).high_watermark, 12U);
 }
 

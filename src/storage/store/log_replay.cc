@@ -195,10 +195,11 @@ Result<> ReplicatedReplay::take(const WalReset& reset) {
 }
 
 Result<> ReplicatedReplay::take(const WalRemoved& removed) {
+  const Offset end = TRY(find(removed.partition))->log_end();
   logs_.erase(removed.partition);
   known_.erase(removed.partition);
   reset_.erase(removed.partition);
-  removed_.insert(removed.partition);
+  removed_[removed.partition] = end;
   return {};
 }
 

@@ -328,6 +328,7 @@ TEST(ReplicatedCopy, GoesWhenItIsRemovedAndMayComeAgain) {
   node.log().remove(kOnly);
   node.restart();
   EXPECT_THAT(node.log().restored(), IsEmpty());
+  EXPECT_THAT(node.log().removed_logs(), ElementsAre(::testing::Pair(kOnly, 1U)));
 }
 
 // --- Truncation and reset ------------------------------------------------------------------------

@@ -51,6 +51,7 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
       tail_(metadata, options_, std::move(recovered.partitions),
             std::move(recovered.staging.flushes)),
       restored_(tail_.restored()),
+      removed_logs_(std::move(recovered.removed_logs)),
       recent_(kRecentBytes),
       local_(options_.replicator == nullptr ? std::make_unique<LocalReplicator>(tail_, *this)
                                             : nullptr),
