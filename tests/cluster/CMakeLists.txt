@@ -104,7 +104,8 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME cluster_survivor COMMAND ${survivor} recovers_everything_from_one_survivor
     old_disks_that_return_do_not_run_beside_a_survivor_that_was_behind)
   add_test(NAME cluster_survivor_more COMMAND ${survivor} two_survivors_of_five_keep_the_events_of_both
-    recovers_from_a_log_of_events_without_any_raft_files names_emptied_nodes_that_formed_a_new_cluster)
+    recovers_from_a_log_of_events_without_any_raft_files names_emptied_nodes_that_formed_a_new_cluster
+    a_crash_just_after_a_replica_moved_away_is_no_damage)
   add_test(NAME cluster_survivor_etcd COMMAND ${survivor} --metadata etcd needs_no_command_with_etcd)
   add_test(NAME cluster_raft_damage COMMAND ${raft_damage} heals_each_kind_of_damage
     a_rolled_back_and_a_lagging_node_wait_for_the_third)

@@ -237,10 +237,10 @@ def names_emptied_nodes_that_formed_a_new_cluster(binary):
         events.check(cluster.nodes)
 
 
-def balanced_replicas(cluster):
+def balanced_replicas(nodes):
     """Each partition's nodes, or None while replicas are still moving to the nodes that registered last."""
-    rows = call(cluster.nodes[0], "GET", "/cluster/partitions")
-    held = [sum(node.name in row["isr"] for row in rows) for node in cluster.nodes]
+    rows = call(nodes[0], "GET", "/cluster/partitions")
+    held = [sum(node.name in row["isr"] for row in rows) for node in nodes]
     is_settled = all(len(row["replicas"]) == len(row["isr"]) == 3 for row in rows) and max(held) - min(held) <= 1
     return [set(row["isr"]) for row in rows] if is_settled else None
 
@@ -252,7 +252,7 @@ def two_survivors_of_five_keep_the_events_of_both(binary):
         start_with_all_voters(cluster)
         events = Events()
         events.send(cluster.nodes[0], 1000)
-        replicas = await_true("balanced replicas", lambda: balanced_replicas(cluster), 120)
+        replicas = await_true("balanced replicas", lambda: balanced_replicas(cluster.nodes), 120)
         first, second = next((a, b) for a in cluster.nodes for b in cluster.nodes
                              if all(a.name in each or b.name in each for each in replicas))
         lost = [node for node in cluster.nodes if node not in (first, second)]
@@ -267,6 +267,25 @@ def two_survivors_of_five_keep_the_events_of_both(binary):
         await_true("the survivor", first.status)
         start_with_all_voters(cluster, lost + [second])
         events.check(cluster.nodes)
+
+
+def a_crash_just_after_a_replica_moved_away_is_no_damage(binary):
+    with Cluster(binary, 3, spare=1) as cluster:
+        start_with_all_voters(cluster)
+        events = Events()
+        events.send(cluster.nodes[0], 1000)
+        await_true("balanced replicas", lambda: balanced_replicas(cluster.founders))
+        time.sleep(1)  # High watermarks are saved every half second.
+        cluster.nodes[3].start()
+
+        def gave_up_a_replica(node):
+            return any(node.name not in row["replicas"] for row in call(node, "GET", "/cluster/partitions"))
+        node = await_true("a moved replica", lambda: next(filter(gave_up_a_replica, cluster.founders), None), 120)
+        time.sleep(0.02)  # Usually after the removal is written, and before the next periodic save.
+        node.kill()
+        node.start()
+        events.check(cluster.nodes)
+        assert "has lost committed events" not in node.log_text()
 
 
 def needs_no_command_with_etcd(binary):
@@ -293,4 +312,5 @@ if __name__ == "__main__":
         recovers_from_a_log_of_events_without_any_raft_files,
         names_emptied_nodes_that_formed_a_new_cluster,
         two_survivors_of_five_keep_the_events_of_both,
+        a_crash_just_after_a_replica_moved_away_is_no_damage,
         needs_no_command_with_etcd)})

@@ -109,10 +109,8 @@ Result<> ClusterNode::verify_logs(bool accept_log_damage) {
                        .is_synced = config_.storage.wal_sync_mode == config::WalSyncMode::kFsync}));
   recovery_ = std::make_unique<ReplicaRecovery>(config_, environment_.files,
                                                 membership_->metadata(), *copies_, *peers_, log_);
-  const storage::ReplicatedLog& wal = copies_->store().replicated();
-  RestoredLogs logs = wal.restored();
-  if (!recovery_->checkpoints().verify(logs, life_->lost_power(), wal.removed_logs()))
-    TRY(life_->doubt());
+  RestoredLogs logs = copies_->store().replicated().restored();
+  if (!copies_->checkpoints().verify(logs, life_->lost_power())) TRY(life_->doubt());
   lost_power_ = life_->lost_power();
   copies_->serve_others(logs);
   return {};

@@ -43,6 +43,8 @@ storage::StoreOptions Copies::store_options(const metadata::State& state, bool a
   options.partition_count = static_cast<std::uint32_t>(state.partitions.size());
   options.disk.measure = std::bind_front(environment_.disk_space, config_.data_dir);
   options.replicator = replicas_.get();
+  // After a crash, a checkpoint without its log would look like a damaged disk.
+  options.before_replica_removal = [this] { save_checkpoints(); };
   options.others_may_lead = [this](metadata::PartitionId partition) {
     return prospects_ && prospects_->others_may_lead(partition);
   };
@@ -107,6 +109,10 @@ Result<> Copies::open(const metadata::State& state, bool accept_log_damage,
 void Copies::serve_others(const std::map<metadata::PartitionId, replication::Restored>& logs) {
   replicas_->open(store_->replicated(), logs);
   membership_.metadata().set_data_handlers(leaders_.get());
+}
+
+void Copies::save_checkpoints() {
+  checkpoints_.save([this] { return replicas_->checkpoints(); });
 }
 
 void Copies::stop_requests() {

@@ -13,6 +13,7 @@
 #include "cluster/route/leader_service.h"
 #include "cluster/route/write_router.h"
 #include "cluster/rpc/data_calls.h"
+#include "node/cluster/log_checkpoints.h"
 #include "node/cluster/membership.h"
 #include "node/cluster/node_log.h"
 #include "node/cluster/peers.h"
@@ -36,19 +37,23 @@ class Copies {
         objects_(objects),
         membership_(membership),
         peers_(peers),
-        log_(log) {}
+        log_(log),
+        checkpoints_(environment.files, config.data_dir, log.all()) {}
 
   // `log_read`: see StoreOptions. Errors: those of Store::open.
   Result<> open(const metadata::State& state, bool accept_log_damage,
                 std::function<void(std::uint64_t, std::uint64_t)> log_read);
   // From now on the logs are kept alike, and other nodes are answered.
   void serve_others(const std::map<metadata::PartitionId, replication::Restored>& logs);
+  // Any thread, after serve_others().
+  void save_checkpoints();
 
   // Answers clients whose writes wait, and ends what runs for other nodes' queries.
   void stop_requests();
   // Syncs the logs; other nodes are answered no more.
   void stop();
 
+  LogCheckpoints& checkpoints() { return checkpoints_; }
   cluster::DataCalls& calls() { return *calls_; }
   cluster::ReplicaHost& replicas() { return *replicas_; }
   storage::Store& store() { return *store_; }
@@ -71,6 +76,7 @@ class Copies {
   Membership& membership_;
   const Peers& peers_;
   const NodeLog& log_;
+  LogCheckpoints checkpoints_;
   mutable base::Mutex mutex_;
   std::set<metadata::NodeId> refusing_ GUARDED_BY(mutex_);
   std::unique_ptr<cluster::DataCalls> calls_;

@@ -6,7 +6,7 @@
 
 namespace lynxdb::node {
 
-bool LogCheckpoints::verify(RestoredLogs& logs, bool lost_power, const RemovedLogs& removed) {
+bool LogCheckpoints::verify(RestoredLogs& logs, bool lost_power) {
   const auto checkpoints = storage::read_checkpoints(files_, directory_);
   if (!checkpoints) {
     log_(base::Severity::kError,
@@ -16,11 +16,6 @@ bool LogCheckpoints::verify(RestoredLogs& logs, bool lost_power, const RemovedLo
   std::size_t partitions = 0;
   for (const auto& [partition, checkpoint] : *checkpoints) {
     if (checkpoint.committed == 0) continue;
-    // A removed replica's checkpoint stays in the file until the next save.
-    const auto removal = removed.find(partition);
-    if (removal != removed.end() && checkpoint.committed <= removal->second &&
-        !logs.contains(partition))
-      continue;
     replication::Restored& log = logs[partition];
     add_checkpoint(checkpoint, log);
     partitions += log.missing ? 1 : 0;
@@ -41,7 +36,9 @@ bool LogCheckpoints::verify(RestoredLogs& logs, bool lost_power, const RemovedLo
   return false;
 }
 
-void LogCheckpoints::save(replication::Checkpoints checkpoints) {
+void LogCheckpoints::save(const std::function<replication::Checkpoints()>& current) {
+  const base::MutexLock lock(mutex_);
+  replication::Checkpoints checkpoints = current();
   if (checkpoints == saved_) return;
   const Result<> written = storage::write_checkpoints(files_, directory_, checkpoints);
   if (!written && !is_failing_)

@@ -2,6 +2,7 @@
 // (replication/checkpoint.h).
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -9,14 +10,14 @@
 
 #include "consensus/replication/partition_replica.h"
 #include "platform/base/log.h"
+#include "platform/base/mutex.h"
 #include "platform/io/file.h"
 
 namespace lynxdb::node {
 
 using RestoredLogs = std::map<metadata::PartitionId, replication::Restored>;
-using RemovedLogs = std::map<metadata::PartitionId, metadata::Offset>;  // Where each ended.
 
-// For one thread at a time. `files` must outlive it.
+// Thread-safe. `files` must outlive it.
 class LogCheckpoints {
  public:
   LogCheckpoints(io::FileSystem& files, std::string data_directory, base::Log log)
@@ -25,16 +26,19 @@ class LogCheckpoints {
   // Adds the saved checkpoints to the logs that were read from disk. Returns false, and says why
   // in the log, if the disk has lost committed records or the checkpoints themselves. After a power
   // loss, logs that end before their checkpoints are expected.
-  bool verify(RestoredLogs& logs, bool lost_power, const RemovedLogs& removed);
-  // Writes only what has changed. A failure leaves older checkpoints, which are safe; it is logged.
-  void save(replication::Checkpoints checkpoints);
+  bool verify(RestoredLogs& logs, bool lost_power);
+  // Writes only what has changed. A failure is logged, and leaves older checkpoints: at worst,
+  // verify() then distrusts an intact disk.
+  // `current` is called under the lock, so that older checkpoints never replace newer ones.
+  void save(const std::function<replication::Checkpoints()>& current) EXCLUDES(mutex_);
 
  private:
   io::FileSystem& files_;
   const std::string directory_;
   const base::Log log_;
-  std::optional<replication::Checkpoints> saved_;
-  bool is_failing_ = false;
+  base::Mutex mutex_;
+  std::optional<replication::Checkpoints> saved_ GUARDED_BY(mutex_);
+  bool is_failing_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace lynxdb::node

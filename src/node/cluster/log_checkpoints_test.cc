@@ -4,6 +4,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <chrono>
+#include <thread>
+
+#include "platform/base/thread.h"
 #include "platform/io/fault_file.h"
 
 namespace lynxdb::node {
@@ -15,7 +19,11 @@ class SavedCheckpoints : public ::testing::Test {
 
   SavedCheckpoints() {
     EXPECT_TRUE(disk_.create_directories("data"));
-    checkpoints_.save({{kSaved, {10, 2}}});
+    save({{kSaved, {10, 2}}});
+  }
+
+  void save(const replication::Checkpoints& checkpoints) {
+    checkpoints_.save([&] { return checkpoints; });
   }
 
   static RestoredLogs log_to(metadata::Offset end) {
@@ -30,36 +38,35 @@ class SavedCheckpoints : public ::testing::Test {
 
 TEST_F(SavedCheckpoints, AWholeLogLearnsWhatIsCommitted) {
   RestoredLogs logs = log_to(12);
-  EXPECT_TRUE(checkpoints_.verify(logs, false, {}));
+  EXPECT_TRUE(checkpoints_.verify(logs, false));
   EXPECT_EQ(logs.at(kSaved).high_watermark, 10U);
   EXPECT_TRUE(lines_.empty());
 }
 
 TEST_F(SavedCheckpoints, AShortOrMissingLogIsDamaged) {
   for (RestoredLogs logs : {log_to(8), RestoredLogs()}) {
-    EXPECT_FALSE(checkpoints_.verify(logs, false, {}));
+    EXPECT_FALSE(checkpoints_.verify(logs, false));
     EXPECT_EQ(logs.at(kSaved).missing->committed, 10U);
     EXPECT_THAT(lines_.back(), ::testing::HasSubstr("data/wal has lost committed events"));
   }
 }
 
-TEST_F(SavedCheckpoints, AReplicaRemovedSinceTheLastSaveIsNoDamage) {
+TEST_F(SavedCheckpoints, ASaveInProgressDoesNotBringBackARemovedReplica) {
+  base::Thread removal;
+  checkpoints_.save([&] {
+    removal = base::Thread([this] { save({}); });
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));  // A chance to overtake.
+    return replication::Checkpoints{{kSaved, {12, 2}}};
+  });
+  removal.join();
   RestoredLogs logs;
-  EXPECT_TRUE(checkpoints_.verify(logs, false, {{kSaved, 10}}));
+  EXPECT_TRUE(checkpoints_.verify(logs, false));
   EXPECT_TRUE(logs.empty());
-  EXPECT_TRUE(lines_.empty());
-}
-
-TEST_F(SavedCheckpoints, AnEarlierRemovalDoesNotExcuseALaterLoss) {
-  RestoredLogs gone;
-  EXPECT_FALSE(checkpoints_.verify(gone, false, {{kSaved, 9}}));
-  RestoredLogs cut = log_to(8);
-  EXPECT_FALSE(checkpoints_.verify(cut, false, {{kSaved, 10}}));
 }
 
 TEST_F(SavedCheckpoints, APowerLossExplainsAShortLog) {
   RestoredLogs logs = log_to(8);
-  EXPECT_TRUE(checkpoints_.verify(logs, true, {}));
+  EXPECT_TRUE(checkpoints_.verify(logs, true));
   EXPECT_FALSE(logs.at(kSaved).missing);
   EXPECT_THAT(lines_, ::testing::ElementsAre(::testing::HasSubstr("power loss")));
 }
@@ -67,17 +74,17 @@ TEST_F(SavedCheckpoints, APowerLossExplainsAShortLog) {
 TEST_F(SavedCheckpoints, AnUnreadableFileDoesNotCountAsEmpty) {
   disk_.flip_bit("data/high-watermarks", 80);
   RestoredLogs logs = log_to(12);
-  EXPECT_FALSE(checkpoints_.verify(logs, false, {}));
+  EXPECT_FALSE(checkpoints_.verify(logs, false));
 }
 
 TEST_F(SavedCheckpoints, AFailedSaveIsLoggedOnceAndRepeated) {
   disk_.set_free_bytes(0);
-  for (int i = 0; i < 3; ++i) checkpoints_.save({{kSaved, {12, 2}}});
+  for (int i = 0; i < 3; ++i) save({{kSaved, {12, 2}}});
   EXPECT_EQ(lines_.size(), 1U);
   disk_.set_free_bytes(1'000'000);
-  checkpoints_.save({{kSaved, {12, 2}}});
+  save({{kSaved, {12, 2}}});
   RestoredLogs logs = log_to(12);
-  EXPECT_TRUE(checkpoints_.verify(logs, false, {}));
+  EXPECT_TRUE(checkpoints_.verify(logs, false));
   EXPECT_EQ(logs.at(kSaved).high_watermark, 12U);
 }
 

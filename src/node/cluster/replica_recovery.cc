@@ -38,7 +38,6 @@ ReplicaRecovery::ReplicaRecovery(const config::ServerConfig& config, io::FileSys
                                  cluster::MetadataEngine& metadata, Copies& copies,
                                  const Peers& peers, const NodeLog& log)
     : copies_(copies),
-      checkpoints_(files, config.data_dir, log.all()),
       elections_({.metadata = metadata,
                   .leads = [&metadata] { return metadata.leads(); },
                   .reports = [&peers] { return peers.reports().newest(); },
@@ -66,7 +65,7 @@ ReplicaRecovery::ReplicaRecovery(const config::ServerConfig& config, io::FileSys
 void ReplicaRecovery::start() {
   is_started_ = true;
   checkpoint_thread_.start([this] {
-    checkpoints_.save(copies_.replicas().checkpoints());
+    copies_.save_checkpoints();
     return kCheckpointInterval;
   });
   election_thread_.start([this] { return elections_.step(); });
@@ -80,7 +79,7 @@ void ReplicaRecovery::stop() {
   election_thread_.stop();
   salvage_thread_.stop();
   checkpoint_thread_.stop();
-  if (std::exchange(is_started_, false)) checkpoints_.save(copies_.replicas().checkpoints());
+  if (std::exchange(is_started_, false)) copies_.save_checkpoints();
 }
 
 }  // namespace lynxdb::node

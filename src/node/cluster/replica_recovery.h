@@ -7,7 +7,6 @@
 
 #include "node/cluster/copies.h"
 #include "node/cluster/leader_elections.h"
-#include "node/cluster/log_checkpoints.h"
 #include "node/cluster/salvage.h"
 #include "platform/base/periodic_thread.h"
 
@@ -21,7 +20,6 @@ class ReplicaRecovery {
                   cluster::MetadataEngine& metadata, Copies& copies, const Peers& peers,
                   const NodeLog& log);
 
-  LogCheckpoints& checkpoints() { return checkpoints_; }
   const Salvage& salvage() const { return salvage_; }
 
   // Once the replicas are served and the peers are watched.
@@ -31,7 +29,6 @@ class ReplicaRecovery {
 
  private:
   Copies& copies_;
-  LogCheckpoints checkpoints_;
   LeaderElections elections_;
   Salvage salvage_;
   bool is_started_ = false;

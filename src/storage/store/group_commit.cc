@@ -28,6 +28,10 @@ std::size_t bytes_of(std::span<const LogEntry> group) {
   return bytes;
 }
 
+bool removes_replica(const LogEntry& entry) {
+  return std::holds_alternative<LogRemoved>(entry.step);
+}
+
 }  // namespace
 
 GroupCommit::GroupCommit(Wal& wal, const WalOptions& options, const base::Clock& clock,
@@ -167,7 +171,10 @@ Result<> GroupCommit::write(std::span<const LogEntry> group) {
     const base::MutexLock lock(stats_mutex_);
     synced_until_ = clock_.monotonic();
   }
-  TRY(write_timer_.time([&] { return wal_.append(records.writes()); }));
+  TRY(write_timer_.time([&] {
+    if (std::ranges::any_of(group, removes_replica)) handlers_.before_removal();
+    return wal_.append(records.writes());
+  }));
   if (options_.sync_mode == SyncMode::kFsync) TRY(timed_sync(&Wal::sync));
   return {};
 }

@@ -37,6 +37,8 @@ class GroupCommit {
     std::function<bool(std::vector<LogEntry>&, const Error&)> failed;
     // A sync between two groups failed: the log is broken. On another thread.
     std::function<void(const Error&)> broken;
+    // A group that removes a replica is about to be written. Counts as part of the write.
+    std::function<void()> before_removal = [] {};
   };
 
   // Log and clock must outlive this.

@@ -195,11 +195,10 @@ Result<> ReplicatedReplay::take(const WalReset& reset) {
 }
 
 Result<> ReplicatedReplay::take(const WalRemoved& removed) {
-  const Offset end = TRY(find(removed.partition))->log_end();
   logs_.erase(removed.partition);
   known_.erase(removed.partition);
   reset_.erase(removed.partition);
-  removed_[removed.partition] = end;
+  removed_.insert(removed.partition);
   return {};
 }
 

@@ -59,7 +59,6 @@ class ReplicatedReplay {
   void begin_anew();
   // Errors: kCorruption, something is missing in front.
   Result<PartitionLogs> finish();
-  const OffsetEnds& removed() const { return removed_; }
   std::uint64_t events() const { return events_; }
 
  private:
@@ -83,10 +82,9 @@ class ReplicatedReplay {
   const metadata::StatePtr state_;
   const ReplayRoom room_;
   PartitionLogs logs_;
-  std::set<PartitionId> known_;  // Of these a record was read.
-  std::set<PartitionId> reset_;  // These started anew.
-  // Where each log ended at its last removal. What the snapshot says of these is of a former copy.
-  OffsetEnds removed_;
+  std::set<PartitionId> known_;    // Of these a record was read.
+  std::set<PartitionId> reset_;    // These started anew.
+  std::set<PartitionId> removed_;  // What the snapshot says of these is of a former copy.
   std::uint64_t events_ = 0;
 };
 

@@ -137,6 +137,8 @@ struct StoreOptions {
   // others and says how many partitions there are; which of them are here, and which are led here,
   // the Replicator says (replicated_log.h). Null: the store is alone.
   Replicator* replicator = nullptr;
+  // Called on the log's thread, without locks, before the removal of a replica is written.
+  std::function<void()> before_replica_removal = [] {};
   // Whether another node would take over a partition that this one has no room for: then clients do
   // better to wait for it than to send less.
   std::function<bool(metadata::PartitionId)> others_may_lead = [](metadata::PartitionId) {

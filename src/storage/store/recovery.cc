@@ -92,7 +92,6 @@ Result<std::uint64_t> replay_replicated(const StoreOptions& options, io::FileSys
   recovered.wal = TRY(open_wal(
       options, files, {[&](const WalRecord& record) { return replay.visit(record); }, begin_anew}));
   recovered.partitions = TRY(replay.finish());
-  recovered.removed_logs = replay.removed();
   return replay.events();
 }
 

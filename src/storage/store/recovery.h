@@ -18,7 +18,6 @@ namespace lynxdb::storage {
 
 struct Recovered {
   PartitionLogs partitions;
-  OffsetEnds removed_logs;  // See ReplicatedLog::removed_logs().
   AdoptedStaging staging;
   LiveUploads uploads;  // With those of what is staged.
   std::unique_ptr<Wal> wal;

@@ -119,8 +119,6 @@ class ReplicatedLog {
 
   // What was found on disk at the start.
   virtual std::map<PartitionId, replication::Restored> restored() const = 0;
-  // The replicas whose removal the log still recorded then, and where each had ended.
-  virtual std::map<PartitionId, metadata::Offset> removed_logs() const { return {}; }
   // Whether the log ended in part of a record then. Damage to its last records looks the same.
   virtual bool had_torn_end() const { return false; }
 

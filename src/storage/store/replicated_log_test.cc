@@ -328,7 +328,26 @@ TEST(ReplicatedCopy, GoesWhenItIsRemovedAndMayComeAgain) {
   node.log().remove(kOnly);
   node.restart();
   EXPECT_THAT(node.log().restored(), IsEmpty());
-  EXPECT_THAT(node.log().removed_logs(), ElementsAre(::testing::Pair(kOnly, 1U)));
+}
+
+TEST(ReplicatedCopy, IsStillOnDiskWhenItsRemovalIsAnnounced) {
+  ClusterNode node;
+  int announced = 0;
+  node.options.before_replica_removal = [&] {
+    ++announced;
+    const auto batches = node.log().read_log(kOnly, 0, {0, 1}, 1024);
+    ASSERT_TRUE(batches);
+    EXPECT_EQ(batches->size(), 1U);
+  };
+  node.restart();
+  node.lead(2);
+  node.append_and_commit({"a"});
+  node.stop_leading();
+  node.log().remove(kOnly);
+  node.store->stop();
+  EXPECT_EQ(announced, 1);
+  node.restart();
+  EXPECT_THAT(node.log().restored(), IsEmpty());
 }
 
 // --- Truncation and reset ------------------------------------------------------------------------

@@ -51,7 +51,6 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
       tail_(metadata, options_, std::move(recovered.partitions),
             std::move(recovered.staging.flushes)),
       restored_(tail_.restored()),
-      removed_logs_(std::move(recovered.removed_logs)),
       recent_(kRecentBytes),
       local_(options_.replicator == nullptr ? std::make_unique<LocalReplicator>(tail_, *this)
                                             : nullptr),
@@ -82,7 +81,8 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
                             [this](std::vector<LogEntry>& entries, const Error& error) {
                               return not_written(entries, error);
                             },
-                            [this](const Error& error) { log_broken(error); }});
+                            [this](const Error& error) { log_broken(error); },
+                            options_.before_replica_removal});
   disk_watch_ = std::make_unique<DiskWatch>(
       files, *options_.clock, commits_->write_timer(), commits_->sync_timer(),
       DiskWatch::Options{wal_directory(options_), options_.wal.sync_mode});

@@ -73,7 +73,6 @@ class StoreImpl final : public Store, public ReplicatedLog {
 
   // --- ReplicatedLog: replicated.cc
   std::map<PartitionId, replication::Restored> restored() const override { return restored_; }
-  OffsetEnds removed_logs() const override { return removed_logs_; }
   bool had_torn_end() const override { return wal_->had_torn_end(); }
   Result<> change_logs(std::span<const replication::LogChange> changes) override;
   Work commit(PartitionId partition, LeaderEpoch epoch, Offset high_watermark,
@@ -174,7 +173,6 @@ class StoreImpl final : public Store, public ReplicatedLog {
   const std::unique_ptr<Parking> parking_;
   Tail tail_;
   const std::map<PartitionId, replication::Restored> restored_;
-  const OffsetEnds removed_logs_;
   RecentBatches recent_;
   std::unique_ptr<LocalReplicator> local_;  // Null: the store is a node's of a cluster.
   Replicator& replicator_;
