@@ -20,7 +20,7 @@ import cluster as c
 
 # Within what is kept.
 START = int(time.time()) // 86_400 * 86_400 - 3 * 86_400
-NEWEST_FEATURE_LEVEL = 9  # src/platform/base/feature_level.h
+NEWEST_FEATURE_LEVEL = 10  # src/platform/base/feature_level.h
 
 
 class Alone:

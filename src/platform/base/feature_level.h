@@ -40,9 +40,11 @@ enum class FeatureLevel : std::uint32_t {
   kShipperEvents = 8,
   // Release 0.10.0. docs/formats/README.md lists what it adds.
   kLevel9 = 9,
+  // Release 0.11.0, likewise.
+  kLevel10 = 10,
 };
 
-inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kLevel9;
+inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kLevel10;
 
 constexpr std::uint32_t number_of(FeatureLevel level) { return static_cast<std::uint32_t>(level); }
 
