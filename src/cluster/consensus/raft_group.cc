@@ -12,8 +12,6 @@
 namespace lynxdb::cluster {
 namespace {
 
-constexpr std::string_view kNotLeaderText = "this node does not lead the metadata";
-
 Error unknown_outcome(std::string_view why) {
   return Error{ErrorCode::kUnavailable, std::string(why), "check the state before trying again"};
 }
@@ -35,11 +33,12 @@ Error as_not_leader(Error error) {
 
 }  // namespace
 
-Error not_leader() { return Error{ErrorCode::kUnavailable, std::string(kNotLeaderText)}; }
-
-bool is_not_leader(const Error& error) {
-  return error.code == ErrorCode::kUnavailable && error.message == kNotLeaderText;
+Error not_leader() {
+  return Error{ErrorCode::kUnavailable, "this node does not lead the metadata"}.caused_by(
+      ErrorCause::kNotLeader);
 }
+
+bool is_not_leader(const Error& error) { return error.cause == ErrorCause::kNotLeader; }
 
 Result<std::unique_ptr<RaftGroup>> RaftGroup::start(RaftDisk::Opened opened,
                                                     RaftGroupOptions options) {

@@ -75,7 +75,7 @@ class RaftGroup {
   void receive(raft::Message message);
 
   // On the leader: once the command is committed and applied, the state that it made. kConflict:
-  // the state machine refused it, nothing changed. kUnavailable with the text of not_leader(): it
+  // the state machine refused it, nothing changed. kUnavailable with the cause of not_leader(): it
   // was not taken. kUnavailable otherwise, kTimeout: unknown.
   Result<metadata::StatePtr> propose(std::string command, Deadline deadline);
   // On the leader: once the change is committed. Errors as of Raft::change_membership.

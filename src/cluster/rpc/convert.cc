@@ -104,6 +104,7 @@ void put(const Error& from, v1::Failure& to) {
   to.set_code(static_cast<std::uint32_t>(from.code));
   to.set_message(from.message);
   to.set_suggestion(from.suggestion);
+  to.set_cause(static_cast<std::uint32_t>(from.cause));
   to.set_not_taken(is_not_leader(from));
 }
 
@@ -111,7 +112,8 @@ Error read(const v1::Failure& from) {
   if (from.not_taken()) return not_leader();
   const auto last = static_cast<std::uint32_t>(ErrorCode::kTooNew);
   const auto code = from.code() <= last ? static_cast<ErrorCode>(from.code()) : ErrorCode::kIo;
-  return Error{code, from.message(), from.suggestion()};
+  return Error{code, from.message(), from.suggestion()}.caused_by(
+      static_cast<ErrorCause>(from.cause()));
 }
 
 std::uint32_t milliseconds_until(std::chrono::steady_clock::time_point deadline) {

@@ -238,8 +238,7 @@ class Pending {
   void answer() EXCLUDES(mutex_) {
     base::MutexLock lock(mutex_);
     // The store knows only the hash of the id.
-    if (error_ && error_->code == ErrorCode::kConflict &&
-        error_->message.find("batch id '") != std::string::npos)
+    if (error_ && error_->cause == ErrorCause::kBatchIdReused)
       error_->message = "batch id '" + batch_id_ + "' was used for other content";
     if (error_) return done_(*error_);
     std::sort(duplicate_rows_.begin(), duplicate_rows_.end());

@@ -44,6 +44,11 @@ Error& Error::operator=(const Error&) = default;
 Error& Error::operator=(Error&&) noexcept = default;
 Error::~Error() = default;
 
+Error Error::caused_by(ErrorCause why) && {
+  cause = why;
+  return std::move(*this);
+}
+
 Error Error::in(std::string_view where) && {
   message.insert(0, std::string(where) + ": ");
   return std::move(*this);

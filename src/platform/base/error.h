@@ -25,6 +25,16 @@ enum class ErrorCode {
   kForbidden,  // The caller's key does not allow it.
 };
 
+// Particular failures that callers act on. Unlike the message, a cause survives rewording and
+// Error::in(). The numbers travel between nodes.
+enum class ErrorCause : std::uint8_t {
+  kNone = 0,
+  kNotLeader = 1,      // The metadata command was certainly not taken.
+  kMissingObject = 2,  // The object store lacks an object that the metadata lists.
+  kBatchIdReused = 3,
+  kNoTenant = 4,
+};
+
 // "invalid_argument", "parse", ...
 std::string_view to_string(ErrorCode code);
 
@@ -47,12 +57,14 @@ struct Error {
   ~Error();
 
   ErrorCode code = ErrorCode::kInvalidArgument;
+  ErrorCause cause = ErrorCause::kNone;
   std::string message;
   std::string suggestion{};        // May be empty.
   std::optional<TextSpan> span{};  // Of the request's text, when that is where it went wrong.
 
   // The same error seen from one layer up: "segment 42: bad footer checksum".
   Error in(std::string_view where) &&;
+  Error caused_by(ErrorCause why) &&;
 };
 
 // `what` is of a format that only newer versions of LynxDB know: nothing is damaged.

@@ -137,6 +137,7 @@ class [[nodiscard]] Result<void> {
 
 namespace lynxdb {
 using base::Error;
+using base::ErrorCause;
 using base::ErrorCode;
 using base::Result;
 }  // namespace lynxdb

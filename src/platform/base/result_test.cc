@@ -58,6 +58,13 @@ TEST(Result, EachLayerAddsWhere) {
   EXPECT_EQ(std::move(error).in("segment 42").message, "segment 42: bad footer checksum");
 }
 
+TEST(Result, ACauseSurvivesAddedContext) {
+  Error error{ErrorCode::kUnavailable, "ask elsewhere"};
+  EXPECT_EQ(error.cause, ErrorCause::kNone);
+  EXPECT_EQ(std::move(error).caused_by(ErrorCause::kNotLeader).in("flush").cause,
+            ErrorCause::kNotLeader);
+}
+
 TEST(ResultDeathTest, ReadingAMissingValueEndsTheProcess) {
   const Result<int> failed = half(1);
   EXPECT_DEATH((void)failed.value(), "check failed");

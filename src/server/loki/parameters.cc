@@ -23,7 +23,6 @@ constexpr std::int64_t kLokiSecondNs = 1'000'000'000;
 constexpr std::int64_t kLokiSecondsMax = 9'000'000'000;
 constexpr std::int64_t kLokiTimeMaxNs = kLokiSecondsMax * kLokiSecondNs;
 constexpr std::size_t kLokiTenantsMax = 100;
-constexpr std::string_view kNoLokiTenant = "no org id";
 
 bool is_digit_run(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) { return base::is_digit(c); });
@@ -179,8 +178,9 @@ Result<query::LogqlScope> loki_scope(const Request& request, const spl2::LogqlOp
     at = end + 1;
   }
   if (tenants.empty()) {
-    return Error{ErrorCode::kForbidden, std::string(kNoLokiTenant),
-                 "send the tenant in the header X-Scope-OrgID, as loki.scope_by_tenant is on"};
+    return Error{ErrorCode::kForbidden, "no org id",
+                 "send the tenant in the header X-Scope-OrgID, as loki.scope_by_tenant is on"}
+        .caused_by(ErrorCause::kNoTenant);
   }
   if (tenants.size() > kLokiTenantsMax) {
     return Error{ErrorCode::kInvalidArgument,
@@ -196,7 +196,7 @@ ApiError loki_error(const Error& error, std::string_view text) {
     api.message =
         fmt::format("parse error at {}: {}", loki_place(text, error.span->offset), api.message);
   }
-  if (error.code == ErrorCode::kForbidden && error.message == kNoLokiTenant) api.status = 401;
+  if (error.cause == ErrorCause::kNoTenant) api.status = 401;
   if (error.code == ErrorCode::kConflict) api.status = 500;  // An ambiguous match between series.
   if (error.code == ErrorCode::kTimeout) {
     api.status = 504;

@@ -13,7 +13,8 @@ namespace {
 Error batch_id_conflict(const AppendRequest& request) {
   return Error{ErrorCode::kConflict,
                "batch id '" + request.batch_id + "' was used for other content",
-               "use a new id for new content; an id is for retries of the same request"};
+               "use a new id for new content; an id is for retries of the same request"}
+      .caused_by(ErrorCause::kBatchIdReused);
 }
 
 Error led_elsewhere(PartitionId partition) {

@@ -8,8 +8,6 @@ namespace {
 // What a request to a remote store costs, in bytes that it could have sent meanwhile.
 constexpr std::uint64_t kGapBytes = std::uint64_t{256} << 10U;
 
-constexpr std::string_view kMissingObject = "the segment is missing";
-
 class ObjectSource final : public segment::ByteSource {
  public:
   ObjectSource(io::ObjectStore& objects, std::string key, std::uint64_t size_bytes)
@@ -37,13 +35,14 @@ Error object_read_error(Error error, const std::string& object_key) {
     error.code = ErrorCode::kUnavailable;
   } else if (code == ErrorCode::kNotFound) {
     error.code = ErrorCode::kCorruption;
-    error.message = kMissingObject;
+    error.cause = ErrorCause::kMissingObject;
+    error.message = "the segment is missing";
     error.suggestion.clear();
   }
   return std::move(error).in("object store: " + object_key);
 }
 
-bool is_missing_object(const Error& error) { return error.message.ends_with(kMissingObject); }
+bool is_missing_object(const Error& error) { return error.cause == ErrorCause::kMissingObject; }
 
 Error segment_error(Error error, std::string_view object_key) {
   if (error.code != ErrorCode::kCorruption) return error;
