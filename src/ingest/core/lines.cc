@@ -181,6 +181,8 @@ Result<Reading> read_origin(const Ingester& ingester, Lines& lines) {
 void store_lines(Ingester& ingester, Lines lines, LinesDone done) {
   Result<Reading> reading = read_origin(ingester, lines);
   if (!reading.has_value()) return done({.refusal = ingester.refusal(reading.error())});
+  if (auto refusal = reserve_for_lines(lines.body.view(), ingester.limits(), lines.reserve))
+    return done({.refusal = std::move(refusal)});
   std::make_shared<LineStore>(ingester, std::move(lines.body), std::move(*reading), std::move(done))
       ->append_next();
 }

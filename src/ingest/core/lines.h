@@ -11,6 +11,7 @@
 #include "ingest/core/body.h"
 #include "ingest/core/body_format.h"
 #include "ingest/core/ingester.h"
+#include "ingest/core/line_budget.h"
 #include "ingest/core/origin.h"
 #include "ingest/core/refusal.h"
 
@@ -20,6 +21,7 @@ struct Lines {
   Body body;
   BodyHints hints{};  // Read before store_lines returns.
   Origin origin{};
+  ReserveMemory reserve{};  // Called before store_lines returns.
 };
 
 struct RefusedLine {

@@ -105,10 +105,14 @@ class HecCall {
   void store_raw(const ingest::Body& body) const {
     ingest::store_once<ingest::LinesOutcome>(
         ingester_, origin_of(exchange_->request()), false,
-        [&ingester = ingester_, body](ingest::Origin origin, ingest::LinesDone done) {
-          ingest::store_lines(
-              ingester, {.body = body, .hints = {.lines_only = true}, .origin = std::move(origin)},
-              std::move(done));
+        [&ingester = ingester_, exchange = exchange_, body](ingest::Origin origin,
+                                                            ingest::LinesDone done) {
+          ingest::store_lines(ingester,
+                              {.body = body,
+                               .hints = {.lines_only = true},
+                               .origin = std::move(origin),
+                               .reserve = memory_of(*exchange)},
+                              std::move(done));
         },
         [call = *this](const ingest::LinesOutcome& outcome) {
           if (outcome.refusal) return call.refuse(*outcome.refusal);

@@ -50,12 +50,10 @@ void take_at_door(const HttpDoor& door, ingest::Ingester& ingester, const Exchan
 
 ApiError door_error(const ingest::Refusal& refusal) {
   ApiError error = api_error(refusal);
-  if (refusal.reason == ingest::Reason::kTooLarge) {
-    error.status = 413;
-    error.code = "PAYLOAD_TOO_LARGE";
-  } else if (ingest::is_for_now(refusal.reason)) {
+  if (ingest::is_for_now(refusal.reason)) {
     if (error.status != 429) error.status = 503;
-  } else if (refusal.reason != ingest::Reason::kForbidden) {
+  } else if (refusal.reason != ingest::Reason::kForbidden &&
+             refusal.reason != ingest::Reason::kTooLarge) {
     error.status = 400;
   }
   return error;

@@ -144,6 +144,13 @@ void store(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange
     return exchange->respond(es_error_response(request, *error));
   }
   auto& body = std::get<ingest::Body>(unpacked_body);
+  if (const auto refusal =
+          ingest::reserve_for_lines(body.view(), ingester.limits(), memory_of(*exchange))) {
+    if (ingest::is_for_now(refusal->reason))
+      return refuse_items(ingester, route, exchange, failure_of(request, *refusal));
+    // An answer for each of so many items would take the memory that the limit protects.
+    return exchange->respond(es_error_response(request, api_error(*refusal)));
+  }
   auto items = route.read(request, body);
   if (!items.has_value())
     return exchange->respond(es_error_response(request, api_error(items.error())));

@@ -26,6 +26,10 @@ std::string_view label(const Request& request, std::string_view header,
 
 }  // namespace
 
+ingest::ReserveMemory memory_of(Exchange& exchange) {
+  return [&exchange](std::size_t bytes) { return exchange.body_memory().add(bytes); };
+}
+
 std::variant<ingest::Body, ApiError> unpacked(Exchange& exchange, std::size_t bytes_max,
                                               ingest::IngestCounters& counters,
                                               std::string_view own_encoding) {
@@ -108,6 +112,9 @@ ApiError api_error(const ingest::Refusal& refusal) {
       api.code = "QUOTA_EXCEEDED";
       break;
     case ingest::Reason::kTooLarge:
+      api.status = 413;
+      api.code = "PAYLOAD_TOO_LARGE";
+      break;
     case ingest::Reason::kExpired:
     case ingest::Reason::kInvalid:
     case ingest::Reason::kForbidden:

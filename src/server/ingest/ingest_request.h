@@ -8,6 +8,7 @@
 
 #include "ingest/core/body.h"
 #include "ingest/core/ingester.h"
+#include "ingest/core/line_budget.h"
 #include "ingest/core/origin.h"
 #include "ingest/core/refusal.h"
 #include "server/http/errors.h"
@@ -28,5 +29,8 @@ ingest::Origin origin_of(const Request& request);
 std::string_view format_of(const Request& request);
 
 ApiError api_error(const ingest::Refusal& refusal);
+
+// Charges decoded events to the request, which must outlive the result.
+ingest::ReserveMemory memory_of(Exchange& exchange);
 
 }  // namespace lynxdb::server

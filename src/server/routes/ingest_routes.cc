@@ -97,15 +97,17 @@ void store(ingest::Ingester& ingester, const ExchangePtr& exchange, bool lines_o
   auto body = unpacked(*exchange, ingester.limits().body_bytes_max, ingester.counters());
   if (const auto* refusal = std::get_if<ApiError>(&body))
     return exchange->respond(error_response(*refusal));
-  auto attempt = [&ingester, &request, lines_only, bytes = std::get<ingest::Body>(std::move(body))](
-                     ingest::Origin origin, ingest::LinesDone done) {
+  auto attempt = [&ingester, &request, exchange, lines_only,
+                  bytes = std::get<ingest::Body>(std::move(body))](ingest::Origin origin,
+                                                                   ingest::LinesDone done) {
     ingest::store_lines(ingester,
                         {.body = bytes,
                          .hints = {.type = body_type(request.headers.get("Content-Type")),
                                    .format = format_of(request),
                                    .lines_only = lines_only,
                                    .is_part = !request.headers.get("X-LynxDB-Part").empty()},
-                         .origin = std::move(origin)},
+                         .origin = std::move(origin),
+                         .reserve = memory_of(*exchange)},
                         std::move(done));
   };
   ingest::Origin origin = origin_of(request);

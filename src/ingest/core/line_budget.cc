@@ -1,0 +1,43 @@
+#include "ingest/core/line_budget.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "platform/base/text_search.h"
+
+namespace lynxdb::ingest {
+namespace {
+
+constexpr std::size_t kMemoryPerLine = 100;
+// As for the records of shippers, decoded events may take four times the largest body.
+constexpr std::size_t kBodyBytesPerLine = kMemoryPerLine / 4;
+// A lower ingest.max_body_size must not refuse the batches of `lynxdb ingest`.
+constexpr std::size_t kLinesAlwaysAllowed = std::size_t{4} << 20U;
+
+}  // namespace
+
+std::optional<Refusal> reserve_for_lines(std::string_view body, const IngestLimits& limits,
+                                         const ReserveMemory& reserve) {
+  const std::size_t lines = base::count_byte(body, '\n');
+  const std::size_t lines_max =
+      std::max(limits.body_bytes_max / kBodyBytesPerLine, kLinesAlwaysAllowed);
+  if (lines > lines_max) {
+    return Refusal{
+        .reason = Reason::kTooLarge,
+        .error = {ErrorCode::kInvalidArgument,
+                  fmt::format("the request has {} lines, and the limit is {}; nothing was stored",
+                              lines, lines_max),
+                  "send smaller batches, as `lynxdb ingest` does"}};
+  }
+  // The body is charged already. Charging ordinary lines again would refuse requests that have
+  // just waited for their share.
+  const std::size_t bytes = lines * kMemoryPerLine;
+  if (bytes <= body.size() || !reserve || reserve(bytes - body.size())) return std::nullopt;
+  return Refusal{.reason = Reason::kBusy,
+                 .error = {ErrorCode::kOverloaded,
+                           "the memory for request bodies has no room for the decoded events",
+                           "retry later, or send smaller batches"}};
+}
+
+}  // namespace lynxdb::ingest
