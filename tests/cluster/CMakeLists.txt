@@ -192,6 +192,7 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME cluster_outages
     COMMAND "${CMAKE_SOURCE_DIR}/tests/s3/radosgw.sh" run
       python3 "${CMAKE_CURRENT_SOURCE_DIR}/outages.py" $<TARGET_FILE:lynxdb>)
+  lynxdb_pytest(cluster_capacity test_capacity.py LABELS s3 TIMEOUT 600)
   add_test(NAME cluster_parking
     COMMAND "${CMAKE_SOURCE_DIR}/tests/s3/radosgw.sh" run
       python3 "${CMAKE_CURRENT_SOURCE_DIR}/outages.py" $<TARGET_FILE:lynxdb>

@@ -247,6 +247,10 @@ std::optional<Error> StoreImpl::overload() const {
 
 // One flush that waits for its upload is the normal course of things, however long the log is.
 std::optional<Error> StoreImpl::staging_overload() const {
+  if (lacks_parking_room_)
+    return Error{ErrorCode::kOverloaded,
+                 "events wait for the object store, and the disk has no room for more of them",
+                 "retry later; check the object store, or free some disk space"};
   const StagedSize staged = tail_.staged_size();
   const std::uint64_t parked_bytes = parking_->size_bytes();
   if (staged.flushes < 2 && parked_bytes == 0) return std::nullopt;

@@ -107,10 +107,16 @@ bool StoreImpl::should_park() const {
 }
 
 void StoreImpl::run_parking() {
+  // The flush that ends the outage needs room too.
+  const auto has_room = [this] {
+    return free_disk_bytes(options_.disk) > options_.flush.threshold_bytes;
+  };
   while (await_check()) {
-    if (!should_park()) continue;
+    const bool is_due = should_park();
+    lacks_parking_room_ = is_due && !has_room();
+    if (!is_due) continue;
     Result<bool> parked = true;
-    while (parked && *parked && !stopping_ &&
+    while (parked && *parked && !stopping_ && has_room() &&
            tail_.size().bytes > options_.flush.threshold_bytes / 8 * 5)
       parked = tail_.park_some(*parking_);
     if (parked) continue;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <limits>
 #include <string_view>
 
 namespace lynxdb::storage {
@@ -15,6 +16,13 @@ Error refused(ErrorCode code, unsigned percent, std::string_view setting, unsign
 }
 
 }  // namespace
+
+std::uint64_t free_disk_bytes(const DiskOptions& options) {
+  constexpr auto kUnlimited = std::numeric_limits<std::uint64_t>::max();
+  if (!options.measure) return kUnlimited;
+  const auto space = options.measure();
+  return space && space->total_bytes > 0 ? space->free_bytes : kUnlimited;
+}
 
 std::optional<Error> DiskGuard::refusal(base::Clock::Monotonic now) {
   if (!options_.measure) return std::nullopt;

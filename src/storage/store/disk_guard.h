@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 
 #include "platform/base/mutex.h"
@@ -10,6 +11,9 @@
 #include "storage/store/options.h"
 
 namespace lynxdb::storage {
+
+// Measures now. A disk that cannot be measured counts as unlimited.
+std::uint64_t free_disk_bytes(const DiskOptions& options);
 
 // Thread-safe. Measures at most once a second.
 class DiskGuard {

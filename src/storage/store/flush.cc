@@ -9,6 +9,7 @@
 #include "platform/base/machine_limits.h"
 #include "platform/base/rare_path.h"
 #include "storage/segment/log_positions.h"
+#include "storage/store/disk_guard.h"
 #include "storage/store/grouping/streams.h"
 
 namespace lynxdb::storage {
@@ -90,6 +91,11 @@ Result<bool> Flusher::stage_some() {
   const TailSize size = tail_.size();
   // What is parked has more than memory may take at once.
   std::size_t bytes_max = size.led_parked_bytes > 0 ? context_.options.flush.begin_bytes() : kAll;
+  // On a nearly full disk, small flushes get through one after the other.
+  constexpr std::uint64_t kSmallFlushBytes = std::uint64_t{1} << 20U;
+  if (is_replicated())
+    bytes_max =
+        std::min(bytes_max, std::max(free_disk_bytes(context_.options.disk) / 2, kSmallFlushBytes));
   while (true) {
     const std::vector<FrozenPartition> frozen = tail_.freeze(replicator_.flushable(), bytes_max);
     if (frozen.empty()) return true;

@@ -143,8 +143,11 @@ Result<Recovered> recover(const StoreOptions& options, io::FileSystem& files,
   TRY(files.create_directories(wal_directory(options)));
   Recovered recovered;
   recovered.staging = TRY(adopt_staging(options, files, *state, recovered.uploads));
-  recovered.parking = std::make_unique<Parking>(files, staging_directory(options),
-                                                options.flush.parked_batch_bytes);
+  // Or memory could be full while no partition has enough for a batch.
+  const std::size_t half_share =
+      options.flush.threshold_bytes / std::max(options.partition_count, 1U) / 2;
+  recovered.parking = std::make_unique<Parking>(
+      files, staging_directory(options), std::min(options.flush.parked_batch_bytes, half_share));
   const std::uint64_t events = is_alone
                                    ? TRY(replay_alone(options, files, *state, recovered))
                                    : TRY(replay_or_set_aside(options, files, state, recovered));

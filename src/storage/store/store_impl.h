@@ -193,6 +193,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   std::atomic<std::int64_t> last_flush_;        // The same.
   std::atomic<std::int64_t> last_log_failure_;  // The same; kNever once the log was written again.
   std::atomic<bool> stopping_{false};
+  std::atomic<bool> lacks_parking_room_{false};
   std::atomic<bool> is_idle_{false};         // Set under mutex_.
   std::atomic<std::size_t> retry_bytes_{0};  // Of all retries that wait.
   std::atomic<bool> log_has_failed_{false};  // The Replicator knows.
