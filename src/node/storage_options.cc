@@ -112,6 +112,8 @@ s3::S3Options s3_options(const config::StorageConfig& config) {
           .prefix = config.s3_prefix,
           .endpoint = config.s3_endpoint,
           .force_path_style = config.s3_force_path_style,
+          .sse = config.s3_sse == "auto" ? "" : config.s3_sse,
+          .sse_kms_key_id = config.s3_sse_kms_key_id,
           // Uploads never wait for a connection because queries read ahead.
           .connections_max = s3::S3Options().connections_max + scan::RemoteSegments::kRequestsMax,
           .stall_max = in_ms(config.remote_fetch_timeout)};

@@ -88,6 +88,8 @@ struct StorageConfig {
   std::string s3_prefix;
   std::string s3_endpoint;
   bool s3_force_path_style = false;
+  std::string s3_sse;  // "auto", or a value of x-amz-server-side-encryption.
+  std::string s3_sse_kms_key_id;
   std::string object_store;  // file:///dir, or empty.
   Duration tiering_interval{};
   std::uint64_t tiering_parallelism = 0;

@@ -33,6 +33,13 @@ Result<> check_storage(const StorageConfig& storage, const Settings& settings) {
     return contradiction(settings, {"storage.object_store"},
                          "storage.object_store must begin with file:///",
                          "for S3, set storage.s3_bucket");
+  if (storage.s3_sse == "AES256" && !storage.s3_sse_kms_key_id.empty())
+    return contradiction(settings, {"storage.s3_sse", "storage.s3_sse_kms_key_id"},
+                         "storage.s3_sse is AES256, which uses no KMS key",
+                         "set it to aws:kms, or remove storage.s3_sse_kms_key_id");
+  if (storage.s3_sse_kms_key_id.find_first_of(" \t\r\n") != std::string::npos)
+    return contradiction(settings, {"storage.s3_sse_kms_key_id"},
+                         "storage.s3_sse_kms_key_id contains white space");
   if (storage.disk_high_percent > storage.disk_full_percent)
     return contradiction(settings, {"storage.disk_high_percent", "storage.disk_full_percent"},
                          "storage.disk_high_percent is above storage.disk_full_percent");

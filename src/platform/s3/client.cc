@@ -54,6 +54,19 @@ milliseconds retry_after(const HttpResponse& response) {
   return std::chrono::seconds(seconds);
 }
 
+// S3 refuses these headers on reads and on the parts of an upload.
+void add_encryption_headers(const S3Options& options, const S3Request& request, Headers& headers) {
+  const bool creates_object =
+      request.query.empty() ? request.method == "PUT"
+                            : request.method == "POST" && request.query.front().first == "uploads";
+  if (!request.key || !creates_object) return;
+  if (options.sse.empty() && options.sse_kms_key_id.empty()) return;
+  headers.emplace_back("x-amz-server-side-encryption",
+                       options.sse.empty() ? "aws:kms" : options.sse);
+  if (!options.sse_kms_key_id.empty())
+    headers.emplace_back("x-amz-server-side-encryption-aws-kms-key-id", options.sse_kms_key_id);
+}
+
 }  // namespace
 
 S3Client::S3Client(const S3Options& options, Address address, HttpClient& http,
@@ -118,6 +131,7 @@ HttpRequest S3Client::signed_request(const S3Request& request,
   parts.query = request.query;
   parts.payload_sha256 = base::to_hex(as_text(sha256(request.body)));
   parts.headers = request.headers;
+  add_encryption_headers(options_, request, parts.headers);
   parts.headers.emplace_back("Host", address_.authority());
   parts.headers.emplace_back("x-amz-content-sha256", parts.payload_sha256);
   parts.headers.emplace_back("x-amz-date", time);

@@ -13,6 +13,9 @@ struct S3Options {
   std::string prefix{};    // Of all keys; slashes at its ends do not matter.
   std::string endpoint{};  // URL; empty: AWS.
   bool force_path_style = false;  // http://host/bucket/key instead of http://bucket.host/key.
+  // Server-side encryption of uploads. A key alone means aws:kms; neither, the bucket's default.
+  std::string sse{};
+  std::string sse_kms_key_id{};
 
   std::size_t connections_max = 32;
   std::size_t part_bytes = 16U << 20U;  // Of a multipart upload; S3 wants at least 5 MiB.

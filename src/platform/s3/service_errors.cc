@@ -21,7 +21,8 @@ constexpr std::array<std::string_view, 4> kStaleCredentials = {
     "ExpiredToken", "TokenRefreshRequired", "InvalidToken", "InvalidAccessKeyId"};
 
 // What a person can do about it.
-std::string suggestion_for(std::string_view code, int status) {
+std::string suggestion_for(const ServiceError& error, int status) {
+  const std::string_view code = error.code;
   if (code == "NoSuchBucket") return "create the bucket, or correct storage.s3_bucket";
   if (code == "SignatureDoesNotMatch") {
     return "the secret key does not match the access key, or a proxy changed the request";
@@ -33,9 +34,18 @@ std::string suggestion_for(std::string_view code, int status) {
   if (code == "RequestTimeTooSkewed") {
     return "this machine's clock and the service's differ: set the clock (NTP)";
   }
+  if (code.starts_with("KMS") || error.message.find("kms:") != std::string::npos) {
+    return "check storage.s3_sse_kms_key_id; the credentials need kms:GenerateDataKey and "
+           "kms:Decrypt on that key";
+  }
+  const std::string encryption =
+      "if a policy requires encrypted uploads, set storage.s3_sse or storage.s3_sse_kms_key_id";
+  if (error.message.find("explicit deny") != std::string::npos)
+    return "a policy denies this request, so more permissions will not help; " + encryption;
   if (code == "AccessDenied" || status == 403) {
     return "the credentials need s3:GetObject, s3:PutObject, s3:DeleteObject, "
-           "s3:AbortMultipartUpload on the objects and s3:ListBucket on the bucket";
+           "s3:AbortMultipartUpload on the objects and s3:ListBucket on the bucket; " +
+           encryption;
   }
   return {};
 }
@@ -94,7 +104,7 @@ Error error_of_service(const HttpResponse& response, const ServiceError& error,
   if (error.code == "NoSuchBucket") message += fmt::format(" (\"{}\")", address.bucket());
   if (!error.request_id.empty()) message += " (request " + error.request_id + ")";
   return Error{code_for(response.status, error.code), std::move(message),
-               suggestion_for(error.code, response.status)};
+               suggestion_for(error, response.status)};
 }
 
 }  // namespace lynxdb::s3
