@@ -197,6 +197,10 @@ void StoreMonitor::check(std::vector<base::Problem>& out) const {
                    .advice = failure->suggestion.empty()
                                  ? "check that the object store allows deletions"
                                  : failure->suggestion});
+  if (const std::string why = sources_.cache ? sources_.cache->disk_failure() : ""; !why.empty())
+    out.push_back({.cause = "cache_disk",
+                   .message = "segments are not cached, as free space is unknown: " + why,
+                   .advice = "check the disk of data_dir, then restart the node"});
   const std::string verify = "run `lynxdb verify` for details and repair options";
   if (!stats.compaction_problem.empty())
     out.push_back({.cause = "compaction_blocked",

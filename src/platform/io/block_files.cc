@@ -165,13 +165,11 @@ bool BlockFiles::has(const BlockId& id) const {
 
 void BlockFiles::write(const BlockId& id, std::string_view bytes) {
   const std::string file = encode(id, bytes);
-  if (file.size() > bytes_max_) return;
+  if (file.size() > bytes_max_ || has(id) || !give_way(file.size())) return;
   std::uint64_t number = 0;
   {
     const base::MutexLock lock(mutex_);
-    if (entries_.contains(id)) return;
     make_room(file.size());
-    if (!give_way(file.size())) return;
     number = next_number_++;
   }
   auto written = file_system_.open(path_of(number), OpenMode::kCreate);
@@ -215,24 +213,41 @@ void BlockFiles::make_room(std::uint64_t bytes) {
   while (!uses_.empty() && bytes_ + bytes > bytes_max_) drop(entries_.find(uses_.back()));
 }
 
+// Measuring can be slow, so it holds no lock. The next call corrects what changed meanwhile.
 bool BlockFiles::give_way(std::uint64_t bytes) {
-  if (!ceiling_.measure) return true;
-  const Result<DiskSpace> disk = ceiling_.measure();
-  if (!disk || disk->total_bytes == 0) return true;
-  const std::uint64_t room = room_below_ceiling(ceiling_, *disk, bytes_);
+  DiskCeiling ceiling;
+  {
+    const base::MutexLock lock(ceiling_mutex_);
+    ceiling = ceiling_;
+  }
+  if (!ceiling.measure) return true;
+  const std::uint64_t cached_bytes = this->bytes();
+  const Result<DiskSpace> disk = ceiling.measure();
+  {
+    const base::MutexLock lock(ceiling_mutex_);
+    measure_failure_ = disk ? "" : disk.error().message;
+  }
+  if (!disk) return false;
+  if (disk->total_bytes == 0) return true;  // A file system without a size.
+  const std::uint64_t room = room_below_ceiling(ceiling, *disk, cached_bytes);
+  const base::MutexLock lock(mutex_);
   while (!uses_.empty() && bytes_ + bytes > room) drop(entries_.find(uses_.back()));
   return bytes <= room;
 }
 
 void BlockFiles::set_ceiling(DiskCeiling ceiling) {
-  const base::MutexLock lock(mutex_);
-  ceiling_ = std::move(ceiling);
-  give_way(0);
+  {
+    const base::MutexLock lock(ceiling_mutex_);
+    ceiling_ = std::move(ceiling);
+  }
+  trim();
 }
 
-void BlockFiles::trim() {
-  const base::MutexLock lock(mutex_);
-  give_way(0);
+void BlockFiles::trim() { give_way(0); }
+
+std::string BlockFiles::measure_failure() const {
+  const base::MutexLock lock(ceiling_mutex_);
+  return measure_failure_;
 }
 
 std::uint64_t BlockFiles::bytes() const {

@@ -32,7 +32,7 @@ struct BlockId {
 // The disk usage at which a node refuses writes, and below which it accepts them again. A cache
 // gives way so that it neither causes nor prolongs a refusal.
 struct DiskCeiling {
-  std::function<Result<DiskSpace>()> measure{};  // If empty or failing, there is no ceiling.
+  std::function<Result<DiskSpace>()> measure{};  // If empty, there is no ceiling.
   std::uint64_t high_percent = 100;
   std::uint64_t resume_percent = 100;
 };
@@ -53,8 +53,10 @@ class BlockFiles {
   void forget(std::string_view key) EXCLUDES(mutex_);
 
   // Enforced at once, by every write, and by trim(), which makes room as other files grow.
-  void set_ceiling(DiskCeiling ceiling) EXCLUDES(mutex_);
-  void trim() EXCLUDES(mutex_);
+  void set_ceiling(DiskCeiling ceiling) EXCLUDES(mutex_, ceiling_mutex_);
+  void trim() EXCLUDES(mutex_, ceiling_mutex_);
+  // Why the disk cannot be measured, or "". No block is added meanwhile. Never waits for the disk.
+  std::string measure_failure() const EXCLUDES(ceiling_mutex_);
 
   std::uint64_t bytes() const EXCLUDES(mutex_);
   std::uint64_t damaged() const EXCLUDES(mutex_);  // Dropped since open().
@@ -76,13 +78,15 @@ class BlockFiles {
   void drop(Entries::iterator entry) REQUIRES(mutex_);
   void make_room(std::uint64_t bytes) REQUIRES(mutex_);
   // Drops blocks until `bytes` more fit below the ceiling. False if they still do not.
-  bool give_way(std::uint64_t bytes) REQUIRES(mutex_);
+  bool give_way(std::uint64_t bytes) EXCLUDES(mutex_, ceiling_mutex_);
 
   FileSystem& file_system_;
   const std::string directory_;
   const std::uint64_t bytes_max_;
+  mutable base::Mutex ceiling_mutex_;
+  DiskCeiling ceiling_ GUARDED_BY(ceiling_mutex_);
+  std::string measure_failure_ GUARDED_BY(ceiling_mutex_);
   mutable base::Mutex mutex_;
-  DiskCeiling ceiling_ GUARDED_BY(mutex_);
   Entries entries_ GUARDED_BY(mutex_);
   std::list<BlockId> uses_ GUARDED_BY(mutex_);  // The most recent first.
   std::uint64_t bytes_ GUARDED_BY(mutex_) = 0;

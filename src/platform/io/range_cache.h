@@ -68,6 +68,7 @@ class RangeCache {
   // See BlockFiles.
   void set_disk_ceiling(DiskCeiling ceiling) { files_->set_ceiling(std::move(ceiling)); }
   void trim_disk() { files_->trim(); }
+  std::string disk_failure() const { return files_->measure_failure(); }
 
   // Exactly the bytes of `range`, which lies within the object's `object_bytes`. Blocks that are
   // missing side by side are fetched with one request. Errors: those of ObjectStore::get;

@@ -118,8 +118,23 @@ TEST_F(Cache, KeepsBlocksOnALargeDiskUnlessTheyHoldUpWrites) {
   EXPECT_EQ(blocks_kept_beside(847 * kGigabyte), 0U);
 }
 
-TEST_F(Cache, KeepsBlocksOnADiskThatCannotBeMeasured) {
-  cache_->set_disk_ceiling({[] { return Result<DiskSpace>(Error{ErrorCode::kIo, "no"}); }, 0});
+TEST_F(Cache, ReportsADiskThatCannotBeMeasuredAndAddsNothingToIt) {
+  Result<DiskSpace> space = Error{ErrorCode::kIo, "no"};
+  cache_->set_disk_ceiling({[&] { return space; }});
+  EXPECT_EQ(misses_of_all(), 4U);
+  EXPECT_THAT(files(), SizeIs(0));
+  EXPECT_EQ(cache_->disk_failure(), "no");
+  space = DiskSpace{100 * kBlock, 100 * kBlock};
+  cache_->trim_disk();
+  EXPECT_EQ(cache_->disk_failure(), "");
+}
+
+TEST_F(Cache, CanBeUsedWhileTheDiskIsMeasured) {
+  const auto measure = [this]() -> Result<DiskSpace> {
+    EXPECT_EQ(cache_->disk_failure(), "");
+    return DiskSpace{100 * kBlock, (100 * kBlock) - cache_->stats().disk_bytes};
+  };
+  cache_->set_disk_ceiling({measure});
   EXPECT_EQ(misses_of_all(), 4U);
   EXPECT_THAT(files(), SizeIs(4));
 }
