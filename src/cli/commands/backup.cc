@@ -47,16 +47,20 @@ class SourceDamage {
 
   // False if the object is intact, or the server cannot tell.
   bool confirm(const metadata::State& state, const std::string& key) EXCLUDES(mutex_) {
-    const base::MutexLock lock(mutex_);
-    if (!reported_.contains(key)) verify_page_at(state, key);
-    if (!reported_.contains(key)) return false;
+    if (!is_reported(key)) verify_page_at(state, key);
+    if (!is_reported(key)) return false;
     ++confirmed_;
     return true;
   }
   std::uint64_t confirmed() const { return confirmed_; }
 
  private:
-  void verify_page_at(const metadata::State& state, const std::string& key) REQUIRES(mutex_) {
+  bool is_reported(const std::string& key) EXCLUDES(mutex_) {
+    const base::MutexLock lock(mutex_);
+    return reported_.contains(key);
+  }
+
+  void verify_page_at(const metadata::State& state, const std::string& key) EXCLUDES(mutex_) {
     const auto objects = metadata::live_objects(state).objects;
     const auto found = std::ranges::find(objects, key, &metadata::SegmentEntry::object_key);
     if (found == objects.end()) return;
@@ -64,6 +68,7 @@ class SourceDamage {
     const auto response = api_.call("POST", path, {}, std::chrono::seconds(5));
     if (!response) return;
     const std::string page = json_member(*response, "data").value_or("{}");
+    const base::MutexLock lock(mutex_);
     for (const std::string& problem : json_elements(json_member(page, "problems").value_or("[]")))
       reported_.insert(json_string_member(problem, "object"));
   }

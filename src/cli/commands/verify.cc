@@ -208,11 +208,13 @@ int run_verify(const Session& session) {
 }
 
 void declare_verify_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--quick", arguments.quick, "check only that segments exist with the right size");
-  flags.value("--index", "NAME", arguments.index, "check only this index");
-  flags.value("--repair", "LOCATION", arguments.repair, "replace bad segments from these backups");
-  flags.toggle("--accept-loss", arguments.accept_loss,
-               "drop bad segments that were not repaired; a preview without --yes");
+  flags.toggle("--quick", arguments.quick, "check only that objects exist with the right size");
+  flags.value("--index", "NAME", arguments.index,
+              "check only this index; _lookups: lookup tables, _views: view parts");
+  flags.value("--repair", "LOCATION", arguments.repair, "replace bad objects from these backups");
+  flags.toggle(
+      "--accept-loss", arguments.accept_loss,
+      "drop bad segments and lookup tables that were not repaired; a preview without --yes");
   flags.toggle("--yes,-y", arguments.yes, "confirm --accept-loss");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be repaired or dropped");
   flags.value("--find", "TEXT", arguments.find_text,
@@ -222,8 +224,12 @@ void declare_verify_flags(FlagSet& flags, Arguments& arguments) {
 
 }  // namespace
 
-const Command kVerifyCommand = {
-    "verify",   "",  "", "find and repair missing or damaged segments", declare_verify_flags,
-    run_verify, true};
+const Command kVerifyCommand = {"verify",
+                                "",
+                                "",
+                                "check and repair segments, lookup tables and view parts",
+                                declare_verify_flags,
+                                run_verify,
+                                true};
 
 }  // namespace lynxdb::cli
