@@ -2,6 +2,7 @@
 lynxdb_module(node
   SOURCES feature_levels.cc instance.cc node_context.cc object_access.cc object_place.cc object_store_check.cc setup_checks.cc start_stages.cc storage_options.cc store_monitor.cc unflushed_events.cc
           cache_sweeper.cc damage_watch.cc foreign_data.cc flush_worker.cc frontend.cc cluster/cluster_flush.cc
+          lifecycle_watch.cc skipped_segments.cc
           cluster/recovery_plan.cc cluster/survivor_recovery.cc
           cluster/slow_disk_routing.cc
           cluster/leader_elections.cc cluster/log_checkpoints.cc cluster/partition_recovery.cc cluster/replica_recovery.cc

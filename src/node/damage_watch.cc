@@ -23,7 +23,7 @@ void DamageWatch::check() {
   constexpr std::chrono::hours kRereadInterval{1};
   const auto oldest = clock_.monotonic() - kRereadInterval;
   std::erase_if(readings_, [&](const auto& entry) { return entry.second.time <= oldest; });
-  const auto damaged = segments_.damaged();
+  const auto damaged = segments_.suspects();
   if (damaged.empty()) return;
   int checked = 0;
   for (const metadata::SegmentPtr& object : metadata::live_objects(*metadata_.state()).objects) {
@@ -43,7 +43,10 @@ Result<> DamageWatch::recheck(const metadata::SegmentEntry& object) {
   backup::Progress unused;
   const auto fault = TRY(backup::check_object(backup::object_of(object), objects_, key, unused));
   readings_[key] = {info.modified_ns, clock_.monotonic()};
-  if (fault == backup::Fault::kNone) segments_.forget_damage(key);
+  if (fault == backup::Fault::kNone)
+    segments_.forget_damage(key);
+  else
+    segments_.note_damage(key);
   return {};
 }
 

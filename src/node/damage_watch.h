@@ -1,5 +1,5 @@
-// Notices when an object on which this node's queries failed is intact again, as after an operator
-// copies it back, and clears the problem and whatever was cached of the damaged bytes.
+// Checks the objects on which this node's queries failed, and confirms the damage. Once one is
+// intact, as after an operator copies it back, it clears the problem and the cached bytes.
 #pragma once
 
 #include <atomic>

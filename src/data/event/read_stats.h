@@ -61,10 +61,11 @@ struct NodeWork {
 };
 
 // The newest events of a partition that are not in the answer: nobody could be reached who has
-// them.
+// them. Or the events of damaged segments.
 struct MissingEvents {
   std::uint32_t partition = 0;
   std::string why;
+  bool is_of_segments = false;  // Then `partition` means nothing.
 };
 
 }  // namespace lynxdb::event

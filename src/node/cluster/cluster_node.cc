@@ -50,6 +50,7 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
   foreign_data_ =
       std::make_unique<ForeignData>(objects_, state->cluster_id, log_.problems(), log_.all());
   foreign_data_->start();
+  lifecycle_watch_.emplace(objects_, log_.problems(), log_.all());
   warn_of_strangers(config_, membership_->metadata(), *state, log_);
   open_slow_disk_routing();
   join();

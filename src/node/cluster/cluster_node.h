@@ -13,6 +13,7 @@
 #include "node/cluster/slow_disk_routing.h"
 #include "node/environment.h"
 #include "node/instance.h"
+#include "node/lifecycle_watch.h"
 #include "node/object_access.h"
 #include "node/object_store_check.h"
 #include "node/start_stages.h"
@@ -67,6 +68,7 @@ class ClusterNode {
   std::unique_ptr<CertificateWatch> certificates_;
   std::unique_ptr<AutomaticTls> automatic_tls_;  // Null with cluster.tls, or without any TLS.
   std::unique_ptr<ForeignData> foreign_data_;
+  std::optional<LifecycleWatch> lifecycle_watch_;
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<Copies> copies_;

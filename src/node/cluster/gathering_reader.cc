@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "consensus/metadata/safety_records.h"
+#include "node/skipped_segments.h"
 #include "node/storage_options.h"
 #include "node/view_visibility.h"
 #include "platform/base/runtime.h"
@@ -19,12 +20,14 @@ using Steady = std::chrono::steady_clock;
 
 class GatheredView final : public queries::QueryView {
  public:
-  explicit GatheredView(std::shared_ptr<distributed::Picture> picture)
-      : picture_(std::move(picture)) {}
+  GatheredView(std::shared_ptr<distributed::Picture> picture,
+               std::unique_ptr<SkippedSegments> skipped)
+      : picture_(std::move(picture)), skipped_(std::move(skipped)) {}
 
   Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
                                 const query::ScanRequest& request,
                                 query::Execution& execution) override {
+    if (skipped_ != nullptr) skipped_->note_scan(names, request);
     return distributed::open_picture(picture_, names, request, execution);
   }
 
@@ -32,6 +35,7 @@ class GatheredView final : public queries::QueryView {
   std::map<std::string, event::NodeWork> work() const override { return picture_->work(); }
 
   std::vector<std::string> indexes() const override {
+    if (skipped_ != nullptr) return skipped_->indexes_with(picture_->indexes());
     return {picture_->indexes().begin(), picture_->indexes().end()};
   }
   query::LogPosition log_end() const override { return picture_->log_end(); }
@@ -42,11 +46,17 @@ class GatheredView final : public queries::QueryView {
         picture_->local(), scan::select_indexes(picture_->indexes(), names, ignored), request));
   }
   bool spreads() const override { return true; }
-  std::vector<event::MissingEvents> missing() const override { return picture_->missing(); }
+  std::vector<event::MissingEvents> missing() const override {
+    std::vector<event::MissingEvents> all = picture_->missing();
+    if (skipped_ != nullptr)
+      for (event::MissingEvents& each : skipped_->missing()) all.push_back(std::move(each));
+    return all;
+  }
   const metadata::State* state() const override { return &picture_->state(); }
 
  private:
   const std::shared_ptr<distributed::Picture> picture_;
+  const std::unique_ptr<SkippedSegments> skipped_;
 };
 
 }  // namespace
@@ -76,13 +86,15 @@ Result<std::shared_ptr<queries::QueryView>> GatheringReader::view_with(
     if (tail.is_own) own = tail.hold.batches;
   storage::ReadView local =
       TRY(with_visibility(store_.view_of(picture.state, std::move(own)), *picture.state, options));
+  auto skipped = options.partial_results ? skip_damaged_segments(local, segments_) : nullptr;
   distributed::PictureOptions how{.own_name = own_name_,
                                   .partial = options.partial_results,
                                   .lost_leader_timeout = timeout,
                                   .cache = options.cache};
-  return std::shared_ptr<queries::QueryView>(
-      std::make_shared<GatheredView>(std::make_shared<distributed::Picture>(
-          std::move(picture), std::move(local), nodes_, segments_, std::move(how))));
+  return std::shared_ptr<queries::QueryView>(std::make_shared<GatheredView>(
+      std::make_shared<distributed::Picture>(std::move(picture), std::move(local), nodes_,
+                                             segments_, std::move(how)),
+      std::move(skipped)));
 }
 
 }  // namespace lynxdb::node

@@ -10,6 +10,7 @@
 #include "node/flush_worker.h"
 #include "node/foreign_data.h"
 #include "node/frontend.h"
+#include "node/lifecycle_watch.h"
 #include "node/node_context.h"
 #include "node/object_access.h"
 #include "node/object_place.h"
@@ -58,6 +59,7 @@ class Standalone final : public Instance {
   std::unique_ptr<scan::SegmentOpener> segments_;
   std::optional<CacheSweeper> sweeper_;
   std::optional<DamageWatch> damage_watch_;
+  std::optional<LifecycleWatch> lifecycle_watch_;
   std::unique_ptr<ingest::StoreSink> sink_;
   std::unique_ptr<FlushWorker> flush_;
   std::unique_ptr<StoreReader> reader_;
@@ -108,6 +110,7 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
       base::real_clock(), access_->remote());
   sweeper_.emplace(data_->metadata(), *segments_, config.storage.cache_ttl);
   damage_watch_.emplace(data_->metadata(), data_->objects(), *segments_).start();
+  lifecycle_watch_.emplace(data_->objects(), problems_, log_);
   sink_ = std::make_unique<ingest::StoreSink>(*store_, ingest::append_to(*store_));
   flush_ = std::make_unique<FlushWorker>(*store_, data_->metadata(), [] { return true; });
   const auto flush = std::bind_front(&FlushWorker::flush_alone, flush_.get());

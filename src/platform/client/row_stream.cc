@@ -42,9 +42,14 @@ std::string partial_of(element meta) {
     if (part["reason"].get(reason) != simdjson::SUCCESS ||
         part["partitions"].get(partitions) != simdjson::SUCCESS)
       continue;
-    text.append(separator).append("the newest of ").append(std::to_string(partitions.size()));
-    text.append(partitions.size() == 1 ? " partition (" : " partitions (").append(reason) += ')';
+    text += separator;
     separator = "; ";
+    if (partitions.size() == 0) {
+      text += reason;
+      continue;
+    }
+    text.append("the newest of ").append(std::to_string(partitions.size()));
+    text.append(partitions.size() == 1 ? " partition (" : " partitions (").append(reason) += ')';
   }
   return text;
 }

@@ -14,6 +14,7 @@ namespace lynxdb::scan {
 namespace {
 
 constexpr std::size_t kNotedMax = 1000;
+constexpr std::chrono::minutes kSuspectFor{10};
 
 }  // namespace
 
@@ -122,15 +123,29 @@ Error SegmentOpener::failed(Error error, std::string_view object_key, bool is_st
 // Whoever reads the same bytes as the first that failed fails soon after it.
 bool SegmentOpener::is_fetched_anew(std::string_view object_key) {
   constexpr std::chrono::seconds kSameBytes{1};
-  constexpr std::chrono::minutes kAgain{10};
   const auto now = clock_.monotonic();
   const auto known = forgotten_.find(object_key);
-  if (known != forgotten_.end() && now - known->second < kAgain)
+  if (known != forgotten_.end() && now - known->second < kSuspectFor)
     return now - known->second < kSameBytes;
   if (!forget_bytes_ || !forget_bytes_(object_key)) return false;
-  std::erase_if(forgotten_, [&](const auto& one) { return now - one.second >= kAgain; });
+  std::erase_if(forgotten_, [&](const auto& one) { return now - one.second >= kSuspectFor; });
   forgotten_.insert_or_assign(std::string(object_key), now);
   return true;
+}
+
+std::set<std::string> SegmentOpener::suspects() const {
+  std::set<std::string> keys;
+  const base::MutexLock lock(mutex_);
+  for (const auto& [key, message] : damaged_) keys.insert(key);
+  for (const auto& [key, time] : forgotten_)
+    if (clock_.monotonic() - time < kSuspectFor) keys.insert(key);
+  return keys;
+}
+
+void SegmentOpener::note_damage(const std::string& object_key) {
+  const base::MutexLock lock(mutex_);
+  if (damaged_.size() < kNotedMax)
+    damaged_.try_emplace(object_key, "segment " + object_key + " is damaged");
 }
 
 void SegmentOpener::forget_damage(const std::string& object_key) {

@@ -69,6 +69,10 @@ class SegmentOpener {
   // Some may belong to no segment any more. One that was put back is none of them once it is
   // opened.
   std::map<std::string, std::string> damaged() const EXCLUDES(mutex_);
+  // The keys of damaged(), and of objects that failed lately and are being fetched again.
+  std::set<std::string> suspects() const EXCLUDES(mutex_);
+  // A check of the stored object has found it damaged.
+  void note_damage(const std::string& object_key) EXCLUDES(mutex_);
   // The object is intact again: drops its note, its reader and its cached bytes.
   void forget_damage(const std::string& object_key) EXCLUDES(mutex_);
 

@@ -205,8 +205,10 @@ std::int64_t QueryContext::took_ms() const {
 void QueryContext::write_missing(event::JsonWriter& out) const {
   if (view_ == nullptr) return;
   std::map<std::string, std::vector<std::uint32_t>> partitions;
-  for (const event::MissingEvents& missing : view_->missing())
-    partitions[missing.why].push_back(missing.partition);
+  for (const event::MissingEvents& missing : view_->missing()) {
+    std::vector<std::uint32_t>& affected = partitions[missing.why];
+    if (!missing.is_of_segments) affected.push_back(missing.partition);
+  }
   if (partitions.empty()) return;
   out.member("partial", true).name("missing").begin_array();
   for (const auto& [why, of] : partitions) {

@@ -219,12 +219,19 @@ std::size_t damaged_segment_count(const metadata::State& state) {
   return read_findings(state).size();
 }
 
+std::vector<metadata::SegmentId> damaged_segment_ids(const metadata::State& state) {
+  std::vector<metadata::SegmentId> ids;
+  for (const auto& [id, fault] : read_findings(state)) ids.push_back(id);
+  return ids;
+}
+
 std::optional<Error> damage_report(const metadata::State& state) {
   const std::size_t count = damaged_segment_count(state);
   if (count == 0) return std::nullopt;
   return Error{ErrorCode::kCorruption,
-               fmt::format("{}{} {} missing or damaged", count >= kFindingsMax ? "at least " : "",
-                           count, count == 1 ? "segment is" : "segments are"),
+               fmt::format("{}{} {} missing or damaged, so queries that need {} fail",
+                           count >= kFindingsMax ? "at least " : "", count,
+                           count == 1 ? "segment is" : "segments are", count == 1 ? "it" : "them"),
                "run `lynxdb verify` for details and repair options"};
 }
 

@@ -51,6 +51,7 @@ struct VerifyPage {
 Result<VerifyPage> verify_segments(const LiveStore& store, const VerifyRequest& request);
 
 std::size_t damaged_segment_count(const metadata::State& state);
+std::vector<metadata::SegmentId> damaged_segment_ids(const metadata::State& state);
 // What health and status report while there are findings.
 std::optional<Error> damage_report(const metadata::State& state);
 

@@ -56,7 +56,7 @@ function Trouble({ results, onRetry }: { results: Results; onRetry: () => void }
       </div>
     );
   return results.meta.value.partial ? (
-    <p class="banner wary">Some nodes are unreachable, so these results are incomplete.</p>
+    <p class="banner wary">Some events cannot be read, so these results are incomplete.</p>
   ) : null;
 }
 
