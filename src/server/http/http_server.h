@@ -34,7 +34,7 @@ struct HttpOptions {
   std::size_t connections_max = 10'000;
   ConnectionLimit* limit = nullptr;              // Is told when that is reached; null in tests.
   std::vector<config::Network> trusted_proxies;  // See client_address.h.
-  std::size_t header_bytes_max = 64U << 10U;     // Request line included.
+  std::size_t header_bytes_max = 256U << 10U;    // Request line included.
   // Bodies of all requests that are read or answered at a time, and what is kept for one more.
   std::size_t body_pool_bytes = std::size_t{512} << 20U;
   std::size_t body_reserve_bytes = std::size_t{100} << 20U;

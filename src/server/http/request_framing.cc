@@ -7,6 +7,15 @@ namespace lynxdb::server {
 
 namespace http = boost::beast::http;
 
+void HeadParser::on_field_impl(http::field field, boost::beast::string_view name,
+                               boost::beast::string_view value, boost::beast::error_code& error) {
+  constexpr std::size_t kFieldBytesMax = 65'532;
+  if (name.size() + value.size() > kFieldBytesMax)
+    error = http::error::header_limit;
+  else
+    get().insert(field, name, value);
+}
+
 std::optional<Response> check_framing(const HeadParser& parser, const Request& request,
                                       std::size_t header_bytes_max, Framing& framing) {
   const bool http_1_0 = parser.get().version() == 10;

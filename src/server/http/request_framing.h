@@ -13,7 +13,11 @@
 
 namespace lynxdb::server {
 
-using HeadParser = boost::beast::http::request_parser<boost::beast::http::empty_body>;
+// Refuses a header field that is too long for Beast, which would throw.
+class HeadParser final : public boost::beast::http::request_parser<boost::beast::http::empty_body> {
+  void on_field_impl(boost::beast::http::field field, boost::beast::string_view name,
+                     boost::beast::string_view value, boost::beast::error_code& error) override;
+};
 
 struct Framing {
   bool chunked = false;
