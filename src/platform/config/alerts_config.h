@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,7 +38,9 @@ struct ReceiverConfig {
   std::vector<std::string> to{};  // Email.
   bool requires_tls = true;       // Email.
   std::string error{};            // A *_file is unusable: deliveries wait, and `status` says this.
-  std::vector<std::string> teams{};  // Whose rules may notify it. None: everyone's.
+  std::vector<std::string> teams{};              // Whose rules may notify it. None: everyone's.
+  std::map<std::string, std::string> headers{};  // Secret. By lower-case name.
+  std::map<std::string, std::string> external_labels{};  // Alertmanager.
 
   bool operator==(const ReceiverConfig&) const = default;
 };

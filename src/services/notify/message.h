@@ -38,6 +38,7 @@ struct Alert {
   std::vector<std::string> samples{};  // Log lines.
   std::string link{};                  // The search behind this alert; empty: the message's.
   std::int64_t expires_ns = 0;  // Set on delivery to an Alertmanager, if no recovery follows.
+  std::string tenant{};         // Of its rule, for X-Scope-OrgID. Labels can come from log lines.
 };
 
 struct Message {

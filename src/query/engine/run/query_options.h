@@ -22,6 +22,7 @@ class Writer;  // lookups/table_write.h
 
 namespace lynxdb::query {
 
+class ResultCache;  // cache/result_cache.h
 struct ViewSchema;  // plan/view_states.h
 
 struct QueryOptions {
@@ -47,6 +48,10 @@ struct QueryOptions {
   // The materialised view that these sources name, or null. Empty: there are no views.
   std::function<Result<std::shared_ptr<const ViewSchema>>(const std::vector<spl2::SourceName>&)>
       find_view{};
+  // For what the coordinator learns about events; may be null. Queries with the same scope must see
+  // the same events and fields.
+  ResultCache* result_cache = nullptr;
+  std::function<std::string()> cache_scope{};
 };
 
 // Opens what a pipeline reads (never CTEs: the engine runs those itself). Called once per pipeline
