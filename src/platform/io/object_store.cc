@@ -64,4 +64,12 @@ Result<std::vector<ObjectInfo>> list_all(ObjectStore& store, std::string_view pr
   return all;
 }
 
+Result<bool> ObjectStore::put_new(std::string_view key, std::string_view bytes) {
+  const Result<ObjectInfo> existing = head(key);
+  if (existing) return false;
+  if (existing.error().code != ErrorCode::kNotFound) return existing.error();
+  TRY(put(key, bytes));
+  return true;
+}
+
 }  // namespace lynxdb::io

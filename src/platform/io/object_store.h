@@ -67,6 +67,9 @@ class ObjectStore {
   // is durable, and length and checksum of what is stored were compared with what was given. After
   // a failure the key has its old content or the new.
   virtual Result<> put(std::string_view key, std::string_view bytes) = 0;
+  // put(), unless the key exists: then false, even if a repeated request of this call created it.
+  // Atomic only where the store has conditional writes. By default it looks first.
+  virtual Result<bool> put_new(std::string_view key, std::string_view bytes);
   // put() of a whole file, which nobody may change meanwhile. Large files go up in parts.
   virtual Result<> put_file(std::string_view key, File& file) = 0;
   // Exactly `range.size` bytes; kCorruption when the object ends before.

@@ -117,15 +117,34 @@ Result<> S3ObjectStore::put(std::string_view key, std::string_view bytes) {
   return finish("put", key, put_bytes(std::string(key), bytes));
 }
 
-Result<> S3ObjectStore::put_bytes(const std::string& key, std::string_view bytes) {
+Result<bool> S3ObjectStore::put_new(std::string_view key, std::string_view bytes) {
+  TRY(io::check_object_key(key));
+  // Cloud Storage has conditions only in headers of its own.
+  if (refuses_conditions_ || client_.address().is_gcs()) return ObjectStore::put_new(key, bytes);
+  Result<> stored = put_bytes(std::string(key), bytes, /*if_absent=*/true);
+  if (stored) return true;
+  if (stored.error().code == ErrorCode::kConflict) return false;
+  if (stored.error().code != ErrorCode::kInvalidArgument)
+    return finish("put", key, std::move(stored)).error();
+  // Services refuse the header in different ways. It was the cause if a plain write succeeds.
+  const bool is_new = TRY(ObjectStore::put_new(key, bytes));
+  refuses_conditions_ = is_new;
+  return is_new;
+}
+
+Result<> S3ObjectStore::put_bytes(const std::string& key, std::string_view bytes, bool if_absent) {
   const Md5 digest = md5(bytes);
   S3Request request;
   request.method = "PUT";
   request.key = key;
   request.headers = {{"Content-MD5", to_base64(as_text(digest))},
                      {"Content-Type", "application/octet-stream"}};
+  if (if_absent) request.headers.push_back({"If-None-Match", "*"});
   request.body = bytes;
   const S3Response response = TRY(client_.send(request));
+  if (if_absent && response.http.status == 412) return Error{ErrorCode::kConflict, "it exists"};
+  if (if_absent && response.http.status == 409)
+    return Error{ErrorCode::kUnavailable, "another request is changing it"};
   if (response.http.status != 200) return client_.error_of(response);
   const std::string etag = base::to_hex(as_text(digest));
   if (unquoted_etag(response.http.header("etag")) == etag) return {};

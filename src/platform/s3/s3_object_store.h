@@ -46,6 +46,7 @@ class S3ObjectStore final : public io::ObjectStore {
   ~S3ObjectStore() override;
 
   Result<> put(std::string_view key, std::string_view bytes) override;
+  Result<bool> put_new(std::string_view key, std::string_view bytes) override;
   Result<> put_file(std::string_view key, io::File& file) override;
   Result<std::string> get(std::string_view key, io::ByteRange range) override;
   Result<io::ObjectInfo> head(std::string_view key) override;
@@ -70,7 +71,8 @@ class S3ObjectStore final : public io::ObjectStore {
   // Counts a failure, and says where it was.
   template <typename T>
   Result<T> finish(std::string_view operation, std::string_view key, Result<T> result);
-  Result<> put_bytes(const std::string& key, std::string_view bytes);
+  // With `if_absent`: kConflict if the key exists.
+  Result<> put_bytes(const std::string& key, std::string_view bytes, bool if_absent = false);
   Result<> put_any_file(const std::string& key, io::File& file);
   Result<std::string> get_range(const std::string& key, io::ByteRange range);
   Result<io::ObjectInfo> head_object(const std::string& key);
@@ -92,6 +94,7 @@ class S3ObjectStore final : public io::ObjectStore {
   CredentialChain credentials_;
   S3Client client_;
   std::atomic<std::uint64_t> errors_{0};
+  std::atomic<bool> refuses_conditions_{false};
 };
 
 }  // namespace lynxdb::s3
