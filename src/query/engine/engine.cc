@@ -8,6 +8,7 @@
 #include "query/engine/run/lookup_session.h"
 #include "query/engine/run/pipeline_builder.h"
 #include "query/engine/stages/timechart_span.h"
+#include "query/execution/allocation_meter.h"
 #include "query/spl2/expansion/expansion.h"
 #include "query/spl2/traits.h"
 
@@ -41,10 +42,21 @@ struct RunningQuery::Impl {
       execution.cancellation.set_deadline(std::chrono::steady_clock::now() + *options.timeout);
   }
 
+  Result<std::optional<event::EventBatch>> next() {
+    Result<std::optional<event::EventBatch>> batch = [&] {
+      const MeterScope metered(&meter);
+      return rows->next();
+    }();
+    meter.reset();
+    if (batch && execution.cancellation.has_failed()) TRY(execution.cancellation.check());
+    return batch;
+  }
+
   const std::shared_ptr<const spl2::Expansion> expansion;
   const QueryOptions options;
   SpillSpace spill;
   Execution execution;
+  AllocationMeter meter{execution};
   const bool writes;
   LookupSession lookups;
   PipelineBuilder builder;
@@ -58,7 +70,7 @@ RunningQuery::~RunningQuery() { impl_->execution.cancellation.cancel(); }
 
 Result<std::optional<event::EventBatch>> RunningQuery::next() {
   if (impl_->finished) return std::optional<event::EventBatch>();
-  Result<std::optional<event::EventBatch>> batch = impl_->rows->next();
+  Result<std::optional<event::EventBatch>> batch = impl_->next();
   if (batch && *batch) {
     (*batch)->remove(event::kAttachedValues);
     (*batch)->remove(event::kLabelNames);
@@ -95,9 +107,12 @@ std::optional<std::vector<std::string>> RunningQuery::columns() const {
 std::vector<StepProfile> RunningQuery::profile() const { return impl_->builder.profile(); }
 
 Result<> check(std::shared_ptr<const spl2::Query> query, const QueryOptions& options) {
-  // Nothing is opened, so nothing of this is used.
   SpillSpace spill("", 0);
-  Execution execution(1, spill);
+  Execution execution(options.memory_limit_bytes, spill, options.cancellation, nullptr);
+  if (options.timeout)
+    execution.cancellation.set_deadline(std::chrono::steady_clock::now() + *options.timeout);
+  AllocationMeter meter(execution);
+  const MeterScope metered(&meter);
   const auto expansion = query->expansion;
   return at_written_place(PipelineBuilder(std::move(query), options, nullptr, execution).check(),
                           expansion.get());
@@ -110,6 +125,7 @@ Result<std::unique_ptr<RunningQuery>> start(std::shared_ptr<const spl2::Query> q
         std::max(*options.from_ns, INT64_MIN + query->lookback_ns) - query->lookback_ns;
   auto impl =
       std::make_unique<RunningQuery::Impl>(std::move(query), std::move(options), std::move(open));
+  const MeterScope metered(&impl->meter);
   TRY(at_written_place(impl->builder.check(), impl->expansion.get()));
   impl->rows = TRY(at_written_place(impl->builder.open_main(), impl->expansion.get()));
   if (impl->writes) impl->rows = impl->lookups.commit_before(std::move(impl->rows));

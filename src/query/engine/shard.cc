@@ -11,6 +11,7 @@
 #include "query/engine/run/parallel.h"
 #include "query/engine/run/pipeline_builder.h"
 #include "query/engine/run/shard_text.h"
+#include "query/execution/allocation_meter.h"
 #include "query/execution/spill.h"
 #include "query/groups/remote_groups.h"
 
@@ -47,11 +48,14 @@ Result<std::vector<std::string>> encode_shard(const PipelineBuilder& builder,
     return Error{ErrorCode::kInvalidArgument, "not a part of a query that makes groups"};
   const auto spec = shard.stage->spec();
   const auto aggregate = [&](Source& rows) {
+    AllocationMeter meter(execution);
+    const MeterScope metered(&meter);
     return aggregate_rows(rows, shard.transforms, spec, execution);
   };
   AggregationParts parts = TRY(aggregate(*shard.source));
   if (shard.remote != nullptr)
     for (auto& part : TRY(shard.remote->collect(spec, aggregate))) parts.push_back(std::move(part));
+  TRY(execution.cancellation.check());
   TRY(encode_groups(spec, std::move(parts), execution, take));
   std::vector<std::string> hints = execution.hints.list();
   for (std::string& hint : builder.hints()) hints.push_back(std::move(hint));

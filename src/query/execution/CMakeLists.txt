@@ -2,7 +2,7 @@
 # runs: sources, transforms, operators.
 lynxdb_module(execution
   COMPILE hot
-  SOURCES budget_error.cc cpu_lane.cc cpu_turns.cc cpu_worker.cc execution.cc expression_memory.cc operator_turns.cc
+  SOURCES allocation_meter.cc budget_error.cc cpu_lane.cc cpu_turns.cc cpu_worker.cc execution.cc expression_memory.cc operator_turns.cc
           spare_core.cc spill.cc
   TESTS   budget_error_test.cc cpu_lane_test.cc cpu_turns_test.cc operator_turns_test.cc spare_core_test.cc
           spill_test.cc

@@ -1,6 +1,7 @@
 #include "query/execution/execution.h"
 
 #include <algorithm>
+#include "query/execution/allocation_meter.h"
 
 namespace lynxdb::query {
 
@@ -16,7 +17,16 @@ std::vector<std::string> Hints::list() const {
   return texts_;
 }
 
+void Cancellation::fail(Error error) {
+  std::call_once(failing_, [&] {
+    failure_ = std::move(error);
+    has_failed_.store(true, std::memory_order_release);
+  });
+}
+
 Result<> Cancellation::check() const {
+  MeterScope::poll();
+  if (has_failed()) return *failure_;
   if (cancelled()) return Error{ErrorCode::kCancelled, "query cancelled"};
   if (std::chrono::steady_clock::now() >= deadline_)
     return Error{ErrorCode::kTimeout, "query timed out"};

@@ -4,6 +4,8 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -44,12 +46,18 @@ class Cancellation {
   }
   void set_deadline(std::chrono::steady_clock::time_point deadline) { deadline_ = deadline; }
   std::chrono::steady_clock::time_point deadline() const { return deadline_; }
-  // kCancelled or kTimeout once the query must stop.
+  // Stops the query from code that cannot return an error. The first error counts.
+  void fail(Error error);
+  bool has_failed() const { return has_failed_.load(std::memory_order_acquire); }
+  // Once the query must stop: kCancelled, kTimeout, or the error given to fail().
   Result<> check() const;
 
  private:
   const Cancellation* parent_ = nullptr;
   std::atomic<bool> cancelled_{false};
+  std::once_flag failing_;
+  std::atomic<bool> has_failed_{false};
+  std::optional<Error> failure_;
   std::chrono::steady_clock::time_point deadline_ = std::chrono::steady_clock::time_point::max();
 };
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "query/execution/allocation_meter.h"
 #include "query/execution/budget_error.h"
 #include "query/execution/interrupted.h"
 #include "query/execution/query_scopes.h"
@@ -13,11 +14,19 @@ namespace {
 // make the workers meet at the shared counter.
 constexpr std::size_t kFreeBytes = std::size_t{4} << 20U;
 constexpr std::size_t kStepBytes = std::size_t{1} << 20U;
+constexpr std::int64_t kStepsBetweenLooks = 1 << 20;
+
+std::int64_t allocated_by_thread() {
+  return static_cast<std::int64_t>(*allocation_counters.allocated);
+}
 
 }  // namespace
 
 ExpressionMemory::ExpressionMemory(Execution& execution, std::size_t bytes_before)
-    : execution_(execution), outer_(query_scopes.memory), memory_(execution.memory) {
+    : execution_(execution),
+      outer_(query_scopes.memory),
+      memory_(execution.memory),
+      next_look_(allocated_by_thread() + kStepsBetweenLooks) {
   query_scopes.memory = this;
   take(bytes_before);
 }
@@ -38,7 +47,7 @@ Result<> ExpressionMemory::check(std::string_view command) {
   if (value_refused_)
     execution_.hints.add("values larger than " + std::to_string(kMadeValueBytesMax >> 20U) +
                          " MB that an expression made are null");
-  if (interrupted_) TRY(execution_.cancellation.check());
+  TRY(execution_.cancellation.check());
   if (refused_) return out_of_memory(execution_.memory, command);
   return {};
 }
@@ -47,24 +56,38 @@ bool take_expression_memory(std::size_t bytes) {
   return query_scopes.memory == nullptr || (!interrupted() && query_scopes.memory->take(bytes));
 }
 
-bool interrupted() {
-  constexpr std::uint32_t kCalls = 64;  // Between two looks; a power of two.
-  if (query_scopes.memory == nullptr) return false;
-  if (query_scopes.memory->interrupted_) return true;
-  if ((++query_scopes.memory->looks_ & (kCalls - 1)) != 0) return false;
-  return interrupted_now();
+bool interrupted() { return interrupted_before(kStepsBetweenLooks / 64); }
+
+bool interrupted_before(std::size_t steps) {
+  ExpressionMemory* const scope = query_scopes.memory;
+  if (scope == nullptr) return false;
+  scope->next_look_ -= static_cast<std::int64_t>(steps);
+  return scope->next_look_ <= allocated_by_thread() && interrupted_now();
 }
 
 bool interrupted_now() {
-  if (query_scopes.memory == nullptr) return false;
-  if (!query_scopes.memory->interrupted_)
-    query_scopes.memory->interrupted_ = !query_scopes.memory->execution_.cancellation.check();
-  return query_scopes.memory->interrupted_;
+  ExpressionMemory* const scope = query_scopes.memory;
+  if (scope == nullptr) return false;
+  if (!scope->interrupted_) scope->interrupted_ = !scope->execution_.cancellation.check();
+  scope->next_look_ = scope->interrupted_ ? 0 : allocated_by_thread() + kStepsBetweenLooks;
+  return scope->interrupted_;
+}
+
+bool fail_query(Error error) {
+  if (query_scopes.memory != nullptr) {
+    query_scopes.memory->execution_.cancellation.fail(std::move(error));
+    return interrupted_now();
+  }
+  const AllocationMeter* const meter = AllocationMeter::current();
+  if (meter != nullptr) meter->execution().cancellation.fail(std::move(error));
+  return meter != nullptr;
 }
 
 const Cancellation& current_cancellation() {
   static const Cancellation kNever;
-  return query_scopes.memory == nullptr ? kNever : query_scopes.memory->execution_.cancellation;
+  if (query_scopes.memory != nullptr) return query_scopes.memory->execution_.cancellation;
+  const AllocationMeter* const meter = AllocationMeter::current();
+  return meter == nullptr ? kNever : meter->execution().cancellation;
 }
 
 bool fits_as_value(std::size_t bytes) {

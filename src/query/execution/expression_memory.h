@@ -31,15 +31,17 @@ class ExpressionMemory {
   ExpressionMemory(const ExpressionMemory&) = delete;
   ExpressionMemory& operator=(const ExpressionMemory&) = delete;
 
-  // kOutOfBudget when values were left out because the query has not enough memory; kCancelled or
-  // kTimeout when something was, because it must stop (interrupted.h). Gives the hint about values
-  // that were too large by themselves.
+  // kOutOfBudget when values were left out because the query has not enough memory; the error of
+  // Cancellation::check() if it must stop. Gives the hint about values that were too large by
+  // themselves.
   Result<> check(std::string_view command);
 
  private:
   friend bool take_expression_memory(std::size_t bytes);
   friend bool interrupted();
   friend bool interrupted_now();
+  friend bool interrupted_before(std::size_t steps);
+  friend bool fail_query(Error error);
   friend const Cancellation& current_cancellation();
   friend bool fits_as_value(std::size_t bytes);
   bool take(std::size_t bytes);
@@ -51,7 +53,8 @@ class ExpressionMemory {
   bool refused_ = false;
   bool value_refused_ = false;
   bool interrupted_ = false;
-  std::uint32_t looks_ = 0;
+  // The query is checked again when the thread has allocated so many bytes. Steps lower it.
+  std::int64_t next_look_;
 };
 
 // For the expressions of this thread. Without a scope there is always room.

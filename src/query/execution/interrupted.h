@@ -14,6 +14,12 @@ bool interrupted();
 // The same, for places that come by once in a few milliseconds: looks at each call.
 bool interrupted_now();
 
+// The same before work of up to so many `steps`, such as bytes to read: looks once in a million.
+bool interrupted_before(std::size_t steps);
+
+// Ends the query that this thread works for with `error`. False if there is none.
+bool fail_query(Error error);
+
 // Of the query of this thread's scope; without one it never says stop.
 const Cancellation& current_cancellation();
 

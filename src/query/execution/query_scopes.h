@@ -9,10 +9,12 @@ class FetchScope;
 namespace lynxdb::query {
 
 class ExpressionMemory;
+class MeterScope;
 class TurnScope;
 
 struct QueryScopes {
   ExpressionMemory* memory = nullptr;
+  MeterScope* meter = nullptr;
   TurnScope* turn = nullptr;
   scan::FetchScope* fetch = nullptr;
 };

@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "query/execution/allocation_meter.h"
 #include "query/execution/expression_memory.h"
 #include "query/execution/spill.h"
 #include "query/groups/aggregation_partitions.h"
@@ -24,7 +25,8 @@ constexpr std::size_t kPartitionsAhead = 4;
 Result<> MergedGroups::for_each(std::span<GroupPartition* const> partitions,
                                 const std::function<Result<bool>(GroupPartition&)>& work) {
   std::atomic<std::size_t> next{0};
-  const auto run = [&]() -> Result<> {
+  const auto run = [&, meter = AllocationMeter::current()]() -> Result<> {
+    const MeterScope metered(meter);
     const ExpressionMemory scope(execution_);  // For interrupted().
     for (std::size_t p = next++; p < partitions.size(); p = next++) {
       const MergeTurn turn(execution_);

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <thread>
 
+#include "query/execution/allocation_meter.h"
 #include "query/execution/expression_memory.h"
 #include "query/execution/interrupted.h"
 #include "query/groups/keys/byte_codec.h"
@@ -91,7 +92,8 @@ std::vector<std::uint32_t> GroupSet::merge(const GroupSet& other, Execution* exe
   std::vector<std::thread> others;
   if (execution != nullptr && other.size() >= kManyGroups)
     for (std::size_t i = 1; i < std::min(execution->threads, states_.size()); ++i)
-      others.emplace_back([&] {
+      others.emplace_back([&, meter = AllocationMeter::current()] {
+        const MeterScope metered(meter);
         const ExpressionMemory scope(*execution);  // For interrupted().
         work();
       });

@@ -9,6 +9,7 @@
 #include "platform/base/suggest.h"
 #include "query/engine/operators/operators.h"
 #include "query/engine/transforms/field_names.h"
+#include "query/execution/allocation_meter.h"
 #include "query/expression/nodes/field.h"
 #include "query/lookups/geo_database.h"
 #include "query/lookups/local_numbers.h"
@@ -134,7 +135,7 @@ class TableRows final : public Operator {
     while (row_ == block_.rows()) {
       if (blocks_read_ == table_->blocks()) return std::optional<event::EventBatch>();
       TRY(execution_.cancellation.check());
-      block_ = TRY(table_->read(blocks_read_++, columns_));
+      block_ = TRY(unmetered([&] { return table_->read(blocks_read_++, columns_); }));
       row_ = std::min<std::uint64_t>(skipped_, block_.rows());
       skipped_ -= row_;
     }
@@ -179,6 +180,7 @@ Result<lookups::TablePtr> LookupSession::find_table(const std::string& name,
                                                     const std::string& version) {
   if (has_table(name)) return tables_by_name_[name];
   if (tables_ == nullptr) return lookups::TablePtr();
+  const MeterScope suspended(nullptr);  // Tables are shared.
   lookups::TablePtr table =
       TRY(version.empty() ? tables_->open(name, execution_) : tables_->open_version(version));
   return tables_by_name_[name] = std::move(table);
@@ -227,12 +229,14 @@ Result<TransformPtr> LookupSession::compile(spl2::LookupCommand command, spl2::S
   for (const LookupOutput& output : command.outputs)
     spec.outputs.push_back(TRY(table_column(table, command, output.column, span)));
   auto& index = indexes_[fmt::format("{} {}", name, spec.outputs)];
+  const MeterScope suspended(nullptr);  // Indexes are shared.
   if (index == nullptr) index = TRY(lookups::load_index(table, spec, execution_, memory_));
   return TransformPtr(std::make_shared<LookupTransform>(std::move(command), index, execution_));
 }
 
 Result<TransformPtr> LookupSession::compile(const spl2::IplocationCommand& command) {
   if (tables_ == nullptr) return not_available_here("iplocation");
+  const MeterScope suspended(nullptr);  // The database is shared.
   if (geo_ == nullptr) geo_ = TRY(lookups::GeoDatabase::open(TRY(tables_->geoip_file())));
   return TransformPtr(std::make_shared<IplocationTransform>(command, geo_, execution_));
 }

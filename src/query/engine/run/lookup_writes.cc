@@ -8,6 +8,7 @@
 #include "query/engine/operators/operators.h"
 #include "query/engine/rows/batch_store.h"
 #include "query/engine/run/lookup_session.h"
+#include "query/execution/allocation_meter.h"
 
 namespace lynxdb::query {
 namespace {
@@ -99,6 +100,7 @@ Result<> LookupSession::commit() {
   tables_by_name_.clear();
   memory_.clear();
   TRY(execution_.cancellation.check());
+  const MeterScope suspended(nullptr);  // What is written belongs to the store.
   const std::vector<PendingWrite> writes = std::exchange(writes_, {});
   for (const PendingWrite& write : writes) {
     const auto& node = write.command.node;

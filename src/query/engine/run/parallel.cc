@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "platform/base/mutex.h"
+#include "query/execution/allocation_meter.h"
 #include "query/execution/cpu_turns.h"
 #include "query/execution/expression_memory.h"
 
@@ -32,7 +33,7 @@ Result<std::optional<EventBatch>> next_transformed(Source& source,
                                                    const std::vector<TransformPtr>& transforms,
                                                    Execution& execution) {
   TRY(execution.cancellation.check());
-  std::optional<EventBatch> batch = TRY(source.next());
+  std::optional<EventBatch> batch = TRY(unmetered([&] { return source.next(); }));
   if (!batch) return std::optional<EventBatch>();
   const std::uint64_t sequence = batch->sequence();
   const std::uint64_t next_sequence = batch->next_sequence();
@@ -164,12 +165,17 @@ class ParallelScan final : public Operator {
       const base::MutexLock lock(mutex_);
       running_ = execution_.threads;
     }
-    for (std::size_t i = 0; i < execution_.threads; ++i) workers_.emplace_back([this] { work(); });
+    for (std::size_t i = 0; i < execution_.threads; ++i)
+      workers_.emplace_back([this, meter = AllocationMeter::current()] {
+        const MeterScope metered(meter);
+        work();
+      });
   }
 
   void work() EXCLUDES(mutex_) {
     for (;;) {
       Result<std::optional<EventBatch>> batch = next_in_turn(*source_, transforms_, execution_);
+      MeterScope::poll();  // Before the reader can free the batch.
       const std::size_t bytes = batch && *batch ? counted_bytes(**batch) : 0;
       const base::MutexLock lock(mutex_);
       const bool done = !batch || !*batch || stopped_ || !deliver(std::move(**batch), bytes);
@@ -338,9 +344,11 @@ class ParallelAggregation final : public AggregationOperator {
   Result<Parts> consume() override {
     Parts parts = TRY(aggregate_rows(*source_, transforms_, spec(), execution()));
     if (remote_ == nullptr) return parts;
-    const auto aggregate = [this](Source& rows) {
+    const auto aggregate = [this, meter = AllocationMeter::current()](Source& rows) {
+      const MeterScope metered(meter);
       return aggregate_rows(rows, transforms_, spec(), execution());
     };
+    const MeterScope suspended(nullptr);  // It fills the result cache.
     for (auto& part : TRY(remote_->collect(spec(), aggregate))) parts.push_back(std::move(part));
     return parts;
   }
@@ -395,7 +403,8 @@ Result<AggregationParts> aggregate_rows(Source& source, const std::vector<Transf
   std::vector<Result<>> results(parts.size());
   const std::size_t none = parts.size();
   std::atomic<std::size_t> failed_first{none};
-  const auto work = [&](std::size_t i) {
+  const auto work = [&, meter = AllocationMeter::current()](std::size_t i) {
+    const MeterScope metered(meter);
     results[i] = aggregate_share(source, transforms, *parts[i], execution);
     if (results[i]) return;
     std::size_t expected = none;

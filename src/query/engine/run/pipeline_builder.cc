@@ -24,6 +24,7 @@
 #include "query/engine/stages/messages.h"
 #include "query/engine/stages/timechart_span.h"
 #include "query/engine/transforms/transforms.h"
+#include "query/execution/allocation_meter.h"
 #include "query/execution/cpu_turns.h"
 #include "query/execution/error_place.h"
 #include "query/execution/operator_turns.h"
@@ -213,7 +214,7 @@ Result<SourcePtr> PipelineBuilder::open_stored(const Sources& names, const ScanR
         std::find(narrowed.fields.begin(), narrowed.fields.end(), time) == narrowed.fields.end())
       narrowed.fields.push_back(time);
   }
-  SourcePtr source = TRY(open_(names, narrowed, execution_));
+  SourcePtr source = TRY(unmetered([&] { return open_(names, narrowed, execution_); }));
   remote_groups_ = source->remote_groups();
   {
     const base::MutexLock lock(mutex_);
@@ -464,7 +465,7 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
   const auto open = [this, filter = reading.filter](const Sources& names, ScanRequest request,
                                                     Execution& execution) {
     if (filter) request.filters.push_back(*filter);
-    Result<SourcePtr> source = open_(names, request, execution);
+    Result<SourcePtr> source = unmetered([&] { return open_(names, request, execution); });
     const base::MutexLock lock(mutex_);
     if (source) opened_.push_back(*source);
     return source;
