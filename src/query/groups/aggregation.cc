@@ -5,6 +5,7 @@
 #include "platform/base/hash.h"
 #include "query/execution/expression_memory.h"
 #include "query/groups/aggregation_impl.h"
+#include "query/groups/keys/explode_lists.h"
 #include "query/groups/merge_turn.h"
 #include "query/groups/shared_groups.h"
 
@@ -16,6 +17,9 @@ namespace {
 constexpr std::size_t kPendingBytesMax = 1U << 20U;
 // Reservations move in steps of this, so that a worker seldom touches the shared counter.
 constexpr std::size_t kStepBytes = 4U << 10U;
+// Below what ExpressionMemory grants without a reservation, so it works while groups fill the
+// budget.
+constexpr std::size_t kExplodedPieceBytes = 3U << 20U;
 
 }  // namespace
 
@@ -85,7 +89,23 @@ Result<> PartialAggregation::Impl::share(SharedGroups& with) {
 }
 
 Result<> PartialAggregation::Impl::add(const event::EventBatch& batch) {
-  const GroupRows rows(*spec, batch);
+  GroupInputs inputs(*spec, batch);
+  if (!may_explode(inputs.keys)) return add(GroupRows(*spec, std::move(inputs)));
+  // Lists multiply the rows, so take a few events at a time, and spill in between.
+  for (std::size_t begin = 0, end = 0; begin < inputs.size; begin = end) {
+    end = explodable_end(inputs.keys, inputs.arguments, begin, kExplodedPieceBytes);
+    // Events that fill a piece alone add up in the batch's scope, so that a query with many of them
+    // is refused at once instead of running into its timeout. A view must not give up.
+    std::optional<ExpressionMemory> made;
+    if (end - begin > 1 || spec->overflows) made.emplace(execution);
+    TRY(add(GroupRows(*spec, inputs.slice(begin, end))));
+    TRY(made ? made->check(spec->command) : execution.cancellation.check());
+    TRY(settle());
+  }
+  return {};
+}
+
+Result<> PartialAggregation::Impl::add(const GroupRows& rows) {
   std::size_t done = 0;
   while (done < rows.size && !(shared && shared->wants(*groups, own_rows, samples))) {
     const std::size_t sampled = shared ? shared->limits().sample_rows : 0;

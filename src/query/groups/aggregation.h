@@ -37,6 +37,7 @@ struct AggregationSpec {
   std::string command = "stats";  // For messages.
   bool newest_first = false;      // As in CompileContext.
   bool keeps_repeats = false;     // As in spl2::ByKey.
+  bool overflows = false;         // As in ExplodeOptions.
   // The first keys come in an order in which equal texts are neighbours (numbers by value, else by
   // text), whatever their types; the others as usual.
   std::size_t keys_by_text = 0;

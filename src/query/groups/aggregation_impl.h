@@ -62,6 +62,7 @@ struct PartialAggregation::Impl {
   // Writes all groups to the files and starts afresh.
   Result<> spill();
   Result<> add(const event::EventBatch& batch);
+  Result<> add(const GroupRows& rows);
   // Hands all groups in memory over and starts afresh.
   Result<> share(SharedGroups& with);
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <iterator>
+#include <numeric>
 
 #include "data/event/column_codec.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/keys/byte_codec.h"
-#include "query/groups/keys/group_table.h"
-#include "query/groups/keys/view_keys.h"
+#include "query/groups/keys/explode_lists.h"
 
 namespace lynxdb::query {
 
@@ -27,31 +27,50 @@ ColumnPtr repeats(const ExplodedKeys& keys, std::size_t rows) {
 
 }  // namespace
 
-std::vector<ColumnPtr> key_columns(const AggregationSpec& spec, const event::EventBatch& batch) {
-  std::vector<ColumnPtr> columns;
-  columns.reserve(spec.keys.size());
-  for (const AggregationSpec::Key& key : spec.keys) columns.push_back(key.expr->evaluate(batch));
-  if (!spec.keys.empty() && spec.keys.front().output == kViewTimeKey)
-    limit_combinations(std::span(columns).subspan(1), spec.keeps_repeats);
-  return columns;
+GroupInputs::GroupInputs(const AggregationSpec& spec, const event::EventBatch& batch)
+    : size(batch.rows()), sequence(batch.sequence()) {
+  keys.reserve(spec.keys.size());
+  for (const AggregationSpec::Key& key : spec.keys) keys.push_back(key.expr->evaluate(batch));
+  for (const AggregationSpec::Call& call : spec.calls) {
+    arguments.push_back(call.argument ? call.argument->evaluate(batch) : nullptr);
+    if (!time && needs_time(call.aggregate)) time = resolve_field(batch, event::kTime);
+  }
 }
 
-GroupRows::GroupRows(const AggregationSpec& spec, const event::EventBatch& batch)
-    : sequence(batch.sequence()) {
-  ExplodedKeys exploded = explode_lists(key_columns(spec, batch), spec.keeps_repeats);
-  size = exploded.exploded ? exploded.rows.size() : batch.rows();
-  const auto of_rows = [&](const ColumnPtr& column) {
-    return exploded.exploded ? event::take(column, exploded.rows) : column;
+GroupInputs GroupInputs::slice(std::size_t begin, std::size_t end) const {
+  GroupInputs part = *this;
+  part.first_row += begin;
+  part.size = end - begin;
+  const auto narrow = [&](ColumnPtr& column) {
+    if (column) column = event::slice(column, begin, part.size);
   };
-  for (const AggregationSpec::Call& call : spec.calls) {
-    if (call.repeats_of_last_key)
-      arguments.push_back(repeats(exploded, size));
-    else
-      arguments.push_back(call.argument ? of_rows(call.argument->evaluate(batch)) : nullptr);
-    if (!time && needs_time(call.aggregate)) time = of_rows(resolve_field(batch, event::kTime));
-  }
+  std::ranges::for_each(part.keys, narrow);
+  std::ranges::for_each(part.arguments, narrow);
+  narrow(part.time);
+  return part;
+}
+
+GroupRows::GroupRows(const AggregationSpec& spec, GroupInputs inputs)
+    : arguments(std::move(inputs.arguments)),
+      time(std::move(inputs.time)),
+      sequence(inputs.sequence) {
+  ExplodedKeys exploded = explode_lists(
+      std::move(inputs.keys),
+      {.keeps_repeats = spec.keeps_repeats, .overflows = spec.overflows, .carried = arguments});
+  size = exploded.exploded ? exploded.rows.size() : inputs.size;
+  const auto repeat = [&](ColumnPtr& column) {
+    if (column && exploded.exploded) column = event::take(column, exploded.rows);
+  };
+  std::ranges::for_each(arguments, repeat);
+  repeat(time);
+  for (std::size_t i = 0; i < arguments.size(); ++i)
+    if (spec.calls[i].repeats_of_last_key) arguments[i] = repeats(exploded, size);
   keys = std::move(exploded.columns);
   batch_rows = std::move(exploded.rows);
+  if (inputs.first_row == 0) return;
+  batch_rows.resize(size);
+  if (!exploded.exploded) std::iota(batch_rows.begin(), batch_rows.end(), 0U);
+  for (std::uint32_t& row : batch_rows) row += static_cast<std::uint32_t>(inputs.first_row);
 }
 
 GroupRows GroupRows::take(std::span<const std::uint32_t> rows) const {

@@ -12,10 +12,26 @@
 
 namespace lynxdb::query {
 
+// One row for each event.
+struct GroupInputs {
+  GroupInputs(const AggregationSpec& spec, const event::EventBatch& batch);
+
+  GroupInputs slice(std::size_t begin, std::size_t end) const;
+
+  std::size_t first_row = 0;  // In the batch.
+  std::size_t size = 0;
+  std::vector<event::ColumnPtr> keys;
+  std::vector<event::ColumnPtr> arguments;  // These are as in GroupRows.
+  event::ColumnPtr time;
+  std::uint64_t sequence = 0;
+};
+
 // An event with lists in its keys has one row for each combination of their elements.
 struct GroupRows {
   GroupRows() = default;
-  GroupRows(const AggregationSpec& spec, const event::EventBatch& batch);
+  GroupRows(const AggregationSpec& spec, GroupInputs inputs);
+  GroupRows(const AggregationSpec& spec, const event::EventBatch& batch)
+      : GroupRows(spec, GroupInputs(spec, batch)) {}
 
   // Row i of the result is row rows[i].
   GroupRows take(std::span<const std::uint32_t> rows) const;
@@ -33,8 +49,5 @@ struct GroupRows {
   std::uint64_t sequence = 0;
   std::vector<std::uint32_t> batch_rows;  // Empty: 0, 1, 2...
 };
-
-std::vector<event::ColumnPtr> key_columns(const AggregationSpec& spec,
-                                          const event::EventBatch& batch);
 
 }  // namespace lynxdb::query

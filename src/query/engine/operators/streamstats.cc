@@ -6,6 +6,7 @@
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/compile_spec.h"
+#include "query/groups/keys/explode_lists.h"
 
 namespace lynxdb::query {
 namespace {

@@ -8,6 +8,7 @@
 #include "query/execution/budget_error.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/field.h"
+#include "query/groups/keys/explode_lists.h"
 
 namespace lynxdb::query {
 

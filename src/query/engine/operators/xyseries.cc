@@ -10,6 +10,7 @@
 #include "query/execution/budget_error.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/field.h"
+#include "query/groups/keys/explode_lists.h"
 #include "query/groups/keys/group_table.h"
 
 namespace lynxdb::query {
@@ -82,7 +83,8 @@ class Xyseries final : public Operator {
     Cells cells;
     cells.values = resolve_field(batch, command_.value);
     const ExplodedKeys keys =
-        explode_lists({resolve_field(batch, command_.x), resolve_field(batch, command_.y)});
+        explode_lists({resolve_field(batch, command_.x), resolve_field(batch, command_.y)},
+                      {.carried = {&cells.values, 1}});
     cells.x = keys.columns[0];
     if (keys.exploded) cells.values = event::take(cells.values, keys.rows);
     cells.columns.resize(cells.x->size());

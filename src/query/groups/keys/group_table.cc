@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "query/execution/expression_memory.h"
 #include "query/execution/interrupted.h"
 #include "query/groups/keys/byte_codec.h"
 #include "query/groups/keys/value_hash.h"
@@ -18,9 +17,6 @@ using event::ValueView;
 namespace {
 
 constexpr std::uint8_t kNoType = 0xff;
-
-// About what a row that a list adds takes for each key.
-constexpr std::size_t kExplodedBytes = 64;
 
 // Groups that are merged between two looks at the query.
 constexpr std::uint32_t kMergedAtOnce = 4096;
@@ -218,152 +214,6 @@ std::size_t GroupTable::memory_bytes() const {
     bytes += key.interner.memory_bytes() + key.codes.capacity() * sizeof(std::uint32_t) +
              key.types.capacity() + key.pairs.memory_bytes();
   return bytes;
-}
-
-// --- Lists ---------------------------------------------------------------------------------------
-
-namespace {
-
-bool may_hold_lists(const Column& column) {
-  return column.kind() == Kind::kList || column.kind() == Kind::kMixed;
-}
-
-bool holds_lists(const Column& column) {
-  if (!may_hold_lists(column)) return false;
-  if (column.kind() == Kind::kList) return true;
-  for (const event::Value& value : column.mixed_values())
-    if (value.type() == Type::kList) return true;
-  return false;
-}
-
-// The elements of a row's value: all of them, or each text form once.
-void key_elements(ValueView value, bool keeps_repeats, std::vector<ValueView>& elements) {
-  elements.clear();
-  if (value.type() != Type::kList) {
-    elements.push_back(value);
-    return;
-  }
-  for (std::size_t i = 0; i < value.list_size(); ++i) elements.push_back(value.list_at(i));
-  if (elements.size() < 2 || keeps_repeats) return;
-  KeyInterner seen;
-  std::size_t kept = 0;
-  for (const ValueView element : elements) {
-    const std::uint32_t before = seen.size();
-    if (seen.intern(element) == before) elements[kept++] = element;
-  }
-  elements.resize(kept);
-}
-
-// A row for each distinct element of a column's rows, and one for each null.
-struct Elements {
-  ColumnPtr column;
-  std::vector<std::uint32_t> sources;  // The row that each is of.
-};
-
-// These are nullopt when the query has no memory for so many rows of `keys` keys.
-std::optional<Elements> elements_of_mixed(const Column& column, std::size_t keys,
-                                          bool keeps_repeats) {
-  Elements result;
-  std::vector<ValueView> elements;
-  event::ColumnBuilder builder;
-  for (std::uint32_t row = 0; row < column.size(); ++row) {
-    key_elements(column.view(row), keeps_repeats, elements);
-    if (elements.size() > 1 && !take_expression_memory(elements.size() * keys * kExplodedBytes))
-      return std::nullopt;
-    for (const ValueView element : elements) {
-      result.sources.push_back(row);
-      builder.append(element);
-    }
-  }
-  result.column = builder.finish();
-  return result;
-}
-
-// Numbers the elements of all rows at once, and keeps their dictionary.
-std::optional<Elements> elements_of_lists(const Column& column, std::size_t keys,
-                                          bool keeps_repeats) {
-  const std::span<const std::uint32_t> offsets = column.offsets();
-  const std::uint32_t first = offsets.front();
-  std::vector<std::uint32_t> codes(offsets.back() - first);
-  KeyInterner interner;
-  interner.encode(*column.elements(), first, codes.size(), codes.data());
-  std::vector<std::uint32_t> last_rows(interner.size(), event::kNoRow);  // Of each code.
-  std::vector<std::uint32_t> sources(codes.size() + column.size());
-  std::vector<std::uint32_t> picks(sources.size());
-  std::size_t size = 0;
-  std::size_t of_several = 0;
-  for (std::uint32_t row = 0; row < column.size(); ++row) {
-    const std::size_t before = size;
-    sources[size] = row;
-    picks[size] = event::kNoRow;
-    for (std::uint32_t at = offsets[row]; at < offsets[row + 1]; ++at) {
-      sources[size] = row;
-      picks[size] = at;
-      size += std::exchange(last_rows[codes[at - first]], row) != row || keeps_repeats ? 1 : 0;
-    }
-    size = std::max(size, before + 1);
-    of_several += size - before > 1 ? size - before : 0;
-  }
-  if (!take_expression_memory(of_several * keys * kExplodedBytes)) return std::nullopt;
-  sources.resize(size);
-  picks.resize(size);
-  return Elements{codes.empty() ? Column::nulls(size) : event::take(column.elements(), picks),
-                  std::move(sources)};
-}
-
-// The lists of keys that are exploded later are first copied to each of the rows so far.
-bool take_memory_for_lists(std::span<const ColumnPtr> keys, std::span<const std::uint32_t> rows) {
-  constexpr std::size_t kCopiedElementBytes = 32;
-  std::size_t elements = 0;
-  for (const ColumnPtr& key : keys) {
-    if (!may_hold_lists(*key)) continue;
-    for (const std::uint32_t row : rows)
-      if (const ValueView value = key->view(row); value.type() == Type::kList)
-        elements += value.list_size();
-  }
-  return elements == 0 || take_expression_memory(elements * kCopiedElementBytes);
-}
-
-ExplodedKeys no_rows(ExplodedKeys keys) {
-  for (ColumnPtr& column : keys.columns) column = Column::nulls(0);
-  keys.rows.clear();
-  keys.repeats.clear();
-  keys.exploded = true;
-  return keys;
-}
-
-}  // namespace
-
-ExplodedKeys explode_lists(std::vector<ColumnPtr> keys, bool keeps_repeats) {
-  ExplodedKeys result;
-  result.columns = std::move(keys);
-  // One key at a time: each turns the rows so far into one row per element.
-  for (std::size_t k = 0; k < result.columns.size(); ++k) {
-    const ColumnPtr column = result.columns[k];
-    if (!holds_lists(*column)) continue;
-    const std::size_t count = result.columns.size();
-    std::optional<Elements> elements = column->kind() == Kind::kList
-                                           ? elements_of_lists(*column, count, keeps_repeats)
-                                           : elements_of_mixed(*column, count, keeps_repeats);
-    // Lists in several keys multiply; a refusal ends the query (expression_memory.h).
-    if (!elements ||
-        !take_memory_for_lists(std::span(result.columns).subspan(k + 1), elements->sources))
-      return no_rows(std::move(result));
-    std::vector<std::uint32_t>& sources = elements->sources;
-    if (k + 1 == count) {
-      result.repeats.resize(sources.size());
-      for (std::size_t i = 1; i < sources.size(); ++i)
-        result.repeats[i] = sources[i] == sources[i - 1];
-    }
-    for (std::size_t other = 0; other < count; ++other)
-      result.columns[other] =
-          other == k ? elements->column : event::take(result.columns[other], sources);
-    if (result.exploded)
-      for (std::uint32_t& source : sources) source = result.rows[source];
-    result.rows = std::move(sources);
-    result.exploded = true;
-  }
-  return result;
 }
 
 }  // namespace lynxdb::query

@@ -95,19 +95,4 @@ class GroupTable {
   std::vector<std::vector<std::uint32_t>> row_codes_;  // Scratch of assign, per key.
 };
 
-// Events whose keys hold lists belong to one group per distinct element: the rows of a batch, each
-// as often as it has combinations of elements. `rows` is empty when no key holds a list (then
-// `columns` are the keys as given), else the batch's row of each row of `columns`.
-struct ExplodedKeys {
-  std::vector<event::ColumnPtr> columns;
-  std::vector<std::uint32_t> rows;
-  // When the last key holds a list: per row, whether an earlier one has the same event and the same
-  // other keys.
-  std::vector<bool> repeats;
-  bool exploded = false;
-};
-// No rows at all when the query's memory does not suffice (expression_memory.h). With
-// `keeps_repeats`, equal elements of a list each give a row.
-ExplodedKeys explode_lists(std::vector<event::ColumnPtr> keys, bool keeps_repeats = false);
-
 }  // namespace lynxdb::query

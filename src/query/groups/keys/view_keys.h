@@ -3,10 +3,7 @@
 #pragma once
 
 #include <cstddef>
-#include <span>
 #include <string_view>
-
-#include "data/event/column.h"
 
 namespace lynxdb::query {
 
@@ -14,10 +11,9 @@ namespace lynxdb::query {
 inline constexpr std::string_view kViewTimeKey = "_view_time";
 // Every key of the group that takes whatever exceeds a view's limits.
 inline constexpr std::string_view kOverflowKey = "(overflow)";
+// For an event with lists in several keys.
 inline constexpr std::size_t kViewCombinationsMax = 1000;
-
-// Sets all keys to kOverflowKey in rows where several lists make more than kViewCombinationsMax
-// combinations. `keeps_repeats` is that of explode_lists().
-void limit_combinations(std::span<event::ColumnPtr> keys, bool keeps_repeats);
+// For the keys and arguments of all of one event's combinations, even those of a single list.
+inline constexpr std::size_t kViewEventBytesMax = std::size_t{32} << 20U;
 
 }  // namespace lynxdb::query

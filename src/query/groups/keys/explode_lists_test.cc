@@ -1,11 +1,9 @@
 // Only events whose lists multiply beyond the limit go to a view's overflow group.
-#include "query/groups/keys/view_keys.h"
+#include "query/groups/keys/explode_lists.h"
 
 #include <gtest/gtest.h>
 
 #include <vector>
-
-#include "query/groups/keys/group_table.h"
 
 namespace lynxdb::query {
 namespace {
@@ -20,31 +18,21 @@ std::size_t limited_rows(const std::vector<int>& sizes, int distinct = 10'000,
       element = event::Value::integer(i++ % distinct);
     keys.push_back(event::Column::constant(event::Value::list(elements), 1));
   }
-  limit_combinations(keys, keeps_repeats);
-  return explode_lists(keys, keeps_repeats).columns.front()->size();
+  return explode_lists(keys, {.keeps_repeats = keeps_repeats, .overflows = true})
+      .columns.front()
+      ->size();
 }
 
-TEST(ViewKeys, AnEventBeyondTheLimitCountsOnce) {
+TEST(ExplodeLists, AnEventBeyondTheLimitCountsOnce) {
   EXPECT_EQ(limited_rows({10, 10, 10}), 1000U);
   EXPECT_EQ(limited_rows({7, 11, 13}), 1U);
   EXPECT_EQ(limited_rows(std::vector(64, 2)), 1U);
 }
 
-TEST(ViewKeys, OneLongListAndRepeatedElementsDoNotMultiply) {
+TEST(ExplodeLists, OneLongListAndRepeatedElementsDoNotMultiply) {
   EXPECT_EQ(limited_rows({1, 5000, 1}), 5000U);
   EXPECT_EQ(limited_rows({50, 50}, 2), 4U);
   EXPECT_EQ(limited_rows({50, 50}, 2, true), 1U);
-}
-
-TEST(ViewKeys, RepeatsAreRemovedBeforeALongListMultipliesThem) {
-  std::vector<event::Value> numbers(5000);
-  for (int i = 0; event::Value & number : numbers) number = event::Value::integer(i++);
-  const std::vector<event::Value> repeated(5000, event::Value::integer(7));
-  std::vector<event::ColumnPtr> keys{event::Column::constant(event::Value::list(numbers), 1),
-                                     event::Column::constant(event::Value::list(repeated), 1)};
-  limit_combinations(keys, false);
-  EXPECT_EQ(keys[0]->view(0).to_value(), event::Value::list(numbers));
-  EXPECT_EQ(keys[1]->view(0).to_value(), event::Value::list({event::Value::integer(7)}));
 }
 
 }  // namespace
