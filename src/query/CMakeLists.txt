@@ -1,6 +1,7 @@
 # From query text to rows, on files, on one node or on all of them.
 add_subdirectory(spl2)
 add_subdirectory(execution)
+add_subdirectory(regex)
 add_subdirectory(expression)
 add_subdirectory(files)
 add_subdirectory(lookups)

@@ -1,5 +1,8 @@
 #include "query/engine/parse_query.h"
 
+#include <atomic>
+#include <memory>
+
 #include "query/engine/logql/written_text.h"
 #include "query/expression/patterns/regex.h"
 
@@ -7,8 +10,13 @@ namespace lynxdb::query {
 
 std::variant<spl2::Query, std::vector<spl2::ParseError>> parse_query(std::string_view text,
                                                                      spl2::ParseOptions options) {
-  options.regex_problem = [](std::string_view regex) -> std::optional<std::string> {
+  // Parsing cannot be cancelled, so patterns beyond this cost are left for the planner to check.
+  constexpr std::size_t kCheckedCostMax = 500'000;
+  options.regex_problem = [cost = std::make_shared<std::atomic<std::size_t>>(0)](
+                              std::string_view regex) -> std::optional<std::string> {
+    if (*cost > kCheckedCostMax) return std::nullopt;
     const Result<RegexPtr> compiled = Regex::compile(regex);
+    *cost += compiled ? (*compiled)->compile_cost() : kCheckedCostMax / 16;
     if (compiled.has_value()) return std::nullopt;
     return compiled.error().message;
   };

@@ -23,8 +23,8 @@ lynxdb_module(expression NO_TSAN
           functions/json_test.cc functions/text_test.cc
           nodes/field_test.cc patterns/like_pattern_test.cc patterns/regex_direct_test.cc patterns/regex_test.cc
           nodes/level_test.cc level_9_rules_test.cc
-  DEPS    base event patterns spl2 execution
-  LIBS    PkgConfig::RE2 PkgConfig::UTF8PROC OpenSSL::Crypto pugixml::pugixml)
+  DEPS    base event patterns spl2 execution regex
+  LIBS    PkgConfig::UTF8PROC OpenSSL::Crypto pugixml::pugixml)
 target_compile_definitions(expression_test PRIVATE
   LYNXDB_FUNCTIONS_GUIDE="${LYNXDB_CHECKOUT}/docs/guide/functions.md")
 

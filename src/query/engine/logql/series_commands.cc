@@ -20,6 +20,7 @@
 #include "query/engine/logql/scan_rows.h"
 #include "query/engine/logql/translate.h"
 #include "query/execution/budget_error.h"
+#include "query/execution/expression_memory.h"
 #include "query/logql/syntax/parser.h"
 #include "query/logql/syntax/quantities.h"
 
@@ -41,6 +42,7 @@ Result<std::vector<logql::Series>> evaluate_metric(const MetricQuery& query,
                                                    Execution& execution) {
   const logql::EvaluationLimits limits{
       execution.memory, [&] { return execution.cancellation.check(); }, query.series_max};
+  const ExpressionMemory scope(execution);  // For interrupted().
   auto series = logql::evaluate(*query.expr, query.steps, std::move(slices), limits);
   if (!series && series.error().code == ErrorCode::kOutOfBudget)
     return out_of_memory(execution.memory, "LogQL");

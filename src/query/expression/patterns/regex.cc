@@ -1,9 +1,6 @@
 #include "query/expression/patterns/regex.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
-#include <array>
 #include <boost/container/small_vector.hpp>
 #include <map>
 #include <mutex>
@@ -13,37 +10,14 @@
 #include "query/expression/functions/unicode_case.h"
 #include "query/expression/patterns/match_loop.h"
 #include "query/expression/patterns/regex_literal.h"
+#include "query/regex/bounded_regex.h"
+#include "query/regex/pattern_size.h"
 
 namespace lynxdb::query {
 namespace {
 
-// RE2 compiles a pattern into at most this much and drops its lazily built automaton beyond it:
-// slower matching, never more memory. Patterns that need more at compile time are refused.
-constexpr std::int64_t kEngineBytesMax = std::int64_t{16} << 20;
-constexpr std::size_t kPatternBytesMax = 64U << 10U;
-constexpr std::size_t kGroupsMax = 1000;
 // Shorter texts are in most lines: looking for them first would only cost.
 constexpr std::size_t kLiteralBytesMin = 3;
-// Groups that are matched without an allocation.
-constexpr std::size_t kGroupsInline = 12;
-
-// End of a `[...]` class that begins at `begin`, one past the `]`.
-std::size_t class_end(std::string_view pattern, std::size_t begin) {
-  std::size_t i = begin + 1;
-  if (i < pattern.size() && pattern[i] == '^') ++i;
-  if (i < pattern.size() && pattern[i] == ']') ++i;  // A first `]` is a member.
-  while (i < pattern.size() && pattern[i] != ']') {
-    if (pattern[i] == '\\') {
-      i += 2;
-    } else if (pattern.substr(i).starts_with("[:")) {
-      const std::size_t end = pattern.find(":]", i + 2);
-      i = end == std::string_view::npos ? i + 1 : end + 2;
-    } else {
-      ++i;
-    }
-  }
-  return std::min(i + 1, pattern.size());
-}
 
 // What RE2's own message would not tell a user: constructs of other engines.
 std::string_view foreign_construct(std::string_view group) {
@@ -113,7 +87,7 @@ Result<std::string> to_re2_syntax(std::string_view pattern, Words words) {
         continue;
       }
     } else if (rest[0] == '[') {
-      taken = class_end(pattern, i) - i;
+      taken = regex_atom_length(rest);
       if (words == Words::kAllLetters) {
         out += with_all_letters(rest.substr(0, taken));
         i += taken;
@@ -138,23 +112,6 @@ bool is_plain_text(std::string_view pattern) {
   return pattern.find_first_of("\\^$.|?*+()[]{}") == std::string_view::npos;
 }
 
-// RE2 says "missing ): (a"; users read better in words of their own.
-std::string describe(const re2::RE2& engine) {
-  std::string message = "invalid regex: " + engine.error();
-  if (engine.error_code() == re2::RE2::ErrorPatternTooLarge)
-    message = "invalid regex: the pattern is too large (repetitions multiply its size)";
-  return message;
-}
-
-re2::StringPiece piece(std::string_view text) { return {text.data(), text.size()}; }
-
-std::unique_ptr<re2::RE2> make_engine(std::string_view pattern) {
-  re2::RE2::Options options;
-  options.set_log_errors(false);
-  options.set_max_mem(kEngineBytesMax);
-  return std::make_unique<re2::RE2>(piece(pattern), options);
-}
-
 }  // namespace
 
 // All letters make a large engine, a millisecond's work for each \w: so it is made for the first
@@ -164,20 +121,21 @@ struct Regex::WordEngine {
 
   std::string pattern;
   std::once_flag made;
-  std::unique_ptr<re2::RE2> engine;
+  BoundedRegexPtr engine;
 };
 
 Regex::Regex(std::string_view pattern) : pattern_(pattern) {}
 Regex::~Regex() = default;
 
 Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
-  if (pattern.size() > kPatternBytesMax)
-    return Error{ErrorCode::kInvalidArgument, "invalid regex: longer than 64 kb"};
+  TRY(current_cancellation().check());
   const std::string translated = TRY(to_re2_syntax(pattern, Words::kAscii));
 
   const std::shared_ptr<Regex> regex(new Regex(pattern));
-  regex->engine_ = make_engine(translated);
-  if (!regex->engine_->ok()) return Error{ErrorCode::kInvalidArgument, describe(*regex->engine_)};
+  Result<BoundedRegexPtr> engine = BoundedRegex::compile(translated);
+  if (!engine)
+    return Error{ErrorCode::kInvalidArgument, "invalid regex: " + engine.error().message};
+  regex->engine_ = *std::move(engine);
   if (!ascii_words) {
     std::string with_words = TRY(to_re2_syntax(pattern, Words::kAllLetters));
     if (with_words != translated)
@@ -188,23 +146,25 @@ Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
   const std::string literal = regex->is_literal_ ? std::string(pattern) : required_literal(pattern);
   if (regex->is_literal_ || literal.size() >= kLiteralBytesMin) regex->literal_.emplace(literal);
   regex->direct_ = DirectMatcher::compile(pattern, ascii_words);
-  regex->group_count_ = static_cast<std::size_t>(regex->engine_->NumberOfCapturingGroups());
-  if (regex->group_count_ >= kGroupsMax)
-    return Error{ErrorCode::kInvalidArgument, "invalid regex: more than 999 groups"};
-  for (const auto& [index, name] : regex->engine_->CapturingGroupNames())
+  regex->group_count_ = regex->engine_->group_count();
+  for (const auto& [index, name] : regex->engine_->group_names())
     regex->named_groups_.push_back({name, static_cast<std::size_t>(index)});
   return RegexPtr(regex);
 }
 
+std::size_t Regex::compile_cost() const { return engine_->compile_cost(); }
+
 // On ASCII both engines find the same.
-const re2::RE2& Regex::engine_for(std::string_view text, TextNotes& notes) const {
+const BoundedRegex& Regex::engine_for(std::string_view text, TextNotes& notes) const {
   if (word_engine_ == nullptr) return *engine_;
   if (!notes.is_ascii) notes.is_ascii = is_ascii(text);
   if (*notes.is_ascii) return *engine_;
   WordEngine& words = *word_engine_;
-  std::call_once(words.made, [&] { words.engine = make_engine(words.pattern); });
+  std::call_once(words.made, [&] {
+    if (auto engine = BoundedRegex::compile(words.pattern)) words.engine = *std::move(engine);
+  });
   // Many repetitions of many letters can be too large.
-  return words.engine->ok() ? *words.engine : *engine_;
+  return words.engine != nullptr ? *words.engine : *engine_;
 }
 
 bool Regex::matches(std::string_view text) const {
@@ -216,8 +176,7 @@ bool Regex::matches(std::string_view text) const {
   if (literal_ && !literal_->contains(text)) return false;
   if (is_literal_) return true;
   TextNotes notes;
-  return engine_for(text, notes)
-      .Match(piece(text), 0, text.size(), re2::RE2::UNANCHORED, nullptr, 0);
+  return engine_for(text, notes).find(text);
 }
 
 bool Regex::find(std::string_view text, std::span<std::string_view> groups,
@@ -235,15 +194,7 @@ bool Regex::find(std::string_view text, std::span<std::string_view> groups, std:
   }
   if (literal_ && literal_->find(text, start) == base::SubstringFinder::npos) return false;
   const std::size_t wanted = std::min(groups.size(), group_count_ + 1);
-  std::array<re2::StringPiece, kGroupsInline> few;
-  std::vector<re2::StringPiece> many(wanted > few.size() ? wanted : 0);
-  re2::StringPiece* found = many.empty() ? few.data() : many.data();
-  if (!engine_for(text, notes)
-           .Match(piece(text), start, text.size(), re2::RE2::UNANCHORED, found,
-                  static_cast<int>(wanted)))
-    return false;
-  for (std::size_t i = 0; i < wanted; ++i) groups[i] = {found[i].data(), found[i].size()};
-  return true;
+  return engine_for(text, notes).find(text, groups.first(wanted), start);
 }
 
 std::size_t Regex::after(std::string_view text, std::string_view match) {
@@ -260,7 +211,8 @@ RegexPtr RegexCache::shared(std::string_view pattern, bool ascii_words) {
     regex_ = compiled ? *std::move(compiled) : nullptr;
     pattern_ = pattern;
     ascii_words_ = ascii_words;
-    filled_ = true;
+    // The cache may outlive a query that was stopped.
+    filled_ = regex_ != nullptr || current_cancellation().check().has_value();
   }
   return regex_;
 }

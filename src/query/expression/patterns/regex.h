@@ -1,4 +1,4 @@
-// A compiled regular expression: RE2 syntax, linear time, bounded memory, errors fit for users.
+// A compiled regular expression: RE2 syntax, the limits of BoundedRegex, errors fit for users.
 //
 // `(?<name>...)` is accepted beside `(?P<name>...)`. Look-around and back-references are errors
 // that say so: no linear-time engine has them. `\w` and `\W` know the letters of all languages,
@@ -18,12 +18,9 @@
 #include "platform/base/text_search.h"
 #include "query/expression/patterns/regex_direct.h"
 
-namespace re2 {
-class RE2;
-}
-
 namespace lynxdb::query {
 
+class BoundedRegex;
 class Regex;
 using RegexPtr = std::shared_ptr<const Regex>;
 
@@ -43,13 +40,15 @@ class Regex {
   };
 
   // `ascii_words`: \w is [0-9A-Za-z_], as below feature level 3.
-  // Error: kInvalidArgument, "invalid regex: missing closing )" and the like.
+  // Error: kInvalidArgument, "invalid regex: missing closing )" and the like; or that of the
+  // thread's query, if it must stop.
   static Result<RegexPtr> compile(std::string_view pattern, bool ascii_words = false);
   ~Regex();
   Regex(const Regex&) = delete;
   Regex& operator=(const Regex&) = delete;
 
   const std::string& pattern() const { return pattern_; }  // As written.
+  std::size_t compile_cost() const;                        // As in BoundedRegex.
   // Groups in parentheses, named or not; group 0, the whole match, is not counted.
   std::size_t group_count() const { return group_count_; }
   const std::vector<NamedGroup>& named_groups() const { return named_groups_; }  // By index.
@@ -72,7 +71,7 @@ class Regex {
   struct WordEngine;
 
   explicit Regex(std::string_view pattern);
-  const re2::RE2& engine_for(std::string_view text, TextNotes& notes) const;
+  const BoundedRegex& engine_for(std::string_view text, TextNotes& notes) const;
 
   std::string pattern_;
   // Text that every match contains: looked for before the engine starts.
@@ -81,7 +80,7 @@ class Regex {
   std::optional<DirectMatcher> direct_;  // Answers where it can.
   std::size_t group_count_ = 0;
   std::vector<NamedGroup> named_groups_;
-  std::unique_ptr<re2::RE2> engine_;  // Its \w is that of ASCII.
+  std::unique_ptr<const BoundedRegex> engine_;  // Its \w is that of ASCII.
   // For texts beyond ASCII; null when it would not differ.
   std::unique_ptr<WordEngine> word_engine_;
 };

@@ -1,6 +1,4 @@
 // label_replace: sets a label from the groups that a regular expression finds in another.
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <charconv>
 #include <span>
@@ -10,6 +8,7 @@
 
 #include "platform/base/ascii.h"
 #include "query/logql/series/operators.h"
+#include "query/regex/bounded_regex.h"
 
 namespace lynxdb::logql {
 namespace {
@@ -27,22 +26,22 @@ std::string_view take_group_reference(std::string_view& rest) {
   return name;
 }
 
-std::string_view referenced_group(const re2::RE2& regex, std::span<const re2::StringPiece> groups,
-                                  std::string_view name) {
+std::string_view referenced_group(const query::BoundedRegex& regex,
+                                  std::span<const std::string_view> groups, std::string_view name) {
   std::size_t number = 0;
   const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
   if (error != std::errc() || end != name.data() + name.size()) {
-    const auto named = regex.NamedCapturingGroups().find(std::string(name));
-    if (named == regex.NamedCapturingGroups().end()) return {};
+    const auto named = regex.group_numbers().find(std::string(name));
+    if (named == regex.group_numbers().end()) return {};
     number = static_cast<std::size_t>(named->second);
   }
   if (number >= groups.size()) return {};
-  return {groups[number].data(), groups[number].size()};
+  return groups[number];
 }
 
 // `$1`, `$name`, `${name}` and `$$`. Stops when the text has become too long.
-std::string expanded_replacement(const re2::RE2& regex, std::span<const re2::StringPiece> groups,
-                                 std::string_view rest) {
+std::string expanded_replacement(const query::BoundedRegex& regex,
+                                 std::span<const std::string_view> groups, std::string_view rest) {
   std::string text;
   while (!rest.empty() && text.size() <= kReplacedLabelBytesMax) {
     const char c = rest.front();
@@ -61,19 +60,15 @@ std::string expanded_replacement(const re2::RE2& regex, std::span<const re2::Str
 }  // namespace
 
 Result<Frame> replace_label(const LabelReplace& replace, const Frame& input) {
-  const re2::RE2 regex(replace.regex, re2::RE2::Quiet);
-  if (!regex.ok())
-    return Error{ErrorCode::kInvalidArgument, "label_replace: invalid regex: " + regex.error()};
-  std::vector<re2::StringPiece> groups(static_cast<std::size_t>(regex.NumberOfCapturingGroups()) +
-                                       1);
+  auto compiled = query::BoundedRegex::compile(replace.regex, {.matches_whole_text = true});
+  if (!compiled) return std::move(compiled.error()).in("label_replace: invalid regex");
+  const query::BoundedRegex& regex = **compiled;
+  std::vector<std::string_view> groups(regex.group_count() + 1);
   std::string value;
   bool is_too_long = false;
   const auto rewrite = [&](Labels& labels) {
     const std::string_view source = label_value(labels, replace.source);
-    if (is_too_long ||
-        !regex.Match({source.data(), source.size()}, 0, source.size(), re2::RE2::ANCHOR_BOTH,
-                     groups.data(), static_cast<int>(groups.size())))
-      return;
+    if (is_too_long || !regex.find(source, groups)) return;
     value = expanded_replacement(regex, groups, replace.replacement);
     is_too_long = value.size() > kReplacedLabelBytesMax;
     set_series_label(labels, replace.target, value);

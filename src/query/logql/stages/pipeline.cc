@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "query/execution/interrupted.h"
 #include "query/logql/stages/compiled_stage.h"
 
 namespace lynxdb::logql {
@@ -12,6 +13,9 @@ namespace {
 
 using stages::Needs;
 using stages::StagePtr;
+
+constexpr std::size_t kLargeLineBytes = 4096;
+constexpr std::size_t kManyLabels = 256;
 
 class CompiledPipeline final : public Pipeline {
  public:
@@ -23,7 +27,12 @@ class CompiledPipeline final : public Pipeline {
   bool run(Entry& entry, event::Arena& arena) const override {
     if (steps_.empty()) return true;
     stages::LineState state(entry, arena);
-    return std::ranges::all_of(steps_, [&](const StagePtr& step) { return step->run(state); });
+    return std::ranges::all_of(steps_, [&](const StagePtr& step) {
+      // Callers check between lines, which is often enough for ordinary ones.
+      const bool is_large =
+          entry.line.size() > kLargeLineBytes || entry.labels.size() > kManyLabels;
+      return !(is_large && query::interrupted_now()) && step->run(state);
+    });
   }
 
   const WantedLabels& labels_read() const override { return needs_.labels; }

@@ -1,7 +1,5 @@
 #include "query/logql/stored/event_labels.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <set>
 #include <unordered_map>
@@ -14,13 +12,14 @@
 #include "query/expression/nodes/level.h"
 #include "query/logql/stored/label_sources.h"
 #include "query/logql/stored/shape.h"
+#include "query/logql/syntax/regex.h"
 
 namespace lynxdb::logql {
 namespace {
 
 struct SelectorTerm {
   Matcher matcher;
-  std::unique_ptr<const RE2> regex{};
+  query::BoundedRegexPtr regex{};
 };
 
 struct LabelQuery {
@@ -66,10 +65,10 @@ std::unique_ptr<const QueriedShape> queried_shape(StoredShape stored, const Labe
 // Asks the regular expression once for each value.
 class RegexVerdicts {
  public:
-  bool matches(const RE2& regex, std::string_view value) {
+  bool matches(const query::BoundedRegex& regex, std::string_view value) {
     if (!known_.empty() && value == last_) return last_matches_;
     const auto [known, is_new] = known_.try_emplace(value, false);
-    if (is_new) known->second = RE2::FullMatch(value, regex);
+    if (is_new) known->second = regex.find(value);
     last_ = value;
     last_matches_ = known->second;
     return last_matches_;
@@ -269,12 +268,12 @@ std::vector<std::string> default_stream_labels() {
 
 std::shared_ptr<const EventLabels> EventLabels::make(Options options) {
   auto query = std::make_shared<LabelQuery>(LabelQuery{.options = std::move(options)});
-  RE2::Options syntax(RE2::Quiet);
-  syntax.set_dot_nl(true);
   for (const Matcher& matcher : query->options.selector) {
     const bool is_regex = matcher.op == MatchOp::kRegex || matcher.op == MatchOp::kNotRegex;
+    // The parser has compiled it in the same way.
     query->selector.push_back(
-        {matcher, is_regex ? std::make_unique<const RE2>(matcher.value, syntax) : nullptr});
+        {matcher,
+         is_regex ? *syntax::compile_regex(matcher.value, syntax::kMatcherRegex) : nullptr});
   }
   return std::make_shared<StoredEventLabels>(std::move(query));
 }

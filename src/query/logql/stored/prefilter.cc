@@ -1,7 +1,5 @@
 // Each condition may pass more than its matcher or filter does, and is left out when in doubt.
 #include <fmt/ranges.h>
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <utility>
 #include <variant>
@@ -11,6 +9,7 @@
 #include "query/logql/stored/event_labels.h"
 #include "query/logql/stored/label_sources.h"
 #include "query/logql/stored/required_texts.h"
+#include "query/logql/syntax/regex.h"
 
 namespace lynxdb::logql {
 namespace {
@@ -57,7 +56,8 @@ std::vector<TextChoice> best_parts(std::vector<TextChoice> parts) {
 bool accepts_value(const Matcher& matcher, std::string_view value) {
   if (matcher.op == MatchOp::kEqual || matcher.op == MatchOp::kNotEqual)
     return (value == matcher.value) == (matcher.op == MatchOp::kEqual);
-  return RE2::FullMatch(value, RE2(matcher.value, RE2::Quiet)) == (matcher.op == MatchOp::kRegex);
+  const auto regex = syntax::compile_regex(matcher.value, syntax::kMatcherRegex);
+  return !regex || (*regex)->find(value) == (matcher.op == MatchOp::kRegex);
 }
 
 // What follows the field in a condition, for a matcher that does not accept the empty string.

@@ -3,5 +3,4 @@ lynxdb_module(logql_syntax NO_TSAN
   SOURCES lexer.cc log_parser.cc parser.cc printer.cc quantities.cc range_parser.cc regex.cc
           token_reader.cc
   TESTS   parser_test.cc printer_test.cc quantities_test.cc
-  DEPS    base
-  LIBS    PkgConfig::RE2)
+  DEPS    base regex)

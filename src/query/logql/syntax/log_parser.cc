@@ -43,9 +43,9 @@ Result<CheckedMatcher> read_matcher(TokenReader& in, std::string name) {
   Matcher matcher{.name = std::move(name), .op = *op};
   bool matches_empty = false;
   if (*op == MatchOp::kRegex || *op == MatchOp::kNotRegex) {
-    const auto regex = TRY(in.regex());
+    const auto regex = TRY(in.regex(kMatcherRegex));
     matcher.value = regex->pattern();
-    matches_empty = re2::RE2::FullMatch("", *regex);
+    matches_empty = regex->find("");
   } else {
     matcher.value = TRY(in.string());
     matches_empty = matcher.value.empty();
@@ -218,10 +218,10 @@ Result<StageNode> read_logfmt(TokenReader& in) {
 Result<StageNode> read_regexp(TokenReader& in) {
   const TextSpan span = in.peek().span;
   const auto regex = TRY(in.regex());
-  if (regex->CapturingGroupNames().empty())
+  if (regex->group_names().empty())
     return error_at(span, "`regexp` needs a named group", "name one with (?P<name>...)");
   std::set<std::string_view> seen;
-  for (const auto& [index, name] : regex->CapturingGroupNames()) {
+  for (const auto& [index, name] : regex->group_names()) {
     const auto is_allowed = [](char c) { return base::is_alphanumeric(c) || c == '_'; };
     if (base::is_digit(name[0]) || !std::ranges::all_of(name, is_allowed)) {
       return error_at(span, fmt::format("the group name `{}` is not a label name", name),

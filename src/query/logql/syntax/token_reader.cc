@@ -68,14 +68,14 @@ Result<std::string> TokenReader::string() {
   return value;
 }
 
-Result<std::unique_ptr<const re2::RE2>> TokenReader::regex() {
+Result<query::BoundedRegexPtr> TokenReader::regex(query::RegexOptions options) {
   const base::TextSpan span = peek().span;
-  auto compiled = compile_regex(TRY(string()));
+  auto compiled = compile_regex(TRY(string()), options);
   if (!compiled) {
     compiled.error().span = span;
     return compiled;
   }
-  regex_instructions_ += static_cast<std::size_t>((*compiled)->ProgramSize());
+  regex_instructions_ += (*compiled)->compile_cost();
   if (regex_instructions_ > kRegexInstructionsMax) {
     return error_at(span, "the regular expressions of the query are too large",
                     "use fewer of them, or smaller repeat counts");

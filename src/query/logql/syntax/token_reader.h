@@ -33,7 +33,7 @@ class TokenReader {
 
   Result<std::string> label_name();
   Result<std::string> string();
-  Result<std::unique_ptr<const re2::RE2>> regex();
+  Result<query::BoundedRegexPtr> regex(query::RegexOptions options = {});
   // Reads an optional sign. True if it was a minus.
   bool minus_sign();
 

@@ -4,5 +4,5 @@ lynxdb_module(logql_templates NO_TSAN
           regex_functions.cc template.cc text_functions.cc time_functions.cc time_layout.cc
           time_reader.cc tree_parser.cc value.cc
   TESTS   template_test.cc
-  DEPS    base event logql_labels logql_syntax
-  LIBS    PkgConfig::RE2 PkgConfig::UTF8PROC)
+  DEPS    base event regex logql_labels logql_syntax
+  LIBS    PkgConfig::UTF8PROC)

@@ -19,22 +19,26 @@
 namespace lynxdb::logql::templates {
 namespace {
 
-using Groups = std::vector<re2::StringPiece>;
+using Groups = std::vector<std::string_view>;
 
 // A pattern may come from a label, so patterns are compiled when they are used, and each thread
 // keeps its latest ones. The result is valid until the next call.
-Result<const re2::RE2*> cached_regex(std::string_view pattern) {
+Result<const query::BoundedRegex*> cached_regex(std::string_view pattern) {
   struct Compiled {
     std::string pattern;
-    Result<std::unique_ptr<const re2::RE2>> regex;
+    Result<query::BoundedRegexPtr> regex;
   };
   constexpr std::size_t kCachedMax = 32;
+  constexpr std::size_t kCachedInstructionsMax = 500'000;
   thread_local std::vector<Compiled> cache;
   auto found = std::find_if(cache.begin(), cache.end(),
                             [&](const Compiled& one) { return one.pattern == pattern; });
   if (found == cache.end()) {
-    if (pattern.size() > syntax::kRegexBytesMax)
+    if (pattern.size() > query::BoundedRegex::kPatternBytesMax)
       return render_error("the regular expression is longer than 64 KiB");
+    std::size_t instructions = 0;
+    for (const Compiled& one : cache) instructions += one.regex ? (*one.regex)->compile_cost() : 0;
+    if (instructions > kCachedInstructionsMax) cache.clear();
     if (cache.size() == kCachedMax) cache.erase(cache.begin());
     cache.push_back({std::string(pattern), syntax::compile_regex(pattern)});
     found = cache.end() - 1;
@@ -46,17 +50,18 @@ Result<const re2::RE2*> cached_regex(std::string_view pattern) {
 // Calls `visit(start, end)` for each match in the second argument, after filling `groups`. An empty
 // match right after another one does not count.
 template <typename Visit>
-Result<> for_each_match(const Call& call, const re2::RE2& regex, Groups& groups, Visit visit) {
+Result<> for_each_match(const Call& call, const query::BoundedRegex& regex, Groups& groups,
+                        Visit visit) {
   // Charged also when it was cached, so that the outcome does not depend on earlier lines.
-  TRY(call.scratch.spend(kStepWork * 16 + 8 * static_cast<std::size_t>(regex.ProgramSize())));
+  TRY(call.scratch.spend(kStepWork * 16 + 8 * regex.compile_cost()));
   const std::string_view text = call.text(1).empty() ? std::string_view("") : call.text(1);
   std::size_t previous_end = std::string_view::npos;
   for (std::size_t at = 0; at <= text.size();) {
     // A search may read all the rest, though it rarely does.
     TRY(call.scratch.spend(kStepWork / 4 + groups.size() + (text.size() - at) / 256));
-    if (!regex.Match({text.data(), text.size()}, at, text.size(), re2::RE2::UNANCHORED,
-                     groups.data(), static_cast<int>(groups.size())))
-      break;
+    const Result<bool> found = regex.try_find(text, groups, at);
+    if (!found) return render_error(found.error().message);
+    if (!*found) break;
     const auto start = static_cast<std::size_t>(groups[0].data() - text.data());
     const std::size_t end = start + groups[0].size();
     if (end != previous_end) TRY(visit(start, end));
@@ -79,20 +84,21 @@ std::size_t group_name_length(std::string_view text) {
   return length;
 }
 
-std::string_view group_named(std::string_view name, const re2::RE2& regex, const Groups& groups) {
+std::string_view group_named(std::string_view name, const query::BoundedRegex& regex,
+                             const Groups& groups) {
   std::size_t index = groups.size();
   if (std::ranges::all_of(name, base::is_digit) && (name[0] != '0' || name.size() == 1)) {
     std::from_chars(name.data(), name.data() + name.size(), index);
-  } else if (const auto found = regex.NamedCapturingGroups().find(std::string(name));
-             found != regex.NamedCapturingGroups().end()) {
+  } else if (const auto found = regex.group_numbers().find(std::string(name));
+             found != regex.group_numbers().end()) {
     index = static_cast<std::size_t>(found->second);
   }
-  return index < groups.size() ? std::string_view(groups[index].data(), groups[index].size()) : "";
+  return index < groups.size() ? groups[index] : "";
 }
 
 // `$1`, `${1}` and `$name` stand for groups, and `$$` for a dollar sign.
-Result<> append_expanded(std::string_view replacement, const re2::RE2& regex, const Groups& groups,
-                         std::string& out) {
+Result<> append_expanded(std::string_view replacement, const query::BoundedRegex& regex,
+                         const Groups& groups, std::string& out) {
   for (std::size_t at = 0; (at = replacement.find('$')) != std::string_view::npos;) {
     out += replacement.substr(0, at);
     replacement.remove_prefix(at + 1);
@@ -113,10 +119,10 @@ Result<> append_expanded(std::string_view replacement, const re2::RE2& regex, co
 
 template <bool Expands>
 Returned replace_matches(const Call& call) {
-  const re2::RE2& regex = *TRY(cached_regex(call.text(0)));
+  const query::BoundedRegex& regex = *TRY(cached_regex(call.text(0)));
   const std::string_view replacement = call.text(2);
   const bool expands = Expands && replacement.find('$') != std::string_view::npos;
-  Groups groups(expands ? static_cast<std::size_t>(regex.NumberOfCapturingGroups()) + 1 : 1);
+  Groups groups(expands ? regex.group_count() + 1 : 1);
   std::string out;
   std::size_t copied = 0;
   const auto replace = [&](std::size_t start, std::size_t end) -> Result<> {
@@ -133,7 +139,7 @@ Returned replace_matches(const Call& call) {
 }
 
 Returned count_matches(const Call& call) {
-  const re2::RE2& regex = *TRY(cached_regex(call.text(0)));
+  const query::BoundedRegex& regex = *TRY(cached_regex(call.text(0)));
   Groups groups(1);
   std::int64_t count = 0;
   const auto add = [&](std::size_t /*start*/, std::size_t /*end*/) -> Result<> {

@@ -1,0 +1,188 @@
+#include "query/regex/bounded_regex.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include <boost/container/small_vector.hpp>
+#include <exception>
+#include <mutex>
+
+#include "query/execution/interrupted.h"
+#include "query/regex/pattern_size.h"
+
+namespace lynxdb::query {
+namespace {
+
+// RE2 refuses a pattern that needs more, and drops its lazily built automaton beyond it.
+constexpr std::int64_t kEngineBytesMax = std::int64_t{16} << 20U;
+constexpr std::size_t kGroupsMax = 999;
+constexpr std::size_t kPositionsMax = 1'000'000;
+constexpr std::size_t kOptionalsMax = 16'000;
+// A step takes up to about 10 ns.
+constexpr std::size_t kSearchStepsMax = 500'000'000;
+// While RE2 looks for groups, each position may hold 16 bytes for each group.
+constexpr std::size_t kCaptureSlotsMax = 4'000'000;
+
+struct SearchAbandoned : std::exception {};
+
+// While it lives, RE2 throws SearchAbandoned instead of falling back to its slow matcher, and when
+// the query must stop. RE2 has no other way to end a search. It calls both hooks before it changes
+// its automaton, and holds its locks in guards, so the pattern stays usable.
+class AutomatonOnly {
+ public:
+  AutomatonOnly() {
+    static std::once_flag installed;
+    std::call_once(installed, [] {
+      re2::hooks::SetDFASearchFailureHook([](const re2::hooks::DFASearchFailure&) {
+        if (is_active()) throw SearchAbandoned();
+      });
+      re2::hooks::SetDFAStateCacheResetHook([](const re2::hooks::DFAStateCacheReset&) {
+        if (is_active() && interrupted_now()) throw SearchAbandoned();
+      });
+    });
+    is_active() = true;
+  }
+  ~AutomatonOnly() { is_active() = false; }
+  AutomatonOnly(const AutomatonOnly&) = delete;
+  AutomatonOnly& operator=(const AutomatonOnly&) = delete;
+
+ private:
+  static bool& is_active() {
+    thread_local bool active = false;
+    return active;
+  }
+};
+
+std::unique_ptr<const re2::RE2> make_engine(std::string_view pattern, RegexOptions wanted) {
+  re2::RE2::Options options(re2::RE2::Quiet);
+  options.set_max_mem(kEngineBytesMax);
+  options.set_dot_nl(wanted.dot_matches_newline);
+  return std::make_unique<const re2::RE2>(re2::StringPiece(pattern.data(), pattern.size()),
+                                          options);
+}
+
+Error pattern_too_large() {
+  return {ErrorCode::kInvalidArgument, "the pattern is too large (repetitions multiply its size)",
+          "use smaller repeat counts"};
+}
+
+Error compile_error(const re2::RE2& engine) {
+  if (engine.error_code() == re2::RE2::ErrorPatternTooLarge) return pattern_too_large();
+  const bool is_perl = engine.error_code() == re2::RE2::ErrorBadPerlOp ||
+                       engine.error_code() == re2::RE2::ErrorBadEscape;
+  return {ErrorCode::kInvalidArgument, engine.error(),
+          is_perl ? "the syntax is RE2's, which has no lookaround or backreferences"
+                  : "escape a special character with a backslash to match it literally"};
+}
+
+}  // namespace
+
+BoundedRegex::BoundedRegex(std::string_view pattern, RegexOptions options, PatternSize size)
+    : engine_(make_engine(pattern, options)),
+      size_(size),
+      matches_whole_text_(options.matches_whole_text) {}
+
+BoundedRegex::~BoundedRegex() = default;
+
+Result<BoundedRegexPtr> BoundedRegex::compile(std::string_view pattern, RegexOptions options) {
+  if (pattern.size() > kPatternBytesMax)
+    return Error{ErrorCode::kInvalidArgument, "longer than 64 KiB", "shorten it"};
+  const PatternSize size = measure_pattern(pattern);
+  if (size.positions > kPositionsMax || size.optionals > kOptionalsMax) return pattern_too_large();
+  BoundedRegexPtr regex(new BoundedRegex(pattern, options, size));
+  if (!regex->engine_->ok()) return compile_error(*regex->engine_);
+  if (regex->group_count() > kGroupsMax)
+    return Error{ErrorCode::kInvalidArgument, "more than 999 groups",
+                 "write groups that you do not refer to as (?:...)"};
+  return regex;
+}
+
+const std::string& BoundedRegex::pattern() const { return engine_->pattern(); }
+
+std::size_t BoundedRegex::compile_cost() const {
+  return static_cast<std::size_t>(engine_->ProgramSize()) +
+         size_.optionals * size_.optionals / 1024;
+}
+
+std::size_t BoundedRegex::group_count() const {
+  return static_cast<std::size_t>(engine_->NumberOfCapturingGroups());
+}
+
+const std::map<int, std::string>& BoundedRegex::group_names() const {
+  return engine_->CapturingGroupNames();
+}
+
+const std::map<std::string, int>& BoundedRegex::group_numbers() const {
+  return engine_->NamedCapturingGroups();
+}
+
+Result<bool> BoundedRegex::try_find(std::string_view text, std::span<std::string_view> groups,
+                                    std::size_t start) const {
+  const Outcome outcome = search(text, groups, start);
+  if (outcome == Outcome::kTooCostly) return too_costly(text);
+  return outcome == Outcome::kMatch;
+}
+
+bool BoundedRegex::find(std::string_view text, std::span<std::string_view> groups,
+                        std::size_t start) const {
+  const Outcome outcome = search(text, groups, start);
+  if (outcome != Outcome::kTooCostly) return outcome == Outcome::kMatch;
+  return !fail_query(too_costly(text)) && run(text, groups, start);
+}
+
+std::size_t BoundedRegex::worst_steps(std::size_t text_bytes, std::size_t groups) const {
+  constexpr std::size_t kGroupsCopiedPerStep = 8;
+  return size_.positions * (text_bytes + 1) * (1 + groups / kGroupsCopiedPerStep);
+}
+
+BoundedRegex::Outcome BoundedRegex::search(std::string_view text,
+                                           std::span<std::string_view> groups,
+                                           std::size_t start) const {
+  const std::size_t steps = worst_steps(text.size() - start, groups.size());
+  if (interrupted_before(steps)) return Outcome::kNoMatch;
+  if (size_.positions * groups.size() > kCaptureSlotsMax) return Outcome::kTooCostly;
+  if (steps > kSearchStepsMax) return search_guarded(text, groups, start);
+  return run(text, groups, start) ? Outcome::kMatch : Outcome::kNoMatch;
+}
+
+BoundedRegex::Outcome BoundedRegex::search_guarded(std::string_view text,
+                                                   std::span<std::string_view> groups,
+                                                   std::size_t start) const {
+  // Without its reversed program, RE2 may turn to the slow matcher without calling a hook.
+  if (engine_->ReverseProgramSize() < 0) return Outcome::kTooCostly;
+  try {
+    const AutomatonOnly guard;
+    // The automaton finds the match. Groups always need the slow matcher, but only within it.
+    if (groups.size() > 1) {
+      if (!run(text, groups.first(1), start)) return Outcome::kNoMatch;
+      if (worst_steps(groups[0].size(), groups.size()) > kSearchStepsMax)
+        return Outcome::kTooCostly;
+    }
+    return run(text, groups, start) ? Outcome::kMatch : Outcome::kNoMatch;
+  } catch (const SearchAbandoned&) {
+    return interrupted_now() ? Outcome::kNoMatch : Outcome::kTooCostly;
+  }
+}
+
+bool BoundedRegex::run(std::string_view text, std::span<std::string_view> groups,
+                       std::size_t start) const {
+  const re2::StringPiece all(text.data(), text.size());
+  const auto anchor = matches_whole_text_ ? re2::RE2::ANCHOR_BOTH : re2::RE2::UNANCHORED;
+  if (groups.empty()) return engine_->Match(all, start, text.size(), anchor, nullptr, 0);
+  boost::container::small_vector<re2::StringPiece, 12> found(groups.size());
+  if (!engine_->Match(all, start, text.size(), anchor, found.data(),
+                      static_cast<int>(found.size())))
+    return false;
+  for (std::size_t i = 0; i < groups.size(); ++i) groups[i] = {found[i].data(), found[i].size()};
+  return true;
+}
+
+Error BoundedRegex::too_costly(std::string_view text) const {
+  // The pattern is not quoted, because it may be part of a role's filter.
+  return {ErrorCode::kInvalidArgument,
+          fmt::format("a regular expression of {} bytes is too complex for a text of {} bytes",
+                      pattern().size(), text.size()),
+          "use smaller repeat counts and fewer groups, or shorten the text first"};
+}
+
+}  // namespace lynxdb::query
