@@ -6,8 +6,6 @@
 
 namespace lynxdb::node {
 
-// `stored` has the segments of dropped indexes, and is no older than the view.
-Result<storage::ReadView> with_visibility(storage::ReadView view, const metadata::State& stored,
-                                          const queries::ViewOptions& options);
+storage::ReadView with_visibility(storage::ReadView view, const queries::ViewOptions& options);
 
 }  // namespace lynxdb::node

@@ -43,7 +43,7 @@ class StoreServer {
     options.wal.file_bytes_max = 20'000;
     store_ = *storage::Store::open(options, files_, objects_, metadata_);
     sink_ = std::make_unique<ingest::StoreSink>(*store_, ingest::append_to(*store_));
-    reader_ = std::make_unique<node::StoreReader>(*store_, metadata_, segments_);
+    reader_ = std::make_unique<node::StoreReader>(*store_, segments_);
     monitor_ = std::make_unique<node::StoreMonitor>(*store_, node::StoreMonitor::Sources());
 
     auto config = config::make_server_config(

@@ -151,9 +151,9 @@ Result<> scan_segment(Node& node, const storage::ReadView& view,
 // May also take rows outside the scan's window and range.
 Result<> scan_picture(Node& node, const cluster::ClusterPicture& picture, const Serves& serves,
                       const views::EventScan& scan, const std::function<void(const Row&)>& take) {
-  const storage::ReadView view = TRY(
-      node::with_visibility(node.core->copies().store().view_of(picture.state, {}), *picture.state,
-                            {.hidden = &scan.hidden, .includes_expired = scan.includes_expired}));
+  const storage::ReadView view = node::with_visibility(
+      node.core->copies().store().view_of(picture.state, {}),
+      {.hidden = &scan.hidden, .includes_expired = scan.includes_expired, .border = scan.border});
   const auto is_wanted = [&](const cluster::HeldPart& part) {
     return scan.window.overlaps(part.partition.value(), part.offsets.begin, part.offsets.end);
   };

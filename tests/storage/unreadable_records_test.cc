@@ -22,7 +22,7 @@ TEST(UnreadableRecords, MakeScansRefuseUntilTheyAreReadable) {
                 : metadata::put_delete({.id = "d", .filter = server.filter_for()});
     intact.expected.reset();
     server.flush({"a"});
-    node::StoreReader reader(*server.store, *server.metadata, *server.segments);
+    node::StoreReader reader(*server.store, *server.segments);
 
     const std::string& body = intact.record.body;
     for (const std::string& unreadable :

@@ -84,8 +84,7 @@ Result<std::shared_ptr<queries::QueryView>> GatheringReader::view_with(
   std::vector<storage::TailBatchPtr> own;
   for (const cluster::LeaderTail& tail : picture.tails)
     if (tail.is_own) own = tail.hold.batches;
-  storage::ReadView local =
-      TRY(with_visibility(store_.view_of(picture.state, std::move(own)), *picture.state, options));
+  storage::ReadView local = with_visibility(store_.view_of(picture.state, std::move(own)), options);
   auto skipped = options.partial_results ? skip_damaged_segments(local, segments_) : nullptr;
   distributed::PictureOptions how{.own_name = own_name_,
                                   .partial = options.partial_results,

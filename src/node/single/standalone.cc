@@ -114,7 +114,7 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
   sink_ = std::make_unique<ingest::StoreSink>(*store_, ingest::append_to(*store_));
   flush_ = std::make_unique<FlushWorker>(*store_, data_->metadata(), [] { return true; });
   const auto flush = std::bind_front(&FlushWorker::flush_alone, flush_.get());
-  reader_ = std::make_unique<StoreReader>(*store_, data_->metadata(), *segments_);
+  reader_ = std::make_unique<StoreReader>(*store_, *segments_);
   if (const std::string name = objects_name(config.storage); !name.empty()) {
     objects_check_ = std::make_unique<ObjectStoreCheck>(data_->objects(), name, log_);
     objects_check_->serve();

@@ -77,7 +77,7 @@ Result<std::shared_ptr<queries::QueryView>> StoreReader::view_with(
     const queries::ViewOptions& options) {
   storage::ReadView view = store_.read_view();
   TRY(metadata::check_hiding_records(view.state()));
-  view = TRY(with_visibility(std::move(view), *metadata_.state(), options));
+  view = with_visibility(std::move(view), options);
   auto skipped = options.partial_results ? skip_damaged_segments(view, segments_) : nullptr;
   return std::shared_ptr<queries::QueryView>(
       std::make_shared<StoreView>(std::move(view), segments_, options.cache, std::move(skipped)));

@@ -10,9 +10,8 @@ namespace lynxdb::node {
 // Thread-safe. Store and segments outlive it and the views it gave.
 class StoreReader final : public queries::EventReader {
  public:
-  StoreReader(storage::Store& store, const metadata::MetadataStore& metadata,
-              scan::SegmentOpener& segments)
-      : store_(store), metadata_(metadata), segments_(segments) {}
+  StoreReader(storage::Store& store, scan::SegmentOpener& segments)
+      : store_(store), segments_(segments) {}
 
   Result<std::shared_ptr<queries::QueryView>> view() override { return view_with({}); }
   Result<std::shared_ptr<queries::QueryView>> view_with(
@@ -22,7 +21,6 @@ class StoreReader final : public queries::EventReader {
 
  private:
   storage::Store& store_;
-  const metadata::MetadataStore& metadata_;
   scan::SegmentOpener& segments_;
 };
 

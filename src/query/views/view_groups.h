@@ -12,6 +12,10 @@
 #include "query/groups/aggregation_groups.h"
 #include "query/views/rows.h"
 
+namespace lynxdb::storage {
+struct RetentionBorder;
+}  // namespace lynxdb::storage
+
 namespace lynxdb::views {
 
 // What it refers to must outlive whatever it is given to.
@@ -55,6 +59,7 @@ struct EventScan {
   std::vector<metadata::DeleteFilter> hidden{};
   // Also the events that have expired or whose index was dropped, as far as they still exist.
   bool includes_expired = false;
+  const storage::RetentionBorder* border = nullptr;  // What has expired. Null: as of the scan.
 };
 
 // Runs the layout's shard text over its inputs, and passes each block of groups to `take`.

@@ -45,7 +45,8 @@ Result<> scan_view_events(queries::EventReader& reader, query::QueryOptions opti
                           const views::TakeGroups& take) {
   queries::ViewOptions wanted{.wanted_from = scan.window.from,
                               .hidden = &scan.hidden,
-                              .includes_expired = scan.includes_expired};
+                              .includes_expired = scan.includes_expired,
+                              .border = scan.border};
   if (options.timeout) wanted.deadline = base::steady_now() + *options.timeout;
   const std::shared_ptr<queries::QueryView> events = TRY(reader.view_with(wanted));
   return scan_pinned_events(events, std::move(options), root, scan, take);

@@ -26,6 +26,10 @@ namespace lynxdb::query {
 class ResultCache;  // query/engine/cache/result_cache.h
 }  // namespace lynxdb::query
 
+namespace lynxdb::storage {
+struct RetentionBorder;
+}  // namespace lynxdb::storage
+
 namespace lynxdb::queries {
 
 struct ViewOptions {
@@ -37,6 +41,7 @@ struct ViewOptions {
   // For materialised views, as in views::EventScan. Null: all pending deletes hide their events.
   const std::vector<metadata::DeleteFilter>* hidden = nullptr;
   bool includes_expired = false;
+  const storage::RetentionBorder* border = nullptr;  // Null: that of the present.
 };
 
 // What is stored at one moment; outlives every source opened from it. Thread-safe.

@@ -51,13 +51,16 @@ retention::PolicyPtr StoreImpl::retention_policy() const {
   return retention::fixed_policy(retention_);
 }
 
-RetentionBorder StoreImpl::retention_border() const {
-  const retention::PolicyPtr policy = retention_policy();
-  const std::int64_t now_ns = options_.now().earliest_ns();
-  RetentionBorder border{metadata::expiry_border_ns(policy->enforced.all, now_ns), {}};
-  for (const auto& [index, period] : policy->enforced.by_index)
+RetentionBorder border_at(const retention::Rules& rules, std::int64_t now_ns) {
+  RetentionBorder border{metadata::expiry_border_ns(rules.all, now_ns), {}};
+  for (const auto& [index, period] : rules.by_index)
     border.by_index[index] = metadata::expiry_border_ns(period, now_ns);
   return border;
+}
+
+RetentionBorder StoreImpl::retention_border() const {
+  const retention::PolicyPtr policy = retention_policy();
+  return border_at(policy->enforced, options_.now().earliest_ns());
 }
 
 ReadView StoreImpl::without_dropped(ReadView view) {

@@ -26,6 +26,10 @@
 #include "storage/store/parking.h"
 #include "storage/store/staged_segment.h"
 
+namespace lynxdb::retention {
+struct Rules;
+}  // namespace lynxdb::retention
+
 namespace lynxdb::storage {
 
 using metadata::LeaderEpoch;
@@ -74,6 +78,8 @@ struct RetentionBorder {
   }
 };
 
+RetentionBorder border_at(const retention::Rules& rules, std::int64_t now_ns);
+
 // Cheap to copy; copies share the pin. While one lives, no segment of it is deleted and no batch of
 // its tail is freed, so do not keep it longer than the query. Thread-safe to read.
 class ReadView {
@@ -81,6 +87,7 @@ class ReadView {
   ReadView(metadata::StatePtr state, std::vector<StagedSegmentPtr> staged,
            std::vector<TailBatchPtr> tail, RetentionBorder border, std::shared_ptr<const void> pin)
       : state_(std::move(state)),
+        unrestricted_(state_),
         staged_(std::make_shared<const std::vector<StagedSegmentPtr>>(std::move(staged))),
         tail_(std::make_shared<const std::vector<TailBatchPtr>>(std::move(tail))),
         border_(std::move(border)),
@@ -98,9 +105,17 @@ class ReadView {
   // `visible`: the same version of the state, with fewer segments.
   void restrict_to(metadata::StatePtr visible) { state_ = std::move(visible); }
   void hide(std::vector<metadata::DeleteFilter> deletes) { border_.deletes = std::move(deletes); }
+  // Replaces the times before which events are hidden, and keeps the deletes.
+  void expire_at(const RetentionBorder& border) {
+    border_.all_ns = border.all_ns;
+    border_.by_index = border.by_index;
+  }
+  // Undoes restrict_to().
+  void show_dropped() { state_ = unrestricted_; }
 
  private:
   metadata::StatePtr state_;
+  metadata::StatePtr unrestricted_;
   std::shared_ptr<const std::vector<StagedSegmentPtr>> staged_;
   std::shared_ptr<const std::vector<TailBatchPtr>> tail_;
   RetentionBorder border_;
