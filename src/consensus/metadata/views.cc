@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iterator>
+#include <map>
 #include <utility>
 
 #include "consensus/metadata/safety_records.h"
@@ -34,6 +36,27 @@ void view_fields(auto& io, View& view) {
   io(view.source_view, view.created_ns, view.retention_ns, view.keep_until_ns, view.groups_max,
      view.is_shared, view.may_drop_history, view.paused_ns, view.paused_end, view.error,
      view.current, view.masked, view.next);
+}
+void view_fields(auto& io, SkippedEvents& skipped) {
+  io(skipped.index, skipped.is_dropped, skipped.from_ns, skipped.to_ns, skipped.ends);
+}
+void view_fields(auto& io, ViewRetirement& retired) {
+  io(retired.definition, retired.grace_ns, retired.until_ns);
+}
+void level_10_view_fields(auto& io, auto& view) {
+  io(view.retired, view.current.skipped, view.current.history_skipped);
+  if (view.masked) io(view.masked->skipped, view.masked->history_skipped);
+  if (view.next) io(view.next->skipped, view.next->history_skipped);
+}
+
+bool has_level_10_fields(const View& view) {
+  return view.retired || std::ranges::any_of(view.versions(), [](const ViewVersion* version) {
+           return !version->skipped.empty() || !version->history_skipped.empty();
+         });
+}
+
+Record view_identity(const View& view) {
+  return {.kind = std::string(view.retired ? kRetiredViewKind : kViewStateKind), .name = view.name};
 }
 
 struct ViewWriter {
@@ -164,10 +187,44 @@ void View::rebuild(std::vector<std::string> queries, std::int64_t now_ns) {
 }
 
 RecordChange put_view(const View& view) {
-  Record record{.kind = std::string(kViewStateKind), .name = view.name};
-  ViewWriter{record.body}(kViewFormat, view);
-  if (!view.gaps.empty()) ViewWriter{record.body}(view.gaps);
+  Record record = view_identity(view);
+  ViewWriter writer{record.body};
+  writer(kViewFormat, view);
+  const bool is_extended = has_level_10_fields(view);
+  if (is_extended || !view.gaps.empty()) writer(view.gaps);
+  if (is_extended) level_10_view_fields(writer, view);
   return {.record = std::move(record), .expected = view.revision};
+}
+
+RecordChange remove_view(const View& view) {
+  return {RecordChange::Action::kDelete, view_identity(view), view.revision};
+}
+
+std::vector<RecordPtr> view_records(const Records& records) {
+  std::vector<RecordPtr> all;
+  for (const std::string_view kind : {kViewStateKind, kRetiredViewKind})
+    std::ranges::copy(records.list(kind), std::back_inserter(all));
+  return all;
+}
+
+RecordPtr find_view_record(const Records& records, std::string_view name) {
+  const RecordPtr live = records.find(kViewStateKind, name);
+  return live != nullptr ? live : records.find(kRetiredViewKind, name);
+}
+
+std::vector<View> retired_views(const Records& records) {
+  std::multimap<std::uint64_t, View> by_number;
+  for (const RecordPtr& record : records.list(kRetiredViewKind)) {
+    const std::string& name = record->name;
+    std::uint64_t number = 0;
+    std::from_chars(name.data() + (name.find('.') + 1), name.data() + name.size(), number);
+    if (auto view = decode_view(*record); view && view->retired)
+      by_number.emplace(number, *std::move(view));
+  }
+  std::vector<View> views;
+  views.reserve(by_number.size());
+  for (auto& [number, view] : by_number) views.push_back(std::move(view));
+  return views;
 }
 
 Result<View> decode_view(const Record& record) {
@@ -176,6 +233,7 @@ Result<View> decode_view(const Record& record) {
   if (reader.in.varint() != kViewFormat) reader.in.fail();
   reader(view);
   if (reader.in.remaining() > 0) reader(view.gaps);
+  if (reader.in.remaining() > 0) level_10_view_fields(reader, view);
   for (const ViewVersion* version : view.versions())
     if (version->queries.empty() || version->phase > ViewPhase::kCorrecting) reader.in.fail();
   if (reader.in.failed() || view.retention_ns < 0)
@@ -185,8 +243,7 @@ Result<View> decode_view(const Record& record) {
 
 Result<std::vector<View>> stored_views(const Records& records) {
   std::vector<View> views;
-  for (const RecordPtr& record : records.list(kViewStateKind))
-    views.push_back(TRY(decode_view(*record)));
+  for (const RecordPtr& record : view_records(records)) views.push_back(TRY(decode_view(*record)));
   return views;
 }
 
@@ -236,7 +293,7 @@ bool may_commit_view_part(const State& state, std::string_view key) {
   const std::string_view file = key.substr(key.rfind('/') + 1);
   std::uint64_t revision = 0;
   std::from_chars(file.data(), file.data() + file.size(), revision);
-  const RecordPtr record = records.find(kViewStateKind, folder.substr(folder.rfind('/') + 1));
+  const RecordPtr record = find_view_record(records, folder.substr(folder.rfind('/') + 1));
   return revision > records.revision() || (record != nullptr && record->revision == revision);
 }
 
@@ -267,8 +324,11 @@ Result<> check_views_corrected(const Records& records, const std::string& delete
   for (const View& view : TRY(stored_views(records)))
     for (const ViewVersion* version : view.versions())
       if (!version->applied.contains(delete_id))
-        return Error{ErrorCode::kUnavailable, "a materialised view is still being corrected",
-                     "see `lynxdb mv list`"};
+        return Error{
+            ErrorCode::kUnavailable, "a materialised view is still being corrected",
+            view.retired
+                ? "see `lynxdb mv pending`; `lynxdb mv skip-grace NAME` deletes kept history"
+                : "see `lynxdb mv list`"};
   return {};
 }
 

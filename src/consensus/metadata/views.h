@@ -15,6 +15,7 @@
 namespace lynxdb::metadata {
 
 inline constexpr std::string_view kViewStateKind = "_view";
+inline constexpr std::string_view kRetiredViewKind = "_retired_view";  // Feature level 10.
 inline constexpr std::string_view kViewPartSuffix = ".lxv";
 
 // A segment with all groups of some buckets.
@@ -53,6 +54,18 @@ struct ViewGap {
 };
 inline constexpr std::size_t kViewGapsMax = 64;
 
+// Bounds stored events that a version has not counted, because they were hidden at the time. They
+// may come back, and must not stand in for counted events in a recount. Feature level 10.
+struct SkippedEvents {
+  std::string index{};      // Empty: any.
+  bool is_dropped = false;  // Otherwise they were too old.
+  std::int64_t from_ns = 0;
+  std::int64_t to_ns = 0;
+  std::vector<Offset> ends{};  // By partition.
+
+  friend bool operator==(const SkippedEvents&, const SkippedEvents&) = default;
+};
+
 enum class ViewPhase : std::uint8_t {
   kNew,          // Nothing is stored, and there is no checkpoint yet.
   kBackfilling,  // The buckets before the cursor are stored.
@@ -74,16 +87,28 @@ struct ViewVersion {
   std::set<std::string> applied{};  // Ids of deletes, for as long as these hide events.
   std::set<std::string> correcting{};
   std::vector<UncorrectedRange> uncorrected{};
+  std::vector<SkippedEvents> skipped{};
   // During a backfill: the previous version or the source view, as of the same checkpoint. It
   // supplies the buckets whose events are gone.
   std::vector<std::string> history_queries{};
   ViewParts history{};
+  std::vector<SkippedEvents> history_skipped{};
 
   friend bool operator==(const ViewVersion&, const ViewVersion&) = default;
 };
 
+// A view that was dropped or shrunk stays as it was for a grace period. Queries cannot read it, but
+// it is maintained, corrected and backed up like any other.
+struct ViewRetirement {
+  std::string definition{};  // Of a dropped view. Empty: it was shrunk.
+  std::int64_t grace_ns = 0;
+  std::int64_t until_ns = 0;  // 0 until the maintainer, which has trusted time, starts the period.
+
+  friend bool operator==(const ViewRetirement&, const ViewRetirement&) = default;
+};
+
 struct View {
-  std::string name{};
+  std::string name{};          // Of its record. That of a retired view is NAME.NUMBER.
   std::uint64_t revision = 0;  // Of its record; 0 before it is stored.
   std::string source_view{};
   std::int64_t created_ns = 0;
@@ -101,7 +126,9 @@ struct View {
   std::optional<ViewVersion> masked{};
   std::optional<ViewVersion> next{};  // Replaces `current` once it is backfilled.
   std::vector<ViewGap> gaps{};
+  std::optional<ViewRetirement> retired{};
 
+  std::string defined_name() const { return name.substr(0, name.find('.')); }
   const ViewVersion& serving() const { return masked ? *masked : current; }
   const ViewVersion& newest() const { return next ? *next : current; }
   std::vector<const ViewVersion*> versions() const;
@@ -117,6 +144,12 @@ struct View {
 
 // Stores the view, unless its record has changed since it was read.
 RecordChange put_view(const View& view);
+RecordChange remove_view(const View& view);  // On the same condition.
+// These two and stored_views() include retired views, so they are not for names from users.
+std::vector<RecordPtr> view_records(const Records& records);
+RecordPtr find_view_record(const Records& records, std::string_view name);
+// Oldest retirement first. Skips unreadable records.
+std::vector<View> retired_views(const Records& records);
 // Takes any bytes. Errors of these three: kCorruption.
 Result<View> decode_view(const Record& record);
 Result<std::vector<View>> stored_views(const Records& records);

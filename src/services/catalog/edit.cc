@@ -71,14 +71,15 @@ void plan_put(const metadata::State& state, const Edit& request, const Definitio
   const metadata::RecordPtr before =
       state.records.find(put.kind->name, put.name, put.kind->audience_for(request.audience));
   const bool resumes = before && auth::decode_ownership(before->ownership).is_paused;
-  const bool is_same =
-      before && before->body == put.text && !resumes && (before->from_apply || !request.from_apply);
+  const bool is_same = before && before->body == put.text && !resumes && !request.undrops &&
+                       (before->from_apply || !request.from_apply);
   const Change::Action action = is_same  ? Change::Action::kUnchanged
                                 : before ? Change::Action::kUpdate
                                          : Change::Action::kCreate;
   Change& change = plan.changes.emplace_back(Change{action, put.kind, put.name, before, put.text});
   if (!is_same) change.ownership = signed_ownership(state, request, change, now_ns);
   if (resumes) change.reason = "its paused rules run again, with you as their author";
+  if (before && request.undrops) change.reason = "the dropped one takes its place";
   plan.warnings.insert(plan.warnings.end(), put.warnings.begin(), put.warnings.end());
   if (before && before->body != put.text && before->from_apply != request.from_apply)
     plan.warnings.push_back(fmt::format(
@@ -181,10 +182,11 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
     if (change.action == Change::Action::kDelete) plan.is_destructive = true;
   }
   const metadata::Records after = TRY(state.records.with(records));
+  const std::string undropped = request.undrops ? request.puts.front().name : "";
   for (const Kind* kind : kinds) {
     if (kind->preview == nullptr) continue;
-    const Effects effects = TRY(kind->preview(
-        {state, after, config, now_ns, request.log_end, request.audience, request.editor}));
+    const Effects effects = TRY(kind->preview({state, after, config, now_ns, request.log_end,
+                                               request.audience, request.editor, undropped}));
     plan.notes.insert(plan.notes.end(), effects.notes.begin(), effects.notes.end());
     plan.warnings.insert(plan.warnings.end(), effects.warnings.begin(), effects.warnings.end());
     records.insert(records.end(), effects.records.begin(), effects.records.end());

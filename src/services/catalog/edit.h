@@ -62,6 +62,8 @@ struct Edit {
   // Of an undo: the ownership of the restored version. Its rules get their roles back, unless the
   // editor is a member and so gives them its own.
   std::string restored_ownership{};
+  // The only put brings back a deleted definition, with any data that its kind has kept.
+  bool undrops = false;
 };
 
 // Blocks, and plans again after a concurrent change. `catch_up` brings the store's state up to

@@ -37,6 +37,7 @@ struct Proposal {
   ReadLogEnd log_end{};         // Empty in a dry run.
   std::string_view audience{};  // Of every definition that changes, unless its kind is global.
   const auth::Access* editor = nullptr;  // Null: unrestricted.
+  std::string_view undropped{};          // The name of the definition that Edit::undrops is about.
 };
 
 struct Effects {

@@ -24,7 +24,7 @@ Result<bool> record_view_gaps(metadata::MetadataStore& store, const metadata::Se
     if (view.gaps == before) continue;
     const auto after = metadata::change_records(store, {put_view(view)});
     const auto record =
-        (after ? *after : store.state())->records.find(metadata::kViewStateKind, view.name);
+        metadata::find_view_record((after ? *after : store.state())->records, view.name);
     if (record == nullptr || (!after && record->revision != view.revision)) {
       view.gaps = before;
       return false;

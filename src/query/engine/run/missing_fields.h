@@ -18,6 +18,11 @@ namespace lynxdb::query {
 // misspelt column behind stats. Nothing where the columns depend on the data.
 std::vector<std::string> missing_column_hints(const spl2::Command& command, const Shape& before);
 
+// Advice about the fields and words that a pipeline looks for in a view with these columns.
+std::vector<std::string> missing_view_column_hints(const spl2::Pipeline& pipeline,
+                                                   std::span<const std::string> columns,
+                                                   const ShapeOfCte& cte);
+
 // Whether one of these columns has a value in some row.
 bool has_value_in(const event::EventBatch& batch, std::span<const std::string> columns);
 
