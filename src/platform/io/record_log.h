@@ -2,7 +2,7 @@
 // (record_log_format.h has the bytes).
 //
 // What a crash may leave behind the last sync is the torn tail of the log: it is where the log
-// ends. Damage with an intact record after it is never that: it is kCorruption, and never skipped.
+// ends. Damage with an intact record after it is kCorruption, unless the caller knows better.
 #pragma once
 
 #include <cstdint>
@@ -86,6 +86,9 @@ class RecordLogReader {
   // The next record, or nullopt at the end of the log. Sequence numbers count up by one.
   // kCorruption (damage before an intact record; the message says where) and kIo are final.
   Result<std::optional<Record>> next();
+  // After kCorruption: moves on to the next intact record if the damage includes a sector of zeros,
+  // as a power cut leaves where later sectors were written first. False for other damage.
+  Result<bool> skip_hole();
 
   // The crash came before the file's own header was safe: nothing was ever in it.
   bool is_unfinished() const { return unfinished_; }

@@ -102,6 +102,26 @@ Result<std::optional<Record>> RecordLogReader::end_or_corruption(std::string_vie
       std::string(what) + ", and intact records follow from byte " + std::to_string(*intact));
 }
 
+Result<bool> RecordLogReader::skip_hole() {
+  constexpr std::uint64_t kSectorBytes = 512;
+  const auto intact = TRY(find_intact_record(offset_bytes_ + 1));
+  if (!intact) return false;
+  // The first sector may have been written when it ended with the previous record.
+  for (std::uint64_t end = (offset_bytes_ / kSectorBytes + 1) * kSectorBytes; end <= *intact;
+       end += kSectorBytes) {
+    const std::uint64_t begin = std::max(offset_bytes_, end - kSectorBytes);
+    const std::string_view sector = TRY(bytes_at(begin, end - begin));
+    if (sector.find_first_not_of('\0') != std::string_view::npos) continue;
+    const std::string_view bytes = TRY(bytes_at(*intact, kRecordHeaderBytes));
+    const auto header = read_record_header(bytes, salt_);
+    if (!header) return false;
+    offset_bytes_ = *intact;
+    next_sequence_ = header->sequence;
+    return true;
+  }
+  return false;
+}
+
 Result<std::optional<std::uint64_t>> RecordLogReader::find_intact_record(std::uint64_t from) {
   // Cheap to ask of every byte: a later record's number is not far from the one expected here.
   constexpr std::size_t kSequenceAt = 12;

@@ -7,7 +7,7 @@ lynxdb_module(storage
           local_replicator.cc log_replay.cc recent_batches.cc recovery.cc replicated.cc
           manifest/bucket_lease.cc manifest/manifest.cc manifest/manifest_chain.cc manifest/manifest_mirror.cc manifest/ownership.cc parking.cc
           object_source.cc gather_column.cc row_order.cc segment_builder.cc store.cc tail.cc tail_reading.cc time_bucket.cc
-          wal/log_index.cc wal/log_reader.cc wal/wal.cc wal/wal_files.cc wal/wal_record.cc
+          wal/log_index.cc wal/log_reader.cc wal/sync_mark.cc wal/wal.cc wal/wal_files.cc wal/wal_record.cc
           checkpoint_file.cc salvage_files.cc encoded_events.cc write_scope.cc
           manifest/recovery_mark.cc wal/wal_extents.cc
           slow_disk/disk_timer.cc slow_disk/disk_watch.cc slow_disk/slow_disk_detector.cc

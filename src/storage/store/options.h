@@ -45,6 +45,8 @@ struct WalOptions {
   std::uint64_t file_bytes_max = std::uint64_t{256} << 20U;
   // Appends wait in a queue for the group that is being written. A full one refuses (kOverloaded).
   std::size_t queue_bytes_max = std::size_t{64} << 20U;
+  // Whether the feature level allows wal/sync_mark.h. The store sets it.
+  std::function<bool()> marks_syncs = [] { return false; };
 };
 
 enum class TimeBucket { kDaily, kHourly };

@@ -154,7 +154,8 @@ std::vector<int> logged_types(ClusterNode& node) {
   auto reader = io::RecordLogReader::open(node.disk, wal_path("data/wal", 1), io::LogKind::kWal);
   std::vector<int> types;
   while (const auto record = reader->next().value())
-    if (record->type != kEpochBeganRecord) types.push_back(record->type);
+    if (record->type != kEpochBeganRecord && record->type != kSyncMarkRecord)
+      types.push_back(record->type);
   return types;
 }
 

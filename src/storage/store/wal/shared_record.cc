@@ -115,6 +115,7 @@ Result<std::vector<metadata::PartitionId>> partitions_in_shared_record(std::stri
 
 Result<std::vector<WalRecord>> decode_wal_records(std::uint8_t type, std::string_view bytes) {
   std::vector<WalRecord> records;
+  if (type == kSyncMarkRecord) return records;
   if (type != kSharedRecord) {
     records.push_back(TRY(decode_wal_record(type, bytes)));
     return records;

@@ -36,7 +36,8 @@ Result<WalBatch> decode_slice_of(std::string_view bytes, metadata::PartitionId p
                                  SharedEventsPtr known);
 // Their partitions, without a look at the events. Errors: kCorruption.
 Result<std::vector<metadata::PartitionId>> partitions_in_shared_record(std::string_view bytes);
-// What a record of any type holds: one entry, or a shared record's batches. Errors: kCorruption.
+// What a record of any type holds: one entry, a shared record's batches, or nothing for a sync
+// mark. Errors: kCorruption.
 Result<std::vector<WalRecord>> decode_wal_records(std::uint8_t type, std::string_view bytes);
 
 // An ordinary batch record with a copy of the slice's events. Errors: kCorruption.

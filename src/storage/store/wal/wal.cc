@@ -5,6 +5,7 @@
 
 #include "platform/base/random_id.h"
 #include "platform/io/failed_sync.h"
+#include "storage/store/wal/sync_mark.h"
 #include "storage/store/wal/wal_files.h"
 
 namespace lynxdb::storage {
@@ -58,7 +59,8 @@ Result<std::unique_ptr<Wal>> Wal::open(io::FileSystem& files, std::string direct
                                        const WalOptions& options, bool accept_damage,
                                        const Log& log, const WalVisitor& visitor) {
   TRY(files.create_directories(directory));
-  ReplayedWal replayed = TRY(replay_wal(files, directory, accept_damage, log, visitor));
+  ReplayedWal replayed =
+      TRY(replay_wal(files, directory, {accept_damage, options.marks_syncs()}, log, visitor));
   if (replayed.files.empty()) {
     const std::string path = wal_path(directory, replayed.next_sequence);
     auto writer = TRY(create_file(files, path, replayed.next_sequence));
@@ -80,12 +82,17 @@ Result<std::unique_ptr<Wal>> Wal::open(io::FileSystem& files, std::string direct
 
 Result<> Wal::append(std::span<const WalWrite> writes) {
   std::vector<io::RecordParts> records;
-  records.reserve(writes.size());
+  records.reserve(writes.size() + 1);
   for (const WalWrite& write : writes) records.push_back({write.type, write.bytes});
+  if (!marks_syncs_) marks_syncs_ = options_.marks_syncs();
   const base::MutexLock lock(mutex_);
   if (broken_) return broken_wal_error();
   if (current_.size_bytes >= options_.file_bytes_max) TRY(rotate_locked());
   const std::uint64_t before = writer_.size_bytes();
+  const std::uint64_t synced = before - unsynced_bytes();
+  const std::string mark = encode_sync_mark(synced);
+  const bool has_mark = marks_syncs_ && synced != marked_bytes_ && !writes.empty();
+  if (has_mark) records.insert(records.begin(), {kSyncMarkRecord, mark});
   auto appended = writer_.append(records);
   if (!appended) {
     if (writer_.broken()) broken_ = true;
@@ -94,7 +101,8 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   written_total_ += writer_.size_bytes() - before;
   current_.size_bytes = writer_.size_bytes();
   size_bytes_ += current_.size_bytes - before;
-  note(writes, before);
+  if (has_mark) marked_bytes_ = synced;
+  note(writes, has_mark ? before + io::kRecordHeaderBytes + mark.size() : before);
   return {};
 }
 
@@ -178,6 +186,7 @@ Result<> Wal::begin_file(const std::string& path, std::uint64_t number) {
   closed_.push_back(std::move(current_));
   current_ = {path, number, writer.size_bytes()};
   writer_ = std::move(writer);
+  marked_bytes_ = 0;
   sync_handle_ = std::move(handle);
   publish_size();
   return {};

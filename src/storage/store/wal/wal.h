@@ -53,9 +53,9 @@ struct WalVisitor {
 // Thread-safe, but append and rotate wait for each other.
 class Wal {
  public:
-  // Reads the log, then goes on behind it: a torn tail is cut off. Errors: kCorruption for damage
-  // before an intact record (unless accept_damage: then the log is cut there, and what follows kept
-  // aside under names that end in .damaged), kIo, the visitor's.
+  // Reads the log, then goes on behind it: a torn or holed tail is cut off. Errors: kCorruption for
+  // other damage before an intact record (unless accept_damage: then the log is cut there, and what
+  // follows kept aside under names that end in .damaged), kIo, the visitor's.
   static Result<std::unique_ptr<Wal>> open(io::FileSystem& files, std::string directory,
                                            const WalOptions& options, bool accept_damage,
                                            const Log& log, const WalVisitor& visitor);
@@ -127,6 +127,7 @@ class Wal {
   const std::string directory_;
   const WalOptions options_;
   std::atomic<bool> broken_{false};
+  std::atomic<bool> marks_syncs_{false};
   bool had_torn_end_ = false;  // Set once, by open().
   // Of this process; both only grow.
   std::atomic<std::uint64_t> written_total_{0};
@@ -140,6 +141,7 @@ class Wal {
   std::vector<WalFile> closed_ GUARDED_BY(mutex_);
   WalFile current_ GUARDED_BY(mutex_);
   io::RecordLogWriter writer_ GUARDED_BY(mutex_);
+  std::uint64_t marked_bytes_ GUARDED_BY(mutex_) = 0;  // In the current file's last sync mark.
   // The current file, opened again: a sync of it does not disturb the writer.
   std::shared_ptr<io::File> sync_handle_ GUARDED_BY(mutex_);
 

@@ -7,6 +7,7 @@
 #include "platform/io/record_log.h"
 #include "storage/store/dedup_snapshot.h"
 #include "storage/store/wal/shared_record.h"
+#include "storage/store/wal/sync_mark.h"
 #include "storage/store/wal/wal_record.h"
 
 namespace lynxdb::storage {
@@ -28,7 +29,14 @@ void extend_by_record(const WalRecord& record, WalExtents& extents) {
 Result<> extend_by_file(io::FileSystem& files, const std::string& path, WalExtents& extents) {
   auto log = TRY(io::RecordLogReader::open(files, path, io::LogKind::kWal));
   if (log.is_unfinished()) return {};
-  while (const auto record = TRY(log.next())) {
+  while (true) {
+    const auto next = log.next();
+    if (!next && next.error().code == ErrorCode::kCorruption &&
+        TRY(has_only_unsynced_holes(files, path, false)))
+      break;
+    if (!next) return next.error();
+    const std::optional<io::Record>& record = *next;
+    if (!record) break;
     const std::vector<WalRecord> all = TRY(decode_wal_records(record->type, record->payload));
     for (const WalRecord& decoded : all) extend_by_record(decoded, extents);
   }

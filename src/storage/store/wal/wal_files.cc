@@ -9,6 +9,7 @@
 
 #include "platform/base/rare_path.h"
 #include "storage/store/wal/shared_record.h"
+#include "storage/store/wal/sync_mark.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -68,11 +69,11 @@ Result<> copy_aside(io::FileSystem& files, const std::string& path, std::uint64_
 
 class Replay {
  public:
-  Replay(io::FileSystem& files, std::string directory, bool accept_damage, const Log& log,
+  Replay(io::FileSystem& files, std::string directory, DamageRules rules, const Log& log,
          const WalVisitor& visitor)
       : files_(files),
         directory_(std::move(directory)),
-        accept_damage_(accept_damage),
+        rules_(rules),
         log_(log),
         visitor_(visitor) {}
 
@@ -122,19 +123,16 @@ class Replay {
     const bool is_gap = !result_.files.empty() && reader->first_sequence() != result_.next_sequence;
     if (is_gap && visitor_.gap && visitor_.gap()) result_.index.clear();
     WalFile file{path, reader->first_sequence(), 0};
-    for (;;) {
+    for (std::uint64_t records = 0;;) {
       const std::uint64_t begin_bytes = reader->end().offset_bytes;
       if (read_bytes_ + begin_bytes >= told_bytes_ + kTellBytes) tell_progress(begin_bytes);
       auto record = reader->next();
-      if (!record) {
-        TRY(refuse(record.error()));
-        TRY(copy_aside(files_, path, reader->end().offset_bytes));
-        cut_ = true;
-      }
+      if (!record) TRY(end_at_damage(path, begin_bytes, record.error()));
       if (!record || !*record) break;
+      if ((*record)->type == kSyncMarkRecord) continue;
+      const bool is_first = records++ == 0;
       auto visited = visit(**record, {file.number, begin_bytes, reader->end().offset_bytes});
       if (!visited) {
-        const bool is_first = (*record)->sequence == reader->first_sequence();
         Error error =
             std::move(visited).error().in(fmt::format("{}: record {}", path, (*record)->sequence));
         // Slices that the visitor has taken cannot be cut off again.
@@ -170,6 +168,18 @@ class Replay {
     return {};
   }
 
+  // A hole in what was never synced is a torn end like any other.
+  Result<> end_at_damage(const std::string& path, std::uint64_t at_bytes, const Error& damage) {
+    if (damage.code == ErrorCode::kCorruption &&
+        TRY(has_only_unsynced_holes(files_, path, rules_.expects_marks))) {
+      base::reached<"log: cut at an unsynced hole">();
+      return {};
+    }
+    TRY(refuse(damage));
+    cut_ = true;
+    return copy_aside(files_, path, at_bytes);
+  }
+
   Result<> visit(const io::Record& record, const RecordPosition& position) {
     const std::vector<WalRecord> all = TRY(decode_wal_records(record.type, record.payload));
     const std::uint8_t type = record.type == kSharedRecord ? kBatchRecord : record.type;
@@ -184,7 +194,7 @@ class Replay {
   // The error, unless it is damage that the operator has accepted.
   Result<> refuse(Error error) {
     if (error.code != ErrorCode::kCorruption) return error;
-    if (!accept_damage_) {
+    if (!rules_.accept_damage) {
       error.suggestion = kWayOut;
       return error;
     }
@@ -200,7 +210,7 @@ class Replay {
 
   io::FileSystem& files_;
   const std::string directory_;
-  const bool accept_damage_;
+  const DamageRules rules_;
   const Log& log_;
   const WalVisitor& visitor_;
   ReplayedWal result_;
@@ -246,8 +256,8 @@ Result<> set_wal_aside(io::FileSystem& files, const std::string& directory) {
 }
 
 Result<ReplayedWal> replay_wal(io::FileSystem& files, const std::string& directory,
-                               bool accept_damage, const Log& log, const WalVisitor& visitor) {
-  return Replay(files, directory, accept_damage, log, visitor).run();
+                               DamageRules rules, const Log& log, const WalVisitor& visitor) {
+  return Replay(files, directory, rules, log, visitor).run();
 }
 
 }  // namespace lynxdb::storage

@@ -33,7 +33,8 @@ inline constexpr std::uint8_t kEpochBeganRecord = 2;
 inline constexpr std::uint8_t kTruncatedRecord = 3;
 inline constexpr std::uint8_t kResetRecord = 4;
 inline constexpr std::uint8_t kRemovedRecord = 5;
-inline constexpr std::uint8_t kSharedRecord = 6;  // shared_record.h
+inline constexpr std::uint8_t kSharedRecord = 6;    // shared_record.h
+inline constexpr std::uint8_t kSyncMarkRecord = 7;  // sync_mark.h
 
 class SharedEvents;
 

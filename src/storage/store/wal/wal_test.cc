@@ -29,10 +29,11 @@ struct OpenWal {
 };
 
 OpenWal open(io::FaultFileSystem& disk, std::uint64_t file_bytes_max = 1 << 20,
-             bool accept_damage = false) {
+             bool accept_damage = false, bool marks_syncs = false) {
   OpenWal result;
   WalOptions options;
   options.file_bytes_max = file_bytes_max;
+  options.marks_syncs = [marks_syncs] { return marks_syncs; };
   auto wal = Wal::open(disk, "wal", options, accept_damage, [](Severity, std::string_view) {},
                        {[&](const WalRecord& record) -> Result<> {
                          result.replayed.emplace_back(std::get<WalBatch>(record).payload);
@@ -424,6 +425,72 @@ TEST(Wal, TakesNoTornEndForGrantedInAFileThatOthersFollow) {
   EXPECT_THAT(refused.suggestion, HasSubstr("--accept-log-damage"));
   EXPECT_THAT(open(disk, 1 << 20, true).replayed, ElementsAre("a"));
   EXPECT_THAT(open(disk).replayed, ElementsAre("a"));
+}
+
+// "a", which is synced, then four records of 2,000 bytes.
+class WalWithHoles : public ::testing::Test {
+ protected:
+  void write(bool marks_syncs) {
+    log_ = open(disk_, 1 << 20, false, marks_syncs);
+    ASSERT_TRUE(append(*log_.wal, 0, "a"));
+    ASSERT_TRUE(log_.wal->sync());
+    synced_bytes_ = log_.wal->size_bytes();
+    for (metadata::Offset offset = 1; offset <= 4; ++offset)
+      ASSERT_TRUE(append(*log_.wal, offset, std::string(2000, 'x')));
+  }
+  void overwrite(std::size_t begin, std::size_t end, char with = '\0') {
+    log_ = {};
+    const std::string path = wal_path("wal", 1);
+    disk_.set_contents(path, disk_.contents(path).replace(begin, end - begin, end - begin, with));
+  }
+
+  io::FaultFileSystem disk_;
+  OpenWal log_;
+  std::size_t synced_bytes_ = 0;
+};
+
+TEST_F(WalWithHoles, ReadsBatchesBackBetweenTheMarks) {
+  write(true);
+  EXPECT_THAT(log_.wal->read(PartitionId(0), {0, 5}, 1 << 20).value(), SizeIs(5));
+}
+
+TEST_F(WalWithHoles, EndsAtTheFirstHoleThatWasNeverSynced) {
+  write(true);
+  overwrite(synced_bytes_, 512);
+  overwrite(5120, 5632);
+  log_ = open(disk_);
+  ASSERT_EQ(log_.error, "");
+  EXPECT_TRUE(log_.wal->had_torn_end());
+  ASSERT_TRUE(append(*log_.wal, 1, "b"));
+  EXPECT_THAT(open(disk_).replayed, ElementsAre("a", "b"));
+}
+
+TEST_F(WalWithHoles, RefusesAHoleThatWasSynced) {
+  write(true);
+  ASSERT_TRUE(log_.wal->sync_aside());
+  ASSERT_TRUE(append(*log_.wal, 5, "b"));
+  overwrite(512, 1024);
+  overwrite(5120, 5632);
+  EXPECT_THAT(open(disk_).suggestion, HasSubstr("--accept-log-damage"));
+}
+
+TEST_F(WalWithHoles, RefusesAHoleInAFileThatOthersFollow) {
+  write(true);
+  ASSERT_TRUE(log_.wal->rotate());
+  overwrite(512, 1024);
+  EXPECT_THAT(open(disk_).suggestion, HasSubstr("--accept-log-damage"));
+}
+
+TEST_F(WalWithHoles, RefusesDamageThatIsNoHole) {
+  write(true);
+  overwrite(512, 1024, '?');
+  EXPECT_THAT(open(disk_).suggestion, HasSubstr("--accept-log-damage"));
+}
+
+TEST_F(WalWithHoles, RefusesAHoleInALogWithoutMarks) {
+  write(false);
+  overwrite(512, 1024);
+  EXPECT_THAT(open(disk_).suggestion, HasSubstr("--accept-log-damage"));
 }
 
 TEST(Wal, RefusesAFileWhoseHeaderIsDamaged) {

@@ -1,0 +1,23 @@
+// From feature level 10 on, the first write after a sync records how far its file was synced. That
+// tells the holes that a power cut leaves in unsynced bytes from damage to synced ones.
+//
+//   sync_mark := synced_bytes:u64
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "platform/base/result.h"
+#include "platform/io/file.h"
+
+namespace lynxdb::storage {
+
+std::string encode_sync_mark(std::uint64_t synced_bytes);
+
+// Whether all damage in a log file consists of holes, and no mark says that the first was synced.
+// A file without an intact mark proves nothing, unless `expects_marks`. Errors: kIo, kNotFound,
+// and kCorruption for the file's header.
+Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& path,
+                                     bool expects_marks);
+
+}  // namespace lynxdb::storage
