@@ -5,11 +5,13 @@
 #include <utility>
 
 #include "consensus/metadata/segment_codec.h"
+#include "platform/base/check.h"
 
 namespace lynxdb::metadata {
 namespace {
 
 constexpr std::uint64_t kDeleteFormat = 1;
+constexpr std::uint8_t kImmediateDelete = 1;
 
 std::vector<Delete> deletes_of_kind(const State& state, std::string_view kind) {
   std::vector<Delete> found;
@@ -79,6 +81,7 @@ std::string encode_delete(const Delete& entry) {
        {entry.matched_events, entry.erased_events, entry.rewritten_segments, entry.rewritten_bytes,
         entry.next_segment.value()})
     base::put_varint(count, out);
+  if (entry.is_immediate) base::put_fixed(kImmediateDelete, out);
   return out;
 }
 
@@ -96,6 +99,8 @@ std::optional<Delete> decode_delete(const Record& record) {
                                &entry.rewritten_segments, &entry.rewritten_bytes})
     *count = in.varint();
   entry.next_segment = SegmentId(in.varint());
+  entry.is_immediate = in.remaining() > 0;
+  if (entry.is_immediate && in.fixed<std::uint8_t>() != kImmediateDelete) return std::nullopt;
   if (in.failed() || in.remaining() > 0 || entry.phase < DeletePhase::kHidden ||
       entry.phase > DeletePhase::kDone)
     return std::nullopt;
@@ -139,6 +144,21 @@ RecordChange put_delete(const Delete& entry) {
   return {
       .record = {.kind = std::string(kDeletesKind), .name = entry.id, .body = encode_delete(entry)},
       .expected = entry.revision};
+}
+
+RecordChange update_delete(const Delete& before, const Delete& after) {
+  LYNXDB_CHECK(after.id == before.id && after.revision == before.revision);
+  const int steps = static_cast<int>(after.phase) - static_cast<int>(before.phase);
+  if (after.is_undone == before.is_undone)
+    LYNXDB_CHECK(steps == 0 || steps == 1);
+  else
+    LYNXDB_CHECK(before.phase == DeletePhase::kHidden && after.phase == DeletePhase::kScrubbing);
+  if (after.phase < DeletePhase::kScrubbing)
+    LYNXDB_CHECK(after.filter == before.filter);
+  else if (steps > 0)
+    LYNXDB_CHECK(after.filter.text.empty());
+  LYNXDB_CHECK(after.next_segment >= before.next_segment);
+  return put_delete(after);
 }
 
 std::vector<RecordChange> finish_delete(const State& state, Delete entry, std::int64_t now_ns) {

@@ -64,6 +64,7 @@ struct Delete {
   std::uint64_t rewritten_bytes = 0;
   SegmentId next_segment{};    // Segments with lower ids have none of its events.
   std::uint64_t revision = 0;  // Of its record; 0 before it is stored.
+  bool is_immediate = false;   // It is due whatever the clocks say. From feature level 10 on.
 
   bool hides_events() const { return phase <= DeletePhase::kRewriting; }
   bool needs_nodes() const { return !hides_events() && phase != DeletePhase::kDone; }
@@ -90,6 +91,8 @@ std::vector<SegmentPtr> unchecked_segments(const State& state, const Delete& ent
 
 // Stores a pending delete, unless its record has changed since it was read.
 RecordChange put_delete(const Delete& entry);
+// The same for a change that this process made to `before`. Checks that it is a legal next step.
+RecordChange update_delete(const Delete& before, const Delete& after);
 // Replaces a pending delete with its receipt, on the same condition.
 std::vector<RecordChange> finish_delete(const State& state, Delete entry, std::int64_t now_ns);
 

@@ -65,6 +65,16 @@ class DeletesTest : public ::testing::Test {
   State state_;
 };
 
+TEST_F(DeletesTest, ADeleteSkipsNoPhaseAndNeverGoesBack) {
+  const Delete hidden = stored();
+  Delete next = hidden;
+  next.phase = DeletePhase::kPurging;
+  EXPECT_DEATH(update_delete(hidden, next), "steps");
+  next.phase = DeletePhase::kRewriting;
+  EXPECT_DEATH(update_delete(next, hidden), "steps");
+  EXPECT_TRUE(commit(ChangeRecords{{update_delete(hidden, next)}}));
+}
+
 TEST_F(DeletesTest, ARecordDecodesToWhatWasStoredAndNoPrefixOfItDoes) {
   Delete expected = sample_delete();
   expected.revision = stored().revision;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "consensus/metadata/views.h"
+#include "platform/base/check.h"
 #include "platform/base/rare_path.h"
 #include "platform/base/runtime.h"
 #include "platform/base/stop_scope.h"
@@ -80,20 +81,25 @@ void DeleteDriver::track_stall(const metadata::Delete& entry, const Result<Pace>
 }
 
 Result<Pace> DeleteDriver::advance(metadata::Delete entry) {
-  if (entry.needs_nodes()) return sweep(std::move(entry));
+  if (entry.phase == DeletePhase::kDone)
+    return Error{ErrorCode::kCorruption, "its record is both pending and done"};
+  if (entry.needs_nodes()) return sweep(entry);
   if (entry.phase == DeletePhase::kRewriting) return rewrite_some(std::move(entry));
-  if (parts_.store.erasure().now().earliest_ns() < entry.erase_at_ns) return Pace::kIdle;
+  if (!entry.is_immediate && parts_.store.erasure().now().earliest_ns() < entry.erase_at_ns)
+    return Pace::kIdle;
   if (backup::is_expiry_paused(*parts_.metadata.state()))
     return Error{ErrorCode::kUnavailable, "nothing is erased while a restore is unfinished",
                  "run `lynxdb restore --finish`"};
-  entry.phase = DeletePhase::kRewriting;
-  return store(entry);
+  metadata::Delete next = entry;
+  next.phase = DeletePhase::kRewriting;
+  return store(entry, next);
 }
 
 // Segments are checked in the order of their ids. A merge gives its output a higher id than any
 // before, so events that it moves are met again.
 Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
   TRY(metadata::check_views_corrected(parts_.metadata.state()->records, entry.id));
+  metadata::Delete recorded = entry;
   const auto until = base::steady_now() + kRewriteTurn;
   const auto segments = unchecked_segments(*parts_.metadata.state(), entry);
   RowSelector selector(TRY(scan::DeleteMatcher::compile(entry.filter)));
@@ -105,7 +111,7 @@ Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
           next.erased_events += rows;
           ++next.rewritten_segments;
           next.rewritten_bytes += segment->size_bytes;
-          return put_delete(next);
+          return update_delete(recorded, next);
         });
     if (!was_rewritten) {
       base::reached<"delete: rewrite failed">();
@@ -120,19 +126,19 @@ Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
       if (!stored || stored->next_segment != entry.next_segment ||
           stored->phase != DeletePhase::kRewriting)
         return Pace::kAtOnce;
-      entry = *stored;
+      entry = recorded = *stored;
     }
-    if (base::steady_now() >= until) return store(entry);
+    if (base::steady_now() >= until) return store(recorded, entry);
   }
   // Only a state whose segments were all clean proves that later merges are, too.
   if (unchecked_segments(*parts_.metadata.state(), entry).empty())
     entry.phase = DeletePhase::kPurging;
-  return store(entry);
+  return store(recorded, entry);
 }
 
 // The shared leftovers go as soon as the live nodes are clean. They are looked for again when an
 // absent node is back, because it may have finished an old upload.
-Result<Pace> DeleteDriver::sweep(metadata::Delete entry) {
+Result<Pace> DeleteDriver::sweep(const metadata::Delete& entry) {
   const metadata::StatePtr state = parts_.metadata.state();
   Sweep& sweep = sweeps_.try_emplace(entry.revision, Sweep{state}).first->second;
   const std::vector<metadata::UncleanNode> unclean = unclean_nodes(*state, entry);
@@ -146,9 +152,11 @@ Result<Pace> DeleteDriver::sweep(metadata::Delete entry) {
   if (!unclean.empty()) return Pace::kIdle;
   if (entry.phase == DeletePhase::kPurging) {
     TRY(remove_definition_versions(parts_.metadata));
-    entry.forget_filter();
-    return store(entry);
+    metadata::Delete next = entry;
+    next.forget_filter();
+    return store(entry, next);
   }
+  LYNXDB_CHECK(entry.phase == DeletePhase::kScrubbing);
   TRY(change_records(parts_.metadata, finish_delete(*state, entry, parts_.clock.wall_ns())));
   base::reached<"delete: finished">();
   hooks_.on_finished(entry);
@@ -166,8 +174,8 @@ Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
   return erasure.forget_manifests(entry.cluster_id != parts_.metadata.state()->cluster_id);
 }
 
-Result<Pace> DeleteDriver::store(const metadata::Delete& entry) {
-  TRY(change_records(parts_.metadata, {put_delete(entry)}));
+Result<Pace> DeleteDriver::store(const metadata::Delete& before, const metadata::Delete& after) {
+  TRY(change_records(parts_.metadata, {update_delete(before, after)}));
   return Pace::kAtOnce;
 }
 

@@ -22,6 +22,10 @@ Error delete_is_past_undo(const metadata::Delete& entry) {
           (entry.is_undone ? " was undone" : " can no longer be undone: erasure has begun")};
 }
 
+bool knows_immediate_deletes(const metadata::State& state) {
+  return state.feature_level >= base::FeatureLevel::kLevel10;
+}
+
 }  // namespace
 
 DeleteService::DeleteService(Parts parts) : parts_(std::move(parts)) {
@@ -88,6 +92,7 @@ Result<metadata::Delete> DeleteService::add(Request request) {
       request.is_immediate
           ? due_now_ns(entry.filter.now_ns)
           : parts_.now().latest_ns() + std::chrono::nanoseconds(metadata::kDeleteUndoTime).count();
+  entry.is_immediate = request.is_immediate && knows_immediate_deletes(**flushed);
   auto stored = change_records(parts_.metadata, {put_delete(entry)});
   if (stored) return entry;
   Error error = std::move(stored).error();
@@ -117,23 +122,26 @@ Result<metadata::Delete> DeleteService::find(const std::string& id) const {
 }
 
 Result<DeleteService::Change> DeleteService::undo(const std::string& id) {
-  metadata::Delete entry = TRY(find(id));
+  const metadata::Delete before = TRY(find(id));
+  metadata::Delete entry = before;
   if (entry.is_undone) return Change{entry, false};
   if (entry.phase != metadata::DeletePhase::kHidden) return delete_is_past_undo(entry);
   entry.is_undone = true;
   entry.forget_filter();
-  const auto stored = change_records(parts_.metadata, {put_delete(entry)});
+  const auto stored = change_records(parts_.metadata, {update_delete(before, entry)});
   if (stored) return Change{entry, true};
   if (stored.error().code != ErrorCode::kConflict) return stored.error();
   return Error{ErrorCode::kConflict, "delete " + entry.id + " has just changed", "try again"};
 }
 
 Result<DeleteService::Change> DeleteService::erase_now(const std::string& id) {
-  metadata::Delete entry = TRY(find(id));
+  const metadata::Delete before = TRY(find(id));
+  metadata::Delete entry = before;
   if (entry.is_undone) return delete_is_past_undo(entry);
   if (entry.phase != metadata::DeletePhase::kHidden) return Change{entry, false};
   entry.erase_at_ns = due_now_ns(entry.erase_at_ns);
-  TRY(change_records(parts_.metadata, {put_delete(entry)}));
+  entry.is_immediate = knows_immediate_deletes(*parts_.metadata.state());
+  TRY(change_records(parts_.metadata, {update_delete(before, entry)}));
   return Change{entry, true};
 }
 

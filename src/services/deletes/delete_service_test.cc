@@ -67,6 +67,9 @@ TEST_F(DeleteServiceTest, CoversWhatItFlushedAndIsDueByBothClocks) {
   EXPECT_EQ(at_once.erase_at_ns, kTrustedNs);
   EXPECT_EQ(b_.erase_now(later.id).value().entry.erase_at_ns, kTrustedNs);
   EXPECT_EQ(b_.list().value().size(), 2U);
+  EXPECT_FALSE(later.is_immediate);
+  for (const std::string& id : {later.id, at_once.id})
+    EXPECT_TRUE(find_delete(*metadata_->state(), id)->is_immediate);
 }
 
 TEST_F(DeleteServiceTest, RecordsNothingIfTheFlushFails) {

@@ -82,9 +82,9 @@ class DeleteDriver {
 
   Result<Pace> advance(metadata::Delete entry);
   Result<Pace> rewrite_some(metadata::Delete entry);
-  Result<Pace> sweep(metadata::Delete entry);
+  Result<Pace> sweep(const metadata::Delete& entry);
   Result<> remove_shared_leftovers(const metadata::Delete& entry, const metadata::State& since);
-  Result<Pace> store(const metadata::Delete& entry);
+  Result<Pace> store(const metadata::Delete& before, const metadata::Delete& after);
   void report(const metadata::Delete& entry, const Result<>& outcome);
   void track_stall(const metadata::Delete& entry, const Result<Pace>& outcome);
 

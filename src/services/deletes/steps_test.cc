@@ -100,6 +100,15 @@ TEST(DeleteSteps, HideTheEventsInEveryPhaseAndEndWithAReceipt) {
   EXPECT_THAT(node.logged, IsEmpty());
 }
 
+TEST(DeleteSteps, EraseAnImmediateDeleteAlthoughTheClockWasSetBack) {
+  NodeWithDelete node(3h);
+  metadata::Delete entry = node.entry();
+  entry.is_immediate = true;
+  node.commit(put_delete(entry));
+  EXPECT_EQ(node.driver->step(), Pace::kAtOnce);
+  EXPECT_EQ(node.entry().phase, Phase::kRewriting);
+}
+
 TEST(DeleteSteps, MakeNoMoreRequestsForASmallSegmentWithMoreRowGroups) {
   const auto requests_for = [](std::size_t events) {
     ErasingNode node;
