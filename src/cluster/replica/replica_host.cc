@@ -8,6 +8,7 @@
 
 #include "cluster/boot_time.h"
 #include "cluster/replica/exchanges.h"
+#include "platform/base/check.h"
 #include "platform/base/rare_path.h"
 #include "platform/base/thread.h"
 #include "storage/store/write_scope.h"
@@ -184,8 +185,9 @@ std::vector<Result<>> ReplicaHost::place_all(
       if (!role || !role->leads || role->leader_epoch != wanted[i].epoch) continue;
       const replication::Placed placed = core.append(wanted[i].partition, wanted[i].count, now_ms);
       admissions[i] = placed.admission;
-      if (placed.admission == Admission::kYes)
-        places.emplace_back(i, storage::Place{placed.leader_epoch, placed.base, placed.cuts});
+      if (placed.admission != Admission::kYes) continue;
+      LYNXDB_CHECK(placed.leader_epoch == wanted[i].epoch && placed.cuts == role->cuts);
+      places.emplace_back(i, storage::Place{placed.leader_epoch, placed.base, placed.cuts});
     }
     if (!places.empty()) enqueue(places);
   });
@@ -199,6 +201,7 @@ std::vector<Result<>> ReplicaHost::place_all(
 void ReplicaHost::durable(std::span<const storage::LogEnd> ends) {
   step([&](replication::Replication& core) REQUIRES(mutex_) {
     for (const storage::LogEnd& end : ends) {
+      LYNXDB_CHECK(end.removals <= removals_[end.partition]);
       if (end.removals == removals_[end.partition]) core.durable(end.partition, end.cuts, end.end);
     }
   });
@@ -211,7 +214,9 @@ std::map<metadata::PartitionId, storage::Flushable> ReplicaHost::flushable() {
   const base::MutexLock lock(mutex_);
   for (const PartitionId partition : core_.partitions()) {
     const metadata::OffsetRange offsets = core_.flushable(partition);
-    if (offsets.size() > 0) found[partition] = {core_.role(partition)->leader_epoch, offsets};
+    if (offsets.size() == 0) continue;
+    LYNXDB_CHECK(core_.role(partition)->leads);
+    found[partition] = {core_.role(partition)->leader_epoch, offsets};
   }
   return found;
 }

@@ -8,6 +8,7 @@
 #include "consensus/metadata/replication_policy.h"
 #include "consensus/metadata/segment_rules.h"
 #include "consensus/metadata/summaries.h"
+#include "consensus/metadata/transitions.h"
 #include "platform/base/check.h"
 #include "platform/base/invariants.h"
 
@@ -218,6 +219,8 @@ Result<State> apply_command(const State& state, const Command& command) {
   // The check visits every segment.
   if (base::checks_invariants() && next.segments.size() < 10'000) {
     if (const std::string fault = find_fault(next); !fault.empty())
+      base::check_failed(__FILE__, __LINE__, fault.c_str());
+    if (const std::string fault = find_transition_fault(state, next); !fault.empty())
       base::check_failed(__FILE__, __LINE__, fault.c_str());
   }
   return next;
