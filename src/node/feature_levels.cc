@@ -17,20 +17,24 @@ using base::number_of;
 
 constexpr std::chrono::milliseconds kInterval{1000};
 constexpr std::chrono::milliseconds kNewClusterInterval{50};
-constexpr std::chrono::seconds kNewClusterWait{10};
+// An older leader sets no level while a node is down.
+constexpr std::chrono::seconds kOlderFounderWait{10};
 // Seeds that start together all get a say in the level. A later one must support it.
 constexpr std::chrono::seconds kMissingSeedWait{3};
+constexpr std::chrono::seconds kMissingNodeWait{5};
 
-// A store that starts below this level counts as upgraded, and keeps its legacy source names.
-constexpr FeatureLevel kLevelOfNewStores = FeatureLevel::kShipperEvents;
-
-// As far as the reports go: it has never held an event, and no node holds it below that level.
-bool is_new_cluster(const metadata::State& state, const ReportsByNode& reports) {
+bool may_be_new(const metadata::State& state) {
   if (state.feature_level != FeatureLevel::kFirst) return false;
   for (const auto& [id, partition] : state.partitions)
     if (partition.flushed_offset > 0) return false;
+  return true;
+}
+
+// As far as the reports go: it has never held an event, and no node holds it at the first level.
+bool is_new_cluster(const metadata::State& state, const ReportsByNode& reports) {
+  if (!may_be_new(state)) return false;
   for (const auto& [id, report] : reports) {
-    if (std::min(report.knows_level, report.wants_level) < kLevelOfNewStores) return false;
+    if (std::min(report.knows_level, report.wants_level) == FeatureLevel::kFirst) return false;
     if (report.unflushed_events > 0) return false;
     for (const cluster::NodeReport::Copy& copy : report.copies)
       if (copy.log_end > 0) return false;
@@ -89,6 +93,19 @@ LevelOutlook look_ahead(const metadata::State& state, const ReportsByNode& repor
   return outlook;
 }
 
+std::optional<FeatureLevel> founding_level(const metadata::State& state,
+                                           const ReportsByNode& reports, bool lacks_seeds,
+                                           std::chrono::nanoseconds waited) {
+  if (reports.empty() || !is_new_cluster(state, reports)) return std::nullopt;
+  if (lacks_seeds && waited < kMissingSeedWait) return std::nullopt;
+  for (const auto& [id, node] : state.nodes)
+    if ((node.fenced || !reports.contains(id)) && waited < kMissingNodeWait) return std::nullopt;
+  FeatureLevel level = kNewestFeatureLevel;
+  for (const auto& [id, report] : reports)
+    level = std::min({level, report.knows_level, report.wants_level});
+  return level;
+}
+
 bool is_level_due(const metadata::State& state, const ReportsByNode& reports,
                   const ContactsByNode& contacts,
                   const std::vector<std::string>& unregistered_members) {
@@ -131,18 +148,35 @@ FeatureLevels::FeatureLevels(cluster::MetadataEngine& metadata, const ClusterRep
   });
 }
 
-void FeatureLevels::await_new_cluster() const {
-  const auto end = base::steady_now() + kNewClusterWait;
-  while (is_new_cluster(*metadata_.state(), reports_.newest()) && base::steady_now() < end)
+bool FeatureLevels::is_founded() const {
+  const metadata::StatePtr state = metadata_.state();
+  if (!may_be_new(*state)) return true;
+  // Other nodes may have events because this one has not yet heard of the level.
+  return !is_new_cluster(*state, reports_.newest()) &&
+         metadata_.read_state(base::steady_now() + kInterval).has_value();
+}
+
+Result<> FeatureLevels::await_founding(const std::function<bool()>& must_stop) const {
+  const auto is_older = [](const auto& entry) {
+    return entry.second.knows_level < FeatureLevel::kLevel10;
+  };
+  while (!is_founded()) {
+    if (must_stop()) return Error{ErrorCode::kCancelled, "stopped while waiting for its cluster"};
+    if (base::steady_now() >= started_ + kOlderFounderWait &&
+        std::ranges::any_of(reports_.newest(), is_older)) {
+      log_("an older node serves at feature level 1 until all nodes are up, and so does this one");
+      break;
+    }
     base::sleep_for(kNewClusterInterval);
+  }
+  return {};
 }
 
 // The regular ones are up to a second old, and events may have come since.
 ReportsByNode FeatureLevels::fresh_reports(const metadata::State& state) const {
   ReportsByNode reports;
-  const auto deadline = base::steady_now() + kInterval;
   for (const auto& [id, node] : state.nodes) {
-    auto report = calls_.report(id, deadline);
+    auto report = calls_.report(id, base::steady_now() + kInterval);
     // A node that is still starting reports no time.
     if (report && report->wall_ns != 0) reports.emplace(id, *std::move(report));
   }
@@ -154,14 +188,15 @@ bool FeatureLevels::raise_new_cluster() {
   const metadata::StatePtr state = metadata_.state();
   if (state->feature_level != FeatureLevel::kFirst) return false;
   if (!is_new_cluster(*state, reports_.newest())) return false;
-  if (!metadata_.leads() || state->nodes.empty()) return true;
-  if (!metadata_.unregistered_members().empty() && base::steady_now() < started_ + kMissingSeedWait)
-    return true;
-  const ReportsByNode reports = fresh_reports(*state);
-  const FeatureLevel level = look_ahead(*state, reports, {}).reachable;
-  if (is_new_cluster(*state, reports) && level >= kLevelOfNewStores &&
-      metadata_.raise_feature_level({level}))
-    log_(fmt::format("the new cluster starts at feature level {}", number_of(level)));
+  if (!metadata_.leads()) return true;
+  const bool lacks_seeds = !metadata_.unregistered_members().empty();
+  ReportsByNode reports = fresh_reports(*state);
+  // A node that has died keeps the limit that it reported.
+  for (auto& [id, report] : reports_.newest())
+    if (report.wall_ns != 0) reports.try_emplace(id, std::move(report));
+  const auto level = founding_level(*state, reports, lacks_seeds, base::steady_now() - started_);
+  if (level && metadata_.raise_feature_level({*level}))
+    log_(fmt::format("the new cluster starts at feature level {}", number_of(*level)));
   return true;
 }
 

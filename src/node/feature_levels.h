@@ -30,6 +30,12 @@ struct LevelOutlook {
 LevelOutlook look_ahead(const metadata::State& state, const ReportsByNode& reports,
                         const std::vector<std::string>& unregistered_members);
 
+// The level of a cluster that has never had one, nor an event. Absent nodes have a say only until
+// the founder has `waited` a few seconds. Empty: not yet, or the cluster is not new.
+std::optional<base::FeatureLevel> founding_level(const metadata::State& state,
+                                                 const ReportsByNode& reports, bool lacks_seeds,
+                                                 std::chrono::nanoseconds waited);
+
 // The level is about to rise, or may do so once the running nodes have all reported.
 bool is_level_due(const metadata::State& state, const ReportsByNode& reports,
                   const ContactsByNode& contacts,
@@ -52,15 +58,16 @@ class FeatureLevels {
   FeatureLevels(cluster::MetadataEngine& metadata, const ClusterReports& reports,
                 cluster::DataCalls& calls, std::function<void(std::string_view)> log);
 
-  // Waits a few seconds at most for a new cluster to get the newest level, so that its first events
-  // are read like all later ones. Returns at once in other clusters.
-  void await_new_cluster() const;
+  // Waits until a new cluster has its level, so that it never serves without keys and masks, or
+  // reads its first events differently. Errors: kCancelled.
+  Result<> await_founding(const std::function<bool()>& must_stop) const;
 
   // Idempotent.
   void stop() { thread_.stop(); }
 
  private:
   ReportsByNode fresh_reports(const metadata::State& state) const;
+  bool is_founded() const;
   bool raise_new_cluster();
   void look();
 

@@ -63,6 +63,25 @@ TEST_F(Outlook, ANewClusterGetsItsLevelWithoutAMissingSeed) {
   EXPECT_FALSE(is_level_due(state_, reports_, {}, {}));
 }
 
+TEST_F(Outlook, AClusterIsFoundedAtWhatAllFoundersKnowAndWant) {
+  EXPECT_EQ(founding_level(state_, reports_, false, {}), base::kNewestFeatureLevel);
+  reports_[NodeId(2)].knows_level = FeatureLevel::kLevel9;
+  EXPECT_EQ(founding_level(state_, reports_, false, {}), FeatureLevel::kLevel9);
+  reports_[NodeId(3)].wants_level = FeatureLevel::kKeys;
+  EXPECT_EQ(founding_level(state_, reports_, false, {}), FeatureLevel::kKeys);
+  reports_[NodeId(1)].unflushed_events = 1;
+  EXPECT_EQ(founding_level(state_, reports_, false, {}), std::nullopt);
+}
+
+TEST_F(Outlook, AnAbsentFounderDelaysTheFoundingOnlyForSeconds) {
+  using std::chrono::seconds;
+  EXPECT_EQ(founding_level(state_, reports_, true, seconds(1)), std::nullopt);
+  reports_.erase(NodeId(3));
+  EXPECT_EQ(founding_level(state_, reports_, false, seconds(1)), std::nullopt);
+  EXPECT_EQ(founding_level(state_, reports_, true, seconds(5)), base::kNewestFeatureLevel);
+  EXPECT_EQ(founding_level(state_, {}, false, seconds(5)), std::nullopt);
+}
+
 TEST_F(Outlook, AnOlderNodeHoldsItBack) {
   reports_[NodeId(2)].knows_level = FeatureLevel::kFirst;
   reports_[NodeId(2)].version = "";  // As the first versions answer.

@@ -189,7 +189,7 @@ std::vector<std::string> RaftMetadata::unregistered_members() const {
 
 Result<> RaftMetadata::raise_feature_level(metadata::RaiseFeatureLevel raise) {
   const base::MutexLock lock(joining_mutex_);
-  const bool is_new = raise.level >= base::FeatureLevel::kShipperEvents && raise.upgraded_ns == 0;
+  const bool is_new = raise.upgraded_ns == 0;
   if (const auto members = unregistered_members(); !members.empty() && !is_new)
     return Error{ErrorCode::kConflict, "the member at " + members.front() + " is not a node yet"};
   std::string command;

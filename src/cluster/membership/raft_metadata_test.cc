@@ -105,11 +105,11 @@ TEST_F(Cluster, TheFeatureLevelWaitsForMembersThatAreNoNodesYet) {
   for (const std::size_t i : {0, 1, 2}) formed(i);
   for (const std::size_t i : {0, 1}) ASSERT_TRUE(register_node(i));
   EXPECT_EQ(nodes_[leader()]->unregistered_members(), std::vector{options(2).advertise});
-  const auto refused = nodes_[leader()]->raise_feature_level({base::FeatureLevel::kLevels});
+  const auto refused = nodes_[leader()]->raise_feature_level({base::FeatureLevel::kLevels, 1});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::kConflict) << refused.error().message;
   ASSERT_TRUE(register_node(2));
-  const auto raised = nodes_[leader()]->raise_feature_level({base::FeatureLevel::kLevels});
+  const auto raised = nodes_[leader()]->raise_feature_level({base::FeatureLevel::kLevels, 1});
   ASSERT_TRUE(raised) << raised.error().message;
   expect_agreement();
   EXPECT_EQ(nodes_[0]->state()->feature_level, base::FeatureLevel::kLevels);

@@ -106,8 +106,12 @@ void Peers::watch(cluster::DataCalls& calls, Watched own) {
     base::sleep_for(kClockLook);
   feature_levels_ =
       std::make_unique<FeatureLevels>(metadata_, *reports_, calls, log_.at(Severity::kInfo));
-  feature_levels_->await_new_cluster();
+}
+
+Result<> Peers::finish_start(const std::function<bool()>& must_stop) {
+  TRY(feature_levels_->await_founding(must_stop));
   retention_->start();
+  return {};
 }
 
 void Peers::check_clock(std::vector<base::Problem>& out) const {

@@ -39,6 +39,8 @@ class Peers {
   };
   // From now on the others are asked, until stop(). Waits a moment for their clocks.
   void watch(cluster::DataCalls& calls, Watched own);
+  // After watch(). Waits until a new cluster has its feature level. Errors: kCancelled.
+  Result<> finish_start(const std::function<bool()>& must_stop);
   // Idempotent.
   void stop();
 
