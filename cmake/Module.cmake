@@ -41,6 +41,26 @@ function(lynxdb_module name)
   endif()
 endfunction()
 
+# lynxdb_proto(MODULE PATH/NAME.proto)
+#
+# Compiles the messages of one file. The module's .cc files can then include "NAME.pb.h".
+function(lynxdb_proto module file)
+  cmake_path(ABSOLUTE_PATH file)
+  cmake_path(GET file PARENT_PATH folder)
+  cmake_path(GET file STEM name)
+  set(generated "${CMAKE_CURRENT_BINARY_DIR}/protocol")
+  file(MAKE_DIRECTORY "${generated}")
+  add_custom_command(
+    OUTPUT "${generated}/${name}.pb.cc" "${generated}/${name}.pb.h"
+    COMMAND protobuf::protoc "--proto_path=${folder}" "--cpp_out=${generated}" "${file}"
+    DEPENDS "${file}")
+  add_library(lynxdb_${name}_proto STATIC "${generated}/${name}.pb.cc")
+  target_include_directories(lynxdb_${name}_proto SYSTEM PUBLIC "${generated}")
+  target_link_libraries(lynxdb_${name}_proto PUBLIC protobuf::libprotobuf)
+  target_compile_options(lynxdb_${name}_proto PRIVATE -w)
+  target_link_libraries(lynxdb_${module} PRIVATE lynxdb_${name}_proto)
+endfunction()
+
 add_library(test_working_directory OBJECT "${CMAKE_SOURCE_DIR}/tests/support/working_directory.cc")
 target_compile_definitions(test_working_directory PRIVATE LYNXDB_BUILD_DIR="${CMAKE_BINARY_DIR}")
 # The checkout, as test programs see it from their working directory.
