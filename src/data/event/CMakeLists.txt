@@ -16,7 +16,8 @@ lynxdb_module(event NO_TSAN
           parse/container_lines.cc parse/trace_lines.cc
           parse/guessed_time.cc parse/level_marks.cc parse/security_header.cc
           parse/untimed_log.cc url_finder.cc parse/message_level.cc
-          json_spacing.cc label_fields.cc stream_marks.cc
+          json_spacing.cc label_fields.cc stream_marks.cc parse/field_corrections.cc parse/origin_fields.cc
+          parse/held_lines.cc
   TESTS
           batch_codec_test.cc column_test.cc event_batch_test.cc value_test.cc
           time/time_expression_test.cc time/timestamp_test.cc

@@ -5,6 +5,8 @@
 
 #include "data/event/attached_fields.h"
 #include "data/event/parse/label_column.h"
+#include "data/event/stream_marks.h"
+#include "data/input/json_members.h"
 #include "ingest/core/body.h"
 
 namespace lynxdb::ingest {
@@ -47,6 +49,8 @@ class DocumentParser {
       parse(wanted.subspan(wanted.size() / 2));
       return;
     }
+    if (chunk.corrections != nullptr)
+      parsed_.corrections.append(std::move(*chunk.corrections), parsed_.rows.size());
     std::vector<bool> failed(wanted.size(), false);
     for (event::LineError& error : chunk.errors) {
       failed[error.line] = true;
@@ -116,6 +120,23 @@ void set_missing_hosts(std::span<const Document> documents, ParsedDocuments& par
   if (event::ColumnPtr column = hosts.finish()) parsed.batch.set(event::kHost, std::move(column));
 }
 
+// Kinds of marks that are newer than feature level 9 are corrections: they change a batch's size.
+void defer_new_marks(const event::ColumnPtr& marked, ParsedDocuments& parsed) {
+  constexpr std::string_view kLevel9Kinds = "CLSAWEU";
+  const event::NameLists names(marked.get(), marked->size());
+  std::vector<std::string> older(names.lists.size());
+  for (std::size_t i = 0; i < older.size(); ++i)
+    event::for_each_entry(names.lists[i], [&](std::string_view entry) {
+      if (!event::is_mark_entry(entry) || kLevel9Kinds.find(entry[1]) != std::string_view::npos)
+        older[i].append(entry) += event::kAttachedNameEnd;
+    });
+  if (std::ranges::equal(older, names.lists)) return;
+  event::LabelColumn lists;
+  for (const std::uint32_t list : names.list_of_row) lists.append(older[list]);
+  parsed.batch.set(event::kAttachedNames, lists.finish());
+  parsed.corrections.replace({std::string(event::kAttachedNames), marked});
+}
+
 void add_marks(std::span<const Document> documents, ParsedDocuments& parsed) {
   if (std::ranges::all_of(documents, [](const Document& one) { return one.marks.empty(); })) return;
   const event::ColumnPtr* names = parsed.batch.find(event::kAttachedNames);
@@ -130,8 +151,28 @@ void add_marks(std::span<const Document> documents, ParsedDocuments& parsed) {
     else
       lists.append(list);
   }
-  if (event::ColumnPtr column = lists.finish())
-    parsed.batch.set(event::kAttachedNames, std::move(column));
+  const event::ColumnPtr column = lists.finish();
+  if (column == nullptr) return;
+  parsed.batch.set(event::kAttachedNames, column);
+  defer_new_marks(column, parsed);
+}
+
+void add_overrides(std::span<const Document> documents, ParsedDocuments& parsed) {
+  event::Arena arena;
+  for (std::size_t row = 0; row < parsed.rows.size(); ++row) {
+    const std::string_view overrides = documents[parsed.rows[row]].overrides;
+    if (overrides.empty()) continue;
+    input::for_each_member(overrides, [&](std::string_view name, std::string_view json) {
+      const event::ColumnPtr* const column = parsed.batch.find(name);
+      const event::ValueView before = column == nullptr ? event::ValueView() : (*column)->view(row);
+      event::JsonString string;
+      if (!event::JsonReader(json).read_string(string)) return;
+      const auto value = event::ValueView::string(event::unescaped(string, arena));
+      if (event::have_same_text(before, value)) return;
+      parsed.corrections.set(row, name, value);
+      parsed.corrections.keep_line_value(row, name, before);
+    });
+  }
 }
 
 }  // namespace
@@ -156,6 +197,7 @@ ParsedDocuments parse_documents(std::span<const Document> documents, event::Pars
   set_sources(documents, parsed);
   set_missing_hosts(documents, parsed);
   if (records_names) add_marks(documents, parsed);
+  add_overrides(documents, parsed);
   return parsed;
 }
 

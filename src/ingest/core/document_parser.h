@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "data/event/parse/event_parser.h"
+#include "data/event/parse/field_corrections.h"
 #include "ingest/core/refusal.h"
 
 namespace lynxdb::ingest {
@@ -22,6 +23,7 @@ struct Document {
   std::string_view fallback_host{};  // Its `host` if it names none.
   std::string_view key{};            // In place of Origin::key, where senders share a batch.
   std::string_view marks{};          // For its kAttachedNames (event/stream_marks.h).
+  std::string_view overrides{};      // See Record::overrides.
 };
 
 struct DocumentOutcome {
@@ -41,6 +43,7 @@ struct ParsedDocuments {
   event::EventBatch batch;
   std::vector<std::size_t> rows;          // The document of each row; ascending.
   std::vector<DocumentOutcome> outcomes;  // One for each document: refused, or kStored so far.
+  event::FieldCorrections corrections;    // That `batch` still needs.
 };
 
 // `options`: its format is not used. With its cells_max, `outcomes` may end before the documents

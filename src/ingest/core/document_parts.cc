@@ -42,8 +42,8 @@ class DocumentParts : public std::enable_shared_from_this<DocumentParts> {
     digest_ = std::to_string(content_crc(origin_, request.content));
     documents_.assign(request.documents.begin(), request.documents.end());
     for (Document& one : documents_)
-      for (std::string_view* text :
-           {&one.json, &one.source, &one.id, &one.index, &one.fallback_host, &one.marks})
+      for (std::string_view* text : {&one.json, &one.source, &one.id, &one.index,
+                                     &one.fallback_host, &one.marks, &one.overrides})
         *text = texts_.copy(*text);
   }
 

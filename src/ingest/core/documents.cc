@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ingest/core/control.h"
+#include "ingest/core/corrections.h"
 #include "ingest/core/document_parts.h"
 #include "ingest/core/event_ids.h"
 #include "ingest/core/expiry.h"
@@ -86,6 +87,8 @@ IngestBatch batch_of(const Documents& request, ParsedDocuments& parsed, std::int
   batch.batch_id = request.origin.batch_id;
   batch.rules = request.origin.rules;
   batch.continues = request.continues;
+  if (request.origin.shares_batch_id && !batch.rules.is_before_level_9())
+    batch.shared_id = {.tenant = request.origin.tenant};
   batch.content_crc = content_crc(request.origin, request.content);
   const std::span<const Document> documents = request.documents;
   const bool has_ids = std::ranges::any_of(
@@ -127,6 +130,7 @@ void store_documents(Ingester& ingester, const Documents& request, DocumentsDone
         {.refusal = ingester.refusal(allowed.error()), .documents = std::move(parsed.outcomes)});
   }
   IngestBatch batch = batch_of(request, parsed, receipt_ns);
+  correct_fields(batch, std::move(parsed.corrections), request.origin.tenant);
   batch.oldest_ns = oldest_ns;
   const auto pending = std::make_shared<Pending>();
   pending->outcome.documents = std::move(parsed.outcomes);

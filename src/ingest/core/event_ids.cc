@@ -30,7 +30,8 @@ void give_ids(IngestBatch& batch, std::int64_t wall_ns) {
 
 void give_repeatable_ids(IngestBatch& batch, std::int64_t wall_ns) {
   if (batch.batch_id.empty()) return give_ids(batch, wall_ns);
-  give_ids_from(batch, Ulid::of(std::to_string(batch.content_crc) + ":" + batch.batch_id));
+  const std::string tenant = batch.shared_id ? batch.shared_id->tenant : "";
+  give_ids_from(batch, Ulid::of(std::to_string(batch.content_crc) + ":" + batch.batch_id + tenant));
 }
 
 }  // namespace lynxdb::ingest

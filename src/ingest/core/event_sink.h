@@ -17,11 +17,18 @@
 
 namespace lynxdb::base {
 class LimitHits;
+class ThreadPool;
 }  // namespace lynxdb::base
 
 namespace lynxdb::ingest {
 
 struct Ingested;
+
+// Of a batch whose id does not include its tenant (sink/tenant_claims.h).
+struct SharedId {
+  std::string tenant{};
+  base::ThreadPool* workers = nullptr;  // Set by Ingester.
+};
 
 // The events of one request. Stored as a whole or not at all, but for events that never can be.
 struct IngestBatch {
@@ -43,9 +50,10 @@ struct IngestBatch {
   // Others of the same request are stored already: this one is not refused for want of room.
   bool continues = false;
   Rules rules{};  // That it was read by.
-  // The same rows as they were parsed, if a pipeline has changed `batch`. They decide partitions
-  // and parts, so that a retry finds its first attempt although the pipeline was edited.
+  // The same rows as they were parsed, if corrections or a pipeline have changed `batch`. They
+  // decide partitions and parts, so that a retry finds its first attempt although those differ.
   std::optional<event::EventBatch> received{};
+  std::optional<SharedId> shared_id{};
   std::shared_ptr<const IndexOwner> index_owner{};  // Null: the empty tenant.
   base::LimitHits* limit_hits = nullptr;            // Told during append() if an index is refused.
 

@@ -62,7 +62,8 @@ RulesInForce Ingester::rules() const {
     return left_ns != 0 && std::chrono::nanoseconds(now_ns - left_ns) < window;
   };
   return {.current = {.version = std::max(status.version, Rules::Version::kLevel8),
-                      .container_sources = limits_.container_sources.value_or(is_new)},
+                      .container_sources = limits_.container_sources.value_or(is_new),
+                      .has_level_10 = status.has_level_10},
           .is_legacy = is_legacy,
           .probes_level_7 = is_remembered(status.left_level_7_ns),
           .probes_level_8 = is_remembered(status.left_level_8_ns)};
@@ -97,6 +98,7 @@ void Ingester::append(IngestBatch batch, IngestDone done) {
   const std::size_t fresh = batch.batch.rows() - batch.expired.size();
   const bool may_drop = batch.may_drop || !batch.dropped.empty();
   leave_out_dropped(batch);
+  if (batch.shared_id) batch.shared_id->workers = &workers_;
   const std::size_t rows = batch.batch.rows() - batch.expired.size();
   auto listeners = std::move(batch.on_outcome);
   sink_.append(std::move(batch),

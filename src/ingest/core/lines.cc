@@ -8,6 +8,7 @@
 #include "data/event/parse/event_parser.h"
 #include "ingest/core/body_lines.h"
 #include "ingest/core/control.h"
+#include "ingest/core/corrections.h"
 #include "ingest/core/event_ids.h"
 #include "ingest/core/expiry.h"
 #include "ingest/core/line_report.h"
@@ -67,6 +68,7 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
       return done_({.refusal = ingester_.refusal(allowed.error())});
     }
     give_ids(batch, ingester_.clock().wall_ns());
+    if (corrections_ != nullptr) correct_fields(batch, std::move(*corrections_), "");
     Prepared prepared =
         prepare_batch(ingester_, batch, reading_.origin, reading_.options.receipt_ns);
     if (prepared.refusal) return done_({.refusal = std::move(prepared.refusal)});
@@ -89,6 +91,7 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
     time_before_ns_ = chunk.last_time_ns;
     let_go_of_body(chunk.batch, rest_.size() - chunk.rest.size());
     rest_ = chunk.rest;
+    corrections_ = chunk.corrections;
     ingester_.counters(reading_.rules).failed_events += chunk.counts.errors;
     report_.add(chunk);
     IngestBatch batch{.batch = std::move(chunk.batch),
@@ -149,8 +152,9 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
   std::size_t parts_ = 0;    // Parsed so far.
   bool has_stored_ = false;  // Some of them, now or at the first try.
   bool all_retries_ = true;
-  std::vector<ExpiredRow> expired_;  // Of the last part...
-  std::size_t fresh_rows_ = 0;       // ...and how many others it has.
+  std::vector<ExpiredRow> expired_;                       // Of the last part...
+  std::size_t fresh_rows_ = 0;                            // ...and how many others it has.
+  std::shared_ptr<event::FieldCorrections> corrections_;  // Of the last part.
   LineReport report_;
   const LinesDone done_;
 };

@@ -48,6 +48,10 @@ struct Origin {
   // dropped.
   bool is_exact = false;
   std::shared_ptr<const IndexOwner> index_owner{};  // Null: the empty tenant.
+  // The field `tenant` of all events, from feature level 10. Not part of content_crc().
+  std::string tenant{};
+  // `batch_id` is a hash of content that other tenants may send too.
+  bool shares_batch_id = false;
 };
 
 // How its events are parsed. Errors: kInvalidArgument for an index or a batch id that cannot be.

@@ -219,7 +219,7 @@ bool Records::has_room() {
   const std::size_t held_bytes = text_.size() + entries_.size() * kBytesPerRecord;
   is_too_large_ = is_too_large_ || held_bytes + cut_bytes_ > bytes_max_;
   // Marks are bounded by the text, and must not turn away a request that older releases took.
-  const std::size_t all_bytes = held_bytes + marks_.size();
+  const std::size_t all_bytes = held_bytes + marks_.size() + overrides_.size();
   if (!is_too_large_ && reserve_ && all_bytes >= reserved_bytes_ + kReserveStepBytes) {
     is_out_of_budget_ = !reserve_(all_bytes - reserved_bytes_);
     is_too_large_ = is_out_of_budget_;
@@ -289,6 +289,11 @@ bool Records::add(const Record& given) {
   text_.append(source).append(index).append(record.id).append(record.fallback_host);
   if (!record.marks.empty())
     add_marks(record.marks, message.size() == whole_bytes ? record.line_marks : "");
+  if (!record.overrides.empty()) {
+    if (!overrides_.ends_with(record.overrides)) overrides_ += record.overrides;
+    entries_.back().overrides_begin = overrides_.size() - record.overrides.size();
+    entries_.back().overrides_bytes = record.overrides.size();
+  }
   return true;
 }
 
@@ -330,6 +335,7 @@ std::vector<Document> Records::documents() const {
     document.id = take(entry.id_bytes);
     document.fallback_host = take(entry.host_bytes);
     document.marks = std::string_view(marks_).substr(entry.marks_begin, entry.marks_bytes);
+    document.overrides = {overrides_.data() + entry.overrides_begin, entry.overrides_bytes};
   }
   std::size_t next = 0;
   for (const auto& [key, end] : keys_)

@@ -41,6 +41,9 @@ struct Record {
   // Records::text(), where a client could forge them.
   std::string_view marks{};
   std::string_view line_marks{};
+  // A JSON object of strings that win over all fields of those names. They are corrections
+  // (corrections.h), and so no part of Records::text() either.
+  std::string_view overrides{};
 };
 
 // The records of one request, copied.
@@ -55,8 +58,8 @@ class Records {
     rules_ = std::move(rules);
   }
 
-  // Under the legacy rules, protocols must write exactly the records that 0.8.0 did: retries are
-  // recognised by text().
+  // Protocols must write exactly the records that earlier releases did under these rules: retries
+  // are recognised by text().
   const Rules& rules() const { return rules_; }
 
   // A message and values that would make their event longer than ingest.max_line_bytes are cut, and
@@ -90,6 +93,8 @@ class Records {
     std::size_t host_bytes = 0;
     std::size_t marks_begin = 0;  // In marks_.
     std::size_t marks_bytes = 0;
+    std::size_t overrides_begin = 0;  // In overrides_.
+    std::size_t overrides_bytes = 0;
     bool is_refused = false;
   };
   // About what storing a record takes beside its text.
@@ -103,6 +108,7 @@ class Records {
   std::size_t bytes_max_;
   std::string text_;
   std::string marks_;
+  std::string overrides_;
   std::vector<Entry> entries_;
   std::vector<std::pair<std::string, std::size_t>> keys_;  // Each with the end of its records.
   std::size_t cut_bytes_ = 0;  // Of fields. They count, or reading shared ones would have no end.

@@ -4,6 +4,9 @@
 // level 9 where lines end and which fields they have. All of these decide under which id, and in
 // which partition, a retry is looked up. store_once.h keeps a request that is sent on both sides of
 // a change from being stored twice.
+//
+// Level 9 is the last version: records, framing, routing and the uncorrected batch are frozen. Fix
+// field extraction with corrections (corrections.h), which a retry's identity does not include.
 #pragma once
 
 #include <cstdint>
@@ -34,8 +37,10 @@ struct Rules {
   Version version = Version::kLevel9;
   Use use = Use::kPinned;
   bool container_sources = false;  // ingest.source_names
+  bool has_level_10 = true;
   std::shared_ptr<EarlierAttempt> earlier{};
 
+  bool corrects() const { return has_level_10 && version == Version::kLevel9; }
   bool is_legacy() const { return version == Version::kLevel7; }
   bool is_before_level_9() const { return version != Version::kLevel9; }
   bool is_probe() const { return use == Use::kProbe; }
@@ -47,6 +52,7 @@ struct UpgradeStatus {
   // When it left the rules of level 7, and those of level 8. 0: it still has them, or never had.
   std::int64_t left_level_7_ns = 0;
   std::int64_t left_level_8_ns = 0;
+  bool has_level_10 = true;  // Only matters with the rules of level 9.
 };
 
 // What applies to requests that arrive now.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "data/event/parse/event_parser.h"
+#include "data/event/parse/field_corrections.h"
 #include "ingest/core/body.h"
 #include "ingest/pipelines/columns.h"
 #include "ingest/pipelines/step.h"
@@ -43,6 +44,29 @@ event::ColumnPtr found_times(const event::Column& times, std::int64_t fallback_n
                                    std::move(missing));
 }
 
+// Parsing a line again must not give it the fields that it lost to its shipper, nor Kubernetes
+// metadata or the tenant.
+event::FieldCorrections origin_to_keep(const event::EventBatch& parsed,
+                                       std::span<const std::uint32_t> rows,
+                                       const event::EventBatch& batch) {
+  event::FieldCorrections kept;
+  for (const event::Field& field : parsed.fields()) {
+    const std::string& name = field.name;
+    const event::ColumnPtr* const before = batch.find(name);
+    const event::ColumnPtr* const lost = batch.find(std::string(event::kLinePrefix) + name);
+    const bool is_origin = name.starts_with("kubernetes.") || name.starts_with("k8s.") ||
+                           name == "tenant" || name == event::kTruncatedField;
+    if (before == nullptr || (lost == nullptr && !is_origin)) continue;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if (field.column->is_null(i) || (*before)->is_null(rows[i])) continue;
+      if (!is_origin && (*lost)->is_null(rows[i])) continue;
+      kept.set(rows[i], name, (*before)->view(rows[i]));
+      kept.keep_line_value(rows[i], name, field.column->view(i));
+    }
+  }
+  return kept;
+}
+
 class ParseStep final : public Step {
  public:
   ParseStep(std::string field, const Environment& environment) : field_(std::move(field)) {
@@ -63,6 +87,7 @@ class ParseStep final : public Step {
     options.receipt_ns =
         (*work.batch.find(event::kTime))->view(rows.back()).as_int() / 1000 * 1000 + 1;
     options.before_level_9 = work.before_level_9;
+    if (!work.corrects) options.corrections = event::Corrections::kNone;
     if (!work.before_level_9) {
       // The event has a time already: a date that the text only mentions must not replace it.
       options.oldest_guess_ns = event::kNoGuesses;
@@ -76,8 +101,12 @@ class ParseStep final : public Step {
     with_text.subtract(outcome.failed);
     outcome.changed = with_text.count();
     if (parsed.empty()) return outcome;
-    adopt(parsed.size() == 1 ? parsed.front() : event::concat(parsed), with_text.selected(),
-          options.receipt_ns, work.batch);
+    const event::EventBatch fields = parsed.size() == 1 ? parsed.front() : event::concat(parsed);
+    const std::vector<std::uint32_t> parsed_rows = with_text.selected();
+    event::FieldCorrections origin;
+    if (work.corrects) origin = origin_to_keep(fields, parsed_rows, work.batch);
+    adopt(fields, parsed_rows, options.receipt_ns, work.batch);
+    std::move(origin).apply(work.batch);
     return outcome;
   }
 

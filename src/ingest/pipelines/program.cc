@@ -57,7 +57,8 @@ void hand_back(Work& work, ingest::IngestBatch& batch) {
   RowMask dropped(work.live.rows(), true);
   dropped.subtract(work.live);
   batch.dropped = dropped.selected();
-  batch.received = std::exchange(batch.batch, std::move(work.batch));
+  if (!batch.received) batch.received = std::move(batch.batch);
+  batch.batch = std::move(work.batch);
 }
 
 }  // namespace
@@ -130,10 +131,11 @@ StepCounts Program::run_step(const CompiledStep& step, const RowMask& matched, W
 Counts Program::run(ingest::IngestBatch& batch, bool only_removes) const {
   Counts counts;
   Work work{.batch = batch.batch,
-            .received = batch.batch,
+            .received = batch.received ? *batch.received : batch.batch,
             .live = RowMask(batch.batch.rows(), true),
             .has_client_ids = !batch.event_ids.empty(),
             .before_level_9 = batch.rules.is_before_level_9(),
+            .corrects = batch.rules.corrects(),
             .oldest_ns = batch.oldest_ns};
   // Events that a query has read may have their text in a dictionary.
   work.batch.set(event::kRaw, event::flatten(*work.batch.find(event::kRaw)));

@@ -42,6 +42,7 @@ struct Work {
   bool has_client_ids = false;
   // As in event::ParserOptions, for `parse`.
   bool before_level_9 = false;
+  bool corrects = true;
   std::int64_t oldest_ns = 0;
   std::vector<Failure> failures{};
 };

@@ -14,6 +14,7 @@
 #include "ingest/core/expiry.h"
 #include "ingest/sink/part_encoding.h"
 #include "ingest/sink/retry_probe.h"
+#include "ingest/sink/tenant_claims.h"
 #include "platform/base/limit_hits.h"
 #include "platform/base/mutex.h"
 #include "platform/base/random_id.h"
@@ -315,7 +316,9 @@ UpgradeStatus StoreSink::upgrade_status() const {
   if (level < base::FeatureLevel::kShipperEvents) return {.version = Rules::Version::kLevel7};
   if (level < base::FeatureLevel::kLevel9)
     return {.version = Rules::Version::kLevel8, .left_level_7_ns = store_.upgraded_ns()};
-  return {.left_level_7_ns = store_.upgraded_ns(), .left_level_8_ns = store_.left_level_8_ns()};
+  return {.left_level_7_ns = store_.upgraded_ns(),
+          .left_level_8_ns = store_.left_level_8_ns(),
+          .has_level_10 = level >= base::FeatureLevel::kLevel10};
 }
 
 // Answers as if the batch were stored, so that the request's further parts are probed too.
@@ -413,9 +416,9 @@ void StoreSink::store(IngestBatch batch, IngestDone done) {
     request.is_legacy = may_be_probed && batch.rules.is_legacy();
     request.is_level_8 = may_be_probed && batch.rules.version == Rules::Version::kLevel8;
   }
-  append_(std::move(requests), [pending](std::size_t part, Result<storage::Appended> outcome) {
-    pending->finished(part, std::move(outcome));
-  });
+  const auto finished = std::bind_front(&Pending::finished, pending);
+  if (batch.shared_id) return claiming_for_tenant(append_, batch)(std::move(requests), finished);
+  append_(std::move(requests), finished);
 }
 
 AppendParts append_to(storage::Store& store) {

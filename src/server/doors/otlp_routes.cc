@@ -30,6 +30,8 @@ Result<> decode_otlp(const Request& request, std::string_view body,
                      ingest::Origin& origin) {
   const protocols::otlp::LogsRequest logs =
       TRY(protocols::otlp::read_logs(body, otlp_encoding(request), records));
+  origin.tenant = request.headers.get("X-Scope-OrgID");
+  origin.shares_batch_id = logs.is_unique && origin.batch_id.empty();
   if (logs.is_unique) know_by_content(records, origin);
   return {};
 }

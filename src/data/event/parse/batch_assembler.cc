@@ -224,19 +224,28 @@ void BatchAssembler::begin_row() {
   list_elements_.clear();
   row_dropped_fields_ = false;
   row_refused_names_ = false;
+  speaker_ = Speaker::kNobody;
 }
 
 void BatchAssembler::drop_row() { begin_row(); }
 
+BatchAssembler::SlotState* BatchAssembler::touch_again(Slot slot, ValueView value) {
+  SlotState& state = slots_[slot];
+  if (speaker_ != Speaker::kNobody) settle(state, value);
+  if (state.row <= protected_serial_ || speaker_ == Speaker::kLateWrapper) return nullptr;
+  state.row = row_serial_;
+  state.list_size = 0;
+  return &state;
+}
+
+void BatchAssembler::set_again(Slot slot, ValueView value) {
+  if (value.is_null() && !has(slot)) return;
+  if (SlotState* state = touch_again(slot, value)) state->value = value;
+}
+
 BatchAssembler::SlotState* BatchAssembler::touch(Slot slot) {
   SlotState& state = slots_[slot];
   LYNXDB_DCHECK(state.role.is_field);
-  if (state.row >= row_begin_) {
-    if (state.row <= protected_serial_) return nullptr;
-    state.row = row_serial_;
-    state.list_size = 0;
-    return &state;
-  }
   if (touched_.size() + unwanted_ + held_ >= options_.fields_max) {
     row_dropped_fields_ = true;
     return nullptr;
@@ -250,13 +259,14 @@ BatchAssembler::SlotState* BatchAssembler::touch(Slot slot) {
   }
   state.row = row_serial_;
   state.list_size = 0;
+  state.place = static_cast<std::uint32_t>(touched_.size());
   touched_.push_back(slot);
   return &state;
 }
 
 void BatchAssembler::set_list(Slot slot, std::span<const ValueView> elements) {
   if (elements.empty()) return set(slot, {});
-  SlotState* state = touch(slot);
+  SlotState* state = was_set(slot) ? touch_again(slot, list_of(elements)) : touch(slot);
   if (state == nullptr) return;
   state->list_begin = static_cast<std::uint32_t>(list_elements_.size());
   state->list_size = static_cast<std::uint32_t>(elements.size());
@@ -293,11 +303,8 @@ void BatchAssembler::append_list(FieldBuilder& field, const SlotState& state) {
     field.offsets.push_back(static_cast<std::uint32_t>(field.elements.size()));
     return;
   }
-  std::vector<Value> values;
-  values.reserve(elements.size());
-  for (const ValueView element : elements) values.push_back(element.to_value());
   field.scalars.append_nulls(rows_ - field.scalars.size());
-  field.scalars.append(Value::list(std::move(values)));
+  field.scalars.append(list_of(elements));
 }
 
 void BatchAssembler::append(Slot slot, const SlotState& state) {
@@ -378,8 +385,11 @@ void BatchAssembler::end_row(const RowHead& head) {
   if (wants_time_) times_.append(head.time_ns);
   if (wants_raw_) raws_.emplace_back(head.raw.data(), head.raw.size());
   append_labels(head);
-  if (row_dropped_fields_) ++fields_dropped_;
-  if (row_refused_names_) ++names_refused_;
+  if (row_dropped_fields_ || row_refused_names_ || line_values_ > 0) [[unlikely]] {
+    if (row_dropped_fields_) ++fields_dropped_;
+    if (row_refused_names_) ++names_refused_;
+    end_corrections();
+  }
   if (++rows_ == kRowsThatTell) reserve_columns();
 }
 
@@ -405,6 +415,7 @@ void BatchAssembler::begin_chunk(std::size_t lines, bool may_end_early) {
   fields_dropped_ = 0;
   names_refused_ = 0;
   labels_cut_ = 0;
+  corrections_ = {};
   times_.reserve(wants_time_ ? lines : 0);
   raws_.reserve(wants_raw_ ? lines : 0);
 }

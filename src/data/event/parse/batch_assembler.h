@@ -33,6 +33,7 @@
 #include "data/event/event_batch.h"
 #include "data/event/parse/event_parser.h"
 #include "data/event/parse/event_times.h"
+#include "data/event/parse/field_corrections.h"
 #include "data/event/parse/host_names.h"
 #include "data/event/parse/label_column.h"
 #include "data/event/parse/time_names.h"
@@ -174,7 +175,8 @@ class BatchAssembler {
   bool was_set(Slot slot) const { return slots_[slot].row >= row_begin_; }
   // Only for slots with is_field(). A null takes back what was set before.
   void set(Slot slot, ValueView value) {
-    if (value.is_null() && !has(slot)) return;
+    if (was_set(slot)) return set_again(slot, value);
+    if (value.is_null()) return;
     if (SlotState* state = touch(slot)) state->value = value;
   }
   // Elements are scalars without nulls; an empty list is absent.
@@ -225,6 +227,26 @@ class BatchAssembler {
   // Memory for strings that are not in the chunk as they are; becomes an owner of the columns.
   Arena& arena();
 
+  // --- Fields that both a line and its wrapper name. Whichever value the row keeps, corrections
+  // give the field to the wrapper, and `line.NAME` to the line.
+  enum class Speaker : std::uint8_t {
+    kNobody,
+    kLine,         // The values so far are the wrapper's.
+    kWrapper,      // The values so far are the line's.
+    kLateWrapper,  // Likewise, but set() leaves them in the row.
+  };
+  // Who sets the values that follow, until the row ends.
+  void listen_to(Speaker speaker) {
+    speaker_ = speaker;
+    contested_ = touched_.size();
+    contested_serial_ = row_serial_;
+  }
+  // For a value of the line that is not set, because the row has() one.
+  void pass_over(Slot slot, ValueView value);
+  void correct_host(std::string_view host, std::string_view of_line);
+  // Of all rows since begin_chunk.
+  FieldCorrections take_corrections() { return std::exchange(corrections_, {}); }
+
   // --- A chunk
   // `lines` bounds the rows to come: unless batches end early (ParserOptions::cells_max), many rows
   // allow fewer columns, so that memory stays bounded.
@@ -243,8 +265,10 @@ class BatchAssembler {
     ValueView value;                // Of the current row; unless list_size > 0.
     std::uint32_t list_begin = 0;
     std::uint32_t list_size = 0;
-    bool in_chunk = false;   // Has a column in this chunk.
-    bool was_dense = false;  // Had values in most rows of the chunk before.
+    std::uint32_t place = 0;        // In touched_.
+    std::optional<bool> is_origin;  // Worked out when first needed.
+    bool in_chunk = false;          // Has a column in this chunk.
+    bool was_dense = false;         // Had values in most rows of the chunk before.
   };
   // A column in the making: scalars, or lists until a scalar turns up.
   struct FieldBuilder {
@@ -261,7 +285,16 @@ class BatchAssembler {
   void register_names();
   NameRole role_of(std::string_view name) const;
   bool wants_below(std::string_view name) const;
+  // Null: the value is not taken. The first is for a slot that the row has not set yet.
   SlotState* touch(Slot slot);
+  SlotState* touch_again(Slot slot, ValueView value);
+  void set_again(Slot slot, ValueView value);
+  bool is_origin_field(SlotState& state) const;
+  void settle(SlotState& state, ValueView value);
+  void settle_values(std::string_view name, ValueView before, ValueView value);
+  void keep_line_value(std::string_view name, ValueView value);
+  void end_corrections();
+  static Value list_of(std::span<const ValueView> elements);
   void append(Slot slot, const SlotState& state);
   void reserve_columns();
   void end_attached();
@@ -296,6 +329,12 @@ class BatchAssembler {
   std::vector<ValueView> list_elements_;  // Of the current row.
   bool row_dropped_fields_ = false;
   bool row_refused_names_ = false;
+
+  Speaker speaker_ = Speaker::kNobody;
+  std::size_t contested_ = 0;  // So many of touched_ were set before it spoke.
+  std::uint64_t contested_serial_ = 0;
+  std::size_t line_values_ = 0;  // Of the current row.
+  FieldCorrections corrections_;
 
   std::size_t rows_expected_ = 0;
   std::size_t columns_ = 0;

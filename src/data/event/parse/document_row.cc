@@ -13,6 +13,12 @@ std::string_view first_present(std::span<const std::string_view> labels) {
   return {};
 }
 
+std::string_view best_host(std::span<const std::string_view, kHostRanks> hosts) {
+  if (!hosts[kResourceHostRank - 1].empty()) return hosts[kResourceHostRank - 1];
+  if (!hosts[kNodeRank - 1].empty()) return hosts[kNodeRank - 1];
+  return first_present(hosts.first(kOtherHostRank));
+}
+
 }  // namespace
 
 void DocumentRow::begin() {
@@ -57,6 +63,7 @@ void DocumentRow::add_meaning(Slot slot, const NameRole& role, ValueView value) 
   if (role.time.rank != 0) times_.set(role.time, value);
   if (role.host_rank != 0) {
     hosts_[role.host_rank - 1U] = text_of(value);
+    attached_hosts_ |= 1U << (role.host_rank - 1U);
     has_label_ = true;
   }
   if (role.special == NameRole::Special::kSource) {
@@ -69,10 +76,15 @@ void DocumentRow::add_meaning(Slot slot, const NameRole& role, ValueView value) 
 }
 
 std::string_view DocumentRow::host() const {
-  if (!has_label_) return {};
-  if (!hosts_[kResourceHostRank - 1].empty()) return hosts_[kResourceHostRank - 1];
-  if (!hosts_[kNodeRank - 1].empty()) return hosts_[kNodeRank - 1];
-  return first_present(std::span(hosts_).first(kOtherHostRank));
+  return has_label_ ? best_host(hosts_) : std::string_view();
+}
+
+std::string_view DocumentRow::attached_host() const {
+  if (attached_hosts_ == 0) return {};
+  std::array<std::string_view, kHostRanks> hosts;
+  for (unsigned i = 0; i < kHostRanks; ++i)
+    if ((attached_hosts_ >> i & 1U) != 0) hosts[i] = hosts_[i];
+  return best_host(hosts);
 }
 
 std::string_view DocumentRow::source() const { return first_present(sources_); }

@@ -64,6 +64,9 @@ class DocumentRow {
     return times_.is_empty() ? std::nullopt : times_.find(defaults_, assembler_.oldest_ns());
   }
   std::string_view host() const;
+  // The host that only the values since begin_attached() name.
+  void begin_attached() { attached_hosts_ = 0; }
+  std::string_view attached_host() const;
   std::string_view source() const;
 
   // `raw` unless the document has a string `_raw`; receipt time without a timestamp of its own.
@@ -80,6 +83,7 @@ class DocumentRow {
   TimeFields times_;
   bool has_label_ = false;
   std::array<std::string_view, kHostRanks> hosts_;
+  unsigned attached_hosts_ = 0;              // A bit for each of hosts_.
   std::array<std::string_view, 2> sources_;  // `source`, `_source`.
   std::string_view raw_;
 };

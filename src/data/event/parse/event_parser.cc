@@ -41,11 +41,22 @@ std::string_view cut_line(std::string_view line, std::size_t bytes_max) {
   return line.substr(0, end);
 }
 
+// `line.NAME` is found only where NAME is read.
+ParserOptions with_contested_fields(ParserOptions options) {
+  std::vector<std::string>& fields = options.projection.fields;
+  for (std::size_t i = fields.size(); i-- > 0;) {
+    if (!fields[i].starts_with(kLinePrefix)) continue;
+    std::string name = fields[i].substr(kLinePrefix.size());
+    if (!options.projection.wants(name)) fields.push_back(std::move(name));
+  }
+  return options;
+}
+
 }  // namespace
 
 struct EventParser::Impl {
   explicit Impl(ParserOptions given)
-      : options(std::move(given)),
+      : options(with_contested_fields(std::move(given))),
         line_filter(options.raw_contains),
         journal_filter(or_journal_bytes(options.raw_contains)),
         knows_layouts(options.format == Format::kAuto || options.format == Format::kJson),
@@ -189,6 +200,13 @@ ParsedChunk EventParser::Impl::parse(std::string_view lines, const Column::Owner
   chunk.last_time_ns = times.last_ns();
   report.counts.untimed = times.filled();
   chunk.batch = line_parser.assembler().finish(bytes, report.counts);
+  if (FieldCorrections corrections = line_parser.assembler().take_corrections();
+      !corrections.empty()) {
+    if (options.corrections == Corrections::kListed)
+      chunk.corrections = std::make_shared<FieldCorrections>(std::move(corrections));
+    else
+      std::move(corrections).apply(chunk.batch);
+  }
   chunk.counts = report.counts;
   chunk.counts.undecided_dates = line_parser.take_undecided_dates();
   chunk.counts.unknown_zones = line_parser.take_unknown_zones();

@@ -52,6 +52,14 @@ enum class ShippedLine : std::uint8_t {
   kLogOrMessage,
 };
 
+class FieldCorrections;  // field_corrections.h
+
+enum class Corrections : std::uint8_t {
+  kApplied,
+  kListed,  // Left to the caller, in ParsedChunk::corrections. For events that will be stored.
+  kNone,    // Below feature level 10.
+};
+
 struct ParserOptions {
   Format format = Format::kAuto;
   Projection projection;
@@ -70,6 +78,7 @@ struct ParserOptions {
   bool legacy_routing = false;
   // Finds events, times, levels and fields as feature level 8 did, for the same reason.
   bool before_level_9 = false;
+  Corrections corrections = Corrections::kApplied;
   ShippedLine shipped_line = ShippedLine::kNone;
   bool cut_long_lines = true;  // Cut, set `_truncated`; false: LineError EVENT_TOO_LARGE.
   // Labels of the request; they win over what events say (docs/guide/ingest.md, "Metadata").
@@ -137,6 +146,8 @@ struct ParsedChunk {
   std::vector<LineError> errors;             // At most 100.
   std::string_view rest;                     // Lines that were not looked at, to be parsed next.
   std::optional<std::int64_t> last_time_ns;  // Of the last event, for the next chunk.
+  // With Corrections::kListed; null if there are none.
+  std::shared_ptr<FieldCorrections> corrections{};
 };
 
 // What is known of a chunk besides its lines.

@@ -197,8 +197,13 @@ void LayoutPath::end_row(std::string_view raw, const JsonSlice* container_log) {
     parser_.add_container_event(container_log->text(), head);
   if (container_log != nullptr && container_log->kind == JsonKind::kEscapedString)
     parser_.add_container_event(shown_copy(container_log->text(), assembler_.arena()), head);
-  for (const auto& [binding, value] : put_off_)
-    if (!assembler_.was_set(binding->slot)) add(*binding, *value, true);
+  if (container_log != nullptr) assembler_.listen_to(BatchAssembler::Speaker::kLateWrapper);
+  for (const auto& [binding, value] : put_off_) {
+    if (!assembler_.was_set(binding->slot))
+      add(*binding, *value, true);
+    else
+      add_to_row(*binding, *value, true);
+  }
   put_off_.clear();
   assembler_.end_row(head);
 }

@@ -183,6 +183,7 @@ std::optional<RowHead> LineParser::add_syslog(std::string_view text, int level) 
   const std::optional<Wrapper> header =
       text.front() == '<' ? syslog_.add_with_pri(text) : syslog_.add_without_pri(text);
   if (!header) return std::nullopt;
+  assembler_.listen_to(Speaker::kLine);
   assembler_.begin_event_inside();
   RowHead head = add_message(header->event, level + 1);
   // Without a PRI the header says none.
@@ -213,6 +214,7 @@ RowHead LineParser::add_wrapped(const Wrapper& wrapper, int level) {
   set_label(assembler_, kSlotStream, wrapper.stream);
   set_label(assembler_, kSlotPod, wrapper.pod);
   set_label(assembler_, kSlotContainer, wrapper.container);
+  assembler_.listen_to(Speaker::kLine);
   assembler_.begin_event_inside();
   RowHead head = add_event(wrapper.event, level + 1);
   set_outer(head, wrapper);
@@ -259,6 +261,7 @@ void LineParser::add_event_inside(const JsonDocument::EventInside& inside, RowHe
   if (row_.time()) document.time_ns = head.time_ns;
   document.host = head.host;
   const RowHead outer = head;
+  assembler_.listen_to(Speaker::kLine);
   assembler_.begin_event_inside();
   if (inside.is_container_line) {
     head = add_event(text, level + 1);
@@ -336,6 +339,7 @@ bool LineParser::end_envelope(std::uint64_t number, bool is_cut, ChunkReport& re
 // win over these too, or a line could choose its own labels and tenant.
 void LineParser::restore_fields(const JsonEnvelope& envelope) {
   if (envelope.fields.empty()) return;
+  assembler_.listen_to(Speaker::kNobody);
   assembler_.begin_event_inside();
   row_.begin_inside();
   document_.add_object(envelope.fields);
@@ -371,7 +375,11 @@ RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
     assembler_.hold_room(0);
     const JsonDocument::EventInside inside = document_.event_inside();
     const JsonString message = message_for_level(inside);
+    assembler_.listen_to(Speaker::kWrapper);
+    row_.begin_attached();
     if (!envelope.fields.empty()) document_.add_attached(envelope.fields);
+    if (envelope.host.data() == nullptr && !row_.attached_host().empty())
+      assembler_.correct_host(row_.attached_host(), row_.host());
     if (!document_.has_level()) add_level_of_message(message);
     RowHead head = row_.head(compacted(envelope.event, arena));
     add_event_inside(inside, head, 0);
@@ -391,6 +399,7 @@ RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
   // A JSON line that its shipper took apart: a word in the message must not replace its level.
   if (options_.shipped_line != ShippedLine::kNone && document_.has_message(event))
     assembler_.protect_fields();
+  assembler_.listen_to(Speaker::kLine);
   const std::uint64_t serial = assembler_.serial();
   RowHead head = is_raw ? RowHead{} : add_event(shown(event), 0);
   head.raw = event;

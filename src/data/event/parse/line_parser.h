@@ -79,6 +79,8 @@ class LineParser {
   void add_level_of_message(const JsonString& message);
 
  private:
+  using Speaker = BatchAssembler::Speaker;
+
   // Wrappers in wrappers, such as a container's time behind the name of its pod.
   static constexpr int kLevelsMax = 4;
 

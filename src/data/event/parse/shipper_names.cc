@@ -34,6 +34,13 @@ void prefer_at_timestamp(TimeName& name) {
 
 }  // namespace
 
+bool describes_origin(std::string_view name, const NameRole& role,
+                      const std::vector<std::string>& time_fields) {
+  using Holder = NameRole::Holder;
+  return !role.may_hold_event() && role.holder != Holder::kMsg && role.holder != Holder::kLevel &&
+         !is_name_of_level(name) && time_name(name, time_fields).rank == 0;
+}
+
 void add_shipper_role(std::string_view name, ShippedLine shipped, NameRole& role) {
   role.is_level = is_name_of_level(name);
   if (name == "source_type") role.holder = NameRole::Holder::kVectorMark;

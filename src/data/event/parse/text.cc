@@ -153,8 +153,11 @@ TextMeta add_key_values(BatchAssembler& assembler, std::string_view text,
       meta.host =
           value.type() == Type::kString && pair->has_escapes ? value.as_string() : pair->text;
     }
-    if (role.host_rank != 1 && role.is_field && (!assembler.has(slot) || url_fields.release(slot)))
+    if (role.host_rank == 1 || !role.is_field) continue;
+    if (!assembler.has(slot) || url_fields.release(slot))
       assembler.set(slot, value);
+    else
+      assembler.pass_over(slot, value);
   }
   if (times.is_empty()) return meta;
   const bool guesses = defaults.oldest_guess_ns != kNoGuesses;

@@ -14,6 +14,8 @@ namespace lynxdb::protocols::otlp {
 namespace {
 
 constexpr std::string_view kSourceWithoutService = "otlp";
+constexpr std::size_t kOverrideNameBytesMax = 200;
+constexpr std::size_t kOverridesBytesMax = 16U << 10U;
 
 void append_text_field(std::string_view name, std::string_view text, std::string& out) {
   if (text.empty()) return;
@@ -46,17 +48,23 @@ void append_id_field(std::string_view name, std::string_view hex, std::string& o
 void RecordWriter::set_resource(std::string_view members) {
   service_.clear();
   host_.clear();
+  kubernetes_.clear();
   event::Arena arena;
   std::string node;
   std::string container;
-  input::for_each_member(
-      '{' + std::string(members) + '}', [&](std::string_view name, std::string_view value) {
-        if (name == "service.name") service_ = json_text(value, arena);
-        if (name == "host.name") host_ = json_text(value, arena);
-        if (name == "k8s.node.name") node = json_text(value, arena);
-        if (name == "k8s.container.name" || (name == "container.name" && container.empty()))
-          container = json_text(value, arena);
-      });
+  input::for_each_member('{' + std::string(members) + '}', [&](std::string_view name,
+                                                               std::string_view value) {
+    if (name == "service.name") service_ = json_text(value, arena);
+    if (name == "host.name") host_ = json_text(value, arena);
+    if (name == "k8s.node.name") node = json_text(value, arena);
+    if (name == "k8s.container.name" || (name == "container.name" && container.empty()))
+      container = json_text(value, arena);
+    if (name.starts_with("k8s.") && name.size() <= kOverrideNameBytesMax &&
+        kubernetes_.size() + value.size() < kOverridesBytesMax &&
+        name.find('\\') == std::string_view::npos)
+      kubernetes_.append(kubernetes_.empty() ? "{\"" : ",\"").append(name).append("\":") += value;
+  });
+  if (!kubernetes_.empty()) kubernetes_ += '}';
   if (host_.empty() && !records_.rules().is_legacy()) host_ = node;
   if (service_.empty() && records_.rules().container_sources) service_ = container;
   resource_.clear();
@@ -82,10 +90,15 @@ void RecordWriter::add(const LogRecord& record) {
 
 ingest::Record RecordWriter::convert(const LogRecord& record) {
   write_fields(record);
+  // Collectors parse a line into attributes, which must not move it to another pod or namespace.
+  const bool may_displace =
+      !kubernetes_.empty() && (record.attributes.find("k8s") != std::string_view::npos ||
+                               record.attributes.find("\\u") != std::string_view::npos);
   return {.message = record.body.empty() ? record.event_name : record.body,
           .fields = fields_,
           .host = host_,
-          .source = service_};
+          .source = service_,
+          .overrides = may_displace ? kubernetes_ : std::string_view()};
 }
 
 // Of two fields with one name the later one counts.

@@ -55,6 +55,7 @@ class RecordWriter {
 
   ingest::Records& records_;
   std::string resource_;
+  std::string kubernetes_;  // The resource's `k8s.*` as an object; empty without any.
   std::string scope_;
   std::string service_;
   std::string host_;

@@ -1,0 +1,118 @@
+#include "data/event/parse/field_corrections.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace lynxdb::event {
+namespace {
+
+constexpr std::size_t kAddedColumnsMin = 4;
+constexpr std::size_t kAddedColumnsMax = 256;
+constexpr std::size_t kAddedCellsMax = std::size_t{1} << 20U;
+
+}  // namespace
+
+bool have_same_text(ValueView a, ValueView b) {
+  if (a.is_null() || b.is_null()) return a.is_null() && b.is_null();
+  if (a.type() == b.type()) {
+    if (a.type() == Type::kString) return a.as_string() == b.as_string();
+    if (a.type() != Type::kList) return a.as_int() == b.as_int();
+  }
+  return text(a) == text(b);
+}
+
+void FieldCorrections::Cells::add(std::size_t row, ValueView value) {
+  rows.push_back(static_cast<std::uint32_t>(row));
+  values.append(value);
+}
+
+FieldCorrections::Cells& FieldCorrections::cells_of(CellsByName& all, std::string_view name) {
+  const auto found = all.find(name);
+  return found != all.end() ? found->second : all[std::string(name)];
+}
+
+void FieldCorrections::set(std::size_t row, std::string_view name, ValueView value) {
+  cells_of(values_, name).add(row, value);
+}
+
+void FieldCorrections::set_once(std::size_t row, std::string_view name, ValueView value) {
+  Cells& cells = cells_of(values_, name);
+  if (!cells.ends_at(row)) cells.add(row, value);
+}
+
+void FieldCorrections::keep_line_value(std::size_t row, std::string_view name, ValueView value) {
+  if (line_values_.size() < kAddedColumnsMax || line_values_.contains(name))
+    cells_of(line_values_, name).add(row, value);
+}
+
+void FieldCorrections::forget_line_values(std::size_t row) {
+  for (auto& [name, cells] : line_values_)
+    if (cells.ends_at(row)) cells.add(row, {});
+}
+
+void FieldCorrections::append(FieldCorrections other, std::size_t first_row) {
+  if (empty() && first_row == 0) {
+    *this = std::move(other);
+    return;
+  }
+  for (const auto member : {&FieldCorrections::values_, &FieldCorrections::line_values_}) {
+    for (auto& [name, cells] : other.*member) {
+      Cells& target = cells_of(this->*member, name);
+      const ColumnPtr values = cells.values.finish();
+      for (std::size_t i = 0; i < cells.rows.size(); ++i)
+        target.add(first_row + cells.rows[i], values->view(i));
+    }
+  }
+}
+
+FieldCorrections::Cells FieldCorrections::differing(Cells cells, const ColumnPtr* column) {
+  Cells kept;
+  const ColumnPtr values = cells.values.finish();
+  for (std::size_t i = 0; i < cells.rows.size(); ++i) {
+    const std::uint32_t row = cells.rows[i];
+    const bool is_replaced = i + 1 < cells.rows.size() && cells.rows[i + 1] == row;
+    if (is_replaced || values->is_null(i)) continue;
+    if (column == nullptr || !have_same_text(values->view(i), (*column)->view(row)))
+      kept.add(row, values->view(i));
+  }
+  return kept;
+}
+
+void FieldCorrections::write(Cells cells, std::string_view name, EventBatch& batch) {
+  if (cells.rows.empty()) return;
+  const ColumnPtr values = cells.values.finish();
+  std::vector<std::uint32_t> cell_of_row(batch.rows(), kNoRow);
+  for (std::uint32_t i = 0; i < cells.rows.size(); ++i) cell_of_row[cells.rows[i]] = i;
+  const ColumnPtr* const before = batch.find(name);
+  if (before == nullptr || std::ranges::count(cell_of_row, kNoRow) == 0)
+    return batch.set(name, take(values, cell_of_row));
+  ColumnBuilder merged;
+  for (std::size_t row = 0; row < batch.rows(); ++row)
+    merged.append(cell_of_row[row] == kNoRow ? (*before)->view(row)
+                                             : values->view(cell_of_row[row]));
+  batch.set(name, merged.finish());
+}
+
+void FieldCorrections::apply(EventBatch& batch) && {
+  for (const Field& field : columns_) batch.set(field.name, field.column);
+  const std::size_t columns_max =
+      batch.field_count() +
+      std::clamp(kAddedCellsMax / (batch.rows() + 1), kAddedColumnsMin, kAddedColumnsMax);
+  const auto fits = [&](std::string_view name) {
+    return batch.field_count() < columns_max || batch.find(name) != nullptr;
+  };
+  Cells lost;
+  for (auto& [name, cells] : values_) {
+    if (fits(name))
+      write(std::move(cells), name, batch);
+    else
+      for (const std::uint32_t row : cells.rows) lost.add(row, ValueView::boolean(true));
+  }
+  write(std::move(lost), kTruncatedField, batch);
+  for (auto& [name, cells] : line_values_) {
+    const std::string target = std::string(kLinePrefix) + name;
+    if (fits(target)) write(differing(std::move(cells), batch.find(name)), target, batch);
+  }
+}
+
+}  // namespace lynxdb::event

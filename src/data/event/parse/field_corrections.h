@@ -1,0 +1,68 @@
+// Changes to the fields of a parsed batch, kept apart from it. The server identifies a retry by the
+// uncorrected batch, so corrections may differ between releases without a new version of the rules
+// (docs/decisions/049-retry-identity.md).
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "data/event/event_batch.h"
+
+namespace lynxdb::event {
+
+// `line.NAME` holds the line's value of a field on which it disagrees with its shipper.
+inline constexpr std::string_view kLinePrefix = "line.";
+// True for an event that lost text or fields to a limit.
+inline constexpr std::string_view kTruncatedField = "_truncated";
+
+// Copies its values. Of two for the same row and name, the later counts. Not thread-safe.
+class FieldCorrections {
+ public:
+  bool empty() const { return values_.empty() && line_values_.empty() && columns_.empty(); }
+
+  // Null removes the field.
+  void set(std::size_t row, std::string_view name, ValueView value);
+  // Does nothing if the last value set for `name` is of this row.
+  void set_once(std::size_t row, std::string_view name, ValueView value);
+  // Sets `line.NAME`, unless the corrected event has this value as NAME.
+  void keep_line_value(std::size_t row, std::string_view name, ValueView value);
+  // Takes back those of the latest row.
+  void forget_line_values(std::size_t row);
+  // Replaces a whole column. append() does not carry it over.
+  void replace(Field field) { columns_.push_back(std::move(field)); }
+  // Adds the corrections of a batch that begins at `first_row` of this one.
+  void append(FieldCorrections other, std::size_t first_row);
+
+  // Columns are dense, so it adds at most 256, and fewer to a long batch. Beyond that, a line's
+  // value stays only in `_raw`, and an event that loses another one gets `_truncated`.
+  void apply(EventBatch& batch) &&;
+
+ private:
+  struct Cells {
+    std::vector<std::uint32_t> rows;
+    ColumnBuilder values;
+
+    void add(std::size_t row, ValueView value);
+    bool ends_at(std::size_t row) const { return !rows.empty() && rows.back() == row; }
+  };
+  using CellsByName = std::map<std::string, Cells, std::less<>>;
+
+  static Cells& cells_of(CellsByName& all, std::string_view name);
+  static Cells differing(Cells cells, const ColumnPtr* column);
+  static void write(Cells cells, std::string_view name, EventBatch& batch);
+
+  std::vector<Field> columns_;
+  CellsByName values_;
+  CellsByName line_values_;  // Without the prefix.
+};
+
+// Whether both have the same text, as a label "80" and the number 80 do.
+bool have_same_text(ValueView a, ValueView b);
+
+}  // namespace lynxdb::event

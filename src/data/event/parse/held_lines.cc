@@ -1,0 +1,32 @@
+#include "data/event/parse/held_lines.h"
+
+#include "data/event/parse/line_parser.h"
+
+namespace lynxdb::event {
+
+EventBatch fields_in_lines(const Column& lines, std::span<const std::uint32_t> rows) {
+  constexpr std::int64_t kAnyReceiptNs = 1'700'000'000'000'000'000;
+  ParserOptions options;
+  options.receipt_ns = kAnyReceiptNs;
+  options.cells_max = std::size_t{1} << 18U;
+  options.corrections = Corrections::kListed;
+  LineParser parser(options);
+  BatchAssembler& assembler = parser.assembler();
+  assembler.begin_chunk(rows.size());
+  for (const std::uint32_t row : rows) {
+    std::string_view text = lines.view(row).as_string();
+    if (has_terminal_escapes(text)) text = without_terminal_escapes(text, assembler.arena());
+    parser.document_row().begin();
+    RowHead head;
+    parser.add_container_event(text, head);
+    assembler.end_row(head);
+    if (assembler.is_full()) break;
+  }
+  ParseCounts ignored;
+  EventBatch fields = assembler.finish(nullptr, ignored);
+  assembler.take_corrections().apply(fields);
+  for (const std::string_view name : {kRaw, kTime, kIndex, kSourcetype}) fields.remove(name);
+  return fields;
+}
+
+}  // namespace lynxdb::event

@@ -1,0 +1,75 @@
+// The part of BatchAssembler that settles a field which both a line and its wrapper name. It never
+// changes what the row holds, but only notes corrections.
+#include <utility>
+#include <vector>
+
+#include "data/event/parse/batch_assembler.h"
+#include "data/event/parse/shipper_names.h"
+
+namespace lynxdb::event {
+
+bool BatchAssembler::is_origin_field(SlotState& state) const {
+  if (!state.is_origin)
+    state.is_origin = options_.corrections != Corrections::kNone &&
+                      describes_origin(state.name, state.role, options_.time_fields);
+  return *state.is_origin;
+}
+
+void BatchAssembler::keep_line_value(std::string_view name, ValueView value) {
+  if (name.size() + kLinePrefix.size() > kNameBytesMax) return;
+  corrections_.keep_line_value(rows_, name, value);
+  ++line_values_;
+}
+
+void BatchAssembler::settle(SlotState& state, ValueView value) {
+  const bool is_protected = state.row <= protected_serial_;
+  const bool is_contested = is_protected || state.place < contested_;
+  if (!is_contested || !is_origin_field(state)) return;
+  if (is_protected) return keep_line_value(state.name, value);
+  if (state.list_size == 0) return settle_values(state.name, state.value, value);
+  settle_values(state.name,
+                list_of(std::span(list_elements_).subspan(state.list_begin, state.list_size)),
+                value);
+}
+
+void BatchAssembler::settle_values(std::string_view name, ValueView before, ValueView value) {
+  if (before.is_null() && speaker_ != Speaker::kLateWrapper) return;
+  if (speaker_ == Speaker::kLateWrapper) {
+    if (value.is_null()) return;
+    // Also replaces a correction in favour of a wrapper inside the line.
+    corrections_.set(rows_, name, value);
+  }
+  if (before.type() == value.type() && have_same_text(before, value)) return;
+  if (speaker_ == Speaker::kLine) corrections_.set_once(rows_, name, before);
+  keep_line_value(name, speaker_ == Speaker::kLine ? value : before);
+}
+
+void BatchAssembler::pass_over(Slot slot, ValueView value) {
+  SlotState& state = slots_[slot];
+  const bool is_wrappers = state.place < contested_ && state.row <= contested_serial_;
+  if (speaker_ != Speaker::kLine || !is_wrappers || !is_origin_field(state)) return;
+  if (state.list_size > 0 || !have_same_text(state.value, value))
+    keep_line_value(state.name, value);
+}
+
+void BatchAssembler::correct_host(std::string_view host, std::string_view of_line) {
+  if (options_.corrections == Corrections::kNone || options_.host || host == of_line) return;
+  corrections_.set(rows_, kHost, ValueView::string(label(host)));
+}
+
+Value BatchAssembler::list_of(std::span<const ValueView> elements) {
+  std::vector<Value> values;
+  values.reserve(elements.size());
+  for (const ValueView element : elements) values.push_back(element.to_value());
+  return Value::list(std::move(values));
+}
+
+void BatchAssembler::end_corrections() {
+  if (touched_.size() + unwanted_ + std::exchange(line_values_, 0) > options_.fields_max)
+    corrections_.forget_line_values(rows_);
+  // Role filters must tell a field that was cut off from one that was never sent.
+  if ((row_dropped_fields_ || row_refused_names_) && options_.corrections == Corrections::kListed)
+    corrections_.set(rows_, kTruncatedField, ValueView::boolean(true));
+}
+
+}  // namespace lynxdb::event
