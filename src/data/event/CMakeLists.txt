@@ -27,6 +27,7 @@ lynxdb_module(event NO_TSAN
           time/date_order_test.cc time/time_zone_test.cc time/clock_lines_test.cc time/log_dates_test.cc
           parse/cri_line_test.cc parse/time_fields_test.cc parse/wrapper_test.cc
           parse/raw_filter_test.cc parse/text_rules_test.cc parse/level_9_rules_test.cc json_spacing_test.cc
+          parse/origin_fields_test.cc
   DEPS    base
   LIBS    simdjson::simdjson absl::time)
 

@@ -6,6 +6,8 @@
 #include "data/event/attached_fields.h"
 #include "data/event/json_writer.h"
 #include "data/event/label_fields.h"
+#include "data/event/parse/field_corrections.h"
+#include "data/event/parse/held_lines.h"
 #include "data/event/parse/label_column.h"
 #include "data/event/stream_marks.h"
 #include "query/expression/nodes/json_path.h"
@@ -60,16 +62,63 @@ bool may_be_json_text(event::ValueView value) {
   return value.type() == event::Type::kString && looks_like_json(value.as_string());
 }
 
+bool holds_lines(std::string_view field) {
+  return std::ranges::find(event::kLineHolders, field) != event::kLineHolders.end();
+}
+
+RowMask without_hidden(const event::Field& field, const HiddenFields& hidden, RowMask rows,
+                       int depth);
+
+// The rows in which no value is hidden or cut off.
+RowMask wholly_visible(const event::EventBatch& batch, const HiddenFields& hidden, int depth) {
+  RowMask visible(batch.rows(), true);
+  for (const event::Field& field : batch.fields()) {
+    if (describes_raw(field.name)) continue;
+    const RowMask shown = field.name == event::kTruncatedField
+                              ? RowMask(batch.rows(), false)
+                              : without_hidden(field, hidden, visible, depth);
+    if (shown.count() < visible.count())
+      visible.filter(
+          [&](std::size_t row) { return shown.test(row) || field.column->is_null(row); });
+  }
+  return visible;
+}
+
+// Each line is parsed again. Searching it for a hidden value would miss escaped spellings, and
+// would confirm a guess to whoever can log a line.
+RowMask lines_with_hidden_fields(const event::Column& lines, const HiddenFields& hidden,
+                                 RowMask rows, int depth) {
+  constexpr int kDepthMax = 4;
+  rows.filter([&](std::size_t row) { return lines.view(row).type() == event::Type::kString; });
+  if (depth == kDepthMax) return rows;
+  RowMask found(lines.size(), false);
+  const std::vector<std::uint32_t> selected = rows.selected();
+  for (std::span<const std::uint32_t> rest = selected; !rest.empty();) {
+    const RowMask visible = wholly_visible(event::fields_in_lines(lines, rest), hidden, depth + 1);
+    for (std::size_t i = 0; i < visible.rows(); ++i)
+      if (!visible.test(i)) found.set(rest[i]);
+    rest = rest.subspan(visible.rows());
+  }
+  return found;
+}
+
+// `depth` counts the lines that the field lies within.
+RowMask without_hidden(const event::Field& field, const HiddenFields& hidden, RowMask rows,
+                       int depth) {
+  const HiddenFields::Effect effect = hidden.effect_on(field.name);
+  if (effect == HiddenFields::Effect::kNone) return rows;
+  if (effect == HiddenFields::Effect::kAll) return {rows.rows(), false};
+  if (effect == HiddenFields::Effect::kJsonOnly)
+    rows.filter([&](std::size_t row) { return !may_be_json_text(field.column->view(row)); });
+  if (holds_lines(field.name))
+    rows.subtract(lines_with_hidden_fields(*field.column, hidden, rows, depth));
+  return rows;
+}
+
 RowMask rows_showing(const event::Field& field, std::span<const VisibleRows> parts) {
   RowMask shown(field.column->size(), false);
-  for (const VisibleRows& part : parts) {
-    const HiddenFields::Effect effect = part.hidden->effect_on(field.name);
-    if (effect == HiddenFields::Effect::kNone) shown.unite(part.rows);
-    if (effect != HiddenFields::Effect::kJsonOnly) continue;
-    RowMask plain = part.rows;
-    plain.filter([&](std::size_t row) { return !may_be_json_text(field.column->view(row)); });
-    shown.unite(plain);
-  }
+  for (const VisibleRows& part : parts)
+    shown.unite(without_hidden(field, *part.hidden, part.rows, 0));
   return shown;
 }
 
@@ -152,19 +201,35 @@ HiddenFields::HiddenFields(std::span<const std::string> patterns) {
 HiddenFields::Effect HiddenFields::effect_on(std::string_view field) const {
   if (empty()) return Effect::kNone;
   if (describes_raw(field)) return Effect::kAll;
-  if (event::is_spelling_request(field)) {
-    const auto may_hide = [field](std::string_view pattern) {
-      return event::may_be_spelled_as(pattern.substr(0, pattern.find('*')), field);
-    };
-    const bool is_affected = std::ranges::any_of(patterns_, may_hide) ||
-                             event::is_spelled_as(event::kRaw, field) ||
-                             event::is_spelled_as(event::kAttachedValues, field) ||
-                             event::is_spelled_as(event::kLabelNames, field);
-    return is_affected ? Effect::kAll : Effect::kNone;
-  }
+  if (event::is_spelling_request(field))
+    return may_hide_spelling(field) ? Effect::kAll : Effect::kNone;
   if (event::is_label_request(field)) return Effect::kAll;
   if (field == event::kTime || field == event::kIndex || is_scan_column(field))
     return Effect::kNone;
+  Effect effect =
+      std::max(effect_by_name(field), holds_lines(field) ? Effect::kLinesOnly : Effect::kNone);
+  while (field.starts_with(event::kLinePrefix)) {
+    field.remove_prefix(event::kLinePrefix.size());
+    effect = std::max(effect, effect_by_name(field));
+  }
+  return effect;
+}
+
+bool HiddenFields::may_hide_spelling(std::string_view request) const {
+  const auto may_hide = [request](const std::string& pattern) {
+    const std::string fixed = pattern.substr(0, pattern.find('*'));
+    return event::may_be_spelled_as(fixed, request) ||
+           event::may_be_spelled_as(std::string(event::kLinePrefix) + fixed, request);
+  };
+  const auto is_requested = [request](std::string_view name) {
+    return event::is_spelled_as(name, request);
+  };
+  return std::ranges::any_of(patterns_, may_hide) ||
+         std::ranges::any_of(event::kLineHolders, is_requested) || is_requested(event::kRaw) ||
+         is_requested(event::kAttachedValues) || is_requested(event::kLabelNames);
+}
+
+HiddenFields::Effect HiddenFields::effect_by_name(std::string_view field) const {
   const auto is_hidden = [this](std::string_view name) {
     return std::ranges::any_of(globs_,
                                [&](const WildcardPattern& glob) { return glob.matches(name); });

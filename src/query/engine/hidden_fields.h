@@ -18,11 +18,14 @@ class HiddenFields {
  public:
   enum class Effect : std::uint8_t {
     kNone,
-    kJsonOnly,  // A hidden path leads into the field, so its values that are JSON text are hidden.
+    kLinesOnly,  // The field holds lines (event::kLineHolders). Those with a hidden field are
+                 // hidden.
+    kJsonOnly,   // A hidden path leads into the field, so its values that are JSON text are hidden.
     kAll,
   };
 
-  // `*` is a wildcard. A name also hides what lies below it: `user` hides `user.email`.
+  // `*` is a wildcard. A name also hides what lies below it: `user` hides `user.email`, and
+  // `line.user`.
   explicit HiddenFields(std::span<const std::string> patterns);
 
   bool empty() const { return patterns_.empty(); }
@@ -30,6 +33,9 @@ class HiddenFields {
   Effect effect_on(std::string_view field) const;
 
  private:
+  Effect effect_by_name(std::string_view field) const;
+  bool may_hide_spelling(std::string_view request) const;
+
   std::vector<std::string> patterns_;
   std::vector<WildcardPattern> globs_;
 };

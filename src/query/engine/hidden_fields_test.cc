@@ -38,5 +38,26 @@ TEST(HiddenColumns, LeaveARowItsOwnLineOnlyIfSomePartHidesNothingInIt) {
   EXPECT_EQ((*shown.find("_raw"))->view(1).as_string(), "paid c2");
 }
 
+TEST(HiddenColumns, IncludeTheLinesFromWhichAHiddenFieldIsParsed) {
+  const HiddenFields hidden(std::vector<std::string>{"card", "client_ip"});
+  EXPECT_EQ(hidden.effect_on("line.card"), HiddenFields::Effect::kAll);
+  const auto is_shown = [&](const std::string& line) {
+    event::EventBatch batch(1);
+    batch.set("log", event::Column::constant(event::Value::string(line), 1));
+    const std::vector<VisibleRows> parts = {{RowMask(1, true), &hidden}};
+    return hide_fields(batch, parts, false).find("log") != nullptr;
+  };
+  std::string wide = "{";
+  for (int i = 0; i < 1000; ++i) wide += "\"f" + std::to_string(i) + "\":1,";
+  EXPECT_FALSE(is_shown(wide + R"("card":1})"));
+  for (const char* line :
+       {"paid card=1", R"({"c\u0061rd":{"n":1}})", R"(<b> paid {"card":1})",
+        R"({"msg":"paid card=1"})", "GET /pay?card=1", "\x1b[1mcard\x1b[0m=1",
+        R"(10.0.0.7 - - [15/Jan/2026:10:30:00 +0000] "GET /a HTTP/1.1" 200 512)"})
+    EXPECT_FALSE(is_shown(line)) << line;
+  for (const char* line : {"the card was declined", "cards=2", R"({"msg":"paid"})", ""})
+    EXPECT_TRUE(is_shown(line)) << line;
+}
+
 }  // namespace
 }  // namespace lynxdb::query

@@ -1,5 +1,8 @@
 #include "query/engine/restricted_scan.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <memory>
 #include <optional>
@@ -64,6 +67,34 @@ Result<> check_row_filter(const spl2::SearchExpr& expr) {
     return Error{ErrorCode::kInvalidArgument, "it depends on the time", "compare other fields"};
   for (const spl2::SearchPtr& arg : expr.args) TRY(check_row_filter(*arg));
   return {};
+}
+
+// Adds `FIELD=*` for each field whose absence helps `expr` to have the result `wanted`.
+void add_presence_tests(const spl2::SearchExpr& expr, bool wanted, std::set<std::string>& tests) {
+  for (const spl2::SearchPtr& arg : expr.args)
+    add_presence_tests(*arg, wanted != (expr.kind == spl2::SearchKind::kNot), tests);
+  if (!expr.args.empty() || expr.field.empty()) return;
+  RowMask matches(1, true);
+  make_matcher(expr, 0)->filter(event::EventBatch(1), matches);
+  if (matches.any() != wanted) return;
+  tests.insert(spl2::to_text(spl2::SearchExpr{.kind = spl2::SearchKind::kCompare,
+                                              .op = spl2::Op::kEq,
+                                              .field = expr.field,
+                                              .values = {{.pieces = {"", ""}, .text = "*"}}}));
+}
+
+Result<std::vector<ScanGrant>> failing_closed(std::span<const ScanGrant> given) {
+  std::vector<ScanGrant> grants(given.begin(), given.end());
+  for (ScanGrant& grant : grants) {
+    if (grant.search.empty()) continue;
+    const spl2::Command filter = TRY(read_row_filter(grant.search));
+    std::set<std::string> tests;
+    add_presence_tests(search_in(filter), true, tests);
+    if (!tests.empty())
+      grant.search = fmt::format("({}) AND (NOT _truncated=true OR ({}))", grant.search,
+                                 fmt::join(tests, " AND "));
+  }
+  return grants;
 }
 
 // The search that any grant's rows match; empty for all rows.
@@ -328,6 +359,8 @@ Result<SourcePtr> open_restricted(
     std::span<const ScanGrant> grants, ScanRequest request, std::int64_t now_ns,
     const std::function<Result<SourcePtr>(const ScanRequest&)>& open) {
   if (grants.empty()) return Error{ErrorCode::kInvalidArgument, "the scan has no grant"};
+  const std::vector<ScanGrant> closed = TRY(failing_closed(grants));
+  grants = closed;
   Restriction restriction;
   // The store applies the query's filters, so the query may never see their fields. Whether they
   // exist only in hidden rows must not show, so they all count as known.

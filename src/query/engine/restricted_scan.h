@@ -15,7 +15,8 @@
 
 namespace lynxdb::query {
 
-// Shows the rows that match `search`, without the fields in `hide` (hidden_fields.h).
+// Shows the rows that match `search`, without the fields in `hide` (hidden_fields.h). A row with
+// `_truncated` never matches by lacking a field, which may have been cut off.
 struct ScanGrant {
   std::string search{};  // Empty: all rows.
   std::vector<std::string> hide{};

@@ -38,5 +38,28 @@ TEST(RestrictedScan, RefusesNoGrantAndFiltersThatNameNoField) {
     EXPECT_FALSE(print_row_filter(text)) << text;
 }
 
+TEST(RestrictedScan, DoesNotTrustTheAbsenceOfAFieldInATruncatedEvent) {
+  const auto open = [](const ScanRequest& /*request*/) -> Result<SourcePtr> {
+    return SourcePtr(std::make_unique<testing::BatchSource>(std::vector{testing::batch_of_json(
+        {R"({"n":"a","ns":"hr"})", R"({"n":"b"})", R"({"n":"c","_truncated":true})",
+         R"({"n":"d","ns":"shop","_truncated":true})"})}));
+  };
+  const auto shown = [&](const char* search) {
+    const std::vector<ScanGrant> grants = {{.search = search}};
+    const event::EventBatch rows =
+        open_restricted(grants, {}, 0, open).value()->next().value().value();
+    std::string names;
+    for (std::size_t row = 0; row < rows.rows(); ++row)
+      names += (*rows.find("n"))->view(row).as_string();
+    return names;
+  };
+  for (const char* search :
+       {"NOT ns=hr", "NOT ns IN (hr, x)", "NOT (ns=hr OR n=x)", R"(NOT ns=~"hr")"})
+    EXPECT_EQ(shown(search), "bd") << search;
+  for (const char* search : {"ns=shop", "ns!=hr", "NOT (NOT ns=shop)"})
+    EXPECT_EQ(shown(search), "d") << search;
+  EXPECT_EQ(shown("NOT ns=*"), "b");
+}
+
 }  // namespace
 }  // namespace lynxdb::query

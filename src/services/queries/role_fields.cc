@@ -32,7 +32,7 @@ struct RoleField {
     if (is_hidden) {
       const query::HiddenFields hidden({&name, 1});
       return std::ranges::any_of(stored, [&](const std::string& field) {
-        return hidden.effect_on(field) != query::HiddenFields::Effect::kNone;
+        return hidden.effect_on(field) > query::HiddenFields::Effect::kLinesOnly;
       });
     }
     query::FieldSet read;

@@ -1,6 +1,7 @@
 #include "data/event/parse/held_lines.h"
 
 #include "data/event/parse/line_parser.h"
+#include "platform/base/ascii.h"
 
 namespace lynxdb::event {
 
@@ -16,6 +17,8 @@ EventBatch fields_in_lines(const Column& lines, std::span<const std::uint32_t> r
   for (const std::uint32_t row : rows) {
     std::string_view text = lines.view(row).as_string();
     if (has_terminal_escapes(text)) text = without_terminal_escapes(text, assembler.arena());
+    // A `<` stops the search for JSON in a whole line, but not in a syslog message.
+    while (text.size() > 1 && text[0] == '<' && !base::is_digit(text[1])) text.remove_prefix(1);
     parser.document_row().begin();
     RowHead head;
     parser.add_container_event(text, head);
