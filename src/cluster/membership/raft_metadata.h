@@ -24,6 +24,7 @@
 #include "cluster/membership/member_addresses.h"
 #include "cluster/membership/member_files.h"
 #include "cluster/membership/metadata_engine.h"
+#include "cluster/membership/voters.h"
 #include "cluster/rpc/cluster_server.h"
 #include "platform/base/mutex.h"
 #include "platform/base/periodic_thread.h"
@@ -173,7 +174,8 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   void ask_again(const RaftView& view);
   Result<> begin_anew() EXCLUDES(mutex_);
   void remove_members(RaftGroup& group, const RaftView& view, const metadata::State& state);
-  void adjust_voters(RaftGroup& group, const RaftView& view, const metadata::State& state);
+  void adjust_voters(RaftGroup& group, const RaftView& view, const metadata::State& state,
+                     std::set<raft::NodeId> absent);
   void note(const std::string& why) EXCLUDES(mutex_);
   void give_up(const Error& error) EXCLUDES(mutex_);
   bool pause(std::chrono::milliseconds time) EXCLUDES(mutex_);
@@ -234,6 +236,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   std::map<raft::NodeId, std::string> met_at_;
   std::chrono::steady_clock::time_point complete_since_ = base::steady_now();
   std::chrono::steady_clock::time_point led_at_ = base::steady_now();
+  AbsentVoters absent_voters_;
   std::string unusable_;  // Why the Raft files on the disk must not be used, or "".
   const raft::NodeId rejoining_as_ = random_member_id();
   Generation generation_min_ = 0;

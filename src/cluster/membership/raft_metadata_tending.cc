@@ -202,11 +202,12 @@ void RaftMetadata::keep_in_order(RaftGroup& group) {
   note_leader(view);
   seek_others(view);
   ask_again(view);
+  std::set<raft::NodeId> absent = absent_voters_.update(*state, view.members, base::steady_now());
   if (view.role != raft::Role::kLeader) return;
   create_cluster(group, *state);
   remove_members(group, view, *state);
   // Removals change the members.
-  if (group.view().changes == view.changes) adjust_voters(group, view, *state);
+  if (group.view().changes == view.changes) adjust_voters(group, view, *state, std::move(absent));
 }
 
 Result<> RaftMetadata::remember_cluster(const std::string& cluster_id) {
@@ -311,8 +312,14 @@ void RaftMetadata::remove_members(RaftGroup& group, const RaftView& view,
 }
 
 void RaftMetadata::adjust_voters(RaftGroup& group, const RaftView& view,
-                                 const metadata::State& state) {
-  const auto change = plan_voters(state, view.members, raft_id());
+                                 const metadata::State& state, std::set<raft::NodeId> absent) {
+  // A voter that has just failed is not fenced yet, and a smaller group could depend on it.
+  for (const auto& [id, node] : state.nodes) {
+    const raft::NodeId member(node.raft_id);
+    if (!node.fenced && member != raft_id() && view.members.is_voter(member) && is_silent(member))
+      absent.clear();
+  }
+  const auto change = plan_voters(state, view.members, raft_id(), absent);
   if (!change) return;
   // The next leader demotes this member.
   if (change->node == raft_id()) return (void)hand_over(in(kChangeTimeout));

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 namespace lynxdb::cluster {
@@ -22,13 +23,13 @@ struct Elector {
 };
 using Electors = std::vector<Elector>;
 
-// All voters, and the learners with the meta role, in the order in which they registered.
+// All voters, and the live learners with the meta role, in the order in which they registered.
 Electors electors_of(const metadata::State& state, const raft::Configuration& members) {
   Electors electors;
   for (const auto& [id, node] : state.nodes) {
     const raft::NodeId member(node.raft_id);
     const bool is_meta = node.has(metadata::Role::kMeta);
-    if (members.is_voter(member) || (is_meta && members.is_learner(member)))
+    if (members.is_voter(member) || (is_meta && !node.fenced && members.is_learner(member)))
       electors.push_back({member, node.zone, is_meta, !node.fenced, members.is_voter(member)});
   }
   // Seeds that have not registered yet.
@@ -97,16 +98,51 @@ std::optional<raft::MembershipChange> replace_voters(const Electors& pool, raft:
   return raft::MembershipChange{raft::MembershipChange::Kind::kDemote, first->id};
 }
 
+// Only if that lets the group survive more failures: another node can take the vote, or the
+// majority becomes smaller.
+std::optional<raft::MembershipChange> demote_absent(const Electors& pool,
+                                                    const std::set<raft::NodeId>& absent) {
+  std::vector<raft::NodeId> gone;
+  std::size_t voters = 0;
+  std::size_t live_voters = 0;
+  std::size_t spares = 0;
+  for (const Elector& one : pool) {
+    ++(one.votes ? voters : spares);
+    if (one.votes && one.is_live) ++live_voters;
+    if (!one.is_live && absent.contains(one.id)) gone.push_back(one.id);
+  }
+  const bool is_safe = live_voters + spares >= kVotersMin && 2 * live_voters > voters;
+  const bool helps = spares > 0 || gone.size() > 1 || voters % 2 == 0;
+  if (gone.empty() || !is_safe || !helps) return std::nullopt;
+  return raft::MembershipChange{raft::MembershipChange::Kind::kDemote, gone.front()};
+}
+
 }  // namespace
+
+std::set<raft::NodeId> AbsentVoters::update(const metadata::State& state,
+                                            const raft::Configuration& members,
+                                            std::chrono::steady_clock::time_point now) {
+  const auto before = std::exchange(away_since_, {});
+  std::set<raft::NodeId> absent;
+  for (const Elector& one : electors_of(state, members)) {
+    if (one.is_live) continue;
+    const auto since = before.contains(one.id) ? before.at(one.id) : now;
+    away_since_[one.id] = since;
+    if (now - since >= kPatience) absent.insert(one.id);
+  }
+  return absent;
+}
 
 std::optional<raft::MembershipChange> plan_voters(const metadata::State& state,
                                                   const raft::Configuration& members,
-                                                  raft::NodeId leader) {
+                                                  raft::NodeId leader,
+                                                  const std::set<raft::NodeId>& absent) {
   const Electors pool = electors_of(state, members);
+  const bool may_demote = state.feature_level >= base::FeatureLevel::kShipperEvents;
+  if (const auto demotion = demote_absent(pool, absent); demotion && may_demote) return demotion;
   const bool may_need_replacing = std::ranges::any_of(
       pool, [](const Elector& one) { return !one.is_meta || !one.zone.empty(); });
-  if (may_need_replacing && pool.size() >= kVotersMin &&
-      state.feature_level >= base::FeatureLevel::kShipperEvents)
+  if (may_need_replacing && pool.size() >= kVotersMin && may_demote)
     return replace_voters(pool, leader);
   const auto meta = static_cast<std::size_t>(std::ranges::count(pool, true, &Elector::is_meta));
   if (members.voters.size() >= odd_voter_count(meta)) return std::nullopt;

@@ -16,6 +16,7 @@ class Voters : public ::testing::Test {
     state_ = {};
     state_.feature_level = base::kNewestFeatureLevel;
     members_ = {};
+    absent_ = {};
     for (std::uint32_t i = 1; i <= zones.size(); ++i) {
       node(i).fenced = false;
       node(i).roles = metadata::kAllRoles;
@@ -28,16 +29,22 @@ class Voters : public ::testing::Test {
   metadata::NodeEntry& node(std::uint64_t id) {
     return state_.nodes[metadata::NodeId(static_cast<std::uint32_t>(id))];
   }
+  void stop_for_long(std::uint64_t id) {
+    node(id).fenced = true;
+    absent_.emplace(id);
+  }
   void drop_meta_role(std::uint64_t id) {
     node(id).roles = static_cast<std::uint8_t>(metadata::Role::kIngest);
   }
 
   // The numbers of the voters.
   std::string settle() {
-    for (int step = 0; const auto change = plan_voters(state_, members_, members_.voters.front());
+    for (int step = 0;
+         const auto change = plan_voters(state_, members_, members_.voters.front(), absent_);
          ++step) {
       members_ = raft::changed(members_, *change).value();
-      if (change->kind == raft::MembershipChange::Kind::kDemote) {
+      if (change->kind == raft::MembershipChange::Kind::kDemote &&
+          !absent_.contains(change->node)) {
         EXPECT_GE(members_.voters.size(), 3U);
       }
       if (step > 20) return "never at rest";
@@ -73,6 +80,7 @@ class Voters : public ::testing::Test {
 
   metadata::State state_;
   raft::Configuration members_;
+  std::set<raft::NodeId> absent_;
 };
 
 TEST_F(Voters, WithoutZonesLearnersFillUpToAnOddNumber) {
@@ -108,7 +116,7 @@ TEST_F(Voters, NobodyIsDemotedWhileANeededVoterIsDown) {
   EXPECT_EQ(settle(), "145");
 }
 
-TEST_F(Voters, TheLossOfAZoneChangesNothing) {
+TEST_F(Voters, TheBriefLossOfAZoneChangesNothing) {
   create("aabbcc", 3);
   const std::string before = settle();
   node(1).fenced = node(2).fenced = true;
@@ -129,6 +137,65 @@ TEST_F(Voters, RandomGroupsSurviveAZoneWheneverThatIsPossible) {
     const std::size_t surviving = survive_any_zone(members_.voters) ? members_.voters.size() : 0;
     ASSERT_EQ(surviving, largest_surviving_set()) << "seed " << seed;
   }
+}
+
+TEST_F(Voters, AnAbsentVoterIsDemotedFirstAndDoesNotTakeItsVoteBack) {
+  create("----", 3);
+  node(2).fenced = true;
+  EXPECT_EQ(settle(), "123");
+  stop_for_long(2);
+  EXPECT_EQ(plan_voters(state_, members_, raft::NodeId(1), absent_).value().node, raft::NodeId(2));
+  EXPECT_EQ(settle(), "134");
+  node(2).fenced = false;
+  EXPECT_EQ(settle(), "134");
+}
+
+TEST_F(Voters, AnAbsentVoterStaysWithoutALiveSpareOrALiveMajority) {
+  create("----", 3);
+  stop_for_long(2);
+  node(4).fenced = true;
+  EXPECT_EQ(settle(), "123");
+  create("-----", 3);
+  stop_for_long(2);
+  node(3).fenced = true;
+  EXPECT_TRUE(settle().starts_with("123"));
+}
+
+TEST_F(Voters, FiveShrinkToThreeAndGrowBack) {
+  create("-----", 5);
+  stop_for_long(2);
+  EXPECT_EQ(settle(), "12345");
+  stop_for_long(3);
+  EXPECT_EQ(settle(), "145");
+  node(2).fenced = false;
+  EXPECT_EQ(settle(), "145");
+  node(3).fenced = false;
+  EXPECT_EQ(settle(), "12345");
+}
+
+TEST_F(Voters, AZoneThatReturnsGetsItsVoteBack) {
+  create("abca", 3);
+  stop_for_long(3);
+  EXPECT_EQ(settle(), "124");
+  node(3).fenced = false;
+  EXPECT_EQ(settle(), "123");
+}
+
+TEST_F(Voters, OnlyAnUninterruptedAbsenceCounts) {
+  create("----", 3);
+  AbsentVoters watch;
+  const auto absent_at = [&](int second) {
+    return watch.update(state_, members_,
+                        std::chrono::steady_clock::time_point(std::chrono::seconds(second)));
+  };
+  state_.nodes.erase(metadata::NodeId(3));  // A seed that never started.
+  node(2).fenced = node(4).fenced = true;
+  EXPECT_TRUE(absent_at(0).empty());
+  node(2).fenced = false;
+  EXPECT_TRUE(absent_at(19).empty());
+  node(2).fenced = true;
+  EXPECT_EQ(absent_at(20), std::set{raft::NodeId(3)});
+  EXPECT_EQ(absent_at(40), (std::set{raft::NodeId(2), raft::NodeId(3)}));
 }
 
 }  // namespace
