@@ -103,7 +103,12 @@ std::string RaftMetadata::what_is_missing(const RaftGroup& group) const {
     return "waiting for the node at " + leader + " to create the cluster";
   if (const auto known = problem(); known && !known->suggestion.empty())
     return known->message + "; " + known->suggestion;
-  return "waiting for the other nodes of its cluster: " + find_majority(group).text;
+  if (!leader.empty()) return "catching up with the metadata of the leader at " + leader;
+  if (group.view().members.voters.empty()) return "waiting to hear from the metadata leader";
+  const Majority majority = find_majority(group);
+  if (majority.is_there)
+    return "enough nodes are running: waiting for them to elect a metadata leader";
+  return "waiting for the other nodes of its cluster: " + majority.text;
 }
 
 std::optional<Error> RaftMetadata::problem() const {
