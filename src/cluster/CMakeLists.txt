@@ -23,6 +23,7 @@ lynxdb_module(cluster
           etcd/etcd_client.cc etcd/etcd_election.cc etcd/etcd_endpoints.cc etcd/etcd_log.cc etcd/etcd_metadata.cc
           etcd/etcd_metadata_calls.cc etcd/etcd_metadata_tending.cc etcd/etcd_replica.cc
           liveness/failure_detector.cc liveness/node_session.cc liveness/node_watch.cc liveness/port_probe.cc
+          liveness/link_table.cc liveness/link_watch.cc rpc/probe_calls.cc
           membership/forming.cc membership/identity.cc membership/member_addresses.cc membership/voters.cc
           membership/forced_group.cc membership/member_files.cc membership/quorum.cc membership/raft_metadata_healing.cc
           membership/raft_metadata.cc membership/raft_metadata_addresses.cc membership/raft_metadata_calls.cc membership/raft_metadata_tending.cc
@@ -37,7 +38,7 @@ lynxdb_module(cluster
           membership/voters_test.cc placement/placement_test.cc placement/zones_test.cc replica/answer_queue_test.cc replica/replica_host_test.cc route/cluster_reader_test.cc route/forwarder_test.cc route/held_tails_test.cc route/local_appends_test.cc route/write_router_test.cc rpc/replica_codec_test.cc
           membership/forced_group_test.cc membership/healing_test.cc membership/member_files_test.cc membership/quorum_test.cc route/leader_service_test.cc
           replica/exchanges_test.cc consensus/raft_disk_queue_test.cc consensus/raft_group_test.cc consensus/slow_link_test.cc rpc/cluster_service_test.cc
-          rpc/automatic_port_test.cc etcd/etcd_client_test.cc
+          rpc/automatic_port_test.cc rpc/probe_calls_test.cc liveness/link_table_test.cc etcd/etcd_client_test.cc
   DEPS    base io event metadata raft replication storage
   LIBS    lynxdb_cluster_protocol OpenSSL::SSL OpenSSL::Crypto)
 

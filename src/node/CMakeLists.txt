@@ -4,7 +4,7 @@ lynxdb_module(node
           cache_sweeper.cc damage_watch.cc foreign_data.cc flush_worker.cc frontend.cc cluster/cluster_flush.cc
           lifecycle_watch.cc skipped_segments.cc
           cluster/recovery_plan.cc cluster/survivor_recovery.cc
-          cluster/slow_disk_routing.cc
+          cluster/slow_disk_routing.cc cluster/fault_tolerance.cc
           cluster/leader_elections.cc cluster/log_checkpoints.cc cluster/partition_recovery.cc cluster/replica_recovery.cc
           cluster/salvage.cc cluster/salvage_records.cc cluster/salvage_restore.cc
           cluster/clock_skew.cc

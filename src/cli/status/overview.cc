@@ -68,6 +68,18 @@ std::string partitions_fact(const Json& cluster) {
                 ", ");
 }
 
+// Servers up to 0.10.0 do not say it.
+void add_tolerance(const Json& cluster, std::size_t width, ScreenLines& lines) {
+  const Json failures = cluster["failures_survived"];
+  if (!failures.exists()) return;
+  const double count = failures.number();
+  add_wrapped("Tolerance   ",
+              count == 0 ? "the cluster cannot survive another node failure"
+                         : fmt::format("the cluster survives {} more node failure{}",
+                                       readable_count(count), count == 1 ? "" : "s"),
+              width, lines);
+}
+
 std::string tls_fact(const std::string& tls) {
   if (tls == "automatic") return "mutual TLS, trusted through the object store";
   if (tls == "configured") return "mutual TLS, with the certificates of cluster.tls";
@@ -108,6 +120,7 @@ ScreenLines facts_of(const Json& status, std::int64_t now_ns, std::size_t width)
              ", "),
       width, lines);
   if (has_peers) add_wrapped("Partitions  ", partitions_fact(cluster), width, lines);
+  if (has_peers) add_tolerance(cluster, width, lines);
   if (const std::string tls = cluster["tls"].string(); !tls.empty())
     add_wrapped("Peer port   ", tls_fact(tls), width, lines);
   if (status["alerts"]["rules"].number() > 0)

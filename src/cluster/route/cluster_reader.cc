@@ -22,8 +22,25 @@ constexpr milliseconds kReleaseTimeout{1000};
 constexpr milliseconds kRenewTimeout{5000};
 // A leader that is silent must not keep a reader from those that lead next.
 constexpr milliseconds kAnswerMax{5000};
+// Even the round that begins at the deadline must hear the leaders that are up.
+constexpr milliseconds kAnswerMin{250};
+constexpr milliseconds kOutagePatience{1000};
 
 constexpr std::string_view kLeaderless = "no node leads it";
+
+Error unreadable_tails(const metadata::State& state,
+                       const std::vector<event::MissingEvents>& missing,
+                       const std::optional<std::string>& outage) {
+  const std::string behind =
+      state.partitions.empty() ? "the cluster is not formed yet" : "the metadata is behind";
+  return {ErrorCode::kUnavailable,
+          missing.empty()
+              ? "the newest events cannot be read: " + outage.value_or(behind)
+              : fmt::format("the newest events of {} of {} partitions cannot be read: {}",
+                            missing.size(), state.partitions.size(),
+                            outage.value_or(missing.front().why)),
+          "retry, or ask for partial_results=true (--partial-results); see `lynxdb status`"};
+}
 
 }  // namespace
 
@@ -111,9 +128,13 @@ ClusterReader::ClusterReader(ClusterMetadata& metadata, DataCalls& calls, DataHa
 Result<ClusterPicture> ClusterReader::read(Deadline deadline, bool partial,
                                            std::span<const metadata::Offset> wanted_from) {
   metadata::StatePtr state = metadata_.state();
+  const Deadline latest = deadline;
   while (true) {
+    if (outage_()) deadline = std::min(deadline, base::steady_now() + kOutagePatience);
     Round round(state, own_name_, wanted_from);
     ask_all(round, deadline);
+    const std::optional<std::string> outage = outage_();
+    if (!outage) deadline = latest;
     std::vector<event::MissingEvents> missing = round.missing();
     const metadata::Version newer = round.newer_version();
     const bool formed = !state->partitions.empty();
@@ -123,16 +144,7 @@ Result<ClusterPicture> ClusterReader::read(Deadline deadline, bool partial,
     if (now >= deadline && partial && newer == 0 && formed)
       return ClusterPicture{std::move(state), give(round), std::move(missing)};
     release(round);
-    if (now >= deadline) {
-      const std::string behind =
-          !formed ? "the cluster is not formed yet" : "the metadata is behind";
-      return Error{ErrorCode::kUnavailable,
-                   missing.empty()
-                       ? "the newest events cannot be read: " + behind
-                       : fmt::format("the newest events of {} of {} partitions cannot be read: {}",
-                                     missing.size(), state->partitions.size(), missing.front().why),
-                   "retry, or ask for partial_results=true; see `lynxdb status`"};
-    }
+    if (now >= deadline) return unreadable_tails(*state, missing, outage);
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - now);
     state = newer > state->version
                 ? metadata_.wait_beyond(newer - 1, left)
@@ -157,7 +169,7 @@ Result<std::vector<LeaderTail>> ClusterReader::hold_again(metadata::Version vers
                    "a leader was lost in the middle of the query, and the next one has flushed the "
                    "events",
                    "retry"};
-    if (now >= deadline)
+    if (now >= deadline || outage_())
       return Error{ErrorCode::kUnavailable,
                    "the newest events cannot be read any more: " + missing.front().why, "retry"};
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - now);
@@ -167,7 +179,8 @@ Result<std::vector<LeaderTail>> ClusterReader::hold_again(metadata::Version vers
 
 void ClusterReader::ask_all(Round& round, Deadline deadline) {
   if (round.leaders.empty()) return;
-  deadline = std::min(deadline, base::steady_now() + kAnswerMax);
+  const Deadline now = base::steady_now();
+  deadline = std::clamp(deadline, now + kAnswerMin, now + kAnswerMax);
   std::vector<base::Future<bool>> answers;
   for (auto& [leader, asked] : round.leaders) {
     pool_.submit([this, &round, answered = answers.emplace_back(), at = leader, deadline] {

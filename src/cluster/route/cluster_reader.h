@@ -2,9 +2,13 @@
 // at each partition's leader the committed rows behind them, kept there (REPLICATION Q1, Q2).
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "cluster/liveness/cluster_metadata.h"
@@ -39,6 +43,11 @@ class ClusterReader {
   ClusterReader(ClusterMetadata& metadata, DataCalls& calls, DataHandlers& local,
                 std::string own_name, std::chrono::milliseconds renew_pause = kRenewPause);
 
+  // Says why no failover can be expected, if so. Reads then give up after a second instead of
+  // waiting for their deadline. To be set before the first read.
+  using Outage = std::function<std::optional<std::string>()>;
+  void set_outage(Outage outage) { outage_ = std::move(outage); }
+
   // Holds all that was acknowledged anywhere before the call. Errors: kUnavailable, partitions that
   // cannot be read before the deadline; with `partial` they are missing instead. Leaders keep the
   // tails until they are released, as long as this node lives; `wanted_from` says for each
@@ -71,6 +80,7 @@ class ClusterReader {
   DataCalls& calls_;
   DataHandlers& local_;
   const std::string own_name_;
+  Outage outage_ = [] { return std::nullopt; };
   base::ThreadPool pool_;
   HoldKeeper keeper_;
 };

@@ -74,5 +74,19 @@ TEST(ClusterReader, TellsLeadersWhatAQueryStillNeedsUntilItIsReleased) {
   (*server)->set_data_handlers(nullptr);
 }
 
+TEST(ClusterReader, DoesNotWaitForAFailoverThatCannotCome) {
+  testing::ScriptedMetadata metadata(1);
+  metadata.assign(0);
+  DataCalls calls(DataCallsOptions{});
+  testing::QuietNode own;
+  ClusterReader reader(metadata, calls, own, "n1");
+  reader.set_outage([] { return "too many are down"; });
+
+  const auto whole = reader.read(Deadline::max());
+  ASSERT_FALSE(whole);
+  EXPECT_TRUE(whole.error().message.ends_with("too many are down")) << whole.error().message;
+  EXPECT_EQ(reader.read(Deadline::max(), /*partial=*/true).value().missing.size(), 1U);
+}
+
 }  // namespace
 }  // namespace lynxdb::cluster

@@ -62,6 +62,16 @@ class LeaderService final : public DataHandlers {
     const std::shared_lock lock(inquire_mutex_);
     return inquire_ ? inquire_(question) : DataHandlers::inquire(question);
   }
+  using ReplyToProbe = std::function<Result<ProbeReply>(const Probe&)>;
+  // Until then probes are refused.
+  void set_probe_handler(ReplyToProbe reply) EXCLUDES(probe_mutex_) {
+    const base::MutexLock lock(probe_mutex_);
+    reply_to_probe_ = std::move(reply);
+  }
+  Result<ProbeReply> probe(const Probe& probe) override EXCLUDES(probe_mutex_) {
+    const base::MutexLock lock(probe_mutex_);
+    return reply_to_probe_ ? reply_to_probe_(probe) : DataHandlers::probe(probe);
+  }
   // Does the work of a share over these rows. To be set before the first share comes.
   using RunShare =
       std::function<Result<>(const std::vector<storage::TailBatchPtr>& tail,
@@ -91,6 +101,8 @@ class LeaderService final : public DataHandlers {
   RunShare run_share_;
   base::SharedMutex inquire_mutex_;
   Inquire inquire_;
+  base::Mutex probe_mutex_;
+  ReplyToProbe reply_to_probe_ GUARDED_BY(probe_mutex_);
   base::Mutex report_mutex_;
   std::function<NodeReport()> report_ GUARDED_BY(report_mutex_) = [] { return NodeReport(); };
   std::size_t shares_max_ = 0;

@@ -7,6 +7,7 @@
 
 #include "cluster/rpc/convert.h"
 #include "cluster/rpc/convert_data.h"
+#include "cluster/rpc/probe_calls.h"
 #include "consensus/raft/message_codec.h"
 
 namespace lynxdb::cluster {
@@ -119,6 +120,8 @@ Result<> ClusterService::call(Method method, const RpcMessage& request, RpcMessa
       return call_data<v1::ReportRequest, v1::ReportReply>(request, reply, serve_report);
     case Method::kInquire:
       return call_data<v1::InquireRequest, v1::InquireReply>(request, reply, serve_inquire);
+    case Method::kProbe:
+      return call_data<v1::ProbeRequest, v1::ProbeResponse>(request, reply, serve_probe);
   }
   return Error{ErrorCode::kInvalidArgument, "unknown call"};
 }

@@ -8,6 +8,7 @@
 
 #include "cluster/consensus/raft_group.h"
 #include "cluster/rpc/node_report.h"
+#include "cluster/rpc/probe.h"
 #include "cluster/rpc/replica_codec.h"
 #include "platform/base/result.h"
 #include "storage/store/store.h"
@@ -73,6 +74,10 @@ class DataHandlers {
   // meaning).
   virtual Result<std::string> inquire(std::string_view /*question*/) {
     return Error{ErrorCode::kUnavailable, "this node serves no clients"};
+  }
+  // Must not block: a late reply counts as none.
+  virtual Result<ProbeReply> probe(const Probe& /*probe*/) {
+    return Error{ErrorCode::kUnavailable, "this node does not watch its links yet"};
   }
 };
 

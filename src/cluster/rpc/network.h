@@ -40,10 +40,18 @@ enum class Method : std::uint8_t {
   kReleaseTail,
   kReport,
   kInquire,
+  kProbe,
 };
 
 // Each has connections of its own, so that events never delay a heartbeat.
-enum class Traffic : std::uint8_t { kRaft = 1, kMetadataCalls = 2, kReplicas = 3, kDataCalls = 4 };
+enum class Traffic : std::uint8_t {
+  kRaft = 1,
+  kMetadataCalls = 2,
+  kReplicas = 3,
+  kDataCalls = 4,
+  kSmallProbes = 5,
+  kLargeProbes = 6,
+};
 
 // The replies to RunShare. Destroying it cancels the call.
 class ReplyStream {

@@ -74,7 +74,7 @@ ClusterApi::ClusterApi(const Node& node)
       sink_(node.copies.store(), flush_.pausable(append_to_leaders(node.copies.router())), true,
             [&metadata = node.membership.metadata()] { return metadata.state(); }),
       monitor_(node.config.cluster.node_id, node.monitor, node.membership.metadata(),
-               node.copies.replicas(), node.peers.reports(), node.certificates,
+               node.copies.replicas(), node.peers.reports(), node.certificates, node.links,
                seeds_of(node.config)),
       admin_(node.membership.metadata(), node.peers.reports(),
              in_ms(node.config.cluster.request_timeout)),

@@ -37,6 +37,7 @@ class ClusterApi {
     Queries& queries;
     StoreMonitor& monitor;
     const CertificateWatch& certificates;
+    const cluster::LinkWatch& links;
     ForeignData& foreign_data;
     const NodeLog& log;
   };

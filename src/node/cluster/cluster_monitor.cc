@@ -7,6 +7,7 @@
 
 #include "cluster/boot_time.h"
 #include "consensus/metadata/replication_policy.h"
+#include "node/cluster/fault_tolerance.h"
 #include "node/feature_levels.h"
 #include "platform/base/clock.h"
 
@@ -132,6 +133,7 @@ std::optional<server::ClusterStatus> ClusterMonitor::cluster() const {
   status.problems = find_problems(view);
   status.effect = effect_of(view, counts);
   status.is_ready_for_restart = is_ready_for_restart(view, status.problems, counts);
+  status.failures_survived = failures_survived(view);
   // An engine may know only who led before.
   const std::string leader = view.is_metadata_led ? metadata_.leader_address() : "";
   for (const auto& [id, node] : state->nodes) {
@@ -235,6 +237,7 @@ ClusterView ClusterMonitor::view_of(const metadata::State& state) const {
           .own_problems = store_.node_problems(),
           .retention_disagreement = store_.retention_disagreement(),
           .voters = metadata_.voters(),
+          .links = links_.status(),
           .now_ms = cluster::boot_time_ms(),
           .wall_ns = base::real_clock().wall_ns()};
 }
@@ -247,7 +250,8 @@ server::Health ClusterMonitor::health() const {
   const ClusterView view = view_of(*state);
   const PartitionCounts counts = count_partitions(view);
   const std::string summary = summary_of(find_problems(view), effect_of(view, counts));
-  if (!view.has_lease || view.is_shut_out()) return {HealthState::kUnhealthy, summary};
+  if (!view.has_lease || view.is_shut_out() || view.is_stopped_by_links())
+    return {HealthState::kUnhealthy, summary};
   // As every event is answered with 503.
   if (counts.stopped > 0 && counts.stopped == counts.total)
     return {HealthState::kUnhealthy, summary.empty() ? effect_of(view, counts) : summary};

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/liveness/link_watch.h"
 #include "cluster/membership/metadata_engine.h"
 #include "cluster/replica/replica_host.h"
 #include "node/cluster/certificate_watch.h"
@@ -22,13 +23,14 @@ class ClusterMonitor final : public server::StoreMonitor {
   ClusterMonitor(std::string node_name, node::StoreMonitor& store,
                  cluster::MetadataEngine& metadata, cluster::ReplicaHost& replicas,
                  const ClusterReports& reports, const CertificateWatch& certificates,
-                 std::vector<std::string> seeds)
+                 const cluster::LinkWatch& links, std::vector<std::string> seeds)
       : node_name_(std::move(node_name)),
         store_(store),
         metadata_(metadata),
         replicas_(replicas),
         reports_(reports),
         certificates_(certificates),
+        links_(links),
         seeds_(std::move(seeds)) {}
 
   // Of events and indexes the whole cluster's, else this node's.
@@ -50,6 +52,7 @@ class ClusterMonitor final : public server::StoreMonitor {
   cluster::ReplicaHost& replicas_;
   const ClusterReports& reports_;
   const CertificateWatch& certificates_;
+  const cluster::LinkWatch& links_;
   const std::vector<std::string> seeds_;
   mutable base::Mutex mutex_;
   // Of the newest state that was asked for.

@@ -6,6 +6,7 @@
 
 #include "cluster/boot_time.h"
 #include "node/cluster/cluster_reports.h"
+#include "node/cluster/fault_tolerance.h"
 #include "node/cluster/start_checks.h"
 #include "node/feature_levels.h"
 #include "node/node_context.h"
@@ -53,11 +54,13 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
   lifecycle_watch_.emplace(objects_, log_.problems(), log_.all());
   warn_of_strangers(config_, membership_->metadata(), *state, log_);
   open_slow_disk_routing();
+  watch_links();
   join();
   if (automatic_tls_ != nullptr) automatic_tls_->set_lease_check([this] { return has_lease(); });
   watch_peers(options.version);
   waits({.waits_for = "cluster", .reason = "waiting for a leader to set the feature level"});
   TRY(peers_->finish_start(options.must_stop));
+  queries_->cluster_reader().set_outage([this] { return outage(); });
   recovery_->start();
   api_ = std::make_unique<ClusterApi>(ClusterApi::Node{.config = config_,
                                                        .objects = objects_,
@@ -68,6 +71,7 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
                                                        .queries = *queries_,
                                                        .monitor = *monitor_,
                                                        .certificates = *certificates_,
+                                                       .links = *links_,
                                                        .foreign_data = *foreign_data_,
                                                        .log = log_});
   return {};
@@ -133,6 +137,28 @@ void ClusterNode::open_slow_disk_routing() {
       .pass_leadership = [&metadata](std::uint64_t member) { metadata.pass_leadership(member); }});
 }
 
+void ClusterNode::watch_links() {
+  links_ = std::make_unique<cluster::LinkWatch>(
+      membership_->metadata(),
+      cluster::LinkWatchOptions{
+          .own_name = config_.cluster.node_id,
+          .tls = membership_->tls(),
+          .network = &environment_.network,
+          .has_lease = [this] { return has_lease(); },
+          .is_fit = [this] { return copies_->store().log_health().has_value(); },
+          .log = log_.at(Severity::kWarning)});
+  copies_->leaders().set_probe_handler(
+      std::bind_front(&cluster::LinkWatch::reply_to, links_.get()));
+  links_check_ =
+      log_.problems().add_scoped(std::bind_front(&cluster::LinkWatch::check, links_.get()));
+}
+
+std::optional<std::string> ClusterNode::outage() const {
+  if (const Result<> linked = links_->fitness(); !linked) return linked.error().message;
+  const cluster::MetadataEngine& metadata = membership_->metadata();
+  return lasting_outage(*metadata.state(), peers_->reports().contacts(), !metadata.problem());
+}
+
 void ClusterNode::join() {
   cluster::NodeSessionOptions session;
   session.registration.log_is_whole = life_->log_is_whole();
@@ -157,6 +183,7 @@ void ClusterNode::join() {
 
 // An unfit node stops sending heartbeats, so that the others take over.
 Result<> ClusterNode::fitness() const {
+  TRY(links_->fitness());
   // Who lost its lease because it learns nothing new of the metadata would keep others from
   // leading.
   auto problem = has_lease() ? std::nullopt : membership_->metadata().problem();
@@ -231,6 +258,7 @@ Result<> ClusterNode::stop(const std::function<void()>& end_requests) {
     flushed = api_->flush().flush_before_leaving(in_ms(config_.http.shutdown_timeout));
   }
   membership_->leave();
+  if (links_ != nullptr) links_->stop();
   certificates_->stop();
   if (automatic_tls_ != nullptr) automatic_tls_->stop();
   if (peers_ != nullptr) peers_->stop();

@@ -51,6 +51,8 @@ class ClusterNode {
   Result<> open_copies(const metadata::State& state, bool accept_log_damage,
                        const StartProgressPtr& progress);
   void open_slow_disk_routing();
+  void watch_links();
+  std::optional<std::string> outage() const;
   Result<> verify_logs(bool accept_log_damage);
   void join();
   Result<> fitness() const;
@@ -76,6 +78,8 @@ class ClusterNode {
   std::unique_ptr<ReplicaRecovery> recovery_;
   std::unique_ptr<Queries> queries_;
   std::unique_ptr<StoreMonitor> monitor_;
+  std::unique_ptr<cluster::LinkWatch> links_;
+  base::Problems::Registration links_check_;
   std::unique_ptr<ClusterApi> api_;
   std::optional<LifeMark> life_;
   bool lost_power_ = false;  // Before this process started.

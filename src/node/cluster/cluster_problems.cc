@@ -8,6 +8,7 @@
 
 #include "cluster/membership/voters.h"
 #include "data/event/value.h"
+#include "node/cluster/fault_tolerance.h"
 #include "node/cluster/reported_problems.h"
 #include "node/cluster/zone_problem.h"
 
@@ -58,8 +59,27 @@ bool is_kept_apart(const ClusterView& view, const NodeEntry& node) {
   return fault != view.certificate_faults.end() && fault->second.keeps_apart;
 }
 
+std::string advice_for_silent(const ClusterView& view, const NodeEntry& node) {
+  const bool votes = view.voters && view.voters->contains(node.raft_id);
+  if (votes || !is_replaced(view.state, node)) return fmt::format(kStartIt, node.name);
+  return fmt::format(
+      "start {0}; if it is gone for good, `lynxdb cluster remove {0}` ends this report", node.name);
+}
+
+std::optional<ClusterProblem> withdrawal_of(const ClusterView& view, const NodeEntry& node) {
+  if (!view.links.withdrawn.contains(node.id)) return std::nullopt;
+  return ClusterProblem{.cause = "withdrawn",
+                        .node = node.name,
+                        .since_ns = {},
+                        .message = node.name + " has withdrawn because of a broken link",
+                        .advice = "repair the link; the node then rejoins by itself"};
+}
+
 // Of a node that this one, or the cluster, does not count on. Nothing: it is well, or leaves.
 std::optional<ClusterProblem> problem_of(const ClusterView& view, const NodeEntry& node) {
+  // It is known to run, and the link is reported instead.
+  if (view.links.broken.contains(node.id) || view.links.withdrawn.contains(node.id))
+    return std::nullopt;
   const Contact* const contact = view.contact(node.id);
   const bool is_silent = contact == nullptr || contact->is_silent;
   if (!node.fenced && !is_silent) return std::nullopt;
@@ -89,7 +109,7 @@ std::optional<ClusterProblem> problem_of(const ClusterView& view, const NodeEntr
       .node = node.name,
       .since_ns = since,
       .message = fmt::format("{} has not been heard from since {}", node.name, since_text(since)),
-      .advice = fmt::format(kStartIt, node.name)};
+      .advice = advice_for_silent(view, node)};
 }
 
 std::optional<ClusterProblem> trouble_of(const ClusterView& view, const NodeEntry& node) {
@@ -159,8 +179,8 @@ std::optional<ClusterProblem> missing_voters(const ClusterView& view) {
 // Of the way from this node to the metadata.
 std::optional<ClusterProblem> lost_touch(const ClusterView& view) {
   // Who cannot write its log does not say that it lives.
-  const bool is_mute =
-      view.disk.is_slow || (view.trouble && view.trouble->cause == storage::kLogFails);
+  const bool is_mute = view.is_stopped_by_links() || view.disk.is_slow ||
+                       (view.trouble && view.trouble->cause == storage::kLogFails);
   const auto& known = view.metadata_problem;
   if (!known && (view.has_lease || (is_mute && view.is_metadata_led))) return std::nullopt;
   ClusterProblem problem{.cause = "cut_off",
@@ -238,6 +258,7 @@ std::vector<ClusterProblem> find_problems(const ClusterView& view) {
     return problem.blocks_restart || problem.cause == "object_store";
   };
   std::ranges::copy_if(reported, std::back_inserter(problems), is_root_cause);
+  for (const auto& [id, node] : view.state.nodes) add(withdrawal_of(view, node));
   for (const auto& [id, node] : view.state.nodes) add(trouble_of(view, node));
   add(lack_of_nodes(view));
   if (!is_outside && !view.is_shut_out()) add(lost_touch(view));
@@ -257,6 +278,7 @@ std::string effect_of(const ClusterView& view, const PartitionCounts& counts) {
   // It cannot tell what the others do.
   if (view.is_shut_out())
     return "no events are accepted here, and queries are answered with partial_results only";
+  if (view.is_stopped_by_links()) return "writes and queries may fail on this node";
   if (counts.refusing > 0) {
     const std::string events = counts.refusing == counts.total
                                    ? "no events are accepted"
@@ -268,7 +290,8 @@ std::string effect_of(const ClusterView& view, const PartitionCounts& counts) {
   // Leaders go on until their leases end, and their followers may be out of reach, too.
   if (view.metadata_problem && !view.is_left_behind())
     return "events may wait, and are refused within seconds unless this ends";
-  if (counts.vulnerable > 0) return "the cluster accepts events until one more node is lost";
+  if (counts.vulnerable > 0 || failures_survived(view) == 0)
+    return "the cluster accepts events until one more node is lost";
   return "the cluster accepts all events";
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "cluster/boot_time.h"
+#include "node/cluster/fault_tolerance.h"
 #include "platform/base/clock.h"
 #include "platform/base/runtime.h"
 
@@ -21,6 +22,14 @@ constexpr milliseconds kDoubtInterval{250};
 // For one that does not answer the others wait.
 constexpr milliseconds kPatience{500};
 constexpr std::chrono::seconds kForgotten{15};
+
+// Nodes that were removed by stopping them would otherwise come to outnumber the running ones.
+std::size_t clocks_that_count(const metadata::State& state) {
+  constexpr std::size_t kClocksMin = 3;
+  const auto current = static_cast<std::size_t>(std::ranges::count_if(
+      state.nodes, [&](const auto& entry) { return !is_replaced(state, entry.second); }));
+  return std::max(current, std::min(kClocksMin, state.nodes.size()));
+}
 
 }  // namespace
 
@@ -197,8 +206,9 @@ void ClusterReports::look_at_expiry(const metadata::State& state) {
     }
   }
   // The first node to register must not set a new cluster's trusted time alone.
-  options_.clock->compare(std::move(offsets_ns),
-                          std::max<std::size_t>(state.nodes.size(), std::min(state.min_isr, 2U)));
+  options_.clock->compare(
+      std::move(offsets_ns),
+      std::max<std::size_t>(clocks_that_count(state), std::min(state.min_isr, 2U)));
   options_.tell_retention(retention);
 }
 

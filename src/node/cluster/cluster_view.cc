@@ -14,6 +14,7 @@ const Contact* ClusterView::contact(NodeId node) const {
 bool ClusterView::hears(NodeId node) const {
   const auto entry = state.nodes.find(node);
   if (entry == state.nodes.end() || entry->second.fenced) return false;
+  if (links.withdrawn.contains(node)) return false;
   if (entry->second.name == own_name) return has_lease;
   const Contact* const known = contact(node);
   return known == nullptr || !known->is_silent;
@@ -36,6 +37,15 @@ bool ClusterView::is_shut_out() const {
   const auto own = certificate_faults.find(own_name);
   if (own == certificate_faults.end() || !own->second.since_ns) return false;
   return !has_lease || !hears_anybody();
+}
+
+bool ClusterView::is_stopped_by_links() const {
+  const metadata::NodeEntry* const own = metadata::find_node(state, own_name);
+  if (own != nullptr && links.withdrawn.contains(own->id)) return true;
+  return std::ranges::any_of(state.partitions, [&](const auto& entry) {
+    const auto& leader = entry.second.copies.leader;
+    return leader && links.broken.contains(*leader) && links.broken.at(*leader).is_overdue;
+  });
 }
 
 std::optional<std::int64_t> ClusterView::heard_ns(NodeId node) const {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/liveness/link_table.h"
 #include "consensus/metadata/state.h"
 #include "node/cluster/certificate_fault.h"
 #include "node/cluster/contacts.h"
@@ -35,6 +36,7 @@ struct ClusterView {
   std::vector<base::Problem> own_problems{};
   std::string retention_disagreement{};
   std::optional<std::set<std::uint64_t>> voters{};  // MetadataEngine::voters()
+  cluster::LinkStatus links{};
   // boot_time_ms(), and what people's clocks say at that moment.
   std::int64_t now_ms = 0;
   std::int64_t wall_ns = 0;
@@ -52,6 +54,8 @@ struct ClusterView {
   }
   // Its own certificate ran out, and no connection from before is left that would do.
   bool is_shut_out() const;
+  // It has withdrawn, or still depends on a partition leader behind a broken link.
+  bool is_stopped_by_links() const;
   // When it answered last, for people.
   std::optional<std::int64_t> heard_ns(metadata::NodeId node) const;
 };

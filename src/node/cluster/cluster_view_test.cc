@@ -6,6 +6,7 @@
 
 #include "consensus/metadata/command.h"
 #include "node/cluster/cluster_problems.h"
+#include "node/cluster/fault_tolerance.h"
 
 namespace lynxdb::node {
 namespace {
@@ -348,6 +349,58 @@ TEST_F(ClusterViewTest, ANodeThatReadsItsLogIsNotCalledDead) {
   view_.contacts[NodeId(3)] = {
       .heard_ms = 99'000, .missed_ms = {}, .is_starting = true, .trouble = {}};
   EXPECT_THAT(causes(), ElementsAre("starting"));
+}
+
+TEST_F(ClusterViewTest, FailuresSurvivedAreLimitedByVotersAndByReplicas) {
+  create(4);
+  EXPECT_EQ(failures_survived(view_), 2U);  // With etcd.
+  view_.voters = std::set<std::uint64_t>{1, 2, 3};
+  EXPECT_EQ(failures_survived(view_), 1U);
+  apply(metadata::FenceNode{NodeId(2), 1});
+  EXPECT_EQ(failures_survived(view_), 0U);
+  EXPECT_THAT(summary(), HasSubstr("until one more node is lost"));
+  view_.voters = std::set<std::uint64_t>{1, 3, 4};
+  EXPECT_EQ(failures_survived(view_), 1U);
+  const metadata::PartitionId id(0);
+  const auto& partition = state_.partitions.at(id);
+  apply(
+      metadata::ChangeIsr{id, partition.leader_epoch, partition.partition_epoch, {{NodeId(1), 1}}});
+  EXPECT_EQ(failures_survived(view_), 0U);
+}
+
+TEST_F(ClusterViewTest, AnOutageIsLastingOnlyIfNoFailoverCanCome) {
+  create(3);
+  EXPECT_FALSE(lasting_outage(state_, view_.contacts, /*has_metadata=*/false));
+  view_.contacts[NodeId(2)] = view_.contacts[NodeId(3)] = silent_since(40'000);
+  EXPECT_EQ(lasting_outage(state_, view_.contacts, false), "there is no answer from 2 of 3 nodes");
+  apply(metadata::FenceNode{NodeId(2), 1});
+  EXPECT_FALSE(lasting_outage(state_, view_.contacts, true));
+  apply(metadata::FenceNode{NodeId(3), 1});
+  EXPECT_TRUE(lasting_outage(state_, view_.contacts, true));
+}
+
+TEST_F(ClusterViewTest, AWithdrawnNodeIsNotCalledSilentOrCutOff) {
+  create(3);
+  view_.contacts[NodeId(3)] = silent_since(40'000);
+  view_.links.broken[NodeId(3)].fault = cluster::LinkFault::kCut;
+  view_.links.withdrawn = {NodeId(3)};
+  EXPECT_THAT(causes(), ElementsAre("withdrawn"));
+  EXPECT_FALSE(view_.is_stopped_by_links());
+  view_.links.withdrawn = {NodeId(1)};
+  view_.has_lease = false;
+  EXPECT_THAT(causes(), ElementsAre("withdrawn"));
+  EXPECT_TRUE(view_.is_stopped_by_links());
+}
+
+TEST_F(ClusterViewTest, ALeaderThatStaysBehindABrokenLinkStopsThisNode) {
+  create(3);
+  view_.own_name = "node-2";
+  view_.links.broken[NodeId(1)].fault = cluster::LinkFault::kCut;
+  EXPECT_FALSE(view_.is_stopped_by_links());
+  view_.links.broken[NodeId(1)].is_overdue = true;
+  EXPECT_TRUE(view_.is_stopped_by_links());
+  apply(metadata::FenceNode{NodeId(1), 1});
+  EXPECT_FALSE(view_.is_stopped_by_links());
 }
 
 }  // namespace

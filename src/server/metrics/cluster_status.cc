@@ -101,6 +101,7 @@ void write_members(event::JsonWriter& out, const ClusterStatus& status) {
   write_problems(out, status.problems);
   if (!status.problems.empty()) out.member("effect", status.effect);
   out.member("ready_for_restart", status.is_ready_for_restart);
+  out.member("failures_survived", status.failures_survived);
   out.member("node_id", status.node).member("meta_leader", status.meta_leader);
   out.member("metadata_version", status.metadata_version);
   out.member("metadata_hash", fmt::format("{:016x}", status.metadata_hash));
@@ -162,6 +163,8 @@ void write_metrics(metrics::MetricsText& out, const ClusterStatus& status) {
   }
   out.gauge("cluster_nodes", "Nodes in the cluster.", status.nodes.size())
       .gauge("cluster_alive_nodes", "Nodes with a recent heartbeat.", alive)
+      .gauge("cluster_failures_survived", "How many more nodes may fail at once.",
+             status.failures_survived)
       .gauge("cluster_has_meta_leader", "1 while this node knows the metadata leader.",
              status.meta_leader.empty() ? 0 : 1)
       .gauge("cluster_metadata_version", "Version of the metadata that this node uses.",

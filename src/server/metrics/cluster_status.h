@@ -95,6 +95,8 @@ struct ClusterStatus {
   std::string tls{};
   // What this node expects within seconds, such as "the agreed time". Readiness waits for it.
   std::vector<std::string> awaited{};
+  // How many more nodes may fail at once, with writes and queries resuming by themselves.
+  std::uint64_t failures_survived = 0;
 };
 
 // "healthy", "degraded" (there is a problem, or a partition lacks copies) or "unavailable" (no

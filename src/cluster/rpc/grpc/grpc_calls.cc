@@ -53,6 +53,8 @@ grpc::Status call_stub(v1::Cluster::Stub& stub, grpc::ClientContext& context, Me
       return invoke(&Stub::Report);
     case Method::kInquire:
       return invoke(&Stub::Inquire);
+    case Method::kProbe:
+      return invoke(&Stub::Probe);
   }
   return {grpc::StatusCode::UNIMPLEMENTED, "unknown call"};
 }

@@ -95,6 +95,10 @@ class GrpcService final : public v1::Cluster::Service {
                        v1::InquireReply* reply) override {
     return call(*context, Method::kInquire, *request, *reply);
   }
+  grpc::Status Probe(grpc::ServerContext* context, const v1::ProbeRequest* request,
+                     v1::ProbeResponse* reply) override {
+    return call(*context, Method::kProbe, *request, *reply);
+  }
 
   // The only request that does not carry its timeout.
   grpc::Status Join(grpc::ServerContext* context, const v1::JoinRequest* request,
