@@ -56,6 +56,20 @@ std::optional<catalog::ViewDefinition> view_with_new_query(const catalog::Change
   return *after;
 }
 
+std::string overflow_warning(const catalog::ViewDefinition& view,
+                             const materializer::ViewSample& sample) {
+  if (!sample.has_full_bucket)
+    return fmt::format(
+        "view '{}' puts {} of {} sampled events into its overflow group, because the "
+        "lists in their keys make too many combinations; group by fewer lists, or shorten them "
+        "with mvindex",
+        view.name, sample.overflow_events, sample.matched_events);
+  return fmt::format(
+      "view '{}' has more than {} groups in a bucket, so {} of {} sampled events fall into its "
+      "overflow group; group by fewer values, or raise max_groups",
+      view.name, view.groups_max, sample.overflow_events, sample.matched_events);
+}
+
 void describe_view_sample(const catalog::ViewDefinition& view,
                           const materializer::ViewSample& sample, catalog::Plan& plan) {
   if (sample.matched_events == 0) {
@@ -64,11 +78,7 @@ void describe_view_sample(const catalog::ViewDefinition& view,
                     view.name, sample.scanned_events));
     return;
   }
-  if (sample.overflow_events > 0)
-    plan.warnings.push_back(fmt::format(
-        "view '{}' has more than {} groups in a bucket, so {} of {} sampled events fall into its "
-        "overflow group; group by fewer values, or raise max_groups",
-        view.name, view.groups_max, sample.overflow_events, sample.matched_events));
+  if (sample.overflow_events > 0) plan.warnings.push_back(overflow_warning(view, sample));
   const auto ratio = [](auto a, auto b) {
     return static_cast<double>(a) / std::max(static_cast<double>(b), 1.0);
   };

@@ -96,6 +96,9 @@ Result<ViewSample> ViewService::sample(std::span<const std::string> queries,
   sample.took_ns = std::chrono::nanoseconds(parts_.clock.monotonic() - began).count();
   sample.matched_events = views::total_events(rows);
   sample.overflow_events = views::total_events(views::overflow_rows(rows));
+  const std::span<const std::int64_t> times = views::bucket_times(rows);
+  for (std::size_t row = groups_max; row < times.size(); ++row)
+    sample.has_full_bucket |= times[row] == times[row - groups_max];
   sample.buckets = views::events_by_bucket(rows).size();
   sample.rows = rows.rows();
   sample.bytes = TRY(views::encode_part(rows)).size();

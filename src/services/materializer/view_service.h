@@ -29,6 +29,7 @@ struct ViewSample {
   std::uint64_t scanned_events = 0;  // In all indexes.
   std::uint64_t matched_events = 0;
   std::uint64_t overflow_events = 0;
+  bool has_full_bucket = false;  // If not, only lists can have caused an overflow.
   std::uint64_t buckets = 0;
   std::uint64_t rows = 0;
   std::uint64_t bytes = 0;
