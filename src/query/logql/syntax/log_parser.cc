@@ -20,10 +20,6 @@ namespace {
 
 using StageNode = decltype(Stage::node);
 
-constexpr std::array<std::string_view, 11> kStageNames = {
-    "json",        "logfmt",       "pattern", "regexp", "unpack", "decolorize",
-    "line_format", "label_format", "drop",    "keep",   "unwrap"};
-
 bool at_stage_name(const TokenReader& in) {
   return find_in<std::size_t>(kStageNames, in.peek().text).has_value();
 }

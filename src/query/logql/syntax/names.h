@@ -15,6 +15,9 @@ inline constexpr std::array<std::string_view, 4> kMatchOps = {"=", "!=", "=~", "
 inline constexpr std::array<std::string_view, 6> kCompareOps = {"==", "!=", "<", "<=", ">", ">="};
 inline constexpr std::array<std::string_view, 3> kLineFilterOps = {"|=", "|~", "|>"};
 inline constexpr std::array<std::string_view, 3> kNegatedLineFilterOps = {"!=", "!~", "!>"};
+inline constexpr std::array<std::string_view, 11> kStageNames = {
+    "json",        "logfmt",       "pattern", "regexp", "unpack", "decolorize",
+    "line_format", "label_format", "drop",    "keep",   "unwrap"};
 inline constexpr std::array<std::string_view, 15> kBinaryOps = {
     "+", "-", "*", "/", "%", "^", "==", "!=", "<", "<=", ">", ">=", "and", "or", "unless"};
 inline constexpr std::array<std::string_view, 15> kRangeFunctions = {

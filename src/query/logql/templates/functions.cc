@@ -11,11 +11,6 @@
 namespace lynxdb::logql::templates {
 namespace {
 
-std::array<std::span<const Function>, 5> function_tables() {
-  return {builtin_functions(), number_functions(), regex_functions(), text_functions(),
-          time_functions()};
-}
-
 std::string_view fixed_parameters(const Function& function) {
   return function.parameters.substr(0, function.parameters.find('*'));
 }
@@ -41,6 +36,11 @@ Returned checked_call(const Function& function, const Call& call) {
 }
 
 }  // namespace
+
+std::array<std::span<const Function>, 5> function_tables() {
+  return {builtin_functions(), number_functions(), regex_functions(), text_functions(),
+          time_functions()};
+}
 
 const Function* find_function(std::string_view name) {
   for (const auto table : function_tables())

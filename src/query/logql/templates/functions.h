@@ -1,6 +1,7 @@
 // The functions that templates call.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -51,6 +52,7 @@ Result<> check_argument_count(const Function& function, std::size_t count);
 Returned call_function(const Function& function, const Call& call);
 
 // The parts of the table.
+std::array<std::span<const Function>, 5> function_tables();
 std::span<const Function> builtin_functions();
 std::span<const Function> number_functions();
 std::span<const Function> regex_functions();

@@ -1,0 +1,98 @@
+// Costly patterns and searches are refused, never answered wrongly; large but cheap ones work.
+#include "query/regex/bounded_regex.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <array>
+#include <random>
+#include <vector>
+
+#include "query/execution/expression_memory.h"
+#include "query/execution/spill.h"
+
+namespace lynxdb::query {
+namespace {
+
+using ::testing::HasSubstr;
+
+std::string times(std::size_t count, std::string_view text) {
+  std::string all;
+  while (count-- > 0) all += text;
+  return all;
+}
+
+struct CostlySearch : ::testing::Test {
+  CostlySearch() {
+    std::mt19937 random(static_cast<unsigned>(text.size()));
+    for (char& letter : text) letter = random() % 2 == 0 ? 'a' : 'b';
+  }
+
+  std::string text = std::string(250'000, ' ');
+  BoundedRegexPtr regex = *BoundedRegex::compile("x|a" + times(20, "[ab]{1000}") + "[cd]");
+  SpillSpace spill{"", 0};
+  Execution execution{1U << 20U, spill};
+};
+
+TEST(PatternSize, CountsRepetitionsAsIfWrittenOut) {
+  EXPECT_EQ(measure_pattern(R"(a+[]{9}]\x{100}\{9)").positions, 5U);
+  EXPECT_EQ(measure_pattern("(a{10}b){2,5}").positions, 60U);
+  EXPECT_EQ(measure_pattern("(a{0,10}b?){2,5}").optionals, 58U);
+  EXPECT_EQ(measure_pattern(R"((ab)(?i)\Q\E{10,})").positions, 30U);
+}
+
+TEST(BoundedRegex, RefusesPatternsBeyondItsLimits) {
+  EXPECT_TRUE(BoundedRegex::compile(times(999, "(a)")).has_value());
+  EXPECT_THAT(BoundedRegex::compile(times(1000, "(a)")).error().message, HasSubstr("999 groups"));
+  EXPECT_THAT(BoundedRegex::compile(times(17, "a{0,1000}")).error().message, HasSubstr("large"));
+  for (const std::string_view broken : {"\\", "[", "[^", "(", ")", "(?", "\\p{", "?", "a{9,1}"})
+    EXPECT_FALSE(BoundedRegex::compile(broken).has_value()) << broken;
+}
+
+TEST(BoundedRegex, FindsOneOfManyWordsInALongText) {
+  std::string words = "nobody";
+  for (int i = 1000; i < 3000; ++i) words += "|user" + std::to_string(i);
+  const std::string text = times(100'000, "user999 ") + "user2345=7";
+  const BoundedRegexPtr regex = *BoundedRegex::compile("(" + words + ")=(.)");
+  std::array<std::string_view, 3> groups;
+  ASSERT_TRUE(*regex->try_find(text, groups));
+  EXPECT_THAT(groups, ::testing::ElementsAre("user2345=7", "user2345", "7"));
+  EXPECT_FALSE(*regex->try_find(std::string_view(text).substr(0, text.size() - 1)));
+}
+
+TEST(BoundedRegex, RefusesManyGroupsInALongMatch) {
+  const BoundedRegexPtr regex = *BoundedRegex::compile(times(900, "(a*)"));
+  const std::string text(100'000, 'a');
+  std::vector<std::string_view> groups(901);
+  EXPECT_FALSE(regex->try_find(text, groups).has_value());
+  EXPECT_TRUE(*regex->try_find(text));
+}
+
+TEST_F(CostlySearch, IsRefusedAndLeavesThePatternUsable) {
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_THAT(regex->try_find(text).error().message, HasSubstr("too complex"));
+    EXPECT_TRUE(*regex->try_find("abx"));
+  }
+}
+
+TEST_F(CostlySearch, FailsTheQueryWhereNoErrorCanBeReturned) {
+  ExpressionMemory scope(execution);
+  EXPECT_FALSE(regex->find(text));
+  EXPECT_THAT(scope.check("where").error().message, HasSubstr("too complex"));
+}
+
+TEST_F(CostlySearch, RunsToItsEndOutsideAQuery) {
+  text[6000] = 'x';
+  EXPECT_FALSE(regex->try_find(text).has_value());
+  EXPECT_TRUE(regex->find(text));
+}
+
+TEST_F(CostlySearch, DoesNotStartInACancelledQuery) {
+  ExpressionMemory scope(execution);
+  execution.cancellation.cancel();
+  EXPECT_FALSE(*regex->try_find("x" + text));
+  EXPECT_EQ(scope.check("where").error().code, ErrorCode::kCancelled);
+}
+
+}  // namespace
+}  // namespace lynxdb::query
