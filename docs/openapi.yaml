@@ -1536,6 +1536,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/offset"
+        - {name: pending, in: query, description: List the kept history of dropped and shrunk views instead., schema: {type: boolean}}
       responses:
         "200": {$ref: "#/components/responses/Views"}
         default: {$ref: "#/components/responses/Error"}
@@ -1609,7 +1610,7 @@ paths:
     delete:
       tags: [Views]
       operationId: dropView
-      summary: Drop a view and its history
+      summary: Drop a view, and its history after the grace period
       parameters:
         - $ref: "#/components/parameters/dry_run"
         - $ref: "#/components/parameters/plan"
@@ -1617,6 +1618,38 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/DefinitionPlan"}
         "204": {description: It was dropped without warnings.}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/views/{name}/undrop:
+    parameters:
+      - $ref: "#/components/parameters/path_name"
+    post:
+      tags: [Views]
+      operationId: undropView
+      summary: Bring back a dropped view with its history
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/plan"
+      responses:
+        "200": {$ref: "#/components/responses/DefinitionPlan"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/views/{name}/skip-grace:
+    parameters:
+      - $ref: "#/components/parameters/path_name"
+    post:
+      tags: [Views]
+      operationId: skipViewGrace
+      summary: Delete the kept history of a dropped or shrunk view now
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/plan"
+      responses:
+        "200": {$ref: "#/components/responses/DefinitionPlan"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Error"}
@@ -5193,7 +5226,9 @@ components:
       properties:
         name: {type: string}
         kind: {type: string, enum: [aggregation]}
-        status: {type: string, enum: [active, backfilling, rebuilding, paused, error]}
+        status: {type: string, enum: [active, backfilling, rebuilding, paused, error, dropped, shrunk]}
+        id: {type: string, description: Only of kept history. Deletes use it as its name.}
+        delete_at: {type: string, format: date-time, description: Only of kept history.}
         query: {type: string}
         version: {type: integer}
         serving_query: {type: string, description: Only during a rebuild.}

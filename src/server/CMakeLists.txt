@@ -42,7 +42,7 @@ lynxdb_module(server
           ui/page.cc
           usage/usage_route.cc
           views/view_changes.cc views/view_queries.cc views/view_report.cc views/view_review.cc views/view_routes.cc
-          views/view_settings.cc
+          views/view_grace.cc views/view_settings.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           connection_limit_test.cc loki/loki_test.cc http/websocket_messages_test.cc loki/tail_messages_test.cc
   DEPS    base retention indexes config io event ingest protocols metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
@@ -86,5 +86,5 @@ lynxdb_compile_apart(loki/parameters.cc loki/streams_json.cc
   loki/field_lists.cc loki/line_patterns.cc loki/loki_query.cc loki/pattern_counts.cc
   loki/range_queries.cc loki/read_routes.cc loki/stream_lists.cc loki/volumes.cc)
 lynxdb_compile_apart(views/view_changes.cc views/view_queries.cc views/view_report.cc views/view_review.cc
-  views/view_routes.cc views/view_settings.cc deletes/delete_views.cc)
+  views/view_grace.cc views/view_routes.cc views/view_settings.cc deletes/delete_views.cc)
 lynxdb_compile_apart(views/views_test.cc)

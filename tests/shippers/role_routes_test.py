@@ -46,7 +46,7 @@ RULES = [
     (f"(PUT|DELETE) {V1}/indexes/{{name}}|DELETE {V1}/(cache|cluster/nodes/{{node}})", "admin"),
     (f"POST {V1}/cluster/(flush|share-store|rebalance|replication|salvage/restore|nodes/{{node}}/drain)", "admin"),
     (f"POST {V1}/cluster/partitions/{{partition}}/recover|(GET|DELETE) {V1}/cluster/salvage", "admin"),
-    (f"(POST|PATCH|DELETE) {V1}/views(/{{name}}(/backfill)?)?", "admin"),
+    (f"(POST|PATCH|DELETE) {V1}/views(/{{name}}(/backfill|/undrop|/skip-grace)?)?", "admin"),
     (f"GET {V1}/views(/{{name}}(/backfill)?)?", "read"),
     (f"(GET|POST) {V1}/deletes(/{{id}}(/undo|/erase)?)?", "delete"),
     (f"POST {V1}/(silences|receivers/{{name}}/test)|DELETE {V1}/silences/{{id}}", "alert"),

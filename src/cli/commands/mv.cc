@@ -94,6 +94,19 @@ int mv_switch(const Session& session) {
                   action == "share" || action == "pause"));
 }
 
+int mv_pending(const Session& session) {
+  const CallOutcome outcome = get_from_server(session, fmt::format("{}?pending=true", kViewsPath));
+  if (!outcome.data) return outcome.exit_code;
+  const auto rows = json_elements(json_member(*outcome.data, "views").value_or("[]"));
+  if (rows.empty()) session.console.hint("no history of a dropped or shrunk view is kept");
+  return print_rows(session, rows);
+}
+
+int mv_change_grace(const Session& session) {
+  return preview_and_commit(session, "POST",
+                            mv_path(session) + "/" + session.arguments.positionals[0]);
+}
+
 int mv_backfill(const Session& session) {
   const CallOutcome outcome = ask_server(session, "POST", mv_path(session) + "/backfill");
   if (!outcome.data) return outcome.exit_code;
@@ -108,9 +121,10 @@ struct MvAction {
 };
 
 constexpr MvAction kMvActions[] = {
-    {"list", 0, mv_list},    {"create", 2, mv_create},  {"status", 1, mv_status},
-    {"drop", 1, mv_drop},    {"pause", 1, mv_switch},   {"resume", 1, mv_switch},
-    {"share", 1, mv_switch}, {"unshare", 1, mv_switch}, {"backfill", 1, mv_backfill}};
+    {"list", 0, mv_list},       {"create", 2, mv_create},       {"status", 1, mv_status},
+    {"drop", 1, mv_drop},       {"pause", 1, mv_switch},        {"resume", 1, mv_switch},
+    {"share", 1, mv_switch},    {"unshare", 1, mv_switch},      {"backfill", 1, mv_backfill},
+    {"pending", 0, mv_pending}, {"undrop", 1, mv_change_grace}, {"skip-grace", 1, mv_change_grace}};
 
 int run_mv_command(const Session& session) {
   const Arguments& arguments = session.arguments;
@@ -141,7 +155,8 @@ bool is_mv_action(std::string_view word) {
 const Command kMvCommand = {
     "mv",
     "",
-    "[list | create NAME QUERY | status|drop|pause|resume|backfill|share|unshare NAME]",
+    "[list|pending | create NAME QUERY | "
+    "status|drop|undrop|skip-grace|pause|resume|backfill|share|unshare NAME]",
     "create, list or change a server's materialised views",
     declare_mv_flags,
     run_mv_command,

@@ -155,13 +155,18 @@ std::vector<Command> plan_loss(const State& state, std::span<const SegmentPtr> l
     if (state.segments.contains(object->id)) segments.removed.push_back(object->id);
     keys.insert(object->object_key);
   }
-  ChangeRecords tables;
+  ChangeRecords records;
   for (const LookupTable& table : lookup_tables(state.records))
     if (keys.contains(table.object_key))
-      tables.changes.push_back({RecordChange::Action::kDelete, record_of(table), table.revision});
+      records.changes.push_back({RecordChange::Action::kDelete, record_of(table), table.revision});
+  const auto is_lost = [&](const ViewPart& part) { return keys.contains(part.object_key); };
+  for (const View& view : retired_views(state.records))
+    if (std::ranges::any_of(view.current.parts, is_lost) ||
+        std::ranges::any_of(view.serving().parts, is_lost))
+      records.changes.push_back(remove_view(view));
   std::vector<Command> commands;
   if (!segments.removed.empty()) commands.emplace_back(std::move(segments));
-  if (!tables.changes.empty()) commands.emplace_back(std::move(tables));
+  if (!records.changes.empty()) commands.emplace_back(std::move(records));
   return commands;
 }
 

@@ -44,7 +44,7 @@ Result<ObjectReplacement> plan_replacement(const State& state, const SegmentEntr
                                            std::string_view unique);
 
 // The commands that give up those of `lost` that are still live. View parts stay listed: without
-// one, a view would give wrong answers instead of failing.
+// one, a view would give wrong answers instead of failing. A retired view is given up as a whole.
 std::vector<Command> plan_loss(const State& state, std::span<const SegmentPtr> lost);
 // The state after those commands.
 Result<State> without_objects(State state, std::span<const SegmentPtr> lost);

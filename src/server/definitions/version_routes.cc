@@ -121,6 +121,9 @@ Result<Response> DefinitionRoutes::undo(const Request& request) {
     if (revision != 0 && version.revision != revision) continue;
     edit.puts.push_back(TRY(catalog::read_definition({kind, 1}, {version.record->body})));
     edit.restored_ownership = version.record->ownership;
+    edit.undrops =
+        parts_.metadata.state()->records.find(kind->name, edit.puts.front().name,
+                                              kind->audience_for(edit.audience)) == nullptr;
     return commit(request, std::move(edit));
   }
   return Error{ErrorCode::kNotFound,

@@ -103,7 +103,7 @@ std::string delete_json(const metadata::State& state, const metadata::Delete& en
   if (is_done && !entry.is_undone && detail == DeleteDetail::kFull) {
     out.name("may_remain_in").begin_object();
     for (const auto& [place, description] : kPlacesBeyondErasure) out.member(place, description);
-    if (!state.records.list(metadata::kViewStateKind).empty())
+    if (!metadata::view_records(state.records).empty())
       out.member("views",
                  "views that group by a list: buckets with expired events still count a deleted "
                  "event under the list's other elements");

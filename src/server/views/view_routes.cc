@@ -12,6 +12,7 @@
 #include "server/routes/list_response.h"
 #include "server/routes/route_queue.h"
 #include "server/views/view_changes.h"
+#include "server/views/view_grace.h"
 #include "services/catalog/kinds/view.h"
 #include "services/materializer/view_service.h"
 
@@ -30,6 +31,8 @@ Result<catalog::Edit> requested_view_edit(const Request& request) {
 
 Result<Response> list_views(Api& api, const Request& request) {
   const ListPage page = TRY(read_list_page(request));
+  if (TRY(flag_parameter(request, "pending")))
+    return list_response(page, "views", report_retired_views(api, request), "", "");
   const auto reports = TRY(report_views(*current_views(api), request.caller.get()));
   std::vector<std::string> items;
   items.reserve(reports.size());
@@ -104,6 +107,15 @@ Result<Response> delete_view(Api& api, const Request& request) {
   return response;
 }
 
+template <auto kChange>
+Result<Response> change_view_grace(Api& api, const Request& request) {
+  const catalog::Edit edit = TRY(requested_view_edit(request));
+  const std::string name(request.path_parameters.get("name"));
+  const catalog::Plan plan = TRY(kChange(api, request, name, edit));
+  if (plan.is_stale) return stale_plan_response();
+  return data_response(definition_plan_json(plan, "", edit.dry_run));
+}
+
 Result<Response> show_backfill(Api& api, const Request& request) {
   return data_response(TRY(addressed_view(api, request)).backfill_json(api.clock.wall_ns()));
 }
@@ -137,11 +149,13 @@ void add_view_routes(Router& router, Api& api, materializer::ViewService& servic
                 .cancellable = reads,
                 .parameters = std::move(parameters)});
   };
-  add(Method::kGet, "", list_views, {"limit", "offset"});
+  add(Method::kGet, "", list_views, {"limit", "offset", "pending"});
   add(Method::kPost, "", create_view, {"dry_run", "plan", "force"});
   add(Method::kGet, "/{name}", show_view, {});
   add(Method::kPatch, "/{name}", patch_view, {"dry_run", "plan"});
   add(Method::kDelete, "/{name}", delete_view, {"dry_run", "plan", "force"});
+  add(Method::kPost, "/{name}/undrop", change_view_grace<undrop_view>, {"dry_run", "plan"});
+  add(Method::kPost, "/{name}/skip-grace", change_view_grace<skip_view_grace>, {"dry_run", "plan"});
   add(Method::kGet, "/{name}/backfill", show_backfill, {});
   add(Method::kPost, "/{name}/backfill", std::bind_front(start_backfill, std::ref(service)), {});
 }

@@ -31,7 +31,7 @@ void warn_of_expiry(const metadata::State& state, const retention::Rules& rules,
   if (!all || std::ranges::none_of(*all, &metadata::View::is_stalled)) return;
   const auto going = segments_going_soon(state, rules, now_ns);
   const auto count = std::ranges::count_if(*all, [&](const metadata::View& view) {
-    if (!view.is_stalled()) return false;
+    if (!view.is_stalled() || view.retired) return false;
     const auto layout = views::make_layout(view.serving().queries);
     if (!layout) return false;
     for (const metadata::ExpiredSegments& group : going)

@@ -8,6 +8,7 @@
 #include "consensus/metadata/index_drops.h"
 #include "platform/base/random_id.h"
 #include "platform/base/stop_scope.h"
+#include "platform/retention/history.h"
 #include "query/views/view_source.h"
 #include "services/materializer/transitions.h"
 #include "services/materializer/version_update.h"
@@ -55,12 +56,12 @@ void Maintainer::start() {
 bool Maintainer::step() {
   const metadata::Records records = parts_.metadata.state()->records;
   std::erase_if(paces_, [&](const auto& pace) {
-    return records.find(metadata::kViewStateKind, pace.first) == nullptr;
+    return metadata::find_view_record(records, pace.first) == nullptr;
   });
   const auto must_stop = [this] { return is_stopping_.load(); };
   const base::StopScope scope(must_stop);
   bool has_more = false;
-  for (const metadata::RecordPtr& listed : records.list(metadata::kViewStateKind)) {
+  for (const metadata::RecordPtr& listed : metadata::view_records(records)) {
     if (is_stopping_ || (parts_.is_in_charge && !parts_.is_in_charge())) {
       paces_.clear();
       return false;
@@ -88,6 +89,7 @@ bool Maintainer::step() {
 
 Result<bool> Maintainer::advance(const metadata::State& state, const metadata::View& stored,
                                  Pace& pace) {
+  if (TRY(follow_grace(state, stored))) return true;
   metadata::View view = stored;
   std::vector<metadata::RecordChange> changes = TRY(make_transitions(state, view));
   const auto now = parts_.clock.monotonic();
@@ -125,7 +127,7 @@ Result<bool> Maintainer::advance(const metadata::State& state, const metadata::V
       return after.error();
     }
     // Someone else may have changed it again already.
-    const auto record = (*after)->records.find(metadata::kViewStateKind, view.name);
+    const auto record = metadata::find_view_record((*after)->records, view.name);
     if (record == nullptr || record->body != put_view(view).record.body) return true;
     pace.revision = view.revision = record->revision;
     pace.has_restarted_next |= restarts;
@@ -137,11 +139,30 @@ Result<bool> Maintainer::advance(const metadata::State& state, const metadata::V
   return has_changed;
 }
 
+Result<bool> Maintainer::follow_grace(const metadata::State& state, metadata::View view) const {
+  if (!view.retired) return false;
+  const retention::Now now = parts_.now();
+  if (!now.is_known) return false;
+  if (view.retired->until_ns == 0) {
+    view.retired->until_ns =
+        retention::grace_end_ns(now.latest_ns(), std::chrono::nanoseconds(view.retired->grace_ns));
+    TRY(metadata::change_records(parts_.metadata, {put_view(view)}));
+    return true;
+  }
+  if (now.earliest_ns() < view.retired->until_ns || backup::is_expiry_paused(state)) return false;
+  TRY(metadata::change_records(parts_.metadata, {remove_view(view)}));
+  parts_.log(base::Severity::kInfo,
+             fmt::format("deleted the kept history of view '{}' after its grace period",
+                         view.defined_name()));
+  return true;
+}
+
 Result<bool> Maintainer::update(const metadata::State& state, const metadata::View& view,
                                 metadata::ViewVersion& version, Pace& pace) {
   const views::LayoutPtr layout = TRY(views::make_layout(version.queries));
   const std::int64_t now_ns = parts_.now().earliest_ns();
-  const bool expires = now_ns > view.keep_until_ns && !backup::is_expiry_paused(state);
+  const bool expires =
+      !view.retired && now_ns > view.keep_until_ns && !backup::is_expiry_paused(state);
   base::MemoryBudget memory(parts_.memory_bytes);
   const auto new_key = [&] {
     return view_part_key(state.cluster_id, view, base::random_id().substr(0, kPartIdDigits));
@@ -196,7 +217,8 @@ void Maintainer::note_failure(metadata::View view, const Error& error, Pace& pac
   view.error.resize(std::min(view.error.size(), kViewErrorBytesMax));
   const auto after = metadata::change_records(parts_.metadata, {put_view(view)});
   if (!after) return;
-  pace.revision = (*after)->records.revision(metadata::kViewStateKind);
+  pace.revision = (*after)->records.revision(view.retired ? metadata::kRetiredViewKind
+                                                          : metadata::kViewStateKind);
   parts_.log(base::Severity::kError,
              fmt::format("view '{}' is failing: {}", view.name, view.error));
 }

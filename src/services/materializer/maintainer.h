@@ -62,6 +62,8 @@ class Maintainer {
   };
 
   Result<bool> advance(const metadata::State& state, const metadata::View& stored, Pace& pace);
+  // Starts or ends the grace period of a retired view. True if that changed its record.
+  Result<bool> follow_grace(const metadata::State& state, metadata::View view) const;
   // True if more flushed events are waiting.
   Result<bool> update(const metadata::State& state, const metadata::View& view,
                       metadata::ViewVersion& version, Pace& pace);

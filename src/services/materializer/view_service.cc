@@ -133,7 +133,8 @@ void ViewService::report_problems(std::vector<base::Problem>& out) const {
   if (std::ranges::none_of(*all, &metadata::View::is_stalled)) return;
   if (const retention::PolicyPtr policy = parts_.policy())
     warn_of_expiry(*parts_.metadata.state(), policy->enforced, parts_.now().earliest_ns(), out);
-  const auto failing = std::ranges::count_if(*all, [](const auto& v) { return !v.error.empty(); });
+  const auto failing =
+      std::ranges::count_if(*all, [](const auto& v) { return !v.error.empty() && !v.retired; });
   if (failing == 0) return;
   out.push_back({.cause = "view_failing",
                  .message = failing == 1

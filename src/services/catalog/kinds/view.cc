@@ -17,6 +17,7 @@
 #include "platform/retention/period.h"
 #include "query/views/matching.h"
 #include "services/catalog/kinds/index.h"
+#include "services/catalog/kinds/retired_views.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -121,7 +122,8 @@ Result<> change_view_query(const Proposal& proposal, std::vector<std::string> qu
 Result<> change_view_settings(const Proposal& proposal, const ViewDefinition& definition,
                               metadata::View& view, Effects& effects) {
   const std::int64_t retention_ns = TRY(view_retention_ns(definition.retention));
-  if (view.revision != 0 && retention_ns != 0 &&
+  const bool is_new = view.groups_max == 0;
+  if (!is_new && retention_ns != 0 &&
       (view.retention_ns == 0 || retention_ns < view.retention_ns)) {
     const config::Duration grace = proposal.config.storage.deletion_grace;
     view.keep_until_ns = retention::grace_end_ns(proposal.now_ns, grace);
@@ -129,6 +131,13 @@ Result<> change_view_settings(const Proposal& proposal, const ViewDefinition& de
     effects.notes.push_back(
         fmt::format("view '{}' hides buckets older than {} now, and deletes them after {}",
                     view.name, definition.retention, base::duration_text(grace.count())));
+  }
+  if (definition.groups_max < view.groups_max) {
+    effects.is_destructive = true;
+    effects.notes.push_back(
+        fmt::format("view '{}' merges the groups beyond {} whenever a bucket is rewritten, also "
+                    "where the events are gone",
+                    view.name, definition.groups_max));
   }
   if (definition.is_paused && view.paused_ns == 0) {
     view.paused_ns = proposal.now_ns;
@@ -149,8 +158,29 @@ Result<> change_view_settings(const Proposal& proposal, const ViewDefinition& de
   return {};
 }
 
+Result<bool> is_giving_up_history(const metadata::View& view) {
+  if (!view.next || !view.may_drop_history) return false;
+  const views::LayoutPtr before = TRY(views::make_layout(view.current.queries));
+  return !views::keeps_history(*before, *TRY(views::make_layout(view.next->queries)));
+}
+
+// True if the edit undoes a drop or a shrink, and `view` has become what was kept of it.
+Result<bool> revive_view(const Proposal& proposal, const ViewChain& chain, std::uint64_t groups_max,
+                         metadata::View& view, RetiredViews& retired) {
+  if (proposal.undropped != view.name)
+    return view.revision != 0 && retired.unshrink(view, chain.queries, groups_max);
+  if (!retired.undrop(view, chain.queries.back())) return false;
+  if (!view.source_view.empty() && chain.source_view.empty())
+    return Error{ErrorCode::kConflict,
+                 fmt::format("view '{}' was built on '{}'", view.name, view.source_view),
+                 fmt::format("run `lynxdb mv undrop {}` first", view.source_view)};
+  // Unlike change_view_query(), this cannot refuse. The maintainer still guards the history.
+  if (chain.queries != view.current.queries) view.rebuild(chain.queries, proposal.now_ns);
+  return true;
+}
+
 Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definition,
-                        Effects& effects) {
+                        RetiredViews& retired, Effects& effects) {
   ViewChain chain = TRY(resolve_view(proposal.after, definition));
   metadata::View view{.name = definition.name,
                       .created_ns = proposal.now_ns,
@@ -160,6 +190,12 @@ Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definiti
   else if (proposal.state.segments.indexes().contains(view.name))
     return Error{ErrorCode::kConflict, fmt::format("'{}' is the name of an index", view.name),
                  "choose another name for the view"};
+  const bool is_revived = TRY(revive_view(proposal, chain, definition.groups_max, view, retired));
+  if (!is_revived && view.revision == 0 && find_dropped_view(proposal.state.records, view.name))
+    effects.notes.push_back(
+        fmt::format("view '{0}' starts without the history that was dropped; `lynxdb mv undrop "
+                    "{0}` brings that back",
+                    view.name));
   if (!view.source_view.empty() && chain.source_view.empty() &&
       definition.query == view.newest().queries.back())
     return Error{ErrorCode::kConflict,
@@ -170,7 +206,7 @@ Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definiti
   const metadata::View before = view;
   view.source_view = chain.source_view;
   TRY(change_view_settings(proposal, definition, view, effects));
-  view.may_drop_history = TRY(accepts_lost_history(proposal, definition)) ||
+  view.may_drop_history = (!is_revived && TRY(accepts_lost_history(proposal, definition))) ||
                           (view.may_drop_history && chain.queries == view.newest().queries);
   TRY(change_view_query(proposal, std::move(chain.queries), view, effects));
   // No version is left to take over, which would use up the consent.
@@ -181,7 +217,10 @@ Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definiti
         ErrorCode::kConflict,
         fmt::format("view '{}' would be shared while it still has its old query", view.name),
         "share it once the new version is built"};
-  if (view.revision == 0 || view != before) effects.records.push_back(put_view(view));
+  if (view.groups_max < before.groups_max ||
+      (TRY(is_giving_up_history(view)) && !TRY(is_giving_up_history(before))))
+    retired.keep(before);
+  if (view.revision == 0 || is_revived || view != before) effects.records.push_back(put_view(view));
   return {};
 }
 
@@ -201,6 +240,24 @@ void warn_of_view_readers(const Proposal& proposal, const std::string& name, Eff
                         record->name, name));
 }
 
+void drop_view_state(const Proposal& proposal, const metadata::Record& record,
+                     RetiredViews& retired, Effects& effects) {
+  const Result<metadata::View> view = metadata::decode_view(record);
+  const auto definition = proposal.state.records.find(kViewKind.name, record.name);
+  if (view && definition && retired.keep(*view, definition->body)) {
+    effects.records.push_back(remove_view(*view));
+    return;
+  }
+  std::uint64_t rows = 0;
+  if (view)
+    for (const metadata::ViewPart& part : view->current.parts) rows += part.rows;
+  effects.notes.push_back(fmt::format(
+      "view '{}' loses its {} stored rows at once; only those whose events remain can be rebuilt",
+      record.name, rows));
+  effects.records.push_back({.action = metadata::RecordChange::Action::kDelete,
+                             .record = {.kind = record.kind, .name = record.name}});
+}
+
 Result<Effects> preview_views(const Proposal& proposal) {
   if (proposal.state.feature_level < views::kViewLevel)
     return Error{ErrorCode::kUnavailable, "views need feature level 9",
@@ -209,22 +266,17 @@ Result<Effects> preview_views(const Proposal& proposal) {
     return Error{ErrorCode::kConflict, fmt::format("there can be at most {} views", kViewsMax),
                  "combine views that have the same filter"};
   Effects effects;
+  RetiredViews retired(proposal, effects);
   for (const metadata::RecordPtr& record : proposal.after.list(kViewKind.name)) {
     const ViewDefinition definition = TRY(stored_view_definition(*record));
-    TRY(put_view_state(proposal, definition, effects));
+    TRY(put_view_state(proposal, definition, retired, effects));
   }
   for (const metadata::RecordPtr& record : proposal.state.records.list(metadata::kViewStateKind)) {
     if (proposal.after.find(kViewKind.name, record->name) != nullptr) continue;
     warn_of_view_readers(proposal, record->name, effects);
-    std::uint64_t rows = 0;
-    if (const auto view = metadata::decode_view(*record))
-      for (const metadata::ViewPart& part : view->current.parts) rows += part.rows;
-    effects.notes.push_back(fmt::format(
-        "view '{}' loses its {} stored rows; only those whose events remain can be rebuilt",
-        record->name, rows));
-    effects.records.push_back({.action = metadata::RecordChange::Action::kDelete,
-                               .record = {.kind = record->kind, .name = record->name}});
+    drop_view_state(proposal, *record, retired, effects);
   }
+  retired.finish();
   return effects;
 }
 

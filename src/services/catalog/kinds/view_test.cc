@@ -59,5 +59,97 @@ TEST_F(ViewKind, AForcedChangeWithNothingToRebuildLeavesNoConsent) {
   EXPECT_FALSE(stored().front().may_drop_history);
 }
 
+struct ViewGrace : ViewKind {
+  ViewGrace() { settings.storage.deletion_grace = std::chrono::hours(1); }
+
+  Plan apply(const Edit& request) {
+    return edit(*store, [] { return Result<>(); }, request, settings, ++now_ns).value();
+  }
+  metadata::View live(const std::string& name = "mv_a") const {
+    return decode_view(*store->state()->records.find(metadata::kViewStateKind, name)).value();
+  }
+  // Defines a view, and does the maintainer's work. `rows` identifies its history.
+  void build(const Definition& definition, std::uint64_t rows) {
+    apply({.puts = {definition}});
+    metadata::View built = live(definition.name);
+    built.current = built.newest();
+    built.next.reset();
+    built.may_drop_history = false;
+    built.current.phase = metadata::ViewPhase::kReady;
+    built.current.parts = {{.rows = rows}};
+    change_records(*store, {put_view(built)}).value();
+  }
+  std::uint64_t rows() const { return live().current.parts.at(0).rows; }
+  std::size_t retired() const { return retired_views(store->state()->records).size(); }
+
+  std::int64_t now_ns = 1;
+};
+
+TEST_F(ViewGrace, NothingIsKeptBelowLevel10) {
+  upgrade();
+  build(view("mv_a"), 1);
+  EXPECT_TRUE(apply({.puts = {view("mv_a", "stats count\nmax_groups: 5")}}).is_destructive);
+  apply({.deletes = {view("mv_a")}});
+  EXPECT_TRUE(stored().empty());
+}
+
+TEST_F(ViewGrace, OnlyAnUndropRevivesAndReachesEveryDroppedView) {
+  upgrade(base::FeatureLevel::kLevel10);
+  for (const std::uint64_t history : {1U, 2U, 3U}) {
+    apply({.puts = {view("mv_a")}});
+    EXPECT_TRUE(live().current.parts.empty());
+    build(view("mv_a"), history);
+    apply({.deletes = {view("mv_a")}});
+  }
+  for (const std::uint64_t history : {3U, 2U, 1U, 3U}) {
+    apply({.puts = {view("mv_a")}, .undrops = true});
+    EXPECT_EQ(rows(), history);
+    EXPECT_EQ(retired(), 2U);
+  }
+}
+
+TEST_F(ViewGrace, AStackedViewComesBackAfterItsSource) {
+  upgrade(base::FeatureLevel::kLevel10);
+  const Definition top = view("mv_a", "FROM mv_base | stats sum(count)");
+  build(view("mv_base"), 1);
+  build(top, 2);
+  apply({.deletes = {top, view("mv_base")}});
+  EXPECT_EQ(refusal({.puts = {top}, .undrops = true}), "view 'mv_a' was built on 'mv_base'");
+  apply({.puts = {view("mv_base")}, .undrops = true});
+  apply({.puts = {top}, .undrops = true});
+  EXPECT_EQ(rows(), 2U);
+}
+
+TEST_F(ViewGrace, RaisingMaxGroupsPartWayStillKeepsTheFullHistory) {
+  upgrade(base::FeatureLevel::kLevel10);
+  build(view("mv_a"), 50);
+  build(view("mv_a", "stats count\nmax_groups: 5"), 6);
+  build(view("mv_a", "stats count\nmax_groups: 20"), 21);
+  EXPECT_FALSE(apply({.puts = {view("mv_a")}}).is_destructive);
+  EXPECT_EQ(rows(), 50U);
+  EXPECT_EQ(retired(), 0U);
+}
+
+TEST_F(ViewGrace, GoingBackUndoesForcedQueriesWhichThenNeedForceAgain) {
+  upgrade(base::FeatureLevel::kLevel10);
+  build(view("mv_a"), 1);
+  build(view("mv_a", "a=1 | stats count\ndrop_history: true"), 2);
+  build(view("mv_a", "a=2 | stats count\ndrop_history: true"), 3);
+  apply({.puts = {view("mv_a")}});
+  EXPECT_EQ(rows(), 1U);
+  EXPECT_THAT(refusal({.puts = {view("mv_a", "a=1 | stats count")}}),
+              ::testing::HasSubstr("would lose history"));
+}
+
+TEST_F(ViewGrace, TheOldestHistoryMakesRoomWithAWarning) {
+  upgrade(base::FeatureLevel::kLevel10);
+  for (std::uint64_t i = 0; i <= kViewsMax; ++i) {
+    build(view("mv_a"), i);
+    EXPECT_EQ(apply({.deletes = {view("mv_a")}}).warnings.size(), i / kViewsMax);
+  }
+  EXPECT_EQ(retired(), kViewsMax);
+  EXPECT_EQ(retired_views(store->state()->records).front().current.parts.at(0).rows, 1U);
+}
+
 }  // namespace
 }  // namespace lynxdb::catalog

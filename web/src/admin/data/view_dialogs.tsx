@@ -80,7 +80,7 @@ export const DropViewDialog = ({ name }: View) => (
             mood="bad"
             texts={[others && `This also drops the views built on it: ${others}`]}
           />
-          <PlanView plan={plan} caveat="This cannot be undone" />
+          <PlanView plan={plan} caveat="After the grace period, this cannot be undone" />
         </>
       );
     }}
