@@ -7,6 +7,7 @@
 #include "query/execution/spill.h"
 #include "query/groups/compile_spec.h"
 #include "query/views/view_source.h"
+#include "services/indexes/retention_manager.h"
 #include "tests/simulation/reader.h"
 
 namespace lynxdb::simulation {
@@ -64,6 +65,7 @@ void start_maintainer(Node& node, const Serves& serves, base::Random& random) {
       .events = std::bind_front(scan_groups, std::ref(node), serves, nullptr),
       .log = parts.log,
       .is_in_charge = parts.leads_metadata,
+      .policy = [&parts] { return parts.retention->policy(); },
       .sizes = {.bytes_max = part_bytes, .newest_bytes_max = part_bytes / 4},
       .store_interval = std::chrono::seconds(random.between(1, 8))});
   node.maintainer->start();

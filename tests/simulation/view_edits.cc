@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "services/catalog/edit.h"
+#include "services/catalog/kinds/retired_views.h"
 #include "services/catalog/kinds/view.h"
 #include "tests/simulation/view_access.h"
 
@@ -37,8 +38,17 @@ Result<> rebuild_view(metadata::MetadataStore& store, const std::string& name,
 }  // namespace
 
 std::string_view name_of(ViewEdit edit) {
-  constexpr std::array kNames{"create", "pause", "resume", "change", "rebuild", "drop"};
+  constexpr std::array kNames{"create", "pause", "resume", "change", "rebuild", "drop", "undrop"};
   return kNames.at(static_cast<std::size_t>(edit));
+}
+
+Result<std::string> definition_to_undrop(const metadata::State& state, const SimulatedView& view) {
+  const auto dropped = catalog::find_dropped_view(state.records, view.name);
+  if (!dropped || !dropped->retired || !dropped->source_view.empty() ||
+      find_view(state, view.name) ||
+      dropped->retired->definition.find(dropped->current.queries.back() + "'") == std::string::npos)
+    return Error{ErrorCode::kNotFound, "there is nothing to undrop"};
+  return dropped->retired->definition;
 }
 
 Result<> edit_view(Node& node, const config::ServerConfig& config, const SimulatedView& view,
@@ -56,8 +66,12 @@ Result<> edit_view(Node& node, const config::ServerConfig& config, const Simulat
   catalog::Edit request;
   if (edit == ViewEdit::kDrop) {
     for (const metadata::View& stored : TRY(metadata::stored_views(state->records)))
-      if (stored.name == view.name || stored.source_view == view.name)
+      if (!stored.retired && (stored.name == view.name || stored.source_view == view.name))
         request.deletes.push_back({&catalog::kViewKind, stored.name});
+  } else if (edit == ViewEdit::kUndrop) {
+    const std::string text = TRY(definition_to_undrop(*state, view));
+    request.puts.push_back({&catalog::kViewKind, view.name, text});
+    request.undrops = true;
   } else {
     // Without its source, it would read an index of that name.
     if (!view.queries.front().starts_with("FROM *"))

@@ -33,8 +33,11 @@ inline constexpr std::array<SimulatedView, 3> kSimulatedViews{{
      std::chrono::hours(30)},
 }};
 
-enum class ViewEdit : std::uint8_t { kCreate, kPause, kResume, kChange, kRebuild, kDrop };
+enum class ViewEdit : std::uint8_t { kCreate, kPause, kResume, kChange, kRebuild, kDrop, kUndrop };
 std::string_view name_of(ViewEdit edit);
+
+// Only of a view that needs no rebuild afterwards, which might wait for consent to lose history.
+Result<std::string> definition_to_undrop(const metadata::State& state, const SimulatedView& view);
 
 // On a thread of the node. A drop includes the views on top. `now` is true time, which lets the
 // model find its requests in the view's record.

@@ -22,8 +22,6 @@ bool ViewStatus::is_uncorrected(std::size_t deletion, const Event& event) const 
 
 void ViewModel::observe(const ViewStatus& status, Time now) {
   if (status.is_built && !status.has_next_version) built_at_ = std::min(built_at_, now);
-  has_recounted_ = has_recounted_ || status.has_next_version || !status.correcting.empty() ||
-                   options_.source != nullptr;
   const Time from = status.is_failing ? Time(0) : status.paused_at;
   if (!lapses_.empty() && lapses_.back().until == kNever) {
     if (lapses_.back().from == from) return;
@@ -38,15 +36,17 @@ void ViewModel::note_read(const ViewReading& read) {
 }
 
 // Of an event that may be gone by the time of the reading.
-bool ViewModel::may_have_missed(const Model& model, EventId id, const Reading& reading) const {
-  if (reading.began_at <= built_at_ || (options_.clocks_jump && has_recounted_)) return true;
+bool ViewModel::may_have_gone_uncounted(const Model& model, EventId id,
+                                        const Reading& reading) const {
+  if (reading.began_at <= built_at_) return true;
   const Event& event = model.events()[id];
   for (const Lapse& lapse : lapses_)
     if (may_follow(event, lapse.from) && event.sent_at <= lapse.until) return true;
   const auto first_read = first_read_at_.find(id);
   if (first_read != first_read_at_.end() && first_read->second < reading.began_at) return false;
   return event.sent_at <= built_at_ && model.may_be_gone(event, built_at_) &&
-         (options_.source == nullptr || options_.source->may_have_missed(model, id, reading));
+         (options_.source == nullptr ||
+          options_.source->may_have_gone_uncounted(model, id, reading));
 }
 
 bool ViewModel::may_lack(const Model& model, EventId id, const ViewReading& read) const {
@@ -65,7 +65,7 @@ bool ViewModel::may_lack(const Model& model, EventId id, const ViewReading& read
         (may_be_gone || read.status.correcting.contains(i)))
       return true;
   }
-  return may_be_gone && (!read.status.is_built || may_have_missed(model, id, reading));
+  return may_be_gone && (!read.status.is_built || may_have_gone_uncounted(model, id, reading));
 }
 
 Verdict ViewModel::judge(const Model& model, const ViewReading& read) const {

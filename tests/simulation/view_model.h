@@ -39,8 +39,6 @@ class ViewModel {
   struct Options {
     bool has_delete_keys = false;  // It groups by all that deletes select by.
     Time retention = kNever;
-    // Expired events then come back, possibly between the two scans of a recount.
-    bool clocks_jump = false;
     const ViewModel* source = nullptr;
   };
 
@@ -58,12 +56,11 @@ class ViewModel {
     Time until = kNever;
   };
 
-  bool may_have_missed(const Model& model, EventId id, const Reading& reading) const;
+  bool may_have_gone_uncounted(const Model& model, EventId id, const Reading& reading) const;
   bool may_lack(const Model& model, EventId id, const ViewReading& read) const;
 
   const Options options_;
   Time built_at_ = kNever;
-  bool has_recounted_ = false;
   std::vector<Lapse> lapses_;
   std::map<EventId, Time> first_read_at_;
 };

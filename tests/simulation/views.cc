@@ -35,25 +35,30 @@ bool is_up_to_date(const metadata::State& state, const metadata::View& view) {
 std::vector<metadata::View> World::views_in(const metadata::State& state) {
   auto views = metadata::stored_views(state.records);
   if (!views) journal_.fail("unreadable view: " + views.error().message);
+  std::erase_if(*views, [](const metadata::View& view) { return view.retired.has_value(); });
   return *std::move(views);
 }
 
 void World::observe_views(const metadata::State& state) {
   if (!plan_.has_views || state.records.revision() == state_->records.revision()) return;
-  for (const metadata::View& view : views_in(state)) {
+  std::vector<metadata::View> views = views_in(state);
+  std::ranges::move(metadata::retired_views(state.records), std::back_inserter(views));
+  for (const metadata::View& view : views) {
+    const std::string name = view.defined_name();
     const SimulatedView& simulated = *std::ranges::find_if(
-        kSimulatedViews, [&](const SimulatedView& one) { return one.name == view.name; });
-    ViewModel::Options options{simulated.has_delete_keys, simulated.retention,
-                               plan_.has_clock_jumps()};
+        kSimulatedViews, [&](const SimulatedView& one) { return one.name == name; });
+    ViewModel::Options options{simulated.has_delete_keys, simulated.retention};
     if (const auto source = find_view(state, view.source_view))
       options.source = &view_models_.at({source->name, source->created_ns});
     const ViewStatus status = status_of(state, view);
-    view_models_.try_emplace({view.name, view.created_ns}, options)
-        .first->second.observe(status, scheduler_.time());
+    // A dropped view keeps its model, since it may come back. Shrinking is never undone here.
+    if (!view.retired || !view.retired->definition.empty())
+      view_models_.try_emplace({name, view.created_ns}, options)
+          .first->second.observe(status, scheduler_.time());
     if (view.revision <= state_->records.revision()) continue;
     journal_.trace("metadata", "view {}: {}", view.name, versions_text(view));
     if (!simulated.has_delete_keys && !status.uncorrected.empty())
-      uncorrected_views_.emplace(view.name, status);
+      uncorrected_views_.emplace(name, status);
   }
   view_parts_.clear();
   const auto parts = metadata::view_parts(state.records);
@@ -72,6 +77,7 @@ void World::edit_some_view(std::size_t position, base::Random& random) {
   const Result<metadata::View> stored = find_view(*state_, view.name);
   ViewEdit edit = stored ? kEdits[random.below(kEdits.size())] : ViewEdit::kCreate;
   if (stored && stored->paused_ns != 0 && random.chance(75)) edit = ViewEdit::kResume;
+  if (!stored && definition_to_undrop(*state_, view) && random.chance(75)) edit = ViewEdit::kUndrop;
   Machine& machine = any_member(random);
   const auto done = machine.request<bool>(10s, [&, edit](Node& node) -> Result<bool> {
     TRY(edit_view(node, machine.config(), view, edit, scheduler_.time()));

@@ -167,6 +167,7 @@ Result<bool> Maintainer::update(const metadata::State& state, const metadata::Vi
   const auto new_key = [&] {
     return view_part_key(state.cluster_id, view, base::random_id().substr(0, kPartIdDigits));
   };
+  const retention::PolicyPtr policy = parts_.policy();
   VersionUpdate update{
       .state = state,
       .view = view,
@@ -178,6 +179,7 @@ Result<bool> Maintainer::update(const metadata::State& state, const metadata::Vi
                  new_key,
                  parts_.sizes},
       .events = parts_.events,
+      .border = storage::border_at(policy ? policy->enforced : retention::Rules(), now_ns),
       .retained_from_ns = expires ? views::retained_from_ns(view, *layout, now_ns) : INT64_MIN};
   bool is_behind = false;
   if (version.phase == metadata::ViewPhase::kReady) {
@@ -199,6 +201,7 @@ Result<bool> Maintainer::update(const metadata::State& state, const metadata::Vi
       pace.sweep_span_ns = std::max(pace.sweep_span_ns / 2, kSweepSpanMinNs);
   }
   TRY(update.editor.compact());
+  forget_deleted_events(state.segments, version.skipped);
   return is_behind;
 }
 

@@ -15,6 +15,7 @@
 #include "platform/base/log.h"
 #include "platform/base/periodic_thread.h"
 #include "platform/retention/now.h"
+#include "platform/retention/rules.h"
 #include "query/views/parts.h"
 
 namespace lynxdb::materializer {
@@ -32,6 +33,7 @@ class Maintainer {
     views::ScanEvents events;
     base::Log log;
     std::function<bool()> is_in_charge{};  // Empty on a single server.
+    std::function<retention::PolicyPtr()> policy = [] { return nullptr; };  // Null: keeps all.
     std::size_t memory_bytes = std::size_t{1} << 30U;
     views::PartSizes sizes{};
     // Flushed events are stored no more often. Queries read the rest from the events.

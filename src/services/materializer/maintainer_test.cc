@@ -6,6 +6,7 @@
 #include <random>
 
 #include "consensus/metadata/index_drops.h"
+#include "consensus/metadata/live_objects.h"
 #include "data/event/attached_fields.h"
 #include "query/execution/spill.h"
 #include "query/scan/store_parts.h"
@@ -14,6 +15,7 @@
 #include "services/deletes/testing.h"
 #include "services/materializer/event_scans.h"
 #include "services/materializer/expiry_warning.h"
+#include "services/materializer/skipped_events.h"
 #include "services/materializer/view_reader.h"
 #include "storage/segment/log_positions.h"
 
@@ -63,6 +65,7 @@ struct Maintaining : ::testing::Test, queries::EventReader {
     if (before_scan) TRY(before_scan());
     storage::ReadView events = node.store->read_view();
     if (how.hidden != nullptr) events.hide(*how.hidden);
+    if (how.border != nullptr) events.expire_at(*how.border);
     return std::shared_ptr<queries::QueryView>(
         std::make_shared<StoredEvents>(events, *node.segments));
   }
@@ -75,6 +78,7 @@ struct Maintaining : ::testing::Test, queries::EventReader {
             .now = [this] { return retention::trust(node.clock.wall_ns()); },
             .events = event_scans(*this, {}),
             .log = [](base::Severity, std::string_view) {},
+            .policy = [this] { return retention::fixed_policy(rules); },
             .sizes = {2000, 500},
             .store_interval = 0ms};
   }
@@ -107,6 +111,30 @@ struct Maintaining : ::testing::Test, queries::EventReader {
     metadata::IndexDrops drops;
     if (is_dropped) drops.push_back({"main", state->segments.begin()->first.next(), INT64_MAX});
     node.commit(put_drops(*state, drops));
+  }
+  void set_period(std::chrono::hours period) {
+    rules = {.all = period};
+    node.store->set_retention(rules);
+  }
+  void lose_segment(std::ptrdiff_t position) {
+    const metadata::StatePtr state = node.metadata->state();
+    node.metadata
+        ->propose(metadata::DropSegments{{std::next(state->segments.begin(), position)->first}})
+        .value();
+  }
+  void rebuild(const std::string& query = "| timechart span=1h count by id") {
+    change([&](auto& v) { v.rebuild({query}, 0); });
+    settle();
+    EXPECT_FALSE(stored().next);
+  }
+  void retire() {
+    metadata::View retired = stored();
+    const metadata::RecordChange removal = remove_view(retired);
+    retired.name += ".1";
+    retired.revision = 0;
+    retired.retired = {.grace_ns = 2 * kHour};
+    change_records(*node.metadata, {removal, put_view(retired)}).value();
+    settle();
   }
   bool warns(std::chrono::hours period) {
     std::vector<base::Problem> problems;
@@ -142,6 +170,7 @@ struct Maintaining : ::testing::Test, queries::EventReader {
   }
 
   deletes::testing::ErasingNode node;
+  retention::Rules rules;
   std::function<Result<>()> before_scan;
   Maintainer maintainer{parts()};
   Counts model;
@@ -420,6 +449,21 @@ TEST(ViewInput, ALeaderAtTheFirstLevelRecordsThePositionsOfEventsFromLevel8) {
   }
 }
 
+TEST(ViewInput, AFlushWithoutPositionsThatOutlastsAnUpgradeStartsABackfill) {
+  storage::testing::TestNode node;
+  node.open().value();
+  node.store->append_and_wait(storage::testing::request(storage::testing::events({"a"}))).value();
+  node.outage.is_down = true;
+  ASSERT_FALSE(node.store->flush_now());
+  node.metadata->propose(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel}).value();
+  const metadata::View view{
+      .name = "v", .current = {.queries = {"stats count"}, .phase = metadata::ViewPhase::kReady}};
+  change_records(*node.metadata, {put_view(view)}).value();
+  node.outage.is_down = false;
+  node.store->flush_now().value();
+  EXPECT_TRUE(stored_views(node.metadata->state()->records)->front().next);
+}
+
 TEST_F(Maintaining, AQueryHasTheEventsThatAreStoredAndExpireWhileItRuns) {
   settle();
   add(1, "a");
@@ -479,6 +523,128 @@ TEST_F(Maintaining, ADeleteByANewKeyReportsABucketWhereOnlyLateEventsHaveIt) {
   settle();
   EXPECT_EQ(stored().serving().parts.at(0).events, 1U);
   EXPECT_EQ(stored().serving().uncorrected.size(), 1U);
+}
+
+TEST_F(Maintaining, UndroppedEventsDoNotStandInForLostOnesOfTheSameGroup) {
+  node.flush({"a", "a"}, kFirstHour + kHour);
+  set_dropped(true);
+  add(1, "a");
+  store_all();
+  lose_segment(1);
+  set_dropped(false);
+  for (int round = 0; round < 2; ++round) {
+    rebuild();
+    EXPECT_EQ(read(), model);
+  }
+  node.request_delete(node.filter_for("word"), 1h);
+  settle();
+  EXPECT_EQ(read(), model);
+  EXPECT_EQ(stored().serving().uncorrected.size(), 1U);
+}
+
+TEST_F(Maintaining, ABackfillAddsUndroppedEventsWhereNoneIsLost) {
+  add(1, "a");
+  node.store->flush_now().value();
+  set_dropped(true);
+  add(1, "a");
+  store_all();
+  EXPECT_EQ(read(), (Counts{{{1, "a"}, 1}}));
+  set_dropped(false);
+  rebuild();
+  EXPECT_EQ(read(), model);
+  EXPECT_TRUE(stored().current.skipped.empty());
+}
+
+TEST_F(Maintaining, EventsThatWereCountedBeforeTheirDropAreNotSkipped) {
+  add(1, "a");
+  store_all();
+  set_dropped(true);
+  rebuild();
+  EXPECT_TRUE(stored().current.skipped.empty());
+}
+
+TEST_F(Maintaining, EventsThatALongerRetentionShowsDoNotStandInEither) {
+  node.flush({"a", "a"}, kFirstHour + kHour);
+  rules = {.all = 10h};
+  settle();
+  rules = {};
+  add(1, "a");
+  store_all();
+  lose_segment(1);
+  rebuild();
+  EXPECT_EQ(read(), model);
+  lose_all_events();
+  settle();
+  EXPECT_TRUE(stored().current.skipped.empty());
+}
+
+TEST_F(Maintaining, BothScansOfARecountHaveTheSameRetention) {
+  add(1, "a");
+  store_all();
+  set_period(10h);
+  int scans = 0;
+  before_scan = [&] {
+    if (++scans == 2) set_period(1000h);
+    return Result<>();
+  };
+  rebuild();
+  EXPECT_EQ(read(), model);
+}
+
+TEST_F(Maintaining, ANewKeyWithListsDoesNotMakeUpForLostEvents) {
+  change([](auto& v) { v.current.queries = {"| timechart span=1h count"}; });
+  node.flush({"a"}, kFirstHour);
+  node.flush({"b,c,d"}, kFirstHour);
+  settle();
+  lose_segment(0);
+  for (int round = 0; round < 2; ++round) {
+    rebuild(R"(| stats count by split(id, ",") AS part, time_bucket(_time, "1h"))");
+    EXPECT_EQ(stored().current.parts.at(0).events, 2U);
+  }
+}
+
+TEST(SkippedEvents, FurtherIndexesShareAnEntry) {
+  Skipped all;
+  for (std::int64_t i = 0; i < 100; ++i)
+    add_skipped({std::to_string(i), false, i, i + 1, {7}}, {}, all);
+  ASSERT_EQ(all.size(), kSkippedMax + 1);
+  EXPECT_EQ(all.back(), (metadata::SkippedEvents{"", false, 64, 100, {7}}));
+}
+
+TEST_F(Maintaining, ARetiredViewKeepsCountingUntilItsGracePeriodEnds) {
+  add(1, "a");
+  store_all();
+  retire();
+  add(1, "a");
+  node.pass(119min);
+  store_all();
+  EXPECT_EQ(record_objects(*node.metadata->state()).objects.at(0)->rows, 2U);
+  node.pass(2min);
+  settle();
+  EXPECT_TRUE(view_records(node.metadata->state()->records).empty());
+}
+
+TEST_F(Maintaining, AnErasureReachesARetiredView) {
+  add(1, "hunter2");
+  add(1, "a");
+  store_all();
+  lose_all_events();
+  retire();
+  node.request_delete(node.filter_for("id=hunter2"));
+  EXPECT_FALSE(node.run_until(metadata::DeletePhase::kPurging));
+  settle();
+  EXPECT_TRUE(node.run_until(metadata::DeletePhase::kDone));
+  EXPECT_THAT(node.files_with(), ::testing::IsEmpty());
+  EXPECT_EQ(stored().current.parts.at(0).events, 1U);
+}
+
+TEST_F(Maintaining, AcceptingTheLossOfAPartGivesUpARetiredView) {
+  add(1, "a");
+  store_all();
+  retire();
+  const metadata::StatePtr state = node.metadata->state();
+  EXPECT_TRUE(
+      view_records(without_objects(*state, record_objects(*state).objects)->records).empty());
 }
 
 }  // namespace

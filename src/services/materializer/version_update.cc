@@ -39,16 +39,16 @@ std::map<GroupKeys, std::int64_t> events_by_group(const views::Layout& layout, c
   return counts;
 }
 
-// Events that came back, as after an undrop, must not stand in for those of another group.
+// Totals can mislead: a key that was added later may hold lists, which count an event several
+// times.
 bool has_shrunken_group(const views::Layout& layout, const Rows& stored, const Rows& recounted) {
   // Which groups overflow depends on the order of the events.
-  if (views::overflow_rows(stored).rows() > 0 || views::overflow_rows(recounted).rows() > 0)
-    return false;
+  const auto overflowed = events_by_group(layout, views::overflow_rows(stored));
+  const auto unnamed =
+      static_cast<std::int64_t>(views::total_events(views::overflow_rows(recounted)));
   auto remaining = events_by_group(layout, recounted);
   return std::ranges::any_of(events_by_group(layout, stored), [&](const auto& group) {
-    // A null may stand for a key that was added later, and that a recount fills in.
-    return std::ranges::all_of(group.first, [](const auto& key) { return key.has_value(); }) &&
-           remaining[group.first] < group.second;
+    return !overflowed.contains(group.first) && remaining[group.first] + unnamed < group.second;
   });
 }
 
@@ -132,29 +132,69 @@ Result<bool> VersionUpdate::sweep(std::int64_t span_ns) {
     version.applied.merge(std::exchange(version.correcting, {}));
     version.history_queries.clear();
     version.history.clear();
+    version.history_skipped.clear();
+    TRY(note_unretained_events());
   }
   return views::total_events(rows) < kSmallSliceEvents && rows.memory_bytes() < kSmallSliceBytes;
 }
 
+void VersionUpdate::note_skipped(const Skipped& skipped) const {
+  if (state.feature_level < base::FeatureLevel::kLevel10) return;
+  for (const metadata::SkippedEvents& entry : skipped) add_skipped(entry, {}, version.skipped);
+}
+
+Result<> VersionUpdate::note_unretained_events() const {
+  TimeRange range{.to_ns = retained_from_ns};
+  if (!version.parts.empty())
+    range.to_ns = std::min(range.to_ns, version.parts.front().first_bucket_ns);
+  const storage::RetentionBorder all_hidden{INT64_MAX, {}};
+  const ScanVisibility visibility{state, all_hidden, layout()};
+  note_skipped(TRY(visibility.hidden_events(range, version.checkpoint)));
+  return {};
+}
+
+Result<views::EventScan> VersionUpdate::recount_scan(const views::Layout& of,
+                                                     const Skipped& skipped,
+                                                     TimeRange range) const {
+  const ScanVisibility visibility{state, border, of};
+  auto hidden = TRY(visibility.filters_for(skipped, range));
+  std::ranges::move(filters_of(state, version.applied), std::back_inserter(hidden));
+  return views::EventScan{.window = {{}, version.checkpoint},
+                          .range = range,
+                          .hidden = std::move(hidden),
+                          .border = &border};
+}
+
 Result<Rows> VersionUpdate::backfill(TimeRange slice) {
-  const views::EventScan scan{{{}, version.checkpoint}, slice, filters_of(state, version.applied)};
+  const views::EventScan scan = TRY(recount_scan(layout(), {}, slice));
   Rows rows = TRY(views::aggregate_events(editor.grouping, events, scan));
+  const ScanVisibility visibility{state, border, layout()};
+  Skipped skipped = TRY(visibility.hidden_events(slice, version.checkpoint));
   // In this order: events that were complete in the later scan were so in the earlier one.
-  if (!version.history.empty()) rows = TRY(with_history(scan, rows));
+  if (!version.history.empty()) rows = TRY(with_history(scan, rows, skipped));
+  note_skipped(skipped);
   TRY(editor.add(rows));
   return rows;
 }
 
-Result<Rows> VersionUpdate::with_history(const views::EventScan& scan, const Rows& rows) const {
+Result<Rows> VersionUpdate::with_history(const views::EventScan& scan, const Rows& rows,
+                                         Skipped& skipped) const {
   const views::LayoutPtr donor = TRY(views::make_layout(version.history_queries));
   const bool is_parent =
       &version == &view.current && version.history_queries.size() + 1 == version.queries.size();
   const bool inherits = is_parent || views::can_inherit(*donor, layout());
   if (!inherits && view.may_drop_history) return rows;
 
+  // Hidden events that the donor counted are inherited, unless a damaged part is given up.
+  if (inherits && !view.may_drop_history)
+    std::erase_if(skipped, [&](const metadata::SkippedEvents& hidden) {
+      return std::ranges::none_of(version.history_skipped, std::bind_front(may_overlap, hidden));
+    });
+
   const views::Grouping grouping{*donor, view.groups_max, editor.grouping.memory};
-  views::EventScan recount = scan;
-  recount.range = {donor->buckets.floor(scan.range.from_ns), donor->buckets.ceil(scan.range.to_ns)};
+  const TimeRange range{donor->buckets.floor(scan.range.from_ns),
+                        donor->buckets.ceil(scan.range.to_ns)};
+  const views::EventScan recount = TRY(recount_scan(*donor, version.history_skipped, range));
   const views::PartEditor history{version.history, grouping, editor.segments, editor.objects, {}};
   if (view.may_drop_history)
     std::erase_if(version.history, [&](const metadata::ViewPart& part) {
@@ -172,6 +212,8 @@ Result<Rows> VersionUpdate::with_history(const views::EventScan& scan, const Row
   if (!is_parent && !view.may_drop_history && !views::keeps_history(*donor, layout()))
     return views::history_would_be_lost(view.name);
 
+  for (const metadata::SkippedEvents& entry : version.history_skipped)
+    add_skipped(entry, {*inherited.begin(), layout().buckets.next(*inherited.rbegin())}, skipped);
   const auto is_inherited = [&](std::int64_t ns) {
     return inherited.contains(layout().buckets.floor(ns));
   };
@@ -187,8 +229,7 @@ Result<Rows> VersionUpdate::with_history(const views::EventScan& scan, const Row
 Result<Rows> VersionUpdate::correct(TimeRange slice) {
   const Rows stored = TRY(editor.read(slice));
   if (stored.rows() == 0) return stored;
-  const views::EventScan before{
-      {{}, version.checkpoint}, slice, filters_of(state, version.applied)};
+  const views::EventScan before = TRY(recount_scan(layout(), version.skipped, slice));
   views::EventScan after = before;
   std::ranges::move(filters_of(state, version.correcting), std::back_inserter(after.hidden));
   const Rows corrected = TRY(views::aggregate_events(editor.grouping, events, after));
@@ -266,6 +307,7 @@ Result<bool> VersionUpdate::add_flushed(std::uint64_t events_max) {
   const Rows rows = TRY(views::aggregate_events(editor.grouping, events, scan));
   TRY(editor.add(rows));
   version.checkpoint = std::move(window.to);
+  if (waiting > 0) TRY(note_unretained_events());
   return steps > 1;
 }
 
@@ -276,7 +318,8 @@ Result<> VersionUpdate::expire() {
   if (oldest.last_bucket_ns >= retained_from_ns &&
       oldest.first_bucket_ns >= retained_from_ns - kExpiredKeptNs)
     return {};
-  return editor.add({}, TimeRange{.to_ns = retained_from_ns});
+  TRY(editor.add({}, TimeRange{.to_ns = retained_from_ns}));
+  return note_unretained_events();
 }
 
 }  // namespace lynxdb::materializer

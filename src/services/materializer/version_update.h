@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "query/views/parts.h"
+#include "services/materializer/skipped_events.h"
 
 namespace lynxdb::materializer {
 
@@ -15,6 +16,7 @@ struct VersionUpdate {
   metadata::ViewVersion& version;
   views::PartEditor editor;  // Of the version's parts.
   const views::ScanEvents& events;
+  storage::RetentionBorder border;  // For all scans, so that none sees more than an earlier one.
   std::int64_t retained_from_ns;
 
   // Backfills or corrects the next `span_ns` of buckets, at least one. True if that was so little
@@ -29,7 +31,15 @@ struct VersionUpdate {
   // Where the next slice begins. Nothing at the end of the sweep.
   std::optional<std::int64_t> next_data_ns(views::TimeRange range) const;
   Result<views::Rows> backfill(views::TimeRange slice);
-  Result<views::Rows> with_history(const views::EventScan& scan, const views::Rows& rows) const;
+  // `skipped`: what the scan left out, and afterwards what the result does.
+  Result<views::Rows> with_history(const views::EventScan& scan, const views::Rows& rows,
+                                   Skipped& skipped) const;
+  // A scan of the remaining events that were counted by a version with that layout and `skipped`.
+  Result<views::EventScan> recount_scan(const views::Layout& of, const Skipped& skipped,
+                                        views::TimeRange range) const;
+  void note_skipped(const Skipped& skipped) const;
+  // Of the events beyond the view's own retention, which may be raised later.
+  Result<> note_unretained_events() const;
   Result<views::Rows> correct(views::TimeRange slice);
   // `remaining`: the groups of the events that those buckets still have.
   Result<views::Rows> correct_by_keys(const metadata::Delete& entry, views::Rows rows,

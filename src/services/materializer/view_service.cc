@@ -55,6 +55,7 @@ void ViewService::start() {
                                                                .events = events,
                                                                .log = parts_.log,
                                                                .is_in_charge = parts_.is_in_charge,
+                                                               .policy = parts_.policy,
                                                                .memory_bytes = memory_bytes,
                                                                .sizes = sizes});
   maintainer_->start();

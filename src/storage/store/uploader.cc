@@ -20,6 +20,23 @@ bool lacks_log_positions(const StagedSegmentPtr& staged) {
          std::ranges::count(reader->field_names(0), segment::kLogOffset) == 0;
 }
 
+// Only a backfill counts events that lack their log positions.
+Result<> rebuild_all_views(metadata::MetadataStore& store, std::int64_t now_ns) {
+  constexpr int kAttemptsMax = 16;
+  for (int attempt = 1;; ++attempt) {
+    const metadata::StatePtr state = store.state();
+    std::vector<metadata::RecordChange> changes;
+    for (metadata::View& view : TRY(metadata::stored_views(state->records))) {
+      view.rebuild(view.newest().queries, now_ns);
+      changes.push_back(put_view(view));
+    }
+    const auto stored = metadata::change_records(store, std::move(changes));
+    if (stored) return {};
+    if (stored.error().code != ErrorCode::kConflict || attempt == kAttemptsMax)
+      return stored.error();
+  }
+}
+
 // A log file that holds this much is closed after a flush, so that it can be removed after one.
 constexpr std::uint64_t kRotateBytes = std::uint64_t{2} << 20U;
 
@@ -96,9 +113,13 @@ void Uploader::end(const StagedFlush& flush, bool is_committed) {
   ++flushes_;
   if (!metadata_.state()->records.list(metadata::kViewStateKind).empty() &&
       std::ranges::any_of(flush.segments(), lacks_log_positions))
-    context_.options.log(Severity::kWarning,
-                         "materialised views may miss the events of a flush that began before the "
-                         "feature level rose; run `lynxdb mv backfill` for each view");
+    if (const Result<> started = rebuild_all_views(metadata_, context_.options.clock->wall_ns());
+        !started)
+      context_.options.log(
+          Severity::kWarning,
+          "materialised views may miss the events of a flush that began before the "
+          "feature level rose; run `lynxdb mv backfill` for each view: " +
+              started.error().message);
   context_.options.log(Severity::kInfo,
                        fmt::format("flushed {} events into {} segments, {} bytes", flush.rows(),
                                    flush.segments().size(), flush.size_bytes()));
