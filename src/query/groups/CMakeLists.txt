@@ -14,7 +14,7 @@ lynxdb_module(groups
           keys/byte_codec.cc keys/decimal_units.cc keys/dense_codes.cc
           keys/group_table.cc keys/group_table_columns.cc keys/group_table_floats.cc keys/group_table_interner.cc
           keys/group_table_order.cc keys/group_table_texts.cc keys/key_encoder.cc keys/key_table.cc keys/pair_table.cc
-          keys/value_hash.cc keys/explode_lists.cc keys/word_table.cc
+          keys/value_hash.cc keys/explode_lists.cc keys/overflow_escape.cc keys/word_table.cc
   TESTS   aggregates/aggregate_test.cc aggregates/distinct_test.cc aggregates/exact_sum_test.cc aggregates/sketches_test.cc
           aggregates/split_sums_test.cc
           keys/dense_codes_test.cc keys/group_table_test.cc keys/key_encoder_test.cc keys/key_table_test.cc keys/explode_lists_test.cc

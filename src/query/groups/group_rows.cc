@@ -8,6 +8,7 @@
 #include "query/expression/nodes/field.h"
 #include "query/groups/keys/byte_codec.h"
 #include "query/groups/keys/explode_lists.h"
+#include "query/groups/keys/overflow_escape.h"
 
 namespace lynxdb::query {
 
@@ -31,6 +32,8 @@ GroupInputs::GroupInputs(const AggregationSpec& spec, const event::EventBatch& b
     : size(batch.rows()), sequence(batch.sequence()) {
   keys.reserve(spec.keys.size());
   for (const AggregationSpec::Key& key : spec.keys) keys.push_back(key.expr->evaluate(batch));
+  if (spec.overflows && spec.keys.front().output == kEscapingViewTimeKey)
+    std::ranges::transform(keys, keys.begin(), escape_overflow_keys);
   for (const AggregationSpec::Call& call : spec.calls) {
     arguments.push_back(call.argument ? call.argument->evaluate(batch) : nullptr);
     if (!time && needs_time(call.aggregate)) time = resolve_field(batch, event::kTime);

@@ -68,7 +68,7 @@ Result<Rows> KeyFilter::select(const Rows& rows, bool wants_removed) const {
   std::iota(numbers.begin(), numbers.end(), 0);
   Rows matches = rows;
   matches.set(kRowNumberField, event::Column::ints(std::move(numbers)));
-  for (const auto& [field, key] : keys_) matches.set(field, column_or_nulls(rows, key_field(key)));
+  for (const auto& [field, key] : keys_) matches.set(field, shown_column(rows, key_field(key)));
   matches = rows_in(matches, buckets_);
   for (const query::TransformPtr& condition : conditions_)
     if (matches.rows() > 0) matches = TRY(condition->apply(std::move(matches)));

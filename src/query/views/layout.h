@@ -53,6 +53,7 @@ struct Layout : query::ViewSchema {
   std::vector<spl2::Aggregate> states{};
   // Without a parent: a query fragment whose groups have the bucket, the keys and the states.
   std::string shard_text{};
+  std::string escaping_shard_text{};  // From feature level 10 on; see overflow_escape.h.
 
   const Layout& root() const { return parent == nullptr ? *this : parent->root(); }
   // Patterns never match the server's own indexes.

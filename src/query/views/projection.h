@@ -26,6 +26,8 @@ class Projection {
                                  const std::vector<spl2::ExprPtr>& keys);
 
   Renames inputs_;
+  std::size_t input_keys_ = 0;
+  std::size_t output_keys_ = 0;
   std::vector<query::TransformPtr> transforms_;
 };
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "query/groups/keys/overflow_escape.h"
+
 namespace lynxdb::views {
 namespace {
 
@@ -28,6 +30,11 @@ std::string stored_field(const Layout& layout, const std::string& column) {
 event::ColumnPtr column_or_nulls(const Rows& rows, std::string_view field) {
   const event::ColumnPtr* column = rows.find(field);
   return column == nullptr ? event::Column::nulls(rows.rows()) : *column;
+}
+
+event::ColumnPtr shown_column(const Rows& rows, std::string_view field) {
+  const event::ColumnPtr column = column_or_nulls(rows, field);
+  return field.starts_with(kKeyFieldPrefix) ? query::unescape_overflow_keys(column) : column;
 }
 
 std::span<const std::int64_t> bucket_times(const Rows& rows) {

@@ -29,6 +29,8 @@ std::string stored_field(const Layout& layout, const std::string& column);
 
 // Nulls if there is none: segments leave such columns out.
 event::ColumnPtr column_or_nulls(const Rows& rows, std::string_view field);
+// The same as queries see it, which for a key is without escapes (overflow_escape.h).
+event::ColumnPtr shown_column(const Rows& rows, std::string_view field);
 std::span<const std::int64_t> bucket_times(const Rows& rows);
 std::map<std::int64_t, std::uint64_t> events_by_bucket(const Rows& rows);
 std::uint64_t total_events(const Rows& rows);

@@ -96,7 +96,7 @@ class ViewSource final : public query::Source {
     }
     const Rows rows = interleave({rows_in(recent_, share), stored});
     Rows batch(rows.rows());
-    for (const auto& [name, field] : outputs_) batch.set(name, column_or_nulls(rows, field), true);
+    for (const auto& [name, field] : outputs_) batch.set(name, shown_column(rows, field), true);
     batch.set_ordered(true);
     batch.set_sequence(number);
     rows_read_ += batch.rows();

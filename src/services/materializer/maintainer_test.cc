@@ -647,5 +647,19 @@ TEST_F(Maintaining, AcceptingTheLossOfAPartGivesUpARetiredView) {
       view_records(without_objects(*state, record_objects(*state).objects)->records).empty());
 }
 
+TEST_F(Maintaining, AKeyThatLooksLikeTheOverflowIsAnOrdinaryGroup) {
+  for (const char* id : {"(overflow)", "(overflow)\x01", "a"}) add(1, id);
+  store_all();
+  lose_all_events();
+  rebuild("| timechart span=1h count, dc(id) by id");
+  EXPECT_EQ(read(), model);
+  EXPECT_EQ(stored().current.parts.at(0).overflow_events, 0U);
+  node.request_delete(node.filter_for("id=\"(overflow)\""), 1h);
+  settle();
+  model.erase({1, "(overflow)"});
+  EXPECT_EQ(read(), model);
+  EXPECT_TRUE(stored().serving().uncorrected.empty());
+}
+
 }  // namespace
 }  // namespace lynxdb::materializer
