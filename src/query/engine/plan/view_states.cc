@@ -4,11 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <span>
 #include <utility>
 
 #include "query/execution/error_place.h"
 #include "query/groups/aggregates/stored_states.h"
+#include "query/spl2/printer.h"
 
 namespace lynxdb::query {
 namespace {
@@ -32,7 +34,35 @@ void fit_to_view_buckets(const ViewSchema& view, spl2::TimechartCommand& chart, 
   if (std::string hint = view.chart_hint(chart); !hint.empty()) hints.add(std::move(hint));
 }
 
-Result<> bind_view_aggregate(const ViewSchema& view, std::span<const spl2::Command> before,
+// A state is not a field that `fields` and `table` could name.
+void let_state_pass(std::span<spl2::Command> commands, const std::string& state) {
+  for (spl2::Command& command : commands)
+    if (auto* list = std::get_if<spl2::FieldsCommand>(&command.node);
+        list && !list->remove &&
+        std::ranges::count(list->fields, state, &spl2::FieldName::name) == 0)
+      list->fields.push_back({state, false, command.span});
+}
+
+// For an aggregate that reads the view's rows and not its states.
+void hint_at_repeated_aggregate(const ViewSchema& view, std::span<const spl2::Command> before,
+                                const spl2::Aggregate& aggregate, Hints& hints) {
+  for (const std::string_view harmless : {"count", "sum", "min", "max", "values"})
+    if (aggregate.function == harmless) return;
+  FieldSet read = fields_of(*aggregate.argument);
+  for (const spl2::Command& command : std::views::reverse(before))
+    if (!preserves_fields(read, command)) read = fields_before(command, std::move(read));
+  for (const ViewSchema::Measure& measure : view.measures) {
+    if (measure.of_events.function != aggregate.function || !read.may_read(measure.written.output))
+      continue;
+    hints.add(
+        fmt::format("'{}' is computed from the view's rows, in which '{}' is already aggregated; "
+                    "for the value over the events, use {} "
+                    "directly after FROM and any filters",
+                    aggregate.output, measure.written.output, spl2::to_text(measure.of_events)));
+  }
+}
+
+Result<> bind_view_aggregate(const ViewSchema& view, std::span<spl2::Command> before,
                              spl2::Aggregate& aggregate) {
   const auto is_preserved = [&](const FieldSet& fields) {
     return std::ranges::all_of(before, std::bind_front(preserves_fields, fields));
@@ -45,10 +75,11 @@ Result<> bind_view_aggregate(const ViewSchema& view, std::span<const spl2::Comma
   for (const ViewSchema::Measure& measure : view.measures) {
     const bool is_of_events = have_same_states(measure.of_events, aggregate);
     if (!is_of_events && !have_same_states(measure.written, aggregate)) continue;
-    read.add(state_field(measure.state));
-    if (!is_preserved(read)) return {};
     // A count's state is not a sum's, which per_second() and its kin would need.
     if (!is_of_events && aggregate.function != measure.written.function) continue;
+    let_state_pass(before, state_field(measure.state));
+    read.add(state_field(measure.state));
+    if (!is_preserved(read)) return {};
     if (!is_of_events) aggregate.function = measure.of_events.function;
     aggregate.of_levels = measure.of_events.of_levels;
     aggregate = over_stored_states(std::move(aggregate), measure.state);
@@ -93,6 +124,8 @@ Result<> bind_view_states(const ViewSchema& view, spl2::Pipeline& pipeline, Hint
   for (spl2::Aggregate& aggregate : *grouped_aggregates(*first)) {
     if (aggregate.argument != nullptr && !reads_stored_states(aggregate))
       TRY(bind_view_aggregate(view, {pipeline.commands.begin(), first}, aggregate));
+    if (aggregate.argument != nullptr && !reads_stored_states(aggregate))
+      hint_at_repeated_aggregate(view, {pipeline.commands.begin(), first}, aggregate, hints);
     if (aggregate.function == "count" && !reads_stored_states(aggregate))
       hint_at_counted_rows(view, hints);
   }

@@ -210,6 +210,37 @@ std::vector<std::string> missing_column_hints(const spl2::Command& command, cons
   return hints;
 }
 
+std::vector<std::string> missing_view_column_hints(const spl2::Pipeline& pipeline,
+                                                   std::span<const std::string> columns,
+                                                   const ShapeOfCte& cte) {
+  const std::vector<std::string_view> all(columns.begin(), columns.end());
+  const std::set<std::string> known(columns.begin(), columns.end());
+  std::vector<std::string> hints;
+  std::set<std::string> missing = MissingFields(pipeline, Shape(), cte).missing(known);
+  // That leaves out the built-in fields, which every event has but a view does not.
+  Shape shape;
+  const auto exists = [&](const std::string& name) {
+    return name == event::kTime || known.contains(name) || shape.made.contains(name);
+  };
+  for (const spl2::Command& command : pipeline.commands) {
+    if (shape.columns || !spl2::subsearches_of(command).empty()) break;
+    for (const std::string& name : names_in(command))
+      if (!is_plain_name(name) && name.find_first_of("(*#") == std::string::npos &&
+          std::ranges::none_of(stored_fields_of(name), exists))
+        missing.insert(name);
+    shape = shape_after(command, std::move(shape), cte);
+  }
+  if (missing.erase(std::string(event::kRaw)) > 0)
+    hints.push_back(
+        fmt::format("a view does not store the text of events; search a column, as in {}=*word*",
+                    spl2::list_name(all.front() == event::kTime ? all.at(1) : all.front())));
+  if (!missing.empty())
+    hints.push_back(fmt::format(
+        "the view has no column {}; it stores only {}",
+        some_of(std::vector<std::string_view>(missing.begin(), missing.end())), some_of(all)));
+  return hints;
+}
+
 MissingFields::MissingFields(const spl2::Pipeline& pipeline, Shape before, const ShapeOfCte& cte) {
   for (const std::string& name : fields_read(pipeline, std::move(before), cte, made_)) {
     auto read = std::make_shared<Read>();

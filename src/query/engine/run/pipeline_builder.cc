@@ -303,6 +303,8 @@ Result<const spl2::Pipeline*> PipelineBuilder::with_view_states(const spl2::Pipe
   if (view == nullptr) return &pipeline;
   spl2::Pipeline& bound = bound_.emplace_back(pipeline);
   TRY(bind_view_states(*view, bound, execution_.hints));
+  for (std::string& hint : missing_view_column_hints(bound, view->columns, ctes_.lookup()))
+    execution_.hints.add(std::move(hint));
   // The view's buckets may have widened a span that the time range would otherwise decide.
   for (const spl2::Command& command : bound.commands)
     if (const auto* chart = std::get_if<spl2::TimechartCommand>(&command.node);
@@ -342,8 +344,13 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
     rows = TRY(add_rereading(plan, next - 1, needed_behind[next - 1]));
   } else if (!plan.sources.empty()) {
     OpenShard shard = TRY(open_shard(plan));
-    if (&written == query_->main.get()) watch_found_events(plan, shard);
-    watch_fields(pipeline, plan, shard);
+    // A view's columns are known, so with_view_states() has reported the missing ones.
+    if (const bool reads_view = &pipeline != &searched; !reads_view) {
+      if (&written == query_->main.get()) watch_found_events(plan, shard);
+      watch_fields(pipeline, plan, shard);
+    } else if (TransformPtr values = watch_misread_values(pipeline, execution_.hints)) {
+      shard.transforms.insert(shard.transforms.begin(), std::move(values));
+    }
     Opened opened = TRY(open_parallel(plan, plan.transforms, std::move(shard), reader.filter));
     rows = std::move(opened.rows);
     next = opened.commands;
