@@ -21,7 +21,7 @@ target_compile_options(lynxdb_cluster_protocol PRIVATE -w)
 lynxdb_module(cluster
   SOURCES raft_disk/raft_disk.cc raft_disk/snapshot_file.cc consensus/raft_disk_queue.cc consensus/raft_group.cc
           etcd/etcd_client.cc etcd/etcd_election.cc etcd/etcd_endpoints.cc etcd/etcd_log.cc etcd/etcd_metadata.cc
-          etcd/etcd_metadata_calls.cc etcd/etcd_metadata_tending.cc etcd/etcd_replica.cc
+          etcd/etcd_metadata_calls.cc etcd/etcd_metadata_tending.cc etcd/etcd_replica.cc etcd/etcd_offline.cc
           liveness/failure_detector.cc liveness/node_session.cc liveness/node_watch.cc liveness/port_probe.cc
           liveness/link_table.cc liveness/link_watch.cc rpc/probe_calls.cc
           membership/forming.cc membership/identity.cc membership/member_addresses.cc membership/voters.cc

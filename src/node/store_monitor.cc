@@ -13,6 +13,7 @@
 #include "platform/retention/period.h"
 #include "storage/backup/integrity.h"
 #include "storage/store/erasure/erasure.h"
+#include "storage/store/manifest/lineage.h"
 
 namespace lynxdb::node {
 namespace {
@@ -68,6 +69,15 @@ void write_pending_deletes(metrics::MetricsText& out, const metadata::State& sta
   out.gauge("deletes_pending", "Deletes that have no receipt yet.", pending.size())
       .gauge("deletes_erasing_seconds", "How long the oldest pending delete has been erasing.",
              in_seconds(std::chrono::nanoseconds(now_ns - due_ns)));
+}
+
+void add_history_conflict(const metadata::State& state, std::vector<base::Problem>& out) {
+  if (auto conflict = storage::history_conflict(state))
+    out.push_back({.cause = "history_conflict",
+                   .message = std::move(conflict->message),
+                   .advice = std::move(conflict->suggestion),
+                   .is_cluster_wide = true,
+                   .is_from_metadata = true});
 }
 
 void add_retention_problems(indexes::RetentionManager& retention, std::vector<base::Problem>& out) {
@@ -230,6 +240,7 @@ void StoreMonitor::check(std::vector<base::Problem>& out) const {
                    .advice = found->suggestion,
                    .is_cluster_wide = true,
                    .is_from_metadata = true});
+  if (sources_.metadata != nullptr) add_history_conflict(*sources_.metadata->state(), out);
   if (sources_.retention != nullptr) add_retention_problems(*sources_.retention, out);
   if (stats.manifest_warning)
     out.push_back({.cause = "manifest_size",

@@ -14,6 +14,7 @@
 #include "node/feature_levels.h"
 #include "node/storage_options.h"
 #include "platform/config/server_config.h"
+#include "storage/store/manifest/lineage.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -241,6 +242,26 @@ int reclaim_cluster(const Session& session, const std::string& cluster_id) {
   std::string row;
   event::JsonWriter out(row);
   out.begin_object().member("owner", cluster_id).member("fenced", *fenced).end_object();
+  return print_rows(session, std::vector<std::string>{row});
+}
+
+int claim_cluster(const Session& session, const std::string& token) {
+  const auto config = config::make_server_config(session.settings, config::this_machine());
+  if (!config) return failed(session, config.error());
+  const auto objects = configured_objects(*config);
+  if (!objects) return failed(session, objects.error());
+  const Arguments& flags = session.arguments;
+  const auto cluster_id = storage::claim_history(**objects, token, flags.dry_run || !flags.yes);
+  if (!cluster_id) return failed(session, cluster_id.error());
+  warn_of_rebuild(session,
+                  "the owner deletes the events and definitions that only another copy has; run "
+                  "`lynxdb verify` afterwards, because that copy may have deleted segments");
+  if (!flags.dry_run && !flags.yes)
+    return failed(session, Error{ErrorCode::kConflict, "nothing was changed",
+                                 "add --yes to make this copy the owner"});
+  std::string row;
+  event::JsonWriter out(row);
+  out.begin_object().member("cluster_id", *cluster_id).member("owner", token).end_object();
   return print_rows(session, std::vector<std::string>{row});
 }
 

@@ -13,4 +13,7 @@ int rebuild_cluster(const Session& session, const std::string& cluster_id);
 // Undoes a rebuild: gives the segments back to the cluster that was taken over.
 int reclaim_cluster(const Session& session, const std::string& cluster_id);
 
+// Makes the copy of a cluster that reports `token` the owner of its object store.
+int claim_cluster(const Session& session, const std::string& token);
+
 }  // namespace lynxdb::cli

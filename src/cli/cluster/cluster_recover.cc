@@ -64,10 +64,15 @@ int recover_cluster(const Session& session, const std::string& /*operand*/) {
   if (!flags.yes)
     return recovery_failed(session, Error{ErrorCode::kConflict, "nothing was changed",
                                           "add --yes to continue the cluster from this node"});
+  if (const auto alone = flags.force ? Result<>() : recovery->check_no_copy_runs(); !alone)
+    return recovery_failed(session, alone.error());
   if (const auto done = recovery->carry_out(); !done)
     return recovery_failed(session, Error{done.error().code, done.error().message,
                                           "remove the cause, and run the command again"});
-  session.console.note("the cluster now continues from this node; " + std::string(kAfterRecovery));
+  session.console.note(found.engine == node::RecoveredEngine::kSingleServer
+                           ? "the server now continues from the object store; start it"
+                           : "the cluster now continues from this node; " +
+                                 std::string(kAfterRecovery));
   return kExitOk;
 }
 

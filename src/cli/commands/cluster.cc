@@ -33,7 +33,8 @@ void declare_cluster_flags(FlagSet& flags, Arguments& arguments) {
       "--force", arguments.force,
       "remove: rebuild the node's replicas elsewhere; rebuild, reclaim: fence a running cluster; "
       "recover: even if another node may be running or has newer metadata");
-  flags.toggle("--yes", arguments.yes, "recover: confirm; without it, only a preview is shown");
+  flags.toggle("--yes", arguments.yes,
+               "recover, claim: confirm; without it, only a preview is shown");
   flags.toggle("--accept-loss", arguments.accept_loss,
                "recover-partition: give up events that only the lost replicas held; rebuild, "
                "reclaim, recover: those of missing segments; salvage discard: the salvaged ones");
@@ -198,7 +199,7 @@ struct Action {
   bool is_optional = false;  // The operand.
 };
 
-constexpr std::array<Action, 16> kActions = {
+constexpr std::array<Action, 17> kActions = {
     {{"status", "", show_status},
      {"nodes", "", show_nodes},
      {"partitions", "", show_partitions},
@@ -214,6 +215,7 @@ constexpr std::array<Action, 16> kActions = {
      {"recover", "", recover_cluster},
      {"rebuild", "a cluster's id", rebuild_cluster, true},
      {"reclaim", "a cluster's id", reclaim_cluster},
+     {"claim", "the token that the copy to keep reports", claim_cluster},
      {"join", "", join}}};
 
 // The first flag that means nothing to the action, or "".
@@ -221,7 +223,8 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
   const bool takes_over = action == "rebuild" || action == "reclaim" || action == "recover";
   const bool changes = action == "rebalance" || action == "drain" || action == "leave" ||
                        action == "remove" || action == "recover-partition" ||
-                       action == "replication" || action == "salvage" || takes_over;
+                       action == "replication" || action == "salvage" || action == "claim" ||
+                       takes_over;
   if (arguments.all && action != "nodes") return "--all applies only to nodes";
   if (arguments.under_replicated && action != "partitions")
     return "--under-replicated applies only to partitions";
@@ -237,7 +240,8 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
     return "--force applies only to remove, rebuild, reclaim and recover";
   if (arguments.accept_loss && action != "recover-partition" && action != "salvage" && !takes_over)
     return "--accept-loss applies only to recover-partition, salvage, rebuild, reclaim and recover";
-  if (arguments.yes && action != "recover") return "--yes applies only to recover";
+  if (arguments.yes && action != "recover" && action != "claim")
+    return "--yes applies only to recover and claim";
   if ((arguments.replication_factor || arguments.min_isr) && action != "replication")
     return "--factor and --min-isr apply only to replication";
   if (arguments.with_keys && action != "rebuild") return "--with-keys applies only to rebuild";
@@ -282,7 +286,7 @@ const Command kClusterCommand = {
     "",
     "[status|nodes|partitions|rebalance|drain NODE|leave|remove NODE|recover-partition P|\n"
     "                       salvage [restore|discard]|replication|flush|share-store|\n"
-    "                       recover|rebuild [CLUSTER]|reclaim CLUSTER]",
+    "                       recover|rebuild [CLUSTER]|reclaim CLUSTER|claim TOKEN]",
     "inspect and manage nodes, partitions and replicas",
     declare_cluster_flags,
     run_cluster_command,

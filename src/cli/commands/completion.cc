@@ -59,7 +59,7 @@ std::string words_after(const Command& command) {
   if (command.name == "help") return command_names();
   if (command.name == "cluster")
     return "status nodes partitions rebalance drain leave remove recover-partition flush recover "
-           "salvage share-store rebuild";
+           "salvage share-store claim rebuild";
   if (command.name == "definitions")
     return "list export check versions undo forget share unshare adopt";
   if (command.name == "config")

@@ -322,4 +322,17 @@ Result<> EtcdLog::publish(const Checkpoint& next, LogIndex previous, LogIndex tr
   return Error{ErrorCode::kConflict, "this node is no longer the metadata leader"};
 }
 
+Result<> EtcdLog::replace(const Checkpoint& next, LogIndex head, Deadline deadline) {
+  etcd::TxnRequest request;
+  add_compare(request, base_ + "head", etcd::Compare::VALUE).set_value(std::to_string(head));
+  auto& steps = *request.mutable_success();
+  add_put(steps, base_ + "checkpoint", encode_checkpoint(next));
+  add_put(steps, base_ + "head", std::to_string(next.index));
+  add_delete(steps, log_key(0), log_key(next.index));
+  add_delete(steps, base_ + "snapshot/", chunk_key(next.index, 0));
+  if (TRY(client_.txn(request, deadline)).succeeded()) return {};
+  return Error{ErrorCode::kConflict, "a running node has changed the metadata in etcd",
+               "stop all nodes first"};
+}
+
 }  // namespace lynxdb::cluster

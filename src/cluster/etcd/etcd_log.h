@@ -121,6 +121,9 @@ class EtcdLog {
   Result<> publish(const Checkpoint& next, LogIndex previous, LogIndex trim_to, std::int64_t term,
                    Deadline deadline);
 
+  // Makes `next` the head and the only state, for a recovery. kConflict: the head is not `head`.
+  Result<> replace(const Checkpoint& next, LogIndex head, Deadline deadline);
+
   // What changes as the log does: controller, head and entries, but no pieces of snapshots.
   std::string watched_begin() const { return controller_key(); }
   std::string watched_end() const;

@@ -58,10 +58,10 @@ void depose_leader(metadata::PartitionState& partition) {
   partition.partition_epoch += kSkippedEpochs;
 }
 
-void adopt_surviving_log(metadata::PartitionState& partition, metadata::NodeId survivor,
+void adopt_surviving_log(metadata::PartitionState& partition, const metadata::NodeEntry* survivor,
                          metadata::Offset log_start) {
-  if (partition.copies.replicas.empty())
-    partition.copies.replicas = partition.copies.elr = {survivor};
+  if (survivor != nullptr && partition.copies.replicas.empty())
+    partition.copies.replicas = partition.copies.elr = {survivor->id};
   if (log_start <= partition.flushed_offset) return;
   partition.retired_rows += log_start - partition.flushed_offset;
   partition.flushed_offset = log_start;
@@ -84,31 +84,40 @@ Result<SurvivingMetadata> surviving_metadata(const MemberFiles* member,
   if (manifest == nullptr || (logged.version >= manifest->version && !contradicts))
     return SurvivingMetadata{std::move(logged), false};
   if (logged.cluster_id.empty()) return SurvivingMetadata{*manifest, true};
-  if (logged.cluster_id != manifest->cluster_id ||
-      logged.partitions.size() != manifest->partitions.size())
+  return adopt_manifest(logged, *manifest);
+}
+
+Result<SurvivingMetadata> adopt_manifest(const metadata::State& logged,
+                                         const metadata::State& manifest) {
+  if (logged.cluster_id != manifest.cluster_id ||
+      logged.partitions.size() != manifest.partitions.size())
     return Error{ErrorCode::kCorruption, "the manifest does not match this node's metadata"};
-  return SurvivingMetadata{with_topology_of(*manifest, logged), true};
+  return SurvivingMetadata{with_topology_of(manifest, logged), true};
+}
+
+metadata::State state_after_rollback(metadata::State state, const Survivor& survivor) {
+  state.version += kSkippedVersions;
+  for (auto& [id, node] : state.nodes) node.fenced = true;
+  const metadata::NodeEntry* const own = metadata::find_node(state, survivor.identity.node_name);
+  state.partitions.edit_all([&](metadata::PartitionId id, metadata::PartitionState& partition) {
+    if (!state.nodes.empty()) depose_leader(partition);
+    if (const auto log = survivor.log_starts.find(id); log != survivor.log_starts.end())
+      adopt_surviving_log(partition, own, log->second);
+  });
+  return state;
 }
 
 metadata::State state_after_recovery(metadata::State state, const Survivor& survivor,
                                      const raft::Configuration& members, raft::NodeId new_member) {
-  state.version += kSkippedVersions;
   for (const auto& list : {members.voters, members.learners})
     for (const raft::NodeId member : list) state.removed_members.insert(member.value());
-  for (auto& [id, node] : state.nodes) {
-    node.fenced = true;
+  for (const auto& [id, node] : state.nodes)
     if (node.raft_id != 0) state.removed_members.insert(node.raft_id);
-  }
   metadata::NodeEntry& own = entry_of_survivor(state, survivor);
   own.incarnation = survivor.identity.incarnation;
   own.raft_id = new_member.value();
   own.draining = false;
-  state.partitions.edit_all([&](metadata::PartitionId id, metadata::PartitionState& partition) {
-    depose_leader(partition);
-    if (const auto log = survivor.log_starts.find(id); log != survivor.log_starts.end())
-      adopt_surviving_log(partition, own.id, log->second);
-  });
-  return state;
+  return state_after_rollback(std::move(state), survivor);
 }
 
 Result<> force_group(io::FileSystem& files, const std::string& data_directory,

@@ -25,6 +25,11 @@ struct SurvivingMetadata {
 Result<SurvivingMetadata> surviving_metadata(const MemberFiles* member,
                                              const metadata::State* manifest);
 
+// The manifest's segments and definitions, with the nodes and replicas of `logged`.
+// Errors: kCorruption, they are of different clusters.
+Result<SurvivingMetadata> adopt_manifest(const metadata::State& logged,
+                                         const metadata::State& manifest);
+
 struct Survivor {
   Identity identity;
   std::uint8_t roles = 0;
@@ -38,6 +43,9 @@ struct Survivor {
 // and the start of the survivor's log are given up. `members` are those of the old group.
 metadata::State state_after_recovery(metadata::State state, const Survivor& survivor,
                                      const raft::Configuration& members, raft::NodeId new_member);
+
+// The same without a change of members, for etcd and for a single server, which has no nodes.
+metadata::State state_after_rollback(metadata::State state, const Survivor& survivor);
 
 // Replaces the node's Raft files. Atomic: after an interruption, the node's log still gives the
 // same surviving_metadata() or the new group is complete. Errors: kIo, kCorruption.

@@ -52,7 +52,7 @@ ClusterFlush::ClusterFlush(const config::ServerConfig& config, cluster::Metadata
       peers_(peers),
       copies_(copies),
       reader_(reader),
-      worker_(copies.store(), metadata, [&metadata] { return metadata.leads(); }) {}
+      worker_(copies.store(), metadata, [&copies] { return copies.keeps_house(); }) {}
 
 ingest::AppendParts ClusterFlush::pausable(ingest::AppendParts append) {
   return [this, append = std::move(append)](std::vector<storage::AppendRequest> parts,

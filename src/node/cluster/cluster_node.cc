@@ -46,7 +46,8 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
                  .reason = "comparing " + objects_check_->name() +
                            " with what the cluster knows; if it does not answer, this node starts "
                            "without that"});
-  TRY(check_objects(objects_, *objects_check_, membership_->metadata(), *copies_, *peers_, log_));
+  history_check_ = std::make_unique<HistoryCheck>(objects_, membership_->metadata(), *copies_);
+  TRY(history_check_->begin(*objects_check_, *peers_, log_));
   waits({.waits_for = "cluster", .reason = "joining its cluster"});
   foreign_data_ =
       std::make_unique<ForeignData>(objects_, state->cluster_id, log_.problems(), log_.all());
@@ -177,7 +178,11 @@ void ClusterNode::join() {
   session.answered = [this](std::int64_t sent_ms, metadata::Version version) {
     copies_->replicas().heartbeat_answered(sent_ms, version);
   };
-  session.fitness = [this] { return fitness(); };
+  session.fitness = [this] {
+    const Result<> checked = history_check_->finish();
+    if (history_check_->is_refused()) log_.end(checked.error());
+    return checked ? fitness() : checked;
+  };
   membership_->join(std::move(session));
 }
 
@@ -265,7 +270,9 @@ Result<> ClusterNode::stop(const std::function<void()>& end_requests) {
   if (copies_ != nullptr) copies_->stop_requests();
   if (recovery_ != nullptr) recovery_->stop();
   membership_->stop_watch();
-  if (monitor_ != nullptr) release_lease(copies_->store(), objects_, log_.all());
+  // A clone shares its lease with the original.
+  const bool may_be_clone = history_check_ != nullptr && history_check_->is_refused();
+  if (monitor_ != nullptr && !may_be_clone) release_lease(copies_->store(), objects_, log_.all());
   objects_.cancel();
   objects_check_->stop();
   if (foreign_data_ != nullptr) foreign_data_->stop();

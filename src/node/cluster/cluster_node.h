@@ -11,6 +11,7 @@
 #include "node/cluster/replica_recovery.h"
 #include "node/cluster/shutdown_mark.h"
 #include "node/cluster/slow_disk_routing.h"
+#include "node/cluster/start_checks.h"
 #include "node/environment.h"
 #include "node/instance.h"
 #include "node/lifecycle_watch.h"
@@ -74,6 +75,7 @@ class ClusterNode {
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<Copies> copies_;
+  std::unique_ptr<HistoryCheck> history_check_;
   std::unique_ptr<SlowDiskRouting> slow_disks_;
   std::unique_ptr<ReplicaRecovery> recovery_;
   std::unique_ptr<Queries> queries_;

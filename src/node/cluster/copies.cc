@@ -48,7 +48,7 @@ storage::StoreOptions Copies::store_options(const metadata::State& state, bool a
   options.others_may_lead = [this](metadata::PartitionId partition) {
     return prospects_ && prospects_->others_may_lead(partition);
   };
-  options.keeps_house = [this] { return membership_.metadata().leads(); };
+  options.keeps_house = [this] { return keeps_house(); };
   options.node_name = config_.cluster.node_id;
   options.is_fit_to_merge = [this](const metadata::NodeEntry& node) {
     return is_fit_to_merge(node);

@@ -2,6 +2,7 @@
 // what keeps the logs alike, and what brings writes to the partitions' leaders.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -53,6 +54,11 @@ class Copies {
   // Syncs the logs; other nodes are answered no more.
   void stop();
 
+  // Once the metadata has been compared with the object store (start_checks.h).
+  void allow_housekeeping() { may_keep_house_ = true; }
+  // Whether this node writes the manifest and deletes objects.
+  bool keeps_house() const { return may_keep_house_ && membership_.metadata().leads(); }
+
   LogCheckpoints& checkpoints() { return checkpoints_; }
   cluster::DataCalls& calls() { return *calls_; }
   cluster::ReplicaHost& replicas() { return *replicas_; }
@@ -77,6 +83,7 @@ class Copies {
   const Peers& peers_;
   const NodeLog& log_;
   LogCheckpoints checkpoints_;
+  std::atomic<bool> may_keep_house_{false};
   mutable base::Mutex mutex_;
   std::set<metadata::NodeId> refusing_ GUARDED_BY(mutex_);
   std::unique_ptr<cluster::DataCalls> calls_;

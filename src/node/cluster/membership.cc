@@ -13,6 +13,7 @@
 #include "node/storage_options.h"
 #include "node/trust/automatic_tls.h"
 #include "platform/base/runtime.h"
+#include "storage/store/manifest/lineage.h"
 #include "storage/store/manifest/manifest.h"
 #include "storage/store/manifest/recovery_mark.h"
 
@@ -42,7 +43,11 @@ cluster::RaftMetadataOptions raft_options_with_store(const config::ServerConfig&
     const auto manifests = storage::list_manifests(objects);
     if (!manifests) return 0;
     const auto own = std::ranges::find(*manifests, id, &storage::ManifestInfo::cluster_id);
-    return own == manifests->end() ? 0 : own->version;
+    const metadata::Version published = own == manifests->end() ? 0 : own->version;
+    // An election that lost the newest link would make the cluster look rolled back.
+    const auto lineage = storage::read_lineage(objects, id);
+    if (!lineage || lineage->links.empty()) return published;
+    return std::max(published, lineage->links.back().version);
   };
   return options;
 }

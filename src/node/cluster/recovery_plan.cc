@@ -36,6 +36,7 @@ void preview_partitions(const RecoveryFindings& found, RecoveryPreview& preview)
       preview.lost_events += begin - partition.flushed_offset;
       preview.unflushed_events += std::max(log->second.end, begin) - begin;
     }
+    if (found.engine == RecoveredEngine::kSingleServer) continue;
     const std::vector<std::string> holders = complete_replica_names(state, partition.copies);
     if (std::ranges::count(holders, found.survivor.identity.node_name) > 0) continue;
     preview.at_risk.push_back(id);
@@ -122,11 +123,22 @@ Result<> check_lost_nodes_are_down(const RecoveryFindings& found) {
   return {};
 }
 
+// Without Raft, only a rollback needs a recovery, and no node may run during it.
+Result<> check_rollback(const RecoveryFindings& found) {
+  if (!found.is_rolled_back && preview_recovery(found).lost_events == 0)
+    return Error{ErrorCode::kConflict, "the metadata is up to date, so the disks need no recovery",
+                 "start the nodes: lost ones under their old names, with an empty data_dir"};
+  for (const ProbedNode& node : found.nodes)
+    if (node.answer)
+      return Error{ErrorCode::kConflict, node.name + " is running", "stop all nodes first"};
+  return {};
+}
+
 }  // namespace
 
 bool is_recovered(const RecoveryFindings& found) {
   return found.members.voters == std::vector{found.member} && !found.metadata.was_behind &&
-         cluster::generation_of(found.last) >= found.mark.generation;
+         !found.is_rolled_back && cluster::generation_of(found.last) >= found.mark.generation;
 }
 
 RecoveryPreview preview_recovery(const RecoveryFindings& found) {
@@ -163,11 +175,16 @@ Result<> check_recovery(const RecoveryFindings& found, RecoveryConsent consent) 
     return Error{ErrorCode::kConflict,
                  fmt::format("cluster {} was rebuilt as {}", cluster_id, found.successor),
                  fmt::format("undo that first with `lynxdb cluster reclaim {}`", cluster_id)};
-  TRY(check_no_majority(found));
+  TRY(found.engine == RecoveredEngine::kRaft ? check_no_majority(found) : check_rollback(found));
   if (!consent.force) {
     TRY(check_best_survivor(found));
     TRY(check_lost_nodes_are_down(found));
   }
+  if (found.has_diverged && !consent.accept_loss)
+    return Error{ErrorCode::kConflict,
+                 "this copy has run since it was rolled back or cloned, and the events and changes "
+                 "that it accepted then would be lost",
+                 "start it and export those events, then stop it and add --accept-loss"};
   const std::uint64_t lost = preview_recovery(found).lost_events;
   if (lost == 0 || consent.accept_loss) return {};
   return Error{ErrorCode::kConflict,

@@ -23,7 +23,11 @@ struct ProbedNode {
   bool is_listening = false;  // Without an answer too, as when its TLS does not trust this node.
 };
 
+// Where the metadata is kept.
+enum class RecoveredEngine : std::uint8_t { kRaft, kEtcd, kSingleServer };
+
 struct RecoveryFindings {
+  RecoveredEngine engine = RecoveredEngine::kRaft;
   cluster::Survivor survivor;
   cluster::SurvivingMetadata metadata;
   // Of the survivor's Raft log; empty if that is unusable.
@@ -38,6 +42,9 @@ struct RecoveryFindings {
   storage::RecoveryMark mark;
   std::vector<std::string> lease_holders;
   std::string successor;
+  // The object store has a history that this metadata lacks. One stale Raft member looks the same.
+  bool is_rolled_back = false;
+  bool has_diverged = false;  // And this copy may have accepted events since.
 };
 
 struct RecoveryPreview {

@@ -28,6 +28,17 @@ bool is_mark_absent(const Error& error) {
   return error.code == ErrorCode::kNotFound || error.code == ErrorCode::kCorruption;
 }
 
+// The newest mark comes first, where older releases look for it. Earlier ones stay behind it, so
+// that a clone does not make the original's nodes strangers to each other. "" if there are none.
+Result<std::string> read_store_marks(io::ObjectStore& objects, const std::string& key) {
+  constexpr std::uint64_t kMarksBytesMax = 2048;
+  const auto info = objects.head(key);
+  auto marks = info ? objects.get(key, {.size = std::min(info->size_bytes, kMarksBytesMax)})
+                    : Result<std::string>(info.error());
+  if (!marks && is_mark_absent(marks.error())) return std::string();
+  return marks;
+}
+
 }  // namespace
 
 SharedStore::SharedStore(io::ObjectStore& objects, std::string cluster_id, std::string own_name)
@@ -45,13 +56,9 @@ std::string SharedStore::mark() const {
 void SharedStore::keep_mark() {
   std::string mark = this->mark();
   const std::string key = key_of(own_name_);
-  if (!mark.empty()) {
-    const auto there = objects_.get(key, {.offset = 0, .size = mark.size()});
-    if (there ? *there == mark : !is_mark_absent(there.error())) return;
-  } else {
-    mark = base::random_id();
-  }
-  if (!objects_.put(key, mark)) return;
+  if (mark.empty()) mark = base::random_id();
+  const auto there = read_store_marks(objects_, key);
+  if (!there || there->starts_with(mark) || !objects_.put(key, mark + *there)) return;
   const base::MutexLock lock(mutex_);
   mark_ = std::move(mark);
 }
@@ -69,9 +76,9 @@ SharedStore::Comparison SharedStore::compare(const std::vector<Peer>& peers) {
     if (!mark) continue;
     answers = true;
     if (mark->empty() || (found.contains(name) && found[name] == *mark)) continue;
-    const auto there = objects_.get(key_of(name), {.offset = 0, .size = mark->size()});
-    if (!there && !is_mark_absent(there.error())) break;  // Nor would it answer about the next.
-    if (there && *there == *mark) {
+    const auto there = read_store_marks(objects_, key_of(name));
+    if (!there) break;  // Nor would it answer about the next.
+    if (there->find(*mark) != std::string::npos) {
       found[name] = *mark;
       continue;
     }

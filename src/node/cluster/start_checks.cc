@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <string_view>
+#include <utility>
 
 #include "cluster/membership/waiting.h"
 #include "consensus/metadata/replication_policy.h"
@@ -71,29 +72,40 @@ void warn_of_fixed(const config::ServerConfig& config, const metadata::State& st
     log.warn(late);
 }
 
-Result<> check_objects(io::ObjectStore& objects, const ObjectStoreCheck& check,
-                       cluster::MetadataEngine& metadata, Copies& copies, Peers& peers,
-                       const NodeLog& log) {
+Result<> HistoryCheck::finish() {
+  if (is_finished_) return {};
+  auto newest = metadata_.read_state(cluster::in(kReadTimeout));
+  if (!newest) return std::move(newest).error().in("cannot register yet");
+  Result<> admitted = check_logs(copies_.store().replicated(), **newest);
+  if (admitted) admitted = storage::admit_metadata(objects_, history_, metadata_);
+  is_refused_ = !admitted && admitted.error().code == ErrorCode::kCorruption;
+  TRY(std::move(admitted));
+  is_finished_ = true;
+  history_.reset();
+  copies_.allow_housekeeping();
+  return {};
+}
+
+Result<> HistoryCheck::begin(const ObjectStoreCheck& check, Peers& peers, const NodeLog& log) {
+  const std::string cluster_id = metadata_.state()->cluster_id;
   // One that says nothing would hold up the start for minutes.
   const auto silence = check.await_answer();
-  const auto manifests =  // Before the state.
-      silence ? Result<std::vector<storage::ManifestInfo>>(silence->error)
-              : storage::list_manifests(objects);
-  const auto newest = metadata.read_state(cluster::in(kReadTimeout));
-  const metadata::StatePtr state = newest ? *newest : metadata.state();
-  if (newest) TRY(check_logs(copies.store().replicated(), *state));
-  if (!manifests) {
+  const auto history = silence ? Result<storage::BucketHistory>(silence->error)
+                               : storage::read_history(objects_, cluster_id);
+  if (history) history_ = *history;
+  if (Result<> finished = finish(); is_refused_) return finished;
+  if (!history) {
     log.warn(fmt::format("{} was not compared with what the cluster knows: {}", check.name(),
-                         manifests.error().message));
+                         history.error().message));
     return {};
   }
-  if (newest) TRY(storage::check_not_set_back(*manifests, *state));
-  TRY(peers.compare_stores(*state, copies.calls()));
+  const metadata::StatePtr state = metadata_.state();
+  TRY(peers.compare_stores(*state, copies_.calls()));
   // The right store may have lost objects, and `lynxdb verify` needs a running node.
   const bool has_manifest =
-      std::ranges::count(*manifests, state->cluster_id, &storage::ManifestInfo::cluster_id) > 0;
-  if (has_manifest || !newest) return {};
-  if (const auto has_some = has_segments(objects, *state); !has_some || *has_some) return {};
+      std::ranges::count(history->manifests, cluster_id, &storage::ManifestInfo::cluster_id) > 0;
+  if (has_manifest || !is_finished_) return {};
+  if (const auto has_some = has_segments(objects_, *state); !has_some || *has_some) return {};
   return Error{
       ErrorCode::kInvalidArgument,
       "the object store of this node has none of the cluster's segments or manifests",

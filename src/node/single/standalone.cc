@@ -25,6 +25,7 @@
 #include "services/deletes/eraser.h"
 #include "storage/store/data_directory.h"
 #include "storage/store/last_run.h"
+#include "storage/store/manifest/rollback_check.h"
 
 namespace lynxdb::node {
 namespace {
@@ -45,6 +46,7 @@ class Standalone final : public Instance {
   Result<> stop() override;
 
  private:
+  Result<> check_history();
   Result<> settle_level(const config::ServerConfig& config);
 
   const Log log_;
@@ -90,6 +92,10 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
   TRY(drop_segments(data_->metadata(), start.dropped_segments, log_));
   if (!data_->in_memory())
     TRY(check_object_place(data_->files(), data_->objects(), config, *data_->metadata().state()));
+  if (const std::string name = objects_name(config.storage); !name.empty()) {
+    objects_check_ = std::make_unique<ObjectStoreCheck>(data_->objects(), name, log_);
+    TRY(check_history());
+  }
   options.log_read = log_stage(progress);
   retention_.emplace(indexes::RetentionManager::Options{
       .metadata = data_->metadata(),
@@ -115,8 +121,7 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
   flush_ = std::make_unique<FlushWorker>(*store_, data_->metadata(), [] { return true; });
   const auto flush = std::bind_front(&FlushWorker::flush_alone, flush_.get());
   reader_ = std::make_unique<StoreReader>(*store_, *segments_);
-  if (const std::string name = objects_name(config.storage); !name.empty()) {
-    objects_check_ = std::make_unique<ObjectStoreCheck>(data_->objects(), name, log_);
+  if (objects_check_ != nullptr) {
     objects_check_->serve();
     access_->set_check(*objects_check_);
   }
@@ -170,6 +175,16 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
   return {};
 }
 
+Result<> Standalone::check_history() {
+  const std::string cluster_id = data_->metadata().state()->cluster_id;
+  if (cluster_id.empty()) return {};
+  std::optional<storage::BucketHistory> history;
+  // ObjectStoreCheck reports an outage, and the store compares the histories after it.
+  if (!objects_check_->await_answer())
+    if (auto read = storage::read_history(data_->objects(), cluster_id)) history = *std::move(read);
+  return storage::admit_metadata(data_->objects(), history, data_->metadata());
+}
+
 // Up to what the configuration allows.
 Result<> Standalone::settle_level(const config::ServerConfig& config) {
   const std::uint64_t level_max = config.cluster.feature_level_max;
@@ -192,6 +207,7 @@ Result<> Standalone::reload(const config::ServerConfig& config) {
 }
 
 Result<> Standalone::stop() {
+  if (store_ == nullptr && objects_check_ != nullptr) data_->objects().cancel();
   if (stopped_ || store_ == nullptr) return {};
   stopped_ = true;
   problem_clock_.stop();

@@ -12,6 +12,7 @@ lynxdb_module(storage
           manifest/recovery_mark.cc wal/wal_extents.cc
           slow_disk/disk_timer.cc slow_disk/disk_watch.cc slow_disk/slow_disk_detector.cc
           last_run.cc manifest/manifest_recovery.cc
+          manifest/lineage.cc manifest/lineage_guard.cc manifest/rollback_check.cc
           compressed_events.cc log_writes.cc shared_events.cc wal/shared_record.cc
           erasure/leftovers.cc erasure/segment_rewrite.cc
           compaction/merge_assignment.cc compaction/merge_backlog.cc compaction/merge_read_cache.cc
@@ -25,6 +26,7 @@ lynxdb_module(storage
           replicated_cluster_test.cc replicated_log_test.cc row_order_test.cc staging_test.cc store_test.cc wal/wal_test.cc
           shared_events_test.cc write_scope_test.cc slow_disk/slow_disk_test.cc
   DEPS    base retention io event segment metadata replication)
+lynxdb_proto(storage manifest/lineage.proto)
 
 lynxdb_compile_apart(disk_guard.cc group_commit.cc manifest/manifest.cc segment_builder.cc wal/log_reader.cc
   wal/wal_record.cc)

@@ -181,6 +181,13 @@ std::optional<Error> StoreImpl::manifest_warning() const {
                "storage.partition_by to daily"};
 }
 
+// An idle original must object to a clone before that one's probation ends.
+void StoreImpl::run_lineage() {
+  // A conflict is reported from the metadata, and an outage by run_lease().
+  while (pause(kLineagePoll))
+    if (!options_.keeps_house || options_.keeps_house()) (void)manifest_.lineage().check();
+}
+
 void StoreImpl::run_lease() {
   for (bool was_renewed = true;;) {
     const auto renewed = lease_.renew();
@@ -220,6 +227,7 @@ Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
   if (auto fenced = lease_.takeover()) return *std::move(fenced);
   if (auto ready = manifest_.ready(); !ready) {
     options_.log(Severity::kError, "maintenance: " + ready.error().message);
+    if (ready.error().code == ErrorCode::kCorruption) garbage_.set_failure(ready.error());
     return ready;
   }
   // Each is worth doing when the one before fails.
@@ -232,14 +240,19 @@ Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
   auto mirrored = metadata_.health();
   const bool has_metadata = mirrored.has_value();  // Its loss is reported elsewhere.
   if (mirrored) mirrored = manifest_.update();
+  if (auto conflict = history_conflict(*metadata_.state())) {
+    garbage_.set_failure(std::nullopt);  // It is a problem of its own.
+    return *std::move(conflict);
+  }
   if (has_metadata && !mirrored) {
     Error error =
         std::move(mirrored).error().in("the manifest that a rebuild needs is out of date");
     if (error.suggestion.empty()) error.suggestion = "check that the object store allows writes";
     mirrored = std::move(error);
   }
-  auto collected = mirrored ? garbage_.collect() : Result<>();
-  auto orphans = mirrored ? garbage_.collect_orphans() : Result<>();
+  const bool may_delete = mirrored && !manifest_.lineage().is_on_probation();
+  auto collected = may_delete ? garbage_.collect() : Result<>();
+  auto orphans = may_delete ? garbage_.collect_orphans() : Result<>();
   const bool is_retry = !merges && garbage_.failure();
   std::optional<Error> failure;
   for (auto* done : {&dropped, &mirrored, &collected, &orphans}) {

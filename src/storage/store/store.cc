@@ -64,8 +64,9 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
                 [this] { return is_replicated() ? Result<>() : manifest_.ready(); }),
       rate_(options_.compaction.rate_limit_bytes),
       manifest_(objects, metadata, is_replicated() ? kApplied : std::chrono::milliseconds(0),
-                options_.bucket.manifest_history),
-      lease_(options_, objects, metadata.state()->cluster_id),
+                options_.bucket.manifest_history, !options_.bucket.lease_holder.empty(),
+                *options_.clock),
+      lease_(options_, objects, manifest_.lineage(), metadata.state()->cluster_id),
       garbage_(segments_, metadata, pins_, lease_),
       compactor_(segments_, metadata, pins_, garbage_, rate_),
       erasure_({segments_, metadata, pins_, garbage_, manifest_, lease_, rate_, uploader_, tail_,
@@ -93,6 +94,7 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
   maintenance_thread_ = base::Thread([this] { run_maintenance(); });
   manifest_thread_ = base::Thread([this] { run_manifest(); });
   if (!options_.bucket.lease_holder.empty()) lease_thread_ = base::Thread([this] { run_lease(); });
+  if (manifest_.lineage().is_shared()) lineage_thread_ = base::Thread([this] { run_lineage(); });
   if (is_replicated()) parking_thread_ = base::Thread([this] { run_parking(); });
 }
 
@@ -250,6 +252,7 @@ void StoreImpl::stop() {
   if (upload_thread_.joinable()) upload_thread_.join();
   if (maintenance_thread_.joinable()) maintenance_thread_.join();
   if (manifest_thread_.joinable()) manifest_thread_.join();
+  if (lineage_thread_.joinable()) lineage_thread_.join();
   if (lease_thread_.joinable()) lease_thread_.join();
   if (parking_thread_.joinable()) parking_thread_.join();
   commits_->stop();

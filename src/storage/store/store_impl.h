@@ -142,6 +142,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   void run_uploads() EXCLUDES(mutex_);
   Result<> stage_now();
   void run_manifest() EXCLUDES(mutex_);
+  void run_lineage() EXCLUDES(mutex_);
   void run_lease() EXCLUDES(mutex_);
   std::optional<Error> manifest_warning() const;
   void run_parking() EXCLUDES(mutex_);
@@ -212,6 +213,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   base::Thread maintenance_thread_;
   base::Thread manifest_thread_;
   base::Thread lease_thread_;
+  base::Thread lineage_thread_;
   base::Thread parking_thread_;  // Of a cluster's node only.
 };
 

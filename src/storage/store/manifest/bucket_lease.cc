@@ -36,6 +36,7 @@ Result<> BucketLease::release() {
 }
 
 Result<DeletionPermit> BucketLease::permit_deletion() {
+  TRY(lineage_.permit_deletion());
   const base::MutexLock lock(io_mutex_);
   DeletionPermit permit = TRY(refresh());
   if (auto error = takeover()) return *std::move(error);

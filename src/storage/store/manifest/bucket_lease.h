@@ -12,6 +12,7 @@
 
 #include "platform/base/mutex.h"
 #include "platform/io/object_store.h"
+#include "storage/store/manifest/lineage_guard.h"
 #include "storage/store/options.h"
 
 namespace lynxdb::storage {
@@ -28,9 +29,11 @@ struct DeletionPermit {
 // Thread-safe. Errors are the object store's, or kCancelled after release().
 class BucketLease {
  public:
-  BucketLease(const StoreOptions& options, io::ObjectStore& objects, std::string cluster_id)
+  BucketLease(const StoreOptions& options, io::ObjectStore& objects, LineageGuard& lineage,
+              std::string cluster_id)
       : options_(options),
         objects_(objects),
+        lineage_(lineage),
         cluster_id_(std::move(cluster_id)),
         grace_(options.bucket.takeover_grace) {}
 
@@ -40,6 +43,7 @@ class BucketLease {
 
   // Fails after a takeover. Call it after writing the manifest: a rebuild fences first and then
   // reads the manifest, so either this sees the fence or the rebuild sees that manifest.
+  // Also fails if LineageGuard::permit_deletion() does.
   Result<DeletionPermit> permit_deletion() EXCLUDES(io_mutex_);
 
   // These two report the last renewal and do no I/O.
@@ -56,6 +60,7 @@ class BucketLease {
 
   const StoreOptions& options_;
   io::ObjectStore& objects_;
+  LineageGuard& lineage_;
   const std::string cluster_id_;
   std::atomic<std::chrono::seconds> grace_;
   std::atomic<bool> is_in_grace_{false};

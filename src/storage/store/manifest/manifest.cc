@@ -49,8 +49,9 @@ Error bad_order(std::string_view what) {
 
 Error metadata_set_back(const std::string& how_it_shows) {
   return Error{ErrorCode::kCorruption, "the cluster's metadata was rolled back: " + how_it_shows,
-               "restore a newer copy of the metadata, or rebuild the cluster from the object "
-               "store: `lynxdb cluster rebuild`"};
+               "if this is a clone, restore a backup into another object store instead; otherwise "
+               "stop all nodes and run `lynxdb cluster recover` on one, which keeps the unflushed "
+               "events, unlike `lynxdb cluster rebuild`"};
 }
 
 Result<> check_not_set_back(std::span<const ManifestInfo> manifests, const metadata::State& state) {

@@ -8,6 +8,7 @@
 #include "consensus/metadata/state_delta.h"
 #include "platform/base/runtime.h"
 #include "storage/store/manifest/manifest.h"
+#include "storage/store/manifest/rollback_check.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -25,12 +26,11 @@ bool allows_deltas(const metadata::State& state) {
 
 Result<> ManifestMirror::update() {
   const base::MutexLock lock(mutex_);
-  TRY(begin_once());
   const metadata::StatePtr state = metadata_.state();
-  if (written_ == nullptr || !metadata::rebuilds_alike(*written_, *state)) {
-    if (!TRY(put_delta(*state))) TRY(put_snapshot(*state));
-    written_ = state;
-    TRY(prune(*state));
+  if (written_ == nullptr || !metadata::rebuilds_alike(*written_, *state) ||
+      TRY(lineage_of(*written_)).revision != TRY(lineage_of(*state)).revision) {
+    TRY(publish());
+    TRY(prune(*written_));
   }
   // Only now can the cluster be rebuilt without the order that founded it.
   if (!is_order_removed_) TRY(remove_order(objects_, state->cluster_id));
@@ -38,12 +38,77 @@ Result<> ManifestMirror::update() {
   return {};
 }
 
+Result<> ManifestMirror::publish() {
+  checked_ = TRY(lineage_.check());
+  // After another leader, a conflict or a restore of the bucket, a delta may have no base.
+  if (written_ != nullptr && TRY(lineage_of(*written_)).revision != checked_.record.revision)
+    written_.reset();
+  std::vector<ManifestInfo> earlier;
+  if (checked_.is_claimed) {
+    TRY(replace_all());
+  } else if (checked_.record.link.sequence == 0) {
+    TRY(begin_once());
+  } else if (written_ == nullptr) {
+    earlier = TRY(list_manifests(objects_));
+  }
+  const metadata::StatePtr state = TRY(lineage_.advance(checked_));
+  // A copy that runs an older release adds no links.
+  if (state->feature_level >= base::FeatureLevel::kLevel10)
+    if (auto newest = check_not_set_back(earlier, *state); !newest) return refuse(newest.error());
+  if (!TRY(put_delta(*state))) TRY(put_snapshot(*state));
+  written_ = state;
+  return {};
+}
+
+// The other copy's versions would hide this one's, or mix with them.
+Result<> ManifestMirror::replace_all() {
+  const metadata::StatePtr state = metadata_.state();
+  std::vector<std::string> keys = TRY(manifest_objects(objects_, state->cluster_id));
+  // Otherwise the list may hold what a new leader has written since.
+  if (!TRY(lineage_.check()).is_claimed)
+    return Error{ErrorCode::kUnavailable, "another node has replaced the manifest"};
+  std::string bytes;
+  metadata::encode(*state, bytes);
+  for (const std::string& key :
+       {manifest_key(state->cluster_id, state->version), latest_key(state->cluster_id)}) {
+    TRY(put(key, bytes));
+    std::erase(keys, key);
+  }
+  written_.reset();
+  set_back_.reset();
+  return objects_.remove(keys);
+}
+
+Result<> ManifestMirror::refuse(Error evidence) {
+  if (checked_.record.link.sequence > 0) return lineage_.dispute(checked_);
+  set_back_ = evidence;
+  return evidence;
+}
+
+Result<> ManifestMirror::put_version(const std::string& key, const std::string& bytes,
+                                     const metadata::State& state, const metadata::State* base) {
+  if (!lineage_.is_shared()) return put(key, bytes);
+  if (TRY(objects_.put_new(key, bytes))) {
+    written_bytes_ = bytes.size();
+    total_bytes_ += bytes.size();
+    return {};
+  }
+  // A lost response or an earlier leader leaves the same state there. A damaged one is replaced.
+  const std::uint64_t size = TRY(objects_.head(key)).size_bytes;
+  const std::string stored = TRY(objects_.get(key, {.size = size}));
+  const auto other =
+      base == nullptr ? metadata::decode_state(stored) : metadata::apply_delta(*base, stored);
+  if (!other || metadata::rebuilds_alike(*other, state)) return put(key, bytes);
+  return refuse(metadata_set_back(key + " belongs to another history"));
+}
+
 Result<> ManifestMirror::forget_history() {
   TRY(update());
+  TRY(lineage_.permit_deletion());
   const base::MutexLock lock(mutex_);
-  const metadata::StatePtr state = metadata_.state();
-  TRY(put_snapshot(*state));
-  written_ = state;
+  written_.reset();
+  TRY(publish());
+  const metadata::StatePtr state = written_;
   std::vector<std::string> keys = TRY(manifest_objects(objects_, state->cluster_id));
   const std::string kept = snapshot_key_;
   const std::string folder = kept.substr(0, kept.rfind('/') + 1);
@@ -64,7 +129,8 @@ Result<bool> ManifestMirror::put_delta(const metadata::State& state) {
   const auto base = objects_.head(snapshot_key_);
   if (!base && base.error().code == ErrorCode::kNotFound) return false;
   TRY(base);
-  TRY(put(delta_key(state.cluster_id, state.version, written_->version), bytes));
+  TRY(put_version(delta_key(state.cluster_id, state.version, written_->version), bytes, state,
+                  written_.get()));
   delta_budget_bytes_ -= cost;
   return true;
 }
@@ -73,7 +139,7 @@ Result<> ManifestMirror::put_snapshot(const metadata::State& state) {
   std::string bytes;
   metadata::encode(state, bytes);
   std::string key = manifest_key(state.cluster_id, state.version);
-  TRY(put(key, bytes));
+  TRY(put_version(key, bytes, state, nullptr));
   if (allows_deltas(state) && history_.count() > 0) TRY(put(latest_key(state.cluster_id), bytes));
   snapshot_key_ = std::move(key);
   delta_budget_bytes_ = bytes.size();
@@ -105,6 +171,7 @@ void ManifestMirror::leave_to_others() {
 }
 
 Result<> ManifestMirror::ready() {
+  if (lineage_.is_shared() && TRY(lineage_of(*metadata_.state())).link.sequence > 0) return {};
   const base::MutexLock lock(mutex_);
   return begin_once();
 }
@@ -116,12 +183,18 @@ Result<> ManifestMirror::begin_once() {
 
 // Others may have kept it before.
 Result<> ManifestMirror::begin() {
-  const std::vector<ManifestInfo> manifests = TRY(list_manifests(objects_));
+  BucketHistory history;
+  if (lineage_.is_shared()) {
+    history = TRY(read_history(objects_, metadata_.state()->cluster_id));
+    history.lineage = {};  // LineageGuard judges that.
+  } else {
+    history.manifests = TRY(list_manifests(objects_));
+  }
   metadata::StatePtr state = metadata_.state();
   const auto until = base::steady_now() + patience_;
-  while (!check_not_set_back(manifests, *state) && base::steady_now() < until)
+  while (!check_not_set_back(history.manifests, *state) && base::steady_now() < until)
     state = metadata_.wait_beyond(state->version, std::chrono::seconds(1));
-  if (auto is_newest = check_not_set_back(manifests, *state); !is_newest) {
+  if (auto is_newest = check_descends(history, *state); !is_newest) {
     set_back_ = is_newest.error();
     return is_newest;
   }

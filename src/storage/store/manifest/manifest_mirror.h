@@ -10,6 +10,7 @@
 #include "consensus/metadata/metadata_store.h"
 #include "platform/base/mutex.h"
 #include "platform/io/object_store.h"
+#include "storage/store/manifest/lineage_guard.h"
 
 namespace lynxdb::storage {
 
@@ -17,18 +18,26 @@ namespace lynxdb::storage {
 class ManifestMirror {
  public:
   // `patience`: who leads since a moment ago may have to apply what others agreed on.
-  // `history`: see BucketOptions::manifest_history.
+  // `history`: see BucketOptions::manifest_history. `is_shared`: see LineageGuard.
   ManifestMirror(io::ObjectStore& objects, metadata::MetadataStore& metadata,
-                 std::chrono::milliseconds patience, std::chrono::seconds history = {})
-      : objects_(objects), metadata_(metadata), patience_(patience), history_(history) {}
+                 std::chrono::milliseconds patience, std::chrono::seconds history = {},
+                 bool is_shared = false, const base::Clock& clock = base::real_clock())
+      : objects_(objects),
+        metadata_(metadata),
+        patience_(patience),
+        history_(history),
+        lineage_(objects, metadata, clock, is_shared) {}
+
+  LineageGuard& lineage() { return lineage_; }
 
   // Whether the metadata may grow. Errors: the store's; kCorruption, until leave_to_others(): it
-  // was set back, and would soon look newer than what it does not know.
+  // was set back, and would soon look newer than what it does not know. With a lineage it may
+  // always grow.
   Result<> ready() EXCLUDES(mutex_);
 
   // Puts the manifest when segments or definitions changed since it was last put, and deletes
   // old ones. On success whoever rebuilds from the object store finds every segment of the state
-  // that the caller knew. Errors: the store's.
+  // that the caller knew. Errors: the store's, and those of LineageGuard.
   Result<> update() EXCLUDES(mutex_);
   // Puts a snapshot and deletes everything before it. Errors: the store's.
   Result<> forget_history() EXCLUDES(mutex_);
@@ -42,6 +51,12 @@ class ManifestMirror {
  private:
   Result<> begin_once() REQUIRES(mutex_);
   Result<> begin() REQUIRES(mutex_);
+  Result<> publish() REQUIRES(mutex_);
+  Result<> replace_all() REQUIRES(mutex_);
+  Result<> refuse(Error evidence) REQUIRES(mutex_);
+  // Never replaces another history's object. `base` is null for a snapshot.
+  Result<> put_version(const std::string& key, const std::string& bytes,
+                       const metadata::State& state, const metadata::State* base) REQUIRES(mutex_);
   // False if a snapshot is due instead.
   Result<bool> put_delta(const metadata::State& state) REQUIRES(mutex_);
   Result<> put_snapshot(const metadata::State& state) REQUIRES(mutex_);
@@ -52,9 +67,11 @@ class ManifestMirror {
   metadata::MetadataStore& metadata_;
   const std::chrono::milliseconds patience_;
   const std::chrono::seconds history_;
+  LineageGuard lineage_;
   std::atomic<std::uint64_t> total_bytes_{0};
   std::atomic<std::uint64_t> written_bytes_{0};
-  base::Mutex mutex_;  // One at a time.
+  base::Mutex mutex_;                                 // One at a time.
+  LineageGuard::Checked checked_ GUARDED_BY(mutex_);  // By the last publish().
   bool begun_ GUARDED_BY(mutex_) = false;
   std::optional<Error> set_back_ GUARDED_BY(mutex_);
   bool is_order_removed_ GUARDED_BY(mutex_) = false;

@@ -1,0 +1,61 @@
+#include "cluster/etcd/etcd_offline.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "cluster/etcd/etcd_client.h"
+#include "cluster/etcd/etcd_replica.h"
+#include "cluster/membership/waiting.h"
+
+namespace lynxdb::cluster {
+namespace {
+
+constexpr std::chrono::milliseconds kOfflineEtcdTimeout{30'000};
+
+// The client moves on to the next endpoint after each failure.
+Result<LogPicture> read_any_endpoint(EtcdLog& log, LogIndex from, std::size_t endpoints) {
+  while (true) {
+    Result<LogPicture> picture = log.read(from, in(kOfflineEtcdTimeout));
+    if (picture || endpoints-- <= 1) return picture;
+  }
+}
+
+}  // namespace
+
+Result<EtcdState> read_etcd_state(const EtcdMetadataOptions& options,
+                                  const std::string& cluster_id) {
+  const auto client = TRY(EtcdClient::open(options.etcd));
+  EtcdLog log(*client, options.prefix, cluster_id);
+  EtcdReplica replica;
+  while (true) {
+    const LogIndex before = replica.applied();
+    const LogPicture picture =
+        TRY(read_any_endpoint(log, before + 1, options.etcd.endpoints.size()));
+    if (picture.checkpoint && picture.checkpoint->index > before)
+      replica.install(picture.checkpoint->index,
+                      TRY(log.load(*picture.checkpoint, in(kOfflineEtcdTimeout))));
+    for (const auto& [index, entry] : picture.entries) TRY(replica.offer(index, entry));
+    if (replica.applied() == before)
+      return Error{ErrorCode::kNotFound, "etcd has no complete metadata of cluster " + cluster_id,
+                   "check cluster.etcd_prefix, or use `lynxdb cluster rebuild`"};
+    if (replica.applied() >= picture.head) return EtcdState{replica.applied(), replica.state()};
+  }
+}
+
+Result<> replace_etcd_state(const EtcdMetadataOptions& options, LogIndex head,
+                            const metadata::State& state) {
+  const auto client = TRY(EtcdClient::open(options.etcd));
+  EtcdLog log(*client, options.prefix, state.cluster_id);
+  TRY(read_any_endpoint(log, head, options.etcd.endpoints.size()));
+  std::string bytes;
+  metadata::encode(state, bytes);
+  Checkpoint next{.index = std::max(head + 1, state.version),
+                  .bytes = bytes.size(),
+                  .hash = metadata::state_hash(state)};
+  for (std::size_t at = 0; at < bytes.size(); at += options.chunk_bytes, ++next.chunks)
+    TRY(log.put_chunk(next.index, next.chunks, bytes.substr(at, options.chunk_bytes),
+                      in(kOfflineEtcdTimeout)));
+  return log.replace(next, head, in(kOfflineEtcdTimeout));
+}
+
+}  // namespace lynxdb::cluster
