@@ -110,6 +110,7 @@ void list_manifest_damage(const Session& session, const RebuildSource& source) {
 void list_missing(const Session& session, const RebuildSource& source) {
   if (!source.goes_on_as.empty()) return;
   list_manifest_damage(session, source);
+  if (!source.completeness) warn_of_rebuild(session, source.completeness.error().message);
   for (const metadata::SegmentPtr& segment : source.missing)
     warn_of_rebuild(session,
                     fmt::format("missing or truncated: {} (index {}, {} events from {} to {})",
@@ -136,6 +137,10 @@ Result<> check(const RebuildSource& source, bool accept_loss) {
                              "or missing in manifests/{}/",
                              source.manifest.version, source.manifest.cluster_id),
                  "copy it back, or give up the events flushed since then with --accept-loss"};
+  if (!source.completeness && !accept_loss)
+    return Error{ErrorCode::kCorruption,
+                 "the objects of some views or lookup tables cannot be checked",
+                 "use the release that wrote the manifest, or continue with --accept-loss"};
   if (source.missing.empty() || accept_loss) return {};
   return Error{ErrorCode::kCorruption,
                fmt::format("{} of {} segments are not in the object store", source.missing.size(),

@@ -52,6 +52,17 @@ class SourceDamage {
     ++confirmed_;
     return true;
   }
+  // The objects of an unreadable record cannot be listed, so it counts as one damaged object.
+  Result<> check_records(const metadata::State& state, bool accept_loss) {
+    const Result<> listed = metadata::record_objects(state).completeness;
+    if (listed) return {};
+    ++confirmed_;
+    if (accept_loss) return {};
+    return Error{ErrorCode::kCorruption,
+                 "the backup would be incomplete: " + listed.error().message,
+                 "use the server's release of this command, or add --accept-loss to back up "
+                 "everything else"};
+  }
   std::uint64_t confirmed() const { return confirmed_; }
 
  private:
@@ -83,6 +94,7 @@ Result<backup::BackupInfo> copy_snapshot(RetryingClient& api, const std::string&
                                          backup::Repository& repository, backup::Progress& progress,
                                          SourceDamage& damage, bool accept_loss) {
   const backup::Manifest manifest = TRY(backup::decode_manifest(TRY(api.call("PUT", snapshot))));
+  TRY(damage.check_records(manifest.state, accept_loss));
   base::PeriodicThread renewal;
   renewal.start([&] {
     // If the pin expires, the next read reports it.

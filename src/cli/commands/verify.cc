@@ -30,6 +30,7 @@ std::uint64_t verify_number(std::string_view object, std::string_view name) {
 struct DamagedSegment {
   std::string json;  // As the server describes it.
   std::string_view action{};
+  std::uint64_t recoverable_events = number("recoverable_events");
   bool has_copy = false;
   bool is_resolved = false;
 
@@ -41,7 +42,9 @@ struct DamagedSegment {
   std::string path() const { return fmt::format("/segments/{}", number("id")); }
 };
 
-Result<std::vector<DamagedSegment>> find_damage(const Session& session, RetryingClient& api) {
+// `incomplete` receives the reason if the server could not list all of its objects.
+Result<std::vector<DamagedSegment>> find_damage(const Session& session, RetryingClient& api,
+                                                std::string& incomplete) {
   const std::string path =
       fmt::format("/segments/verify?quick={}&index={}&after=", session.arguments.quick,
                   base::percent_encode(session.arguments.index.value_or("")));
@@ -58,10 +61,11 @@ Result<std::vector<DamagedSegment>> find_damage(const Session& session, Retrying
     progress.bytes_done += verify_number(*page, "bytes");
     progress.objects_total = progress.objects_done + verify_number(*page, "remaining_segments");
     progress.bytes_total = progress.bytes_done + verify_number(*page, "remaining_bytes");
+    incomplete = json_string_member(*page, "incomplete");
     after = verify_number(*page, "last_id");
   } while (progress.objects_done < progress.objects_total);
   display.stop();
-  if (session.arguments.index && progress.objects_done == 0)
+  if (session.arguments.index && progress.objects_done == 0 && incomplete.empty())
     return Error{ErrorCode::kNotFound, "index '" + *session.arguments.index + "' has no segments",
                  "`lynxdb indexes` lists the indexes"};
   session.console.note(
@@ -96,6 +100,7 @@ Result<> repair_from_copy(const Session& session, RetryingClient& api,
                           const backup::Repository& repository, const backup::Object& copy,
                           DamagedSegment& segment) {
   segment.has_copy = true;
+  segment.recoverable_events = 0;
   segment.action = "would repair";
   if (session.arguments.dry_run) return {};
   Result<> repaired = upload_replacement(api, repository, copy, segment);
@@ -148,9 +153,13 @@ Result<> drop_lost_segments(const Arguments& arguments, RetryingClient& api,
   for (DamagedSegment& segment : damaged) {
     if (segment.has_copy || segment.is_of_view()) continue;
     segment.action = "would drop";
-    if (arguments.yes && !arguments.dry_run)
-      TRY(resolve_segment(segment, "dropped",
-                          api.call("DELETE", segment.path() + "?accept_loss=true")));
+    if (!arguments.yes || arguments.dry_run) continue;
+    const auto response = api.call("DELETE", segment.path() + "?accept_loss=true");
+    TRY(resolve_segment(segment, "dropped", response));
+    const std::string data = response ? json_member(*response, "data").value_or("{}") : "{}";
+    segment.recoverable_events = json_member(data, "lost_events")
+                                     ? segment.number("events") - verify_number(data, "lost_events")
+                                     : 0;
   }
   return {};
 }
@@ -158,17 +167,26 @@ Result<> drop_lost_segments(const Arguments& arguments, RetryingClient& api,
 Result<int> report_damage(const Session& session, const std::vector<DamagedSegment>& damaged) {
   std::vector<std::string> rows;
   ObjectTally unresolved;
+  std::uint64_t recoverable = 0;
   for (const DamagedSegment& segment : damaged) {
     event::JsonWriter out(rows.emplace_back());
     out.begin_object();
     if (!segment.action.empty()) out.member("action", segment.action);
     for (const char* name : {"problem", "index", "from", "to", "events", "object"})
       out.name(name).raw(json_member(segment.json, name).value_or("null"));
+    if (segment.recoverable_events > 0)
+      out.member(segment.is_resolved ? "recovered_events" : "recoverable_events",
+                 segment.recoverable_events);
+    if (!segment.is_resolved) recoverable += segment.recoverable_events;
     out.end_object();
     if (!segment.is_resolved) unresolved.add(segment.index(), segment.number("events"));
   }
   const int code = print_rows(session, rows);
   if (unresolved.total() == 0) return code;
+  if (recoverable > 0)
+    session.console.note(fmt::format(
+        "--accept-loss --yes takes {} back from segments that were merged, and loses only the rest",
+        output::counted(recoverable, "event")));
   const Arguments& arguments = session.arguments;
   const char* advice = "use --repair BACKUP_LOCATION, or give the data up with --accept-loss";
   if (arguments.repair) advice = "try another backup location, or add --accept-loss";
@@ -186,8 +204,12 @@ Result<int> verify_store(const Session& session) {
   std::optional<BackupLocation> location;
   if (arguments.repair) location = TRY(open_backup_location(session, *arguments.repair));
   RetryingClient api(TRY(client_options(session)));
-  std::vector<DamagedSegment> damaged = TRY(find_damage(session, api));
-  if (damaged.empty()) return kExitOk;
+  std::string incomplete;
+  std::vector<DamagedSegment> damaged = TRY(find_damage(session, api, incomplete));
+  if (!incomplete.empty())
+    session.console.error("some views or lookup tables were not checked: " + incomplete,
+                          "see `lynxdb status`");
+  if (damaged.empty()) return incomplete.empty() ? kExitOk : kExitFailure;
   Result<> changed;
   if (location) changed = repair_from_backups(session, api, location->repository, damaged);
   if (changed && arguments.accept_loss) changed = drop_lost_segments(arguments, api, damaged);
@@ -196,6 +218,7 @@ Result<int> verify_store(const Session& session) {
     if (!changed && !segment.is_resolved) segment.action = "none";
   Result<int> reported = report_damage(session, damaged);
   TRY(changed);
+  if (reported && !incomplete.empty()) return kExitFailure;
   return reported;
 }
 

@@ -46,7 +46,8 @@ Result<RebuildSource> describe(io::ObjectStore& objects, storage::RecoveredManif
                        .damaged = std::move(manifest.damaged)};
   const std::string own_prefix = "segments/" + source.manifest.cluster_id + "/";
   std::set<std::string_view> prefixes;
-  const std::vector<metadata::SegmentPtr> live = metadata::live_objects(source.state).objects;
+  const auto [live, completeness] = metadata::live_objects(source.state);
+  source.completeness = completeness;
   for (const metadata::SegmentPtr& object : live)
     prefixes.insert(cluster_prefix(object->object_key));
   for (const std::string_view prefix : prefixes)
@@ -124,6 +125,9 @@ Result<> check_complete(io::ObjectStore& objects, const std::string& cluster_id)
     if (!source.is_readable)
       return Error{ErrorCode::kCorruption, "no manifest of cluster " + cluster_id + " is intact",
                    "its segments cannot be checked; reclaim it anyway with --accept-loss"};
+    if (!source.completeness)
+      return Error{ErrorCode::kCorruption, source.completeness.error().message,
+                   "its objects cannot be checked; reclaim it anyway with --accept-loss"};
     if (source.missing.empty()) return {};
     return Error{ErrorCode::kCorruption,
                  fmt::format("{} of {} segments of cluster {} are no longer in the object store",

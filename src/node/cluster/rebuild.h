@@ -29,9 +29,10 @@ struct RebuildSource {
   std::uint64_t events = 0;
   std::uint64_t size_bytes = 0;
   std::vector<metadata::SegmentPtr> missing{};  // Live objects, absent or of the wrong size.
-  std::set<std::string> writers{};              // The clusters that wrote its segments.
-  std::vector<std::string> lease_holders{};     // By this machine's clock.
-  std::string goes_on_as{};                     // Another cluster that has its segments already.
+  Result<> completeness{};                   // An error if `missing` cannot cover all live objects.
+  std::set<std::string> writers{};           // The clusters that wrote its segments.
+  std::vector<std::string> lease_holders{};  // By this machine's clock.
+  std::string goes_on_as{};                  // Another cluster that has its segments already.
 
   bool is_outdated() const { return manifest.has_gap || unlisted_events > 0; }
 };

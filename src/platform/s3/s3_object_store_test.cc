@@ -103,6 +103,38 @@ TEST_F(S3Store, SignsAndAddressesEveryRequest) {
   EXPECT_THAT(request.raw, Not(HasSubstr(kSecret)));
 }
 
+TEST_F(S3Store, CreatesAnObjectWithAConditionalWrite) {
+  TestServer server([](const Request& request, Connection& connection) {
+    EXPECT_EQ(request.header("if-none-match"), "*");
+    connection.answer(std::stoi(request.target.substr(request.target.rfind('/') + 1)), "",
+                      "ETag: \"9dd4e461268c8034f5c8564e155c67a6\"\r\n");
+    return true;
+  });
+  const auto store = open(server);
+  EXPECT_TRUE(store->put_new("200", "x").value());
+  EXPECT_FALSE(store->put_new("412", "x").value());
+  EXPECT_EQ(store->stats().errors, 0U);
+  EXPECT_EQ(store->put_new("409", "x").error().code, ErrorCode::kUnavailable);
+}
+
+TEST_F(S3Store, LooksFirstWhereConditionalWritesAreRefused) {
+  TestServer server([](const Request& request, Connection& connection) {
+    if (!request.header("if-none-match").empty()) {
+      connection.answer(501, error_xml("NotImplemented"));
+    } else {
+      connection.answer(request.method == "HEAD" ? 404 : 200, "",
+                        "ETag: \"9dd4e461268c8034f5c8564e155c67a6\"\r\n");
+    }
+    return true;
+  });
+  const auto store = open(server);
+  EXPECT_TRUE(store->put_new("a", "x").value());
+  EXPECT_TRUE(store->put_new("b", "x").value());
+  std::string methods;
+  for (const Request& request : server.requests()) methods += request.method + " ";
+  EXPECT_EQ(methods, "PUT HEAD PUT HEAD PUT ");
+}
+
 TEST_F(S3Store, KeepsItsConnection) {
   TestServer server([](const Request&, Connection& connection) {
     connection.answer(404, error_xml("NoSuchKey"));

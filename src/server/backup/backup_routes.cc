@@ -102,10 +102,12 @@ Result<Response> BackupApi::verify(const Request& request, const LiveStore& stor
   out.begin_object().member("segments", page.segments).member("bytes", page.size_bytes);
   out.member("remaining_segments", page.remaining_segments);
   out.member("remaining_bytes", page.remaining_bytes).member("last_id", page.last_id);
+  if (!page.completeness) out.member("incomplete", page.completeness.error().message);
   out.name("problems").begin_array();
   for (const backup::SegmentFault& found : page.faults) {
     write_segment_fault(out.begin_object(), found);
     out.member("id", found.segment->id.value()).member("bytes", found.segment->size_bytes);
+    out.member("recoverable_events", found.recoverable_events);
     out.member("crc32c", found.segment->crc32c).end_object();
   }
   out.end_array().end_object();
@@ -133,7 +135,7 @@ Result<Response> BackupApi::drop(const Request& request, const LiveStore& store)
                  "repair it from a backup, or add accept_loss=true"};
   const metadata::SegmentPtr segment = TRY(backup::drop_damaged_segment(store, id));
   audit(request, "accepted the loss of " + segment_audit_text(*segment));
-  return data_response("{}");
+  return data_response(fmt::format(R"({{"lost_events":{}}})", segment->rows));
 }
 
 void BackupApi::add_routes(Router& router) {

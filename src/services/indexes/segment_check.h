@@ -26,7 +26,8 @@ class SegmentCheck {
 
   explicit SegmentCheck(Parts parts) : parts_(std::move(parts)) {}
 
-  // Calls check() as soon as that can succeed, and then every ten minutes.
+  // Calls check() as soon as that can succeed, then every ten minutes, and when the bucket seems to
+  // have been restored.
   void start();
   // Abandons a running check. Idempotent.
   void stop();

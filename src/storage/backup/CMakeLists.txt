@@ -1,5 +1,5 @@
 # Backups, restores, and the verification and repair of stored segments.
 lynxdb_module(backup
-  SOURCES integrity.cc manifest.cc repository.cc repository_lock.cc restore.cc snapshots.cc transfer.cc
+  SOURCES integrity.cc manifest.cc merge_inputs.cc repository.cc repository_lock.cc restore.cc snapshots.cc transfer.cc
   TESTS   backup_test.cc
-  DEPS    base io metadata)
+  DEPS    base io metadata storage)

@@ -13,6 +13,8 @@
 #include "platform/io/memory_file.h"
 #include "storage/backup/restore.h"
 #include "storage/backup/snapshots.h"
+#include "storage/store/manifest/manifest.h"
+#include "storage/store/manifest/manifest_mirror.h"
 
 namespace lynxdb::backup {
 namespace {
@@ -246,7 +248,7 @@ TEST_F(AllKindsTest, EachIsFoundAndRepairedUnderANewKey) {
   objects_->remove(keys_).value();
   const VerifyPage page = verify_segments(live_, {.quick = true}).value();
   EXPECT_EQ(damaged_segment_count(*metadata_->state()), 3U);
-  for (const auto& [object, fault] : page.faults) {
+  for (const auto& [object, fault, recoverable] : page.faults) {
     EXPECT_EQ(repair_segment(live_, object->id).error().code, ErrorCode::kInvalidArgument);
     ASSERT_TRUE(put_repair_part(live_, object->id, 0, object->object_key));
     ASSERT_TRUE(repair_segment(live_, object->id));
@@ -310,9 +312,83 @@ TEST_F(AllKindsTest, AnUnreadableRecordStopsPruningButNotVerification) {
   const std::array old = {back_up()->id};
   change_records(*metadata_, {{.record = {.kind = "_view", .name = "a", .body = "?"}}}).value();
   EXPECT_EQ(verify_segments(live_, {})->segments, 2U);
-  ASSERT_TRUE(back_up());
+  EXPECT_FALSE(verify_segments(live_, {})->completeness);
+  const std::array incomplete = {back_up()->id};
+  EXPECT_EQ(repository_.verify(incomplete, progress_).error().code, ErrorCode::kCorruption);
   EXPECT_EQ(repository_.remove(old, false).error().code, ErrorCode::kCorruption);
   EXPECT_TRUE(location_->head("data/" + keys_[2]));
+}
+
+// Segments 1 to 4 are in a manifest, and 5 came later.
+class LostMergeTest : public BackupTest {
+ protected:
+  LostMergeTest() {
+    for (const char* content : {"a", "b", "c", "d"}) {
+      add_segments({content});
+      mirror_.update().value();
+    }
+    add_segments({"e"});
+  }
+
+  // Without storing the output.
+  SegmentId merge(const std::vector<std::uint64_t>& ids) {
+    const SegmentId id = metadata_->state()->next_segment_id;
+    auto merged = metadata::segment_of("segments/m" + std::to_string(id.value()), ids.front() - 1,
+                                       ids.back());
+    merged.level = 1;
+    merged.rows = merged.parts[0].rows = ids.size();
+    metadata::ReplaceSegments command{{}, {merged}};
+    for (const std::uint64_t input : ids) command.removed.emplace_back(input);
+    metadata_->propose(command).value();
+    return id;
+  }
+  std::uint64_t recoverable() {
+    return verify_segments(live_, {})->faults.at(0).recoverable_events;
+  }
+  std::string contents() {
+    std::string all;
+    for (const auto& [id, segment] : metadata_->state()->segments)
+      all += objects_->get(segment->object_key, {.size = 1}).value();
+    return all;
+  }
+
+  storage::ManifestMirror mirror_{*objects_, *metadata_, {}, std::chrono::hours(1)};
+};
+
+TEST_F(LostMergeTest, NothingIsLostIfAllInputsExist) {
+  const SegmentId id = merge({1, 2, 3, 4});
+  mirror_.update().value();
+  EXPECT_EQ(recoverable(), 4U);
+  EXPECT_EQ(drop_damaged_segment(live_, id).value()->rows, 0U);
+  EXPECT_EQ(contents(), "eabcd");
+}
+
+TEST_F(LostMergeTest, IntactInputsComeBackEvenAfterTheirManifestHasExpired) {
+  const SegmentId id = merge({1, 2, 3, 4, 5});
+  objects_->remove(std::array{std::string("segments/1")}).value();
+  EXPECT_EQ(recoverable(), 3U);
+  const auto manifests = io::list_all(*objects_, "manifests/", 100).value();
+  for (const io::ObjectInfo& object : manifests)
+    if (object.key.find(".inputs-") == std::string::npos)
+      objects_->remove({&object.key, 1}).value();
+  objects_->put("segments/3", "x").value();
+  EXPECT_EQ(drop_damaged_segment(live_, id).value()->rows, 3U);
+  EXPECT_EQ(contents(), "bd");
+  EXPECT_EQ(metadata::find_fault(*metadata_->state()), "");
+  EXPECT_TRUE(storage::manifest_objects(*objects_, "c")->empty());
+}
+
+TEST_F(LostMergeTest, TheInputsOfAnotherMergeAreNotDoubled) {
+  merge({1, 4, 5});
+  merge({2, 3});
+  EXPECT_EQ(recoverable(), 2U);
+}
+
+TEST_F(LostMergeTest, NothingComesBackAfterADelete) {
+  merge({1, 2, 3, 4});
+  EXPECT_EQ(recoverable(), 4U);
+  change_records(*metadata_, {{.record = {.kind = "_deletes", .name = "d"}}}).value();
+  EXPECT_EQ(recoverable(), 0U);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <span>
 #include <utility>
 
@@ -12,6 +13,7 @@
 #include "platform/base/random_id.h"
 #include "platform/base/stop_scope.h"
 #include "storage/backup/manifest.h"
+#include "storage/backup/merge_inputs.h"
 
 namespace lynxdb::backup {
 namespace {
@@ -60,7 +62,7 @@ Result<> update_findings(metadata::MetadataStore& store, std::span<const Segment
   const metadata::StatePtr state = store.state();
   const Findings before = read_findings(*state);
   Findings findings = before;
-  for (const auto& [segment, fault] : checked) {
+  for (const auto& [segment, fault, recoverable] : checked) {
     findings.erase(segment->id);
     if (fault != Fault::kNone && findings.size() < kFindingsMax) findings[segment->id] = fault;
   }
@@ -104,10 +106,11 @@ bool is_in_index(const metadata::SegmentEntry& object, const std::string& index)
 Result<VerifyPage> plan_page(const LiveStore& store, const VerifyRequest& request) {
   const metadata::StatePtr state = store.metadata.state();
   const Findings findings = read_findings(*state);
-  const std::vector<metadata::SegmentPtr> all = metadata::live_objects(*state).objects;
+  const auto [all, completeness] = metadata::live_objects(*state);
   ExpectedSizes unlisted;
   if (request.quick) unlisted = TRY(unlisted_segments(store.objects, all));
   VerifyPage page;
+  page.completeness = completeness;
   for (const metadata::SegmentPtr& segment : all) {
     const metadata::SegmentId id = segment->id;
     if (id.value() <= request.after || !is_in_index(*segment, request.index)) continue;
@@ -212,6 +215,9 @@ Result<VerifyPage> verify_segments(const LiveStore& store, const VerifyRequest& 
                 [&](const SegmentFault& checked) { return !listed.contains(checked.segment->id); });
   TRY(update_findings(store.metadata, page.faults));
   std::erase_if(page.faults, [](const SegmentFault& each) { return each.fault == Fault::kNone; });
+  MergeInputs inputs(store.objects, store.metadata);
+  for (SegmentFault& found : page.faults)
+    found.recoverable_events = TRY(inputs.count(*found.segment));
   return page;
 }
 
@@ -255,6 +261,7 @@ Result<metadata::SegmentPtr> repair_segment(const LiveStore& store, metadata::Se
     if (replaced || replaced.error().code != ErrorCode::kConflict) break;
   }
   TRY(replaced);
+  MergeInputs(store.objects, store.metadata).forget(*damaged);
   return damaged;
 }
 
@@ -264,9 +271,16 @@ Result<metadata::SegmentPtr> drop_damaged_segment(const LiveStore& store, metada
     return Error{ErrorCode::kInvalidArgument,
                  fmt::format("segment {} belongs to a view", id.value()),
                  "repair it from a backup, or rebuild the view"};
-  const auto commands = metadata::plan_loss(*store.metadata.state(), {&damaged, 1});
-  for (const metadata::Command& command : commands) TRY(store.metadata.propose(command));
-  return damaged;
+  MergeInputs inputs(store.objects, store.metadata);
+  const metadata::SegmentPtr rest = TRY(inputs.take_back(damaged));
+  if (rest != nullptr)
+    for (const metadata::Command& command :
+         metadata::plan_loss(*store.metadata.state(), {&rest, 1}))
+      TRY(store.metadata.propose(command));
+  inputs.forget(*damaged);
+  const auto lost = std::make_shared<metadata::SegmentEntry>(*damaged);
+  lost->rows = rest == nullptr ? 0 : rest->rows;
+  return metadata::SegmentPtr(lost);
 }
 
 }  // namespace lynxdb::backup

@@ -36,6 +36,7 @@ struct VerifyRequest {
 struct SegmentFault {
   metadata::SegmentPtr segment;
   Fault fault = Fault::kNone;
+  std::uint64_t recoverable_events = 0;  // From the inputs of its merge (merge_inputs.h).
 };
 
 struct VerifyPage {
@@ -45,6 +46,7 @@ struct VerifyPage {
   std::uint64_t remaining_segments = 0;
   std::uint64_t remaining_bytes = 0;
   std::uint64_t last_id = 0;
+  Result<> completeness{};  // An error if some objects could not be listed, and are not checked.
 };
 
 // Checks the next page of segments, a few seconds of work, and updates the findings.
@@ -60,7 +62,8 @@ std::optional<Error> damage_report(const metadata::State& state);
 Result<> put_repair_part(const LiveStore& store, metadata::SegmentId id, std::uint64_t part,
                          std::string_view bytes);
 // Both return the old segment, and refuse an intact one with kConflict. A view part cannot be
-// dropped: kInvalidArgument.
+// dropped: kInvalidArgument. Dropping takes back the inputs of a merge that still exist, and the
+// result has only the rows that are lost.
 Result<metadata::SegmentPtr> repair_segment(const LiveStore& store, metadata::SegmentId id);
 Result<metadata::SegmentPtr> drop_damaged_segment(const LiveStore& store, metadata::SegmentId id);
 

@@ -180,6 +180,8 @@ Result<std::vector<BackupFault>> Repository::verify(std::span<const std::string>
   std::vector<BackupFault> faults;
   for (const std::string& id : ids) {
     const Manifest manifest = TRY(read(id));
+    if (Result<> listed = metadata::record_objects(manifest.state).completeness; !listed)
+      return std::move(listed).error().in("backup " + id + " cannot be verified");
     const std::vector<Object> objects = objects_of(manifest.state);
     std::vector<Object> unchecked;
     for (const Object& object : objects)

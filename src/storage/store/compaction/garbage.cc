@@ -26,6 +26,33 @@ Result<std::set<std::string>> table_keys_of(const metadata::State& state) {
   return keys;
 }
 
+// INDEX/TIME of the key PREFIX/CLUSTER/INDEX/TIME/NAME. A merge stays within one.
+std::string_view time_folder_of(std::string_view key) {
+  key.remove_prefix(key.find('/', key.find('/') + 1) + 1);
+  return key.substr(0, key.rfind('/'));
+}
+
+// After a restore of the bucket, the inputs of a merge may be the only copy of its events.
+Result<> spare_inputs_of_lost_merges(io::ObjectStore& objects, const metadata::State& state,
+                                     std::vector<std::string>& keys) {
+  constexpr std::size_t kFolderObjectsMax = 1'000'000;
+  std::set<std::string, std::less<>> folders;
+  for (const std::string& key : keys) folders.emplace(time_folder_of(key));
+  std::map<std::string_view, std::set<std::string_view>> merged;  // By the prefix of their keys.
+  for (const auto& [id, segment] : state.segments)
+    if (const std::string_view key = segment->object_key;
+        segment->level > 0 && folders.contains(time_folder_of(key)))
+      merged[key.substr(0, key.rfind('/') + 1)].insert(key);
+  for (auto& [prefix, missing] : merged) {
+    for (const io::ObjectInfo& object : TRY(io::list_all(objects, prefix, kFolderObjectsMax)))
+      missing.erase(object.key);
+    if (missing.empty()) continue;
+    const std::string_view folder = time_folder_of(prefix);
+    std::erase_if(keys, [&](const std::string& key) { return time_folder_of(key) == folder; });
+  }
+  return {};
+}
+
 }  // namespace
 
 // The keys of all segments that were in the metadata during one listing.
@@ -228,6 +255,7 @@ std::set<std::string> Garbage::waiting_keys() {
 Result<> Garbage::remove(std::vector<std::string> keys) {
   if (keys.empty()) return {};
   TRY(table_keys_of(*metadata_.state()));
+  TRY(spare_inputs_of_lost_merges(context_.objects, *metadata_.state(), keys));
   const DeletionPermit permit = TRY(lease_.permit_deletion());
   // What is protected now is found as an orphan later.
   std::erase_if(keys, [&](const std::string& key) { return !permit.allows(key); });

@@ -313,6 +313,20 @@ TEST_F(Manifests, SummarizedSegmentsAreStillMerged) {
   EXPECT_EQ(mirrored().segments.at(SegmentId(1105))->rows, 4U);
 }
 
+TEST_F(Manifests, TheInputsOfAMergeStayWhileItsOutputIsMissing) {
+  node_.options.garbage_delay = std::chrono::minutes(10);
+  use_manual_clock();
+  flush_enough_to_merge();
+  ASSERT_TRUE(node_.store->maintain_now());
+  const std::string merged = node_.metadata->state()->segments.begin()->second->object_key;
+  ASSERT_TRUE(node_.objects->remove({&merged, 1}));
+  for (const std::size_t expected : {4U, 1U}) {
+    for (int hour = 0; hour < 6; ++hour, advance(1)) ASSERT_TRUE(node_.store->maintain_now());
+    EXPECT_EQ(segment_objects(), expected);
+    ASSERT_TRUE(node_.objects->put(merged, "back"));
+  }
+}
+
 TEST_F(Manifests, AFencedStoreDeletesAndAcceptsNothing) {
   flush_enough_to_merge();
   ASSERT_TRUE(set_successor(*node_.objects, own_id(), "next"));
