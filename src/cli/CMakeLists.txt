@@ -7,7 +7,7 @@ add_custom_target(lynxdb_build_info
 set_source_files_properties("${LYNXDB_BUILD_INFO}" PROPERTIES GENERATED ON)
 
 lynxdb_module(cli
-  SOURCES "${LYNXDB_BUILD_INFO}" app.cc command_table.cc exit_code.cc user_files.cc
+  SOURCES "${LYNXDB_BUILD_INFO}" app.cc command_table.cc crash_report.cc exit_code.cc user_files.cc
           alerts/alert_output.cc alerts/offline_events.cc alerts/receiver_actions.cc alerts/rule_states.cc
           alerts/silence_actions.cc alerts/test_rules.cc
           arguments/arguments.cc arguments/file_words.cc arguments/flags.cc arguments/man_page.cc
@@ -29,6 +29,7 @@ lynxdb_module(cli
           demo/child_process.cc demo/demo_alerts.cc demo/live_view.cc demo/local_cluster.cc demo/logs.cc
           demo/history.cc demo/memory_server.cc demo/picture.cc demo/question.cc demo/sender.cc
           diff/compared_rows.cc diff/written_range.cc
+          doctor/bundle.cc doctor/local_node.cc doctor/report.cc doctor/server_repair.cc
           follow/delivery.cc follow/follow_files.cc
           import/converted_stream.cc import/document_lines.cc import/transformed_lines.cc
           ingest/batch_pipeline.cc ingest/batch_sender.cc ingest/ingest_journal.cc ingest/line_batches.cc
@@ -48,13 +49,14 @@ lynxdb_module(cli
   TESTS   arguments/flags_test.cc
           demo/picture_test.cc
           diff/compared_rows_test.cc
+          crash_report_test.cc doctor/doctor_test.cc
           ingest/line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
           terminal/json_rows_test.cc
   DEPS    base config client io event input s3 metadata backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog queries server node
           deletes
           pipelines
-  LIBS    PkgConfig::EDIT)
+  LIBS    PkgConfig::EDIT absl::symbolize)
 add_dependencies(lynxdb_cli lynxdb_build_info)
 
 add_executable(lynxdb main.cc)

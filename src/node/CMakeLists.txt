@@ -2,7 +2,7 @@
 lynxdb_module(node
   SOURCES feature_levels.cc instance.cc node_context.cc object_access.cc object_place.cc object_store_check.cc setup_checks.cc start_stages.cc storage_options.cc store_monitor.cc unflushed_events.cc
           cache_sweeper.cc damage_watch.cc foreign_data.cc flush_worker.cc frontend.cc cluster/cluster_flush.cc
-          lifecycle_watch.cc skipped_segments.cc
+          lifecycle_watch.cc skipped_segments.cc repair/refusal.cc repair/repair.cc repair/stopped_node.cc
           cluster/recovery_plan.cc cluster/survivor_recovery.cc
           cluster/slow_disk_routing.cc cluster/fault_tolerance.cc
           cluster/leader_elections.cc cluster/log_checkpoints.cc cluster/partition_recovery.cc cluster/replica_recovery.cc
@@ -19,6 +19,7 @@ lynxdb_module(node
           cluster/leader_elections_test.cc cluster/log_checkpoints_test.cc cluster/recovery_plan_test.cc cluster/salvage_test.cc
           cluster/slow_disk_routing_test.cc
           cluster/clock_skew_test.cc
+          repair/repair_test.cc
           trust/keyring_test.cc trust/peer_handshakes_test.cc trust/port_mode_test.cc
   DEPS    deletes lookups sink metrics messages queries host
           base retention catalog indexes config io s3 event ingest segment metadata backup auth storage raft replication cluster spl2 query scan distributed server)

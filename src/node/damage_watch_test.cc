@@ -5,6 +5,7 @@
 
 #include "consensus/metadata/local_metadata.h"
 #include "consensus/metadata/testing.h"
+#include "node/skipped_segments.h"
 #include "platform/base/hash.h"
 #include "platform/io/local_object_store.h"
 #include "platform/io/memory_file.h"
@@ -38,10 +39,11 @@ class DamageWatchTest : public ::testing::Test {
       io::LocalObjectStore::open(files_, "objects", clock_).value();
   std::unique_ptr<metadata::LocalMetadata> store_ =
       metadata::LocalMetadata::open(files_, {"meta"}).value();
+  bool has_cache_ = false;
   std::string uncached_;
   scan::SegmentOpener segments_{{}, [this](std::string_view key) {
                                   uncached_ = key;
-                                  return false;
+                                  return has_cache_;
                                 }};
   DamageWatch watch_{*store_, *objects_, segments_, clock_};
 };
@@ -65,6 +67,20 @@ TEST_F(DamageWatchTest, ReadsAnObjectWithTheSameModificationTimeOnceAnHour) {
   EXPECT_EQ(damaged_after_check(), 1U);
   clock_.advance(std::chrono::hours(1));
   EXPECT_EQ(damaged_after_check(), 0U);
+}
+
+TEST_F(DamageWatchTest, PartialResultsSkipASuspectUntilItProvesIntact) {
+  has_cache_ = true;
+  objects_->put(add_damaged(0), "good").value();
+  objects_->put(add_damaged(1), "evil").value();
+  const auto segments_left = [this] {
+    storage::ReadView view(store_->state(), {}, {}, {INT64_MIN, {}}, nullptr);
+    EXPECT_NE(skip_damaged_segments(view, segments_), nullptr);
+    return view.state().segments.size();
+  };
+  EXPECT_EQ(segments_left(), 0U);
+  EXPECT_EQ(damaged_after_check(), 1U);
+  EXPECT_EQ(segments_left(), 1U);
 }
 
 TEST_F(DamageWatchTest, ReachesEveryObjectInTurn) {

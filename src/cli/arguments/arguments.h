@@ -91,6 +91,7 @@ struct Arguments {
   std::optional<std::string> repair;
   bool finish = false;
   bool quick = false;
+  bool bundle = false;
   std::optional<std::string> find_text;
 
   // Deletes.

@@ -2,6 +2,7 @@
 #include <curl/curl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <cstdlib>
@@ -21,10 +22,14 @@
 
 #include "cli/build_info.h"
 #include "cli/command.h"
+#include "cli/doctor/bundle.h"
+#include "cli/doctor/local_node.h"
+#include "cli/doctor/report.h"
+#include "cli/doctor/server_repair.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_target.h"
-#include "data/event/value.h"
+#include "node/lifecycle_watch.h"
 #include "node/setup_checks.h"
 #include "node/storage_options.h"
 #include "platform/base/units.h"
@@ -38,32 +43,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-void declare_doctor_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
+using doctor::Check;
+using doctor::Verdict;
+using doctor::with_hint;
 
-enum class Verdict : std::uint8_t { kOk, kWarning, kFailed, kSkipped };
-
-struct Check {
-  std::string name;
-  Verdict verdict = Verdict::kOk;
-  std::string detail;
-};
-
-std::string_view to_string(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::kOk:
-      return "ok";
-    case Verdict::kWarning:
-      return "warning";
-    case Verdict::kFailed:
-      return "failed";
-    case Verdict::kSkipped:
-      break;
-  }
-  return "skipped";
-}
-
-std::string with_hint(const Error& error) {
-  return error.suggestion.empty() ? error.message : error.message + " (" + error.suggestion + ")";
+void declare_doctor_flags(FlagSet& flags, Arguments& arguments) {
+  flags.value("--backup", "LOCATION", arguments.repair, "propose repairs from these backups");
+  flags.toggle(
+      "--bundle", arguments.bundle,
+      "also write a support archive, without secrets or events, to FILE or this directory");
 }
 
 Check check_binary() {
@@ -157,7 +145,22 @@ Check check_cluster_tls(const std::string& tls) {
   return {"cluster_tls", Verdict::kOk, "the cluster port requires mutual TLS"};
 }
 
-void check_cluster(client::HttpClient& client, std::vector<Check>& checks) {
+// Servers that report failures_survived also probe the links between their nodes.
+void check_redundancy(const std::string& cluster, std::vector<Check>& checks) {
+  const auto survived = json_member(cluster, "failures_survived");
+  if (!survived || json_elements(json_member(cluster, "nodes").value_or("[]")).size() < 2) return;
+  if (*survived == "0")
+    checks.push_back({"failures", Verdict::kWarning,
+                      "there is no spare vote or replica, so one more failure stops writes; start "
+                      "or add a node"});
+  else
+    checks.push_back({"failures", Verdict::kOk, "the cluster survives " + *survived + " more"});
+  if (std::ranges::count(checks, std::string("broken_link"), &Check::name) == 0)
+    checks.push_back({"links", Verdict::kOk, "no node reports a cut link or lost large messages"});
+}
+
+void check_cluster(client::HttpClient& client, std::vector<Check>& checks,
+                   doctor::ServerAnswers& answers) {
   const auto answer =
       client.send({.path = "/api/v1/cluster/status", .total_max = std::chrono::seconds(5)});
   const auto data =
@@ -175,9 +178,12 @@ void check_cluster(client::HttpClient& client, std::vector<Check>& checks) {
     const std::string advice = json_string_member(problem, "advice");
     const std::string cause = json_string_member(problem, "cause");
     checks.push_back(
-        {cause, cause == "slow_disk" ? Verdict::kFailed : Verdict::kWarning,
+        {cause,
+         cause == "slow_disk" || cause == "broken_link" ? Verdict::kFailed : Verdict::kWarning,
          json_string_member(problem, "message") + (advice.empty() ? "" : "; ") + advice});
   }
+  answers.cluster = *data;
+  check_redundancy(*data, checks);
   if (const std::string tls = json_string_member(*data, "tls"); !tls.empty())
     checks.push_back(check_cluster_tls(tls));
   check_node_certificates(json_member(*data, "nodes").value_or("[]"), checks);
@@ -247,7 +253,7 @@ void check_ingest_warnings(client::HttpClient& client, std::vector<Check>& check
                                            "% of its daily_bytes")});
 }
 
-Check check_segments(client::HttpClient& client) {
+Check check_segments(client::HttpClient& client, doctor::ServerAnswers& answers) {
   const auto answer = client.send({.method = "POST",
                                    .path = "/api/v1/segments/verify?quick=true",
                                    .total_max = std::chrono::seconds(20)});
@@ -258,6 +264,7 @@ Check check_segments(client::HttpClient& client) {
   if (!data)
     return {"segments", answer->status >= 500 ? Verdict::kWarning : Verdict::kSkipped,
             "not checked: " + client::read_server_error(*answer).message};
+  answers.segments = *data;
   const std::size_t problems = json_elements(json_member(*data, "problems").value_or("[]")).size();
   if (problems == 0) return {"segments", Verdict::kOk, "none are missing"};
   return {"segments", Verdict::kFailed,
@@ -265,7 +272,8 @@ Check check_segments(client::HttpClient& client) {
               std::to_string(problems) + " missing or damaged; run lynxdb verify"};
 }
 
-void check_server(const Session& session, std::vector<Check>& checks) {
+void check_server(const Session& session, std::vector<Check>& checks,
+                  doctor::ServerAnswers& answers) {
   Result<client::HttpClient::Options> options = client_options(session);
   if (!options.has_value()) {
     checks.push_back({"server", Verdict::kFailed, with_hint(options.error())});
@@ -274,12 +282,13 @@ void check_server(const Session& session, std::vector<Check>& checks) {
   client::HttpClient client(*std::move(options));
   const client::Request probe{.path = "/health", .total_max = std::chrono::seconds(5)};
   auto health = client.send(probe);
-  const Check segments = health ? check_segments(client) : Check();
+  const Check segments = health ? check_segments(client, answers) : Check();
   if (health) health = client.send(probe);  // That check may have changed it.
   if (!health.has_value()) {
     checks.push_back({"server", Verdict::kFailed, with_hint(health.error())});
     return;
   }
+  answers.health = health->body;
   const std::string status = json_string_member(health->body, "status");
   const std::string reason = json_string_member(health->body, "reason");
   const std::string why = reason.empty() ? "" : ": " + reason;
@@ -293,7 +302,7 @@ void check_server(const Session& session, std::vector<Check>& checks) {
   checks.push_back(check_clock(health->header("date")));
   check_server_warnings(client, checks);
   check_ingest_warnings(client, checks);
-  check_cluster(client, checks);
+  check_cluster(client, checks, answers);
   checks.push_back(segments);
   checks.push_back(check_keys(client));
 }
@@ -357,14 +366,9 @@ Check check_bucket_costs(const Result<node::RetainedData>& kept) {
 }
 
 Check check_bucket_expiry(const std::vector<std::string>& harmful_rules) {
-  if (harmful_rules.empty())
-    return {"s3_expiry", Verdict::kOk, "no lifecycle rule deletes or archives live objects"};
-  std::string detail;
-  for (const std::string& rule : harmful_rules) detail += "lifecycle " + rule + "; ";
-  return {"s3_expiry", Verdict::kFailed,
-          detail +
-              "remove such rules or limit them to another prefix, let `retention` expire events, "
-              "and run lynxdb verify"};
+  const auto problem = node::lifecycle_problem(harmful_rules);
+  if (problem) return {"s3_expiry", Verdict::kFailed, problem->message + "; " + problem->advice};
+  return {"s3_expiry", Verdict::kOk, "no lifecycle rule deletes or archives live objects"};
 }
 
 void check_bucket_rules(const config::StorageConfig& storage, std::vector<Check>& checks) {
@@ -413,17 +417,8 @@ Check check_completion() {
   return {"completion", Verdict::kSkipped, "not installed: see lynxdb completion --help"};
 }
 
-std::string row_of(const Check& check) {
-  std::string json = "{\"check\":";
-  event::append_json_string(check.name, json);
-  json += ",\"status\":";
-  event::append_json_string(to_string(check.verdict), json);
-  json += ",\"detail\":";
-  event::append_json_string(check.detail, json);
-  return json + "}";
-}
-
-void check_configuration(Session& session, std::vector<Check>& checks) {
+void check_configuration(Session& session, doctor::Report& report) {
+  std::vector<Check>& checks = report.checks;
   std::error_code ignored;
   const auto failed = [&](const Error& error) {
     checks.push_back({"config", Verdict::kFailed, with_hint(error)});
@@ -433,6 +428,7 @@ void check_configuration(Session& session, std::vector<Check>& checks) {
   session.settings = *std::move(settings);
   const auto config = config::make_server_config(session.settings, config::this_machine());
   if (!config.has_value()) return failed(config.error());
+  report.config = *config;
   const std::string& path = session.settings.config_path();
   checks.push_back({"config", Verdict::kOk, path.empty() ? "no file: defaults" : path});
   checks.push_back(check_data_dir(config->data_dir));
@@ -449,28 +445,58 @@ void check_configuration(Session& session, std::vector<Check>& checks) {
     checks.push_back({"listen", Verdict::kWarning, std::move(warning)});
 }
 
-int run_doctor_command(const Session& given) {
-  if (!given.arguments.positionals.empty())
-    return wrong_arguments(given, kDoctorCommand, "doctor takes no arguments");
-  Session session = given;
-  std::vector<Check> checks = {check_binary()};
-  check_configuration(session, checks);
-  check_server(session, checks);
-  checks.push_back(check_completion());
-  std::vector<std::string> rows;
-  bool failed = false;
-  for (const Check& check : checks) {
-    rows.push_back(row_of(check));
-    failed = failed || check.verdict == Verdict::kFailed;
+// Without a named server, the one to ask is the one that the configuration describes.
+void aim_at_configured_server(Session& session, const config::ServerConfig& config) {
+  config::Address address = config.listen;
+  for (const char* local : {"", "0.0.0.0", "::", "127.0.0.1"})
+    if (address.host == local) address.host = "localhost";
+  const std::string url =
+      (config.tls.enabled ? "https://" : "http://") + config::address_text(address);
+  if (url != kDefaultServer && address.port != 0) session.arguments.server = url;
+}
+
+int save_bundle(const Session& session, const doctor::Report& report) {
+  const std::vector<std::string>& words = session.arguments.positionals;
+  const std::string path = words.empty()
+                               ? "lynxdb-support-" + std::to_string(std::time(nullptr)) + ".tar.gz"
+                               : words.front();
+  if (const auto written = doctor::write_bundle(session, report, path); !written) {
+    session.console.error(written.error().message, "name a new file in a writable directory");
+    return kExitFailure;
   }
-  const int printed = print_rows(session, rows);
-  return printed == kExitOk && failed ? static_cast<int>(kExitFailure) : printed;
+  session.console.note("wrote " + path);
+  return kExitOk;
+}
+
+int run_doctor_command(const Session& given) {
+  if (given.arguments.positionals.size() > (given.arguments.bundle ? 1U : 0U))
+    return wrong_arguments(given, kDoctorCommand,
+                           "doctor takes no arguments, except a file with --bundle");
+  Session session = given;
+  doctor::Report report;
+  report.checks.push_back(check_binary());
+  check_configuration(session, report);
+  const auto target = server_target(session);
+  const bool is_local = target && target->is_default();
+  if (report.config && is_local) aim_at_configured_server(session, *report.config);
+  check_server(session, report.checks, report.server);
+  report.repair =
+      doctor::repair_running_server(report.server, session.arguments.repair.has_value());
+  if (report.config && (is_local || session.settings.find("data_dir") != nullptr))
+    doctor::check_local_node(report);
+  report.checks.push_back(check_completion());
+  const int code = doctor::print_report(session, report);
+  return session.arguments.bundle ? save_bundle(session, report) : code;
 }
 
 }  // namespace
 
-const Command kDoctorCommand = {
-    "doctor",           "",   "", "diagnose common setup problems", declare_doctor_flags,
-    run_doctor_command, false};
+const Command kDoctorCommand = {"doctor",
+                                "",
+                                "[--bundle [FILE]]",
+                                "find what is wrong, and print the command that repairs it",
+                                declare_doctor_flags,
+                                run_doctor_command,
+                                false};
 
 }  // namespace lynxdb::cli

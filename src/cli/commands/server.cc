@@ -13,10 +13,12 @@
 
 #include "cli/build_info.h"
 #include "cli/command.h"
+#include "cli/crash_report.h"
 #include "cli/exit_code.h"
 #include "cli/keys/root_key_output.h"
 #include "cli/terminal/server_log.h"
 #include "node/instance.h"
+#include "node/repair/refusal.h"
 #include "platform/config/server_config.h"
 #include "platform/config/setting_keys.h"
 #include "server/ui/page.h"
@@ -193,6 +195,20 @@ class Running {
   node::Instance& instance_;
 };
 
+void keep_refusal(const std::string& directory, std::string_view text, const ServerLog& log) {
+  if (const auto saved = node::save_refusal(io::posix(), directory, text); !saved)
+    log.write(LogLevel::kWarn, "cannot leave a note for doctor: " + saved.error().message);
+}
+
+// A running node that has to exit says so only to its log.
+node::Log keeping_refusals(const std::string& directory, ServerLog& log) {
+  return
+      [&log, directory, write = instance_log(log)](base::Severity severity, std::string_view text) {
+        write(severity, text);
+        if (severity == base::Severity::kError) keep_refusal(directory, text, log);
+      };
+}
+
 int run_server_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kServerCommand, "server takes no arguments");
@@ -214,6 +230,7 @@ int run_server_command(const Session& session) {
     return kExitUsage;
   }
   const Signals signals;
+  save_crashes_in(config->data_dir);
   raise_file_limit();
   ServerLog log(config->log_level, config->log_format);
   for (const std::string& warning : settings->warnings()) log.write(LogLevel::kWarn, warning);
@@ -230,15 +247,19 @@ int run_server_command(const Session& session) {
                                          .dropped_segments = session.arguments.dropped_segments,
                                          .root_key = root_key,
                                          .must_stop = Signals::has_stop},
-                                        instance_log(log));
+                                        keeping_refusals(config->data_dir, log));
   if (!instance && instance.error().code == ErrorCode::kCancelled) {
     log.write(LogLevel::kInfo, instance.error().message);
     return kExitOk;
   }
   if (!instance) {
     session.console.error(instance.error());
+    keep_refusal(config->data_dir, instance.error().message + "; " + instance.error().suggestion,
+                 log);
     return instance.error().code == ErrorCode::kInvalidArgument ? kExitUsage : kExitFailure;
   }
+  if (const auto cleared = node::clear_refusal(io::posix(), config->data_dir); !cleared)
+    log.write(LogLevel::kWarn, cleared.error().message);
   announce(session, *settings, *config, **instance);
   const int code = Running(session, *settings, log, **instance).until_stopped(signals);
   // The thread that waits for a second signal must not outlive what it uses.

@@ -1,10 +1,15 @@
 #include "platform/base/thread.h"
 
+#include "platform/base/signal_stack.h"
+
 namespace lynxdb::base {
 
 Thread::Thread(std::function<void()> body) {
   if (simulated_runtime == nullptr)
-    system_ = std::thread(std::move(body));
+    system_ = std::thread([body = std::move(body)] {
+      const SignalStack signal_stack;
+      body();
+    });
   else
     simulated_ = simulated_runtime->spawn(std::move(body));
 }

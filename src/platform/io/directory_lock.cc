@@ -52,6 +52,14 @@ Result<DirectoryLock> DirectoryLock::acquire(const std::string& directory) {
   return lock;
 }
 
+Result<bool> DirectoryLock::is_held(const std::string& directory) {
+  const std::string path = directory + "/lynxdb.pid";
+  const DirectoryLock file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.descriptor_ >= 0 && ::flock(file.descriptor_, LOCK_SH | LOCK_NB) == 0) return false;
+  if (errno == ENOENT || errno == EWOULDBLOCK) return errno == EWOULDBLOCK;
+  return errno_error("lock " + path);
+}
+
 DirectoryLock::DirectoryLock(DirectoryLock&& other) noexcept
     : descriptor_(std::exchange(other.descriptor_, -1)) {}
 

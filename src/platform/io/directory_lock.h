@@ -13,6 +13,8 @@ class DirectoryLock {
   // Locks the file lynxdb.pid in `directory` (which must exist) and writes the process id into it,
   // for people. kConflict when another process (or this one) holds it: the message says which. kIo.
   static Result<DirectoryLock> acquire(const std::string& directory);
+  // Whether a process holds it. Writes nothing. Errors: kIo.
+  static Result<bool> is_held(const std::string& directory);
 
   DirectoryLock(DirectoryLock&& other) noexcept;
   DirectoryLock& operator=(DirectoryLock&& other) noexcept;

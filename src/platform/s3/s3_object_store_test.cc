@@ -41,7 +41,7 @@ std::string error_xml(std::string_view code, std::string_view more = {}) {
 class S3Store : public ::testing::Test {
  protected:
   std::unique_ptr<S3ObjectStore> open(TestServer& server, int attempts_max = 3) {
-    S3Options options;
+    S3Options options = options_;
     options.bucket = "logs";
     options.region = "eu-west-1";
     options.prefix = "/team/";
@@ -77,6 +77,8 @@ class S3Store : public ::testing::Test {
     }
     return done.error();
   }
+
+  S3Options options_;
 };
 
 // --- Requests ------------------------------------------------------------------------------------
@@ -504,6 +506,25 @@ class S3Parts : public S3Store {
     return service_.answer(request, connection);
   }};
 };
+
+TEST_F(S3Parts, AskForEncryptionOnlyWhenTheUploadBegins) {
+  options_.sse_kms_key_id = "alias/logs";
+  ASSERT_TRUE(put_file());
+  ASSERT_EQ(requests("POST", "uploads="), 1);
+  for (const Request& request : server_.requests()) {
+    const bool begins = request.target.ends_with("uploads=");
+    EXPECT_EQ(request.header("x-amz-server-side-encryption"), begins ? "aws:kms" : "");
+    EXPECT_EQ(request.header("x-amz-server-side-encryption-aws-kms-key-id"),
+              begins ? "alias/logs" : "");
+  }
+}
+
+TEST_F(S3Store, AdvisesNoPermissionAgainstAnExplicitDeny) {
+  const Error error = put_error(
+      403, "<Error><Code>AccessDenied</Code><Message>with an explicit deny</Message></Error>");
+  EXPECT_THAT(error.suggestion, HasSubstr("storage.s3_sse"));
+  EXPECT_THAT(error.suggestion, Not(HasSubstr("s3:PutObject")));
+}
 
 // As MinIO with auto-encryption: neither parts nor the whole have an MD5, and only HEAD says why.
 TEST_F(S3Parts, AreStoredWhereETagsAreNoChecksums) {

@@ -9,6 +9,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "platform/base/mutex.h"
+#include "platform/base/signal_stack.h"
 #include "server/connection_limit.h"
 #include "server/http/connection.h"
 
@@ -117,6 +118,7 @@ void HttpServer::Impl::run() {
     asio::co_spawn(*threads.front()->context, accept(acceptor), asio::detached);
   for (const auto& thread : threads) {
     thread->thread = std::thread([context = thread->context] {
+      const base::SignalStack signal_stack;
       const auto work = asio::make_work_guard(*context);
       context->run();
     });

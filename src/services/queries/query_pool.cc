@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "platform/base/signal_stack.h"
 #include "query/execution/spare_core.h"
 
 namespace lynxdb::queries {
@@ -40,7 +41,10 @@ void QueryPool::submit(const QueryJobPtr& job) {
       waiting_.push(job->tenant, job);
       const std::size_t places = accepted_.tenants() > 1 ? places_.ceiling() : places_.limit();
       if (idle_threads_ < waiting_.size() && threads_.size() < 2 * places)
-        threads_.emplace_back([this] { work(); });
+        threads_.emplace_back([this] {
+          const base::SignalStack signal_stack;
+          work();
+        });
       ready_.notify_one();
       queued_.notify_one();
     }

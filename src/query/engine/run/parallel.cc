@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "platform/base/mutex.h"
+#include "platform/base/signal_stack.h"
 #include "query/execution/allocation_meter.h"
 #include "query/execution/cpu_turns.h"
 #include "query/execution/expression_memory.h"
@@ -167,6 +168,7 @@ class ParallelScan final : public Operator {
     }
     for (std::size_t i = 0; i < execution_.threads; ++i)
       workers_.emplace_back([this, meter = AllocationMeter::current()] {
+        const base::SignalStack signal_stack;
         const MeterScope metered(meter);
         work();
       });

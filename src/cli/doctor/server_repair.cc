@@ -1,0 +1,139 @@
+#include "cli/doctor/server_repair.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "cli/backup/object_tally.h"
+#include "cli/status/readable.h"
+
+namespace lynxdb::cli::doctor {
+namespace {
+
+using node::Repair;
+using status::Json;
+
+// The first one with that cause whose advice contains `advised`.
+Json problem_with(const Json& cluster, std::string_view cause, std::string_view advised = "") {
+  for (const Json& problem : cluster["problems"].items())
+    if (problem["cause"].string() == cause &&
+        problem["advice"].string().find(advised) != std::string::npos)
+      return problem;
+  return Json();
+}
+
+// The id that follows `marker`. It goes into a command, so nothing else gets through.
+std::string id_after(const Json& text, std::string_view marker) {
+  const std::string all = text.string();
+  const std::size_t found = all.find(marker);
+  if (found == std::string::npos) return "";
+  const std::string rest = all.substr(found + marker.size());
+  return rest.substr(0, rest.find_first_not_of("0123456789abcdef"));
+}
+
+std::optional<Repair> ownership_repair(const Json& cluster) {
+  if (problem_with(cluster, "taken_over").exists())
+    return node::takeover_repair(id_after(cluster["cluster_id"], ""));
+  if (const Json found = problem_with(cluster, "history_conflict", "cluster recover");
+      found.exists())
+    return Repair{.problem = found["message"].string(),
+                  .before =
+                      "if this is a clone, retire it; otherwise export the events that it has "
+                      "accepted since the rollback, and stop all nodes",
+                  .command = "doctor"};
+  constexpr const char* kClaim = "cluster claim ";
+  if (const Json found = problem_with(cluster, "history_conflict", kClaim); found.exists())
+    return Repair{.problem = found["message"].string(),
+                  .before = "make sure that this is the copy to keep, and stop the other",
+                  .command = kClaim + id_after(found["advice"], kClaim) + " --yes",
+                  .loses = "events and changes that only the other copy has"};
+  if (const Json found = problem_with(cluster, "foreign_data"); found.exists())
+    return Repair{
+        .problem = found["message"].string(),
+        .before =
+            "if the store is meant to be shared, run `lynxdb cluster share-store` instead, "
+            "and if a node of that cluster has kept its disk, run doctor there; otherwise "
+            "export any new events, stop all nodes and move their data_dir aside",
+        .command = "cluster rebuild " + id_after(found["message"], "of cluster ") + " --with-keys",
+        .loses = "what this new cluster has received, and what the old one had not flushed",
+        .after = "start all nodes"};
+  return std::nullopt;
+}
+
+std::optional<Repair> replica_repair(const Json& cluster) {
+  for (const char* cause : {"replicas_awaited", "data_loss"}) {
+    const Json found = problem_with(cluster, cause, "recover-partition");
+    if (!found.exists()) continue;
+    const std::string advice = found["advice"].string();
+    return Repair{.problem = found["message"].string(),
+                  .before = advice.substr(0, advice.find(';')) + "; go on only if that fails",
+                  .command = "cluster recover-partition all --accept-loss",
+                  .loses =
+                      "unflushed events that no running replica has, unless a node returns "
+                      "with them",
+                  .calls_server = true};
+  }
+  if (const Json found = problem_with(cluster, "salvaged_events"); found.exists())
+    return Repair{.problem = found["message"].string(),
+                  .command = "cluster salvage restore",
+                  .loses = "nothing, but a batch that was sent again without an id is stored twice",
+                  .calls_server = true};
+  return std::nullopt;
+}
+
+Repair object_repair(const Json& page, bool has_backup) {
+  ObjectTally damaged;
+  ObjectTally dropped;
+  for (const Json& object : page["problems"].items()) {
+    const double events = object["events"].number();
+    const double lost = std::max(0.0, events - object["recoverable_events"].number());
+    damaged.add(object["index"].string(), static_cast<std::uint64_t>(events));
+    dropped.add(object["index"].string(), static_cast<std::uint64_t>(lost));
+  }
+  dropped.view_parts = 0;
+  const std::string at_least = page["remaining_segments"].number() > 0 ? "at least " : "";
+  Repair repair{.problem = at_least + damaged.text() + " cannot be read",
+                .command = fmt::format("verify --repair {}", node::kBackupLocation),
+                .calls_server = true};
+  if (damaged.view_parts > 0)
+    repair.after =
+        "without a backup of a view, `lynxdb mv create NAME QUERY --force` gives up its history";
+  if (has_backup || dropped.total() == 0) return repair;
+  repair.before =
+      "check that the right object store is configured and mounted; if you have backups, run "
+      "`lynxdb doctor --backup LOCATION` instead";
+  repair.command = "verify --accept-loss --yes";
+  repair.loses = at_least + dropped.text() +
+                 ", and any object that fails its checksum; omit --yes for the full list";
+  return repair;
+}
+
+}  // namespace
+
+std::optional<Repair> repair_running_server(const ServerAnswers& server, bool has_backup) {
+  const Json cluster(server.cluster);
+  if (auto repair = ownership_repair(cluster)) return repair;
+  // A node that is still starting answers nothing but /health.
+  const std::string reason = Json(server.health)["reason"].string();
+  constexpr const char* kRecover = "cluster recover ";
+  if (reason.find(kRecover) != std::string::npos ||
+      problem_with(cluster, "cut_off", kRecover).exists())
+    return Repair{.problem = "too few nodes have the cluster's metadata",
+                  .before =
+                      "start every node that has kept its disk; if that does not help, stop "
+                      "one of them and run this there",
+                  .command = "doctor"};
+  if (auto repair = replica_repair(cluster)) return repair;
+  if (const Json page(server.segments); !page["problems"].items().empty())
+    return object_repair(page, has_backup);
+  for (const char* cause : {"damaged_segments", "unreadable_segment", "compaction_blocked"})
+    if (const Json found = problem_with(cluster, cause); found.exists())
+      return Repair{.problem = found["message"].string(),
+                    .command = has_backup ? fmt::format("verify --repair {}", node::kBackupLocation)
+                                          : "verify",
+                    .after = "run doctor again",
+                    .calls_server = true};
+  return std::nullopt;
+}
+
+}  // namespace lynxdb::cli::doctor

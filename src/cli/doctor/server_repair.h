@@ -1,0 +1,13 @@
+// Chooses the repair for a running server. A pure function of its answers.
+#pragma once
+
+#include <optional>
+
+#include "cli/doctor/report.h"
+
+namespace lynxdb::cli::doctor {
+
+// Of the problem that has to be solved first. Nothing if no repair command applies.
+std::optional<node::Repair> repair_running_server(const ServerAnswers& server, bool has_backup);
+
+}  // namespace lynxdb::cli::doctor
