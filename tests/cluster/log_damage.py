@@ -134,6 +134,14 @@ class Scene:
         assert done.returncode == code, done
         return done.stdout
 
+    def follow_doctor(self, node):
+        """Runs the command that doctor prints."""
+        done = subprocess.run([self.cluster.binary, "doctor", "--server", f"http://{node.host}:{node.http_port}"],
+                              env=self.cluster.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                              timeout=90, check=False)
+        report = {row["check"]: row["detail"] for row in map(json.loads, done.stdout.splitlines())}
+        return self.lynxdb(node, *report["repair_command"].split(" --server")[0].split()[1:])
+
     def found(self, node):
         return Counter(row["id"] for row in node.query("| table id"))
 
@@ -262,7 +270,7 @@ def waits_for_the_only_intact_replica_and_salvages_it(binary):
                    scene.problems(behind).get("replicas_awaited", {}).get("message", ""), 30)
         assert "12 partitions would get a leader" in scene.lynxdb(behind, "cluster", "recover-partition", "all",
                                                                   "--dry-run")
-        scene.lynxdb(behind, "cluster", "recover-partition", "all", "--accept-loss")
+        scene.follow_doctor(behind)
         assert "may hold the only copy" in scene.lynxdb(behind, "cluster", "remove", intact.name, code=1)
         # Other events take the lost offsets, and the leaders trim their logs beyond them.
         scene.send(6)
@@ -279,7 +287,7 @@ def waits_for_the_only_intact_replica_and_salvages_it(binary):
         assert scene.await_problem(behind, "salvaged_events")["node_id"] == intact.name
         await_true("the erasure waits", lambda: "salvaged events" in scene.lynxdb(behind, "deletes"))
         assert "would be discarded" in scene.lynxdb(behind, "cluster", "salvage", "discard", code=2)
-        assert "the events are restored" in scene.lynxdb(behind, "cluster", "salvage", "restore")
+        assert "the events are restored" in scene.follow_doctor(behind)
         scene.acknowledged -= {erased, "e0"}
         scene.check("after the restore")
         await_true("the receipt", lambda: '"erased"' in scene.lynxdb(behind, "deletes", "--format", "json"), 120)
@@ -383,7 +391,7 @@ def continues_with_two_of_three_unless_a_loss_is_known(binary):
             remove_the_log(node, None)
             node.start()
         assert "at least 60 acknowledged events are missing" in scene.await_problem(third, "data_loss")["message"]
-        scene.lynxdb(third, "cluster", "recover-partition", "all", "--accept-loss")
+        scene.follow_doctor(third)
         scene.await_healthy()
         assert scene.found(first) == Counter(flushed)
 

@@ -1,12 +1,11 @@
 """Segments, lookup tables and view parts that the object store lost are reported, and can be repaired or given up."""
 
-import hashlib
-import http.server
 import signal
-import threading
 from pathlib import Path
 
-from backup_support import answers, cli, config_of, send, start_cli, status, unstarted
+import pytest
+
+from backup_support import answers, cli, config_of, send, start_cli, status, unstarted, url
 from testbed import OUTAGE, await_true
 
 INDEXES = ["_lookups/users", "_views", "web"]
@@ -101,48 +100,24 @@ def test_a_segment_that_is_copied_back_clears_the_problem(db):
     answers(db, "web", events)
 
 
-class ExpiringBucket(http.server.BaseHTTPRequestHandler):
-    """Holds one object, and has a rule that expires everything under `team/`."""
+@pytest.mark.deployment(keys=True)
+def test_partial_results_skip_a_corrupt_segment_and_say_so(db):
+    send(db, "web", 20, hosts=1)
+    cli(db, "cluster", "flush")
+    for path in stored(db):
+        path.write_bytes(bytes(path.stat().st_size))
+    cli(db, "verify", code=1)
+    await_problem(db.nodes, "damaged_segments")
+    missing = [{"reason": "index 'web' has missing or damaged segments", "partitions": []}]
+    bound = {"Authorization": "Bearer " + db.create_key(name="web", scope="query", indexes=["web"])}
+    assert db.post("/api/v1/query", {"q": "FROM *", "partial_results": True}, bound)["meta"]["missing"] == missing
 
-    RULES = (b"<LifecycleConfiguration><Rule><ID>tidy</ID><Status>Enabled</Status><Filter><Prefix>team/</Prefix>"
-             b"</Filter><Expiration><Days>7</Days></Expiration></Rule></LifecycleConfiguration>")
-
-    def answer(self, code, body=b"", headers=()):
-        self.send_response_only(code)
-        for name, value in [("Content-Length", len(body)), *headers]:
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(body)
-
-    def do_PUT(self):
-        self.server.content = self.rfile.read(int(self.headers["Content-Length"]))
-        self.answer(200, headers=[("ETag", f'"{hashlib.md5(self.server.content).hexdigest()}"')])
-
-    def do_GET(self):
-        if "?" in self.path:
-            return self.answer(200, self.RULES if "?lifecycle" in self.path else b"<VersioningConfiguration/>")
-        size = len(self.server.content)
-        self.answer(206, self.server.content, [("Content-Range", f"bytes 0-{size - 1}/{size}")])
-
-    def do_POST(self):
-        self.rfile.read(int(self.headers["Content-Length"]))
-        self.answer(200, b"<DeleteResult/>")
-
-
-def test_doctor_names_a_rule_that_expires_live_objects(binary, enter, request):
-    bucket = enter(http.server.ThreadingHTTPServer(("127.0.0.1", 0), ExpiringBucket))
-    threading.Thread(target=bucket.serve_forever, daemon=True).start()
-    request.addfinalizer(bucket.shutdown)
-    db = enter(unstarted(binary, 1, {"storage.s3_bucket": "logs", "storage.s3_force_path_style": True,
-                                     "storage.s3_endpoint": f"http://127.0.0.1:{bucket.server_port}"}))
-    db.environment.update(AWS_ACCESS_KEY_ID="a", AWS_SECRET_ACCESS_KEY="b", AWS_EC2_METADATA_DISABLED="true")
-
-    def check_with(prefix):
-        db.settings["storage.s3_prefix"] = prefix
-        rows, _ = cli(db, "doctor", "--config", config_of(db), code=1)  # No server is running.
-        found = [f"{row['status']}: {row['detail']}" for row in rows if row["check"] == "s3_expiry"]
-        assert len(found) == 1, rows
-        return found[0]
-
-    assert check_with("team").startswith("failed: lifecycle rule 'tidy' deletes live objects after 7 days")
-    assert check_with("other").startswith("ok")
+    send(db, "web", 7)
+    cli(db, "cluster", "flush")
+    send(db, "web", 2)
+    for node in db.nodes:
+        rows, warning = cli(db, "query", "FROM web | stats sum(n) AS n", "--partial-results", "--server", url(node))
+        assert rows == [{"n": sum(range(7)) + 1}] and missing[0]["reason"] in warning
+    for unaffected in ({"q": "FROM other"}, {"q": "FROM web", "from": "-1h"}):
+        assert "partial" not in db.post("/api/v1/query", {**unaffected, "partial_results": True})["meta"]
+    assert "lynxdb verify" in cli(db, "query", "FROM web", code=1)[1]

@@ -67,6 +67,9 @@ osd pool default pg num = 4
 osd pool default pgp num = 4
 rgw frontends = beast endpoint=$address:7480 ssl_endpoint=$address:7443 ssl_certificate=$dir/server.pem
 rgw data = $dir/rgw
+rgw crypt require ssl = false
+rgw crypt s3 kms backend = testing
+rgw crypt s3 kms encryption keys = test-key=$(openssl rand -base64 32)
 rgw enable usage log = false
 rgw enable gc threads = true
 # Else what was deleted stays in the OSD's memory for two hours.
