@@ -4709,7 +4709,7 @@ components:
         hints: {type: array, items: {type: string}}
         stats: {$ref: "#/components/schemas/QueryStats"}
         partial:
-          description: Some partitions were skipped; `missing` lists them.
+          description: Some partitions or damaged segments were skipped; `missing` lists them.
           type: boolean
         missing:
           type: array
