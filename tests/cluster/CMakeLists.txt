@@ -170,6 +170,7 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/keys.py" $<TARGET_FILE:lynxdb> --metadata etcd)
   set_tests_properties(cluster_keys cluster_keys_etcd PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
   set_tests_properties(cluster_keys_etcd PROPERTIES LABELS long)
+  lynxdb_pytest(cluster_founding test_founding.py)
   lynxdb_pytest(cluster_lagging_node test_lagging_node.py ARGS -k raft)
   lynxdb_pytest(cluster_lagging_node_etcd test_lagging_node.py ARGS -k etcd)
   add_test(NAME cluster_tail

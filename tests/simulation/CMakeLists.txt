@@ -11,8 +11,8 @@ target_link_libraries(simulation_parts PUBLIC lynxdb_options lynxdb_cluster lynx
 lynxdb_compile_as(simulation_parts plain)
 
 add_executable(cluster_simulation
-  clients.cc faults.cc final_checks.cc machine.cc main.cc operations.cc reader.cc runner.cc
-  view_access.cc view_edits.cc views.cc world.cc)
+  clients.cc drills.cc faults.cc final_checks.cc lost_objects.cc machine.cc main.cc operations.cc reader.cc runner.cc
+  tables.cc view_access.cc view_edits.cc views.cc world.cc)
 target_link_libraries(cluster_simulation PRIVATE simulation_parts lynxdb_node)
 lynxdb_compile_as(cluster_simulation plain)
 lynxdb_link_optimised_first(cluster_simulation)

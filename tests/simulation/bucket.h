@@ -34,6 +34,7 @@ class Bucket {
   // One for each process. The bucket must outlive it.
   std::unique_ptr<io::ObjectStore> connect();
   const Objects& objects() const { return objects_; }
+  Objects& objects() { return objects_; }  // For faults.
 
   Faults faults;
   // Called outside any thread, before an object is deleted.

@@ -40,9 +40,10 @@ std::string World::host_in(std::uint64_t partition) const {
 World::Batch World::make_batch(base::Random& random, std::string host) {
   ++batches_;
   Batch batch{.id = random.chance(85) ? fmt::format("batch-{}", batches_) : ""};
+  const std::uint64_t host_count = std::max(kHostCount, std::uint64_t{2} * plan_.partitions);
   const bool has_one_host = !host.empty() || random.chance(50);
   for (std::uint64_t left = random.between(1, 6); left > 0; --left) {
-    if (host.empty() || !has_one_host) host = fmt::format("host-{}", random.below(kHostCount));
+    if (host.empty() || !has_one_host) host = fmt::format("host-{}", random.below(host_count));
     Event event = make_event(random, scheduler_.time());
     event.partition = base::fnv32a(host) % plan_.partitions;
     batch.events.push_back(model_.add(std::move(event)));
@@ -74,10 +75,9 @@ Result<> World::send(Machine& machine, const Batch& batch, Time timeout) {
     request.batch.set(kNames[field], columns[field].finish());
   request.batch_id = batch.id;
   request.content_crc = batch.events.front();
-  // The rules of level 7 apply for a moment while a new cluster rises to its level.
   const auto handle = [this, batch, request](Node& node) -> Result<bool> {
     if (node.parts->sink.upgrade_status().version == ingest::Rules::Version::kLevel7)
-      return Error{ErrorCode::kUnavailable, "the cluster is below level 8"};
+      journal_.fail("a node takes events before the cluster has its feature level");
     const Time began_at = scheduler_.time();
     const base::Future<Result<bool>> answer;
     node.parts->sink.append(request, [=, this](const Result<ingest::Ingested>& stored) {
@@ -169,7 +169,7 @@ Result<Reading> World::read(Machine& machine) {
     const auto events = read_events(node, std::bind_front(&World::is_serving, this));
     // Only an erasure may take an object from under a running query.
     if (!events && events.error().code == ErrorCode::kNotFound && !may_have_erased() &&
-        scheduler_.time() < reading.began_at + 9min)
+        !names_lost_object(events.error().message) && scheduler_.time() < reading.began_at + 9min)
       journal_.fail("an object was deleted during a read: " + events.error().message);
     if (!events) return events.error();
     reading.events = *events;

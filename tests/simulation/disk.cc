@@ -1,5 +1,6 @@
 #include "tests/simulation/disk.h"
 
+#include <algorithm>
 #include <limits>
 #include <utility>
 
@@ -13,6 +14,11 @@ using namespace std::chrono_literals;
 constexpr std::uint64_t kDiskBytes = std::uint64_t{100} << 30U;
 constexpr Time kWriteTime = 100us;
 constexpr Time kSyncTime = 4ms;
+
+bool is_log_file(const std::string& path) {
+  return path.starts_with(std::string(kLogDirectory) + "/wal-") &&
+         path.find('.') == std::string::npos;
+}
 
 }  // namespace
 
@@ -58,10 +64,8 @@ void Disk::delay(Time usual_max) {
 
 Result<std::unique_ptr<io::File>> Disk::open(const std::string& path, io::OpenMode mode) {
   if (mode == io::OpenMode::kCreate) delay(kWriteTime);
-  const bool is_log =
-      path.starts_with(std::string(kLogDirectory) + "/wal-") && path.find('.') == std::string::npos;
   return std::unique_ptr<io::File>(
-      std::make_unique<TimedFile>(*this, TRY(files().open(path, mode)), is_log));
+      std::make_unique<TimedFile>(*this, TRY(files().open(path, mode)), is_log_file(path)));
 }
 
 Result<> Disk::rename(const std::string& from, const std::string& to) {
@@ -124,6 +128,23 @@ void Disk::restore(const Image& image) {
 void Disk::close_files() {
   files().kill_process();
   if (looks_full_) files().set_free_bytes(0);
+}
+
+void Disk::crash_with_holes() {
+  constexpr std::size_t kSectorBytes = 512;
+  Image written = image();
+  files().crash();
+  for (auto& [path, bytes] : written) {
+    if (!is_log_file(path) || !files().exists(path)) continue;
+    const std::string synced = files().contents(path);
+    if (bytes == synced || !bytes.starts_with(synced)) continue;
+    for (std::size_t at = synced.size(); at < bytes.size();) {
+      const std::size_t size = std::min(kSectorBytes - (at % kSectorBytes), bytes.size() - at);
+      if (random_.chance(40)) bytes.replace(at, size, size, '\0');
+      at += size;
+    }
+    files().set_contents(path, bytes);
+  }
 }
 
 void Disk::set_slowness(Time extra) {

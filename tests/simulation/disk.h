@@ -44,6 +44,8 @@ class Disk final : public io::FileSystem {
   // Only while no process uses the disk.
   void restore(const Image& image);
   void close_files();
+  // A power cut that keeps any of the write-ahead log's unsynced sectors, and zeros for the others.
+  void crash_with_holes();
 
   // Changes take up to this much longer. kNever makes them wait until it is set again.
   void set_slowness(Time extra);

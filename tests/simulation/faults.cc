@@ -64,6 +64,11 @@ void World::harm_disk(Machine& machine, const std::function<void()>& harm) {
   };
   const Disk::Image before = log_files();
   lose_copies(machine, harm);
+  machine.expect_log_damage();
+  // Nobody can tell what a bad disk held, even if that was nothing.
+  for (const auto& [id, partition] : state_->partitions)
+    if ((set_of(*state_, partition.copies.replicas) & machine.bit()) != 0)
+      harmed_partitions_.insert(id.value());
   if (log_files() != before) model_.note_bad_disk(machine.bit(), in_sync_);
 }
 
@@ -75,17 +80,15 @@ void World::lose_copies(Machine& machine, const std::function<void()>& harm) {
   for (const EventId id : before) {
     if (after.contains(id)) continue;
     model_.destroy_copy(id, machine.bit(), scheduler_.time());
+    harmed_partitions_.insert(model_.events()[id].partition);
     ++destroyed;
   }
-  machine.expect_log_damage();
-  harmed_disks_ = true;
   journal_.trace(machine.name(), "its log lost {} of {} events", destroyed, before.size());
 }
 
-// Not while a voter has no metadata, as a founder has before its first start. See
-// choose_for_metadata_loss().
-bool World::may_tear() const {
-  return !is_changing_members_ && state_->nodes.size() >= members_.size();
+// A founder has no metadata before its first start. See choose_for_metadata_loss().
+void World::note_torn_write() {
+  if (is_changing_members_ || state_->nodes.size() < members_.size()) may_lose_quorum_ = true;
 }
 
 void World::take_down(Machine& machine, base::Random& random, bool cuts_power) {
@@ -93,15 +96,19 @@ void World::take_down(Machine& machine, base::Random& random, bool cuts_power) {
   if (!cuts_power) return machine.kill();
   machine.cut_power();
   const auto lose_cache = [&] {
-    if (random.chance(70) && may_tear())
+    const std::uint64_t draw = random.below(100);
+    if (draw < 50) {
+      note_torn_write();
       machine.disk().files().crash_torn(random.next());
-    else
+    } else if (draw < 85 && !plan_.starts_at_level_8) {
+      machine.disk().crash_with_holes();
+    } else {
       machine.disk().files().crash();
+    }
   };
-  // With fsync the model excuses nothing. A torn write may still look like damage.
+  // With fsync the model excuses nothing.
   if (!plan_.syncs_every_write) return lose_copies(machine, lose_cache);
   lose_cache();
-  machine.expect_log_damage();
 }
 
 // The victims go down together, and come back one by one.
@@ -149,23 +156,20 @@ void World::damage_most_logs(base::Random& random) {
 }
 
 // Raft tolerates a minority of voters that forget, and a voter with a torn log suspects that it
-// has. More than that needs `lynxdb cluster recover`, so disks are lost one at a time, and none
-// tears meanwhile.
+// has. More than that needs `lynxdb cluster recover`, so disks are lost one at a time. If
+// another tears meanwhile, the cluster may stop, but must stay correct.
 Machine* World::choose_for_metadata_loss(base::Random& random) {
   // The mark outlasts the repair by a moment, and a restart meanwhile renews the suspicion.
   const auto has_torn_log = [](Machine* member) {
     return member->disk().image().contains(std::string(kDataDirectory) + "/raft/cut");
   };
-  const auto is_calm = [this] {
-    return !is_changing_members_ && failing_disks_ == 0 && is_settled();
-  };
-  await(kNever, [&] {
-    return !has_faults_ || (is_calm() && why_unhealthy().empty() && is_calm() &&
-                            std::ranges::none_of(members_, has_torn_log));
-  });
+  const auto is_calm = [this] { return !is_changing_members_ && is_settled(); };
+  await(kNever,
+        [&] { return !has_faults_ || (is_calm() && why_unhealthy().empty() && is_calm()); });
   if (!has_faults_ || members_.size() < 3 || state_->feature_level < base::FeatureLevel::kLevel9)
     return nullptr;
   is_changing_members_ = true;
+  if (failing_disks_ > 0 || std::ranges::any_of(members_, has_torn_log)) note_torn_write();
   update_seeds();
   return &any_member(random);
 }
@@ -236,6 +240,28 @@ void World::partition(base::Random& random) {
   for (const Cut& cut : cuts) network_.mend(cut.from, cut.to, cut.loss);
 }
 
+void World::break_link(base::Random& random, const std::function<void()>& meanwhile) {
+  if (members_.size() < 2) return;
+  const std::size_t first = random.below(members_.size());
+  const Machine& one = *members_[first];
+  const Machine& other =
+      *members_[(first + random.between(1, members_.size() - 1)) % members_.size()];
+  if (random.chance(50)) {
+    journal_.trace(one.name(), "FAULT: drops large packets");
+    network_.set_drops_large_packets(one.address(), true);
+    meanwhile();
+    network_.set_drops_large_packets(one.address(), false);
+  } else {
+    journal_.trace(one.name(), "FAULT: its link to {} is cut", other.name());
+    network_.cut(one.address(), other.address(), Loss::kRequests);
+    network_.cut(other.address(), one.address(), Loss::kRequests);
+    meanwhile();
+    network_.mend(one.address(), other.address(), Loss::kRequests);
+    network_.mend(other.address(), one.address(), Loss::kRequests);
+  }
+  journal_.trace(one.name(), "its network works again");
+}
+
 Machine* World::leader_of(metadata::PartitionId partition) const {
   const auto row = state_->partitions.find(partition);
   if (row == state_->partitions.end() || !row->second.copies.leader) return nullptr;
@@ -297,7 +323,7 @@ void World::depose_leaders(base::Random& random) {
 }
 
 void World::disturb_disk(Action action, base::Random& random) {
-  if (!may_tear()) action = Action::kSlowDisk;
+  if (action != Action::kSlowDisk) note_torn_write();
   const std::size_t tears = action == Action::kSlowDisk ? 0 : 1;
   failing_disks_ += tears;
   const Machines victims = choose_victims(random, name_of(action));
@@ -377,6 +403,10 @@ void World::inject(Action action, base::Random& random) {
       return suspend_all(kSuspension);
     case Action::kPartition:
       return partition(random);
+    case Action::kBreakLink:
+      return break_link(random, [&] { last(random, 60s); });
+    case Action::kLoseObject:
+      return lose_object(random);
     case Action::kDeposeLeaders:
       return depose_leaders(random);
     case Action::kSlowNetwork:

@@ -5,6 +5,7 @@
 #include "node/cluster/salvage_records.h"
 #include "node/restore_target.h"
 #include "services/deletes/text_finder.h"
+#include "services/indexes/changes.h"
 #include "storage/backup/restore.h"
 #include "tests/simulation/world.h"
 
@@ -15,11 +16,6 @@ using namespace std::chrono_literals;
 using Problems = std::vector<server::ClusterProblem>;
 
 constexpr Time kRecoveryTimeout = 4min;
-
-Result<Problems> problems_of(Machine& machine) {
-  return machine.request<Problems>(
-      5s, [](Node& node) { return Result<Problems>(node.api->monitor.problems()); });
-}
 
 template <typename T>
 T expect(Journal& journal, Result<T> result, std::string_view what) {
@@ -33,6 +29,53 @@ void expect(Journal& journal, const Result<>& result, std::string_view what) {
 
 }  // namespace
 
+Result<Problems> World::problems_of(Machine& machine) {
+  return machine.request<Problems>(
+      5s, [](Node& node) { return Result<Problems>(node.api->monitor.problems()); });
+}
+
+bool World::reports(Machine& machine, std::string_view cause) {
+  const Result<Problems> problems = problems_of(machine);
+  return problems && std::ranges::count(*problems, cause, &server::ClusterProblem::cause) > 0;
+}
+
+bool World::reaches_leader(Machine& machine) {
+  const auto is_current =
+      machine.request<bool>(10s, [](Node& node) { return Result<bool>(node.parts->catch_up()); });
+  return is_current && *is_current;
+}
+
+// No node reaches a metadata leader, and one of them names the way out.
+bool World::has_lost_quorum() {
+  std::string advice;
+  for (Machine* machine : Machines(members_)) {
+    if (reaches_leader(*machine)) return false;
+    advice += machine->waits_for();
+    if (const Result<Problems> problems = problems_of(*machine))
+      for (const server::ClusterProblem& problem : *problems) advice += problem.advice;
+  }
+  return advice.find("run `lynxdb cluster recover") != std::string::npos;
+}
+
+// `lynxdb indexes skip-grace`, once the node shows the right time.
+bool World::accept_clock(Machine& machine) {
+  const auto accepted = machine.request<bool>(10s, [this](Node& node) -> Result<bool> {
+    const Time shown(node.parts->now().wall_ns - kStartWallNs);
+    if (std::chrono::abs(shown - scheduler_.time()) > 1min) return false;
+    TRY(indexes::skip_grace(*node.parts->retention, {}));
+    return true;
+  });
+  journal_.trace("operator", "skips the grace period: {}", accepted && *accepted);
+  return accepted && *accepted;
+}
+
+void World::await_accepted_clock() {
+  if (!await(30s, [this] { return accept_clock(any_member(random_)); }))
+    journal_.fail("the operator cannot skip the grace period");
+  // The API waits for the other nodes before it acknowledges a change.
+  for (Machine* machine : members_) reaches_leader(*machine);
+}
+
 // The operator accepts a loss only if a fault can have caused one.
 void World::follow_recovery_guide() {
   using Kind = server::ClusterWish::Kind;
@@ -44,26 +87,26 @@ void World::follow_recovery_guide() {
     };
     const bool all_are_back = std::ranges::all_of(members_, &Machine::is_serving);
     const bool awaits_the_dead = has("replicas_awaited") && state_->nodes.size() > members_.size();
-    if (harmed_disks_ && all_are_back && (has("data_loss") || awaits_the_dead))
+    const bool is_explained =
+        std::all_of(state_->partitions.begin(), state_->partitions.end(), [&](const auto& entry) {
+          return entry.second.copies.leader || harmed_partitions_.contains(entry.first.value());
+        });
+    if (is_explained && all_are_back && (has("data_loss") || awaits_the_dead))
       accept_loss(*machine);
     if (has("salvaged_events"))
       (void)administer(*machine, {.kind = Kind::kRestoreSalvage, .node = ""});
+    if (has("clock_jump") && plan_.has_clock_jumps()) accept_clock(*machine);
+    if (has("damaged_segments") && !lost_objects_.empty()) (void)find_bad_objects(*machine);
     return;
   }
 }
 
 std::string World::why_unhealthy() {
-  // When a clock that was behind is corrected, that looks like a jump for a day.
-  const auto has_only_a_clock_jump = [this](Machine& machine) {
-    const Result<Problems> problems = problems_of(machine);
-    return plan_.has_clock_jumps() && problems && !problems->empty() &&
-           std::ranges::all_of(*problems,
-                               [](const auto& one) { return one.cause == "clock_jump"; });
-  };
   for (Machine* machine : Machines(members_)) {
     const auto health = health_of(*machine);
-    if (!health) return health.error().message + ": " + machine->last_error();
-    if (health->state != server::HealthState::kHealthy && !has_only_a_clock_jump(*machine))
+    if (!health)
+      return health.error().message + ": " + machine->last_error() + machine->waits_for();
+    if (health->state != server::HealthState::kHealthy)
       return machine->name() + ": " + health->reason;
   }
   return "";
@@ -83,6 +126,10 @@ void World::await_recovery() {
   bool has_waited_for_pins = false;
   for (std::string wrong; !(wrong = what_is_wrong()).empty(); scheduler_.sleep(1s)) {
     const Time waited = scheduler_.time() - began_at;
+    if (waited > 80s && may_lose_quorum_ && has_lost_quorum()) {
+      journal_.count("runs that ended without a quorum");
+      journal_.finish();
+    }
     // An abandoned backup holds up an erasure, which is reported, until its pin expires.
     if (waited > 90s && is_erasing() && !std::exchange(has_waited_for_pins, true))
       suspend_all(11min);
@@ -90,6 +137,7 @@ void World::await_recovery() {
       journal_.fail("no recovery: " + wrong);
     if (waited > 5s) follow_recovery_guide();
   }
+  may_lose_quorum_ = false;
   journal_.trace("world", "the cluster has recovered");
 }
 
@@ -108,12 +156,13 @@ void World::check_every_node() {
     if (!stranded.empty())
       journal_.fail("lost despite an intact copy: " + model_.describe(stranded.front()));
   }
+  check_table(any_member(random_), scheduler_.time());
   if (plan_.has_views) check_views();
 }
 
-// Expiry may lag if the clock was wrong, or if time passed while no node ran.
+// A corrected clock, or time that passed while no node ran, may look like a jump and hold expiry.
 void World::check_expiry() {
-  if (plan_.has_clock_jumps() || suspended_for_ > Time(0)) return;
+  if (plan_.has_clock_jumps() || suspended_for_ > Time(0)) await_accepted_clock();
   const auto reading = expect(journal_, read(any_member(random_)), "a recovered node cannot read");
   if (const auto id = model_.find_expired(reading, "brief", 1min))
     journal_.fail("read after it expired: " + model_.describe(*id));
@@ -157,10 +206,10 @@ bool World::is_erasing() const {
   });
 }
 
-// After a clock was set back, a delete that was due may wait for as long as the clock was wrong.
+// Below level 10 an immediate delete has a deadline, which a clock that is set back delays.
 void World::ask_for_erasure_again() {
   for (const metadata::Delete& entry : metadata::pending_deletes(*state_)) {
-    if (entry.phase != metadata::DeletePhase::kHidden ||
+    if (entry.is_immediate || entry.phase != metadata::DeletePhase::kHidden ||
         !model_.deletions().at(std::stoul(entry.requested_by)).is_immediate)
       continue;
     const auto asked = any_member(random_).request<bool>(1min, [id = entry.id](Node& node) {
@@ -171,7 +220,7 @@ void World::ask_for_erasure_again() {
 }
 
 void World::check_erasure() {
-  if (plan_.has_clock_jumps()) ask_for_erasure_again();
+  if (plan_.has_clock_jumps() && plan_.starts_at_level_8) ask_for_erasure_again();
   const auto is_done = [this] { return !is_erasing(); };
   // Abandoned backups and reads hold it up for as long as their pins last.
   for (int round = 0; round < 2 && !await(40s, is_done); ++round) suspend_all(11min);
@@ -199,13 +248,11 @@ void World::check_erasure() {
 
 // An orphan must be two hours old, and be found by two hourly listings.
 void World::check_garbage() {
-  if (plan_.has_clock_jumps()) return;
   std::set<std::string> unused;
   for (const auto& [key, object] : bucket_.objects())
     if (key.starts_with("segments/")) unused.insert(key);
   const auto leaked = [&]() -> std::string {
-    for (const auto& [id, segment] : state_->segments) unused.erase(segment->object_key);
-    for (const std::string& key : view_parts_) unused.erase(key);
+    for (const std::string& key : listed_objects()) unused.erase(key);
     std::erase_if(unused, [&](const std::string& key) { return !bucket_.objects().contains(key); });
     return unused.empty() ? "" : *unused.begin();
   };
@@ -239,7 +286,7 @@ void World::check_rebuild() {
                         [](const node::RebuildSource& one) { return one.manifest.cluster_id; });
   // Events that were lost with their logs may have been uploaded, but never committed.
   if (source == sources.end() || source->manifest.has_gap || !source->missing.empty() ||
-      (source->unlisted_events > 0 && !harmed_disks_))
+      (source->unlisted_events > 0 && harmed_partitions_.empty()))
     journal_.fail("the manifest of a cluster that stopped in order is incomplete");
   expect(journal_, node::order_rebuild(*objects, *source, {}), "cannot rebuild");
   const std::size_t views = views_in(*state_).size();
@@ -258,7 +305,7 @@ void World::check_rebuild() {
 void World::check_backup(const Backup& taken) {
   journal_.trace("operator", "restores backup {}", taken.id);
   Bucket& target = restore_buckets_.emplace_back(scheduler_, random_.next());
-  Machine::Options options = machine_options(machines_.size() + 1, target);
+  Machine::Options options = machine_options(machines_.size() + 1, target, network_);
   options.settings["cluster.seeds"] = options.address;
   options.settings["cluster.replication_factor"] = options.settings["cluster.min_isr"] = "1";
   options.settings["cluster.feature_level_max"] = "0";
@@ -290,6 +337,7 @@ void World::check_backup(const Backup& taken) {
   std::ranges::copy(taken.events, then.events().begin());
   if (const Verdict verdict = then.judge(reading); !verdict.violation.empty())
     journal_.fail("in a backup: " + verdict.violation);
+  check_table(machine, taken.reading.began_at);
   for (const metadata::View& view : taken.views)
     check_view(machine, view.name, then, &taken.reading);
   machine.hold();

@@ -86,13 +86,15 @@ void Machine::start() {
 
 Result<> Machine::start_services(Node& node) {
   node::StartOptions start{.version = "simulated"};
-  start.accept_log_damage =
-      expects_log_damage_ && last_error_.find("--accept-log-damage") != std::string::npos;
+  start.accept_log_damage = last_error_.find("--accept-log-damage") != std::string::npos;
+  if (start.accept_log_damage && !expects_log_damage_)
+    options_.journal.fail("a node with a good disk needs an operator: " + last_error_);
   if (start.accept_log_damage)
     options_.journal.trace("operator", "starts {} with --accept-log-damage", name());
   start.must_stop = [&node] { return node.must_stop; };
   TRY(disk_.create_directories(kDataDirectory));
-  TRY(node.core->start(nullptr, start, std::make_shared<server::StartProgress>()));
+  TRY(node.core->start(nullptr, start, node.progress));
+  expects_log_damage_ = false;
   const services::ServiceParts& parts = node.parts.emplace(node.core->api().service_parts({}));
   node.api.emplace(node.core->api().server_parts(start.version));
   node.deletes.emplace(
@@ -116,7 +118,8 @@ Result<> Machine::start_services(Node& node) {
 
 void Machine::run(Node& node) {
   const auto log = [this](base::Severity severity, std::string_view text) {
-    options_.journal.trace(name(), "{}{}", severity_prefix(severity), text);
+    options_.journal.trace(name(), "{}{}{}", options_.trace_prefix, severity_prefix(severity),
+                           text);
     if (text.starts_with("this node is exiting")) last_error_ = text;
   };
   node.objects = options_.bucket.connect();

@@ -37,6 +37,7 @@ struct Node {
   std::optional<messages::Messenger> messenger{};
   std::optional<deletes::DeleteService> deletes{};
   std::optional<materializer::Maintainer> maintainer{};
+  std::shared_ptr<server::StartProgress> progress = std::make_shared<server::StartProgress>();
   bool is_serving = false;
   bool must_stop = false;
   bool must_reload = false;
@@ -58,6 +59,7 @@ class Machine {
     std::uint64_t log_file_bytes = 0;  // Smaller than the setting allows.
     std::uint64_t l2_target_bytes = 0;
     bool maintains_views = false;
+    std::string trace_prefix{};
     // None of these may block.
     Serves serves{};
     std::function<void(const metadata::StatePtr&)> on_state = [](const metadata::StatePtr&) {};
@@ -77,6 +79,10 @@ class Machine {
   bool is_running() const { return node_ != nullptr && !node_->process.is_dead; }
   bool is_serving() const { return is_running() && node_->is_serving; }
   const std::string& last_error() const { return last_error_; }
+  // Of a node that is starting.
+  std::string waits_for() const {
+    return is_running() && !is_serving() ? node_->progress->stage().reason : "";
+  }
 
   // The supervisor runs the node while there are no holds. A new machine has one.
   void hold() { ++holds_; }
@@ -90,7 +96,8 @@ class Machine {
   void pause_for(Time duration);
   // Also reloads a running node.
   void set(const std::string& key, const std::string& value);
-  // Lets the supervisor pass --accept-log-damage if the node asks for it.
+  // Lets the supervisor pass --accept-log-damage until the node has started. Otherwise, a node that
+  // asks for it fails the run.
   void expect_log_damage() { expects_log_damage_ = true; }
 
   // Runs `work` inside the node, like a request's handler. It may go on after the timeout, so it

@@ -146,7 +146,7 @@ bool Model::may_be_absent(const Event& event, const Reading& reading) const {
            event.sent_at < deletion.recorded_at && deletion.requested_at < reading.ended_at &&
            reading.began_at <= deletion.undone_at;
   };
-  return event.committed_at() >= reading.began_at || event.may_be_lost() ||
+  return event.committed_at() >= reading.began_at || event.may_be_lost() || event.is_given_up ||
          std::ranges::any_of(deletions_, may_hide);
 }
 

@@ -43,6 +43,7 @@ struct Event {
   bool id_may_be_lost = false;  // When it was sent again.
   Time answered_at = kNever;    // From then on, its client does not send it again.
   bool is_loss_accepted = false;
+  bool is_given_up = false;  // With its lost segment.
 
   Time committed_at() const { return std::min(acknowledged_at, first_read_at); }
   // A flush alone can keep an event without its id.

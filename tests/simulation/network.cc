@@ -23,6 +23,8 @@ constexpr Time kKeepaliveTimeout = 4s;
 constexpr Time kConnectTimeout = 2s;
 constexpr Time kReconnectPause = 50ms;
 
+constexpr std::size_t kSmallPacketBytes = 1400;
+
 std::shared_ptr<RpcMessage> copy_of(const RpcMessage& message) {
   std::shared_ptr<RpcMessage> copy(message.New());
   LYNXDB_CHECK(copy->ParseFromString(message.SerializeAsString()));
@@ -41,6 +43,7 @@ struct Responses {
 struct Switch::Connection {
   struct Packet {
     Time arrives_at;
+    std::size_t size_bytes;
     std::function<void()> deliver;
   };
 
@@ -136,7 +139,7 @@ class Switch::Calls final : public cluster::PeerCalls {
                 RpcMessage& reply, base::SteadyTime deadline) override {
     Call call{address, scheduler_.true_time(deadline)};
     const Time timeout = call.deadline - scheduler_.time();
-    TRY(begin(call,
+    TRY(begin(call, request.ByteSizeLong(),
               [method, timeout, asked = copy_of(request), answer = copy_of(reply)](
                   PortHandler& handler, const PortHandler::Replies& replies) -> Result<> {
                 TRY(handler.call(method, *asked, *answer, base::steady_now() + timeout));
@@ -156,7 +159,7 @@ class Switch::Calls final : public cluster::PeerCalls {
       if (connection != nullptr) network_.close(*connection);
   }
 
-  Result<> begin(Call& call, Handle handle) {
+  Result<> begin(Call& call, std::size_t request_bytes, Handle handle) {
     const bool is_refused =
         network_.port_state(endpoint_.machine, call.address) == PortState::kRefused;
     const Time patience = is_refused ? network_.latency() : kConnectTimeout;
@@ -164,26 +167,29 @@ class Switch::Calls final : public cluster::PeerCalls {
       return failure(call, "failed to connect");
     call.connection = connections_[call.address];
     auto serve = [&network = network_, call, handle = std::move(handle)](PortHandler& handler) {
-      const auto respond = [&](std::function<void(Responses&)> change) {
-        network.send(call.connection, Loss::kReplies, [call, change = std::move(change)] {
-          change(*call.responses);
-          base::simulated_runtime->wake_all(call.connection.get());
-        });
+      const auto respond = [&](std::size_t size_bytes, std::function<void(Responses&)> change) {
+        network.send(call.connection, Loss::kReplies, size_bytes,
+                     [call, change = std::move(change)] {
+                       change(*call.responses);
+                       base::simulated_runtime->wake_all(call.connection.get());
+                     });
       };
       const auto cancelled = [&] {
         return call.responses->is_cancelled || !call.connection->is_open;
       };
       const auto write = [&](const RpcMessage& reply) {
-        respond(
-            [bytes = reply.SerializeAsString()](Responses& to) { to.replies.push_back(bytes); });
+        respond(reply.ByteSizeLong(), [bytes = reply.SerializeAsString()](Responses& to) {
+          to.replies.push_back(bytes);
+        });
         return !cancelled();
       };
       const Result<> done = handle(handler, {.write = write, .cancelled = cancelled});
-      respond([why = done ? "stopped in the middle" : done.error().message, call](Responses& to) {
-        to.end = Error{ErrorCode::kUnavailable, call.address + ": " + why};
-      });
+      respond(0,
+              [why = done ? "stopped in the middle" : done.error().message, call](Responses& to) {
+                to.end = Error{ErrorCode::kUnavailable, call.address + ": " + why};
+              });
     };
-    network_.send(call.connection, Loss::kRequests,
+    network_.send(call.connection, Loss::kRequests, request_bytes,
                   [&network = network_, connection = call.connection, serve = std::move(serve)] {
                     network.serve(connection, serve);
                   });
@@ -236,10 +242,11 @@ class Switch::Replies final : public cluster::ReplyStream {
 
   Result<> read(RpcMessage& reply) override {
     if (call_.connection == nullptr)
-      TRY(calls_.begin(call_, [asked = copy_of(request_)](PortHandler& handler,
-                                                          const PortHandler::Replies& replies) {
-        return handler.run_share(*asked, replies);
-      }));
+      TRY(calls_.begin(
+          call_, request_.ByteSizeLong(),
+          [asked = copy_of(request_)](PortHandler& handler, const PortHandler::Replies& replies) {
+            return handler.run_share(*asked, replies);
+          }));
     return calls_.read(call_, reply);
   }
   void cancel() override {
@@ -281,7 +288,9 @@ class Switch::Stream final : public cluster::PeerStream {
       return;
     }
     inbox_->unread += frame.size();
-    network_.send(connection_, Loss::kRequests,
+    std::size_t size_bytes = 0;
+    for (const std::string& message : frame) size_bytes += message.size();
+    network_.send(connection_, Loss::kRequests, size_bytes,
                   [inbox = inbox_, frame = std::move(frame)]() mutable {
                     inbox->frames.push_back(std::move(frame));
                     base::simulated_runtime->wake_all(inbox->connection);
@@ -375,6 +384,14 @@ void Switch::mend(const std::string& from, const std::string& to, Loss loss) {
   review_connections();
 }
 
+void Switch::set_drops_large_packets(const std::string& machine, bool drops) {
+  if (drops)
+    drops_large_packets_.insert(machine);
+  else
+    drops_large_packets_.extract(machine);
+  review_connections();
+}
+
 void Switch::set_powered(const std::string& machine, bool has_power) {
   is_off_[machine] = !has_power;
   review_connections();
@@ -407,18 +424,31 @@ Switch::ConnectionPtr Switch::connect(const Endpoint& client, const std::string&
       client.machine, address, client.process, listener->process, listener));
 }
 
-void Switch::send(const ConnectionPtr& connection, Loss direction, std::function<void()> deliver) {
+void Switch::send(const ConnectionPtr& connection, Loss direction, std::size_t size_bytes,
+                  std::function<void()> deliver) {
   if (!connection->is_open) return;
   const Time arrives_at = scheduler_.time() + latency();
   connection->packets[static_cast<std::size_t>(direction)].push_back(
-      {arrives_at, std::move(deliver)});
-  scheduler_.at(arrives_at, [this, connection, direction] { deliver_due(connection, direction); });
+      {arrives_at, size_bytes, std::move(deliver)});
+  scheduler_.at(arrives_at, [this, connection, direction] {
+    deliver_due(connection, direction);
+    if (is_stalled(*connection, direction)) review(connection);
+  });
+}
+
+bool Switch::is_stalled(const Connection& connection, Loss direction) const {
+  const auto& packets = connection.packets[static_cast<std::size_t>(direction)];
+  return !packets.empty() && packets.front().size_bytes > kSmallPacketBytes &&
+         connection.from != connection.to &&
+         (drops_large_packets_.contains(connection.from) ||
+          drops_large_packets_.contains(connection.to));
 }
 
 void Switch::deliver_due(const ConnectionPtr& connection, Loss direction) {
   if (is_cut(connection->from, connection->to, direction)) return;
   auto& packets = connection->packets[static_cast<std::size_t>(direction)];
-  while (!packets.empty() && packets.front().arrives_at <= scheduler_.time()) {
+  while (!packets.empty() && packets.front().arrives_at <= scheduler_.time() &&
+         !is_stalled(*connection, direction)) {
     const std::function<void()> deliver = std::move(packets.front().deliver);
     packets.pop_front();
     deliver();
@@ -433,7 +463,9 @@ void Switch::review_connections() {
 void Switch::review(const ConnectionPtr& connection) {
   deliver_due(connection, Loss::kRequests);
   deliver_due(connection, Loss::kReplies);
-  const bool has_route = port_state(connection->from, connection->to) != PortState::kUnknown;
+  const bool has_route = port_state(connection->from, connection->to) != PortState::kUnknown &&
+                         !is_stalled(*connection, Loss::kRequests) &&
+                         !is_stalled(*connection, Loss::kReplies);
   if (has_route && (connection->client.is_dead || connection->server.is_dead)) {
     scheduler_.at(scheduler_.time() + latency(), [this, connection] { close(*connection); });
   } else if (has_route && !connection->client.is_paused && !connection->server.is_paused) {

@@ -6,6 +6,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -33,6 +34,8 @@ class Switch {
   // Cuts nest: each needs its own mend().
   void cut(const std::string& from, const std::string& to, Loss loss);
   void mend(const std::string& from, const std::string& to, Loss loss);
+  // A wrong MTU: a large message to or from the machine stalls its connection. Calls nest.
+  void set_drops_large_packets(const std::string& machine, bool drops);
   void set_powered(const std::string& machine, bool has_power);
   // A paused process answers no keepalive. Call it whenever one is paused or resumed.
   void review_connections();
@@ -52,7 +55,9 @@ class Switch {
   Time latency();
   // Null if the other side does not answer.
   ConnectionPtr connect(const Endpoint& client, const std::string& address);
-  void send(const ConnectionPtr& connection, Loss direction, std::function<void()> deliver);
+  void send(const ConnectionPtr& connection, Loss direction, std::size_t size_bytes,
+            std::function<void()> deliver);
+  bool is_stalled(const Connection& connection, Loss direction) const;
   void deliver_due(const ConnectionPtr& connection, Loss direction);
   void review(const ConnectionPtr& connection);
   void close(Connection& connection);
@@ -65,6 +70,7 @@ class Switch {
   std::list<std::shared_ptr<Endpoint>> endpoints_;
   std::map<std::string, Listener*> listeners_;
   std::map<Route, int> cuts_;
+  std::multiset<std::string> drops_large_packets_;
   std::map<std::string, bool> is_off_;
   std::list<ConnectionPtr> connections_;
 };

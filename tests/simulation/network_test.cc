@@ -86,6 +86,19 @@ TEST_F(SwitchTest, AShortCutDelaysAStreamAndALongOneBreaksIt) {
   EXPECT_THAT(received_, ElementsAre("first", "late", "last"));
 }
 
+TEST_F(SwitchTest, AWrongMtuStallsAConnectionAtItsFirstLargeMessage) {
+  run([&](cluster::Network& a) {
+    const auto calls = a.open_calls(cluster::Traffic::kDataCalls, nullptr);
+    network_.set_drops_large_packets("b:9", true);
+    EXPECT_TRUE(ask(*calls, "before"));
+    EXPECT_FALSE(ask(*calls, std::string(2000, 'x')));
+    EXPECT_FALSE(ask(*calls, "behind"));
+    scheduler_.sleep(3s);
+    EXPECT_TRUE(ask(*calls, "reconnected"));
+  });
+  EXPECT_THAT(received_, ElementsAre("before", "reconnected"));
+}
+
 TEST_F(SwitchTest, OnlyAMachineWithPowerRefusesConnections) {
   run([&](cluster::Network& a) {
     EXPECT_EQ(a.probe("b:9", 100ms), PortState::kListening);

@@ -190,7 +190,8 @@ void World::take_backup(bool is_slow, base::Random& random) {
         Result<std::string> bytes = any_member(random).request<std::string>(30s, fetch);
         for (int left = 20; left > 0 && !bytes && bytes.error().code != ErrorCode::kConflict;
              --left) {
-          if (bytes.error().code == ErrorCode::kNotFound && scheduler_.time() < pinned_at + 9min)
+          if (bytes.error().code == ErrorCode::kNotFound && scheduler_.time() < pinned_at + 9min &&
+              !names_lost_object(key))
             journal_.fail("an object was deleted during a backup: " + key);
           scheduler_.sleep(1s);
           bytes = any_member(random).request<std::string>(30s, fetch);
@@ -237,6 +238,8 @@ void World::operate(Action action, base::Random& random) {
     case Action::kBackup:
     case Action::kSlowBackup:
       return take_backup(action == Action::kSlowBackup, random);
+    case Action::kWriteTable:
+      return write_table(random);
     case Action::kBurst: {
       Machine& machine = any_member(random);
       return send_burst(machine, random.below(plan_.partitions), 1ms, random);

@@ -24,6 +24,7 @@ constexpr std::array<ActionTraits, kActionCount> kActionTraits{{
     {"pause", 35, 3},
     {"suspend all", 20, 1},
     {"partition", 55, 4},
+    {"break a link", 20, 2},
     {"depose leaders", 35, 3},
     {"slow network", 25, 1},
     {"reset connections", 25, 2},
@@ -40,6 +41,7 @@ constexpr std::array<ActionTraits, kActionCount> kActionTraits{{
     {"jump a clock while down", 12, 2},
     {"object store outage", 25, 2},
     {"bad object store", 35, 2},
+    {"lose an object", 20, 2},
     {"add a node", 15, 1},
     {"drain a node", 15, 1},
     {"replace a node", 12, 1},
@@ -51,6 +53,7 @@ constexpr std::array<ActionTraits, kActionCount> kActionTraits{{
     {"delete and undo", 20, 1},
     {"backup", 40, 2},
     {"slow backup", 12, 1},
+    {"write a lookup table", 30, 2},
     {"burst of writes", 25, 2},
 }};
 
@@ -109,6 +112,7 @@ Plan make_plan(std::uint64_t seed) {
   Plan plan{.seed = seed};
   plan.nodes = one_of<std::size_t>(random, {1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5});
   plan.partitions = one_of<std::uint32_t>(random, {1, 2, 3, 6});
+  if (seed % 16 == 7) plan.partitions = 30;  // The default, but slow.
   plan.replication_factor =
       std::min(one_of<std::uint32_t>(random, {2, 3, 3, 3}), static_cast<std::uint32_t>(plan.nodes));
   plan.min_isr = std::min(one_of<std::uint32_t>(random, {1, 2, 2, 2}), plan.replication_factor);
@@ -132,6 +136,9 @@ Plan make_plan(std::uint64_t seed) {
   plan.l2_target_bytes = one_of<std::uint64_t>(random, {64'000, 1'000'000'000});
   // The grace period also decides when a jump of the clock is believed.
   if (!plan.has_clock_jumps()) plan.settings["storage.deletion_grace"] = "20s";
+  if (random.chance(20))
+    plan.drill = one_of(random, {Drill::kBreakLink, Drill::kRollBackAll, Drill::kClone});
+  if (plan.nodes >= 4 && random.chance(10)) plan.drill = Drill::kStopVoters;
   return plan;
 }
 
@@ -139,7 +146,7 @@ std::string describe(const Plan& plan) {
   std::string text = fmt::format(
       "seed {}: {} nodes, {} partitions, replication factor {}, min_isr {}, level {}, {} writers\n",
       plan.seed, plan.nodes, plan.partitions, plan.replication_factor, plan.min_isr,
-      plan.starts_at_level_8 ? 8 : 9, plan.writers);
+      plan.starts_at_level_8 ? "8" : "newest", plan.writers);
   for (const auto& [key, value] : plan.settings) text += fmt::format("  {}: {}\n", key, value);
   return text;
 }

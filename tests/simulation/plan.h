@@ -20,6 +20,7 @@ enum class Action : std::uint8_t {
   kPause,
   kSuspendAll,
   kPartition,
+  kBreakLink,
   kDeposeLeaders,
   kSlowNetwork,
   kResetConnections,
@@ -36,6 +37,7 @@ enum class Action : std::uint8_t {
   kJumpClockWhileDown,
   kBucketOutage,
   kBadBucket,
+  kLoseObject,
   kAddNode,
   kDrainNode,
   kReplaceNode,
@@ -47,11 +49,15 @@ enum class Action : std::uint8_t {
   kDeleteAndUndo,
   kBackup,
   kSlowBackup,
+  kWriteTable,
   kBurst,
 };
 inline constexpr std::size_t kActionCount = static_cast<std::size_t>(Action::kBurst) + 1;
 
 std::string_view name_of(Action action);
+
+// A single fault in a healthy cluster, after all others, so that its exact effect can be checked.
+enum class Drill : std::uint8_t { kNone, kBreakLink, kStopVoters, kRollBackAll, kClone };
 
 struct Step {
   Time at{};
@@ -79,6 +85,7 @@ struct Plan {
   bool checks_garbage = false;
   bool rebuilds = false;
   bool has_views = false;
+  Drill drill = Drill::kNone;
   std::vector<Step> steps{};  // By time.
 
   bool has(Action action) const;

@@ -118,7 +118,7 @@ Result<std::vector<EventId>> read_picture(Node& node, const cluster::ClusterPict
     const Result<> read = read_segment(node, view, *entry, ids);
     if (read) continue;
     if (storage::is_missing_object(read.error()))
-      return Error{ErrorCode::kNotFound, read.error().message};
+      return Error{ErrorCode::kNotFound, entry->object_key + ": " + read.error().message};
     return node.core->queries().segments().failed(read.error(), entry->object_key);
   }
   return ids;

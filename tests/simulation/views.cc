@@ -63,7 +63,7 @@ void World::observe_views(const metadata::State& state) {
   view_parts_.clear();
   const auto parts = metadata::view_parts(state.records);
   for (const metadata::ViewPart& part : *parts) {
-    if (!bucket_.objects().contains(part.object_key))
+    if (!bucket_.objects().contains(part.object_key) && !names_lost_object(part.object_key))
       journal_.fail("a view lists an object that does not exist: " + part.object_key);
     view_parts_.insert(part.object_key);
   }

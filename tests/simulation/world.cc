@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "tests/simulation/reader.h"
@@ -47,7 +48,8 @@ World::World(const Plan& plan, Scheduler& scheduler, Journal& journal)
   bucket_.on_removal = [this](const std::string& key) { check_removal(key); };
   for (const char* name :
        {"backups restored", "erasures checked", "garbage checks", "losses accepted",
-        "rebuilds checked", "view reads checked", "views restored"})
+        "rebuilds checked", "tables checked", "objects repaired", "objects given up",
+        "runs that ended without a quorum", "view reads checked", "views restored"})
     journal_.count(name, 0);
   for (std::size_t action = 0; action < kActionCount; ++action)
     journal_.count(fmt::format("step {}", name_of(static_cast<Action>(action))), 0);
@@ -90,6 +92,7 @@ void World::run(const std::set<std::size_t>& skipped_steps) {
   check_every_node();
   check_expiry();
   check_erasure();
+  run_drill();
   if (plan_.checks_garbage) check_garbage();
   if (plan_.rebuilds) check_rebuild();
   for (Machine* machine : members_) {
@@ -122,9 +125,9 @@ bool World::await(Time timeout, const std::function<bool()>& is_done) {
   return true;
 }
 
-Machine::Options World::machine_options(std::size_t number, Bucket& bucket) {
+Machine::Options World::machine_options(std::size_t number, Bucket& bucket, Switch& network) {
   return {.scheduler = scheduler_,
-          .network = network_,
+          .network = network,
           .bucket = bucket,
           .journal = journal_,
           .name = fmt::format("n{}", number),
@@ -139,7 +142,7 @@ Machine::Options World::machine_options(std::size_t number, Bucket& bucket) {
 }
 
 Machine& World::add_machine() {
-  Machine::Options options = machine_options(machines_.size() + 1, bucket_);
+  Machine::Options options = machine_options(machines_.size() + 1, bucket_, network_);
   options.on_state = [this](const metadata::StatePtr& state) { observe(state); };
   options.on_log_write = [this, bit = options.bit](std::string_view bytes) {
     for (const EventId id : events_in_log_write(bytes)) {
@@ -156,8 +159,19 @@ Machine& World::add_machine() {
   return machine;
 }
 
+Machine& World::add_clone(Machine& original) {
+  const auto number = static_cast<std::size_t>(std::countr_zero(original.bit())) + 1;
+  Machine::Options options = machine_options(number, bucket_, clone_network_);
+  options.maintains_views = false;
+  options.trace_prefix = "clone: ";
+  Machine& clone = machines_.emplace_back(std::move(options));
+  clone.disk().restore(original.disk().image());
+  clone.release();
+  return clone;
+}
+
 void World::observe(const metadata::StatePtr& state) {
-  if (state->version <= state_->version) return;
+  if (state->version <= state_->version || is_rolled_back_) return;
   if (state->feature_level != state_->feature_level)
     journal_.trace("metadata", "feature level {}", number_of(state->feature_level));
   observe_segments(*state);
@@ -226,9 +240,7 @@ void World::observe_deletes(const metadata::State& state) {
 }
 
 void World::check_removal(const std::string& key) {
-  if (view_parts_.contains(key)) journal_.fail("deleted an object that a view lists: " + key);
-  for (const auto& [id, segment] : state_->segments)
-    if (segment->object_key == key) journal_.fail("deleted an object that is listed: " + key);
+  if (listed_objects().contains(key)) journal_.fail("deleted an object that is listed: " + key);
 }
 
 NodeSet World::set_of(const metadata::State& state,

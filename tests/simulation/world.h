@@ -30,6 +30,10 @@ class World {
     std::vector<EventId> events{};
     std::vector<std::string> hosts{};
   };
+  struct TableWrite {
+    Time sent_at{};
+    Time acknowledged_at = kNever;
+  };
   struct Backup {
     std::string id;
     Reading reading;
@@ -39,7 +43,8 @@ class World {
 
   // world.cc: the cluster, and what its metadata shows.
   Machine& add_machine();
-  Machine::Options machine_options(std::size_t number, Bucket& bucket);
+  Machine& add_clone(Machine& original);
+  Machine::Options machine_options(std::size_t number, Bucket& bucket, Switch& network);
   void observe(const metadata::StatePtr& state);
   void observe_segments(const metadata::State& state);
   void observe_partitions(const metadata::State& state);
@@ -75,7 +80,7 @@ class World {
   Machines choose_victims(base::Random& random, std::string_view fault);
   void crash(base::Random& random, bool cuts_power,
              const std::function<void(Machine&)>& while_down);
-  bool may_tear() const;
+  void note_torn_write();
   void take_down(Machine& machine, base::Random& random, bool cuts_power);
   void harm_disk(Machine& machine, const std::function<void()>& harm);
   void lose_copies(Machine& machine, const std::function<void()>& harm);
@@ -85,6 +90,7 @@ class World {
   void await_repair(Machine& machine);
   void lose_metadata(Action action, base::Random& random);
   void partition(base::Random& random);
+  void break_link(base::Random& random, const std::function<void()>& meanwhile);
   Machine* leader_of(metadata::PartitionId partition) const;
   void depose_leaders(base::Random& random);
   void disturb_disk(Action action, base::Random& random);
@@ -120,7 +126,34 @@ class World {
                   const Reading* backup);
   void check_views();
 
+  // tables.cc
+  void write_table(base::Random& random);
+  // It must be a version that was current at some time from `since` on.
+  void check_table(Machine& machine, Time since);
+
+  // lost_objects.cc
+  std::set<std::string> listed_objects() const;
+  bool names_lost_object(std::string_view text) const;
+  void lose_object(base::Random& random);
+  // Ids by key.
+  static Result<std::map<std::string, metadata::SegmentId>> find_bad_objects(Machine& machine);
+  Result<> repair_object(const std::string& key, const Bucket::Object& copy, base::Random& random);
+
+  // drills.cc
+  void run_drill();
+  void check_works_around_link();
+  void stop_voters();
+  void roll_back_all();
+  void run_clone();
+  void write_and_flush();
+
   // final_checks.cc
+  static Result<std::vector<server::ClusterProblem>> problems_of(Machine& machine);
+  static bool reports(Machine& machine, std::string_view cause);
+  static bool reaches_leader(Machine& machine);
+  bool has_lost_quorum();
+  bool accept_clock(Machine& machine);
+  void await_accepted_clock();
   void await_recovery();
   std::string why_unhealthy();
   std::string what_is_wrong();
@@ -141,6 +174,7 @@ class World {
   base::Random random_;
   Model model_;
   Switch network_;
+  Switch clone_network_{scheduler_, plan_.seed};
   Bucket bucket_;
   Bucket backup_bucket_;
   std::deque<Bucket> restore_buckets_;
@@ -174,8 +208,12 @@ class World {
   bool is_suspended_ = false;
   Time suspended_for_{0};
   NodeSet rolled_back_ = 0;
+  bool is_rolled_back_ = false;  // All nodes, so their metadata does not count.
   Time accepts_loss_until_{0};
-  bool harmed_disks_ = false;
+  std::set<std::uint32_t> harmed_partitions_;  // A fault has destroyed a copy of these.
+  bool may_lose_quorum_ = false;
+  std::set<std::string> lost_objects_;  // Also those that were repaired since.
+  std::vector<TableWrite> table_writes_;
   std::vector<Backup> backups_;
 };
 
