@@ -34,19 +34,20 @@ std::string id_after(const Json& text, std::string_view marker) {
 std::optional<Repair> ownership_repair(const Json& cluster) {
   if (problem_with(cluster, "taken_over").exists())
     return node::takeover_repair(id_after(cluster["cluster_id"], ""));
-  if (const Json found = problem_with(cluster, "history_conflict", "cluster recover");
-      found.exists())
-    return Repair{.problem = found["message"].string(),
-                  .before =
-                      "if this is a clone, retire it; otherwise export the events that it has "
-                      "accepted since the rollback, and stop all nodes",
-                  .command = "doctor"};
   constexpr const char* kClaim = "cluster claim ";
-  if (const Json found = problem_with(cluster, "history_conflict", kClaim); found.exists())
+  if (const Json found = problem_with(cluster, "history_conflict", kClaim); found.exists()) {
+    const std::string claim = kClaim + id_after(found["advice"], kClaim) + " --yes";
+    // After a rollback, a claim would give up everything since the snapshot.
+    if (found["advice"].string().find("cluster recover") != std::string::npos)
+      return Repair{.problem = found["message"].string(),
+                    .before = "if a clone wrote that history, stop it and run `lynxdb " + claim +
+                              "` instead; otherwise export the newest events and stop all nodes",
+                    .command = "doctor"};
     return Repair{.problem = found["message"].string(),
                   .before = "make sure that this is the copy to keep, and stop the other",
-                  .command = kClaim + id_after(found["advice"], kClaim) + " --yes",
+                  .command = claim,
                   .loses = "events and changes that only the other copy has"};
+  }
   if (const Json found = problem_with(cluster, "foreign_data"); found.exists())
     return Repair{
         .problem = found["message"].string(),

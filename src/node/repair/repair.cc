@@ -99,7 +99,6 @@ Repair recover_repair(const StoppedNode& node, bool is_rollback) {
   const RecoveryFindings& found = *node.recovery;
   const std::string problem = is_rollback ? "the metadata was rolled back behind the object store"
                                           : "most voters have lost their disks";
-  const std::string stop = is_rollback && node.is_in_cluster ? "stop all nodes" : "";
   if (const auto safe = check_recovery(found, {.accept_loss = true}); !safe)
     return {.problem = problem + ", but " + safe.error().message,
             .before = safe.error().suggestion,
@@ -108,7 +107,7 @@ Repair recover_repair(const StoppedNode& node, bool is_rollback) {
   const Result<> lossless = check_recovery(found, {});
   return {.problem = fmt::format("{}; {} flushed and {} unflushed events can be kept", problem,
                                  preview.flushed_events, preview.unflushed_events),
-          .before = stop,
+          .before = is_rollback ? "make sure that this is not a clone, and stop all nodes" : "",
           .command = lossless ? "cluster recover --yes" : "cluster recover --yes --accept-loss",
           .loses = fmt::format(
               "{}; {}", lossless ? "nothing that this node knows of" : lossless.error().message,
@@ -143,8 +142,8 @@ Repair repair_stopped_node(const StoppedNode& node) {
     if (!found->successor.empty()) return takeover_repair(found->metadata.state.cluster_id);
     // The node that stops first is behind the object store, too.
     const bool is_superseded = found->mark.generation > cluster::generation_of(found->last);
-    if (found->is_rolled_back && (!node.uses_raft || (node.refusal.is_rollback && !is_superseded)))
-      return recover_repair(node, true);
+    const bool is_proven = (node.refusal.is_rollback || found->has_diverged) && !is_superseded;
+    if (found->is_rolled_back && (!node.uses_raft || is_proven)) return recover_repair(node, true);
     if (node.uses_raft && has_lost_majority(*found)) return recover_repair(node, false);
   }
   if (!node.log_damage.empty() || node.refusal.is_log_damage) return log_repair(node);
