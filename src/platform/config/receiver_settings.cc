@@ -8,6 +8,7 @@
 
 #include "platform/base/ascii.h"
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
 #include "platform/config/receiver_values.h"
 #include "platform/config/setting_keys.h"
 #include "platform/config/values.h"
@@ -30,6 +31,24 @@ constexpr std::array<std::string_view, 19> kReceiverSettings = {
     "username",   "password",    "password_file",    "ca_file",   "chat_id",
     "from",       "to",          "require_tls",      "teams"};
 
+// These are maps, so their keys go on with a dot and a name.
+constexpr std::string_view kHeadersSetting = "headers.";
+constexpr std::string_view kExternalLabelsSetting = "external_labels.";
+
+bool is_free_header(const std::string& name) {
+  constexpr auto kTaken = std::to_array<std::string_view>(
+      {"authorization", "content-encoding", "content-length", "content-type", "expect",
+       "idempotency-key", "transfer-encoding"});
+  return !name.empty() && std::ranges::count(kTaken, name) == 0 &&
+         std::ranges::all_of(
+             name, [](char c) { return base::is_alphanumeric(c) || c == '-' || c == '_'; });
+}
+
+bool is_prometheus_label(const std::string& name) {
+  return !name.empty() && !base::is_digit(name.front()) &&
+         std::ranges::all_of(name, [](char c) { return base::is_alphanumeric(c) || c == '_'; });
+}
+
 // Reads one receiver, and notes which of its settings its type has used.
 class ReceiverReader {
  public:
@@ -43,6 +62,7 @@ class ReceiverReader {
     TRY(read_urls());
     TRY(read_details());
     TRY(read_teams());
+    TRY(read_maps());
     if (const std::string file = take("ca_file"); !file.empty()) receiver_.ca_file = located(file);
     for (const std::string_view setting : kReceiverSettings)
       if (find(setting) != nullptr && !used_.contains(setting))
@@ -157,6 +177,41 @@ class ReceiverReader {
     }
   }
 
+  Result<> read_maps() {
+    for (const auto& [key, value] : settings_.all()) {
+      if (!key.starts_with(prefix_)) continue;
+      const std::string setting = key.substr(prefix_.size());
+      if (setting.starts_with(kHeadersSetting)) TRY(add_header(setting, value.text));
+      if (setting.starts_with(kExternalLabelsSetting)) TRY(add_external_label(setting, value.text));
+    }
+    return {};
+  }
+
+  Result<> add_header(const std::string& setting, const std::string& value) {
+    const std::string name = base::lower_case(setting.substr(kHeadersSetting.size()));
+    if (receiver_.type == ReceiverType::kEmail)
+      return invalid(setting, "does not apply to type email", "remove it");
+    if (!is_free_header(name))
+      return invalid(setting, "is not a header that can be set",
+                     "use token or username to sign in; LynxDB sets the content headers");
+    if (value.empty() || value.find_first_of("\r\n") != std::string::npos)
+      return invalid(setting, "must be a single line");
+    receiver_.headers[name] = value;
+    return {};
+  }
+
+  Result<> add_external_label(const std::string& setting, const std::string& value) {
+    const std::string name = setting.substr(kExternalLabelsSetting.size());
+    if (receiver_.type != ReceiverType::kAlertmanager)
+      return invalid(setting, "applies only to type alertmanager",
+                     "set `labels` in the rule groups");
+    if (!is_prometheus_label(name))
+      return invalid(setting, "is not a label name",
+                     "use letters, digits and _, and no digit first");
+    receiver_.external_labels[name] = value;
+    return {};
+  }
+
   // An empty list must not open the receiver to everyone.
   Result<> read_teams() {
     receiver_.teams = split_list(take("teams"));
@@ -207,7 +262,10 @@ std::string_view to_string(ReceiverType type) {
 
 Result<> check_receiver_key(std::string_view key) {
   const std::string_view rest = key.substr(kReceiverPrefix.size());
-  const std::size_t dot = rest.rfind('.');
+  const std::string_view nested = rest.substr(rest.find('.') + 1);
+  const bool is_in_map =
+      nested.starts_with(kHeadersSetting) || nested.starts_with(kExternalLabelsSetting);
+  const std::size_t dot = is_in_map ? rest.find('.') : rest.rfind('.');
   const std::string name(rest.substr(0, dot));
   if (dot == std::string_view::npos)
     return Error{ErrorCode::kInvalidArgument, std::string(key) + " must be a map of settings",
@@ -217,7 +275,11 @@ Result<> check_receiver_key(std::string_view key) {
     return Error{ErrorCode::kInvalidArgument, "invalid receiver name '" + name + "'",
                  "use up to 64 letters, digits, - and _"};
   const std::string_view setting = rest.substr(dot + 1);
-  if (std::ranges::find(kReceiverSettings, setting) != kReceiverSettings.end()) return {};
+  if (setting == "headers" || setting == "external_labels")
+    return Error{ErrorCode::kInvalidArgument, std::string(key) + " must be a map",
+                 "write it as {NAME: VALUE}"};
+  if (is_in_map || std::ranges::find(kReceiverSettings, setting) != kReceiverSettings.end())
+    return {};
   const auto nearest = base::suggest(
       setting, std::vector<std::string_view>(kReceiverSettings.begin(), kReceiverSettings.end()));
   return Error{ErrorCode::kInvalidArgument, "unknown key '" + std::string(key) + "'",
@@ -232,7 +294,8 @@ Result<std::vector<ReceiverConfig>> read_receivers(const Settings& settings) {
   std::set<std::string> names;
   for (const auto& [key, value] : settings.all()) {
     if (!key.starts_with(kReceiverPrefix)) continue;
-    names.insert(key.substr(kReceiverPrefix.size(), key.rfind('.') - kReceiverPrefix.size()));
+    names.insert(key.substr(kReceiverPrefix.size(),
+                            key.find('.', kReceiverPrefix.size()) - kReceiverPrefix.size()));
     if (names.size() > kReceiversMax)
       return Error{ErrorCode::kInvalidArgument, "alerts.receivers has more than 100 receivers",
                    "send alerts to an Alertmanager and route them there"}

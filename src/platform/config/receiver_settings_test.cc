@@ -71,6 +71,13 @@ TEST_F(ReceiverSettings, NameEachMistakeWithoutQuotingSecrets) {
            {"ops: {type: slack, url: 'http://SECRET', url_file: f}", "conflicts with url_file"},
            {"ops: {type: slack, url: 'http://h', token: SECRET}", "does not apply to type slack"},
            {R"(ops: {type: webhook, url: 'http://h', token: "SECRET\nX: y"})", "single line"},
+           {R"(ops: {type: webhook, url: 'http://h', headers: {A: "SECRET\nX: y"}})",
+            "single line"},
+           {"ops: {type: webhook, url: 'http://h', headers: {Content-Type: SECRET}}",
+            "not a header"},
+           {"ops: {type: webhook, url: 'http://h', headers: SECRET}", "must be a map"},
+           {"ops: {type: slack, url: 'http://h', external_labels: {a: b}}", "only to type"},
+           {"ops: {type: alertmanager, url: 'http://h', external_labels: {a-b: c}}", "label name"},
            {"ops: {type: pagerduty}", "routing_key is missing"},
            {"ops: {type: telegram, bot_token: SECRET}", "chat_id is missing"},
            {mail + "from: a@b, to: [b@c, nobody]}", "m.to must be a mail address"},
@@ -85,7 +92,8 @@ TEST_F(ReceiverSettings, NameEachMistakeWithoutQuotingSecrets) {
 }
 
 TEST_F(ReceiverSettings, AreMaskedWhenShown) {
-  for (const std::string setting : {"url", "urls", "token", "routing_key", "bot_token", "password"})
+  for (const std::string setting :
+       {"url", "urls", "token", "routing_key", "bot_token", "password", "headers.X-Key"})
     EXPECT_EQ(shown_value("alerts.receivers.ops." + setting, "SECRET"), "********") << setting;
   EXPECT_EQ(shown_value("alerts.heartbeat_url", "SECRET"), "********");
   EXPECT_EQ(shown_value("alerts.receivers.ops.url_file", "slack.url"), "slack.url");

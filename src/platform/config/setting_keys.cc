@@ -162,8 +162,9 @@ std::string shown_value(std::string_view key, const std::string& value) {
   const bool is_secret =
       key.ends_with(".token") || key.ends_with(".password") || key.ends_with(".client_secret") ||
       key.ends_with(".shared_key") || key == "auth.initial_root_key" ||
-      (key.starts_with("alerts.") && (key.ends_with("url") || key.ends_with(".urls") ||
-                                      key.ends_with("_key") || key.ends_with("_token")));
+      (key.starts_with("alerts.") &&
+       (key.ends_with("url") || key.ends_with(".urls") || key.ends_with("_key") ||
+        key.ends_with("_token") || key.find(".headers.") != key.npos));
   return is_secret && !value.empty() ? "********" : value;
 }
 

@@ -33,7 +33,8 @@ notify::Alert notified_alert(const RuleSlot& slot, NoticeKind kind, const alerts
                      .is_resolved = alert.ended_ns != 0 && kind != NoticeKind::kLate,
                      .starts_ns = alert.fired_ns,
                      .ends_ns = alert.ended_ns,
-                     .link = search_link(base_url, search_behind(slot.rule->query, alert))};
+                     .link = search_link(base_url, search_behind(slot.rule->query, alert)),
+                     .tenant = alerts::loki_tenant_of(*slot.rule)};
   if (kind == NoticeKind::kEvent) {
     made.count = alert.count;
     made.starts_ns = alert.from_ns;

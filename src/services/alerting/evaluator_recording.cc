@@ -10,6 +10,7 @@
 #include "query/execution/cpu_share.h"
 #include "services/alerting/alert_messages.h"
 #include "services/alerting/evaluator.h"
+#include "services/alerts/logql_rule.h"
 #include "services/alerts/recording.h"
 #include "services/auth/audience.h"
 #include "services/auth/tenant.h"
@@ -120,7 +121,9 @@ void Evaluator::record(const Job& job) {
     counters_.skipped_samples += attempt.skipped_samples;
     if (attempt.skipped_samples > 0 && !slot.skips_samples)
       step.history.push_back(
-          {.event = "gap", .detail = "skipped rows that have no number or repeat a series"});
+          {.event = "gap",
+           .detail =
+               "skipped rows that have no number or repeat a series, or lines with __error__"});
     slot.skips_samples = attempt.skipped_samples > 0;
     counters_.evaluation_time += attempt.query_time;
     slot.failed_tick_ns = 0;
@@ -187,7 +190,8 @@ Result<> Evaluator::send_recording(const Job& job, Recording& attempt) {
   }
   const std::string& receiver = job.rule->write_to;
   TRY(check_write_target(parts_.dispatcher, receiver, job.slot->audience));
-  const notify::Verdict verdict = parts_.dispatcher.write(receiver, attempt.request.body);
+  const notify::Verdict verdict =
+      parts_.dispatcher.write(receiver, attempt.request.body, alerts::loki_tenant_of(*job.rule));
   attempt.is_written = verdict.action == WriteAction::kAccepted;
   if (attempt.is_written) return {};
   attempt.is_hopeless = verdict.action != WriteAction::kRetry;

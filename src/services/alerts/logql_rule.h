@@ -31,6 +31,11 @@ struct LogqlRule {
 // Errors: kInvalidArgument, with a suggestion.
 Result<RuleQuery> analyze_logql(std::string_view text, std::optional<std::string> tenant);
 
+// Empty unless it is a LogQL rule with a tenant.
+inline std::string loki_tenant_of(const Rule& rule) {
+  return rule.query.logql == nullptr ? "" : rule.query.logql->tenant.value_or("");
+}
+
 // Sets the window of a LogQL rule to the one that holds all its ranges.
 void fit_window_to_ranges(Rule& rule);
 

@@ -103,9 +103,11 @@ Result<Outcome> Dispatcher::test(const std::string& receiver) {
   return queue->test(normalized(std::move(message), options_.clock->wall_ns()));
 }
 
-Verdict Dispatcher::write(const std::string& receiver, const std::string& body) {
+Verdict Dispatcher::write(const std::string& receiver, const std::string& body,
+                          const std::string& tenant) {
   const Result<std::shared_ptr<ReceiverQueue>> queue = find(receiver);
-  return queue ? (*queue)->write(body) : Verdict{Verdict::Action::kRetry, queue.error().message};
+  return queue ? (*queue)->write(body, tenant)
+               : Verdict{Verdict::Action::kRetry, queue.error().message};
 }
 
 bool Dispatcher::takes_samples(const std::string& receiver) const {

@@ -108,7 +108,8 @@ class Dispatcher {
   Result<Outcome> test(const std::string& receiver) EXCLUDES(mutex_);
 
   // Sends a body of remote_write.h in the same way. Without such a receiver, the verdict is kRetry.
-  Verdict write(const std::string& receiver, const std::string& body) EXCLUDES(mutex_);
+  Verdict write(const std::string& receiver, const std::string& body,
+                const std::string& tenant = "") EXCLUDES(mutex_);
   bool takes_samples(const std::string& receiver) const EXCLUDES(mutex_);
 
   bool has_receiver(const std::string& name) const EXCLUDES(mutex_);

@@ -297,6 +297,18 @@ TEST_F(DispatcherTest, RepeatsOnlyThePagerDutyEventThatFailed) {
   EXPECT_EQ(requests[1].body, requests[2].body);
 }
 
+TEST_F(DispatcherTest, ResendsEachTenantsAlertsInItsOwnRequest) {
+  options_.resend_interval = 10ms;
+  start(ReceiverType::kAlertmanager);
+  for (const char* tenant : {"team-a", "team-b"})
+    dispatcher_->set_firing({"ops"}, {.rule = tenant, .alerts = {{.tenant = tenant}}});
+  ASSERT_TRUE(server_.await_requests(server_.requests().size() + 4));
+  for (const auto& request : server_.requests())
+    for (const std::string tenant : {"team-a", "team-b"})
+      EXPECT_EQ(request.head.find("X-Scope-OrgID: " + tenant) == std::string::npos,
+                request.body.find(tenant) == std::string::npos);
+}
+
 TEST_F(DispatcherTest, ResendsFiringAlertsWithTheirSamplesUntilTheyResolve) {
   options_.resend_interval = 10ms;
   start(ReceiverType::kAlertmanager);

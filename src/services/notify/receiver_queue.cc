@@ -178,7 +178,7 @@ Outcome ReceiverQueue::test(Message message) {
   return {is_delivered, verdict.error, 1};
 }
 
-Verdict ReceiverQueue::write(const std::string& body) {
+Verdict ReceiverQueue::write(const std::string& body, const std::string& tenant) {
   TargetPtr target;
   {
     const base::MutexLock lock(mutex_);
@@ -187,7 +187,7 @@ Verdict ReceiverQueue::write(const std::string& body) {
   if (target->receiver.type != config::ReceiverType::kPrometheus)
     return {Verdict::Action::kRetry, "its type is not prometheus"};
   Sender sender(options_, [this] { return is_stopping_.load(); });
-  Verdict verdict = sender.send(target->receiver, "", body);
+  Verdict verdict = sender.send(target->receiver, "", body, tenant);
   const base::MutexLock lock(mutex_);
   if (verdict.action != Verdict::Action::kRetry)
     ++(verdict.action == Verdict::Action::kAccepted ? status_.delivered : status_.failed);
@@ -326,7 +326,8 @@ void ReceiverQueue::attempt(const Work& work) {
     verdict = sender_.send_mail(target->receiver, std::exchange(entry.bodies, {}).front(),
                                 work.recipients);
   else if (!verdict)
-    verdict = sender_.send(target->receiver, entry.message.id, entry.bodies[entry.next_body]);
+    verdict = sender_.send(target->receiver, entry.message.id, entry.bodies[entry.next_body],
+                           entry.message.alerts.empty() ? "" : entry.message.alerts.front().tenant);
   ++entry.outcome.attempts;
   {
     const base::MutexLock lock(mutex_);
@@ -436,10 +437,14 @@ void ReceiverQueue::resend(const Target& target) {
         batch.alerts = expiring_.next(expiring_position, kResendBatchAlerts);
     }
     if (batch.alerts.empty()) break;
-    for (const std::string& body : bodies_of(batch, target, sender_)) {
-      verdict = sender_.send(target.receiver, "", body);
-      const base::MutexLock lock(mutex_);
-      if (!is_cancelled()) record(verdict);
+    std::map<std::string, Message> by_tenant;
+    for (Alert& alert : batch.alerts) by_tenant[alert.tenant].alerts.push_back(std::move(alert));
+    for (auto& [tenant, message] : by_tenant) {
+      for (const std::string& body : bodies_of(message, target, sender_)) {
+        verdict = sender_.send(target.receiver, "", body, tenant);
+        const base::MutexLock lock(mutex_);
+        if (!is_cancelled()) record(verdict);
+      }
     }
   }
   const base::MutexLock lock(mutex_);

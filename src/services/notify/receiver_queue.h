@@ -40,7 +40,7 @@ class ReceiverQueue {
   void drop_all() EXCLUDES(mutex_);
   bool is_dropping() const EXCLUDES(mutex_);
   Outcome test(Message message) EXCLUDES(mutex_);
-  Verdict write(const std::string& body) EXCLUDES(mutex_);
+  Verdict write(const std::string& body, const std::string& tenant) EXCLUDES(mutex_);
   ReceiverStatus status() const EXCLUDES(mutex_);
 
   void interrupt() EXCLUDES(mutex_);  // Begins stop(), without waiting.

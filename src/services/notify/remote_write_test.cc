@@ -60,5 +60,21 @@ TEST(RemoteWriteRequest, IsRetriedOnlyAfter429And5xxAndKeepsItsSecret) {
   EXPECT_EQ(server.requests().size(), 9U);
 }
 
+TEST(RemoteWriteRequest, NamesItsTenantUnlessTheReceiverDoes) {
+  ScriptedServer server;
+  Dispatcher dispatcher;
+  config::ReceiverConfig receiver{
+      .name = "p", .type = config::ReceiverType::kPrometheus, .urls = {server.url()}};
+  dispatcher.configure({.receivers = {receiver}});
+  EXPECT_EQ(dispatcher.write("p", "x", "a\r\nB: c").action, Verdict::Action::kRefused);
+  dispatcher.write("p", "x", "team-a");
+  receiver.headers["x-scope-orgid"] = "fixed";
+  dispatcher.configure({.receivers = {receiver}});
+  dispatcher.write("p", "x", "team-a");
+  EXPECT_THAT(server.requests().at(0).head, ::testing::HasSubstr("X-Scope-OrgID: team-a"));
+  EXPECT_THAT(server.requests().at(1).head, ::testing::HasSubstr("x-scope-orgid: fixed"));
+  EXPECT_THAT(server.requests().at(1).head, ::testing::Not(::testing::HasSubstr("team-a")));
+}
+
 }  // namespace
 }  // namespace lynxdb::notify

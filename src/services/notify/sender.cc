@@ -16,19 +16,26 @@ constexpr int kTimeoutGrowthMax = 12;
 constexpr std::chrono::hours kMailTimeMax{1};
 constexpr std::size_t kStatusBytesMax = std::size_t{16} << 20U;
 
+bool takes_tenant(const config::ReceiverConfig& receiver) {
+  return (receiver.type == config::ReceiverType::kAlertmanager ||
+          receiver.type == config::ReceiverType::kPrometheus) &&
+         !receiver.headers.contains("x-scope-orgid");
+}
+
 }  // namespace
 
 Verdict Sender::send(const config::ReceiverConfig& receiver, const std::string& message_id,
-                     const std::string& body) {
+                     const std::string& body, const std::string& tenant) {
   if (!receiver.error.empty()) return {Verdict::Action::kRetry, receiver.error};
   follow(receiver);
-  if (receiver.urls.size() == 1) return send_to(receiver, receiver.urls.front(), message_id, body);
+  if (receiver.urls.size() == 1)
+    return send_to(receiver, receiver.urls.front(), message_id, body, tenant);
   std::set<std::size_t> skipped;
   for (const auto& [member, failure] : failures_)
     if (std::chrono::steady_clock::now() < failure.skipped_until) skipped.insert(member);
   Verdict best{Verdict::Action::kRefused};
   const auto try_member = [&](std::size_t member) {
-    const Verdict verdict = send_to(receiver, urls_[member], message_id, body);
+    const Verdict verdict = send_to(receiver, urls_[member], message_id, body, tenant);
     failures_.erase(member);
     if (verdict.action != Verdict::Action::kAccepted)
       failures_[member] = {std::chrono::steady_clock::now() + options_.resend_interval,
@@ -108,13 +115,16 @@ Transfer Sender::request(const config::ReceiverConfig& receiver, std::string url
       (receiver.type == ReceiverType::kWebhook || receiver.type == ReceiverType::kAlertmanager ||
        receiver.type == config::ReceiverType::kPrometheus))
     transfer.headers.push_back("Authorization: Bearer " + receiver.token);
+  for (const auto& [name, value] : receiver.headers)
+    transfer.headers.push_back(absl::StrCat(name, ": ", value));
   return transfer;
 }
 
 // A receiver that is merely slow would get a copy with every retry, so each timeout doubles the
 // next one's limit. An Alertmanager ignores copies.
 Verdict Sender::send_to(const config::ReceiverConfig& receiver, const std::string& url,
-                        const std::string& message_id, const std::string& body) {
+                        const std::string& message_id, const std::string& body,
+                        const std::string& tenant) {
   using config::ReceiverType;
   Transfer transfer = request(receiver, endpoint(receiver, url));
   transfer.body = body;
@@ -122,6 +132,11 @@ Verdict Sender::send_to(const config::ReceiverConfig& receiver, const std::strin
     transfer.timeout = time_limit_.value_or(timeout_);
   if (receiver.type == ReceiverType::kWebhook)
     transfer.headers.push_back("Idempotency-Key: " + message_id);
+  if (!tenant.empty() && takes_tenant(receiver)) {
+    if (std::ranges::any_of(tenant, [](unsigned char c) { return c < ' '; }))
+      return {Verdict::Action::kRefused, "a rule's tenant has a control character; rename it"};
+    transfer.headers.push_back("X-Scope-OrgID: " + tenant);
+  }
   const auto began = std::chrono::steady_clock::now();
   const Reply reply = perform(transfer);
   if (reply.has_timed_out)

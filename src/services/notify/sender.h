@@ -29,9 +29,10 @@ class Sender {
         timeout_(options.timeout) {}
 
   // One member's acceptance is enough. A member that failed is skipped for a while, as long as
-  // another one accepts, so that its timeouts do not delay every message.
+  // another one accepts, so that its timeouts do not delay every message. `tenant` becomes
+  // X-Scope-OrgID for the types that Mimir implements, unless the receiver sets that header.
   Verdict send(const config::ReceiverConfig& receiver, const std::string& message_id,
-               const std::string& body);
+               const std::string& body, const std::string& tenant = "");
 
   // `recipients` are bare addresses.
   Verdict send_mail(const config::ReceiverConfig& receiver, const std::string& body,
@@ -50,7 +51,8 @@ class Sender {
   void follow(const config::ReceiverConfig& receiver);
   Transfer request(const config::ReceiverConfig& receiver, std::string url) const;
   Verdict send_to(const config::ReceiverConfig& receiver, const std::string& url,
-                  const std::string& message_id, const std::string& body);
+                  const std::string& message_id, const std::string& body,
+                  const std::string& tenant);
 
   const DispatcherOptions& options_;
   const std::function<bool()> is_cancelled_;

@@ -48,6 +48,7 @@ std::string excerpt(const config::ReceiverConfig& receiver, const std::string& b
     for (const std::string& part : parts)
       if (part.size() >= kSecretBytesMin) secrets.emplace_back(part, "***");
   };
+  for (const auto& [name, value] : receiver.headers) add_parts(value);
   for (const std::string& url : receiver.urls) add_parts(url);
   for (const std::string* secret : {&receiver.token, &receiver.password}) {
     if (!secret->empty()) secrets.emplace_back(*secret, "***");

@@ -35,11 +35,14 @@ Labels annotations_with_evidence(const Alert& alert) {
   return annotations;
 }
 
-void write_postable_alert(event::JsonWriter& out, const Alert& alert, std::int64_t now_ns) {
+void write_postable_alert(event::JsonWriter& out, const Alert& alert, const Envelope& envelope) {
+  const std::int64_t now_ns = envelope.now_ns;
+  Labels labels = with_prometheus_names(alert.labels);
+  labels.insert(envelope.receiver.external_labels.begin(), envelope.receiver.external_labels.end());
   std::int64_t ends_ns = alert.is_resolved ? alert.ends_ns : now_ns + kAlertLifetime.count();
   if (alert.expires_ns != 0) ends_ns = std::max(alert.expires_ns, now_ns);
   out.begin_object();
-  write_labels(out, "labels", with_prometheus_names(alert.labels));
+  write_labels(out, "labels", labels);
   write_labels(out, "annotations", annotations_with_evidence(alert));
   // An event may be dated in the future, and an alert that ends before it starts is refused.
   out.member("startsAt", time_text(std::min(alert.starts_ns, now_ns)));
@@ -57,7 +60,7 @@ Bodies encode_alertmanager(const Envelope& envelope) {
     event::JsonWriter out(bodies.emplace_back());
     out.begin_array();
     for (std::size_t i = first; i < std::min(first + kAlertsPerRequest, alerts.size()); ++i)
-      write_postable_alert(out, alerts[i], envelope.now_ns);
+      write_postable_alert(out, alerts[i], envelope);
     out.end_array();
   }
   return bodies;
