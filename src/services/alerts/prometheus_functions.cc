@@ -46,26 +46,48 @@ std::string as_duration(double seconds) {
   return text + fmt::format("{}m {}s", whole / 60 % 60, whole % 60);
 }
 
-std::string as_timestamp(double seconds) {
-  if (std::abs(seconds) > 9e9) return logql::number_text(seconds);
+constexpr double kTimeSecondsMax = 9e9;
+
+go::Time time_of_seconds(double seconds) {
   const std::int64_t ms = static_cast<std::int64_t>(seconds * 1e9) / 1'000'000;
   const std::int64_t fraction_ms = ((ms % 1000) + 1000) % 1000;
-  return go::format_time(
-      "2006-01-02 15:04:05.999 -0700 MST",
-      {(ms - fraction_ms) / 1000, static_cast<std::int32_t>(fraction_ms * 1'000'000)});
+  return {(ms - fraction_ms) / 1000, static_cast<std::int32_t>(fraction_ms * 1'000'000)};
+}
+
+std::string as_timestamp(double seconds) {
+  if (std::abs(seconds) > kTimeSecondsMax) return logql::number_text(seconds);
+  return go::format_time("2006-01-02 15:04:05.999 -0700 MST", time_of_seconds(seconds));
+}
+
+Result<double> number_argument(const go::Call& call) {
+  const go::Value& value = call.arguments[0];
+  if (const auto* text = std::get_if<std::string_view>(&value))
+    if (const std::optional<double> number = logql::read_number(*text)) return *number;
+  if (const auto* whole = std::get_if<go::Integer>(&value))
+    return static_cast<double>(whole->value);
+  if (const auto* real = std::get_if<double>(&value)) return *real;
+  return go::render_error("expected a number");
 }
 
 template <std::string (*Write)(double)>
 go::Returned humanize_with(const go::Call& call) {
-  const go::Value& value = call.arguments[0];
-  std::optional<double> number;
-  if (const auto* text = std::get_if<std::string_view>(&value)) number = logql::read_number(*text);
-  if (const auto* whole = std::get_if<go::Integer>(&value))
-    number = static_cast<double>(whole->value);
-  if (const auto* real = std::get_if<double>(&value)) number = *real;
-  if (!number) return go::render_error("expected a number");
-  return call.keep(std::isfinite(*number) ? Write(*number) : logql::number_text(*number));
+  const double number = TRY(number_argument(call));
+  return call.keep(std::isfinite(number) ? Write(number) : logql::number_text(number));
 }
+
+go::Returned seconds_as_time(const go::Call& call) {
+  const double seconds = TRY(number_argument(call));
+  if (std::abs(seconds) <= kTimeSecondsMax) return go::Value{time_of_seconds(seconds)};
+  return go::render_error("the number is not a time");
+}
+
+go::Returned duration_as_seconds(const go::Call& call) {
+  const std::optional<std::int64_t> ns = logql::read_query_duration_ns(call.text(0));
+  if (!ns) return go::render_error("expected a duration");
+  return go::Value{static_cast<double>(*ns) / 1e9};
+}
+
+go::Returned unchanged_text(const go::Call& call) { return call.arguments[0]; }
 
 go::Returned call_logql_function(std::string_view name, std::span<const go::Value> arguments,
                                  const go::Call& call) {
@@ -90,6 +112,25 @@ go::Returned without_port(const go::Call& call) {
   return go::Value{host.find(':') == std::string_view::npos ? host : address};
 }
 
+// Keeps the port, and the whole of an IP address.
+go::Returned without_domain(const go::Call& call) {
+  const std::string_view address = call.text(0);
+  const std::string_view host = address.substr(0, address.rfind(':'));
+  if (host.find(':') != std::string_view::npos ||
+      host.find_first_not_of("0123456789.") == std::string_view::npos)
+    return go::Value{address};
+  return call.keep(
+      fmt::format("{}{}", host.substr(0, host.find('.')), address.substr(host.size())));
+}
+
+// A path in Prometheus' web page.
+template <int Tab>
+go::Returned expression_link(const go::Call& call) {
+  const go::Value query = TRY(call_logql_function("urlquery", call.arguments, call));
+  return call.keep(
+      fmt::format("/graph?g0.expr={}&g0.tab={}", std::get<std::string_view>(query), Tab));
+}
+
 std::vector<go::Function> make_prometheus_functions() {
   std::vector<go::Function> functions = {
       {"humanize", "a", humanize_with<with_metric_prefix>},
@@ -97,6 +138,12 @@ std::vector<go::Function> make_prometheus_functions() {
       {"humanizeDuration", "a", humanize_with<as_duration>},
       {"humanizePercentage", "a", humanize_with<as_percentage>},
       {"humanizeTimestamp", "a", humanize_with<as_timestamp>},
+      {"graphLink", "s", expression_link<0>},
+      {"tableLink", "s", expression_link<1>},
+      {"parseDuration", "s", duration_as_seconds},
+      {"safeHtml", "s", unchanged_text},
+      {"stripDomain", "s", without_domain},
+      {"toTime", "a", seconds_as_time},
       {"match", "ss", matches_regex},
       {"reReplaceAll", "sss", replace_by_regex},
       {"stripPort", "s", without_port},

@@ -62,7 +62,9 @@ Result<std::string> with_quoted_functions(std::string_view text) {
       if (token == "$externalURL") return unsupported_in_template("variable", token);
       const bool is_call = (base::is_alpha(token[0]) || token[0] == '_') &&
                            std::ranges::count(kKeywords, token) == 0;
-      quoted += is_call ? fmt::format("print \"{}\"", token) : std::string(token);
+      // Only a call that is known to return a time can have methods.
+      const std::string_view carrier = token == "toTime" ? "toDate" : "print";
+      quoted += is_call ? fmt::format("{} \"{}\"", carrier, token) : std::string(token);
     }
   }
   return quoted;
@@ -103,7 +105,8 @@ class TemplateResolver {
 
   Result<> resolve(go::Node& node) {
     using Source = Template::Part::Source;
-    if (node.kind == go::Node::Kind::kCall) TRY(resolve_call(node));
+    if (node.kind == go::Node::Kind::kCall && !node.function->name.starts_with('.'))
+      TRY(resolve_call(node));
     if (node.kind == go::Node::Kind::kLabel && std::ranges::count(kTemplateFields, node.text) == 0)
       return unsupported_in_template("field", "." + node.text);
     if (is_field(node, 1)) reads_.push_back({.source = Source::kValue});

@@ -30,6 +30,11 @@ TEST(PrometheusTemplate, ReadsLabelsAndTheValue) {
             "at=db:5432;pod=web one;"},
            {R"x({{ reReplaceAll "(.*):.*" "<$1>" $labels.at }} {{ match "^w" $labels.pod }})x",
             "<db> true"},
+           {R"({{ stripDomain "a.b.c:80" }} {{ stripDomain "10.0.0.1:80" }})", "a:80 10.0.0.1:80"},
+           {R"({{ parseDuration "1d2m" }} {{ safeHtml "<b>" }})", "86520 <b>"},
+           {R"({{ graphLink "a > 1" }})", "/graph?g0.expr=a+%3E+1&g0.tab=0"},
+           {"{{ toTime 86400.5 }}", "1970-01-02 00:00:00.5 +0000 UTC"},
+           {R"({{ (toTime 86400).Format "Jan 2" }})", "Jan 2"},
            {R"({{ stripPort "[::1]:80" }} {{ stripPort "::1" }})", "::1 ::1"}})
     EXPECT_EQ(expanded(text), expected);
 }
