@@ -112,7 +112,7 @@ TEST(StoredLabels, LevelsAreDetectedAsLokiDoes) {
         .texts.at(0);
   };
   EXPECT_EQ(level("INFO sent"), "~detected_level=info | ");
-  EXPECT_EQ(level("WARN queue"), "~detected_level=unknown | ");
+  EXPECT_EQ(level("WARN queue"), "~detected_level=warn | ");
   EXPECT_EQ(level("WARN queue", R"({"level":"warning"})"), "~detected_level=warn | ");
   EXPECT_EQ(level("level=WARN queue"), "~detected_level=warn | ");
   EXPECT_EQ(level(R"({"level":"CRITICAL"})"), "~detected_level=critical | ");
@@ -127,7 +127,7 @@ const std::string kOtherEvents =
 
 void expect_other_events(const std::function<Texts(const std::string&)>& entries) {
   const std::string first =
-      "~detected_level=unknown index=main ~k8s_pod_name=p ~l=[1,2] ~n=5 pod=p service_name=cart "
+      "~detected_level=unknown index=main k8s_pod_name=p ~l=[1,2] ~n=5 pod=p service_name=cart "
       "source=cart | user=ann";
   for (const char* query :
        {R"({pod="p"})", R"({k8s_pod_name="p", n="5", index="main"})", R"({service_name="cart"})"})

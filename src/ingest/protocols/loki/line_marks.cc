@@ -2,15 +2,20 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
+#include <utility>
 
 #include "data/event/json_spacing.h"
 #include "data/event/parse/json_reader.h"
 #include "data/event/stream_marks.h"
+#include "platform/base/ascii.h"
 
 namespace lynxdb::protocols::loki {
 namespace {
 
 constexpr std::size_t kLineEndBytesMax = 64;
+constexpr std::uint8_t kPrecedesWord = 1;
+constexpr std::uint8_t kBeginsWord = 2;
 
 // Only these lose their spaces (ingest/core/records.cc).
 bool is_one_object(std::string_view line) {
@@ -18,11 +23,54 @@ bool is_one_object(std::string_view line) {
   return reader.skip_value() && reader.at_end();
 }
 
+// Only feature level 9 reads this mark, but its size can decide where a large request is split, and
+// so the identity of a retry.
 bool has_only_bare_warn(std::string_view line) {
   constexpr std::array<std::string_view, 5> kDetected = {"WARN:", "WARNING", "=WARN", "=\"WARN",
                                                          "warn"};
   const auto has = [line](std::string_view text) { return line.find(text) != line.npos; };
   return has("WARN") && std::ranges::none_of(kDetected, has);
+}
+
+// The level that `text` begins with as a whole word, or nothing.
+std::string_view leading_level(std::string_view text) {
+  constexpr std::string_view kAfterWord = " \t\n\"=:,!()[]{}";
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 9> kWords = {
+      {{"info", "info"},
+       {"warn", "warn"},
+       {"warning", "warn"},
+       {"err", "error"},
+       {"error", "error"},
+       {"critical", "critical"},
+       {"fatal", "fatal"},
+       {"debug", "debug"},
+       {"trace", "trace"}}};
+  for (const auto& [word, level] : kWords) {
+    if (base::to_lower(text.front()) == word.front() &&
+        std::ranges::equal(text.substr(0, word.size()), word, {}, base::to_lower) &&
+        (text.size() == word.size() || kAfterWord.find(text[word.size()]) != kAfterWord.npos))
+      return level;
+  }
+  return {};
+}
+
+// Loki's last resort for detected_level. Looking for it here spares counts by level the lines.
+std::string_view first_level_word(std::string_view line) {
+  static constexpr auto kRoles = [] {
+    std::array<std::uint8_t, 256> roles{};
+    for (const char c : std::string_view(" \t\n\"=([{"))
+      roles[static_cast<std::uint8_t>(c)] = kPrecedesWord;
+    for (const char c : std::string_view("cdefitwCDEFITW"))
+      roles[static_cast<std::uint8_t>(c)] = kBeginsWord;
+    return roles;
+  }();
+  std::uint8_t previous = kPrecedesWord;
+  for (std::size_t at = 0; at < line.size(); ++at) {
+    const std::uint8_t role = kRoles[static_cast<std::uint8_t>(line[at])];
+    if (std::exchange(previous, role) != kPrecedesWord || role != kBeginsWord) continue;
+    if (const std::string_view level = leading_level(line.substr(at)); !level.empty()) return level;
+  }
+  return {};
 }
 
 }  // namespace
@@ -32,6 +80,8 @@ void append_line_marks(std::string_view line, std::string& marks) {
   if (end < line.size())
     event::append_mark(event::Mark::kLineEnd, line.substr(end, kLineEndBytesMax), marks);
   line = line.substr(0, end);
+  if (const std::string_view level = first_level_word(line); !level.empty())
+    event::append_mark(event::Mark::kLevelWord, level, marks);
   if (!line.starts_with('{')) {
     if (has_only_bare_warn(line)) event::append_mark(event::Mark::kBareWarn, "", marks);
     return;

@@ -21,6 +21,7 @@ struct Label {
   std::string_view name;
   std::string_view value;
   LabelClass kind = LabelClass::kStream;
+  bool is_derived = false;  // Loki would not have it, so a parsed field takes its place.
 
   friend bool operator==(const Label&, const Label&) = default;
 };

@@ -84,7 +84,7 @@ void append_label_name(std::string_view key, std::string& name) {
 bool WantedFields::Field::matters(LineState& state) const {
   if (state.is_reserved(name)) return is_read_with_suffix;
   const Label* const label = state.find(name);
-  return is_read && (label == nullptr || label->kind != LabelClass::kMetadata);
+  return is_read && (label == nullptr || label->is_derived || label->kind != LabelClass::kMetadata);
 }
 
 WantedFields::WantedFields(Needs& needs) : is_all_(!needs.labels) {

@@ -137,5 +137,15 @@ TEST(Unwrapping, ConvertsTheLabelAndRemovesIt) {
   EXPECT_EQ(outcome_for(*grouped.value(), "a=2").labels, "a=2");
 }
 
+TEST(LogqlStageOrder, AnEmptyAlternativeIsIgnored) {
+  EXPECT_EQ(labels_after(R"(|= "a" or "")", "b"), "dropped");
+  EXPECT_NE(labels_after(R"(|= "" or "")", "b"), "dropped");
+}
+
+TEST(LogqlStageOrder, OnlyAListedFieldReplacesTheLabelOfAnEarlierStage) {
+  EXPECT_EQ(labels_after("| regexp `b=(?P<a>.)` | logfmt", "a=1 b=3"), "a=3 b=3");
+  EXPECT_EQ(labels_after("| regexp `b=(?P<a>.)` | logfmt a", "a=1 b=3"), "a=1");
+}
+
 }  // namespace
 }  // namespace lynxdb::logql::testing

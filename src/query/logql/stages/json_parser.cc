@@ -23,7 +23,12 @@ class JsonParser final : public CompiledStage {
       if (const std::string_view kept = wanted_.keep(name, state); !kept.empty())
         state.set_field(kept, field_value(raw, state.arena));
     };
-    const std::string_view problem = JsonFlattener(state, wanted_, add).run();
+    std::string_view problem = JsonFlattener(state, wanted_, add).run();
+    if (!state.entry.envelope.empty()) {
+      const std::string_view line = std::exchange(state.entry.line, state.entry.envelope);
+      problem = JsonFlattener(state, wanted_, add).run();
+      state.entry.line = line;
+    }
     if (reports_errors_ && !problem.empty() && !(accepts_cut_json_ && has_wanted_fields(state)))
       state.set_error(kJsonError, problem);
     return true;

@@ -107,7 +107,8 @@ class JsonPathParser final : public CompiledStage {
       : extractions_(std::move(extractions)), reports_errors_(reports_errors) {}
 
   bool run(LineState& state) const override {
-    const std::string_view line = state.entry.line;
+    const std::string_view line =
+        state.entry.envelope.empty() ? state.entry.line : state.entry.envelope;
     if (line.empty()) return true;
     if (line[0] == '{' || line[0] == '[' || line[0] == '"') {
       for (const PathExtraction& extraction : extractions_)
@@ -120,11 +121,14 @@ class JsonPathParser final : public CompiledStage {
 
  private:
   void extract(const PathExtraction& extraction, LineState& state) const {
-    JsonCursor cursor(state.entry.line);
-    const auto enter = [&](const PathStep& step) { return enter_json(cursor, step, state.arena); };
-    if (std::ranges::all_of(extraction.path, enter)) {
+    for (const std::string_view json : {state.entry.envelope, state.entry.line}) {
+      JsonCursor cursor(json);
+      const auto enter = [&](const PathStep& step) {
+        return enter_json(cursor, step, state.arena);
+      };
+      if (json.empty() || !std::ranges::all_of(extraction.path, enter)) continue;
       if (JsonValue value; cursor.read_value(value))
-        return state.set_field(extraction.label, text_at_path(value, state.arena));
+        return state.set_listed_field(extraction.label, text_at_path(value, state.arena));
       if (reports_errors_) state.set_error(kJsonError, kBrokenJson);
     }
     if (state.find(extraction.label) == nullptr && !is_error_label(extraction.label))

@@ -61,12 +61,12 @@ Result<LineTest> compile_line_test(LineFilter::Kind kind, const LineFilter::Term
 
 Result<StagePtr> compile_stage(const LineFilter& filter, Needs& needs) {
   std::vector<LineTest> tests;
+  // As in Loki, an empty alternative is ignored, and only a filter without others keeps every line.
+  const bool skips_empty = !filter.is_negated && filter.kind != LineFilter::Kind::kPattern;
   for (const LineFilter::Term& term : filter.terms)
-    tests.push_back(TRY(compile_line_test(filter.kind, term)));
-  const bool passes_all =
-      !filter.is_negated && filter.kind != LineFilter::Kind::kPattern &&
-      std::ranges::any_of(filter.terms, [](const auto& term) { return term.text.empty(); });
-  if (passes_all) return StagePtr();
+    if (!skips_empty || term.is_ip || !term.text.empty())
+      tests.push_back(TRY(compile_line_test(filter.kind, term)));
+  if (tests.empty()) return StagePtr();
   needs.line = true;
   return std::make_unique<LineFilterStage>(std::move(tests), filter.is_negated);
 }

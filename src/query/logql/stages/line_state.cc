@@ -45,7 +45,7 @@ Label* LineState::find_in_index(std::string_view name) {
 }
 
 bool LineState::is_reserved(std::string_view name, const Label* found) const {
-  if (found != nullptr && found->kind == LabelClass::kStream) return true;
+  if (found != nullptr && found->kind == LabelClass::kStream) return !found->is_derived;
   const std::vector<std::string_view>& lost = buffers_.lost_stream_names;
   return is_error_label(name) || std::ranges::find(lost, name) != lost.end();
 }
@@ -55,9 +55,11 @@ void LineState::assign(Label* found, std::string_view name, std::string_view val
   note_lost(*found);
   found->value = value;
   found->kind = LabelClass::kParsed;
+  found->is_derived = false;
 }
 
-void LineState::set_field(std::string_view name, std::string_view value) {
+void LineState::add_field(std::string_view name, std::string_view value,
+                          std::size_t first_replaceable) {
   Label* found = find_to_change(name);
   if (is_reserved(name, found)) {
     const std::size_t size = name.size() + kClashSuffix.size();
@@ -66,7 +68,9 @@ void LineState::set_field(std::string_view name, std::string_view value) {
     name = {longer, size};
     found = find_to_change(name);
   }
-  if (found == nullptr || found->kind != LabelClass::kMetadata) assign(found, name, value);
+  if (found == nullptr || found->is_derived ||
+      (found->kind == LabelClass::kParsed && found >= entry.labels.data() + first_replaceable))
+    assign(found, name, value);
 }
 
 void LineState::set_error(std::string_view error, std::string_view details) {

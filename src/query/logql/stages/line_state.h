@@ -48,8 +48,16 @@ class LineState {
   // if a stage has removed them, and those of the error labels.
   bool is_reserved(std::string_view name) { return is_reserved(name, find(name)); }
 
-  // Adds a field of the line. It replaces a parsed label, and is discarded if it meets metadata.
-  void set_field(std::string_view name, std::string_view value);
+  void begin_stage() { earlier_labels_ = entry.labels.size(); }
+
+  // Adds a field of the line. It is discarded if it meets metadata or a label of an earlier stage.
+  void set_field(std::string_view name, std::string_view value) {
+    add_field(name, value, earlier_labels_);
+  }
+  // The same for a field that `json` or `logfmt` lists, which replaces any parsed label.
+  void set_listed_field(std::string_view name, std::string_view value) {
+    add_field(name, value, 0);
+  }
   // Replaces a label of any class with a parsed one.
   void set(std::string_view name, std::string_view value) {
     assign(find_to_change(name), name, value);
@@ -99,13 +107,16 @@ class LineState {
   Label* find_in_index(std::string_view name);
   std::uint32_t& slot_of(std::string_view name);
   bool is_reserved(std::string_view name, const Label* found) const;
+  void add_field(std::string_view name, std::string_view value, std::size_t first_replaceable);
   void assign(Label* found, std::string_view name, std::string_view value);
   void note_lost(const Label& label) {
-    if (label.kind == LabelClass::kStream) buffers_.lost_stream_names.push_back(label.name);
+    if (label.kind == LabelClass::kStream && !label.is_derived)
+      buffers_.lost_stream_names.push_back(label.name);
   }
 
   Buffers& buffers_;
   const std::size_t arena_bytes_before_ = arena.memory_bytes();
+  std::size_t earlier_labels_ = 0;
   std::size_t indexed_ = 0;  // The first labels that are in the hash table.
 };
 

@@ -139,12 +139,12 @@ class LogfmtListParser final : public CompiledStage {
 
   bool run(LineState& state) const override {
     for (const Extraction& extraction : extractions_)
-      if (!state.is_reserved(extraction.label)) state.set_field(extraction.label, {});
+      if (!state.is_reserved(extraction.label)) state.set_listed_field(extraction.label, {});
     scan_.run(state, [&](std::string_view key, const RawText& raw) {
       const std::string_view name = label_name_in(key, state.scratch().text);
       for (const Extraction& extraction : extractions_)
         if (extraction.path == name && state.has_room(kLogfmtError))
-          state.set_field(extraction.label, field_value(raw, state.arena));
+          state.set_listed_field(extraction.label, field_value(raw, state.arena));
     });
     return true;
   }

@@ -31,7 +31,10 @@ class CompiledPipeline final : public Pipeline {
       // Callers check between lines, which is often enough for ordinary ones.
       const bool is_large =
           entry.line.size() > kLargeLineBytes || entry.labels.size() > kManyLabels;
-      return !(is_large && query::interrupted_now()) && step->run(state);
+      state.begin_stage();
+      if ((is_large && query::interrupted_now()) || !step->run(state)) return false;
+      if (!entry.envelope.empty() && step->changes_line()) entry.envelope = {};
+      return true;
     });
   }
 

@@ -21,7 +21,8 @@ struct Entry {
   std::int64_t time_ns = 0;
   std::string_view line{};
   Labels labels{};
-  double value = 0;  // Set by `unwrap`.
+  double value = 0;             // Set by `unwrap`.
+  std::string_view envelope{};  // A shipper's JSON around the line, which `json` reads too.
 };
 
 // Immutable and thread-safe.

@@ -9,6 +9,7 @@
 #include "data/event/label_fields.h"
 #include "data/event/stream_marks.h"
 #include "platform/base/ascii.h"
+#include "platform/base/hash.h"
 #include "query/expression/nodes/level.h"
 #include "query/logql/stored/label_sources.h"
 #include "query/logql/stored/shape.h"
@@ -16,6 +17,9 @@
 
 namespace lynxdb::logql {
 namespace {
+
+// Besides labels and metadata.
+constexpr std::array<std::string_view, 3> kIdentityFields = {event::kRaw, event::kIndex, "tenant"};
 
 struct SelectorTerm {
   Matcher matcher;
@@ -119,12 +123,14 @@ class StoredBatchLabels final : public BatchLabels {
     const QueriedShape& shape = shape_of(row);
     for (const QueriedShape::Wanted& wanted : shape.wanted) {
       const std::string_view label = stream_value(*wanted.place, row);
-      if (!label.empty()) labels.push_back({wanted.name, label, LabelClass::kStream});
+      if (!label.empty())
+        labels.push_back({wanted.name, label, LabelClass::kStream, wanted.place->is_derived});
       if (query_->options.only_stream_labels) continue;
       std::string_view value = first_text(wanted.place->metadata, row, Lists::kAsJson);
       if (wanted.is_level && value.empty() && label.empty()) value = level_of(row, shape.stored);
       const std::string_view name = label.empty() ? wanted.name : wanted.clash_name;
-      if (!value.empty() && !name.empty()) labels.push_back({name, value, LabelClass::kMetadata});
+      if (!value.empty() && !name.empty())
+        labels.push_back({name, value, LabelClass::kMetadata, wanted.place->is_derived});
     }
   }
 
@@ -139,6 +145,25 @@ class StoredBatchLabels final : public BatchLabels {
     return {whole, line.size() + shape.line_end.size()};
   }
 
+  bool may_be_envelope(std::size_t row) override { return shape_of(row).stored.may_be_envelope; }
+  bool is_pushed(std::size_t row) override { return shape_of(row).stored.has_classes; }
+
+  std::uint64_t identity(std::size_t row) override {
+    const StoredShape& shape = shape_of(row).stored;
+    std::uint64_t hash = base::xxh3(shape.spacing, base::xxh3(shape.line_end));
+    for (const std::string_view field : kIdentityFields) {
+      const event::Column* const column = stored_column(batch_, field);
+      hash = base::xxh3(column == nullptr ? "" : text_at(*column, row, Lists::kAsJson), hash);
+    }
+    for (const auto& [name, place] : shape.labels) {
+      const std::string_view label = first_text(place.stream, row, Lists::kSkip);
+      const std::string_view metadata = first_text(place.metadata, row, Lists::kAsJson);
+      if (!label.empty() || !metadata.empty())
+        hash = base::xxh3(metadata, base::xxh3(label, base::xxh3(name, hash)));
+    }
+    return hash;
+  }
+
  private:
   // Selectors and streams have no lists: searches compare their elements, not their text.
   enum class Lists : std::uint8_t { kSkip, kAsJson };
@@ -146,8 +171,10 @@ class StoredBatchLabels final : public BatchLabels {
   const QueriedShape& shape_of(std::size_t row) {
     const std::uint32_t list = names_.list_of_row[row];
     if (shapes_[list] == nullptr)
-      shapes_[list] = queried_shape(
-          stored_shape(names_.lists[list], batch_, query_->options.stream_labels), *query_);
+      shapes_[list] =
+          queried_shape(stored_shape(names_.lists[list], batch_, query_->options.stream_labels,
+                                     query_->options.level),
+                        *query_);
     return *shapes_[list];
   }
 
@@ -178,10 +205,11 @@ class StoredBatchLabels final : public BatchLabels {
     return value.empty() ? place.stream_default : value;
   }
 
-  // `_level`, but for two cases that Loki sees differently.
+  // `_level`, except where Loki sees it differently.
   std::string_view level_of(std::size_t row, const StoredShape& shape) {
     if (levels_ == nullptr) levels_ = query::derive_level(batch_);
     const std::string_view level = text_at(*levels_, row, Lists::kSkip);
+    if (level.empty() && !shape.level_word.empty()) return shape.level_word;
     if (level.empty() || (shape.has_bare_warn && level == "warn")) return "unknown";
     return level == "fatal" && is_critical(row) ? "critical" : level;
   }
@@ -214,6 +242,9 @@ class StoredEventLabels final : public EventLabels {
   std::vector<std::string> fields() const override {
     const Options& options = query_->options;
     std::set<std::string> fields{std::string(event::kLabelNames)};
+    const auto add = [&fields](std::span<const std::string_view> names) {
+      for (const std::string_view name : names) fields.emplace(name);
+    };
     if (!options.wanted)
       fields.emplace(options.only_stream_labels ? event::kAllStreamLabels : event::kAllAttached);
     const std::set<std::string> labels = named_labels();
@@ -223,6 +254,12 @@ class StoredEventLabels final : public EventLabels {
     // The parser of files takes exact names only.
     const bool wants_service = labels.contains(std::string(kServiceName));
     if (wants_service) fields.emplace(event::kSource);
+    if (wants_service) add(kServiceFields);
+    if (!options.wanted && options.only_stream_labels) add(kResourceLabels);
+    if (options.identifies) {
+      fields.emplace(event::kAllAttached);
+      add(kIdentityFields);
+    }
     for (const std::string& entry : options.stream_labels) {
       const std::string label = label_name_of(entry);
       if (labels.contains(label) ||

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "data/event/event_batch.h"
+#include "platform/base/feature_level.h"
 #include "query/logql/labels/labels.h"
 #include "query/logql/syntax/ast.h"
 
@@ -27,6 +29,13 @@ class BatchLabels {
   virtual void read(std::size_t row, Labels& labels) = 0;
   // The line as it was sent. Requires that the batch has `_raw`.
   virtual std::string_view line(std::size_t row, event::Arena& arena) = 0;
+  // Whether that may be a shipper's document around the real line (envelope.h).
+  virtual bool may_be_envelope(std::size_t row) = 0;
+
+  // Whether it came through Loki's push API, where an identical entry is a replay.
+  virtual bool is_pushed(std::size_t row) = 0;
+  // A hash of its line, labels, metadata, tenant and index. Requires Options::identifies.
+  virtual std::uint64_t identity(std::size_t row) = 0;
 };
 
 // Immutable and thread-safe.
@@ -37,6 +46,8 @@ class EventLabels {
     WantedLabels wanted{};
     std::vector<std::string> stream_labels{};  // Of events that have none recorded.
     bool only_stream_labels = false;           // No metadata is wanted.
+    bool identifies = false;
+    base::FeatureLevel level = base::kNewestFeatureLevel;  // All nodes must see the same labels.
   };
   static std::shared_ptr<const EventLabels> make(Options options);
   virtual ~EventLabels() = default;

@@ -26,6 +26,8 @@ std::string request_for_label(std::string_view label, std::span<const std::strin
   std::set<std::string> spellings{std::string(label)};
   if (is_reserved_name(label))
     spellings.insert({fmt::format("label_{}", label), fmt::format("metadata_{}", label)});
+  if (label == "scope_name" || label == "scope_version")
+    spellings.insert(fmt::format("otel_{}", label));
   if (label == kSourceName) spellings.emplace(event::kSource);
   for (const std::string& entry : stream_labels)
     if (label_name_of(entry) == label)
@@ -80,6 +82,11 @@ std::vector<std::string> spelling_requests(std::string_view label,
   if (label != kServiceName) return requests;
   for (const std::string_view other : kServiceLabels)
     requests.push_back(request_for_label(other, stream_labels));
+  for (const std::string_view field : kServiceFields)
+    if (std::ranges::none_of(requests, [field](const std::string& request) {
+          return event::is_spelled_as(field, request);
+        }))
+      requests.push_back(request_for({label_name_of(field)}));
   requests.push_back(request_for({std::string(event::kSource)}));
   return requests;
 }

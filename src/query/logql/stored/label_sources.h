@@ -31,6 +31,20 @@ inline constexpr std::array<std::string_view, 13> kServiceLabels = {"service",
                                                                     "job",
                                                                     "k8s_job_name"};
 
+// Stored fields that name a service, in the order of the Services page (web/src/search/events).
+inline constexpr auto kServiceFields = std::to_array<std::string_view>(
+    {"service", "service.name", "service_name", "app", "app_name", "k8s.container.name",
+     "kubernetes.container_name", "container_name", "container", "application", "appname",
+     "program", "SYSLOG_IDENTIFIER"});
+
+// The OpenTelemetry resource attributes that Loki makes stream labels.
+inline constexpr auto kResourceLabels = std::to_array<std::string_view>(
+    {"cloud.availability_zone", "cloud.region", "container.name", "deployment.environment",
+     "deployment.environment.name", "k8s.cluster.name", "k8s.container.name", "k8s.cronjob.name",
+     "k8s.daemonset.name", "k8s.deployment.name", "k8s.job.name", "k8s.namespace.name",
+     "k8s.pod.name", "k8s.replicaset.name", "k8s.statefulset.name", "service.instance.id",
+     "service.name", "service.namespace"});
+
 // The fields that an entry of loki.labels stands for, attached or not, in the order of choice.
 std::vector<std::string> fields_of_setting(std::string_view entry);
 

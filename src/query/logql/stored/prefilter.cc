@@ -149,10 +149,29 @@ std::vector<TextChoice> stored_parts(const std::vector<TextChoice>& parts) {
   return best_parts(std::move(stored));
 }
 
+// A line in an envelope (envelope.h) is stored as a JSON string.
+void add_escaped_forms(const std::string& text, std::vector<std::string>& any) {
+  std::string escaped;
+  for (const char c : text) {
+    if (c == '"' || c == '\\') escaped += '\\';
+    escaped += c;
+  }
+  if (escaped != text) any.push_back("_raw=" + search_value(escaped, "*"));
+  // Only some writers escape these.
+  const auto may_be_escaped = [](char c) {
+    return static_cast<unsigned char>(c) >= 0x80 || c == '/' || c == '<' || c == '>' || c == '&';
+  };
+  if (std::ranges::any_of(text, may_be_escaped))
+    any.push_back("`_attached#as:log`=" + search_value(text, "*"));
+}
+
 void add_line_texts(const TextChoice& choice, std::vector<std::string>& conditions) {
   if (choice.empty() || choice.size() > kLineTextsMax) return;
   std::vector<std::string> any;
-  for (const std::string& text : choice) any.push_back("_raw=" + search_value(text, "*"));
+  for (const std::string& text : choice) {
+    any.push_back("_raw=" + search_value(text, "*"));
+    add_escaped_forms(text, any);
+  }
   conditions.push_back(any_of_text(any));
 }
 

@@ -14,7 +14,8 @@ namespace {
 
 class ShapeBuilder {
  public:
-  explicit ShapeBuilder(const event::EventBatch& batch) : batch_(batch) {}
+  ShapeBuilder(const event::EventBatch& batch, base::FeatureLevel level)
+      : batch_(batch), has_level_10_(level >= base::FeatureLevel::kLevel10) {}
 
   StoredShape build(std::string_view names, std::span<const std::string> stream_labels) {
     event::for_each_entry(names, [this](std::string_view entry) {
@@ -34,6 +35,8 @@ class ShapeBuilder {
     if (!shape_.has_classes)
       for (const std::string& entry : stream_labels) add_setting(entry);
     add_service_name();
+    if (has_level_10_ && !shape_.has_classes && is_otlp()) add_otlp_labels(stream_labels);
+    shape_.may_be_envelope = has_level_10_ && !shape_.has_classes && placed_.empty();
     return std::move(shape_);
   }
 
@@ -52,7 +55,8 @@ class ShapeBuilder {
     if (kind == kLabel) add(label_name_of(pushed_name(text, "label.")), text, &LabelPlace::stream);
     if (kind == kSourceLabel) add(std::string(kSourceName), text, &LabelPlace::stream);
     if (kind == kClasses) shape_.has_classes = true;
-    if (kind == kBareWarn) shape_.has_bare_warn = true;
+    if (kind == kBareWarn) shape_.has_bare_warn = !has_level_10_;
+    if (kind == kLevelWord && has_level_10_) shape_.level_word = text;
     if (kind == kSpacing) shape_.spacing = text;
     if (kind == kLineEnd) shape_.line_end = text;
   }
@@ -72,23 +76,60 @@ class ShapeBuilder {
       add(label, field, &LabelPlace::stream);
   }
 
+  // The protocol is not stored, but its names tell.
+  bool is_otlp() const {
+    constexpr auto kRecordFields = std::to_array<std::string_view>(
+        {"severity_number", "severity_text", "observed_time_unix_nano", "otel.scope.name"});
+    const auto is_attached = [this](std::string_view field) { return placed_.contains(field); };
+    return std::ranges::any_of(kRecordFields, is_attached) ||
+           std::ranges::any_of(kResourceLabels, is_attached);
+  }
+
+  void add_otlp_labels(std::span<const std::string> stream_labels) {
+    for (const std::string& entry : stream_labels)
+      if (entry == event::kHost || !placed_.contains(entry))
+        shape_.labels[label_name_of(entry)].is_derived = true;
+    if (placed_.contains("severity_text") || placed_.contains("severity_number"))
+      shape_.labels["level"].is_derived = true;
+    for (const std::string_view field : kResourceLabels) {
+      if (!placed_.contains(field)) continue;
+      LabelPlace& place = shape_.labels[label_name_of(field)];
+      promote_metadata(place);
+      place.is_derived = false;
+    }
+    if (placed_.contains("otel.scope.name"))
+      add("scope_name", "otel.scope.name", &LabelPlace::metadata);
+    if (placed_.contains("otel.scope.version"))
+      add("scope_version", "otel.scope.version", &LabelPlace::metadata);
+  }
+
+  void add_service_fields() {
+    if (!has_level_10_ || shape_.has_classes) return;
+    for (const std::string_view field : kServiceFields)
+      add(std::string(kServiceName), field, &LabelPlace::stream);
+  }
+
+  // What a shipper sent beside the line comes before the fields of the line.
   void add_service_name() {
     LabelPlace& service = shape_.labels[std::string(kServiceName)];
     const auto append = [&service](const Columns& more) {
       service.stream.insert(service.stream.end(), more.begin(), more.end());
     };
     if (!shape_.has_classes) promote_metadata(service);
+    if (placed_.empty()) add_service_fields();
     for (const std::string_view label : kServiceLabels) {
       const auto other = shape_.labels.find(label);
       if (other == shape_.labels.end()) continue;
       append(other->second.stream);
       if (!shape_.has_classes) append(other->second.metadata);
     }
+    if (!placed_.empty()) add_service_fields();
     if (!shape_.has_classes) add(std::string(kServiceName), event::kSource, &LabelPlace::stream);
     service.stream_default = kUnknownService;
   }
 
   const event::EventBatch& batch_;
+  const bool has_level_10_;
   StoredShape shape_;
   std::set<std::string_view> placed_;
 };
@@ -96,8 +137,8 @@ class ShapeBuilder {
 }  // namespace
 
 StoredShape stored_shape(std::string_view names, const event::EventBatch& batch,
-                         std::span<const std::string> stream_labels) {
-  return ShapeBuilder(batch).build(names, stream_labels);
+                         std::span<const std::string> stream_labels, base::FeatureLevel level) {
+  return ShapeBuilder(batch, level).build(names, stream_labels);
 }
 
 }  // namespace lynxdb::logql

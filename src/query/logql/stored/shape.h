@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "data/event/event_batch.h"
+#include "platform/base/feature_level.h"
 
 namespace lynxdb::logql {
 
@@ -17,6 +18,7 @@ struct LabelPlace {
   std::vector<const event::Column*> stream{};
   std::string_view stream_default{};
   std::vector<const event::Column*> metadata{};
+  bool is_derived = false;  // See Label.
 };
 
 // Borrows from the batch.
@@ -24,12 +26,14 @@ struct StoredShape {
   std::map<std::string, LabelPlace, std::less<>> labels{};
   bool has_classes = false;  // They were recorded at ingest.
   bool has_bare_warn = false;
+  bool may_be_envelope = false;  // See envelope.h.
+  std::string_view level_word{};
   std::string_view spacing{};
   std::string_view line_end{};
 };
 
 // `names` is a value of event::kAttachedNames. Fields that the batch lacks are left out.
 StoredShape stored_shape(std::string_view names, const event::EventBatch& batch,
-                         std::span<const std::string> stream_labels);
+                         std::span<const std::string> stream_labels, base::FeatureLevel level);
 
 }  // namespace lynxdb::logql
