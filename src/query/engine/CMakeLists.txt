@@ -13,7 +13,7 @@
 set(logql_sources
   logql/arguments.cc logql/dialect.cc logql/entry_reader.cc logql/log_commands.cc logql/row_classes.cc
   logql/sampler.cc logql/samples.cc logql/scan_rows.cc logql/series_commands.cc logql/tenant_command.cc
-  logql/translate.cc)
+  logql/collapse.cc logql/replay_search.cc logql/times_command.cc logql/translate.cc)
 set(leads_sources
   leads/description.cc leads/focus.cc leads/incident.cc leads/outliers.cc leads/ranking.cc leads/rare_events.cc
   leads/rate_change.cc leads/shifts.cc leads/timeline.cc leads/timeline_builder.cc leads/vocabulary.cc

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <cstdlib>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <variant>
 
 #include "query/logql/syntax/printer.h"
@@ -26,12 +28,30 @@ class LokiLines {
   bool is_full() const { return streams_.entries() == limit_; }
   const StreamsJson& streams() const { return streams_; }
 
-  Result<> read(std::string text, const LokiRange& range) {
-    if (interval_ns_ == 0) text += fmt::format(" | head {}", limit_ - streams_.entries());
-    return query_.for_entries(text, range, [this](const LokiEntry& entry) { return add(entry); });
+  // A limit lets the scan stop early. If copies have used it up, the next attempt has a larger one.
+  Result<> read(const std::string& text, const LokiRange& range) {
+    constexpr std::size_t kGrowth = 4;
+    std::size_t rows = 0;
+    for (std::size_t head = limit_ - streams_.entries();; head *= kGrowth) {
+      const std::size_t known = std::exchange(rows, 0);
+      const auto take = [&](const event::EventBatch& batch, std::size_t row) -> Result<bool> {
+        if (++rows <= known || is_copy(batch, row)) return true;
+        return add(TRY(loki_entry(batch, row)));
+      };
+      if (interval_ns_ != 0) return query_.run(text, range, take);
+      TRY(query_.run(fmt::format("{} | head {}", text, head), range, take));
+      if (is_full() || rows < head) return {};
+    }
   }
 
  private:
+  bool is_copy(const event::EventBatch& batch, std::size_t row) {
+    const event::ValueView identity = loki_cell(batch, query::kLogqlIdentity, row);
+    if (interval_ns_ != 0) return false;  // Then only one entry of each time is kept.
+    if (identity.is_null() || identity.as_int() == 0) return false;
+    return !shown_.emplace(loki_cell(batch, event::kTime, row).as_int(), identity.as_int()).second;
+  }
+
   Result<bool> add(const LokiEntry& entry) {
     if (last_ns_ && std::abs(entry.time_ns - *last_ns_) < interval_ns_) return true;
     last_ns_ = entry.time_ns;
@@ -45,6 +65,7 @@ class LokiLines {
   const std::int64_t interval_ns_;
   StreamsJson streams_;
   std::optional<std::int64_t> last_ns_;
+  std::set<std::pair<std::int64_t, std::int64_t>> shown_;  // Times and identities.
 };
 
 // Events are stored newest first, so the oldest lines take a scan of the whole range. Windows that
@@ -67,7 +88,7 @@ Result<std::string> log_lines_json(const LokiQuery& query, const logql::LogQuery
                                    const LokiRange& range, bool is_forward) {
   const std::size_t limit = TRY(query.parameters.lines("limit", query.scope.options));
   const std::int64_t interval_ns = TRY(query.parameters.duration_ns("interval", 0));
-  const std::string text = TRY(query::logql_entries_text(logs, query.scope));
+  const std::string text = TRY(query::logql_identified_entries_text(logs, query.scope));
   LokiLines lines(query, limit, interval_ns);
   TRY(is_forward ? read_oldest_first(text, range, lines) : lines.read(text, range));
   std::string result;

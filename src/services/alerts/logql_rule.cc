@@ -73,7 +73,7 @@ Result<> check_logql_plan(const LogqlRule& rule) {
 }  // namespace
 
 query::LogqlScope LogqlRule::scope(const spl2::ParseOptions& parsing) const {
-  query::LogqlScope made{.options = parsing.logql};
+  query::LogqlScope made{.options = parsing.logql, .level = parsing.level};
   if (tenant) made.tenants = std::vector{*tenant};
   if (tenant == kOnlyLokiTenant) made.tenants = {*tenant, ""};
   return made;

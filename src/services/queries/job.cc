@@ -6,6 +6,7 @@
 
 #include "query/engine/plan/plan.h"
 #include "query/engine/rounds.h"
+#include "query/engine/rows/batch_store.h"
 
 namespace lynxdb::queries {
 namespace {
@@ -60,9 +61,12 @@ class JobScan {
     };
     const auto after_round = [this](std::uint64_t rows_done,
                                     const query::Rounds::OpenSoFar& so_far) {
+      // A command that reads events again, such as logql_collapse, finds none in a preview.
+      bool is_first = true;
       if (so_far)
         show([&](const auto&, const auto&, query::Execution& inner) {
-          return Result<query::SourcePtr>(so_far(inner));
+          return Result<query::SourcePtr>(std::exchange(is_first, false) ? so_far(inner)
+                                                                         : query::empty_source());
         });
       context_.activity().set_rows_done(rows_done);
     };

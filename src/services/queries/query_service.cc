@@ -10,6 +10,7 @@
 #include "services/queries/key_slots.h"
 #include "services/queries/materialized.h"
 #include "services/queries/query_definitions.h"
+#include "services/queries/restricted_view.h"
 
 namespace lynxdb::queries {
 namespace {
@@ -97,6 +98,8 @@ query::QueryOptions QueryService::query_options(QueryView& view) {
     const auto found = TRY(find_materialized(view, names));
     return std::shared_ptr<const query::ViewSchema>(found ? found->layout : nullptr);
   };
+  options.result_cache = parts_.reader.result_cache();
+  options.cache_scope = [&view] { return visibility_of(view.caller()); };
   options.newest_first = true;
   options.describes_shards = view.spreads();
   if (parts_.open_tables) options.tables = parts_.open_tables(auth::Access(view.caller()), &view);

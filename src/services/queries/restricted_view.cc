@@ -1,6 +1,6 @@
 #include "services/queries/restricted_view.h"
 
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
@@ -170,6 +170,15 @@ class RestrictedView final : public QueryView {
 std::shared_ptr<QueryView> restricted_view(std::shared_ptr<QueryView> view,
                                            const auth::Caller& caller) {
   return std::make_shared<RestrictedView>(std::move(view), caller);
+}
+
+std::string visibility_of(const auth::Caller* caller) {
+  if (caller == nullptr || !caller->is_bound()) return "all";
+  std::string text;
+  for (const auth::RolePtr& role : caller->rights().grants())
+    if (role->can(auth::Ability::kRead))
+      text += fmt::format("{}{}{}{:?}", role->indexes, role->sources, role->hide, role->where);
+  return text;
 }
 
 }  // namespace lynxdb::queries

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 
 #include "services/auth/caller.h"
 #include "services/queries/event_reader.h"
@@ -14,5 +15,8 @@ namespace lynxdb::queries {
 // must outlive the view.
 std::shared_ptr<QueryView> restricted_view(std::shared_ptr<QueryView> view,
                                            const auth::Caller& caller);
+
+// A text that is equal only for callers who see the same events and fields. Null sees everything.
+std::string visibility_of(const auth::Caller* caller);
 
 }  // namespace lynxdb::queries

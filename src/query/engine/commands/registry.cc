@@ -34,6 +34,8 @@ static std::vector<spl2::RegisteredWords> all_command_words() {
   LYNXDB_REGISTER_COMMAND(kLogqlSampleWords, "");
   LYNXDB_REGISTER_COMMAND(kLogqlSeriesWords, "");
   LYNXDB_REGISTER_COMMAND(kLogqlTenantWords, "");
+  LYNXDB_REGISTER_COMMAND(kLogqlTimesWords, "");
+  LYNXDB_REGISTER_COMMAND(kLogqlCollapseWords, "");
   // NOLINTEND(readability-identifier-naming)
   return all;
 }

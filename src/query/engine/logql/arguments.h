@@ -39,6 +39,11 @@ struct LogqlArguments {
   }
   std::int64_t number(std::string_view name) const { return value_or<std::int64_t>(name, 0); }
 
+  // Whose rules the command follows: 9 unless it has `level=10`.
+  base::FeatureLevel level() const {
+    return number("level") >= 10 ? base::FeatureLevel::kLevel10 : base::FeatureLevel::kLevel9;
+  }
+
   std::string text() const;
 };
 
@@ -47,10 +52,8 @@ class LogqlCommand : public CommandDescriptor {
   explicit LogqlCommand(LogqlArguments arguments) : arguments_(std::move(arguments)) {}
 
   std::string text() const final { return arguments_.text(); }
-  base::FeatureLevel level() const final { return base::FeatureLevel::kLevel9; }
+  base::FeatureLevel level() const override { return arguments_.level(); }
   Visible visible_to_parser() const final { return Visible::kNothing; }
-
- protected:
   const LogqlArguments& arguments() const { return arguments_; }
 
  private:

@@ -28,7 +28,7 @@ Result<spl2::Query> translated_query(std::string_view text, spl2::ParseOptions o
                  spl2::Span()};
   const logql::ExprPtr expr = TRY(logql::parse(text));
   const auto expansion = std::make_shared<spl2::Expansion>();
-  expansion->text = TRY(logql_dialect_text(*expr, options.logql));
+  expansion->text = TRY(logql_dialect_text(*expr, options));
   expansion->calls = {{"LogQL", span_of_all(text), span_of_all(expansion->text)}};
   expansion->dialects = {{0, spl2::Dialect::kLynx}};
 
@@ -45,6 +45,10 @@ Result<spl2::Query> translated_query(std::string_view text, spl2::ParseOptions o
   query.hints_if_empty = {
       "a selector matches only stream labels, not fields in the line; in a file, {source=~\".+\"} "
       "selects every line"};
+  if (const auto* logs = std::get_if<logql::LogQuery>(&expr->node);
+      logs != nullptr && !logs->stages.empty())
+    query.hints_if_empty.front().insert(
+        0, "run the selector alone to see whether a later stage drops the lines; ");
   query.expansion = expansion;
   query.lookback_ns = logql_lookback(logql::plan_scans(*expr));
   return query;

@@ -20,7 +20,7 @@ std::variant<spl2::Query, std::vector<spl2::ParseError>> parse_logql(std::string
                                                                      spl2::ParseOptions options);
 
 // The SPL2 for that. Errors: kParse, and kInvalidArgument for a negative offset.
-Result<std::string> logql_dialect_text(const logql::Expr& expr, const spl2::LogqlOptions& options);
+Result<std::string> logql_dialect_text(const logql::Expr& expr, const spl2::ParseOptions& options);
 
 // How far the windows of a step reach back.
 std::int64_t logql_lookback(std::span<const logql::RangeScan> scans);

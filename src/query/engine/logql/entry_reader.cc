@@ -8,6 +8,7 @@
 #include "data/event/attached_fields.h"
 #include "query/engine/logql/row_classes.h"
 #include "query/execution/interrupted.h"
+#include "query/logql/stored/envelope.h"
 #include "query/logql/syntax/parser.h"
 
 namespace lynxdb::query {
@@ -41,7 +42,9 @@ Result<EntryReader> EntryReader::make(const LogqlArguments& arguments, Options o
       {.selector = std::move(selector),
        .wanted = reader.pipeline_->labels_read(),
        .stream_labels = arguments.value_or("labels", logql::default_stream_labels()),
-       .only_stream_labels = parts->options.only_stream_labels});
+       .only_stream_labels = parts->options.only_stream_labels,
+       .identifies = arguments.number("identify") != 0,
+       .level = arguments.level()});
   parts->label_fields = parts->labels->fields();
   return reader;
 }
@@ -81,6 +84,10 @@ logql::Entry* BatchEntries::run(std::size_t row) {
   labels_->read(row, entry_.labels);
   entry_.time_ns = time_of(row).value_or(0);
   entry_.line = reads_line_ ? labels_->line(row, arena_) : std::string_view();
+  entry_.envelope = {};
+  if (entry_.line.starts_with('{') && labels_->may_be_envelope(row))
+    if (const auto inner = logql::line_in_envelope(entry_.line, arena_))
+      entry_.envelope = std::exchange(entry_.line, *inner);
   return reader_.pipeline_->run(entry_, arena_) ? &entry_ : nullptr;
 }
 

@@ -25,7 +25,8 @@ class EntryReader {
     bool only_stream_labels = false;
   };
 
-  // Of a command whose texts are the selector and the stages, and which may have `labels`.
+  // Of a command whose texts are the selector and the stages, and which may have `labels`,
+  // `level` and `identify`.
   static Result<EntryReader> make(const LogqlArguments& arguments, Options options);
   // The same with its templates' clock set.
   Result<EntryReader> at(std::int64_t now_ns) const;
@@ -63,6 +64,10 @@ class BatchEntries {
   // Null if the row does not pass. The caller may change the entry, which lasts until the next
   // call.
   logql::Entry* run(std::size_t row);
+
+  // See logql::BatchLabels.
+  bool is_pushed(std::size_t row) const { return labels_->is_pushed(row); }
+  std::uint64_t identity(std::size_t row) const { return labels_->identity(row); }
 
   // A number below the batch's rows for each row, such that run() gives the same labels and value
   // for equal numbers. Empty if that depends on the line or the time, or would save little.

@@ -81,8 +81,8 @@ class LogqlFilterCommand final : public LogqlCommand {
 
 class LogqlEntriesTransform final : public Transform {
  public:
-  LogqlEntriesTransform(EntryReader reader, std::vector<std::string> kept)
-      : reader_(std::move(reader)), kept_(std::move(kept)) {}
+  LogqlEntriesTransform(EntryReader reader, std::vector<std::string> kept, bool identifies)
+      : reader_(std::move(reader)), kept_(std::move(kept)), identifies_(identifies) {}
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     std::vector<event::Field> fields;
@@ -118,10 +118,18 @@ class LogqlEntriesTransform final : public Transform {
     }
     fields.push_back({std::string(event::kRaw), lines.finish(), true});
     fields.push_back({std::string(kLogqlLabels), labels.finish(), true});
+    if (!identifies_) return;
+    std::vector<std::int64_t> identities(batch.rows());
+    for (std::size_t row = 0; row < batch.rows(); ++row)
+      if (entries.is_pushed(row))
+        identities[row] = static_cast<std::int64_t>(entries.identity(row));
+    fields.push_back(
+        {std::string(kLogqlIdentity), event::Column::ints(std::move(identities)), true});
   }
 
   const EntryReader reader_;
   const std::vector<std::string> kept_;
+  const bool identifies_;
 };
 
 class LogqlEntriesCommand final : public LogqlCommand {
@@ -146,6 +154,7 @@ class LogqlEntriesCommand final : public LogqlCommand {
     std::vector<std::string> writes = kept_;
     writes.emplace_back(event::kRaw);
     writes.emplace_back(kLogqlLabels);
+    if (identifies()) writes.emplace_back(kLogqlIdentity);
     return {reads, std::move(reads), spl2::FieldUse::Output::kFixed, std::move(writes)};
   }
   // So that the scan can pick the rows of `sort _time | head N`.
@@ -156,11 +165,13 @@ class LogqlEntriesCommand final : public LogqlCommand {
   bool is_repeatable(bool /*has_stored_time*/) const override { return !reader_.reads_clock(); }
   bool is_costly() const override { return true; }
   Result<TransformPtr> build_transform(const CompileContext& context) const override {
-    return TransformPtr(
-        std::make_shared<LogqlEntriesTransform>(TRY(reader_.at(context.now_ns)), kept_));
+    return TransformPtr(std::make_shared<LogqlEntriesTransform>(TRY(reader_.at(context.now_ns)),
+                                                                kept_, identifies()));
   }
 
  private:
+  bool identifies() const { return arguments().number("identify") != 0; }
+
   const EntryReader reader_;
   std::vector<std::string> kept_{std::string(event::kTime), std::string(event::kId)};
 };
@@ -237,11 +248,12 @@ class LogqlFieldsCommand final : public LogqlCommand {
 bool parse_logql_log_command(spl2::Context& context, std::string_view word,
                              std::vector<spl2::Command>& commands) {
   if (word == "logql_filter")
-    return parse_logql_command(context, word, 2, {"labels"}, LogqlFilterCommand::make, commands);
+    return parse_logql_command(context, word, 2, {"labels", "level"}, LogqlFilterCommand::make,
+                               commands);
   if (word == "logql_fields")
     return parse_logql_command(context, word, 0, {}, LogqlFieldsCommand::make, commands);
-  return parse_logql_command(context, word, 2, {"labels", "built_ins"}, LogqlEntriesCommand::make,
-                             commands);
+  return parse_logql_command(context, word, 2, {"labels", "level", "built_ins", "identify"},
+                             LogqlEntriesCommand::make, commands);
 }
 
 }  // namespace

@@ -15,6 +15,7 @@
 
 #include "platform/base/hash.h"
 #include "platform/base/mutex.h"
+#include "query/engine/logql/replay_records.h"
 #include "query/engine/logql/samples.h"
 #include "query/engine/logql/translate.h"
 #include "query/execution/expression_memory.h"
@@ -40,6 +41,41 @@ Error pipeline_error(const logql::Labels& labels) {
       R"(skip such lines with | __error__="", or keep them with | drop __error__)"};
 }
 
+// Sums up samples, which usually come newest first.
+class RunCollector {
+ public:
+  explicit RunCollector(const Sampling& sampling) {
+    // Shorter periods would make the runs larger than the groups.
+    constexpr logql::WideNs kStepsPerPeriod = 8;
+    const std::int64_t steps_ns =
+        sampling.grid ? logql::saturated(kStepsPerPeriod * sampling.grid->step_ns) : 1;
+    periods_.step_ns = periods_.range_ns = std::max(sampling.period_ns, steps_ns);
+  }
+
+  void add(std::int64_t time_ns, std::uint64_t hash) {
+    if (!period_.contains(time_ns)) {
+      period_ = logql::slice_at(periods_, time_ns);
+      runs_.push_back({period_.last_ns, INT64_MAX, time_ns});
+    }
+    SampleRun& run = runs_.back();
+    if (time_ns < run.first_ns)
+      run.first_ns = time_ns;
+    else if (time_ns > run.last_ns)
+      run.last_ns = time_ns;
+    else
+      ++run.ties;
+    run.digest += base::mix64(hash + static_cast<std::uint64_t>(time_ns));
+    ++run.samples;
+  }
+
+  std::span<const SampleRun> runs() const { return runs_; }
+
+ private:
+  logql::WindowGrid periods_;
+  logql::SliceBounds period_;
+  std::vector<SampleRun> runs_;
+};
+
 // The samples of one batch.
 class BatchSampler {
  public:
@@ -47,7 +83,8 @@ class BatchSampler {
       : sampling_(sampling),
         is_counting_(sampling.summary == logql::Summary::kCount),
         batch_(batch),
-        entries_(reader, batch) {
+        entries_(reader, batch),
+        runs_(sampling) {
     const auto& grouping = sampling.grouping;
     allows_errors_ =
         sampling.of_streams || (grouping && !grouping->is_without &&
@@ -60,7 +97,7 @@ class BatchSampler {
   Result<event::EventBatch> run() {
     const std::vector<std::uint32_t> classes = entries_.classes();
     std::vector<Outcome> known(classes.empty() ? 0 : std::ranges::max(classes) + 1);
-    const bool needs_time = has_slices() || sampling_.is_timed();
+    const bool needs_time = has_slices() || sampling_.is_timed() || sampling_.period_ns > 0;
     for (std::size_t row = 0; row < batch_.rows(); ++row) {
       const std::optional<std::int64_t> time_ns = needs_time ? entries_.time_of(row) : 0;
       if (!time_ns || is_in_gap(*time_ns)) continue;
@@ -68,16 +105,35 @@ class BatchSampler {
       Outcome& outcome = classes.empty() ? own : known[classes[row]];
       if (outcome.series == kUnknown) outcome = TRY(outcome_of(row));
       if (outcome.series == kDropped) continue;
+      if (outcome.is_pushed) runs_.add(*time_ns, outcome.hash);
       if (!is_counting_)
         add(row, *time_ns, outcome);
       else if (counts_[outcome.series]++ == 0)
         counted_.push_back(outcome.series);
     }
     add_counts();
+    if (!runs_.runs().empty()) add_records(pack_records(runs_.runs()));
     return finish();
   }
 
-  const std::vector<std::string_view>& series() const { return series_; }
+  Result<event::EventBatch> identify() {
+    std::vector<IdentifiedSample> samples;
+    for (std::size_t row = 0; row < batch_.rows(); ++row) {
+      const std::optional<std::int64_t> time_ns = entries_.time_of(row);
+      if (!time_ns || is_in_gap(*time_ns) || !entries_.is_pushed(row)) continue;
+      const Outcome outcome = TRY(outcome_of(row));
+      if (outcome.series == kDropped) continue;
+      const std::int64_t bits =
+          keeps_bits(outcome.value) ? std::bit_cast<std::int64_t>(outcome.value) : 0;
+      samples.push_back({*time_ns, entries_.identity(row),
+                         sample_group(hashes_[outcome.series], slice_of(*time_ns), bits),
+                         outcome.value});
+    }
+    for (const IdentifiedSample& sample : samples) add_records(pack_records(std::span(&sample, 1)));
+    return finish();
+  }
+
+  const std::vector<std::uint64_t>& series_hashes() const { return hashes_; }
 
  private:
   static constexpr std::uint32_t kUnknown = UINT32_MAX;
@@ -87,8 +143,27 @@ class BatchSampler {
 
   struct Outcome {
     std::uint32_t series = kUnknown;
+    bool is_pushed = false;  // And runs are wanted.
     double value = 0;
+    std::uint64_t hash = 0;  // Of the series and the value.
   };
+
+  std::int64_t slice_of(std::int64_t time_ns) const {
+    if (sampling_.summary == logql::Summary::kSamples) return time_ns;
+    return sampling_.grid ? slice_.last_ns : 0;
+  }
+
+  bool keeps_bits(double value) const {
+    return sampling_.summary >= logql::Summary::kValues || !(std::abs(value) <= kSummableMax);
+  }
+
+  // After the last series.
+  void add_records(std::string_view packed) {
+    codes_.push_back(static_cast<std::uint32_t>(series_.size()));
+    series_.push_back(arena_->copy(packed));
+    if (has_slices()) slices_.push_back(0);
+    if (is_counting_) values_.append_int(1);
+  }
 
   bool has_slices() const {
     return sampling_.grid || sampling_.summary == logql::Summary::kSamples;
@@ -116,10 +191,16 @@ class BatchSampler {
   Result<Outcome> outcome_of(std::size_t row) {
     logql::Entry* const entry = interrupted() ? nullptr : entries_.run(row);
     if (entry == nullptr) return Outcome{kDropped};
-    if (!allows_errors_ && !logql::label_value(entry->labels, logql::kErrorLabel).empty())
+    if (!allows_errors_ && !logql::label_value(entry->labels, logql::kErrorLabel).empty()) {
+      if (sampling_.skips_errors) return Outcome{kDropped};
       return pipeline_error(entry->labels);
-    return Outcome{series_of(entry->labels),
-                   sampling_.counts_bytes ? static_cast<double>(entry->line.size()) : entry->value};
+    }
+    const std::uint32_t series = series_of(entry->labels);
+    if (series == kDropped) return Outcome{kDropped};
+    const double value =
+        sampling_.counts_bytes ? static_cast<double>(entry->line.size()) : entry->value;
+    return Outcome{series, sampling_.period_ns > 0 && entries_.is_pushed(row), value,
+                   hashes_[series] ^ std::bit_cast<std::uint64_t>(value)};
   }
 
   std::uint32_t series_of(logql::Labels& labels) {
@@ -129,7 +210,7 @@ class BatchSampler {
       return grouping &&
              (std::ranges::count(grouping->labels, label.name) > 0) == grouping->is_without;
     });
-    for (logql::Label& label : labels) label.kind = logql::LabelClass::kStream;
+    for (logql::Label& label : labels) label = {label.name, label.value};
     for (std::uint32_t series = 0; series < first_series_.size(); ++series)
       if (labels.size() <= 2 && std::ranges::is_permutation(labels, first_series_[series]))
         return series;
@@ -140,6 +221,7 @@ class BatchSampler {
     const auto number = static_cast<std::uint32_t>(series_.size());
     series_.push_back(arena_->copy(text_));
     numbers_.emplace(series_.back(), number);
+    hashes_.push_back(base::xxh3(text_));
     counts_.push_back(0);
     if (number < kComparedSeries)
       first_series_.push_back(logql::decode_labels(series_.back()).value_or(logql::Labels()));
@@ -148,10 +230,7 @@ class BatchSampler {
 
   void add(std::size_t row, std::int64_t time_ns, const Outcome& outcome) {
     codes_.push_back(outcome.series);
-    if (sampling_.summary == logql::Summary::kSamples)
-      slices_.push_back(time_ns);
-    else if (sampling_.grid)
-      slices_.push_back(slice_.last_ns);
+    if (has_slices()) slices_.push_back(slice_of(time_ns));
     if (sampling_.is_timed())
       add_timed_value(row, time_ns, outcome.value);
     else
@@ -170,7 +249,7 @@ class BatchSampler {
   }
 
   void add_value(double value) {
-    if (sampling_.summary >= logql::Summary::kValues || !(std::abs(value) <= kSummableMax)) {
+    if (keeps_bits(value)) {
       bits_.append_nulls(values_.size() - bits_.size());
       bits_.append_int(std::bit_cast<std::int64_t>(value));
       values_.append_null();
@@ -208,11 +287,13 @@ class BatchSampler {
   const bool is_counting_;
   const event::EventBatch& batch_;
   BatchEntries entries_;
+  RunCollector runs_;
   bool allows_errors_ = false;
   logql::SliceBounds slice_;  // Of the last row.
   std::string text_;
   const std::shared_ptr<event::Arena> arena_ = std::make_shared<event::Arena>();
   std::vector<std::string_view> series_;
+  std::vector<std::uint64_t> hashes_;  // Of each series.
   std::unordered_map<std::string_view, std::uint32_t> numbers_;
   std::vector<logql::Labels> first_series_;
   std::vector<std::uint32_t> counts_;   // By series, within slice_.
@@ -230,19 +311,19 @@ class SamplerTransform final : public Transform {
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     BatchSampler sampler(reader_, sampling_, batch);
+    if (sampling_.identifies) return sampler.identify();
     event::EventBatch samples = TRY(sampler.run());
-    if (sampling_.series_max > 0) TRY(count_series(sampler.series()));
+    if (sampling_.series_max > 0) TRY(count_series(sampler.series_hashes()));
     return samples;
   }
   std::string_view command() const override { return "LogQL"; }
 
  private:
   // Each node counts its own, which ends a hopeless query early. The exact check comes at the end.
-  Result<> count_series(const std::vector<std::string_view>& series) const EXCLUDES(mutex_) {
+  Result<> count_series(const std::vector<std::uint64_t>& series) const EXCLUDES(mutex_) {
     const base::MutexLock lock(mutex_);
-    for (const std::string_view labels : series) {
-      if (seen_.size() <= std::min(sampling_.series_max, kCountedSeriesMax))
-        seen_.insert(base::xxh3(labels));
+    for (const std::uint64_t hash : series) {
+      if (seen_.size() <= std::min(sampling_.series_max, kCountedSeriesMax)) seen_.insert(hash);
       if (seen_.size() > sampling_.series_max) return logql::too_many_series(sampling_.series_max);
     }
     return {};

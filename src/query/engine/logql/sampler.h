@@ -17,6 +17,9 @@ struct Sampling {
   bool counts_bytes = false;
   bool of_streams = false;
   std::size_t series_max = 0;  // 0: no limit.
+  std::int64_t period_ns = 0;  // The least length of the periods of SampleRuns. 0: no runs.
+  bool skips_errors = false;
+  bool identifies = false;
 
   bool is_timed() const {
     return summary == logql::Summary::kFirst || summary == logql::Summary::kLast;

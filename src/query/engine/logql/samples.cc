@@ -69,6 +69,9 @@ Result<Sampling> sampling_of(const LogqlArguments& arguments) {
   sampling.counts_bytes =
       sampling.summary != logql::Summary::kCount && !arguments.options.contains("unwrap");
   sampling.of_streams = arguments.number("streams") != 0;
+  sampling.period_ns = std::max<std::int64_t>(arguments.number("period"), 0);
+  sampling.identifies = arguments.number("identify") != 0;
+  sampling.skips_errors = arguments.number("skip_errors") != 0;
   return sampling;
 }
 
@@ -129,7 +132,10 @@ class LogqlSamplesCommand final : public LogqlCommand {
     return std::make_shared<LogqlSamplesCommand>(std::move(fitted), reader_, std::move(sampling));
   }
 
-  bool is_repeatable(bool /*has_stored_time*/) const override { return !reader_.reads_clock(); }
+  // A group for each entry is not worth caching.
+  bool is_repeatable(bool /*has_stored_time*/) const override {
+    return !reader_.reads_clock() && !sampling_.identifies;
+  }
   bool is_costly() const override { return true; }
   Result<TransformPtr> build_transform(const CompileContext& context) const override {
     return make_sampler(TRY(reader_.at(context.now_ns)), sampling_);
@@ -142,10 +148,11 @@ class LogqlSamplesCommand final : public LogqlCommand {
 
 bool parse_logql_samples(spl2::Context& context, std::string_view word,
                          std::vector<spl2::Command>& commands) {
-  return parse_logql_command(context, word, 2,
-                             {"labels", "by", "without", "streams", "step", "phase", "range", "fit",
-                              "value", "unwrap", "then", "summary", "series_max"},
-                             LogqlSamplesCommand::make, commands);
+  return parse_logql_command(
+      context, word, 2,
+      {"labels", "by", "without", "streams", "step", "phase", "range", "fit", "value", "unwrap",
+       "then", "summary", "series_max", "level", "period", "identify", "skip_errors"},
+      LogqlSamplesCommand::make, commands);
 }
 
 }  // namespace

@@ -4,9 +4,13 @@
 //   streams=1                 only stream labels, and `_time` (exclusive) instead of kSampleSlice
 //   step= phase= range=       a logql::WindowGrid; without a step, there is one slice
 //   fit=1                     the step grows with the query's time range, see fitted_logql_step()
-//   value=                    "line" for its bytes, or what `unwrap=` names: "number", "duration",
-//   "bytes" then=                     the label filters that follow the unwrap summary= a name of
-//   kSummaryNames series_max=               fails as soon as there are more
+//   value=                    "line" for its bytes, or how to read the label in `unwrap=`
+//   then=                     the label filters that follow the unwrap
+//   summary=                  a name of kSummaryNames
+//   series_max=               fails as soon as there are more
+//   skip_errors=1             leaves out lines with an error label, instead of failing
+//   period=                   adds a row with each batch's SampleRuns (replay_records.h)
+//   identify=1                instead, a row with an IdentifiedSample for each pushed entry
 #pragma once
 
 #include <array>

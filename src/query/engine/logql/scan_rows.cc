@@ -15,9 +15,6 @@
 namespace lynxdb::query {
 namespace {
 
-// As in scan_group_columns().
-enum GroupColumn : std::uint8_t { kScan, kSeries, kEnd, kBits, kRows, kSummary, kVariance };
-
 // No sum of the counts of a query's slices can then overflow.
 constexpr std::int64_t kScanSamplesMax = std::int64_t{1} << 61U;
 constexpr std::size_t kBytesPerScannedSeries = 128;
@@ -43,13 +40,17 @@ class ScanGroupReader {
       : scans_(scans), first_step_ns_(first_step_ns), slices_(scans.size()) {}
 
   bool add(std::span<const event::ColumnPtr> columns, std::size_t row) {
-    const auto int_or = [&](GroupColumn column, std::int64_t fallback) {
-      const event::ValueView value = columns[column]->view(row);
+    using enum ScanColumn;
+    const auto at = [&](ScanColumn column) {
+      return columns[static_cast<std::size_t>(column)]->view(row);
+    };
+    const auto int_or = [&](ScanColumn column, std::int64_t fallback) {
+      const event::ValueView value = at(column);
       return value.type() == event::Type::kInt ? value.as_int() : fallback;
     };
     const auto scan = static_cast<std::size_t>(int_or(kScan, 0));
     const std::int64_t count = int_or(kRows, 0);
-    const event::ValueView labels = columns[kSeries]->view(row);
+    const event::ValueView labels = at(kSeries);
     if (scan >= scans_.size() || count <= 0 || count > kScanSamplesMax - samples_ ||
         labels.type() != event::Type::kString)
       return false;
@@ -58,9 +59,8 @@ class ScanGroupReader {
     const std::int64_t end_ns =
         int_or(kEnd, logql::saturated(logql::WideNs{first_step_ns_} - aggregation.offset_ns));
     return add(slices_[scan], labels.as_string(),
-               columns[kBits]->is_null(row)
-                   ? logql::Slice{end_ns, count, number_in(columns[kSummary]->view(row)),
-                                  number_in(columns[kVariance]->view(row))}
+               at(kBits).is_null()
+                   ? logql::Slice{end_ns, count, number_in(at(kSummary)), number_in(at(kVariance))}
                    : logql::slice_of_value(logql::summary_of(aggregation), end_ns, count,
                                            std::bit_cast<double>(int_or(kBits, 0))));
   }
@@ -95,7 +95,7 @@ std::string sample_count_text(logql::Summary summary) {
   return summary == logql::Summary::kCount ? fmt::format("sum({})", kSampleValue) : "count";
 }
 
-std::string scan_groups_text(logql::Summary summary, std::size_t scan) {
+std::string scan_groups_text(logql::Summary summary, std::size_t scan, bool collapses) {
   std::string text = fmt::format("| stats {} AS _count", sample_count_text(summary));
   if (const std::string_view aggregate = summary_aggregate(summary); !aggregate.empty())
     text += fmt::format(", {}({}) AS _summary", aggregate, kSampleValue);
@@ -103,6 +103,7 @@ std::string scan_groups_text(logql::Summary summary, std::size_t scan) {
     text += fmt::format(", varp({}) AS _variance", kSampleValue);
   text += fmt::format(" by {}, {}", kLogqlLabels, kSampleSlice);
   if (summary != logql::Summary::kCount) text += fmt::format(", {}", kSampleBits);
+  if (collapses) text += " | logql_collapse";
   return scan == 0 ? text : fmt::format("{} | eval _scan = {}", text, scan);
 }
 

@@ -19,9 +19,10 @@ namespace lynxdb::query {
 // The aggregate that counts the samples of logql_samples.
 std::string sample_count_text(logql::Summary summary);
 // The commands that follow logql_samples in scan number `scan`, each beginning with `|`.
-std::string scan_groups_text(logql::Summary summary, std::size_t scan);
+std::string scan_groups_text(logql::Summary summary, std::size_t scan, bool collapses);
 // What they write.
 std::vector<std::string> scan_group_columns();
+enum class ScanColumn : std::uint8_t { kScan, kSeries, kEnd, kBits, kRows, kSummary, kVariance };
 
 // Reads all their rows, and charges `memory` for the result. Errors: those of `rows`, kOutOfBudget,
 // and kInvalidArgument for rows that were made otherwise.

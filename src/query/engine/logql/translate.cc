@@ -57,9 +57,11 @@ std::string candidates_text(const logql::LogQuery& query, const LogqlScope& scop
 
 LogqlArguments pipeline_command(std::string word, std::span<const logql::Matcher> selector,
                                 std::span<const logql::Stage> stages, const LogqlScope& scope) {
-  return {std::move(word),
-          {logql::to_text(selector), logql::to_text(stages)},
-          {{"labels", stream_labels_of(scope)}}};
+  LogqlArguments command{std::move(word),
+                         {logql::to_text(selector), logql::to_text(stages)},
+                         {{"labels", stream_labels_of(scope)}}};
+  if (scope.level >= base::FeatureLevel::kLevel10) command.options["level"] = std::int64_t{10};
+  return command;
 }
 
 // Here its mistakes still have their place in the user's text.
@@ -69,9 +71,9 @@ Result<> check_stages(std::span<const logql::Stage> stages, const logql::Unwrap*
 }
 
 Result<std::string> entries_text(const logql::LogQuery& query, const LogqlScope& scope,
-                                 bool keeps_built_ins) {
+                                 const std::string& flag) {
   LogqlArguments entries = pipeline_command("logql_entries", query.selector, query.stages, scope);
-  if (keeps_built_ins) entries.options["built_ins"] = std::int64_t{1};
+  if (!flag.empty()) entries.options[flag] = std::int64_t{1};
   return TRY(logql_events_text(query, scope)) + " | " + entries.text();
 }
 
@@ -89,6 +91,13 @@ void set_unwrap_options(const logql::Unwrap& unwrap, LogqlArguments& samples) {
   if (!filters.empty()) samples.options["then"] = logql::to_text(filters);
 }
 
+bool is_changed_by_copies(const logql::RangeAggregation& aggregation) {
+  using enum logql::RangeFunction;
+  const logql::RangeFunction function = aggregation.function;
+  return function != kAbsent && function != kMin && function != kMax && function != kFirst &&
+         function != kLast;
+}
+
 // Sets the slices of a scan, and gives commands that narrow its time range.
 using ScanTimes = std::function<std::string(const logql::RangeAggregation&, LogqlArguments&)>;
 
@@ -102,11 +111,16 @@ Result<std::string> range_scan_text(const logql::RangeScan& scan, std::size_t nu
   samples.options["summary"] = std::string(kSummaryNames[static_cast<std::size_t>(summary)]);
   if (scan.grouping)
     samples.options[scan.grouping->is_without ? "without" : "by"] = scan.grouping->labels;
+  if (scope.skips_errors) samples.options["skip_errors"] = std::int64_t{1};
   if (scan.is_result) samples.options["series_max"] = series_max_of(scope);
   if (aggregation.unwrap) set_unwrap_options(*aggregation.unwrap, samples);
   const std::string bounds = times(aggregation, samples);
+  const bool collapses =
+      scope.level >= base::FeatureLevel::kLevel10 && is_changed_by_copies(aggregation);
+  constexpr std::int64_t kPeriodsPerRange = 16;
+  if (collapses) samples.options["period"] = aggregation.range_ns / kPeriodsPerRange + 1;
   return fmt::format("{} | {} {}", candidates_text(logs, scope, bounds), samples.text(),
-                     scan_groups_text(summary, number));
+                     scan_groups_text(summary, number, collapses));
 }
 
 Result<std::string> metric_text(const logql::Expr& expr, std::span<const logql::RangeScan> scans,
@@ -166,7 +180,12 @@ Result<std::string> logql_events_text(const logql::LogQuery& query, const LogqlS
 }
 
 Result<std::string> logql_entries_text(const logql::LogQuery& query, const LogqlScope& scope) {
-  return entries_text(query, scope, false);
+  return entries_text(query, scope, "");
+}
+
+Result<std::string> logql_identified_entries_text(const logql::LogQuery& query,
+                                                  const LogqlScope& scope) {
+  return entries_text(query, scope, scope.level >= base::FeatureLevel::kLevel10 ? "identify" : "");
 }
 
 Result<std::string> logql_streams_text(const std::vector<logql::Matcher>& selector,
@@ -218,10 +237,10 @@ Result<LogqlSeriesQuery> logql_series_query(const logql::Expr& expr, const logql
   return LogqlSeriesQuery{TRY(metric_text(expr, scans, times, last, scope)), all.first, all.second};
 }
 
-Result<std::string> logql_dialect_text(const logql::Expr& expr, const spl2::LogqlOptions& options) {
-  const LogqlScope scope{.options = options};
+Result<std::string> logql_dialect_text(const logql::Expr& expr, const spl2::ParseOptions& options) {
+  const LogqlScope scope{.options = options.logql, .level = options.level};
   if (const auto* query = std::get_if<logql::LogQuery>(&expr.node))
-    return TRY(entries_text(*query, scope, true)) + " | logql_fields";
+    return TRY(entries_text(*query, scope, "built_ins")) + " | logql_fields";
   const std::vector<logql::RangeScan> scans = logql::plan_scans(expr);
   if (std::ranges::any_of(scans, [](auto& scan) { return scan.aggregation->offset_ns < 0; }))
     return Error{ErrorCode::kInvalidArgument, "a negative offset is not supported in a timechart",

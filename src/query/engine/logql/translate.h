@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/base/feature_level.h"
 #include "platform/base/result.h"
 #include "query/logql/series/series.h"
 #include "query/logql/syntax/ast.h"
@@ -19,11 +20,15 @@ namespace lynxdb::query {
 inline constexpr std::string_view kLogqlLabels = "_labels";
 // A string, as logql::number_text() writes it: floats in columns cannot be NaN or infinite.
 inline constexpr std::string_view kLogqlValue = "_value";
+// An int that is the same for copies of a pushed entry, and 0 for events of other protocols.
+inline constexpr std::string_view kLogqlIdentity = "_identity";
 
 struct LogqlScope {
   spl2::LogqlOptions options{};
   // Only events whose `tenant` is one of these, where "" stands for none. Nullopt: all events.
   std::optional<std::vector<std::string>> tenants{};
+  base::FeatureLevel level = base::kNewestFeatureLevel;
+  bool skips_errors = false;  // Metric queries leave out lines with an error label. From level 10.
 };
 
 // The events that pass `query`, unchanged. Row by row.
@@ -33,6 +38,9 @@ Result<std::string> logql_events_text(const logql::LogQuery& query, const LogqlS
 // labels and their classes. Row by row, so that `head`, `sort` or a live tail can follow. The
 // selector may be empty, also for logql_streams_text().
 Result<std::string> logql_entries_text(const logql::LogQuery& query, const LogqlScope& scope);
+// The same with kLogqlIdentity, from feature level 10.
+Result<std::string> logql_identified_entries_text(const logql::LogQuery& query,
+                                                  const LogqlScope& scope);
 
 // A row for each stream that matches `selector`: kLogqlLabels with its stream labels, `entries`,
 // and on request `bytes`. With `labels`, streams are told apart only by these. With `step_ns`,

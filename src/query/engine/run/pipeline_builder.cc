@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "platform/base/shortcuts.h"
+#include "query/engine/logql/collapse.h"
 #include "query/engine/operators/eventstats.h"
 #include "query/engine/operators/format.h"
 #include "query/engine/operators/join_ahead.h"
@@ -85,7 +86,7 @@ bool computes_in_turns(const spl2::Command& command) {
   if (std::holds_alternative<spl2::JoinCommand>(command.node)) return true;
   return !std::holds_alternative<spl2::HeadCommand>(command.node) &&
          spl2::subsearches_of(command).empty() && !runs_nested_commands(command) &&
-         !spl2::traits_of(command).writes();
+         !is_logql_collapse(command) && !spl2::traits_of(command).writes();
 }
 
 }  // namespace
@@ -555,6 +556,8 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
   } else if (is_aggregating(command)) {
     made = make_aggregation(
         std::move(input), TRY(stage_at_level(query_->level, command, compile_context)), execution_);
+  } else if (is_logql_collapse(command)) {
+    made = make_logql_collapse(std::move(input), rereading(plan, i, FieldSet::everything()));
   } else if (const CommandDescriptor* descriptor = find_descriptor(command)) {
     made = TRY(descriptor->build_operator(std::move(input), compile_context, execution_));
   } else if (const auto* head = std::get_if<spl2::HeadCommand>(&command.node)) {
