@@ -276,7 +276,8 @@ void write_alert_metrics(const EvaluatorStatus& status, metrics::MetricsText& ou
             Seconds(std::chrono::nanoseconds(totals.lag_ns)).count());
   out.counter("alert_evaluations_total", "Successful rule evaluations.", counters.evaluations);
   out.counter("alert_skipped_samples_total",
-              "Rows that recording rules could not write as samples.", counters.skipped_samples);
+              "Rows that recording rules could not write, and ticks that skipped unparsable lines.",
+              counters.skipped_samples);
   out.counter("alert_evaluation_seconds_total", "Time spent in successful evaluations.",
               Seconds(counters.evaluation_time).count());
   out.counter("alert_evaluation_failures_total", "Failed rule evaluations.", counters.failures);

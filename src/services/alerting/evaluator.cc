@@ -97,7 +97,9 @@ std::string Evaluator::chosen_node(const metadata::State& state) const {
 Result<alerts::Runner> Evaluator::runner_for(const Job& job, const RuleReader::View& view,
                                              std::chrono::milliseconds timeout) const {
   if (!job.reads) return job.reads.error();
-  return reader_.runner(view, job.slot->audience, *job.reads, timeout);
+  alerts::Runner runner = TRY(reader_.runner(view, job.slot->audience, *job.reads, timeout));
+  runner.may_skip_lines = true;
+  return runner;
 }
 
 std::chrono::milliseconds Evaluator::step() {

@@ -125,6 +125,11 @@ void Evaluator::apply(RuleSlot& slot, std::int64_t tick_ns, TickResult result) {
   if (result.lost_events)
     step.history.push_back(
         {.event = "gap", .detail = "a partition was recovered without its last events"});
+  if (result.rows.skipped_lines) ++counters_.skipped_samples;
+  if (result.rows.skipped_lines && !slot.skips_samples)
+    step.history.push_back(
+        {.event = "gap", .detail = "skipped lines with __error__; `lynxdb alerts test` says why"});
+  slot.skips_samples = result.rows.skipped_lines;
   if (!step.rule.is_event_rule()) note_late_events(step, tick_ns, result.late_times);
   state.late_events += result.too_late;
   state.cursor = std::move(result.cursor);

@@ -8,7 +8,7 @@
 
 namespace lynxdb::alerts {
 
-// A query for window_scan() that treats the empty values of the result's `keys` as missing before
+// A query for run_window() that treats the empty values of the result's `keys` as missing before
 // it aggregates, which is exact for every aggregate. In SPL2 this covers the keys of `stats`.
 RuleQuery merge_empty_keys(RuleQuery query, const std::set<std::string>& keys,
                            const spl2::ParseOptions& parsing);

@@ -21,8 +21,9 @@ struct Row {
 };
 
 struct Rows {
-  std::vector<Row> rows{};  // With distinct keys.
-  Row overflow{};           // `count` has the rows, or the matches, that were left out.
+  std::vector<Row> rows{};     // With distinct keys.
+  Row overflow{};              // `count` has the rows, or the matches, that were left out.
+  bool skipped_lines = false;  // See run_window().
 };
 
 struct HistoryEntry {

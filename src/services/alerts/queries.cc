@@ -161,12 +161,26 @@ ValueView cell(const EventBatch& batch, std::string_view name, std::size_t row) 
   return column == nullptr ? ValueView() : (*column)->view(row);
 }
 
-Result<Scan> window_scan(const Runner& runner, const Rule& rule, std::int64_t tick_ns) {
-  if (rule.query.logql == nullptr)
-    return Scan{rule.query.text, tick_ns, tick_ns - rule.window_ns, tick_ns};
-  const query::LogqlSeriesQuery series = TRY(query::logql_series_query(
-      *rule.query.logql->expr, {tick_ns, tick_ns}, rule.query.logql->scope(runner.parsing)));
-  return Scan{series.text, tick_ns, series.from_ns, series.to_ns};
+Result<bool> run_window(const Runner& runner, const Rule& rule, std::int64_t tick_ns,
+                        const Runner::RowVisitor& visit) {
+  if (rule.query.logql == nullptr) {
+    TRY(runner.run({rule.query.text, tick_ns, tick_ns - rule.window_ns, tick_ns}, visit));
+    return false;
+  }
+  query::LogqlScope scope = rule.query.logql->scope(runner.parsing);
+  const auto run = [&]() -> Result<bool> {
+    const query::LogqlSeriesQuery series =
+        TRY(query::logql_series_query(*rule.query.logql->expr, {tick_ns, tick_ns}, scope));
+    TRY(runner.run({series.text, tick_ns, series.from_ns, series.to_ns}, visit));
+    return scope.skips_errors;
+  };
+  // Such a line fails the query before its first row.
+  Result<bool> strict = run();
+  if (strict.has_value() || strict.error().code != ErrorCode::kInvalidArgument ||
+      !runner.may_skip_lines || scope.level < base::FeatureLevel::kLevel10)
+    return strict;
+  scope.skips_errors = true;
+  return run();
 }
 
 std::set<std::string> template_columns(const Rule& rule) {
@@ -200,16 +214,18 @@ Result<> Runner::run(const Scan& scan, const RowVisitor& visit) const {
 Result<Rows> read_window(const Runner& runner, const Rule& rule, std::int64_t tick_ns,
                          const std::set<Labels>& known) {
   RowCollector rows(rule, known);
-  const Scan scan = TRY(window_scan(runner, rule, tick_ns));
   Result<> added;
-  TRY(runner.run(scan, [&](const EventBatch& batch, std::size_t row) {
-    if (rule.query.logql == nullptr)
-      rows.add(batch, row, tick_ns);
-    else if (added)
-      added = rows.add_series(batch, row);
-  }));
+  const bool skipped_lines =
+      TRY(run_window(runner, rule, tick_ns, [&](const EventBatch& batch, std::size_t row) {
+        if (rule.query.logql == nullptr)
+          rows.add(batch, row, tick_ns);
+        else if (added)
+          added = rows.add_series(batch, row);
+      }));
   if (!added) return added.error();
-  return rows.take();
+  Rows found = rows.take();
+  found.skipped_lines = skipped_lines;
+  return found;
 }
 
 Result<Rows> read_matches(const Runner& runner, const Rule& rule, std::int64_t tick_ns,

@@ -61,17 +61,17 @@ class SeriesCollector {
   }
 
   Result<TickSamples> read(const Runner& runner, std::int64_t tick_ns) {
-    const Scan scan = TRY(window_scan(runner, rule_, tick_ns));
     Result<> added;
-    TRY(runner.run(scan, [&](const event::EventBatch& batch, std::size_t row) {
-      if (added)
-        added = rule_.query.logql != nullptr ? add_logql_row(batch, row) : add_row(batch, row);
-    }));
+    const bool skipped_lines = TRY(
+        run_window(runner, rule_, tick_ns, [&](const event::EventBatch& batch, std::size_t row) {
+          if (added)
+            added = rule_.query.logql != nullptr ? add_logql_row(batch, row) : add_row(batch, row);
+        }));
     if (!added) return added.error();
     if (values_.empty() && skipped_ > 0)
       return Error{ErrorCode::kInvalidArgument, "a value of the result is not a number",
                    "convert it with tonumber()"};
-    return TickSamples{std::move(values_), skipped_};
+    return TickSamples{std::move(values_), skipped_ + (skipped_lines ? 1 : 0)};
   }
 
   // The keys that split a series, being empty in one row and missing in another.
