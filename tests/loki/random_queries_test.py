@@ -57,6 +57,8 @@ def check_random_queries(db):
     rand = random.Random(SEED)
     queries = Queries(rand, entries)
     for _ in before_and_after_flush(db):
+        # A shipper's replay changes no answer, whether or not the first copies have been flushed.
+        push(db, rand.sample(entries, len(entries) // 10))
         for compare, count in (compare_log_query, QUERIES // 2), (compare_metric_query, QUERIES):
             with_results = sum(compare(db, rand, queries) for _ in range(count))
             assert with_results > count / 2, "most queries should find something"

@@ -1,0 +1,87 @@
+"""LogQL shows and counts a pushed entry once, however often it is stored. random_queries_test.py has each function."""
+
+import json
+
+import pytest
+from loki_client import END, NS, START, before_and_after_flush, define_role, entry, key_with, lines, points, push
+from testbed import await_true
+
+SHOP = '{app="shop"}'
+COUNT = f"sum(count_over_time({SHOP}[1h]))"
+
+
+def orders(count, per_time=1):
+    return [entry(START + NS + 1 + i // per_time * 1000003, f"order={i}", app="shop") for i in range(count)]
+
+
+def value(db, query=COUNT, headers=None):
+    (found,) = points(db, "query", query, headers, time=END)[END].values()
+    return found
+
+
+def test_every_page_is_full_and_each_new_copy_is_noticed(db):
+    entries = orders(300, per_time=6)
+    expected = sorted(each[:2] for each in entries)
+    sizes = iter([300, 100, 77, 50, 41, 29])
+    for _ in before_and_after_flush(db):
+        for size in (next(sizes) for _ in range(3)):
+            for at in range(0, 300, size):
+                push(db, entries[at:at + size])
+            assert [value(db) for _ in range(7)] == [300] * 7
+            for limit in 6, 120, 5000:
+                assert [each[:2] for each in lines(db, SHOP, limit=limit)] == expected[-limit:]
+                assert [each[:2] for each in lines(db, SHOP, limit=limit, direction="forward")] == expected[:limit]
+    assert db.count("app=shop") > 1500
+
+    request = {"q": f"sum(count_over_time({SHOP}[1m]))", "dialect": "logql", "wait": 0}
+    path = "/api/v1/query/jobs/" + db.post("/api/v1/query", request)["data"]["job_id"]
+
+    def results():
+        return json.loads(db.request("GET", path)[1])["data"].get("results")
+    assert sum(row[1] or 0 for row in await_true("the job", results)["rows"]) == 300
+
+
+def test_one_copy_is_found_among_many_entries_and_many_among_few(db):
+    entries = orders(280_000)
+    for at in range(0, len(entries), 70_000):
+        push(db, entries[at:at + 70_000])
+    db.post("/api/v1/cluster/flush", None)
+    push(db, [entries[123_456]])
+    assert (value(db), db.count("app=shop")) == (280_000, 280_001)
+    push(db, entries[::2])  # More separate ties than a search holds at once.
+    for _ in before_and_after_flush(db):
+        assert value(db, f"sum(sum_over_time({SHOP} | logfmt | unwrap order [1h]))") == sum(range(280_000))
+
+
+def test_entries_that_differ_in_anything_all_count(db):
+    at = START + NS
+    same = entry(at, '{"a":1}', app="shop")
+    push(db, [same] * 3 + [same._replace(time=at + 1), same._replace(line='{"a": 1}'), same._replace(line='{"a":2}'),
+                           entry(at, same.line, app="shop", pod="p"),
+                           entry(at, same.line, metadata={"pod": "p"}, app="shop")])
+    push(db, [same], {"X-Scope-OrgID": "other"})
+    db.post("/api/v1/ingest", [{"time": at // NS, "event": "not a push", "fields": {"app": "shop"}}] * 2)
+    for _ in before_and_after_flush(db):
+        assert value(db) == len(lines(db, SHOP + ' | keep app | line_format "x"')) == 9
+
+
+def test_counters_and_values_that_cannot_be_summed(server):
+    entries = [entry(END - (5 - i) * 600 * NS, f"n={i * 600} big={'1e200' if i == 2 else 1}", app="shop")
+               for i in range(6)]
+    push(server, entries + entries[1:4])
+    assert value(server, f"rate_counter({SHOP} | logfmt n | unwrap n [50m])") == pytest.approx(1)
+    assert value(server, f"sum_over_time({SHOP} | logfmt big | unwrap big [1h])") == 1e200
+
+
+@pytest.mark.deployment(keys=True)
+def test_readers_with_other_roles_share_no_findings(server):
+    push(server, [entry(START + NS, line, app="shop", team=team) for team, line in ("ax", "ax", "bx", "by")])
+    for team, expected in ("a", 1), ("b", 2):
+        assert define_role(server, team, can=["read"], indexes=["main"], where=f"team={team}") < 300
+        assert value(server, headers=key_with(server, team)) == expected
+
+
+@pytest.mark.deployment(settings={"cluster.feature_level_max": 9})
+def test_level_9_keeps_its_answers(cluster):
+    push(cluster, [entry(START + NS, "WARN full", app="shop")] * 2)
+    assert value(cluster) == len(lines(cluster, SHOP + ' | detected_level="unknown"')) == 2
