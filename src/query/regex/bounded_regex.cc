@@ -86,7 +86,7 @@ BoundedRegex::~BoundedRegex() = default;
 
 Result<BoundedRegexPtr> BoundedRegex::compile(std::string_view pattern, RegexOptions options) {
   if (pattern.size() > kPatternBytesMax)
-    return Error{ErrorCode::kInvalidArgument, "longer than 64 KiB", "shorten it"};
+    return Error{ErrorCode::kInvalidArgument, "longer than 128 KiB", "shorten it"};
   const PatternSize size = measure_pattern(pattern);
   if (size.positions > kPositionsMax || size.optionals > kOptionalsMax) return pattern_too_large();
   BoundedRegexPtr regex(new BoundedRegex(pattern, options, size));

@@ -34,7 +34,7 @@ struct RegexOptions {
 // Immutable and thread-safe. Takes at most 16 MB.
 class BoundedRegex {
  public:
-  static constexpr std::size_t kPatternBytesMax = std::size_t{64} << 10U;
+  static constexpr std::size_t kPatternBytesMax = std::size_t{128} << 10U;
 
   // Error: kInvalidArgument with the bare reason, such as "missing ): (a", and a suggestion.
   static Result<BoundedRegexPtr> compile(std::string_view pattern, RegexOptions options = {});

@@ -124,7 +124,7 @@ TEST(Regex, SaysWhatIsWrong) {
   EXPECT_THAT(error_of("(?P<n>a)(?P=n)"), HasSubstr("back-reference"));
   EXPECT_THAT(error_of("(?>a)"), HasSubstr("atomic"));
   EXPECT_THAT(error_of("((a{1000}){1000}){1000}"), HasSubstr("invalid regex"));
-  EXPECT_THAT(error_of(std::string(100'000, 'a')), HasSubstr("64 KiB"));
+  EXPECT_THAT(error_of(std::string(140'000, 'a')), HasSubstr("128 KiB"));
   EXPECT_THAT(error_of("a\\"), HasSubstr("invalid regex"));
   EXPECT_THAT(error_of("[a"), HasSubstr("invalid regex"));
 }

@@ -269,7 +269,7 @@ TEST(LogqlParser, AcceptsQueriesUpToEachLimit) {
   expect_limit(kStagesMax, "stages", [&](auto n) { return logs + repeated("|json", n); });
   expect_limit(kTermsMax - 1, "filters", [&](auto n) { return logs + "|" + repeated(" a=1", n); });
   expect_limit(kQueryBytesMax - 1, "1 MiB", [](auto n) { return "1" + std::string(n, ' '); });
-  expect_refused({{"|~`" + std::string(70'000, 'a') + "`", "64 KiB"},
+  expect_refused({{"|~`" + std::string(140'000, 'a') + "`", "128 KiB"},
                   {repeated("|~`" + repeated("a{1000}", 10) + "`", 51), "too large"}},
                  logs);
 }

@@ -35,7 +35,7 @@ Result<const query::BoundedRegex*> cached_regex(std::string_view pattern) {
                             [&](const Compiled& one) { return one.pattern == pattern; });
   if (found == cache.end()) {
     if (pattern.size() > query::BoundedRegex::kPatternBytesMax)
-      return render_error("the regular expression is longer than 64 KiB");
+      return render_error("the regular expression is longer than 128 KiB");
     std::size_t instructions = 0;
     for (const Compiled& one : cache) instructions += one.regex ? (*one.regex)->compile_cost() : 0;
     if (instructions > kCachedInstructionsMax) cache.clear();
