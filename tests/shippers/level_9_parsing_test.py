@@ -1,4 +1,4 @@
-"""New parsing rules start at feature level 9, and a batch that is sent at level 8 and again at 9 is stored once."""
+"""New parsing rules start at feature level 9, and a batch that is sent at level 8 and again later is stored once."""
 
 import json
 import time
@@ -46,7 +46,7 @@ def check_retries_across_the_change(db):
     expect_once(db, "old", False)
 
     db.reload({"cluster.feature_level_max": 0})
-    await_level(db, 9)
+    await_level(db, 10)
     if not db.is_cluster:  # Three nodes take too long.
         db.restart()
     for round_name in ("old", "new", "new"):

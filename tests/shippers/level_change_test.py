@@ -55,7 +55,7 @@ def check_retries_across_the_change(db):
     stored = db.count("FROM main")
 
     db.reload({"cluster.feature_level_max": 0})
-    await_level(db, 9)
+    await_level(db, 10)
     send_all(db, "old")
     expect_once(db, "old")
     assert db.count("FROM main") == stored

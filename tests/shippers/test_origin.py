@@ -1,0 +1,98 @@
+"""A line cannot choose its readers, on any protocol."""
+
+import json
+import socket
+import time
+from urllib.parse import urlencode
+
+import pytest
+from payloads import HTTP_OUTPUTS, SHIPPERS, Line, bulk, hec, ship
+from role_support import define_role, key_with
+from testbed import await_true
+
+NOW = (int(time.time()) - 600) * 10**9
+
+
+def reader(db, name, **limits):
+    """A function that runs queries with a new role."""
+    assert define_role(db, name, can=["read"], **limits) < 300
+    key = key_with(db, name)
+
+    def query(text):
+        data = db.post("/api/v1/query", {"q": text}, key)["data"]
+        return data.get("rows", data.get("events"))
+    return query
+
+
+@pytest.mark.deployment(keys=True, listeners=["fluent.listen", "syslog.tcp"])
+def test_the_shippers_fields_decide_who_reads_a_line(server):
+    texts = ["failed run=shop", ' {"run":"shop"}', '[pod/a/b] {"run":"shop"}', "<13>Jan 15 10:30:00 h a: run=shop"]
+    sent = 0
+    for shipper in SHIPPERS | HTTP_OUTPUTS:
+        ship(server, shipper, [Line(text, NOW + i * 10**9, shipper, "hr") for i, text in enumerate(texts)])
+        sent += len(texts)
+        assert server.count("run=hr line.run=shop") == sent, shipper
+    assert reader(server, "hr", where="run=hr")("| stats count") == [[sent]]
+    assert reader(server, "shop", where="run=shop")("| stats count") == [[0]]
+
+    with socket.create_connection(server.address("syslog.tcp")) as connection:
+        connection.sendall(b"<13>1 - web-1 payroll - - - failed app_name=shop\n")
+    await_true("the syslog event", lambda: server.count("app_name=payroll line.app_name=shop") == 1)
+
+
+def test_a_pipeline_neither_undoes_that_nor_misses_the_lines_value(server):
+    pipeline = {"pipeline": "p", "steps": [{"parse": "log"}, {"mask": {"field": "pin"}}]}
+    status, answer = server.request("PUT", "/api/v1/definitions/pipeline/p", json.dumps(pipeline))
+    assert status < 300, answer
+    bulk(server, [{"stream": "stdout", "env": "prod", "pin": "x", "log": "env=test pin=SECRET"}])
+    [event] = server.query("env=prod line.env=test")
+    assert "SECRET" not in str(event)
+
+
+@pytest.mark.deployment(keys=True, settings={"storage.flush_idle_timeout": "1s"})
+def test_roles_cover_cut_off_fields_and_wrapped_lines(db):
+    wide = {f"f{i}": i for i in range(1000)}
+    bulk(db, [{"n": 1, **wide, "ns": "hr"}, {"n": 2, "ns": "shop", **wide}, {"n": 3}], {"X-Index": "wide"})
+    for line in ("paid card=SECRET", json.dumps({"card": "SECRET"}), "the card was declined"):
+        documents = [{"stream": "stdout", "log": line}, {"message": line, "card": "x"}, {"body": {"text": line}},
+                     {"message": line, "event": {"original": line}}]
+        bulk(db, documents)
+        hec(db, [{"event": document} for document in documents])
+        db.post("/api/v1/ingest", f"<13>1 - web-1 app - - - {line}\n")
+    others, support = reader(db, "others", where="NOT ns=hr"), reader(db, "support", hide=["card"])
+    for _ in range(2):
+        assert others("FROM wide | stats count by n | sort n") == [[2, 1], [3, 1]]
+        for text in ("FROM main", "| stats count by message", "| table log, line.card"):
+            assert "SECRET" not in str(support(text))
+        assert support("message=*SECRET* OR log=*SECRET* | stats count") == [[0]]
+        assert support("declined | stats count") == [[9]]
+        db.await_flushed()
+
+
+@pytest.mark.deployment(settings={"loki.scope_by_tenant": True})
+def test_otlp_takes_the_tenant_from_its_header_and_the_namespace_from_its_resource(db):
+    def attributes(values):
+        return [{"key": key, "value": {"stringValue": value}} for key, value in values.items()]
+
+    def lines_of(tenant):
+        path = "/loki/api/v1/query_range?" + urlencode({"query": '{service_name="pay"}'})
+        streams = json.loads(db.request("GET", path, None, {"X-Scope-OrgID": tenant})[1])["data"]["result"]
+        return sum(len(stream["values"]) for stream in streams)
+
+    records = [{"timeUnixNano": str(NOW + 1), "body": {"stringValue": "tenant=c"}},
+               {"timeUnixNano": str(NOW + 10**9), "body": {"stringValue": "paid"},
+                "attributes": attributes({"tenant": "c", "k8s.namespace.name": "shop"})}]
+    resource = {"attributes": attributes({"service.name": "pay", "k8s.namespace.name": "hr"})}
+    for tenant in "abab":
+        db.post("/otlp/v1/logs", {"resourceLogs": [{"resource": resource, "scopeLogs": [{"logRecords": records}]}]},
+                {"X-Scope-OrgID": tenant})
+    assert [lines_of(tenant) for tenant in ("a", "b", "c", "fake")] == [2, 2, 0, 0]
+    assert db.query("k8s.namespace.name=hr line.tenant=c | stats count, dc(_id) AS ids") == [{"count": 4, "ids": 4}]
+    assert db.count("line.k8s.namespace.name=shop") == 2
+
+
+@pytest.mark.parametrize("keys", [False, True])
+def test_saving_a_role_warns_unless_keys_are_enforced(deploy, keys):
+    role = json.dumps({"role": "r", "can": ["read"]})
+    status, answer = deploy(1, keys=keys).request("PUT", "/api/v1/definitions/role/r", role)
+    assert status < 300 and (b"restrict nothing" in answer) != keys
