@@ -2218,6 +2218,7 @@ paths:
                       remaining_segments: {type: integer}
                       remaining_bytes: {type: integer}
                       last_id: {type: integer}
+                      incomplete: {type: string, description: Why some views or lookup tables could not be checked.}
                       problems:
                         type: array
                         items:
@@ -2232,6 +2233,7 @@ paths:
                             events: {type: integer}
                             bytes: {type: integer}
                             crc32c: {type: integer}
+                            recoverable_events: {type: integer, description: Events that dropping it takes back from the inputs of its merge.}
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Error"}
 
@@ -2276,7 +2278,7 @@ paths:
         - {name: accept_loss, in: query, required: true, description: Confirms that its events are lost., schema: {type: boolean}}
       responses:
         "200":
-          description: Done.
+          description: Done. `data.lost_events` counts the events that could not be taken back from the inputs of its merge.
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Error"}
 

@@ -35,7 +35,7 @@ groups:
         annotations:
           summary: "{{ $labels.cause }} {{ $labels.node }}: run lynxdb status for the impact and the remedy"
       - alert: LynxdbEventsAreMissing
-        expr: max by (cause) (lynxdb_problem{cause=~"data_loss|salvaged_events|salvage_fails|foreign_data"}) > 0
+        expr: max by (cause) (lynxdb_problem{cause=~"data_loss|salvaged_events|salvage_fails|foreign_data|history_conflict"}) > 0
         for: 2m
         labels: {severity: page}
         annotations:
