@@ -199,7 +199,7 @@ def test_a_running_clone_erases_nothing_and_one_command_ends_the_conflict(site, 
     cli(clone, "delete", "n<60", "--index", "web", "--yes", "--now", "--format", "ndjson")
     for db in (site, clone):
         await_problem(db, "history_conflict")
-    await_true("a blocked erasure", lambda: b"no manifest is written" in clone.request("GET", "/api/v1/deletes")[1])
+    await_true("a blocked erasure", lambda: "is waiting: another copy" in clone.nodes[0].log_text())
     send(site, "meanwhile", 30)
     token = token_in(str(problems(site.nodes[0])["history_conflict"]))
     assert "--yes" in offline(site, "claim", token, code=1)[1]

@@ -108,12 +108,12 @@ std::optional<Error> history_conflict(const metadata::State& state) {
   if (!record || record->standing < Standing::kContested) return std::nullopt;
   const std::string claim = fmt::format("`lynxdb cluster claim {} --yes`", record->link.token);
   if (record->standing == Standing::kContested)
-    return Error{ErrorCode::kConflict,
+    return Error{ErrorCode::kUnavailable,
                  "another copy of this cluster uses the same object store, so no manifest is "
                  "written and nothing is deleted",
                  "to keep this copy, stop the other one and run " + claim};
   return Error{
-      ErrorCode::kConflict,
+      ErrorCode::kUnavailable,
       "the object store has a history that this cluster lacks, because it was cloned or "
       "rolled back: queries may miss events, no manifest is written and nothing is deleted",
       "if a clone wrote that history, stop the clone and run " + claim +

@@ -49,7 +49,7 @@ struct LineageRecord {
 Result<LineageRecord> lineage_of(const metadata::State& state);
 // Applies only while the stored record still has `record.revision`.
 metadata::RecordChange put_lineage(const LineageRecord& record);
-// Why nothing may be published or deleted, if so. Its code is kConflict.
+// Why nothing may be published or deleted, if so.
 std::optional<Error> history_conflict(const metadata::State& state);
 
 enum class LineageMark : std::uint8_t {

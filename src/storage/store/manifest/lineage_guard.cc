@@ -63,8 +63,10 @@ Result<metadata::StatePtr> LineageGuard::advance(const Checked& checked) {
   metadata::StatePtr state = metadata_.state();
   LineageRecord record = checked.record;
   const bool was_compared = !record.link.token.empty();
-  if (!was_compared || state->feature_level < base::FeatureLevel::kLevel10)
-    return checked.is_claimed ? commit(record) : Result<metadata::StatePtr>(state);
+  // Copies without links share one token, so a claim begins the lineage at any level.
+  const bool has_links =
+      record.link.epoch > 0 || state->feature_level >= base::FeatureLevel::kLevel10;
+  if (!was_compared || !has_links) return state;
   record.link = {record.link.epoch, record.link.sequence + 1, state->version + 1,
                  base::random_id()};
   state = TRY(commit(record));
@@ -73,7 +75,8 @@ Result<metadata::StatePtr> LineageGuard::advance(const Checked& checked) {
   TRY(compare());
   if (!probation_end_) {
     probation_end_ = clock_.monotonic();
-    if (checked.record.link.sequence > 0) *probation_end_ += kLineageProbation;
+    if (checked.record.link.sequence > 0 || checked.is_claimed)
+      *probation_end_ += kLineageProbation;
   }
   return state;
 }

@@ -125,7 +125,8 @@ TEST(Lineage, AFreshCloneDeletesNothingAndEitherCopyCanBeChosen) {
     EXPECT_FALSE(scene.original.mirror.lineage().check());
     scene.clock.advance(kLineageProbation);
     for (LineageNode& node : scene.nodes) {
-      EXPECT_EQ(node.mirror.lineage().permit_deletion().error().code, ErrorCode::kConflict);
+      EXPECT_FALSE(node.mirror.lineage().permit_deletion());
+      EXPECT_TRUE(history_conflict(node.agreed));
       EXPECT_FALSE(node.publish());
       EXPECT_TRUE(scene.admit(node));
     }
@@ -195,7 +196,8 @@ TEST(Lineage, AManifestOfAWriterWithoutLinksIsNotOverwritten) {
   other.flush();
   other.flush();
   ASSERT_TRUE(ManifestMirror(*scene.bucket, other, {}).update());
-  EXPECT_EQ(scene.original.publish().error().code, ErrorCode::kConflict);
+  EXPECT_FALSE(scene.original.publish());
+  EXPECT_TRUE(history_conflict(scene.original.agreed));
   EXPECT_TRUE(scene.has_manifest_of(other));
 }
 

@@ -53,8 +53,7 @@ Result<> ManifestMirror::publish() {
   }
   const metadata::StatePtr state = TRY(lineage_.advance(checked_));
   // A copy that runs an older release adds no links.
-  if (state->feature_level >= base::FeatureLevel::kLevel10)
-    if (auto newest = check_not_set_back(earlier, *state); !newest) return refuse(newest.error());
+  if (auto newest = check_not_set_back(earlier, *state); !newest) return refuse(newest.error());
   if (!TRY(put_delta(*state))) TRY(put_snapshot(*state));
   written_ = state;
   return {};
