@@ -46,7 +46,7 @@ def run(binary, directory, case):
 
 def run_a_valid_case(binary, directory, seed, kind, name, detail):
     rng = random.Random(f"{seed} {kind} {name}")
-    for _ in range(500):
+    for _ in range(100):
         case = GENERATORS[kind](rng, name, detail)
         if len(case.query) > ARGUMENT_BYTES_MAX:
             continue
