@@ -2,7 +2,6 @@
 import json
 import random
 import re
-from typing import NamedTuple
 
 SLOW_REGEX = "a" + "[ab]{1000}" * 20 + "[cd]"
 # Values that are costly alone or in pairs: any two multiply to billions.
@@ -36,13 +35,6 @@ LITERALS = NUMBERS + ['"1s"', '"a"', '""', '"hex"', '"s/a/&&&&/g"', '"a.*b|a"', 
 STAGE_ARGUMENTS = ["", "same", "x=same", 'x="same", y="numbers"', "`<x>a<y>`", "`(?P<x>" + SLOW_REGEX + ")`",
                    "`" + VALUES["groups"] + "(?P<x>a)`", "`{{__line__}}{{__line__}}`", '`{{repeat 1000000 "a"}}`',
                    'x=`{{repeat 1000000 "a"}}`']
-SELECTOR = '{source=~".+"}'
-
-
-class Case(NamedTuple):
-    input: str
-    query: str
-    dialect: str = "lynxdb"
 
 
 def inputs():
@@ -52,24 +44,24 @@ def inputs():
             "rows": [{"a": i % 2, "b": i, "c": "x"} for i in range(8000)],
             "wide": [{**odd, **{f"k{row}_{i}": i for i in range(900)}} for row in range(40)]}
     for triple in TRIPLES:
-        made["-".join(triple)] = [{field: VALUES[name] for field, name in zip("abc", triple)}] * 6 + [odd]
+        made["_".join(triple)] = [{field: VALUES[name] for field, name in zip("abc", triple)}] * 6 + [odd]
     return made
 
 
 def _rows_for_command(rng):
-    """(input, the start of a query): a few large events, or many that share a large value."""
+    """The start of a query: a few large events, or many that share a large value."""
     if rng.random() < 0.6:
-        return rng.choice(["wide"] + ["-".join(triple) for triple in TRIPLES]), "*"
-    return "rows", rng.choice(["*"] + [f'* | eval {field}="{VALUES["same"]}"' for field in "abc"])
+        return "FROM " + rng.choice(["wide"] + ["_".join(triple) for triple in TRIPLES])
+    return "FROM rows" + rng.choice([""] + [f' | eval {field}="{VALUES["same"]}"' for field in "abc"])
 
 
 def command(rng, name, example):
-    source, start = _rows_for_command(rng)
+    start = _rows_for_command(rng)
     if rng.random() < 0.5:
         example = re.sub(r"\b\d+\b", rng.choice(["10000", "2000000000"]), example)
-    if rng.random() < 0.5:
-        example = re.sub(r"\[.*\]", "[search *]", example)
-    return Case(source, rng.choice([start] * 9 + [""]) + f" | {name} {example}" * rng.choice([1, 1, 3, 30]))
+    example = re.sub(r"\[.*?\]", rng.choice([f"[{start}]"] * 3 + [r"\g<0>"]), example)
+    start = rng.choice([start] * 12 + ["", start + " | stats count by a, b, c"])
+    return {"q": start + f" | {name} {example}" * rng.choice([1, 1, 3, 30])}
 
 
 def function(rng, name, counts):
@@ -81,30 +73,37 @@ def function(rng, name, counts):
 
     if rng.random() < 0.3:
         text = json.dumps(VALUES[rng.choice(["same", "words", "array"])])
-        return Case("rows", f"* | eval t={text} | eval x={call(['t', 'b'] * 8 + LITERALS)} | stats count(x)")
-    calls = [call(list(VALUES)) for _ in range(40)] if rng.random() < 0.8 else [call(list(VALUES) + LITERALS)]
-    return Case("values", "* | eval " + ", ".join(f"x{i}=typeof({text})" for i, text in enumerate(calls)) + " | table x*")
+        return {"q": f"FROM rows | eval t={text} | eval x={call(['t', 'b'] * 8 + LITERALS)} | stats count(x)"}
+    calls = [call(list(VALUES)) for _ in range(40)]
+    if rng.random() < 0.25:  # Some functions need a literal.
+        calls = [rng.choice([f"{name}({rng.choice(list(VALUES))}, {rng.choice(LITERALS)})", call(LITERALS)])]
+    return {"q": "FROM values | eval " + ", ".join(f"x{i}=typeof({text})" for i, text in enumerate(calls)) + " | table x*"}
 
 
 def aggregate(rng, name, _):
-    source, start = _rows_for_command(rng)
+    start = _rows_for_command(rng)
     host = rng.choice(["stats", "eventstats", "streamstats", "streamstats window=5000", "timechart"])
     arguments = rng.choice("abc") + rng.choice(["", ", 50", ", b"])
-    return Case(source, f"{start} | {host} {name}({arguments}) AS x {rng.choice(['', 'by a', 'by b', 'by a, b, c'])}")
+    return {"q": f"{start} | {host} {name}({arguments}) AS x {rng.choice(['', 'by a', 'by b', 'by a, b, c'])}"}
 
 
-def _logql(rng, stages):
-    logs = SELECTOR + rng.choice(["", " | json", " | json | line_format `{{.words}}`"]) + stages
+def _logql(query):
+    return {"q": query, "dialect": "logql"}
+
+
+def _with_stages(rng, stages):
+    logs = '{index="%s"}' % rng.choice(["values", "values", "rows", "wide"])
+    logs += rng.choice(["", " | json", " | json | line_format `{{.words}}`"]) + stages
     query = rng.choice([logs, f"count(rate({logs} [1h]))", f"sum_over_time({logs} [1h])"])
-    return Case(rng.choice(["values", "values", "rows", "wide"]), query, "logql")
+    return _logql(query)
 
 
 def stage(rng, name, _):
-    return _logql(rng, f" | {name} {rng.choice(STAGE_ARGUMENTS)}" * rng.choice([1, 200]))
+    return _with_stages(rng, f" | {name} {rng.choice(STAGE_ARGUMENTS)}" * rng.choice([1, 200]))
 
 
 def line_filter(rng, name, _):
-    return _logql(rng, f" {name} `{rng.choice([SLOW_REGEX, VALUES['almost'], '<_>a' * 5000])}`")
+    return _with_stages(rng, f" {name} `{rng.choice([SLOW_REGEX, VALUES['almost'], '<_>a' * 5000])}`")
 
 
 def template(rng, name, parameters):
@@ -117,20 +116,20 @@ def template(rng, name, parameters):
         return " ".join([f"(now){name}"] + arguments[1:] if name.startswith(".") else [name] + arguments)
 
     stages = "".join(f" | label_format x{i}=`{{{{{call()}}}}}`" for i in range(10))
-    return Case("values", f"{SELECTOR} | json{stages}", "logql")
+    return _logql('{index="values"} | json' + stages)
 
 
 def _many_series(rng):
-    return f'{SELECTOR} | json | label_format x=`{{{{repeat {rng.choice([1, 100_000])} "a"}}}}`'
+    return f'{{index="rows"}} | json | label_format x=`{{{{repeat {rng.choice([1, 100_000])} "a"}}}}`'
 
 
 def range_function(rng, name, _):
     logs = _many_series(rng) + rng.choice(["", " | unwrap a"])
-    return Case("rows", f"count({name}({rng.choice(['', '0.5, '])}{logs} [1000h]))", "logql")
+    return _logql(f"count({name}({rng.choice(['', '0.5, '])}{logs} [1000h]))")
 
 
 def vector_function(rng, name, _):
-    return Case("rows", f"{name}({rng.choice(['', '2000000000, '])}rate({_many_series(rng)} [1000h]))", "logql")
+    return _logql(f"{name}({rng.choice(['', '2000000000, '])}rate({_many_series(rng)} [1000h]))")
 
 
 GENERATORS = {make.__name__: make for make in
