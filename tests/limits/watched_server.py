@@ -23,7 +23,7 @@ class Outcome(NamedTuple):
     cpu_seconds: float
 
     def is_invalid(self):
-        return self.answer.startswith("HTTP/1.1 4") and not re.search("memory|too complex", self.answer)
+        return re.search("INVALID_QUERY|VALIDATION_ERROR|QUERY_TOO_LARGE", self.answer) and not re.search("memory|too complex", self.answer)
 
 
 class WatchedServer:
