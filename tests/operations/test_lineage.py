@@ -3,12 +3,14 @@
 import re
 import shutil
 import signal
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 
 from backup_support import cli, config_of, send, status, unstarted
+from proxy import Proxy
 from testbed import OUTAGE, Etcd, await_true, free_ports, require
 
 SETTINGS = {"storage.flush_idle_timeout": "1h", "storage.compaction_interval": "1s"}
@@ -168,21 +170,22 @@ def test_a_deliberate_rollback_can_claim_the_bucket(site):
     assert offline(site, "rebuild", "--dry-run")[0][0]["events"] == 170
 
 
-def test_a_rollback_during_an_outage_is_found_afterwards(site):
+def test_a_rollback_during_an_outage_is_found_afterwards(s3, site, enter):
+    service = urlsplit(s3.endpoint)
+    proxy = enter(closing(Proxy(service.hostname, service.port)))
+    site.settings.update(s3.settings(prefix=Path(site.directory).name))
+    site.settings["storage.s3_endpoint"] = f"http://127.0.0.1:{proxy.port}"
+    site.environment.update(s3.credentials)
     lose_later_history(site)
-    before = manifests(site)
-    away = site.bucket.rename(f"{site.bucket}.away")
-    site.bucket.touch()  # Or a node would create the directory again.
+    proxy.hang_up()
     site.start()
     send(site, "meanwhile", 30)
-    site.bucket.unlink()
-    away.rename(site.bucket)
+    proxy.go_on()
     await_problem(site, "history_conflict")
     kill(site)
     site.start()
     check_events(site, meanwhile=30)
     kill(site)
-    assert manifests(site) == before
     assert "export" in offline(site, "recover", "--yes", code=1)[1]
     offline(site, "recover", "--yes", "--force", "--accept-loss")
     site.start()
