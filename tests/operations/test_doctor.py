@@ -1,6 +1,8 @@
 """After each kind of loss, the command that `lynxdb doctor` prints brings back what it promises."""
 
 import json
+import os
+import re
 import resource
 import shlex
 import shutil
@@ -219,13 +221,20 @@ def test_the_original_claims_the_bucket_from_its_clone(with_store, binary, enter
     original = with_store(1)
     flushed(original, "web", 20)
     clone = enter(unstarted(binary, 1, original.settings))
-    shutil.copytree(data_of(original.nodes[0]), data_of(clone.nodes[0]))
+    (node,) = original.nodes
+    node.signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
+    shutil.copytree(data_of(node), data_of(clone.nodes[0]))
+    node.signal(signal.SIGCONT)
     clone.start()
-    command = await_true("the conflict", lambda: proposal(original))
+    await_true("the conflict", lambda: proposal(original))
     send(original, "web", 10)
     stop(clone)
-    assert command.startswith("cluster claim ")
-    repair(original, command)
+    # To the copy that did not write last, a clone looks like a rollback, so the claim comes with a condition.
+    report = doctor(original)
+    (claim,) = re.findall(r"cluster claim \w+ --yes", report["repair_before"] + report["repair_command"])
+    done = run(original, *claim.split(), "--config", config_of(original))
+    assert done.returncode == 0, done
     await_true("health", lambda: status(original.nodes[0])["problems"] == [])
     assert original.count("FROM web") == 30
 

@@ -44,7 +44,8 @@ struct RecoveryFindings {
   std::string successor;
   // The object store has a history that this metadata lacks. One stale Raft member looks the same.
   bool is_rolled_back = false;
-  bool has_diverged = false;  // And this copy may have accepted events since.
+  bool has_diverged = false;      // And this copy may have accepted events since.
+  bool knows_divergence = false;  // The cluster itself has recorded that, so it is not just stale.
 };
 
 struct RecoveryPreview {

@@ -217,6 +217,8 @@ Result<> SurvivorRecovery::compare_with_bucket(const metadata::State& logged,
       storage::continues_manifest(logged, *manifest))
     return {};
   found_.metadata = TRY(cluster::adopt_manifest(logged, *manifest));
+  found_.knows_divergence =
+      TRY(storage::lineage_of(logged)).standing == storage::Standing::kDiverged;
   found_.has_diverged = TRY(storage::lineage_of(logged)).standing != storage::Standing::kOwner;
   // The logs of the other nodes may begin as late as this copy has flushed.
   found_.metadata.state.partitions.edit_all(

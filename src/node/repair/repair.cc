@@ -142,7 +142,7 @@ Repair repair_stopped_node(const StoppedNode& node) {
     if (!found->successor.empty()) return takeover_repair(found->metadata.state.cluster_id);
     // The node that stops first is behind the object store, too.
     const bool is_superseded = found->mark.generation > cluster::generation_of(found->last);
-    const bool is_proven = (node.refusal.is_rollback || found->has_diverged) && !is_superseded;
+    const bool is_proven = (node.refusal.is_rollback || found->knows_divergence) && !is_superseded;
     if (found->is_rolled_back && (!node.uses_raft || is_proven)) return recover_repair(node, true);
     if (node.uses_raft && has_lost_majority(*found)) return recover_repair(node, false);
   }
