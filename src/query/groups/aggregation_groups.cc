@@ -22,6 +22,32 @@ constexpr std::size_t kManyGroups = std::size_t{16} << 10U;
 // Rows of a batch that are added between two looks at the query; those of lists may be long.
 constexpr std::size_t kRowsAtOnce = std::size_t{16} << 10U;
 constexpr std::size_t kListsAtOnce = 256;
+constexpr std::size_t kLongTextsAtOnce = 16;
+
+// Rows can share one text, of which an aggregate keeps a copy for each group or row.
+bool has_long_texts(const event::Column& column, std::size_t first, std::size_t count) {
+  constexpr std::size_t kLongTextBytes = 4096;
+  std::size_t bits = 0;
+  if (column.kind() == event::Kind::kString) {
+    for (const std::string_view text : column.string_values().subspan(first, count))
+      bits |= text.size();
+  } else if (column.kind() == event::Kind::kDictionary) {
+    const std::span<const std::string_view> entries = column.dictionary()->string_values();
+    if (entries.size() <= count) return has_long_texts(*column.dictionary(), 0, entries.size());
+    column.null_bitmap().for_each_present(
+        first, count, [&](std::size_t i) { bits |= entries[column.codes()[first + i]].size(); });
+  }
+  return bits >= kLongTextBytes;
+}
+
+std::size_t rows_per_update(const AggregationSpec::Call& call, const event::Column* argument,
+                            std::size_t first, std::size_t count) {
+  if (argument == nullptr) return kRowsAtOnce;
+  if (argument->kind() == event::Kind::kList || argument->kind() == event::Kind::kMixed)
+    return kListsAtOnce;
+  const bool keeps_texts = call.aggregate.function != "count" && call.aggregate.function != "dc";
+  return keeps_texts && has_long_texts(*argument, first, count) ? kLongTextsAtOnce : kRowsAtOnce;
+}
 
 }  // namespace
 
@@ -63,9 +89,10 @@ void GroupSet::add(const GroupRows& rows, std::size_t begin, std::size_t end) {
 
 void GroupSet::update(AggregateStates& states, const event::Column* argument,
                       RowOrigin origin) const {
-  const bool lists = argument != nullptr && (argument->kind() == event::Kind::kList ||
-                                             argument->kind() == event::Kind::kMixed);
-  const std::size_t step = lists ? kListsAtOnce : kRowsAtOnce;
+  std::size_t call = 0;
+  while (states_[call].get() != &states) ++call;
+  const std::size_t step =
+      rows_per_update(spec_->calls[call], argument, origin.first, groups_.size());
   const std::span<const std::uint32_t> groups = groups_;
   for (std::size_t begin = 0; begin < groups.size() && !interrupted_now(); begin += step) {
     states.update(groups.subspan(begin, std::min(step, groups.size() - begin)), argument, origin);

@@ -4,6 +4,7 @@
 #include "query/engine/rows/batch_spool.h"
 #include "query/execution/budget_error.h"
 #include "query/execution/expression_memory.h"
+#include "query/execution/interrupted.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/compile_spec.h"
 #include "query/groups/keys/explode_lists.h"
@@ -108,6 +109,7 @@ class Streamstats final : public Operator {
       TRY(made.check(kStreamstatsCommand));
       results.push_back(TRY(run(i, rows, argument.get(), origin)));
     }
+    TRY(made.check(kStreamstatsCommand));
     for (std::size_t i = 0; i < spec_.calls.size(); ++i)
       batch.set(spec_.calls[i].aggregate.output, std::move(results[i]), true);
     return {};
@@ -133,7 +135,8 @@ class Streamstats final : public Operator {
       bool fits = current_ || show(rows[begin].group);
       origin.first = rows[begin].row;
       for (std::size_t i = begin; i < end; ++i)
-        fits = fits && groups_->add(call, rows[i].group, argument, origin);
+        fits = fits && (i == begin || !interrupted()) &&
+               groups_->add(call, rows[i].group, argument, origin);
       if (current_) fits = fits && show(rows[begin].group);
       if (!fits) return out_of_memory(execution_.memory, kStreamstatsCommand);
       begin = end;

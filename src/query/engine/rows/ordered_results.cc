@@ -6,6 +6,7 @@
 #include "platform/base/check.h"
 #include "query/engine/rows/lists.h"
 #include "query/engine/rows/ordinal.h"
+#include "query/execution/expression_memory.h"
 
 namespace lynxdb::query {
 namespace {
@@ -63,7 +64,7 @@ std::size_t rows_to_take(std::span<const event::ColumnPtr> columns,
       bytes += sizeof(event::Value);
       if (picks[end] == event::kNoRow || !may_have_lists(column)) continue;
       const event::ValueView value = column->view(picks[end]);
-      if (value.type() == event::Type::kList) bytes += value.list_size() * sizeof(event::Value);
+      bytes += made_bytes(value) - sizeof(event::Value);
     }
     ++end;
   }

@@ -21,12 +21,19 @@ using event::ValueView;
 
 namespace {
 
+bool is_long_constant(const Operand& operand) {
+  constexpr std::size_t kLongConstantBytes = 4096;
+  return operand.is_constant() && made_bytes(operand.constant()) > kLongConstantBytes;
+}
+
 class Call final : public Expression {
  public:
   Call(FunctionArguments arguments, RowFunction function) : function_(std::move(function)) {
     for (ExpressionPtr& argument : arguments) operands_.emplace_back(std::move(argument));
     for (std::size_t i = 0; i < operands_.size(); ++i)
       if (!operands_[i].is_constant()) varying_.push_back(i);
+    // A whole column cannot be interrupted, and each row may cost as much as the constant is long.
+    if (std::ranges::any_of(operands_, is_long_constant)) function_.whole = nullptr;
   }
 
   ColumnPtr evaluate(const EventBatch& batch) const override {
@@ -100,11 +107,14 @@ class Call final : public Expression {
 
   void call_each(ValueView list, std::vector<ValueView>& values, ColumnBuilder& out) const {
     ColumnBuilder results;
-    for (std::size_t i = 0; i < list.list_size(); ++i) {
+    for (std::size_t i = 0; i < list.list_size() && !interrupted(); ++i) {
       values[function_.list_argument] = list.list_at(i);
       function_.row(values, results);
     }
+    if (results.size() < list.list_size()) return out.append_null();
     const ColumnPtr column = results.finish();
+    if (column->kind() == Kind::kString && !fits_as_value(column->memory_bytes()))
+      return out.append_null();
     std::vector<Value> elements;
     for (std::size_t i = 0; i < column->size(); ++i) elements.push_back(column->value(i));
     append_made(std::move(elements), out);
@@ -113,7 +123,7 @@ class Call final : public Expression {
   void call_any(ValueView list, std::vector<ValueView>& values, ColumnBuilder& out) const {
     bool any = false;
     bool known = false;
-    for (std::size_t i = 0; i < list.list_size() && !any; ++i) {
+    for (std::size_t i = 0; i < list.list_size() && !any && !interrupted(); ++i) {
       values[function_.list_argument] = list.list_at(i);
       ColumnBuilder one;
       function_.row(values, one);

@@ -1,5 +1,6 @@
 // lower, upper, trim, len, substr, like, startswith and their kin.
 #include <array>
+#include <cstring>
 #include <limits>
 #include <utility>
 
@@ -242,7 +243,9 @@ Result<ExpressionPtr> build_len(FunctionArguments arguments, const FunctionConte
 bool starts_with(std::string_view text, std::string_view part) { return text.starts_with(part); }
 bool ends_with(std::string_view text, std::string_view part) { return text.ends_with(part); }
 bool contains(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
+  // Unlike find(), it takes linear time.
+  return part.empty() ||
+         (!text.empty() && ::memmem(text.data(), text.size(), part.data(), part.size()) != nullptr);
 }
 
 // `test(text)` for each row of a string column; null for other columns.

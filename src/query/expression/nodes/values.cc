@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "data/event/time/time_expression.h"
+#include "query/execution/interrupted.h"
 
 namespace lynxdb::query {
 
@@ -128,6 +129,9 @@ std::optional<bool> holds(Op op, Relation relation) {
 std::optional<bool> any_element(Op op, ValueView a, ValueView b, std::int64_t now_ns) {
   const bool list_left = a.type() == Type::kList;
   const ValueView list = list_left ? a : b;
+  // Two lists take quadratic time.
+  constexpr std::size_t kStepsPerPair = 64;
+  if (interrupted_before(list.list_size() * kStepsPerPair)) return false;
   std::optional<bool> result = false;
   for (std::size_t i = 0; i < list.list_size(); ++i) {
     const std::optional<bool> one = list_left ? compare_values(op, list.list_at(i), b, now_ns)

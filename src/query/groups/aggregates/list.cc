@@ -61,6 +61,7 @@ class ListStates final : public AggregateStates {
     values.reserve(groups.size());
     for (const std::uint32_t group : groups)
       values.push_back(interrupted_now() ? Value() : current(group));
+    if (interrupted_now()) return event::Column::nulls(groups.size());
     bool any_cut = false;
     for (const std::uint32_t group : groups)
       any_cut = any_cut || lists_[group].cut || lists_[group].items.size() > kGroupValuesMax;
@@ -73,7 +74,7 @@ class ListStates final : public AggregateStates {
     sort(list);
     std::vector<Value> values;
     for (const Item& item : list.items) {
-      if (values.size() == kGroupValuesMax) break;
+      if (values.size() == kGroupValuesMax || interrupted_before(1)) break;
       values.push_back(item.value.to_value());
     }
     return Value::list(std::move(values));

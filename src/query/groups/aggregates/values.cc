@@ -36,6 +36,7 @@ class ValuesStates final : public ValueCountStates {
     lists.reserve(groups.size());
     for (const std::uint32_t group : groups)
       lists.push_back(interrupted_now() ? Value() : current(group));
+    if (interrupted_now()) return event::Column::nulls(groups.size());
     bool any_cut = false;
     for (const std::uint32_t group : groups)
       any_cut = any_cut || cut_[group] != 0 || value_count(group) > kGroupValuesMax;
@@ -79,7 +80,8 @@ class ModeStates final : public ValueCountStates {
   using AggregateStates::finish;
   event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints&) const override {
     event::ColumnBuilder builder;
-    for (const std::uint32_t group : groups) builder.append(current(group));
+    for (const std::uint32_t group : groups)
+      builder.append(interrupted() ? Value() : current(group));
     return builder.finish();
   }
 
