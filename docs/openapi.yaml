@@ -5521,6 +5521,9 @@ components:
         feature_level_newest: {type: integer}
         feature_level_held_by: {type: array, items: {type: string}}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
+        failures_survived:
+          description: How many more nodes may fail at once, with writes and queries resuming by themselves.
+          type: integer
         ready_for_restart:
           description: All nodes are up, their replicas are in sync, and none is waiting to become a voter.
           type: boolean
