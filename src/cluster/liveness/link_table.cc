@@ -8,6 +8,8 @@ namespace {
 
 // Longer than it takes to reconnect to a node that was away.
 constexpr std::int64_t kEvidenceRounds = 6;
+// A report of a cut may date from a stall of this node, until the peer has probed it again.
+constexpr std::int64_t kReportedCutRounds = 3;
 constexpr std::int64_t kLargeMissesMin = 3;
 constexpr std::int64_t kLargeEvidenceRounds = 5;
 // For both ends to learn each other's standing. A tie takes longer, because the other links of a
@@ -30,7 +32,11 @@ void LinkTable::begin_round(const Self& self, const std::set<metadata::NodeId>& 
   ++round_;
   self_ = self;
   std::erase_if(links_, [&](const auto& entry) { return !peers.contains(entry.first); });
-  for (const metadata::NodeId peer : peers) links_[peer].is_witnessed = false;
+  for (const metadata::NodeId peer : peers) {
+    Link& link = links_[peer];
+    link.is_witnessed = false;
+    if (self.has_stalled) link.answered = std::min<Rounds>(link.answered, 1);
+  }
 }
 
 Probe LinkTable::probe_for(metadata::NodeId peer) const {
@@ -55,6 +61,7 @@ void LinkTable::record_small(metadata::NodeId peer, const std::optional<ProbeRep
   ++link.answered;
   link.missed = 0;
   link.reported = reply->fault;
+  link.reported_cut = reply->fault == LinkFault::kCut ? link.reported_cut + 1 : 0;
   link.standing = reply->standing;
   link.heard_at = round_;
   for (const NodeStanding& standing : reply->witnessed) {
@@ -90,7 +97,8 @@ LinkFault LinkTable::proven(const Link& link) const {
   const LinkFault own = observed(link);
   if (own == LinkFault::kCut) return link.is_witnessed ? own : LinkFault::kNone;
   if (link.answered < kEvidenceRounds) return LinkFault::kNone;
-  return own == LinkFault::kNone ? link.reported : own;
+  const bool may_be_stale = link.reported_cut > 0 && link.reported_cut < kReportedCutRounds;
+  return own != LinkFault::kNone || may_be_stale ? own : link.reported;
 }
 
 void LinkTable::judge(Link& link) const {

@@ -38,6 +38,8 @@ class LinkTable {
     bool is_ingest = true;
     // It has the only complete replica of some partition, so it never withdraws.
     bool is_irreplaceable = false;
+    // This round began late, so the others may have had good reason to miss this node.
+    bool has_stalled = false;
   };
 
   // A round sends one small probe to each peer. Other nodes are forgotten.
@@ -64,6 +66,7 @@ class LinkTable {
     std::int64_t large_missed = 0;  // In a row, while all small ones were answered.
     Rounds large_missed_since = 0;
     LinkFault reported = LinkFault::kNone;  // By the peer, in this round.
+    Rounds reported_cut = 0;                // In a row.
     bool is_witnessed = false;              // In this round, as steady.
     std::optional<NodeStanding> standing;   // While the peer is known to run.
     Rounds heard_at = 0;

@@ -192,6 +192,14 @@ TEST_F(LinkTables, NodesThatStallOrNeverAnswerBreakNoLink) {
   }
 }
 
+TEST_F(LinkTables, ANodeThatKeepsStallingDoesNotBlameItsLinks) {
+  create(3);
+  selves_[1].has_stalled = true;
+  cut_ = {{2, 1}, {3, 1}};
+  EXPECT_EQ(run(100), "-");
+  EXPECT_FALSE(has_broken_link());
+}
+
 TEST_F(LinkTables, LargeProbesProveNothingWhileSmallOnesAreLateToo) {
   create(3);
   lossy_ = between(1, {2, 3});

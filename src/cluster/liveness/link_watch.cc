@@ -19,6 +19,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kSmallProbeInterval{1000};
 constexpr milliseconds kLargeProbeInterval{2000};
 constexpr milliseconds kProbePauseMin{100};
+constexpr milliseconds kRoundDelayMax{500};
 constexpr milliseconds kLinkHandoverPause{3000};
 
 milliseconds probe_pause_until(base::SteadyTime next) {
@@ -77,6 +78,7 @@ milliseconds LinkWatch::send_small_probes() {
     base::reached<"liveness: a node withdraws from a broken link">();
     pass_on_metadata(*state);
   }
+  round_due_ = std::max(next, base::steady_now());
   return probe_pause_until(next);
 }
 
@@ -85,7 +87,8 @@ void LinkWatch::run_round(const metadata::State& state, const metadata::NodeEntr
                              .has_lease = options_.has_lease(),
                              .is_fit = options_.is_fit(),
                              .is_ingest = own.has(metadata::Role::kIngest),
-                             .is_irreplaceable = has_only_complete_replica(state, own.id)};
+                             .is_irreplaceable = has_only_complete_replica(state, own.id),
+                             .has_stalled = base::steady_now() > round_due_ + kRoundDelayMax};
   std::set<metadata::NodeId> peers;
   for (const auto& [id, node] : state.nodes)
     if (id != own.id) peers.insert(id);

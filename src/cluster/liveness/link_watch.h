@@ -61,6 +61,7 @@ class LinkWatch {
   LinkTable table_ GUARDED_BY(mutex_);
 
   // These belong to the thread of the small probes.
+  base::SteadyTime round_due_;
   std::vector<base::Problem> logged_;
   std::size_t handovers_ = 0;
   base::SteadyTime next_handover_;
