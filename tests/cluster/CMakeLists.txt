@@ -173,6 +173,12 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   lynxdb_pytest(cluster_founding test_founding.py)
   lynxdb_pytest(cluster_lagging_node test_lagging_node.py ARGS -k raft)
   lynxdb_pytest(cluster_lagging_node_etcd test_lagging_node.py ARGS -k etcd)
+  set(quick "(removes and raft) or two_of_three")
+  lynxdb_pytest(cluster_absent_nodes test_absent_nodes.py ARGS -k "${quick}")
+  lynxdb_pytest(cluster_absent_nodes_more test_absent_nodes.py LABELS long ARGS -k "not (${quick})")
+  set(quick "mtu and raft and leader")
+  lynxdb_pytest(cluster_broken_links test_broken_links.py ARGS -k "${quick}")
+  lynxdb_pytest(cluster_broken_links_more test_broken_links.py LABELS long TIMEOUT 1500 ARGS -k "not (${quick})")
   add_test(NAME cluster_tail
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/tail.py" $<TARGET_FILE:lynxdb>
       begins_with_the_last_matches_and_leaves_no_gap goes_on_across_deaths_restarts_and_reconnects

@@ -194,7 +194,7 @@ def says_what_it_waits_for(binary):
 
 
 def reports_a_seed_that_never_started(binary):
-    """A fourth node takes over the seed's replicas, but not its vote."""
+    """A fourth node takes over the seed's replicas at once, but its vote only after a while."""
     if c.options.engine == "etcd":
         return print("skipped: only Raft has voters")
     with Cluster(binary, spare=1) as cluster:
