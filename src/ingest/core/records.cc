@@ -35,7 +35,7 @@ void append_time(std::int64_t ns, std::string& out) {
   constexpr std::int64_t kSurelyNanoseconds = 1'000'000'000'000'000'000;
   out += "\"time\":\"";
   if (ns >= kSurelyNanoseconds)
-    fmt::format_to(std::back_inserter(out), "{}", ns);
+    event::append_int(ns, out);
   else
     event::append_timestamp(ns, out);
   out += "\",";
@@ -132,7 +132,8 @@ class RecordStore : public std::enable_shared_from_this<RecordStore> {
 
   void start(const Records& records) {
     std::size_t number = 0;
-    for (const Document& document : records.documents()) {
+    std::vector<Document> documents = records.documents();
+    for (const Document& document : documents) {
       if (records.is_refused(number))
         note_refused(outcome_, number, Reason::kMalformed, document.json);
       else
@@ -140,16 +141,16 @@ class RecordStore : public std::enable_shared_from_this<RecordStore> {
       ++number;
     }
     ingester_.counters(origin_.rules).failed_events += outcome_.refused;
-    store_part(accepted_documents(records), records.text(), [&] {
+    store_part(accepted_documents(records, std::move(documents)), records.text(), [&] {
       kept_ = records;
-      kept_documents_ = accepted_documents(*kept_);
+      kept_documents_ = accepted_documents(*kept_, kept_->documents());
       digest_ = batch_id_of("", records.text());
     });
   }
 
  private:
-  std::vector<Document> accepted_documents(const Records& records) const {
-    std::vector<Document> documents = records.documents();
+  std::vector<Document> accepted_documents(const Records& records,
+                                           std::vector<Document> documents) const {
     std::size_t accepted = 0;
     for (std::size_t number = 0; number < documents.size(); ++number) {
       if (!origin_.source.empty()) documents[number].source = {};
