@@ -99,8 +99,8 @@ TEST(RetryIdentity, TheUncorrectedBatchIsFrozen) {
     event::ParserOptions options = parser_options(origin, {}, 1'768'473'000'000'000'000).value();
     options.cells_max = 10'000;
     const event::EventBatch batch = parse_documents(documents, options).batch;
-    EXPECT_EQ(batch.rows(), 0U);
-    EXPECT_EQ(batch.memory_bytes(), 0U);
+    EXPECT_EQ(batch.rows(), 476U);
+    EXPECT_EQ(batch.memory_bytes(), 268'154U);
   }
 }
 

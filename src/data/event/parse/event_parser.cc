@@ -43,6 +43,7 @@ std::string_view cut_line(std::string_view line, std::size_t bytes_max) {
 
 // `line.NAME` is found only where NAME is read.
 ParserOptions with_contested_fields(ParserOptions options) {
+  if (options.before_level_9) options.corrections = Corrections::kNone;
   std::vector<std::string>& fields = options.projection.fields;
   for (std::size_t i = fields.size(); i-- > 0;) {
     if (!fields[i].starts_with(kLinePrefix)) continue;
@@ -56,7 +57,8 @@ ParserOptions with_contested_fields(ParserOptions options) {
 
 struct EventParser::Impl {
   explicit Impl(ParserOptions given)
-      : options(with_contested_fields(std::move(given))),
+      : wanted(given.projection),
+        options(with_contested_fields(std::move(given))),
         line_filter(options.raw_contains),
         journal_filter(or_journal_bytes(options.raw_contains)),
         knows_layouts(options.format == Format::kAuto || options.format == Format::kJson),
@@ -64,6 +66,7 @@ struct EventParser::Impl {
         layout_path(options, line_parser) {}
 
   ParsedChunk parse(std::string_view lines, const Column::Owner& owner, const ChunkPlace& place);
+  void remove_unwanted(EventBatch& batch) const;
   bool may_only_count(std::string_view lines) const;
   std::size_t count_events(std::string_view lines) const;
   bool may_search_first(std::string_view lines) const;
@@ -89,6 +92,7 @@ struct EventParser::Impl {
   std::string_view without_carriage_returns(const EventStarts::Event& event);
   bool parse_one(std::string_view line, std::uint64_t number, ChunkReport& report);
 
+  const Projection wanted;  // `options` may read more.
   ParserOptions options;
   const RawFilter line_filter;
   const RawFilter journal_filter;
@@ -105,6 +109,14 @@ struct EventParser::Impl {
   std::int64_t clock_ns = 0;
   const char* clocks_end = nullptr;
 };
+
+// NAME and `line.NAME` come together, although only one may be wanted.
+void EventParser::Impl::remove_unwanted(EventBatch& batch) const {
+  for (std::size_t i = batch.field_count(); i-- > 0;) {
+    const std::string name = batch.fields()[i].name;
+    if (name != kAttachedNames && !wanted.wants(name)) batch.remove(name);
+  }
+}
 
 // Whether the number of lines that are not blank is all that `lines` can give: nobody reads a
 // field, and no line can be an error (as an envelope for an index that cannot exist is).
@@ -207,6 +219,7 @@ ParsedChunk EventParser::Impl::parse(std::string_view lines, const Column::Owner
     else
       std::move(corrections).apply(chunk.batch);
   }
+  if (!wanted.all) remove_unwanted(chunk.batch);
   chunk.counts = report.counts;
   chunk.counts.undecided_dates = line_parser.take_undecided_dates();
   chunk.counts.unknown_zones = line_parser.take_unknown_zones();

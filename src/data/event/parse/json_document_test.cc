@@ -155,7 +155,7 @@ TEST(JsonDocument, RawOfTheDocumentReplacesTheLine) {
 TEST(JsonDocument, UnwrapsTextEvents) {
   const ParsedChunk chunk = parse(
       R"({"time":1737000000.5,"host":"h","source":"s","sourcetype":"t","index":"i","event":"k=1 say \"x\"","fields":{"env":"p","k":2}})");
-  EXPECT_EQ(fields_of(chunk.batch), R"(env="p" k=2)");
+  EXPECT_EQ(fields_of(chunk.batch), R"(env="p" k=2 line.k=1)");
   EXPECT_EQ(field(chunk.batch, kRaw), R"("k=1 say \"x\"")");
   EXPECT_EQ(field(chunk.batch, kTime), "\"2025-01-16T04:00:00.5Z\"");
   EXPECT_EQ(field(chunk.batch, kHost), "\"h\"");

@@ -76,7 +76,7 @@ TEST(Wrapper, PiecesBecomeOneText) {
 
 TEST(Wrapper, KubectlPutsTimesAndPodsInFront) {
   EXPECT_EQ(fields_of("[pod/api-7d9/api] {\"level\":\"warn\",\"pod\":\"own\"}"),
-            R"(container="api" level="warn" pod="own")");
+            R"(container="api" level="warn" line.pod="own" pod="api-7d9")");
   const std::string both = "[pod/api-7d9/api] 2026-01-05T10:00:00.5Z {\"ts\":1,\"a\":2}";
   EXPECT_EQ(fields_of(both), R"(a=2 container="api" pod="api-7d9" ts=1)");
   EXPECT_EQ(field_of(both, kTime), "\"2026-01-05T10:00:00.5Z\"");
