@@ -5,7 +5,7 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   lynxdb_compile_as(registered_names test)
   set_target_properties(registered_names PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}")
 
-  lynxdb_pytest(limits_language test_language.py LABELS compiled ARGS -k "not many_seeds")
+  lynxdb_pytest(limits_language test_language.py TIMEOUT 1800 LABELS compiled ARGS -k "not many_seeds")
   lynxdb_pytest(limits_language_seeds test_language.py TIMEOUT 3600 LABELS long compiled ARGS -k many_seeds)
   lynxdb_pytest(limits_server test_server_limits.py)
 endif()

@@ -83,7 +83,7 @@ def function(rng, name, counts):
 def aggregate(rng, name, _):
     start = _rows_for_command(rng)
     host = rng.choice(["stats", "eventstats", "streamstats", "streamstats window=5000", "timechart"])
-    arguments = rng.choice("abc") + rng.choice(["", ", 50", ", b"])
+    arguments = rng.choice(["a", "b", "c", "dc(a)"]) + rng.choice(["", ", 50", ", b"])
     return {"q": f"{start} | {host} {name}({arguments}) AS x {rng.choice(['', 'by a', 'by b', 'by a, b, c'])}"}
 
 
