@@ -77,7 +77,8 @@ def function(rng, name, counts):
     calls = [call(list(VALUES)) for _ in range(40)]
     if rng.random() < 0.25:  # Some functions need a literal.
         calls = [rng.choice([f"{name}({rng.choice(list(VALUES))}, {rng.choice(LITERALS)})", call(LITERALS)])]
-    return {"q": "FROM values | eval " + ", ".join(f"x{i}=typeof({text})" for i, text in enumerate(calls)) + " | table x*"}
+    assignments = ", ".join(f"x{i}=typeof({text})" for i, text in enumerate(calls))
+    return {"q": f"FROM values | eval {assignments} | table x*"}
 
 
 def aggregate(rng, name, _):

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from large_queries import GENERATORS, inputs
+from large_queries import GENERATORS, VALUES, inputs
 from lookups.lookup_support import geo_database
 from watched_server import SETTINGS, WatchedServer
 
@@ -62,6 +62,16 @@ def check_all_names(binary, watched, seeds):
 
 def test_every_name_keeps_its_limits(binary, watched):
     check_all_names(binary, watched, [int(os.environ.get("LIMITS_SEED", 0))])
+
+
+def test_rows_that_share_a_large_value_keep_the_limits(watched):
+    shared = f'FROM rows | eval c="{VALUES["same"]}" | '
+    for query in (shared + "stats values(c) by b", shared + "eventstats list(c)", shared + "dedup c, b",
+                  shared + "xyseries b a c", shared + "eval x=mvfilter(c) | stats count(x)",
+                  "FROM rows | join a [FROM same_numbers_noise | eval a=1]",
+                  "FROM numbers_texts_numbers | streamstats values(b) by a"):
+        outcome = watched.run({"q": query})
+        assert not outcome.fault and not outcome.is_invalid(), (query[-60:], outcome)
 
 
 def test_many_seeds(binary, watched):

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 LIMIT_MB = 128
-SETTINGS = {"query.max_query_memory_bytes": f"{LIMIT_MB}mb", "query.result_cache_bytes": "0", "query.sync_timeout": "5m"}
+SETTINGS = {"query.max_query_memory_bytes": f"{LIMIT_MB}mb", "query.result_cache_bytes": "0"}
 # These are CPU seconds, so a busy machine changes neither what is covered nor what passes.
 CANCEL_AFTER_SECONDS = 0.4
 KILL_AFTER_SECONDS = 15  # It allows for one regex search on each core, which cannot be interrupted.
@@ -23,7 +23,8 @@ class Outcome(NamedTuple):
     cpu_seconds: float
 
     def is_invalid(self):
-        return re.search("INVALID_QUERY|VALIDATION_ERROR|QUERY_TOO_LARGE", self.answer) and not re.search("memory|too complex", self.answer)
+        is_refused = re.search("INVALID_QUERY|VALIDATION_ERROR|QUERY_TOO_LARGE", self.answer)
+        return is_refused and not re.search("memory|too complex", self.answer)
 
 
 class WatchedServer:

@@ -2,10 +2,25 @@
 
 #include <utility>
 
+#include "query/engine/rows/lists.h"
 #include "query/execution/execution.h"
+#include "query/execution/expression_memory.h"
 #include "query/expression/nodes/field.h"
 
 namespace lynxdb::query {
+namespace {
+
+constexpr std::size_t kJoinedCopiesBytesMax = std::size_t{4} << 20U;
+
+// Those whose values are copied for each joined row.
+std::vector<const event::Column*> columns_copied_by_join(const event::EventBatch& batch) {
+  std::vector<const event::Column*> columns;
+  for (const event::Field& field : batch.fields())
+    if (may_have_lists(field.column)) columns.push_back(field.column.get());
+  return columns;
+}
+
+}  // namespace
 
 std::vector<event::ColumnPtr> key_columns(const event::EventBatch& batch,
                                           const std::vector<std::string>& fields) {
@@ -56,7 +71,11 @@ void JoinProbe::start(event::EventBatch left) {
 std::optional<event::EventBatch> JoinProbe::next_rows() {
   std::vector<std::uint32_t> left_rows;
   std::vector<std::uint32_t> right_rows;
-  while (left_row_ < left_.rows() && left_rows.size() < kBatchRows) {
+  const std::vector<const event::Column*> left_copied = columns_copied_by_join(left_);
+  const std::vector<const event::Column*> right_copied = columns_copied_by_join(build_.rows());
+  std::size_t bytes = 0;
+  while (left_row_ < left_.rows() && left_rows.size() < kBatchRows &&
+         bytes < kJoinedCopiesBytesMax) {
     if (!in_row_) {
       right_row_ = firsts_[left_row_];
       in_row_ = right_row_ != JoinBuild::kNone;
@@ -71,6 +90,8 @@ std::optional<event::EventBatch> JoinProbe::next_rows() {
     }
     left_rows.push_back(left_row_);
     right_rows.push_back(right_row_);
+    for (const event::Column* column : left_copied) bytes += made_bytes(column->view(left_row_));
+    for (const event::Column* column : right_copied) bytes += made_bytes(column->view(right_row_));
     if (!matched_.empty()) matched_[right_row_] = true;
     if (partners_ != nullptr) (*partners_)[left_before_ + left_row_] = true;
     right_row_ = build_.next(right_row_);

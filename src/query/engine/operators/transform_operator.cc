@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "query/engine/operators/operators.h"
+#include "query/engine/rows/pieces.h"
 #include "query/execution/expression_memory.h"
 
 namespace lynxdb::query {
@@ -18,14 +19,14 @@ class TransformOperator final : public Operator {
   Result<std::optional<event::EventBatch>> next() override {
     while (true) {
       TRY(execution_.cancellation.check());
+      if (std::optional<event::EventBatch> piece = made_.next()) return piece;
       if (rest_.rows() == 0) {
         std::optional<event::EventBatch> batch = TRY(input_->next());
         if (!batch) return batch;
         rest_ = *std::move(batch);
         row_bytes_ = rest_.memory_bytes() / rest_.rows() + 1;
       }
-      event::EventBatch rows = TRY(apply(next_piece()));
-      if (rows.rows() > 0) return std::optional(std::move(rows));
+      made_.put(TRY(apply(next_piece())));
     }
   }
 
@@ -57,6 +58,7 @@ class TransformOperator final : public Operator {
   const std::size_t piece_bytes_;
   event::EventBatch rest_;  // Of the input's last batch.
   std::size_t row_bytes_ = 0;
+  Pieces made_;
 };
 
 }  // namespace

@@ -115,13 +115,20 @@ class Xyseries final : public Operator {
   Result<> move_to_disk() {
     on_disk_ = std::make_unique<XyseriesOnDisk>(execution_, kXyseriesCommand);
     std::vector<std::pair<std::uint32_t, std::uint32_t>> places;  // Row and column.
+    constexpr std::size_t kMovedBytesMax = std::size_t{1} << 20U;
+    std::size_t bytes = 0;
     const auto move = [&](std::uint64_t row, std::uint64_t column) -> Result<> {
       places.emplace_back(static_cast<std::uint32_t>(row), static_cast<std::uint32_t>(column));
-      return places.size() < kBatchRows ? Result<>() : move_cells(std::exchange(places, {}));
+      if (places.size() < kBatchRows && bytes < kMovedBytesMax) return {};
+      bytes = 0;
+      return move_cells(std::exchange(places, {}));
     };
     for (std::uint32_t row = 0; row < rows_.size(); ++row)
       TRY(move(row, XyseriesOnDisk::kNoColumn));
-    for (const auto& [place, value] : cells_) TRY(move(place >> 32U, place));
+    for (const auto& [place, value] : cells_) {
+      bytes += heap_bytes(values_[value]);
+      TRY(move(place >> 32U, place));
+    }
     if (!places.empty()) TRY(move_cells(places));
     next_ordinal_ = static_cast<std::int64_t>(rows_.size());
     rows_ = GroupTable(1);

@@ -8,6 +8,7 @@
 
 #include "platform/base/mutex.h"
 #include "platform/base/signal_stack.h"
+#include "query/engine/rows/pieces.h"
 #include "query/execution/allocation_meter.h"
 #include "query/execution/cpu_turns.h"
 #include "query/execution/expression_memory.h"
@@ -52,29 +53,6 @@ Result<std::optional<EventBatch>> next_in_turn(Source& source,
   const TurnScope turn(execution.cpu);
   return next_transformed(source, transforms, execution);
 }
-
-// Hands out what workers made in batches of the size that operators look at cancellation for.
-class Pieces {
- public:
-  void put(EventBatch batch) {
-    batch_ = std::move(batch);
-    begin_ = 0;
-  }
-  std::optional<EventBatch> next() {
-    const std::size_t left = batch_.rows() - begin_;
-    if (left == 0) return std::nullopt;
-    // What is little larger is not worth a cut.
-    const std::size_t size = left < 2 * kBatchRows ? left : kBatchRows;
-    EventBatch piece = batch_.slice(begin_, size);
-    begin_ += size;
-    if (begin_ == batch_.rows()) put({});
-    return piece;
-  }
-
- private:
-  EventBatch batch_;
-  std::size_t begin_ = 0;
-};
 
 // Everything in the caller's thread.
 class SerialScan final : public Operator {

@@ -53,6 +53,7 @@ class MapElements final : public Expression {
     event::ColumnBuilder elements;
     for (std::size_t row = begin; row < end; ++row)
       for (std::size_t i = 0; i < element_count(lists.view(row)); ++i) {
+        if (interrupted_before(1)) return nullptr;
         rows.push_back(static_cast<std::uint32_t>(row));
         elements.append(element_at(lists.view(row), i));
       }
