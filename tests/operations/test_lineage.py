@@ -227,6 +227,7 @@ def test_a_stale_clone_neither_starts_nor_recovers(site, enter):
 
 
 def test_a_restored_bucket_gives_the_inputs_of_a_merge_back(site):
+    site.settings["storage.compaction_interval"] = "1h"
     site.start()
     kept = []
     for count in (100, 101, 102):
@@ -235,7 +236,10 @@ def test_a_restored_bucket_gives_the_inputs_of_a_merge_back(site):
     take_snapshot(site, [site.bucket])
     send(site, "web", 30, hosts=1)
     cli(site, "cluster", "flush")
+    site.restart(SETTINGS)
     await_true("a published merge", lambda: any(b"/l1-" in content for content in manifests(site).values()))
+    if not site.is_cluster:  # It deletes the inputs at once, and a deletion under way would hit the restored ones.
+        await_true("the deletion of the inputs", lambda: not list(site.bucket.glob("segments/**/l0-*")))
     with paused(site):
         put_back([site.bucket])
     await_problem(site, "damaged_segments")
