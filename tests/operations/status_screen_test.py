@@ -53,6 +53,7 @@ def summarises_a_healthy_deployment(db):
     print(text)
     assert code == 0 and text.startswith("Healthy: " + ("3 of 3 nodes up" if db.is_cluster else "single server")), text
     assert on_terminal(db, "status", color=True)[0].startswith("\x1b[1;32mHealthy\x1b[0m")
+    assert ("nodes up, can lose 1 more" in text) == db.is_cluster, text
     assert ("Peer port   mutual TLS" in text) == db.is_cluster, text
     nodes = screen(db, "cluster", "nodes", columns=160)[0]
     print(nodes)

@@ -33,6 +33,13 @@ void add_wrapped(std::string_view prefix, std::string_view text, std::size_t wid
 
 bool is_cluster(const Json& cluster) { return cluster["nodes"].items().size() > 1; }
 
+std::string tolerance_of(const Json& cluster) {
+  const Json failures = cluster["failures_survived"];
+  if (!failures.exists()) return "";  // From 0.10.0 or earlier.
+  if (failures.number() == 0) return ", none to spare";
+  return ", can lose " + readable_count(failures.number()) + " more";
+}
+
 std::string verdict_of(const Json& status) {
   const Json cluster = status["cluster"];
   const std::vector<Json> nodes = cluster["nodes"].items();
@@ -40,10 +47,12 @@ std::string verdict_of(const Json& status) {
     return node["state"].string() == "alive" || node["state"].string() == "draining";
   });
   const std::string health = status["health"].string();
-  const std::string summary = joined(
-      {is_cluster(cluster) ? fmt::format("{} of {} nodes up", up, nodes.size()) : "single server",
-       cluster["effect"].string()},
-      "; ");
+  const std::string summary =
+      joined({is_cluster(cluster)
+                  ? fmt::format("{} of {} nodes up{}", up, nodes.size(), tolerance_of(cluster))
+                  : "single server",
+              cluster["effect"].string()},
+             "; ");
   const std::string word = health == "healthy"     ? "Healthy"
                            : health == "degraded"  ? "Degraded"
                            : health == "unhealthy" ? "Unhealthy"
@@ -66,18 +75,6 @@ std::string partitions_fact(const Json& cluster) {
                  "replication factor " + readable_count(cluster["replication_factor"].number()),
                  cluster["ready_for_restart"].is_true() ? "ready for a restart" : ""},
                 ", ");
-}
-
-// Servers up to 0.10.0 do not say it.
-void add_tolerance(const Json& cluster, std::size_t width, ScreenLines& lines) {
-  const Json failures = cluster["failures_survived"];
-  if (!failures.exists()) return;
-  const double count = failures.number();
-  add_wrapped("Tolerance   ",
-              count == 0 ? "the cluster cannot survive another node failure"
-                         : fmt::format("the cluster survives {} more node failure{}",
-                                       readable_count(count), count == 1 ? "" : "s"),
-              width, lines);
 }
 
 std::string tls_fact(const std::string& tls) {
@@ -120,7 +117,6 @@ ScreenLines facts_of(const Json& status, std::int64_t now_ns, std::size_t width)
              ", "),
       width, lines);
   if (has_peers) add_wrapped("Partitions  ", partitions_fact(cluster), width, lines);
-  if (has_peers) add_tolerance(cluster, width, lines);
   if (const std::string tls = cluster["tls"].string(); !tls.empty())
     add_wrapped("Peer port   ", tls_fact(tls), width, lines);
   if (status["alerts"]["rules"].number() > 0)
