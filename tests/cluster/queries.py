@@ -339,7 +339,7 @@ def test_partial_results(binary):
         assert status == 200 and "partial" not in whole["meta"], whole
         cluster.nodes[1].kill()
         cluster.nodes[2].kill()
-        c.await_true("its leases end", lambda: not node.is_healthy())
+        c.await_true("its leases end", lambda: node.status()["lease_seconds"] == 0)
         status, whole = ask(node, "| stats count", wait=6)
         assert status == 503 and "partial_results" in json.dumps(whole["error"]), (status, whole)
         status, whole = ask(node, "| stats count", wait=9, partial_results=True)
