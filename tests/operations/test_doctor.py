@@ -1,5 +1,6 @@
 """After each kind of loss, the command that `lynxdb doctor` prints brings back what it promises."""
 
+import ctypes
 import json
 import os
 import re
@@ -244,7 +245,7 @@ def test_the_bundle_has_the_crash_but_no_secret_or_event(deploy):
                                         "alerts.receivers.hook.url": "http://127.0.0.1:1/canary"})
     (node,) = db.nodes
     resource.prlimit(node.process.pid, resource.RLIMIT_CORE, (0, 0))
-    node.signal(signal.SIGSEGV)
+    assert ctypes.CDLL(None).tgkill(node.process.pid, node.process.pid, signal.SIGSEGV) == 0  # The main thread.
     assert node.process.wait(60) == -signal.SIGSEGV
     node.process = None
     db.start()
@@ -261,7 +262,9 @@ def test_the_bundle_has_the_crash_but_no_secret_or_event(deploy):
 
     report, files = bundle("running.tar.gz")
     assert "the server crashed" in report["crash"]
-    assert files["crash.log"] in node.log_text() and "lynxdb::cli::run(" in files["crash.log"]
+    # Other threads can log between the frames.
+    assert re.findall(r"^(?:lynxdb .* crashed |  #).*", node.log_text(), re.M) == files["crash.log"].splitlines()
+    assert "lynxdb::cli::run(" in files["crash.log"]
     assert "lynxdb_wal_files 1" in files["metrics.txt"] and "/wal/wal-" in files["files.txt"]
     assert json.loads(files["cluster.json"])["cluster_id"] == cluster_id(db)
     assert run(db, "doctor", "--config", config_of(db), "--bundle", "running.tar.gz").returncode == 1
