@@ -262,7 +262,10 @@ void World::check_garbage() {
   for (int left = 6; !leaked().empty(); --left) {
     if (left == 0) journal_.fail("an object leaked: " + leaked());
     await_recovery();
-    if (!await(round, [&] { return leaked().empty(); })) suspend_all(61min);
+    // With short pages, one listing can take many rounds.
+    for (std::size_t before = 0; std::exchange(before, unused.size()) != unused.size();)
+      await(round, [&] { return leaked().empty(); });
+    if (!leaked().empty()) suspend_all(61min);
   }
   await_recovery();
   check_every_node();
