@@ -53,7 +53,7 @@ lynxdb_module(cli
           ingest/line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
           terminal/json_rows_test.cc
-  DEPS    base config client io event input s3 metadata backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog queries server node
+  DEPS    base config client io event input s3 metadata storage backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog queries server node
           deletes
           pipelines
   LIBS    PkgConfig::EDIT absl::symbolize)
