@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
+#include <variant>
 
 #include "query/engine/engine.h"
 #include "query/engine/parse_query.h"
+#include "query/logql/labels/labels.h"
 #include "services/alerts/evidence.h"
 #include "services/alerts/logql_rule.h"
 
@@ -152,6 +154,30 @@ Result<std::vector<std::string>> read_logql_samples(const Runner& runner, const 
   return lines;
 }
 
+// Whether one of the rule's pipelines fails on several lines of `scan` and parses none.
+Result<bool> parses_no_line(const Runner& runner, const LogqlRule& rule, Scan scan) {
+  const auto has_lines = [&](logql::LogQuery logs, logql::MatchOp error_to_empty,
+                             std::size_t wanted) -> Result<bool> {
+    logs.stages.push_back(
+        {logql::LabelFilter{.matcher = {std::string(logql::kErrorLabel), error_to_empty}}});
+    const std::string entries = TRY(query::logql_entries_text(logs, rule.scope(runner.parsing)));
+    scan.text = fmt::format("{}\n| head {}", entries, wanted);
+    std::size_t found = 0;
+    TRY(runner.run(scan, [&](const EventBatch& /*batch*/, std::size_t /*row*/) { ++found; }));
+    return found == wanted;
+  };
+  for (const logql::LogQuery& logs : rule.inputs) {
+    // The label filters of a quiet alert drop all the lines that were parsed.
+    logql::LogQuery unfiltered = logs;
+    std::erase_if(unfiltered.stages, [](const logql::Stage& stage) {
+      return std::holds_alternative<logql::LabelFilter>(stage.node);
+    });
+    if (TRY(has_lines(unfiltered, logql::MatchOp::kEqual, 1))) continue;
+    if (TRY(has_lines(logs, logql::MatchOp::kNotEqual, 2))) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 ValueView cell(const EventBatch& batch, std::string_view name, std::size_t row) {
@@ -168,10 +194,12 @@ Result<bool> run_window(const Runner& runner, const Rule& rule, std::int64_t tic
     return false;
   }
   query::LogqlScope scope = rule.query.logql->scope(runner.parsing);
+  Scan scan{};
   const auto run = [&]() -> Result<bool> {
     const query::LogqlSeriesQuery series =
         TRY(query::logql_series_query(*rule.query.logql->expr, {tick_ns, tick_ns}, scope));
-    TRY(runner.run({series.text, tick_ns, series.from_ns, series.to_ns}, visit));
+    scan = {series.text, tick_ns, series.from_ns, series.to_ns};
+    TRY(runner.run(scan, visit));
     return scope.skips_errors;
   };
   // Such a line fails the query before its first row.
@@ -179,6 +207,7 @@ Result<bool> run_window(const Runner& runner, const Rule& rule, std::int64_t tic
   if (strict.has_value() || strict.error().code != ErrorCode::kInvalidArgument ||
       !runner.may_skip_lines || scope.level < base::FeatureLevel::kLevel10)
     return strict;
+  if (scan.text.empty() || TRY(parses_no_line(runner, *rule.query.logql, scan))) return strict;
   scope.skips_errors = true;
   return run();
 }
