@@ -20,6 +20,10 @@ constexpr std::int64_t kOverdueRounds = 16;
 constexpr std::int64_t kHoldRoundsMin = 10;
 constexpr std::int64_t kHoldRoundsMax = 160;
 constexpr std::int64_t kRelapseRounds = 600;
+constexpr std::uint32_t kIngestPriority = 1;
+// Nodes without the ingest role may outnumber one ingest node, but not two, which could stop
+// writes.
+constexpr std::uint32_t kOtherRoleLinksMax = 2;
 
 // The lower one stays.
 auto withdrawal_rank(const NodeStanding& node) {
@@ -144,12 +148,18 @@ void LinkTable::end_round() {
 }
 
 NodeStanding LinkTable::own_standing() const {
-  const auto broken = std::ranges::count_if(
-      links_, [](const auto& entry) { return entry.second.fault != LinkFault::kNone; });
+  std::uint32_t broken = 0;
+  std::uint32_t broken_to_others = 0;
+  for (const auto& [id, link] : links_) {
+    if (link.fault == LinkFault::kNone) continue;
+    const bool is_other =
+        self_.is_ingest && link.standing && (link.standing->priority & kIngestPriority) == 0;
+    ++(is_other ? broken_to_others : broken);
+  }
   return {.node = self_.node,
-          .broken_links = static_cast<std::uint32_t>(broken),
+          .broken_links = broken + std::min(broken_to_others, kOtherRoleLinksMax),
           .priority = (self_.is_irreplaceable ? 4U : 0U) + (self_.has_lease ? 2U : 0U) +
-                      (self_.is_ingest ? 1U : 0U),
+                      (self_.is_ingest ? kIngestPriority : 0U),
           .is_withdrawn = is_withdrawn_,
           .is_fit = self_.is_fit};
 }

@@ -96,6 +96,16 @@ class LinkTables : public ::testing::Test {
   std::mt19937 random_{round_};
 };
 
+TEST_F(LinkTables, QueryNodesDoNotOutnumberAllIngestNodes) {
+  create(7);
+  for (unsigned id = 4; id <= 7; ++id) {
+    selves_[id].is_ingest = false;
+    lossy_.merge(between(id, {1, 2, 3}));
+  }
+  run(kRoundsToDecide);
+  EXPECT_EQ(run(60), "4567");
+}
+
 TEST_F(LinkTables, OnlyTheNodeWithTheWrongMtuWithdrawsAndReturns) {
   for (unsigned seed = 0; seed < 50; ++seed) {
     create(3, seed);
