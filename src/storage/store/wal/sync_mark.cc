@@ -29,7 +29,11 @@ Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& p
     }
     const std::optional<io::Record>& record = *next;
     if (!record) return has_marks || expects_marks;
-    if (record->type != kSyncMarkRecord) continue;
+    if (record->type != kSyncMarkRecord) {
+      // A file that does not begin with a mark dates from before the level rose.
+      if (!first_hole) expects_marks = false;
+      continue;
+    }
     has_marks = true;
     base::ByteReader in(record->payload);
     const auto synced_bytes = in.fixed<std::uint64_t>();

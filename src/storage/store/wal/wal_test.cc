@@ -491,6 +491,8 @@ TEST_F(WalWithHoles, RefusesAHoleInALogWithoutMarks) {
   write(false);
   overwrite(512, 1024);
   EXPECT_THAT(open(disk_).suggestion, HasSubstr("--accept-log-damage"));
+  const OpenWal upgraded = open(disk_, 1 << 20, false, true);
+  EXPECT_THAT(upgraded.suggestion, HasSubstr("--accept-log-damage"));
 }
 
 TEST(Wal, RefusesAFileWhoseHeaderIsDamaged) {
