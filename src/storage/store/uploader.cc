@@ -111,7 +111,7 @@ void Uploader::end(const StagedFlush& flush, bool is_committed) {
     return;
   }
   ++flushes_;
-  if (!metadata_.state()->records.list(metadata::kViewStateKind).empty() &&
+  if (!metadata::view_records(metadata_.state()->records).empty() &&
       std::ranges::any_of(flush.segments(), lacks_log_positions))
     if (const Result<> started = rebuild_all_views(metadata_, context_.options.clock->wall_ns());
         !started)
