@@ -44,7 +44,7 @@ std::string excerpt(const config::ReceiverConfig& receiver, const std::string& b
   constexpr std::size_t kSecretBytesMin = 6;
   std::vector<std::pair<std::string, std::string>> secrets;
   const auto add_parts = [&](const std::string& text) {
-    const std::vector<std::string> parts = absl::StrSplit(text, absl::ByAnyChar("/?&=:@"));
+    const std::vector<std::string> parts = absl::StrSplit(text, absl::ByAnyChar("/?&=:@ "));
     for (const std::string& part : parts)
       if (part.size() >= kSecretBytesMin) secrets.emplace_back(part, "***");
   };
