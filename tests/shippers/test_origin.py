@@ -49,6 +49,14 @@ def test_a_pipeline_neither_undoes_that_nor_misses_the_lines_value(server):
     assert "SECRET" not in str(event)
 
 
+def test_a_parse_step_marks_the_events_whose_fields_it_cuts_off(server):
+    pipeline = {"pipeline": "p", "steps": [{"parse": "details"}]}
+    status, answer = server.request("PUT", "/api/v1/definitions/pipeline/p", json.dumps(pipeline))
+    assert status < 300, answer
+    bulk(server, [{"n": count, "details": " ".join(f"f{i}=x" for i in range(count))} for count in (5, 1200)])
+    assert server.query("_truncated=true | table n") == [{"n": 1200}]
+
+
 @pytest.mark.deployment(keys=True, settings={"storage.flush_idle_timeout": "1s"})
 def test_roles_cover_cut_off_fields_and_wrapped_lines(db):
     wide = {f"f{i}": i for i in range(1000)}

@@ -87,7 +87,8 @@ class ParseStep final : public Step {
     options.receipt_ns =
         (*work.batch.find(event::kTime))->view(rows.back()).as_int() / 1000 * 1000 + 1;
     options.before_level_9 = work.before_level_9;
-    if (!work.corrects) options.corrections = event::Corrections::kNone;
+    // Only listed corrections mark the events whose fields were cut off.
+    options.corrections = work.corrects ? event::Corrections::kListed : event::Corrections::kNone;
     if (!work.before_level_9) {
       // The event has a time already: a date that the text only mentions must not replace it.
       options.oldest_guess_ns = event::kNoGuesses;
@@ -117,6 +118,7 @@ class ParseStep final : public Step {
                     RowMask& failed) {
     const ingest::Body lines = lines_to_parse(texts, rows);
     event::ParsedChunk chunk = parser.parse(lines.view(), lines.bytes, {.is_rest = true});
+    if (chunk.corrections) std::move(*chunk.corrections).apply(chunk.batch);
     if (chunk.batch.rows() == rows.size()) return parsed.push_back(std::move(chunk.batch));
     if (rows.size() == 1) return failed.set(rows.front());
     parse(parser, texts, rows.first(rows.size() / 2), parsed, failed);

@@ -63,6 +63,7 @@ bool may_be_json_text(event::ValueView value) {
 }
 
 bool holds_lines(std::string_view field) {
+  while (field.starts_with(event::kLinePrefix)) field.remove_prefix(event::kLinePrefix.size());
   return std::ranges::find(event::kLineHolders, field) != event::kLineHolders.end();
 }
 
@@ -222,7 +223,8 @@ bool HiddenFields::may_hide_spelling(std::string_view request) const {
            event::may_be_spelled_as(std::string(event::kLinePrefix) + fixed, request);
   };
   const auto is_requested = [request](std::string_view name) {
-    return event::is_spelled_as(name, request);
+    return event::is_spelled_as(name, request) ||
+           event::is_spelled_as(std::string(event::kLinePrefix).append(name), request);
   };
   return std::ranges::any_of(patterns_, may_hide) ||
          std::ranges::any_of(event::kLineHolders, is_requested) || is_requested(event::kRaw) ||
