@@ -43,19 +43,6 @@ Result<> sample_view(const materializer::ViewService& service, const metadata::R
   return {};
 }
 
-}  // namespace
-
-std::optional<catalog::ViewDefinition> view_with_new_query(const catalog::Change& change) {
-  if (change.kind->name != catalog::kViewKind.name) return std::nullopt;
-  const auto after = view_of_text(change.text);
-  if (!after) return std::nullopt;
-  if (change.before)
-    if (const auto before = view_of_text(change.before->body);
-        before && before->query == after->query)
-      return std::nullopt;
-  return *after;
-}
-
 std::string overflow_warning(const catalog::ViewDefinition& view,
                              const materializer::ViewSample& sample) {
   if (!sample.has_full_bucket)
@@ -68,6 +55,19 @@ std::string overflow_warning(const catalog::ViewDefinition& view,
       "view '{}' has more than {} groups in a bucket, so {} of {} sampled events fall into its "
       "overflow group; group by fewer values, or raise max_groups",
       view.name, view.groups_max, sample.overflow_events, sample.matched_events);
+}
+
+}  // namespace
+
+std::optional<catalog::ViewDefinition> view_with_new_query(const catalog::Change& change) {
+  if (change.kind->name != catalog::kViewKind.name) return std::nullopt;
+  const auto after = view_of_text(change.text);
+  if (!after) return std::nullopt;
+  if (change.before)
+    if (const auto before = view_of_text(change.before->body);
+        before && before->query == after->query)
+      return std::nullopt;
+  return *after;
 }
 
 void describe_view_sample(const catalog::ViewDefinition& view,
