@@ -61,6 +61,7 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
   watch_peers(options.version);
   waits({.waits_for = "cluster", .reason = "waiting for a leader to set the feature level"});
   TRY(peers_->finish_start(options.must_stop));
+  waits({.waits_for = "cluster", .reason = "joining its cluster"});
   queries_->cluster_reader().set_outage([this] { return outage(); });
   recovery_->start();
   api_ = std::make_unique<ClusterApi>(ClusterApi::Node{.config = config_,
