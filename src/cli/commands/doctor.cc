@@ -174,6 +174,10 @@ void check_cluster(client::HttpClient& client, std::vector<Check>& checks,
                           : status == "degraded" ? Verdict::kWarning
                                                  : Verdict::kFailed;
   checks.push_back({"cluster", verdict, status});
+  const auto kept =
+      client.send({.path = "/api/v1/cluster/salvage", .total_max = std::chrono::seconds(5)});
+  if (kept.has_value() && kept->ok())
+    answers.salvage = json_member(kept->body, "data").value_or("");
   for (const std::string& problem : json_elements(json_member(*data, "problems").value_or("[]"))) {
     const std::string advice = json_string_member(problem, "advice");
     const std::string cause = json_string_member(problem, "cause");

@@ -16,6 +16,13 @@ std::string command_for(const std::string& problems) {
   return repair ? repair->command : "none";
 }
 
+TEST(Doctor, FindsSalvagedEventsWhileTheirNodeRestarts) {
+  const auto repair =
+      repair_running_server({.salvage = R"({"salvage":[{"node":"n3","state":"kept"}]})"}, false);
+  EXPECT_EQ(repair.value_or(node::Repair()).command, "cluster salvage restore");
+  EXPECT_FALSE(repair_running_server({.salvage = R"({"salvage":[]})"}, false));
+}
+
 TEST(Doctor, SettlesOwnershipBeforeItGivesAnythingUp) {
   EXPECT_EQ(command_for(R"({"cause":"damaged_segments"},{"cause":"taken_over"})"),
             "cluster reclaim ab12");

@@ -25,6 +25,7 @@ struct ServerAnswers {
   std::string health{};
   std::string cluster{};   // Of /cluster/status.
   std::string segments{};  // Of a quick verification.
+  std::string salvage{};   // Of /cluster/salvage.
 };
 
 struct Report {

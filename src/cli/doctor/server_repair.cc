@@ -61,7 +61,7 @@ std::optional<Repair> ownership_repair(const Json& cluster) {
   return std::nullopt;
 }
 
-std::optional<Repair> replica_repair(const Json& cluster) {
+std::optional<Repair> replica_repair(const Json& cluster, const Json& listed) {
   for (const char* cause : {"replicas_awaited", "data_loss"}) {
     const Json found = problem_with(cluster, cause, "recover-partition");
     if (!found.exists()) continue;
@@ -74,8 +74,15 @@ std::optional<Repair> replica_repair(const Json& cluster) {
                       "with them",
                   .calls_server = true};
   }
+  std::optional<std::string> salvaged;
+  // The metadata lists them even while their node restarts, and so reports nothing.
+  for (const Json& file : listed["salvage"].items())
+    if (file["state"].string() == "kept")
+      salvaged = file["node"].string() + " keeps events that were lost from their partitions";
   if (const Json found = problem_with(cluster, "salvaged_events"); found.exists())
-    return Repair{.problem = found["message"].string(),
+    salvaged = found["message"].string();
+  if (salvaged)
+    return Repair{.problem = *salvaged,
                   .command = "cluster salvage restore",
                   .loses = "nothing, but a batch that was sent again without an id is stored twice",
                   .calls_server = true};
@@ -124,7 +131,7 @@ std::optional<Repair> repair_running_server(const ServerAnswers& server, bool ha
                       "start every node that has kept its disk; if that does not help, stop "
                       "one of them and run this there",
                   .command = "doctor"};
-  if (auto repair = replica_repair(cluster)) return repair;
+  if (auto repair = replica_repair(cluster, Json(server.salvage))) return repair;
   if (const Json page(server.segments); !page["problems"].items().empty())
     return object_repair(page, has_backup);
   for (const char* cause : {"damaged_segments", "unreadable_segment", "compaction_blocked"})
