@@ -54,7 +54,8 @@ def test_a_parse_step_marks_the_events_whose_fields_it_cuts_off(server):
     status, answer = server.request("PUT", "/api/v1/definitions/pipeline/p", json.dumps(pipeline))
     assert status < 300, answer
     bulk(server, [{"n": count, "details": " ".join(f"f{i}=x" for i in range(count))} for count in (5, 1200)])
-    assert server.query("_truncated=true | table n") == [{"n": 1200}]
+    bulk(server, [{"n": 1300, "details": json.dumps({f"f{i}": "x" for i in range(1300)})}])
+    assert server.query("_truncated=true | sort n | table n") == [{"n": 1200}, {"n": 1300}]
 
 
 @pytest.mark.deployment(keys=True, settings={"storage.flush_idle_timeout": "1s"})

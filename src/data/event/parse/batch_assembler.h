@@ -244,6 +244,8 @@ class BatchAssembler {
   // For a value of the line that is not set, because the row has() one.
   void pass_over(Slot slot, ValueView value);
   void correct_host(std::string_view host, std::string_view of_line);
+  // Role filters must tell a field that was cut off from one that was never sent.
+  void mark_cut_off();
   // Of all rows since begin_chunk.
   FieldCorrections take_corrections() { return std::exchange(corrections_, {}); }
 

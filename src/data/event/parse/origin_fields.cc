@@ -67,8 +67,11 @@ Value BatchAssembler::list_of(std::span<const ValueView> elements) {
 void BatchAssembler::end_corrections() {
   if (touched_.size() + unwanted_ + std::exchange(line_values_, 0) > options_.fields_max)
     corrections_.forget_line_values(rows_);
-  // Role filters must tell a field that was cut off from one that was never sent.
-  if ((row_dropped_fields_ || row_refused_names_) && options_.corrections == Corrections::kListed)
+  if (row_dropped_fields_ || row_refused_names_) mark_cut_off();
+}
+
+void BatchAssembler::mark_cut_off() {
+  if (options_.corrections == Corrections::kListed)
     corrections_.set(rows_, kTruncatedField, ValueView::boolean(true));
 }
 

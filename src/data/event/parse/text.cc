@@ -134,7 +134,10 @@ TextMeta add_key_values(BatchAssembler& assembler, std::string_view text,
       url_fields.add(assembler, *pair, previous);
       continue;
     }
-    if (++count > kPairsMax) break;
+    if (++count > kPairsMax) [[unlikely]] {
+      assembler.mark_cut_off();
+      break;
+    }
     if (!is_extracted(pair->key)) continue;
     const Slot slot = assembler.slot_after(previous, pair->key);
     if (slot == BatchAssembler::kNoSlot) continue;
