@@ -39,7 +39,8 @@ std::string retired_view_json(const metadata::View& view, const metadata::ViewRe
 
 Error no_view_grace(std::string message) {
   return {ErrorCode::kNotFound, std::move(message),
-          "its grace period may be over; see `lynxdb mv pending`"};
+          "its grace period may be over; see `lynxdb mv pending`. To undo a shrink, restore the "
+          "old --max-groups, --retention or query"};
 }
 
 Result<std::vector<metadata::RecordChange>> end_view_grace(const metadata::State& state,
