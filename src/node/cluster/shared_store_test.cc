@@ -1,8 +1,10 @@
 // Nodes find out whether they share an object store, and who is alone with another one.
 #include "node/cluster/shared_store.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "platform/base/hash.h"
 #include "platform/io/local_object_store.h"
 #include "platform/io/memory_file.h"
 
@@ -64,11 +66,20 @@ TEST_F(SharedStoreTest, WhoIsAloneUploadsAndWhoseOthersAreSilentWaits) {
 TEST_F(SharedStoreTest, AMarkThatALateWriteReplacedIsPutAgain) {
   SharedStore restarted(*shared_, "c", "a");
   restarted.keep_mark();
-  SharedStore(*shared_, "c", "a").keep_mark();
+  // The write of an earlier process, which never saw the new mark.
+  ASSERT_TRUE(
+      shared_->put(fmt::format("clusters/c/{:016x}", base::xxh3("a")), std::string(32, '0')));
   SharedStore b(*shared_, "c", "b");
   EXPECT_EQ(b.compare({{"a", restarted.mark()}}).strangers, "a");
   restarted.keep_mark();
   EXPECT_EQ(b.compare({{"a", restarted.mark()}}).strangers, "");
+}
+
+TEST_F(SharedStoreTest, ACloneDoesNotMakeTheOriginalAStranger) {
+  SharedStore original(*shared_, "c", "a");
+  original.keep_mark();
+  SharedStore(*shared_, "c", "a").keep_mark();
+  EXPECT_EQ(SharedStore(*shared_, "c", "b").compare({{"a", original.mark()}}).strangers, "");
 }
 
 TEST_F(SharedStoreTest, WhoHasNoMarkYetSaysNothing) {
