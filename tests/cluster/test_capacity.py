@@ -21,14 +21,14 @@ def test_too_many_lines_are_refused_before_any_is_stored(server):
 
 
 def send_batch(db, number):
-    """Sends 1,000 events that compress badly to all partitions, and returns the status and answer."""
+    """Sends 1,000 events that compress badly to all partitions, and returns the status."""
     rng = random.Random(number)
     body = "".join(f'{{"host":"h{i % 200}","n":{number * 1000 + i},"text":"{rng.randbytes(100).hex()}"}}\n'
                    for i in range(1000))
     headers = {"Content-Type": "application/x-ndjson", "Idempotency-Key": f"batch-{number}"}
     status, answer = db.request("POST", "/api/v1/ingest", body, headers)
     assert status in (200, 429, 503), answer
-    return status, answer
+    return status
 
 
 def test_small_disks_fill_up_and_recover_from_an_s3_outage(binary, s3, enter):
@@ -46,15 +46,16 @@ def test_small_disks_fill_up_and_recover_from_an_s3_outage(binary, s3, enter):
 
         def fill():
             nonlocal stored
-            while (outcome := send_batch(db, stored))[0] == 200:
+            while send_batch(db, stored) == 200:
                 stored += 1
-            return b"disk has no room" in outcome[1]
+            problems = db.nodes[0].status()["problems"]
+            return len({each["node_id"] for each in problems if "disk has no room" in each["message"]}) == 3
 
         await_true("full disks", fill, 180)
         assert min(map(parked_bytes, db.nodes)) > 4 << 20
-        assert [send_batch(db, stored + 1)[0] for _ in db.nodes] == [429] * 3
+        assert [send_batch(db, stored + 1) for _ in db.nodes] == [429] * 3
         proxy.go_on()
-        await_true("room for the refused batch", lambda: send_batch(db, stored)[0] == 200, 120)
+        await_true("room for the refused batch", lambda: send_batch(db, stored) == 200, 120)
         await_true("everything in segments", lambda: unflushed(db) == 0, 120)
         events = (stored + 1) * 1000
         assert db.query("| stats count, dc(n) AS distinct") == [{"count": events, "distinct": events}]

@@ -107,9 +107,11 @@ bool StoreImpl::should_park() const {
 }
 
 void StoreImpl::run_parking() {
-  // The flush that ends the outage needs room too.
+  // The flush that ends the outage needs room too. Resuming takes more, or the space of a
+  // dropped flush would let parts of requests in for a moment.
   const auto has_room = [this] {
-    return free_disk_bytes(options_.disk) > options_.flush.threshold_bytes;
+    const std::uint64_t reserves = lacks_parking_room_ ? 2 : 1;
+    return free_disk_bytes(options_.disk) / reserves > options_.flush.threshold_bytes;
   };
   while (await_check()) {
     const bool is_due = should_park();
