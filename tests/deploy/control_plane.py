@@ -58,13 +58,14 @@ def start(machines):
            "--service-account-issuer=https://test", f"--service-account-key-file={key}",
            f"--service-account-signing-key-file={key}", "--disable-admission-plugins=TaintNodesByCondition",
            "--feature-gates=PodTopologyLabelsAdmission=true")
+    # Kubernetes answers 500 until it is ready.
     eventually("the API server", lambda: fetch("127.0.0.1", "/readyz", headers={"Authorization": f"Bearer {token}"},
-                                               https=True, port=6443)[0] == 200)
+                                               https=True, port=6443, allow_500=True)[0] == 200)
     shared = [f"--kubeconfig={config}", "--leader-elect=false", "--secure-port=0"]
     daemon("controllers", "kube-controller-manager", *shared, f"--controllers={CONTROLLERS}")
     daemon("scheduler", "kube-scheduler", *shared)
     daemon("proxy", "kubectl", "proxy")
-    eventually("kubectl proxy", lambda: fetch("127.0.0.1", "/readyz", port=8001)[0] == 200)
+    eventually("kubectl proxy", lambda: fetch("127.0.0.1", "/readyz", port=8001, allow_500=True)[0] == 200)
     api("/api/v1/namespaces",
         {"metadata": {"name": NAMESPACE, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}})
     room = {"cpu": "64", "memory": "256Gi", "pods": "100"}

@@ -28,7 +28,7 @@ def start_s3():
     credentials = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test-secret"}
     daemon("s3", "weed", "mini", f"-dir={volume('s3')}", f"-ip={GATEWAY}", "-webdav=false", "-admin.ui=false",
            "-master.telemetry=false", env={**os.environ, **credentials})
-    eventually("S3", lambda: fetch(GATEWAY, "/", port=8333)[0])
+    eventually("S3", lambda: fetch(GATEWAY, "/", port=8333, allow_500=True)[0])
     run("weed", "shell", f"-master={GATEWAY}:9333", input="s3.bucket.create -name logs\n")
     api(core("secrets"), {"metadata": {"name": "s3"}, "stringData": credentials})
 

@@ -21,14 +21,14 @@ def eventually(what, condition, seconds=PATIENCE):
     return await_true(what, lambda: condition() or time.sleep(0.3), seconds)
 
 
-def fetch(address, path, body=None, headers=None, https=False, port=3100, seconds=10):
+def fetch(address, path, body=None, headers=None, https=False, port=3100, seconds=10, allow_500=False):
     """(status, body); the status is 0 if there is no response. Like a kubelet, it does not verify certificates."""
     connection = (http.client.HTTPSConnection(address, port, timeout=seconds, context=ssl._create_unverified_context())
                   if https else http.client.HTTPConnection(address, port, timeout=seconds))
     try:
         connection.request("GET" if body is None else "POST", path, body, headers or {})
         response = connection.getresponse()
-        assert response.status != 500, f"{path} at {address}: 500 {response.read()[:1000]}"
+        assert allow_500 or response.status != 500, f"{path} at {address}: 500 {response.read()[:1000]}"
         return response.status, response.read()
     except (OSError, http.client.HTTPException):
         return 0, b""
