@@ -194,7 +194,7 @@ TEST(Footer, RefusesWhatDoesNotAddUp) {
   time.time_max_ns = 1999;
   expect_refused(time, "time");
   Footer missing = two_groups();
-  missing.row_groups[0].columns.erase(missing.row_groups[0].columns.begin());
+  missing.row_groups[0].columns.all().erase(missing.row_groups[0].columns.begin());
   expect_refused(missing, "needs one");
   Footer order = two_groups();
   std::swap(order.row_groups[0].columns[0], order.row_groups[0].columns[1]);

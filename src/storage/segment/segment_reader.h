@@ -19,6 +19,8 @@
 
 namespace lynxdb::segment {
 
+class SegmentHead;
+
 // Rows of a row group, ascending.
 using RowIds = std::vector<std::uint32_t>;
 
@@ -30,10 +32,19 @@ using ParsedChunks = std::map<std::uint32_t, ParsedChunk>;
 // of the source, and kCancelled for columns and full text when base::must_stop().
 class SegmentReader {
  public:
-  // One read of the last 64 KB, a second one for a longer footer.
+  // Loads all row groups.
   static Result<std::shared_ptr<const SegmentReader>> open(std::shared_ptr<ByteSource> source);
+  static Result<std::shared_ptr<const SegmentReader>> open(std::shared_ptr<const SegmentHead> head);
+  // Loads `row_groups` (ascending), or all if the head is complete. Row groups keep their numbers.
+  // Using one that is not loaded fails a check.
+  static Result<std::shared_ptr<const SegmentReader>> open(std::shared_ptr<const SegmentHead> head,
+                                                           std::span<const std::size_t> row_groups);
 
   const Footer& footer() const { return footer_; }
+  const std::shared_ptr<const SegmentHead>& head() const { return head_; }
+  const std::shared_ptr<ByteSource>& source() const { return source_; }
+  // In addition to that of the head, which it keeps alive.
+  std::size_t memory_bytes() const { return memory_bytes_; }
   std::uint64_t size_bytes() const { return source_->size(); }
   // Errors: kIo once its bytes turned out not to be readable; a new reader may have more luck.
   Result<> check_source() const { return source_->check(); }
@@ -89,7 +100,7 @@ class SegmentReader {
                                                 ParsedChunks* parsed = nullptr) const;
 
  private:
-  SegmentReader(std::shared_ptr<ByteSource> source, Footer footer);
+  SegmentReader(std::shared_ptr<const SegmentHead> head, std::unique_ptr<const Footer> described);
 
   struct Chunks {
     std::vector<NamedChunk> named;
@@ -105,8 +116,11 @@ class SegmentReader {
   Result<event::EventBatch> decode(std::size_t row_group, const Chunks& chunks,
                                    std::span<const std::string> fields, const RowIds* rows) const;
 
+  std::shared_ptr<const SegmentHead> head_;
   std::shared_ptr<ByteSource> source_;
-  Footer footer_;
+  std::unique_ptr<const Footer> described_;  // Null if the head is complete.
+  const Footer& footer_;                     // That one, or the head's.
+  std::size_t memory_bytes_ = 0;
   // Of the chunks of each row group, where the source's bytes stay.
   std::vector<std::unique_ptr<CheckMark[]>> marks_;
 };

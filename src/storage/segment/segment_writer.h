@@ -19,6 +19,9 @@
 
 namespace lynxdb::segment {
 
+class SectionWriter;
+class SegmentReader;
+
 // Takes the bytes of a segment, front to back.
 class ByteSink {
  public:
@@ -71,6 +74,13 @@ struct WriterOptions {
   bool indexes_values = false;
   ChunkVersion chunk_version_max = ChunkVersion::kFractionDigits;
   bool records_attached = false;  // See kAttachedRecorded (attached_index.h).
+  // Version 4, from feature level 10 on. The options below need it.
+  bool is_paged = false;
+  // Row groups are buffered up to this size, and written column by column (band.h).
+  std::size_t band_bytes = 32U << 20U;
+  // Null: the segment has no such section. Each serves one segment only.
+  std::shared_ptr<SectionWriter> key_index{};
+  std::shared_ptr<SectionWriter> summary{};
 };
 
 struct SegmentInfo {
@@ -87,8 +97,8 @@ struct SegmentInfo {
 // descending, equal times as the caller orders them; they keep that order.
 //
 // Holds the rows of one row group (row_group_rows, row_group_bytes, row_group_cells), what they
-// encode to, and the footer. After an error the writer must not be used again, and what the sink
-// got is no segment.
+// encode to, a band and the footer. After an error the writer must not be used again, and what the
+// sink got is no segment.
 class SegmentWriter {
  public:
   SegmentWriter(ByteSink& sink, WriterOptions options);
@@ -107,17 +117,20 @@ class SegmentWriter {
   Result<> begin_stripe();
   Result<> end_stripe();
   // Takes a row group of another segment as it is, all checksums compared: as add() of its rows,
-  // between two cut()s. `from`: the footer of `source`. `tie_breaks`, one for each row, replace its
+  // between two cut()s. `tie_breaks`, one for each row, replace its
   // own (stripes.h). Errors: as add(), kCorruption, those of the source.
-  Result<> copy_row_group(ByteSource& source, const Footer& from, std::size_t row_group,
+  Result<> copy_row_group(const std::shared_ptr<const SegmentReader>& input, std::size_t row_group,
                           const event::Column* tie_breaks = nullptr);
 
+  // Writes the remaining rows and the sections, which may read the inputs of copied row groups.
+  // Only finish() may follow, which otherwise does this itself.
+  Result<> seal();
   // Writes what is left and the footer. `sources` are stored as given (row counts not checked).
   // A segment without rows is one, too.
   Result<SegmentInfo> finish(std::vector<OffsetRange> sources);
 
   std::uint64_t rows() const;
-  // Bytes given to the sink so far: for cutting segments at a size.
+  // Bytes encoded so far: for cutting segments at a size.
   std::uint64_t size_bytes() const;
 
  private:

@@ -91,7 +91,7 @@ TEST(ValueIndex, IsWrittenOnlyWhenAllowedAndCopiedWithItsRowGroup) {
   EXPECT_THAT(written(false, add), testing::EndsWith("LYNXSEG1"));
   const auto source = std::make_shared<MemoryByteSource>(written(true, add));
   const std::string copy = written(true, [&](SegmentWriter& writer) {
-    return writer.copy_row_group(*source, (*SegmentReader::open(source))->footer(), 0);
+    return writer.copy_row_group(*SegmentReader::open(source), 0);
   });
   EXPECT_THAT(copy, testing::EndsWith("LYNXSEG2"));
   const auto reader = *SegmentReader::open(std::make_shared<MemoryByteSource>(copy));

@@ -52,6 +52,7 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
     writer.chunk_version_max = segment::ChunkVersion::kSerialIds;
   if (plan_.feature_level >= base::FeatureLevel::kLevel9)
     writer.chunk_version_max = segment::ChunkVersion::kCompact;
+  writer.is_paged = plan_.feature_level >= base::FeatureLevel::kLevel10;
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }
 

@@ -110,14 +110,9 @@ class MergedSegment final : public MergeSink {
  public:
   // `wait`: for the time of so many rows. Its error ends the merge.
   MergedSegment(const CompactionJob& job, SegmentBuilder& builder,
-                std::span<const std::shared_ptr<segment::ByteSource>> sources,
                 std::span<const std::shared_ptr<const segment::SegmentReader>> readers,
                 std::function<Result<>(std::uint64_t rows)> wait)
-      : job_(job),
-        builder_(builder),
-        sources_(sources),
-        readers_(readers),
-        wait_(std::move(wait)) {}
+      : job_(job), builder_(builder), readers_(readers), wait_(std::move(wait)) {}
 
   Result<> add(const event::EventBatch& batch) override {
     TRY(wait_(batch.rows()));
@@ -130,7 +125,7 @@ class MergedSegment final : public MergeSink {
                 const event::Column* tie_breaks) override {
     const segment::Footer& footer = readers_[input]->footer();
     TRY(wait_(footer.row_groups[row_group].rows));
-    auto copied = builder_.writer().copy_row_group(*sources_[input], footer, row_group, tie_breaks);
+    auto copied = builder_.writer().copy_row_group(readers_[input], row_group, tie_breaks);
     if (!copied) return in_input(input, std::move(copied).error());
     return {};
   }
@@ -141,7 +136,6 @@ class MergedSegment final : public MergeSink {
  private:
   const CompactionJob& job_;
   SegmentBuilder& builder_;
-  const std::span<const std::shared_ptr<segment::ByteSource>> sources_;
   const std::span<const std::shared_ptr<const segment::SegmentReader>> readers_;
   const std::function<Result<>(std::uint64_t)> wait_;
 };
@@ -274,13 +268,11 @@ Result<std::unique_ptr<SegmentBuilder>> Compactor::merge(const Task& task) {
   const CompactionJob& job = task.job;
   const StoreOptions& options = context_.options;
   MergeReadCache cache;
-  std::vector<std::shared_ptr<segment::ByteSource>> sources;
   std::vector<std::shared_ptr<const segment::SegmentReader>> readers;
   std::uint64_t bytes = 0;
   std::uint64_t rows = 0;
   for (const auto& input : job.inputs) {
-    sources.push_back(cache.wrap(object_source(context_.objects, *input)));
-    auto reader = segment::SegmentReader::open(sources.back());
+    auto reader = segment::SegmentReader::open(cache.wrap(object_source(context_.objects, *input)));
     if (!reader) return segment_error(std::move(reader).error(), input->object_key);
     readers.push_back(*std::move(reader));
     bytes += input->size_bytes;
@@ -297,7 +289,7 @@ Result<std::unique_ptr<SegmentBuilder>> Compactor::merge(const Task& task) {
     return options.clock->monotonic() < task.due_since + deadlines_.urgent;
   };
   WriteYield to_writes(*options.clock, [] { return base::PendingWrites::of_process().are_late(); });
-  MergedSegment sink(job, *builder, sources, readers, [&](std::uint64_t some) -> Result<> {
+  MergedSegment sink(job, *builder, readers, [&](std::uint64_t some) -> Result<> {
     if (yields()) to_writes.pause();
     if (!rate_.wait(bytes * some / rows)) return stopped();
     return check_inputs(job, *metadata_.state());
@@ -305,7 +297,7 @@ Result<std::unique_ptr<SegmentBuilder>> Compactor::merge(const Task& task) {
   Result<> done;
   const auto work = [&] {
     done = merge_segments(readers, options.flush.row_group_rows, sink, grouping);
-    if (done) done = builder->cut();
+    if (done) done = builder->writer().seal();
   };
   yields() ? base::run_at_low_priority(work) : work();
   TRY(std::move(done));

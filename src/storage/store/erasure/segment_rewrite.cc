@@ -101,7 +101,6 @@ class ErasingSink final : public MergeSink {
  public:
   struct Input {
     const metadata::SegmentEntry& entry;
-    segment::ByteSource& bytes;
     const SegmentReaderPtr& reader;
     const MatchRows& match;
     const SegmentRemainder& remainder;
@@ -131,8 +130,7 @@ class ErasingSink final : public MergeSink {
   Result<> copy(std::size_t /*input*/, std::size_t row_group,
                 const event::Column* tie_breaks) override {
     TRY(pace(rows_of(row_group)));
-    return builder_.writer().copy_row_group(input_.bytes, input_.reader->footer(), row_group,
-                                            tie_breaks);
+    return builder_.writer().copy_row_group(input_.reader, row_group, tie_breaks);
   }
 
  private:
@@ -192,7 +190,7 @@ Result<bool> rewrite_without_matches(const Erasure::Parts& parts,
                               .changes = {progress(entry.rows - remainder.rows)}};
   UploadedSegment uploaded;
   if (remainder.rows > 0) {
-    uploaded = TRY(upload_remainder(parts, {entry, *bytes, reader, match, remainder}));
+    uploaded = TRY(upload_remainder(parts, {entry, reader, match, remainder}));
     // It may have been summarized meanwhile.
     const metadata::StatePtr state = parts.metadata.state();
     const auto now = state->segments.find(entry.id);
