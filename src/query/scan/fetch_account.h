@@ -3,9 +3,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "data/event/read_stats.h"
@@ -46,6 +48,8 @@ class FetchScope final : public io::RangeCache::Observer {
 
   // The innermost of this thread; null without one.
   static FetchScope* current();
+  // Calls `notify` whenever this thread is about to wait for the store, also in a nested scope.
+  void before_waiting(std::function<void()> notify) { before_waiting_ = std::move(notify); }
 
   void found(std::string_view key, std::uint64_t offset) override;
   void requested(std::string_view key, io::ByteRange range) override;
@@ -56,6 +60,7 @@ class FetchScope final : public io::RangeCache::Observer {
   FetchAccount& account_;
   const Reader reader_;
   FetchScope* const outer_;
+  std::function<void()> before_waiting_;
 };
 
 }  // namespace lynxdb::scan
