@@ -4727,6 +4727,8 @@ components:
         segments_total: {type: integer}
         segments_scanned: {type: integer}
         segments_cached: {type: integer}
+        segments_summarized: {type: integer}
+        row_groups_skipped_by_keys: {type: integer}
         rows_read: {type: integer}
         bytes_read: {type: integer}
         spilled_bytes: {type: integer}

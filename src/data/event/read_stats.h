@@ -13,7 +13,7 @@ namespace lynxdb::event {
 enum class Skip : std::uint8_t {
   kTime,   // No event in the time range.
   kIndex,  // Another index.
-  kText,   // The text index has no place for a literal.
+  kText,   // The segment's key index, or an index of the row group, rules it out.
   kStats,  // Bounds or constants of a column.
 };
 inline constexpr std::size_t kSkips = 4;
@@ -24,9 +24,11 @@ struct ScanCounters {
 
   Count segments_total{0};
   Count segments_skipped[kSkips] = {};
-  Count segments_cached{0};   // Their groups came from the result cache.
-  Count row_groups_total{0};  // Of segments that were opened.
+  Count segments_cached{0};      // Their groups came from the result cache.
+  Count segments_summarized{0};  // Answered from their summaries.
+  Count row_groups_total{0};     // Of segments that were opened.
   Count row_groups_skipped[kSkips] = {};
+  Count row_groups_skipped_by_keys{0};  // Those of kText that the key index ruled out.
   Count tail_batches_total{0};
   Count tail_batches_skipped[kSkips] = {};
   Count rows_read{0};   // That filters looked at.
@@ -42,7 +44,7 @@ struct ScanCounters {
 
   // A segment counts as one of all before it is skipped.
   std::uint64_t segments_scanned() const {
-    std::uint64_t skipped = segments_cached;
+    std::uint64_t skipped = segments_cached + segments_summarized;
     for (const Count& count : segments_skipped) skipped += count;
     return segments_total - skipped;
   }

@@ -39,15 +39,18 @@ enum class Shortcut : std::uint8_t {
   kExtremes,
   kTextWindows,
   kSkipRaw,
+  kKeyIndex,
+  kSummaries,
 };
 
 // The values of the setting query.disabled_shortcuts.
 inline constexpr std::string_view kShortcutChoices =
     "fold_conditions|filter_pushdown|like_case|sort_limit|dead_evals|any_order|text_prefilter|"
     "dedup_ahead|join_ahead|join_filter|first_groups|top_candidates|series_first|scan_filters|"
-    "whole_filters|scan_limit|best_rows|scan_dedup|extremes|text_windows|skip_raw|all";
+    "whole_filters|scan_limit|best_rows|scan_dedup|extremes|text_windows|skip_raw|key_index|"
+    "summaries|all";
 
-inline constexpr std::size_t kShortcutCount = static_cast<std::size_t>(Shortcut::kSkipRaw) + 1;
+inline constexpr std::size_t kShortcutCount = static_cast<std::size_t>(Shortcut::kSummaries) + 1;
 static_assert(std::ranges::count(kShortcutChoices, '|') == kShortcutCount);
 
 enum class ShortcutMode : std::uint8_t {

@@ -263,6 +263,8 @@ void ShareAnswer::report(const ShareReport& report) {
   counters.fetch_wait_us += report.fetch_wait_us;
   counters.segments_total += work_.segments;
   counters.segments_cached += report.segments_cached;
+  counters.segments_summarized += report.segments_summarized;
+  counters.row_groups_skipped_by_keys += report.row_groups_skipped_by_keys;
   for (std::size_t i = 0; i < event::kSkips; ++i) {
     counters.segments_skipped[i] += report.segments_skipped[i];
     counters.row_groups_skipped[i] += report.row_groups_skipped[i];

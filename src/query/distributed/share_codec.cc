@@ -230,7 +230,11 @@ std::string encode(const ShareReport& report, base::FeatureLevel level) {
   for (const std::uint64_t count :
        {report.fetch_requests, report.fetch_bytes, report.fetch_cache_hits, report.fetch_wait_us})
     base::put_varint(count, out);
-  if (report.segments_cached > 0) base::put_varint(report.segments_cached, out);
+  const bool has_sections = level >= base::FeatureLevel::kLevel10;
+  if (has_sections || report.segments_cached > 0) base::put_varint(report.segments_cached, out);
+  if (!has_sections) return out;
+  base::put_varint(report.segments_summarized, out);
+  base::put_varint(report.row_groups_skipped_by_keys, out);
   return out;
 }
 
@@ -247,6 +251,10 @@ Result<ShareReport> decode_share_report(std::string_view bytes) {
                                  &report.fetch_cache_hits, &report.fetch_wait_us})
       *count = in.varint();
   if (in.remaining() > 0) report.segments_cached = in.varint();
+  if (in.remaining() > 0) {
+    report.segments_summarized = in.varint();
+    report.row_groups_skipped_by_keys = in.varint();
+  }
   if (in.failed() || in.remaining() > 0) return malformed("the end of an answer");
   return report;
 }

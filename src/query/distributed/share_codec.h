@@ -44,7 +44,10 @@ struct ShareReport {
   std::uint64_t fetch_bytes = 0;
   std::uint64_t fetch_cache_hits = 0;
   std::uint64_t fetch_wait_us = 0;
-  std::uint64_t segments_cached = 0;  // Sent unless it is 0.
+  std::uint64_t segments_cached = 0;  // Below level 10, sent unless it is 0.
+  // From level 10 on.
+  std::uint64_t segments_summarized = 0;
+  std::uint64_t row_groups_skipped_by_keys = 0;
 };
 
 enum class FrameKind : std::uint8_t { kRows = 1, kGroups = 2, kEnd = 3 };

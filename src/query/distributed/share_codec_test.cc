@@ -138,6 +138,17 @@ TEST(ShareCodec, AReportComesBackAsItWas) {
   EXPECT_FALSE(decode_share_report(bytes + "x").has_value());
 }
 
+TEST(ShareCodec, AReportCountsSummariesAndKeysFromLevel10On) {
+  ShareReport report;
+  report.segments_summarized = 4;
+  report.row_groups_skipped_by_keys = 900;
+  const auto got = decode_share_report(encode(report, base::FeatureLevel::kLevel10));
+  ASSERT_TRUE(got.has_value());
+  EXPECT_EQ(got->segments_summarized, 4U);
+  EXPECT_EQ(got->row_groups_skipped_by_keys, 900U);
+  EXPECT_EQ(encode(report, base::FeatureLevel::kLevel9), std::string(15, '\0'));
+}
+
 TEST(ShareCodec, AReportTellsOlderNodesNothingOfTheObjectStore) {
   ShareReport report;
   report.fetch_requests = 7;

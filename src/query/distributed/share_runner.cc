@@ -65,6 +65,8 @@ ShareReport report_of(const event::ScanCounters& counters) {
   report.fetch_cache_hits = counters.fetch_cache_hits;
   report.fetch_wait_us = counters.fetch_wait_us;
   report.segments_cached = counters.segments_cached;
+  report.segments_summarized = counters.segments_summarized;
+  report.row_groups_skipped_by_keys = counters.row_groups_skipped_by_keys;
   for (std::size_t i = 0; i < event::kSkips; ++i) {
     report.segments_skipped[i] = counters.segments_skipped[i];
     report.row_groups_skipped[i] = counters.row_groups_skipped[i];

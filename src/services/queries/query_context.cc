@@ -36,6 +36,8 @@ void write_stats(event::JsonWriter& out, const QueryView& view, std::uint64_t sp
   out.member("segments_total", counters.segments_total.load());
   out.member("segments_scanned", counters.segments_scanned());
   out.member("segments_cached", counters.segments_cached.load());
+  out.member("segments_summarized", counters.segments_summarized.load());
+  out.member("row_groups_skipped_by_keys", counters.row_groups_skipped_by_keys.load());
   out.name("segments_skipped").begin_object();
   out.member("time", skipped(event::Skip::kTime)).member("index", skipped(event::Skip::kIndex));
   // Token filters and term indexes.
