@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <numeric>
 #include <utility>
 #include <vector>
 
+#include "storage/segment/segment_head.h"
 #include "storage/store/object_source.h"
 
 namespace lynxdb::scan {
@@ -15,42 +17,58 @@ namespace {
 
 constexpr std::size_t kNotedMax = 1000;
 constexpr std::chrono::minutes kSuspectFor{10};
+constexpr std::size_t kLocalSegmentsMax = 256;  // Each holds a file or a mapping.
+constexpr std::size_t kRemoteSegmentsMax = 16'384;
+constexpr std::size_t kReadersPerSegmentMax = 8;
+
+std::size_t opener_bytes_max(RemoteSegments* remote) {
+  constexpr std::size_t kLocalBytes = std::size_t{256} << 20U;
+  constexpr std::size_t kBytesMin = std::size_t{8} << 20U;
+  if (remote == nullptr) return kLocalBytes;
+  return std::max<std::size_t>(kBytesMin, remote->cache().limits().memory_bytes / 4);
+}
+
+// One reader of everything serves all later queries, so it is preferred where it costs little more.
+bool loads_all(const segment::SegmentHead& head, std::size_t wanted, bool is_local) {
+  constexpr std::uint64_t kFewChunks = 4096;
+  std::uint64_t chunks = 0;
+  for (const segment::DescriptionPage& page : head.footer().pages) chunks += page.chunks;
+  return head.is_complete() || 2 * wanted >= head.footer().row_groups.size() ||
+         (is_local && chunks <= kFewChunks);
+}
 
 }  // namespace
 
-std::shared_ptr<const segment::SegmentReader> SegmentOpener::known(
-    const metadata::SegmentEntry& entry) {
+HeadPtr SegmentOpener::known(const metadata::SegmentEntry& entry) {
   base::MutexLock lock(mutex_);
   const auto found = by_id_.find(entry.id);
   if (found == by_id_.end() || found->second->object_key != entry.object_key) return nullptr;
   // Its disk failed it: perhaps it was for a moment.
-  if (!found->second->reader->check_source()) return nullptr;
+  if (!found->second->head->source()->check()) return nullptr;
   recent_.splice(recent_.begin(), recent_, found->second);
   found->second->was_opened = true;
-  return found->second->reader;
+  return found->second->head;
 }
 
-Result<std::shared_ptr<const segment::SegmentReader>> SegmentOpener::open_anew(
-    const metadata::SegmentEntry& entry) {
+Result<HeadPtr> SegmentOpener::open_anew(const metadata::SegmentEntry& entry) {
   auto bytes = TRY(open_bytes_(entry));
   if (bytes->size() != entry.size_bytes) {
     return Error{ErrorCode::kCorruption,
                  fmt::format("{} has {} bytes, the manifest says {}", entry.object_key,
                              bytes->size(), entry.size_bytes)};
   }
-  auto reader = TRY(segment::SegmentReader::open(std::move(bytes)));
-  if (reader->footer().rows != entry.rows) {
+  auto head = TRY(segment::SegmentHead::open(std::move(bytes)));
+  if (head->footer().rows != entry.rows) {
     return Error{ErrorCode::kCorruption,
                  fmt::format("{} has {} rows, the manifest says {}", entry.object_key,
-                             reader->footer().rows, entry.rows)};
+                             head->footer().rows, entry.rows)};
   }
-  return reader;
+  return head;
 }
 
-// Two threads may open one segment at the same time: both readers are good, one is kept.
-Result<std::shared_ptr<const segment::SegmentReader>> SegmentOpener::open(
-    const metadata::SegmentEntry& entry) {
-  if (auto reader = known(entry)) return reader;
+// Two threads may open one segment at the same time: both heads are good, one is kept.
+Result<HeadPtr> SegmentOpener::head(const metadata::SegmentEntry& entry) {
+  if (auto cached = known(entry)) return cached;
   auto opened = open_anew(entry);
   base::MutexLock lock(mutex_);
   if (!opened) {
@@ -58,17 +76,55 @@ Result<std::shared_ptr<const segment::SegmentReader>> SegmentOpener::open(
       unopened_.insert(entry.object_key);
     return opened;
   }
-  const auto reader = *std::move(opened);
   if (unopened_.erase(entry.object_key) > 0) damaged_.erase(entry.object_key);
   if (const auto old = by_id_.find(entry.id); old != by_id_.end()) drop(old->second);
-  std::size_t chunks = 0;
-  for (const segment::RowGroup& group : reader->footer().row_groups) chunks += group.columns.size();
-  recent_.push_front(
-      {.id = entry.id, .object_key = entry.object_key, .reader = reader, .chunks = chunks});
+  recent_.push_front({.id = entry.id, .object_key = entry.object_key, .head = *opened});
   by_id_[entry.id] = recent_.begin();
-  chunks_ += chunks;
-  while (is_overfull()) drop(std::prev(recent_.end()));
+  head_bytes_ += (*opened)->memory_bytes();
+  trim();
+  return opened;
+}
+
+std::vector<ReaderPtr> SegmentOpener::readers_of(metadata::SegmentId id, const HeadPtr& head) {
+  const base::MutexLock lock(mutex_);
+  const auto found = by_id_.find(id);
+  if (found == by_id_.end() || found->second->head != head) return {};
+  return found->second->readers;
+}
+
+Result<ReaderPtr> SegmentOpener::open(const metadata::SegmentEntry& entry, const HeadPtr& head,
+                                      std::span<const std::size_t> row_groups) {
+  for (const ReaderPtr& reader : readers_of(entry.id, head)) {
+    const auto has = [&](std::size_t i) { return reader->footer().row_groups[i].is_loaded(); };
+    if (std::ranges::all_of(row_groups, has)) return reader;
+  }
+  const bool is_whole = loads_all(*head, row_groups.size(), remote_ == nullptr);
+  Result<ReaderPtr> reader = is_whole ? segment::SegmentReader::open(head)
+                                      : segment::SegmentReader::open(head, row_groups);
+  const base::MutexLock lock(mutex_);
+  const auto found = by_id_.find(entry.id);
+  if (found == by_id_.end() || found->second->head != head) return reader;
+  if (reader) {
+    drop_readers(*found->second, is_whole ? 0 : kReadersPerSegmentMax - 1);
+    found->second->readers.push_back(*reader);
+    reader_bytes_ += (*reader)->memory_bytes();
+    trim();
+  } else if (reader.error().code == ErrorCode::kCorruption) {
+    drop(found->second);  // The head may hold a copy of the damaged page.
+  }
   return reader;
+}
+
+Result<ReaderPtr> SegmentOpener::open(const metadata::SegmentEntry& entry) {
+  const HeadPtr opened = TRY(head(entry));
+  std::vector<std::size_t> all(opened->footer().row_groups.size());
+  std::iota(all.begin(), all.end(), std::size_t{0});
+  return open(entry, opened, all);
+}
+
+std::size_t SegmentOpener::cached_bytes() const {
+  const base::MutexLock lock(mutex_);
+  return head_bytes_ + reader_bytes_;
 }
 
 bool SegmentOpener::is_open(const metadata::SegmentEntry& entry) const {
@@ -87,7 +143,10 @@ void SegmentOpener::release_unlisted(const metadata::Segments& listed) {
     const base::MutexLock lock(mutex_);
     for (auto next = recent_.begin(); next != recent_.end();) {
       const auto open = next++;
-      const bool is_used = std::exchange(open->was_opened, false) || open->reader.use_count() > 1;
+      const auto is_shared = [](const ReaderPtr& reader) { return reader.use_count() > 1; };
+      const bool is_used = std::exchange(open->was_opened, false) ||
+                           open->head.use_count() > 1 + std::ssize(open->readers) ||
+                           std::ranges::any_of(open->readers, is_shared);
       if (is_used || listed.contains(open->id)) continue;
       released.push_back(*open);
       drop(open);
@@ -97,13 +156,28 @@ void SegmentOpener::release_unlisted(const metadata::Segments& listed) {
   for (const Open& open : released) forget_bytes_(open.object_key);
 }
 
-bool SegmentOpener::is_overfull() const {
-  return recent_.size() > kReadersMax &&
-         (remote_ == nullptr || recent_.size() > kRemoteReadersMax || chunks_ > kRemoteChunksMax);
+// Readers go first, down to a quarter of the room: a long scan must not evict the heads.
+void SegmentOpener::trim() {
+  const std::size_t bytes_max = opener_bytes_max(remote_);
+  for (auto open = recent_.rbegin(); open != recent_.rend(); ++open) {
+    if (head_bytes_ + reader_bytes_ <= bytes_max || reader_bytes_ <= bytes_max / 4) break;
+    drop_readers(*open, 0);
+  }
+  const std::size_t count_max = remote_ == nullptr ? kLocalSegmentsMax : kRemoteSegmentsMax;
+  while (recent_.size() > count_max || head_bytes_ + reader_bytes_ > bytes_max)
+    drop(std::prev(recent_.end()));
+}
+
+void SegmentOpener::drop_readers(Open& open, std::size_t kept) {
+  while (open.readers.size() > kept) {
+    reader_bytes_ -= open.readers.front()->memory_bytes();
+    open.readers.erase(open.readers.begin());
+  }
 }
 
 void SegmentOpener::drop(std::list<Open>::iterator open) {
-  chunks_ -= open->chunks;
+  drop_readers(*open, 0);
+  head_bytes_ -= open->head->memory_bytes();
   by_id_.erase(open->id);
   recent_.erase(open);
 }

@@ -1,4 +1,4 @@
-// Opens segments where they are stored, and keeps the footers of those used last.
+// Opens segments where they are stored, and caches the heads and readers used last.
 #pragma once
 
 #include <cstddef>
@@ -7,8 +7,10 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "consensus/metadata/state.h"
 #include "platform/base/clock.h"
@@ -28,15 +30,14 @@ using OpenBytes =
 // Drops what a cache holds of an object. False: no cache was before it.
 using ForgetBytes = std::function<bool(std::string_view object_key)>;
 
-// Thread-safe. A reader that was given out lives on when it is dropped here.
+using HeadPtr = std::shared_ptr<const segment::SegmentHead>;
+using ReaderPtr = std::shared_ptr<const segment::SegmentReader>;
+
+// Thread-safe. A head or reader that was given out lives on when it is dropped here. The cache
+// holds 256 MB for local segments; for remote ones, a quarter of the range cache's memory limit,
+// and at least 8 MB.
 class SegmentOpener {
  public:
-  static constexpr std::size_t kReadersMax = 256;
-  // Readers of remote segments hold no file and cost a request. More of them are kept, as long as
-  // their footers together describe no more chunks than this (some 64 MB).
-  static constexpr std::size_t kRemoteReadersMax = 8192;
-  static constexpr std::size_t kRemoteChunksMax = 400'000;
-
   // `clock` and `remote` outlive it. `remote`: where `open_bytes` has its bytes from; null if they
   // are in files or memory.
   explicit SegmentOpener(OpenBytes open_bytes, ForgetBytes forget_bytes = {},
@@ -48,9 +49,15 @@ class SegmentOpener {
         remote_(remote) {}
 
   // Errors: kCorruption (also when the object is not the segment of the manifest), the source's.
-  Result<std::shared_ptr<const segment::SegmentReader>> open(const metadata::SegmentEntry& entry)
-      EXCLUDES(mutex_);
+  Result<HeadPtr> head(const metadata::SegmentEntry& entry) EXCLUDES(mutex_);
+  // A reader that has loaded at least `row_groups` (ascending). `head` is the entry's.
+  Result<ReaderPtr> open(const metadata::SegmentEntry& entry, const HeadPtr& head,
+                         std::span<const std::size_t> row_groups) EXCLUDES(mutex_);
+  // A reader of all row groups. That of a large segment takes tens of megabytes.
+  Result<ReaderPtr> open(const metadata::SegmentEntry& entry) EXCLUDES(mutex_);
 
+  std::size_t cached_bytes() const EXCLUDES(mutex_);
+  // Whether its head is cached.
   bool is_open(const metadata::SegmentEntry& entry) const EXCLUDES(mutex_);
   // A removed file stays on disk for as long as its reader maps it.
   void close_all() EXCLUDES(mutex_);
@@ -80,17 +87,17 @@ class SegmentOpener {
   struct Open {
     metadata::SegmentId id;
     std::string object_key;
-    std::shared_ptr<const segment::SegmentReader> reader;
-    std::size_t chunks = 0;
-    bool was_opened = true;  // Since the last release_unlisted().
+    HeadPtr head;
+    std::vector<ReaderPtr> readers{};  // The newest last.
+    bool was_opened = true;            // Since the last release_unlisted().
   };
 
-  Result<std::shared_ptr<const segment::SegmentReader>> open_anew(
-      const metadata::SegmentEntry& entry);
-  std::shared_ptr<const segment::SegmentReader> known(const metadata::SegmentEntry& entry)
-      EXCLUDES(mutex_);
+  Result<HeadPtr> open_anew(const metadata::SegmentEntry& entry);
+  HeadPtr known(const metadata::SegmentEntry& entry) EXCLUDES(mutex_);
+  std::vector<ReaderPtr> readers_of(metadata::SegmentId id, const HeadPtr& head) EXCLUDES(mutex_);
 
-  bool is_overfull() const REQUIRES(mutex_);
+  void trim() REQUIRES(mutex_);
+  void drop_readers(Open& open, std::size_t kept) REQUIRES(mutex_);
   void drop(std::list<Open>::iterator open) REQUIRES(mutex_);
   bool is_fetched_anew(std::string_view object_key) REQUIRES(mutex_);
 
@@ -105,7 +112,8 @@ class SegmentOpener {
   std::map<std::string, base::Clock::Monotonic, std::less<>> forgotten_ GUARDED_BY(mutex_);
   std::list<Open> recent_ GUARDED_BY(mutex_);  // The one used last first.
   std::map<metadata::SegmentId, std::list<Open>::iterator> by_id_ GUARDED_BY(mutex_);
-  std::size_t chunks_ GUARDED_BY(mutex_) = 0;
+  std::size_t head_bytes_ GUARDED_BY(mutex_) = 0;
+  std::size_t reader_bytes_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace lynxdb::scan
