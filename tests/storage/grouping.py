@@ -9,6 +9,7 @@ compared with each other and with the order in which the events were sent, after
 import contextlib
 import http.client
 import itertools
+import io
 import json
 import random
 import subprocess
@@ -117,20 +118,51 @@ def first_cursors(db):
     return cursors
 
 
-def versions(db, index, level):
-    """The last byte of a segment is its version."""
+def has_grouped_stripes(segment):
+    """Reads the flags of the row groups from the head, as docs/formats/segment.md describes it."""
+    assert segment.endswith(b"LYNXSEG4")
+    head = io.BytesIO(segment[-16 - int.from_bytes(segment[-16:-12], "little"):])
+
+    def varint():
+        byte = head.read(1)[0]
+        return byte if byte < 128 else byte - 128 + 128 * varint()
+
+    def varints(count):
+        return [varint() for _ in range(count)]
+
+    for _ in ("id", "index"):
+        head.read(varint())
+    varints(2)  # level, rows
+    head.read(16)  # times
+    varint()  # raw bytes
+    varints(4 * varint())  # sources
+    for _ in range(varint()):  # column names
+        head.read(varint())
+    return any(rows % 2 for rows in varints(3 * varint())[::3])
+
+
+def of_segments(db, index, level, read):
     found = set()
     for path in Path(db.directory).rglob(f"{index}/*/l{level}-*.lsg"):
         if "objects" in path.parts:
             with contextlib.suppress(FileNotFoundError):  # A merge's inputs are deleted just after its output appears.
-                found.add(path.read_bytes()[-1:])
+                found.add(read(path.read_bytes()))
     return found
+
+
+def versions(db, index, level):
+    """The last byte of a segment is its version."""
+    return of_segments(db, index, level, lambda segment: segment[-1:])
+
+
+def groupings(db, index, level):
+    return of_segments(db, index, level, has_grouped_stripes)
 
 
 def check_grouped(db, level):
     # A node may have too few events to group them.
-    assert b"3" in versions(db, "auto", level) & versions(db, "named", level)
-    assert versions(db, "plain", level) == {b"1"}
+    assert True in groupings(db, "auto", level) & groupings(db, "named", level)
+    assert groupings(db, "plain", level) == {False}
     for index in INDEXES:
         scanned = db.post("/api/v1/query", {"q": f"FROM {index} | search app=mailer | stats count"})["meta"]["scanned"]
         assert (scanned < ROUNDS * ROUND_EVENTS * 0.7) == (index != "plain"), (index, scanned)

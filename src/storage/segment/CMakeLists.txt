@@ -2,7 +2,7 @@ lynxdb_module(segment
   COMPILE hot
   SOURCES attached_index.cc byte_source.cc footer.cc footer_decode.cc range_reader.cc segment_reader.cc segment_writer.cc sparse_events.cc
           row_group_encoder.cc text_index_builder.cc text_index_lookup.cc value_index.cc
-          stripes.cc encoding/serial_texts.cc
+          band.cc segment_head.cc stripes.cc encoding/serial_texts.cc
           chunk_codec.cc chunk_stats.cc row_group_codec.cc
           encoding/address_part.cc encoding/bit_packing.cc encoding/codes.cc encoding/column_body.cc
           encoding/column_body_writer.cc encoding/compression.cc encoding/dictionary_search.cc encoding/distinct_texts.cc

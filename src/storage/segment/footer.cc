@@ -5,12 +5,16 @@
 #include "data/event/value_codec.h"
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
+#include "storage/segment/encoding/compression.h"
 #include "storage/segment/footer_format.h"
 #include "storage/segment/stripes.h"
 
 namespace lynxdb::segment {
 
 namespace {
+
+// About 25 ordinary row groups, in 10 KB.
+constexpr std::uint64_t kChunksPerDescriptionPage = 512;
 
 void put_range(ByteRange range, std::string& out) {
   base::put_varint(range.offset, out);
@@ -19,7 +23,7 @@ void put_range(ByteRange range, std::string& out) {
 
 bool is_indexed(const ColumnChunk& chunk) { return chunk.value_index.size != 0; }
 
-void put_column(const ColumnChunk& chunk, std::string& out) {
+void put_column(const ColumnChunk& chunk, std::uint64_t origin_ns, std::string& out) {
   const bool bounded = !chunk.min.is_null() || !chunk.max.is_null();
   base::put_varint(chunk.column, out);
   put_range(chunk.bytes, out);
@@ -30,21 +34,26 @@ void put_column(const ColumnChunk& chunk, std::string& out) {
   base::put_varint(chunk.null_count, out);
   base::put_varint(chunk.distinct, out);
   if (bounded) {
-    event::encode_value(chunk.min, out);
-    event::encode_value(chunk.max, out);
+    event::encode_value(shifted_bound(chunk.min, -origin_ns), out);
+    event::encode_value(shifted_bound(chunk.max, -origin_ns), out);
   }
   base::put_varint(chunk.needs.size(), out);
   for (const std::uint32_t column : chunk.needs) base::put_varint(column, out);
   if (is_indexed(chunk)) put_range(chunk.value_index, out);
 }
 
+// Bounds that are timestamps count from `origin_ns`.
+void put_description(const RowGroup& group, std::uint64_t origin_ns, std::string& out) {
+  put_range(group.text_index, out);
+  base::put_varint(group.columns.size(), out);
+  for (const ColumnChunk& chunk : group.columns) put_column(chunk, origin_ns, out);
+}
+
 void put_row_group(const RowGroup& group, std::string& out) {
   base::put_varint(group.rows, out);
   base::put_fixed(group.time_min_ns, out);
   base::put_fixed(group.time_max_ns, out);
-  put_range(group.text_index, out);
-  base::put_varint(group.columns.size(), out);
-  for (const ColumnChunk& chunk : group.columns) put_column(chunk, out);
+  put_description(group, 0, out);
 }
 
 void put_source(const OffsetRange& source, std::string& out) {
@@ -54,21 +63,7 @@ void put_source(const OffsetRange& source, std::string& out) {
   base::put_varint(source.rows, out);
 }
 
-}  // namespace
-
-const ColumnChunk* RowGroup::find(std::uint32_t column) const {
-  const auto place = std::ranges::lower_bound(columns, column, {}, &ColumnChunk::column);
-  return place != columns.end() && place->column == column ? &*place : nullptr;
-}
-
-std::optional<std::uint32_t> Footer::column_named(std::string_view name) const {
-  const auto place = std::ranges::find(columns, name);
-  if (place == columns.end()) return std::nullopt;
-  return static_cast<std::uint32_t>(place - columns.begin());
-}
-
-std::string encode_footer(const Footer& footer) {
-  std::string out;
+void put_segment_facts(const Footer& footer, std::string& out) {
   base::put_string(footer.segment_id, out);
   base::put_string(footer.index, out);
   base::put_varint(footer.level, out);
@@ -81,6 +76,121 @@ std::string encode_footer(const Footer& footer) {
   base::put_varint(footer.columns.size(), out);
   for (const std::string& name : footer.columns) base::put_string(name, out);
   base::put_varint(footer.row_groups.size(), out);
+}
+
+// The trailer up to its magic.
+void put_footer_checksum(std::string& out) {
+  const std::uint32_t crc = base::crc32c(out);
+  base::put_fixed(static_cast<std::uint32_t>(out.size()), out);
+  base::put_fixed(crc, out);
+}
+
+void put_row_group_outline(const RowGroup& group, std::uint64_t newest_ns, std::string& out) {
+  const auto max_ns = static_cast<std::uint64_t>(group.time_max_ns);
+  base::put_varint((group.rows * 2) + (group.continues_stripe ? 1 : 0), out);
+  base::put_varint(newest_ns - max_ns, out);
+  base::put_varint(max_ns - static_cast<std::uint64_t>(group.time_min_ns), out);
+}
+
+std::string sealed_description_page(std::string_view descriptions) {
+  std::string page;
+  put_compressed(descriptions, Compression::kZstd, page);
+  if (descriptions.size() > page.size() * kDescriptionRatioMax) {
+    page.clear();
+    put_compressed(descriptions, Compression::kNone, page);
+  }
+  base::put_fixed(base::crc32c(page), page);
+  return page;
+}
+
+// Appends a page for the first of `groups` to `pages`, and its entry to `head`. Returns how many
+// it describes.
+std::size_t put_description_page(std::span<const RowGroup> groups, std::string& pages,
+                                 std::string& head) {
+  std::string descriptions;
+  std::size_t count = 0;
+  std::uint64_t chunks = 0;
+  std::uint64_t data_bytes = 0;
+  while (count < groups.size() && chunks < kChunksPerDescriptionPage) {
+    const RowGroup& group = groups[count++];
+    std::string description;
+    put_description(group, static_cast<std::uint64_t>(group.time_max_ns), description);
+    base::put_string(description, descriptions);
+    chunks += group.columns.size();
+    data_bytes += group.text_index.size;
+    for (const ColumnChunk& chunk : group.columns)
+      data_bytes += chunk.bytes.size + chunk.value_index.size;
+  }
+  const std::string page = sealed_description_page(descriptions);
+  pages += page;
+  base::put_varint(count, head);
+  base::put_varint(chunks, head);
+  base::put_varint(data_bytes, head);
+  base::put_varint(page.size(), head);
+  return count;
+}
+
+// With the allocator's overhead.
+std::size_t allocated_bytes(std::size_t size) { return size == 0 ? 0 : size + 24; }
+
+std::size_t allocated_bytes(const std::string& text) {
+  return text.capacity() > std::string().capacity() ? allocated_bytes(text.capacity()) : 0;
+}
+
+}  // namespace
+
+event::Value shifted_bound(event::Value bound, std::uint64_t ns) {
+  if (bound.type() != event::Type::kTimestamp) return bound;
+  return event::Value::timestamp(
+      static_cast<std::int64_t>(static_cast<std::uint64_t>(bound.as_int()) + ns));
+}
+
+const ColumnChunk* RowGroup::find(std::uint32_t column) const {
+  const auto place = std::ranges::lower_bound(columns, column, {}, &ColumnChunk::column);
+  return place != columns.end() && place->column == column ? &*place : nullptr;
+}
+
+std::optional<std::uint32_t> Footer::column_named(std::string_view name) const {
+  const auto place = std::ranges::find(columns, name);
+  if (place == columns.end()) return std::nullopt;
+  return static_cast<std::uint32_t>(place - columns.begin());
+}
+
+std::size_t Footer::memory_bytes() const {
+  std::size_t bytes = sizeof(Footer) + key_index.directory.size() + summary.directory.size() +
+                      std::span(sources).size_bytes() + std::span(columns).size_bytes() +
+                      std::span(row_groups).size_bytes() + std::span(pages).size_bytes();
+  for (const std::string& name : columns) bytes += allocated_bytes(name);
+  for (const RowGroup& group : row_groups) {
+    if (!group.is_loaded()) continue;
+    for (const ColumnChunk& chunk : group.columns) {
+      bytes += sizeof(ColumnChunk) + allocated_bytes(std::span(chunk.needs).size_bytes()) +
+               allocated_bytes(chunk.min.as_string()) + allocated_bytes(chunk.max.as_string());
+    }
+  }
+  return bytes;
+}
+
+std::string encode_paged_footer(const Footer& footer, std::uint64_t offset) {
+  std::string head;
+  put_segment_facts(footer, head);
+  for (const RowGroup& group : footer.row_groups)
+    put_row_group_outline(group, static_cast<std::uint64_t>(footer.time_max_ns), head);
+  base::put_varint(offset, head);
+  std::string pages;
+  for (std::span rest(footer.row_groups); !rest.empty();)
+    rest = rest.subspan(put_description_page(rest, pages, head));
+  for (const Section* section : {&footer.key_index, &footer.summary}) {
+    put_range(section->bytes, head);
+    base::put_string(section->directory, head);
+  }
+  put_footer_checksum(head);
+  return pages.append(head).append(kPagedSegmentMagic);
+}
+
+std::string encode_footer(const Footer& footer) {
+  std::string out;
+  put_segment_facts(footer, out);
   const bool is_grouped = has_grouped_stripes(footer);
   for (const RowGroup& group : footer.row_groups) {
     if (is_grouped)
@@ -88,9 +198,7 @@ std::string encode_footer(const Footer& footer) {
     put_row_group(group, out);
   }
 
-  const std::uint32_t crc = base::crc32c(out);
-  base::put_fixed(static_cast<std::uint32_t>(out.size()), out);
-  base::put_fixed(crc, out);
+  put_footer_checksum(out);
   if (is_grouped) return out += kGroupedSegmentMagic;
   const bool has_indexes = std::ranges::any_of(footer.row_groups, [](const RowGroup& group) {
     return std::ranges::any_of(group.columns, is_indexed);

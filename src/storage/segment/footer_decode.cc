@@ -7,6 +7,7 @@
 #include "data/event/value_codec.h"
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
+#include "storage/segment/encoding/compression.h"
 #include "storage/segment/footer.h"
 #include "storage/segment/footer_format.h"
 #include "storage/segment/stripes.h"
@@ -24,10 +25,13 @@ Error damaged(std::string what) { return {ErrorCode::kCorruption, "footer: " + s
 class FooterDecoder {
  public:
   // Parts lie between the file's magic and the footer.
-  FooterDecoder(std::string_view body, std::uint64_t parts_end, bool is_grouped)
-      : in_(body), parts_end_(parts_end), is_grouped_(is_grouped) {}
+  FooterDecoder(std::string_view body, std::uint64_t parts_end, Footer& footer)
+      : in_(body), parts_end_(parts_end), footer_(footer) {}
 
-  Result<Footer> decode();
+  // The body is a footer of version 1 to 3, a head, or one description of a page.
+  Result<> decode(bool is_grouped);
+  Result<> decode_head();
+  Result<> decode_description(RowGroup& group);
 
  private:
   // A count of things of at least `bytes_each` bytes; 0, and a failed reader, when they cannot be
@@ -49,16 +53,19 @@ class FooterDecoder {
   Result<> read_sources();
   Result<> read_names();
   Result<ByteRange> read_range();
-  Result<ColumnChunk> read_chunk(std::uint64_t rows);
-  Result<RowGroup> read_group();
+  Result<ColumnChunk> read_chunk(std::uint64_t rows, std::uint64_t origin_ns);
+  Result<RowGroup> read_group(bool is_grouped);
+  Result<> read_description(RowGroup& group, std::uint64_t origin_ns);
+  Result<RowGroup> read_outline();
+  Result<> read_pages();
+  Result<> check_outline(const RowGroup& group) const;
   Result<> check_needs(const RowGroup& group) const;
   Result<> check_totals() const;
   Result<> check_stripes() const;
 
   base::ByteReader in_;
-  const std::uint64_t parts_end_;
-  const bool is_grouped_;
-  Footer footer_;
+  std::uint64_t parts_end_;
+  Footer& footer_;
 };
 
 Result<> FooterDecoder::read_labels() {
@@ -105,7 +112,7 @@ Result<ByteRange> FooterDecoder::read_range() {
   return range;
 }
 
-Result<ColumnChunk> FooterDecoder::read_chunk(std::uint64_t rows) {
+Result<ColumnChunk> FooterDecoder::read_chunk(std::uint64_t rows, std::uint64_t origin_ns) {
   ColumnChunk chunk;
   chunk.column = number();
   chunk.bytes = TRY(read_range());
@@ -116,8 +123,8 @@ Result<ColumnChunk> FooterDecoder::read_chunk(std::uint64_t rows) {
   if ((type & kTypeBits) > static_cast<unsigned>(event::Type::kList)) return damaged("bad type");
   chunk.type = static_cast<event::Type>(type & kTypeBits);
   if ((type & kBoundsFlag) != 0) {
-    chunk.min = TRY(event::decode_value(in_, false));
-    chunk.max = TRY(event::decode_value(in_, false));
+    chunk.min = shifted_bound(TRY(event::decode_value(in_, false)), origin_ns);
+    chunk.max = shifted_bound(TRY(event::decode_value(in_, false)), origin_ns);
   }
   const std::size_t needs = count(1);
   chunk.needs.reserve(needs);
@@ -137,29 +144,76 @@ Result<> FooterDecoder::check_needs(const RowGroup& group) const {
   return {};
 }
 
-Result<RowGroup> FooterDecoder::read_group() {
-  RowGroup group;
-  const std::uint8_t flags = is_grouped_ ? in_.fixed<std::uint8_t>() : std::uint8_t{0};
-  group.continues_stripe = flags == kContinuesStripeFlag;
-  if (flags != 0 && (!group.continues_stripe || footer_.row_groups.empty()))
+Result<> FooterDecoder::check_outline(const RowGroup& group) const {
+  if (group.continues_stripe && footer_.row_groups.empty())
     return damaged("invalid row group flags");
+  if (group.rows == 0 || group.rows > kRowGroupRowsMax || group.time_min_ns > group.time_max_ns)
+    return damaged("bad row group");
+  return {};
+}
+
+Result<RowGroup> FooterDecoder::read_group(bool is_grouped) {
+  RowGroup group;
+  const std::uint8_t flags = is_grouped ? in_.fixed<std::uint8_t>() : std::uint8_t{0};
+  group.continues_stripe = flags == kContinuesStripeFlag;
+  if (flags != 0 && !group.continues_stripe) return damaged("invalid row group flags");
   group.rows = in_.varint();
   group.time_min_ns = in_.fixed<std::int64_t>();
   group.time_max_ns = in_.fixed<std::int64_t>();
-  if (group.rows == 0 || group.rows > kRowGroupRowsMax || group.time_min_ns > group.time_max_ns)
-    return damaged("bad row group");
+  TRY(check_outline(group));
+  TRY(read_description(group, 0));
+  return group;
+}
+
+Result<> FooterDecoder::read_description(RowGroup& group, std::uint64_t origin_ns) {
   group.text_index = TRY(read_range());
-  const std::size_t columns = count(8);
-  group.columns.reserve(columns);
+  group.columns = ChunkList();
+  std::vector<ColumnChunk>& chunks = group.columns.all();
+  const std::size_t columns = count(7);
+  chunks.reserve(columns);
   for (std::size_t i = 0; i < columns; ++i) {
-    ColumnChunk chunk = TRY(read_chunk(group.rows));
-    if (!group.columns.empty() && group.columns.back().column >= chunk.column)
+    ColumnChunk chunk = TRY(read_chunk(group.rows, origin_ns));
+    if (!chunks.empty() && chunks.back().column >= chunk.column)
       return damaged("columns out of order");
-    group.columns.push_back(std::move(chunk));
+    chunks.push_back(std::move(chunk));
   }
   if (in_.failed()) return damaged("cut short");
-  TRY(check_needs(group));
+  return check_needs(group);
+}
+
+Result<RowGroup> FooterDecoder::read_outline() {
+  RowGroup group;
+  const std::uint64_t rows_and_flag = in_.varint();
+  group.rows = rows_and_flag / 2;
+  group.continues_stripe = rows_and_flag % 2 != 0;
+  const std::uint64_t max_ns = static_cast<std::uint64_t>(footer_.time_max_ns) - in_.varint();
+  group.time_max_ns = static_cast<std::int64_t>(max_ns);
+  group.time_min_ns = static_cast<std::int64_t>(max_ns - in_.varint());
+  group.columns = ChunkList::not_loaded();
+  TRY(check_outline(group));
   return group;
+}
+
+// The pages end where the head begins, and all other parts lie before them.
+Result<> FooterDecoder::read_pages() {
+  const std::uint64_t head = std::exchange(parts_end_, in_.varint());
+  if (parts_end_ < kSegmentMagic.size() || parts_end_ > head) return damaged("bad list of pages");
+  std::uint64_t offset = parts_end_;
+  for (std::size_t begin = 0; begin < footer_.row_groups.size();) {
+    const DescriptionPage page{.begin = begin,
+                               .end = begin + number(),
+                               .chunks = number(),
+                               .data_bytes = in_.varint(),
+                               .bytes = {offset, in_.varint()}};
+    if (page.end == begin || page.end > footer_.row_groups.size() ||
+        page.bytes.size <= sizeof(std::uint32_t) || page.bytes.size > head - offset)
+      return damaged("bad list of pages");
+    footer_.pages.push_back(page);
+    begin = page.end;
+    offset += page.bytes.size;
+  }
+  if (offset != head) return damaged("bad list of pages");
+  return {};
 }
 
 Result<> FooterDecoder::check_totals() const {
@@ -180,20 +234,74 @@ Result<> FooterDecoder::check_stripes() const {
   return {};
 }
 
-Result<Footer> FooterDecoder::decode() {
+Result<> FooterDecoder::decode(bool is_grouped) {
   TRY(read_labels());
   TRY(read_sources());
   TRY(read_names());
   const std::size_t groups = count(20);
   footer_.row_groups.reserve(groups);
-  for (std::size_t i = 0; i < groups; ++i) footer_.row_groups.push_back(TRY(read_group()));
+  for (std::size_t i = 0; i < groups; ++i)
+    footer_.row_groups.push_back(TRY(read_group(is_grouped)));
   if (in_.failed() || in_.remaining() > 0) return damaged("wrong length");
   TRY(check_totals());
-  if (is_grouped_) TRY(check_stripes());
-  return std::move(footer_);
+  if (is_grouped) TRY(check_stripes());
+  return {};
+}
+
+Result<> FooterDecoder::decode_head() {
+  TRY(read_labels());
+  TRY(read_sources());
+  TRY(read_names());
+  const std::size_t groups = count(3);
+  footer_.row_groups.reserve(groups);
+  for (std::size_t i = 0; i < groups; ++i) footer_.row_groups.push_back(TRY(read_outline()));
+  TRY(read_pages());
+  for (Section* section : {&footer_.key_index, &footer_.summary}) {
+    section->bytes = TRY(read_range());
+    section->directory = in_.string();
+  }
+  if (in_.failed() || in_.remaining() > 0) return damaged("wrong length");
+  TRY(check_totals());
+  return check_stripes();
+}
+
+Result<> FooterDecoder::decode_description(RowGroup& group) {
+  TRY(read_description(group, static_cast<std::uint64_t>(group.time_max_ns)));
+  if (in_.remaining() > 0) return damaged("wrong length");
+  return {};
+}
+
+Result<std::string> unpack_page(std::string_view bytes) {
+  const std::string_view content = bytes.substr(0, bytes.size() - sizeof(std::uint32_t));
+  if (base::ByteReader(bytes.substr(content.size())).fixed<std::uint32_t>() !=
+      base::crc32c(content))
+    return Error{ErrorCode::kCorruption, "bad checksum"};
+  base::ByteReader in(content);
+  const CompressedBlock block = TRY(take_compressed(in, content.size() * kDescriptionRatioMax));
+  if (in.remaining() > 0) return Error{ErrorCode::kCorruption, "wrong length"};
+  std::string descriptions(block.size, '\0');
+  TRY(decompress(block, descriptions.data()));
+  return descriptions;
 }
 
 }  // namespace
+
+Result<> decode_description_page(std::string_view bytes, const DescriptionPage& page,
+                                 std::span<const std::size_t> row_groups, Footer& footer) {
+  const Result<std::string> descriptions = unpack_page(bytes);
+  if (!descriptions) {
+    return damaged(fmt::format("page of row groups {} to {}: {}", page.begin, page.end - 1,
+                               descriptions.error().message));
+  }
+  base::ByteReader in(*descriptions);
+  for (std::size_t i = page.begin; i < page.end; ++i) {
+    FooterDecoder decoder(in.string(), footer.pages.front().bytes.offset, footer);
+    if (std::ranges::binary_search(row_groups, i))
+      TRY(decoder.decode_description(footer.row_groups[i]));
+  }
+  if (in.failed() || in.remaining() > 0) return damaged("wrong length");
+  return {};
+}
 
 Result<std::uint64_t> footer_bytes(std::string_view trailer, std::uint64_t file_bytes) {
   base::ByteReader in(trailer);
@@ -202,7 +310,8 @@ Result<std::uint64_t> footer_bytes(std::string_view trailer, std::uint64_t file_
   const std::string_view magic = in.take(kSegmentMagic.size());
   if (magic.substr(0, kMagicNameBytes) != kSegmentMagic.substr(0, kMagicNameBytes))
     return Error{ErrorCode::kCorruption, "not a segment"};
-  if (magic != kSegmentMagic && magic != kIndexedSegmentMagic && magic != kGroupedSegmentMagic)
+  if (magic != kSegmentMagic && magic != kIndexedSegmentMagic && magic != kGroupedSegmentMagic &&
+      magic != kPagedSegmentMagic)
     return Error{ErrorCode::kCorruption,
                  fmt::format("segment of unknown version {}", int{magic.back()} - '0')};
   const std::uint64_t bytes = std::uint64_t{body_bytes} + kTrailerBytes;
@@ -220,8 +329,12 @@ Result<Footer> decode_footer(std::string_view bytes, std::uint64_t file_bytes) {
   const auto crc = in.fixed<std::uint32_t>();
   const std::string_view body = bytes.substr(0, bytes.size() - kTrailerBytes);
   if (crc != base::crc32c(body)) return damaged("bad checksum");
-  return FooterDecoder(body, file_bytes - bytes.size(), trailer.ends_with(kGroupedSegmentMagic))
-      .decode();
+  Footer footer;
+  FooterDecoder decoder(body, file_bytes - bytes.size(), footer);
+  TRY(trailer.ends_with(kPagedSegmentMagic)
+          ? decoder.decode_head()
+          : decoder.decode(trailer.ends_with(kGroupedSegmentMagic)));
+  return footer;
 }
 
 }  // namespace lynxdb::segment

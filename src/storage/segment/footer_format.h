@@ -3,7 +3,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
+
+#include "storage/segment/footer.h"
 
 namespace lynxdb::segment {
 
@@ -18,5 +21,18 @@ inline constexpr std::string_view kIndexedSegmentMagic = "LYNXSEG2";
 // The same for one with grouped stripes. Each of its row groups begins with a byte of flags.
 inline constexpr std::string_view kGroupedSegmentMagic = "LYNXSEG3";
 inline constexpr std::uint8_t kContinuesStripeFlag = 1;
+// The same for one whose footer is a head and description pages.
+inline constexpr std::string_view kPagedSegmentMagic = "LYNXSEG4";
+
+// A description page is stored plain if it would shrink more, so that few bytes cannot ask for
+// much memory.
+inline constexpr std::size_t kDescriptionRatioMax = 64;
+
+// Adds `ns` to a timestamp, modulo 2^64. Other values stay as they are.
+event::Value shifted_bound(event::Value bound, std::uint64_t ns);
+
+// Loads those of `row_groups` (ascending) that `page` describes. Errors: kCorruption.
+Result<> decode_description_page(std::string_view bytes, const DescriptionPage& page,
+                                 std::span<const std::size_t> row_groups, Footer& footer);
 
 }  // namespace lynxdb::segment

@@ -212,8 +212,8 @@ TEST(Footer, TellsItsLengthByItsTrailer) {
   const std::string_view trailer = std::string_view(bytes).substr(bytes.size() - kTrailerBytes);
   EXPECT_EQ(*footer_bytes(trailer, bytes.size() + 8), bytes.size());
   EXPECT_FALSE(footer_bytes(trailer, bytes.size() + 7));
-  EXPECT_THAT(footer_bytes("01234567LYNXSEG4", 100).error().message,
-              HasSubstr("unknown version 4"));
+  EXPECT_THAT(footer_bytes("01234567LYNXSEG5", 100).error().message,
+              HasSubstr("unknown version 5"));
   EXPECT_THAT(footer_bytes("0123456789abcdef", 100).error().message, HasSubstr("not a segment"));
 }
 

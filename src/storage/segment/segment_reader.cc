@@ -17,6 +17,7 @@
 #include "storage/segment/row_group_codec.h"
 #include "storage/segment/row_group_lengths.h"
 #include "storage/segment/row_group_windows.h"
+#include "storage/segment/segment_head.h"
 #include "storage/segment/text_index.h"
 #include "storage/segment/text_index_format.h"
 #include "storage/segment/value_index.h"
@@ -27,9 +28,6 @@ using event::ColumnPtr;
 using event::EventBatch;
 
 namespace {
-
-// What `open` reads at once: the footers of most segments fit.
-constexpr std::uint64_t kFirstReadBytes = 64U << 10U;
 
 // The chunk of each field, or null. Searches only the row group's names: with ids as keys, the
 // segment has hundreds of times as many.
@@ -126,28 +124,42 @@ RowIds places_that_hold(const event::Column& raw, std::span<const std::string> l
 
 Result<std::shared_ptr<const SegmentReader>> SegmentReader::open(
     std::shared_ptr<ByteSource> source) {
-  const std::uint64_t size = source->size();
-  if (size < kSegmentMagic.size() + kTrailerBytes)
-    return Error{ErrorCode::kCorruption, "not a segment"};
-  SharedBytes end =
-      TRY(source->read(size - std::min(size, kFirstReadBytes), std::min(size, kFirstReadBytes)));
-  const std::string_view trailer = end.view.substr(end.view.size() - kTrailerBytes);
-  const std::uint64_t bytes = TRY(footer_bytes(trailer, size));
-  if (bytes > end.view.size()) end = TRY(source->read(size - bytes, bytes));
-  Footer footer =
-      TRY(decode_footer(end.view.substr(end.view.size() - static_cast<std::size_t>(bytes)), size));
-  return std::shared_ptr<const SegmentReader>(
-      new SegmentReader(std::move(source), std::move(footer)));
+  return open(TRY(SegmentHead::open(std::move(source))));
 }
 
-SegmentReader::SegmentReader(std::shared_ptr<ByteSource> source, Footer footer)
-    : source_(std::move(source)), footer_(std::move(footer)) {
-  for (const RowGroup& group : footer_.row_groups)
-    marks_.push_back(std::make_unique<CheckMark[]>(group.columns.size()));
+Result<std::shared_ptr<const SegmentReader>> SegmentReader::open(
+    std::shared_ptr<const SegmentHead> head) {
+  std::vector<std::size_t> all(head->footer().row_groups.size());
+  std::iota(all.begin(), all.end(), std::size_t{0});
+  return open(std::move(head), all);
+}
+
+Result<std::shared_ptr<const SegmentReader>> SegmentReader::open(
+    std::shared_ptr<const SegmentHead> head, std::span<const std::size_t> row_groups) {
+  std::unique_ptr<const Footer> described;
+  if (!head->is_complete())
+    described = std::make_unique<const Footer>(TRY(head->describe(row_groups)));
+  return std::shared_ptr<const SegmentReader>(
+      new SegmentReader(std::move(head), std::move(described)));
+}
+
+SegmentReader::SegmentReader(std::shared_ptr<const SegmentHead> head,
+                             std::unique_ptr<const Footer> described)
+    : head_(std::move(head)),
+      source_(head_->source()),
+      described_(std::move(described)),
+      footer_(described_ != nullptr ? *described_ : head_->footer()),
+      memory_bytes_(sizeof(SegmentReader) + (described_ != nullptr ? footer_.memory_bytes() : 0)) {
+  marks_.reserve(footer_.row_groups.size());
+  for (const RowGroup& group : footer_.row_groups) {
+    const std::size_t chunks = group.is_loaded() ? group.columns.size() : 0;
+    marks_.push_back(chunks > 0 ? std::make_unique<CheckMark[]>(chunks) : nullptr);
+    memory_bytes_ += sizeof(void*) + (chunks * sizeof(CheckMark));
+  }
 }
 
 const RowGroup& SegmentReader::group_at(std::size_t row_group) const {
-  LYNXDB_CHECK(row_group < footer_.row_groups.size());
+  LYNXDB_CHECK(row_group < footer_.row_groups.size() && footer_.row_groups[row_group].is_loaded());
   return footer_.row_groups[row_group];
 }
 

@@ -11,9 +11,13 @@
 #include "platform/base/check.h"
 #include "platform/base/hash.h"
 #include "storage/segment/attached_index.h"
+#include "storage/segment/band.h"
 #include "storage/segment/encoding/prefetch.h"
 #include "storage/segment/log_positions.h"
+#include "storage/segment/range_reader.h"
 #include "storage/segment/row_group_encoder.h"
+#include "storage/segment/section_writer.h"
+#include "storage/segment/segment_reader.h"
 #include "storage/segment/sparse_events.h"
 #include "storage/segment/stripes.h"
 #include "storage/segment/text_index.h"
@@ -26,33 +30,49 @@ using event::ColumnPtr;
 using event::EventBatch;
 using event::Kind;
 
-struct SegmentWriter::Impl {
+struct SegmentWriter::Impl final : ByteSink {
   Impl(ByteSink& to, WriterOptions with) : sink(to), options(std::move(with)) {
     footer.segment_id = options.segment_id;
     footer.index = options.index;
     footer.level = options.level;
     if (options.records_attached) column_number(std::string(kAttachedRecorded));
+    if (options.key_index) sections.push_back({options.key_index.get(), &footer.key_index});
+    if (options.summary) sections.push_back({options.summary.get(), &footer.summary});
+    LYNXDB_CHECK(options.is_paged || sections.empty());
   }
 
   Result<> check_order(const EventBatch& batch);
-  Result<> put(std::string_view bytes);
-  Result<ByteRange> put_part(std::string_view bytes);
+  Result<> append(std::string_view bytes) override;
+  // Of the row group that add_group() is given next.
+  void add_part(BandPart::Kind kind, std::uint32_t column, std::string bytes);
+  Result<> write_band();
+  Result<> add_to_sections(const EventBatch& batch);
+  Result<> copy_to_sections(const std::shared_ptr<const SegmentReader>& input,
+                            std::size_t row_group);
   std::uint32_t column_number(const std::string& name);
   Result<> write_row_group();
   Result<> write_parts(const EventBatch& batch, RowGroup& group);
   std::string make_text_index(const EventBatch& batch);
-  Result<> copy_chunks(std::string_view bytes, const Footer& from, RowGroup& group);
-  Result<> put_tie_breaks(const Column& tie_breaks, RowGroup& group);
-  void add_group(RowGroup group);
+  Result<> copy_parts(const SegmentReader& input, RowGroup& group);
+  void put_tie_breaks(const Column& tie_breaks, RowGroup& group);
+  Result<> add_group(RowGroup group);
   // How many rows the next row group may have if some are of `batch`.
   std::size_t rows_max_with(const EventBatch& batch, std::size_t bytes_each);
   SegmentInfo info() const;
 
   ByteSink& sink;
-  const WriterOptions options;
+  WriterOptions options;
   TextIndexBuilder text_index;
   TemplateMemories template_memories;
   Footer footer;
+  struct OpenSection {
+    SectionWriter* writer;
+    Section* place;  // In `footer`.
+  };
+  std::vector<OpenSection> sections;
+  std::vector<BandPart> band;
+  std::size_t band_bytes = 0;
+  bool is_sealed = false;
   std::unordered_map<std::string, std::uint32_t> numbers;  // Of footer.columns.
   std::vector<EventBatch> pending;                         // Rows of the next row group.
   FieldNames pending_names;
@@ -80,10 +100,9 @@ const Column* times_of(const EventBatch& batch) {
   return usable ? column->get() : nullptr;
 }
 
-ColumnChunk chunk_of(const ChunkStats& stats, std::uint32_t column, ByteRange bytes) {
+ColumnChunk chunk_of(const ChunkStats& stats, std::uint32_t column) {
   ColumnChunk chunk;
   chunk.column = column;
-  chunk.bytes = bytes;
   chunk.type = stats.type;
   chunk.mixed = stats.mixed;
   chunk.null_count = stats.null_count;
@@ -109,18 +128,49 @@ Result<> SegmentWriter::Impl::check_order(const EventBatch& batch) {
   return {};
 }
 
-Result<> SegmentWriter::Impl::put(std::string_view bytes) {
+Result<> SegmentWriter::Impl::append(std::string_view bytes) {
   TRY(sink.append(bytes));
   crc = base::crc32c(bytes, crc);
   size_bytes += bytes.size();
   return {};
 }
 
-Result<ByteRange> SegmentWriter::Impl::put_part(std::string_view bytes) {
-  if (size_bytes == 0) TRY(put(kSegmentMagic));
-  const ByteRange range{size_bytes, bytes.size()};
-  TRY(put(bytes));
-  return range;
+void SegmentWriter::Impl::add_part(BandPart::Kind kind, std::uint32_t column, std::string bytes) {
+  if (bytes.empty()) return;
+  band_bytes += bytes.size();
+  band.push_back({kind, footer.row_groups.size(), column, std::move(bytes)});
+}
+
+Result<> SegmentWriter::Impl::write_band() {
+  if (size_bytes == 0) TRY(append(kSegmentMagic));
+  if (options.is_paged) arrange_band(footer, band);
+  for (const BandPart& part : band) {
+    place_band_part(part, size_bytes, footer);
+    TRY(append(part.bytes));
+  }
+  band.clear();
+  band_bytes = 0;
+  return {};
+}
+
+Result<> SegmentWriter::Impl::add_to_sections(const EventBatch& batch) {
+  for (const OpenSection& section : sections)
+    TRY(section.writer->add(footer.row_groups.size(), batch));
+  return {};
+}
+
+Result<> SegmentWriter::Impl::copy_to_sections(const std::shared_ptr<const SegmentReader>& input,
+                                               std::size_t row_group) {
+  std::optional<EventBatch> batch;
+  for (const OpenSection& section : sections) {
+    if (TRY(section.writer->copy(footer.row_groups.size(), input, row_group))) continue;
+    if (!batch) {
+      batch = TRY(input->read(row_group, input->field_names(row_group)));
+      unpack_log_offsets(*batch);
+    }
+    TRY(section.writer->add(footer.row_groups.size(), *batch));
+  }
+  return {};
 }
 
 std::uint32_t SegmentWriter::Impl::column_number(const std::string& name) {
@@ -134,28 +184,34 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
   EventBatch packed = batch;
   pack_log_offsets(packed);
   std::string index;
-  const std::vector<EncodedField> fields =
+  Result<> added;
+  std::vector<EncodedField> fields =
       encode_fields(packed,
                     {.compression = options.compression,
                      .version_max = options.chunk_version_max,
                      .indexes_values = options.indexes_values,
                      .threads = options.threads ? options.threads() : 1,
                      .memories = &template_memories},
-                    [&] { index = make_text_index(batch); });
+                    [&] {
+                      index = make_text_index(batch);
+                      added = add_to_sections(batch);
+                    });
+  TRY(std::move(added));
   LYNXDB_CHECK(fields.size() == batch.field_count());
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    const EncodedChunk& encoded = fields[i].chunk;
+    EncodedChunk& encoded = fields[i].chunk;
     const std::uint32_t column = column_number(batch.fields()[i].name);
-    ColumnChunk chunk = chunk_of(encoded.stats, column, TRY(put_part(encoded.bytes)));
+    ColumnChunk chunk = chunk_of(encoded.stats, column);
+    add_part(BandPart::Kind::kChunk, column, std::move(encoded.bytes));
     for (const std::string& need : encoded.needs) chunk.needs.push_back(column_number(need));
     group.columns.push_back(std::move(chunk));
   }
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    if (!fields[i].value_index.empty())
-      group.columns[i].value_index = TRY(put_part(fields[i].value_index));
+    add_part(BandPart::Kind::kValueIndex, group.columns[i].column,
+             std::move(fields[i].value_index));
   }
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
-  if (!index.empty()) group.text_index = TRY(put_part(index));
+  add_part(BandPart::Kind::kTextIndex, 0, std::move(index));
   return {};
 }
 
@@ -197,76 +253,73 @@ Result<> SegmentWriter::Impl::write_row_group() {
   group.time_max_ns = times.front();
   group.time_min_ns = times.back();
   TRY(write_parts(batch, group));
-  add_group(std::move(group));
-  return {};
+  return add_group(std::move(group));
 }
 
-void SegmentWriter::Impl::add_group(RowGroup group) {
+Result<> SegmentWriter::Impl::add_group(RowGroup group) {
+  LYNXDB_CHECK(!is_sealed);
   if (footer.row_groups.empty()) footer.time_min_ns = footer.time_max_ns = group.time_max_ns;
   footer.time_min_ns = std::min(footer.time_min_ns, group.time_min_ns);
   footer.time_max_ns = std::max(footer.time_max_ns, group.time_max_ns);
   group.continues_stripe = stripe && footer.row_groups.size() > stripe->first_group;
   footer.rows += group.rows;
   footer.row_groups.push_back(std::move(group));
+  // Older releases copy a row group as one range.
+  if (!options.is_paged || band_bytes >= options.band_bytes) return write_band();
+  return {};
 }
 
 namespace {
 
-// From the first byte of a row group's parts to the last.
-ByteRange range_of(const RowGroup& group) {
-  std::uint64_t begin = std::numeric_limits<std::uint64_t>::max();
-  std::uint64_t end = 0;
-  const auto cover = [&](ByteRange part) {
-    if (part.size == 0) return;
-    begin = std::min(begin, part.offset);
-    end = std::max(end, part.offset + part.size);
-  };
+// Each chunk followed by its value index, then the text index; absent indexes are left out.
+std::vector<ByteRange> part_ranges(const RowGroup& group) {
+  std::vector<ByteRange> ranges;
   for (const ColumnChunk& chunk : group.columns) {
-    cover(chunk.bytes);
-    cover(chunk.value_index);
+    ranges.push_back(chunk.bytes);
+    if (chunk.value_index.size != 0) ranges.push_back(chunk.value_index);
   }
-  cover(group.text_index);
-  return end == 0 ? ByteRange{} : ByteRange{begin, end - begin};
+  if (group.text_index.size != 0) ranges.push_back(group.text_index);
+  return ranges;
 }
 
 }  // namespace
 
-// `bytes`: of the file that `from` belongs to, from where the row group begins; `group` is as
-// there, with ranges that count from that place.
-Result<> SegmentWriter::Impl::copy_chunks(std::string_view bytes, const Footer& from,
-                                          RowGroup& group) {
+// `group` is one of `input`, and gets this segment's column numbers.
+Result<> SegmentWriter::Impl::copy_parts(const SegmentReader& input, RowGroup& group) {
+  const Footer& from = input.footer();
+  const std::vector<SharedBytes> parts = TRY(read_ranges(*input.source(), part_ranges(group)));
+  auto part = parts.begin();
   for (ColumnChunk& chunk : group.columns) {
-    const std::string_view content = bytes.substr(chunk.bytes.offset, chunk.bytes.size);
+    const std::string_view content = (part++)->view;
     const std::string& name = from.columns[chunk.column];
     auto checked = ChunkReader::open(content, nullptr);
     if (!checked) return std::move(checked).error().in("column " + name);
     if (checked->rows() != group.rows)
       return Error{ErrorCode::kCorruption, "column " + name + " has another number of rows"};
     chunk.column = column_number(name);
-    chunk.bytes = TRY(put_part(content));
+    add_part(BandPart::Kind::kChunk, chunk.column, std::string(content));
     for (std::uint32_t& need : chunk.needs) need = column_number(from.columns[need]);
     if (chunk.value_index.size == 0) continue;
-    const std::string_view index = bytes.substr(chunk.value_index.offset, chunk.value_index.size);
+    const std::string_view index = (part++)->view;
     TRY(check_value_index(index));
-    chunk.value_index = TRY(put_part(index));
+    add_part(BandPart::Kind::kValueIndex, chunk.column, std::string(index));
   }
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
   if (group.text_index.size == 0) return {};
-  const ByteRange index = group.text_index;
-  MemoryByteSource own(std::string(bytes.substr(index.offset, index.size)));
-  TRY(check_text_index(own, {0, index.size}, group.rows));
-  group.text_index = TRY(put_part(bytes.substr(index.offset, index.size)));
+  MemoryByteSource index{std::string(part->view)};
+  TRY(check_text_index(index, {0, index.size()}, group.rows));
+  add_part(BandPart::Kind::kTextIndex, 0, std::string(part->view));
   return {};
 }
 
-Result<> SegmentWriter::Impl::put_tie_breaks(const Column& tie_breaks, RowGroup& group) {
+void SegmentWriter::Impl::put_tie_breaks(const Column& tie_breaks, RowGroup& group) {
   LYNXDB_CHECK(tie_breaks.size() == group.rows);
-  const EncodedChunk encoded = encode_chunk(
+  EncodedChunk encoded = encode_chunk(
       tie_breaks, {.compression = options.compression, .version_max = options.chunk_version_max});
   const std::uint32_t column = column_number(std::string(kTieBreak));
-  group.columns.push_back(chunk_of(encoded.stats, column, TRY(put_part(encoded.bytes))));
+  group.columns.push_back(chunk_of(encoded.stats, column));
+  add_part(BandPart::Kind::kChunk, column, std::move(encoded.bytes));
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
-  return {};
 }
 
 SegmentInfo SegmentWriter::Impl::info() const {
@@ -346,44 +399,57 @@ Result<> SegmentWriter::end_stripe() {
   return {};
 }
 
-Result<> SegmentWriter::copy_row_group(ByteSource& source, const Footer& from,
+Result<> SegmentWriter::copy_row_group(const std::shared_ptr<const SegmentReader>& input,
                                        std::size_t row_group, const Column* tie_breaks) {
   Impl& writer = *impl_;
+  const Footer& from = input->footer();
   RowGroup group = from.row_groups[row_group];
   TRY(cut());
   if (group.time_max_ns > writer.last_time_ns)
     return Error{ErrorCode::kInvalidArgument, "rows are not in descending order of time"};
   // No chunk needs that of the tie-breaks.
-  std::erase_if(group.columns, [&](const ColumnChunk& chunk) {
+  std::erase_if(group.columns.all(), [&](const ColumnChunk& chunk) {
     return tie_breaks != nullptr && from.columns[chunk.column] == kTieBreak;
   });
-  const ByteRange range = range_of(group);
-  for (ColumnChunk& chunk : group.columns) {
-    chunk.bytes.offset -= range.offset;
-    chunk.value_index.offset -= chunk.value_index.size == 0 ? 0 : range.offset;
-  }
-  group.text_index.offset -= group.text_index.size == 0 ? 0 : range.offset;
-  const SharedBytes bytes = TRY(source.read(range.offset, range.size));
-  TRY(writer.copy_chunks(bytes.view, from, group));
-  if (tie_breaks != nullptr) TRY(writer.put_tie_breaks(*tie_breaks, group));
-  TRY(source.check());
+  TRY(writer.copy_parts(*input, group));
+  if (tie_breaks != nullptr) writer.put_tie_breaks(*tie_breaks, group);
+  TRY(writer.copy_to_sections(input, row_group));
+  TRY(input->check_source());
   writer.rows += group.rows;
   writer.last_time_ns = group.time_min_ns;
-  writer.add_group(std::move(group));
+  TRY(writer.add_group(std::move(group)));
   return cut();
+}
+
+Result<> SegmentWriter::seal() {
+  Impl& writer = *impl_;
+  TRY(writer.write_row_group());
+  if (std::exchange(writer.is_sealed, true)) return {};
+  TRY(writer.write_band());
+  writer.footer.raw_bytes = writer.options.raw_bytes.value_or(writer.footer.raw_bytes);
+  const std::uint64_t data_bytes = writer.size_bytes - kSegmentMagic.size();
+  for (const Impl::OpenSection& section : writer.sections) {
+    const std::uint64_t begin = writer.size_bytes;
+    section.place->directory = TRY(section.writer->finish(writer, writer.footer, data_bytes));
+    if (writer.size_bytes > begin) section.place->bytes = {begin, writer.size_bytes - begin};
+  }
+  // They may hold the inputs, which need not stay in memory during the upload.
+  writer.sections.clear();
+  writer.options.key_index.reset();
+  writer.options.summary.reset();
+  return {};
 }
 
 Result<SegmentInfo> SegmentWriter::finish(std::vector<OffsetRange> sources) {
   Impl& writer = *impl_;
-  TRY(writer.write_row_group());
-  if (writer.size_bytes == 0) TRY(writer.put(kSegmentMagic));
+  TRY(seal());
   writer.footer.sources = std::move(sources);
-  writer.footer.raw_bytes = writer.options.raw_bytes.value_or(writer.footer.raw_bytes);
-  TRY(writer.put(encode_footer(writer.footer)));
+  TRY(writer.append(writer.options.is_paged ? encode_paged_footer(writer.footer, writer.size_bytes)
+                                            : encode_footer(writer.footer)));
   return writer.info();
 }
 
 std::uint64_t SegmentWriter::rows() const { return impl_->rows; }
-std::uint64_t SegmentWriter::size_bytes() const { return impl_->size_bytes; }
+std::uint64_t SegmentWriter::size_bytes() const { return impl_->size_bytes + impl_->band_bytes; }
 
 }  // namespace lynxdb::segment

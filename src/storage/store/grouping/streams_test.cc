@@ -144,10 +144,8 @@ TEST(Streams, AreFewEvenForThousandsOfPods) {
 // Rows are known by their log offset.
 class SegmentOfMerge final : public MergeSink {
  public:
-  SegmentOfMerge(std::span<const ReaderPtr> inputs, const std::vector<std::string>& bytes,
-                 std::size_t row_group_rows)
+  SegmentOfMerge(std::span<const ReaderPtr> inputs, std::size_t row_group_rows)
       : inputs_(inputs),
-        bytes_(bytes),
         writer_(sink_, {.segment_id = "s", .index = "main", .row_group_rows = row_group_rows}) {}
 
   Result<> add(const event::EventBatch& batch) override {
@@ -162,8 +160,7 @@ class SegmentOfMerge final : public MergeSink {
                 const event::Column* tie_breaks) override {
     ++copies;
     stacked_copies += tie_breaks != nullptr ? 1 : 0;
-    segment::MemoryByteSource source(bytes_[input]);
-    return writer_.copy_row_group(source, inputs_[input]->footer(), row_group, tie_breaks);
+    return writer_.copy_row_group(inputs_[input], row_group, tie_breaks);
   }
   Result<std::optional<segment::RowIds>> kept_rows(std::size_t input, std::size_t group) override {
     if (dropped.empty()) return std::optional<segment::RowIds>();
@@ -187,7 +184,6 @@ class SegmentOfMerge final : public MergeSink {
 
  private:
   std::span<const ReaderPtr> inputs_;
-  const std::vector<std::string>& bytes_;
   segment::StringSink sink_;
   segment::SegmentWriter writer_;
 };
@@ -285,7 +281,7 @@ TEST(Streams, MergesKeepTheOrderOfTiesWhileTheyRegroupCopyAndDrop) {
     std::set<std::int64_t> dropped;
     const auto merged = [&](const std::vector<std::string>& inputs) {
       const auto readers = open_all(inputs);
-      SegmentOfMerge sink(readers, inputs, 32);
+      SegmentOfMerge sink(readers, 32);
       sink.dropped = dropped;
       const MergeGrouping grouping{{.fields = {"app"}}, std::size_t{2000} << (random() % 5)};
       EXPECT_TRUE(merge_segments(readers, 32, sink, grouping));
@@ -304,7 +300,7 @@ TEST(Streams, MergesKeepTheOrderOfTiesWhileTheyRegroupCopyAndDrop) {
     EXPECT_TRUE(segment::has_grouped_stripes(readers[0]->footer()));
 
     // With such large row groups nothing is copied, so add() sees every row.
-    SegmentOfMerge flat(readers, segments, segment::kRowGroupRowsMax);
+    SegmentOfMerge flat(readers, segment::kRowGroupRowsMax);
     ASSERT_TRUE(merge_segments(readers, segment::kRowGroupRowsMax, flat));
     const std::vector<std::int64_t> expected = newest_offsets_first(all, dropped);
     ASSERT_EQ(flat.added, expected) << "seed " << seed;
@@ -331,7 +327,7 @@ class OverlappingFlushes {
   // Checks the result, and returns how many rows were encoded again.
   std::size_t merge(const std::set<std::int64_t>& dropped = {}) {
     const auto readers = open_all(segments_);
-    SegmentOfMerge sink(readers, segments_, 32);
+    SegmentOfMerge sink(readers, 32);
     sink.dropped = dropped;
     EXPECT_TRUE(merge_segments(readers, 32, sink, {{.fields = {"app"}}}));
     segments_ = {sink.finish()};
@@ -372,7 +368,7 @@ TEST(Streams, SmallStripesAreRegroupedOnlyWithEnoughOtherRows) {
     std::size_t rewritten = 0;
     const auto merged = [&](const std::vector<std::string>& inputs) {
       const auto readers = open_all(inputs);
-      SegmentOfMerge sink(readers, inputs, 512);
+      SegmentOfMerge sink(readers, 512);
       EXPECT_TRUE(merge_segments(readers, 512, sink, {{.fields = {"app"}}}));
       rewritten = sink.added.size();
       return sink.finish();

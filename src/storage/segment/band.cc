@@ -1,0 +1,82 @@
+#include "storage/segment/band.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <unordered_map>
+#include <utility>
+
+#include "data/event/event_batch.h"
+
+namespace lynxdb::segment {
+namespace {
+
+struct BandColumn {
+  std::int64_t bytes = 0;
+  bool is_time = false;
+  bool is_text = false;  // It is `_raw`, or some chunk needs it.
+
+  // What a text search reads comes last. Sizes fall and then rise, so that all small columns meet
+  // in the middle, where one request gets them.
+  std::int64_t rank() const {
+    if (is_time) return INT64_MIN;
+    return is_text ? bytes : -bytes;
+  }
+};
+
+class BandOrder {
+ public:
+  BandOrder(const Footer& footer, const std::vector<BandPart>& parts) {
+    for (const BandPart& part : parts) {
+      if (!shape_of_.contains(part.row_group)) add_row_group(footer, part.row_group);
+      if (part.kind == BandPart::Kind::kChunk)
+        columns_[part.column].bytes += std::ssize(part.bytes);
+    }
+  }
+
+  auto key(const BandPart& part) const {
+    const std::int64_t rank =
+        part.kind == BandPart::Kind::kChunk ? columns_.at(part.column).rank() : 0;
+    return std::tuple(part.kind, rank, part.column, shape_of_.at(part.row_group), part.row_group);
+  }
+
+ private:
+  // Row groups with the same columns tend to come from the same programs, so a query needs either
+  // most of them or none.
+  void add_row_group(const Footer& footer, std::size_t row_group) {
+    std::vector<std::uint32_t> shape;
+    for (const ColumnChunk& chunk : footer.row_groups[row_group].columns) {
+      shape.push_back(chunk.column);
+      if (footer.columns[chunk.column] == event::kTime) columns_[chunk.column].is_time = true;
+      if (footer.columns[chunk.column] == event::kRaw) columns_[chunk.column].is_text = true;
+      for (const std::uint32_t need : chunk.needs) columns_[need].is_text = true;
+    }
+    shape_of_[row_group] = shapes_.try_emplace(std::move(shape), row_group).first->second;
+  }
+
+  std::unordered_map<std::uint32_t, BandColumn> columns_;
+  // A shape is named by the first row group that has it.
+  std::map<std::vector<std::uint32_t>, std::size_t> shapes_;
+  std::unordered_map<std::size_t, std::size_t> shape_of_;
+};
+
+}  // namespace
+
+void arrange_band(const Footer& footer, std::vector<BandPart>& parts) {
+  const BandOrder order(footer, parts);
+  std::ranges::sort(parts, {}, [&](const BandPart& part) { return order.key(part); });
+}
+
+void place_band_part(const BandPart& part, std::uint64_t offset, Footer& footer) {
+  const ByteRange range{offset, part.bytes.size()};
+  RowGroup& group = footer.row_groups[part.row_group];
+  if (part.kind == BandPart::Kind::kTextIndex) {
+    group.text_index = range;
+    return;
+  }
+  ColumnChunk& chunk =
+      *std::ranges::lower_bound(group.columns, part.column, {}, &ColumnChunk::column);
+  (part.kind == BandPart::Kind::kChunk ? chunk.bytes : chunk.value_index) = range;
+}
+
+}  // namespace lynxdb::segment

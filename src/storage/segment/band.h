@@ -1,0 +1,30 @@
+// A band is a run of row groups whose chunks and indexes are stored column by column, so that a
+// query reads one column of all of them at once (docs/decisions/051-segment-head-and-bands.md).
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "storage/segment/footer.h"
+
+namespace lynxdb::segment {
+
+// A chunk or index that has no place in the file yet.
+struct BandPart {
+  enum class Kind : std::uint8_t { kChunk, kValueIndex, kTextIndex };
+
+  Kind kind = Kind::kChunk;
+  std::size_t row_group = 0;
+  std::uint32_t column = 0;  // Unused for a text index.
+  std::string bytes;
+};
+
+// Sorts the parts into the order of the file. `footer` has their row groups.
+void arrange_band(const Footer& footer, std::vector<BandPart>& parts);
+
+// Records in `footer` that `part` lies at `offset`.
+void place_band_part(const BandPart& part, std::uint64_t offset, Footer& footer);
+
+}  // namespace lynxdb::segment
