@@ -48,7 +48,7 @@ void write_object_store(metrics::MetricsText& out, const io::ObjectStoreStats& s
       .counter("s3_received_bytes_total", "Bytes of objects received.", stats.bytes_received);
 }
 
-// Counted in blocks of io::RangeCache::kBlockBytes.
+// Counted in blocks of up to io::RangeCache::kBlockBytes.
 void write_cache(metrics::MetricsText& out, const io::RangeCacheStats& stats) {
   out.family("cache_hits_total", "counter", "Blocks of objects that were cached.");
   out.sample(stats.memory_hits, {{"tier", "memory"}});

@@ -5,58 +5,13 @@
 #include <utility>
 #include <vector>
 
-#include "platform/base/bytes.h"
-#include "platform/base/hash.h"
+#include "platform/io/block_file_format.h"
+#include "platform/io/byte_ranges.h"
 
 namespace lynxdb::io {
 namespace {
 
-constexpr std::uint32_t kMagic = 0x6b6c4278;
-constexpr std::uint32_t kVersion = 1;
-constexpr std::size_t kCrcEnd = 12;
-constexpr std::size_t kHeaderBytesMax = 2'048;  // More than a key and the numbers need.
 constexpr std::string_view kSuffix = ".block";
-
-struct Header {
-  BlockId id;
-  std::uint32_t crc = 0;
-  std::size_t size = 0;
-};
-
-std::string encode(const BlockId& id, std::string_view bytes) {
-  std::string body;
-  base::put_string(id.key, body);
-  base::put_fixed(id.offset, body);
-  body.append(bytes);
-  std::string file;
-  base::put_fixed(kMagic, file);
-  base::put_fixed(kVersion, file);
-  base::put_fixed(base::crc32c(body), file);
-  return file + body;
-}
-
-// Of a file's first bytes; the crc is not yet compared.
-std::optional<Header> decode_header(std::string_view bytes) {
-  base::ByteReader reader(bytes);
-  const auto magic = reader.fixed<std::uint32_t>();
-  const auto version = reader.fixed<std::uint32_t>();
-  Header header;
-  header.crc = reader.fixed<std::uint32_t>();
-  header.id.key = reader.string();
-  header.id.offset = reader.fixed<std::uint64_t>();
-  if (reader.failed() || magic != kMagic || version != kVersion) return std::nullopt;
-  header.size = bytes.size() - reader.remaining();
-  return header;
-}
-
-// The block in a whole file.
-std::optional<std::string> decode(std::string_view file, const BlockId& id) {
-  const auto header = decode_header(file);
-  if (!header || header->id != id || base::crc32c(file.substr(kCrcEnd)) != header->crc) {
-    return std::nullopt;
-  }
-  return std::string(file.substr(header->size));
-}
 
 std::optional<std::uint64_t> number_of(std::string_view name) {
   if (!name.ends_with(kSuffix)) return std::nullopt;
@@ -89,14 +44,16 @@ std::uint64_t room_below_ceiling(const DiskCeiling& ceiling, const DiskSpace& di
 
 }  // namespace
 
-BlockFiles::BlockFiles(FileSystem& file_system, std::string directory, std::uint64_t bytes_max)
-    : file_system_(file_system), directory_(std::move(directory)), bytes_max_(bytes_max) {}
+BlockFiles::BlockFiles(FileSystem& file_system, std::string directory, Options options)
+    : file_system_(file_system),
+      directory_(std::move(directory)),
+      options_(options),
+      index_(options.bytes_max, options.files_max) {}
 
 Result<std::unique_ptr<BlockFiles>> BlockFiles::open(FileSystem& file_system, std::string directory,
-                                                     std::uint64_t bytes_max) {
-  std::unique_ptr<BlockFiles> files(new BlockFiles(file_system, std::move(directory), bytes_max));
-  const base::MutexLock lock(files->mutex_);
-  TRY(files->load());
+                                                     Options options) {
+  std::unique_ptr<BlockFiles> files(new BlockFiles(file_system, std::move(directory), options));
+  TRY(files->start_loading());
   return files;
 }
 
@@ -105,112 +62,135 @@ std::string BlockFiles::path_of(std::uint64_t number) const {
 }
 
 // Files with higher numbers were written later; when they were last used is not known any more.
-Result<> BlockFiles::load() {
+Result<> BlockFiles::start_loading() {
+  constexpr std::size_t kFewFiles = 128;
   TRY(file_system_.create_directories(directory_));
   std::vector<std::uint64_t> numbers;
   for (const std::string& name : TRY(file_system_.list(directory_))) {
     if (const auto number = number_of(name)) numbers.push_back(*number);
   }
-  std::sort(numbers.begin(), numbers.end());
-  for (const std::uint64_t number : numbers) {
-    next_number_ = number + 1;
-    const auto status = file_system_.status(path_of(number));
-    const auto bytes = read_file(number, kHeaderBytesMax);
-    const auto header = bytes ? decode_header(*bytes) : std::nullopt;
-    if (!status || !header || entries_.contains(header->id)) {
-      (void)file_system_.remove(path_of(number));
-      continue;
-    }
-    add(header->id, number, status->size_bytes);
+  std::ranges::sort(numbers, std::greater());
+  if (numbers.size() <= kFewFiles) {
+    for (const std::uint64_t number : numbers) load(number);
+    return {};
   }
-  make_room(0);
+  is_loading_ = true;
+  loader_ = base::Thread([this, numbers = std::move(numbers)] {
+    for (const std::uint64_t number : numbers)
+      if (!is_closing_) load(number);
+    const base::MutexLock lock(mutex_);
+    forgotten_.clear();
+    is_loading_ = false;
+  });
   return {};
 }
 
-// Its first `bytes`, or all of it.
-Result<std::string> BlockFiles::read_file(std::uint64_t number, std::uint64_t bytes) const {
-  const auto file = TRY(file_system_.open(path_of(number), OpenMode::kRead));
-  std::string content(static_cast<std::size_t>(std::min(bytes, TRY(file->size()))), '\0');
-  content.resize(TRY(file->read_at(0, std::as_writable_bytes(std::span(content)))));
-  return content;
-}
-
-std::optional<std::string> BlockFiles::read(const BlockId& id) {
-  std::uint64_t number = 0;
-  std::uint64_t file_bytes = 0;
+void BlockFiles::load(std::uint64_t number) {
+  const auto file = file_system_.open(path_of(number), OpenMode::kRead);
+  const auto header = file ? read_block_header(**file) : std::nullopt;
   {
     const base::MutexLock lock(mutex_);
-    const auto entry = entries_.find(id);
-    if (entry == entries_.end()) return std::nullopt;
-    uses_.splice(uses_.begin(), uses_, entry->second.use);
-    number = entry->second.number;
-    file_bytes = entry->second.file_bytes;
+    next_number_ = std::max(next_number_, number + 1);
+    if (header && !forgotten_.contains(header->key) && index_.has_room(header->file_bytes)) {
+      const Object object{header->key, header->object_bytes};
+      if (index_.overlapping(object, header->range).empty()) {
+        index_.add_oldest(
+            object,
+            {.range = header->range, .cost_bytes = header->file_bytes, .file_number = number});
+        return;
+      }
+    }
+  }
+  (void)file_system_.remove(path_of(number));
+}
+
+std::vector<std::pair<std::uint64_t, std::string>> BlockFiles::read(Object object, ByteRange range,
+                                                                    std::uint64_t reader) {
+  std::vector<std::pair<std::uint64_t, ByteRange>> found;
+  {
+    const base::MutexLock lock(mutex_);
+    for (const auto block : index_.overlapping(object, range)) {
+      index_.touch(block, reader);
+      found.emplace_back(block->file_number, block->range);
+    }
   }
   // Without the lock; a file that is evicted meanwhile is merely not there.
-  const auto file = read_file(number, file_bytes);
-  std::optional<std::string> bytes = file ? decode(*file, id) : std::nullopt;
-  if (bytes) return bytes;
-  const base::MutexLock lock(mutex_);
-  const auto entry = entries_.find(id);
-  if (entry == entries_.end() || entry->second.number != number) return std::nullopt;
-  ++damaged_;
-  drop(entry);
-  return std::nullopt;
+  std::vector<std::pair<std::uint64_t, std::string>> parts;
+  for (const auto& [number, held] : found) {
+    const ByteRange pages = overlap(held, range);
+    const auto file = file_system_.open(path_of(number), OpenMode::kRead);
+    if (auto bytes = file ? read_block_pages(**file, object, held, pages) : std::nullopt) {
+      parts.emplace_back(pages.offset, *std::move(bytes));
+      continue;
+    }
+    const base::MutexLock lock(mutex_);
+    for (const auto block : index_.overlapping(object, held)) {
+      if (block->file_number != number) continue;
+      ++damaged_;
+      drop(block);
+    }
+  }
+  return parts;
 }
 
-bool BlockFiles::has(const BlockId& id) const {
+std::vector<ByteRange> BlockFiles::missing(Object object,
+                                           const std::vector<ByteRange>& ranges) const {
   const base::MutexLock lock(mutex_);
-  return entries_.contains(id);
+  return index_.missing(object, ranges);
 }
 
-void BlockFiles::write(const BlockId& id, std::string_view bytes) {
-  const std::string file = encode(id, bytes);
-  if (file.size() > bytes_max_ || has(id) || !give_way(file.size())) return;
-  std::uint64_t number = 0;
+bool BlockFiles::admit(Object object, BlockIndex::Block& block) {
+  if (block.cost_bytes > options_.bytes_max) return false;
+  const base::MutexLock lock(mutex_);
+  block.is_protected = index_.offer(object, block.range, block.reader);
+  return !options_.skips_long_scans || block.is_protected || block.reader == 0 ||
+         index_.has_room(block.cost_bytes) || index_.victim()->reader != block.reader;
+}
+
+void BlockFiles::write(Object object, std::uint64_t offset, std::string_view bytes,
+                       std::uint64_t reader) {
+  if (is_loading_ || bytes.size() > options_.bytes_max) return;
+  const std::string prefix = encode_block_prefix(object, offset, bytes);
+  BlockIndex::Block block{.range = {offset, bytes.size()},
+                          .cost_bytes = prefix.size() + bytes.size(),
+                          .reader = reader};
+  if (!admit(object, block) || !give_way(block.cost_bytes)) return;
   {
     const base::MutexLock lock(mutex_);
-    make_room(file.size());
-    number = next_number_++;
+    make_room(block.cost_bytes);
+    block.file_number = next_number_++;
   }
-  auto written = file_system_.open(path_of(number), OpenMode::kCreate);
-  const bool done = written && (*written)->append(file).has_value();
+  const auto file = file_system_.open(path_of(block.file_number), OpenMode::kCreate);
+  const bool done = file && (*file)->append(prefix) && (*file)->append(bytes);
   const base::MutexLock lock(mutex_);
-  if (!done || entries_.contains(id)) {  // Somebody else was faster.
-    if (written) (void)file_system_.remove(path_of(number));
+  // A request may span smaller ones, which arrive before or after it.
+  if (!done || index_.missing(object, {block.range}).empty()) {
+    if (file) (void)file_system_.remove(path_of(block.file_number));
     return;
   }
-  make_room(file.size());
-  add(id, number, file.size());
+  for (const auto spanned : index_.overlapping(object, block.range)) drop(spanned);
+  make_room(block.cost_bytes);
+  index_.add(object, std::move(block));
 }
 
 std::set<std::string> BlockFiles::keys() const {
-  std::set<std::string> keys;
   const base::MutexLock lock(mutex_);
-  for (const auto& [id, entry] : entries_) keys.insert(keys.end(), id.key);
-  return keys;
+  return index_.keys();
 }
 
 void BlockFiles::forget(std::string_view key) {
   const base::MutexLock lock(mutex_);
-  auto entry = entries_.lower_bound(BlockId{std::string(key), 0});
-  while (entry != entries_.end() && entry->first.key == key) drop(entry++);
+  if (is_loading_) forgotten_.emplace(key);
+  for (const auto block : index_.blocks_of(key)) drop(block);
 }
 
-void BlockFiles::add(const BlockId& id, std::uint64_t number, std::uint64_t file_bytes) {
-  uses_.push_front(id);
-  entries_.emplace(id, Entry{number, file_bytes, uses_.begin()});
-  bytes_ += file_bytes;
-}
-
-void BlockFiles::drop(Entries::iterator entry) {
-  (void)file_system_.remove(path_of(entry->second.number));
-  bytes_ -= entry->second.file_bytes;
-  uses_.erase(entry->second.use);
-  entries_.erase(entry);
+void BlockFiles::drop(BlockIndex::Handle block) {
+  (void)file_system_.remove(path_of(block->file_number));
+  index_.remove(block);
 }
 
 void BlockFiles::make_room(std::uint64_t bytes) {
-  while (!uses_.empty() && bytes_ + bytes > bytes_max_) drop(entries_.find(uses_.back()));
+  while (index_.bytes() > 0 && !index_.has_room(bytes)) drop(index_.victim());
 }
 
 // Measuring can be slow, so it holds no lock. The next call corrects what changed meanwhile.
@@ -231,7 +211,8 @@ bool BlockFiles::give_way(std::uint64_t bytes) {
   if (disk->total_bytes == 0) return true;  // A file system without a size.
   const std::uint64_t room = room_below_ceiling(ceiling, *disk, cached_bytes);
   const base::MutexLock lock(mutex_);
-  while (!uses_.empty() && bytes_ + bytes > room) drop(entries_.find(uses_.back()));
+  const std::uint64_t added = bytes <= room ? bytes : 0;
+  while (index_.bytes() + added > room) drop(index_.victim());
   return bytes <= room;
 }
 
@@ -252,7 +233,7 @@ std::string BlockFiles::measure_failure() const {
 
 std::uint64_t BlockFiles::bytes() const {
   const base::MutexLock lock(mutex_);
-  return bytes_;
+  return index_.bytes();
 }
 
 std::uint64_t BlockFiles::damaged() const {

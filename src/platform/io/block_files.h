@@ -1,54 +1,50 @@
-// Blocks of objects as files of a directory, the least recently used ones removed first: what a
-// restart finds again. Nothing is synced and everything is checked: a block that a crash or a disk
-// damaged is dropped, and fetched anew by whoever needs it.
-//
-//   file := magic:u32 version:u32 crc:u32 key:string offset:u64 bytes    crc32c of what follows it
+// The disk tier of the range cache: a file for each request (block_file_format.h), which a restart
+// finds again. Nothing is synced and everything is checked: a block that a crash or a disk damaged
+// is dropped, and fetched anew by whoever needs it.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
-#include <functional>
-#include <list>
-#include <map>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "platform/base/mutex.h"
-#include "platform/io/disk_space.h"
+#include "platform/base/thread.h"
+#include "platform/io/block_index.h"
 #include "platform/io/file.h"
 
 namespace lynxdb::io {
 
-// A block of an object; offsets are multiples of the block size.
-struct BlockId {
-  std::string key;
-  std::uint64_t offset = 0;
-
-  friend auto operator<=>(const BlockId&, const BlockId&) = default;
-};
-
-// The disk usage at which a node refuses writes, and below which it accepts them again. A cache
-// gives way so that it neither causes nor prolongs a refusal.
-struct DiskCeiling {
-  std::function<Result<DiskSpace>()> measure{};  // If empty, there is no ceiling.
-  std::uint64_t high_percent = 100;
-  std::uint64_t resume_percent = 100;
-};
-
-// Thread-safe. The directory belongs to it alone. Memory: about 200 bytes a block and its key.
+// Thread-safe. The directory belongs to it alone. All ranges are whole pages.
 class BlockFiles {
  public:
-  // Takes over what is there, oldest first, up to the limit. Errors: kIo.
-  static Result<std::unique_ptr<BlockFiles>> open(FileSystem& file_system, std::string directory,
-                                                  std::uint64_t bytes_max);
+  using Object = RangeCache::Object;
+  struct Options {
+    std::uint64_t bytes_max = 0;
+    std::size_t files_max = 0;
+    bool skips_long_scans = false;  // A reader stops writing once it would evict its own files.
+  };
 
-  // Nothing when it is not there, cannot be read or is damaged (then it is removed).
-  std::optional<std::string> read(const BlockId& id) EXCLUDES(mutex_);
-  bool has(const BlockId& id) const EXCLUDES(mutex_);
+  // Takes over the files that are there, newest first, and removes those that it cannot use or that
+  // exceed the limits. Beyond a few, it does so in the background. Errors: kIo.
+  static Result<std::unique_ptr<BlockFiles>> open(FileSystem& file_system, std::string directory,
+                                                  Options options);
+  ~BlockFiles() { is_closing_ = true; }
+  // Nothing is written meanwhile, because the directory's size is not known yet.
+  bool is_loading() const { return is_loading_; }
+
+  // The parts of `range` that it has, with their offsets. Removes files that prove damaged.
+  std::vector<std::pair<std::uint64_t, std::string>> read(Object object, ByteRange range,
+                                                          std::uint64_t reader) EXCLUDES(mutex_);
+  std::vector<ByteRange> missing(Object object, const std::vector<ByteRange>& ranges) const
+      EXCLUDES(mutex_);
   // Best effort: a full or failing disk only means that the block is not kept.
-  void write(const BlockId& id, std::string_view bytes) EXCLUDES(mutex_);
+  void write(Object object, std::uint64_t offset, std::string_view bytes, std::uint64_t reader)
+      EXCLUDES(mutex_);
   std::set<std::string> keys() const EXCLUDES(mutex_);
   void forget(std::string_view key) EXCLUDES(mutex_);
 
@@ -62,36 +58,32 @@ class BlockFiles {
   std::uint64_t damaged() const EXCLUDES(mutex_);  // Dropped since open().
 
  private:
-  struct Entry {
-    std::uint64_t number;  // The file's name.
-    std::uint64_t file_bytes;
-    std::list<BlockId>::iterator use;
-  };
-  using Entries = std::map<BlockId, Entry>;
+  BlockFiles(FileSystem& file_system, std::string directory, Options options);
 
-  BlockFiles(FileSystem& file_system, std::string directory, std::uint64_t bytes_max);
-
-  Result<> load() REQUIRES(mutex_);
+  Result<> start_loading() EXCLUDES(mutex_);
+  void load(std::uint64_t number) EXCLUDES(mutex_);
   std::string path_of(std::uint64_t number) const;
-  Result<std::string> read_file(std::uint64_t number, std::uint64_t bytes) const;
-  void add(const BlockId& id, std::uint64_t number, std::uint64_t file_bytes) REQUIRES(mutex_);
-  void drop(Entries::iterator entry) REQUIRES(mutex_);
+  // Whether a new block is worth writing. Decides whether it is protected.
+  bool admit(Object object, BlockIndex::Block& block) EXCLUDES(mutex_);
+  void drop(BlockIndex::Handle block) REQUIRES(mutex_);
   void make_room(std::uint64_t bytes) REQUIRES(mutex_);
   // Drops blocks until `bytes` more fit below the ceiling. False if they still do not.
   bool give_way(std::uint64_t bytes) EXCLUDES(mutex_, ceiling_mutex_);
 
   FileSystem& file_system_;
   const std::string directory_;
-  const std::uint64_t bytes_max_;
+  const Options options_;
   mutable base::Mutex ceiling_mutex_;
   DiskCeiling ceiling_ GUARDED_BY(ceiling_mutex_);
   std::string measure_failure_ GUARDED_BY(ceiling_mutex_);
   mutable base::Mutex mutex_;
-  Entries entries_ GUARDED_BY(mutex_);
-  std::list<BlockId> uses_ GUARDED_BY(mutex_);  // The most recent first.
-  std::uint64_t bytes_ GUARDED_BY(mutex_) = 0;
+  BlockIndex index_ GUARDED_BY(mutex_);
   std::uint64_t next_number_ GUARDED_BY(mutex_) = 0;
   std::uint64_t damaged_ GUARDED_BY(mutex_) = 0;
+  std::set<std::string> forgotten_ GUARDED_BY(mutex_);  // While loading.
+  std::atomic<bool> is_loading_{false};
+  std::atomic<bool> is_closing_{false};
+  base::Thread loader_;  // Last: it uses all of the above.
 };
 
 }  // namespace lynxdb::io

@@ -1,13 +1,15 @@
-// Reads ranges of objects through memory and a local disk: objects never change, so that what was
-// fetched once stays right. Cached are aligned blocks, whatever ranges readers join.
+// Reads ranges of objects through memory and a local disk. Objects never change, so what was
+// fetched once stays right. It fetches and keeps about what was asked for: whole pages of 4 KB,
+// joined as in byte_ranges.h. block_index.h says what is evicted.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <functional>
-#include <list>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -15,30 +17,44 @@
 #include <vector>
 
 #include "platform/base/mutex.h"
-#include "platform/io/block_files.h"
+#include "platform/io/disk_space.h"
 #include "platform/io/object_store.h"
 
 namespace lynxdb::io {
+
+class BlockFiles;
+class MemoryBlocks;
+class RangeFlights;
+
+// The disk usage at which a node refuses writes, and below which it accepts them again. A cache
+// gives way so that it neither causes nor prolongs a refusal.
+struct DiskCeiling {
+  std::function<Result<DiskSpace>()> measure{};  // If empty, there is no ceiling.
+  std::uint64_t high_percent = 100;
+  std::uint64_t resume_percent = 100;
+};
 
 struct RangeCacheStats {
   std::uint64_t memory_hits = 0;  // In blocks.
   std::uint64_t disk_hits = 0;
   std::uint64_t misses = 0;
-  std::uint64_t damaged = 0;  // Blocks on disk that were not what had been written.
+  std::uint64_t damaged = 0;  // Files that were not what had been written.
   std::uint64_t memory_bytes = 0;
   std::uint64_t disk_bytes = 0;
 };
 
-// Thread-safe. Who misses a block that another thread is fetching waits for it.
+// Thread-safe. A reader that needs bytes which another one is fetching waits for them. A call sends
+// its requests in parallel, and never waits for a thread pool.
 class RangeCache {
  public:
-  // A request to S3 costs as long as some 100 KB take; the smaller a block, the less is fetched in
-  // vain.
+  static constexpr std::uint64_t kPageBytes = 4096;
+  // A block in memory does not cross a multiple of this.
   static constexpr std::uint64_t kBlockBytes = 256U << 10U;
 
   struct Limits {
     std::uint64_t memory_bytes = 64U << 20U;
     std::uint64_t disk_bytes = 1U << 30U;  // storage.segment_cache_size
+    std::size_t disk_files = 250'000;
   };
 
   struct Object {
@@ -46,10 +62,13 @@ class RangeCache {
     std::uint64_t size_bytes = 0;
   };
 
-  // Is told what one call does, on the caller's thread.
+  // Is told what one call does. requested() and received() may come from several threads at once;
+  // the others come from the caller's.
   class Observer {
    public:
     virtual ~Observer() = default;
+    // Tells scans apart: a block counts as reused only when another one reads it.
+    virtual std::uint64_t reader() const { return 0; }
     // A block that took no request of this call.
     virtual void found(std::string_view key, std::uint64_t offset) = 0;
     virtual void requested(std::string_view key, ByteRange range) = 0;
@@ -61,95 +80,56 @@ class RangeCache {
   // Errors: kIo.
   static Result<std::unique_ptr<RangeCache>> open(FileSystem& file_system, std::string directory,
                                                   ObjectStore& store, Limits limits);
+  ~RangeCache();
 
   // Asked before something is fetched: why that would be in vain. Set before the first read.
-  void set_refusal(std::function<std::optional<Error>()> refusal) { refusal_ = std::move(refusal); }
+  void set_refusal(std::function<std::optional<Error>()> refusal);
 
   // See BlockFiles.
-  void set_disk_ceiling(DiskCeiling ceiling) { files_->set_ceiling(std::move(ceiling)); }
-  void trim_disk() { files_->trim(); }
-  std::string disk_failure() const { return files_->measure_failure(); }
+  void set_disk_ceiling(DiskCeiling ceiling);
+  void trim_disk();
+  std::string disk_failure() const;
+  // Whether files of an earlier run are still being taken over. Until then, keys() is incomplete.
+  bool is_loading() const;
 
-  // Exactly the bytes of `range`, which lies within the object's `object_bytes`. Blocks that are
-  // missing side by side are fetched with one request. Errors: those of ObjectStore::get;
-  // kInvalidArgument for a range outside.
+  // Exactly the bytes of each range. Errors: those of ObjectStore::get; kInvalidArgument for a
+  // range outside the object.
+  Result<std::vector<std::string>> read_many(Object object, std::span<const ByteRange> ranges,
+                                             Observer* observer = nullptr);
   Result<std::string> read(std::string_view key, std::uint64_t object_bytes, ByteRange range,
                            Observer* observer = nullptr);
 
-  // Brings in the blocks of `ranges` that are neither here nor on their way; those that lie near
-  // each other with one request. Errors: those of ObjectStore::get.
-  Result<> fetch(Object object, std::span<const ByteRange> ranges, Observer* observer = nullptr)
-      EXCLUDES(mutex_);
+  // Brings in the parts of `ranges` that are neither here nor on their way.
+  // Errors: those of ObjectStore::get.
+  Result<> fetch(Object object, std::span<const ByteRange> ranges, Observer* observer = nullptr);
   // What that would ask for now.
-  std::uint64_t missing_bytes(Object object, std::span<const ByteRange> ranges) const
-      EXCLUDES(mutex_);
+  std::vector<ByteRange> requests_for(Object object, std::span<const ByteRange> ranges) const;
+  std::uint64_t missing_bytes(Object object, std::span<const ByteRange> ranges) const;
+  // The size of the tier in which the bytes of a long scan wait between fetch() and read().
+  std::uint64_t buffer_bytes() const;
 
-  // A fresh object, so that its first reader need not fetch it. Best effort. `bytes` is all of it.
-  void add(std::string_view key, std::string_view bytes);
   // An object that was removed.
-  void forget(std::string_view key) EXCLUDES(mutex_);
+  void forget(std::string_view key);
   // Advances the cache's own time by `elapsed`, and frees the memory of blocks that have been
   // unused for longer than `ttl`. Those that are not on disk stay.
-  void expire(std::chrono::nanoseconds elapsed, std::chrono::nanoseconds ttl) EXCLUDES(mutex_);
+  void expire(std::chrono::nanoseconds elapsed, std::chrono::nanoseconds ttl);
   // The objects of which it holds any block.
-  std::set<std::string> keys() const EXCLUDES(mutex_);
+  std::set<std::string> keys() const;
 
-  RangeCacheStats stats() const EXCLUDES(mutex_);
+  RangeCacheStats stats() const;
   const Limits& limits() const { return limits_; }
 
  private:
-  using Block = std::shared_ptr<const std::string>;
-  struct Cached {
-    Block block;
-    std::list<BlockId>::iterator use;
-    std::chrono::nanoseconds used_at;
-  };
-
-  // One request for blocks side by side. What changes is under the mutex until it `has_ended`.
-  struct Flight {
-    std::string key;
-    ByteRange range;
-    bool has_ended = false;
-    bool is_forgotten = false;
-    // Neither: who sent it gave up, and who still wants the blocks asks again.
-    std::vector<Block> blocks{};
-    std::optional<Error> error{};
-    base::CondVar ended{};
-  };
-  using FlightPtr = std::shared_ptr<Flight>;
+  class Read;
 
   RangeCache(std::unique_ptr<BlockFiles> files, ObjectStore& store, Limits limits);
 
-  // From memory or disk; null when it must be fetched. One of another size is of another object
-  // that had this key: all of that one is forgotten.
-  Block find(const BlockId& id, std::uint64_t size) EXCLUDES(mutex_);
-  Block find_any(const BlockId& id) EXCLUDES(mutex_);
-  void keep(const BlockId& id, Block block) REQUIRES(mutex_);
-  void drop(std::map<BlockId, Cached>::iterator cached) REQUIRES(mutex_);
-
-  bool is_missing(const BlockId& id) const REQUIRES(mutex_);
-  std::vector<ByteRange> requests_for(Object object, std::span<const ByteRange> ranges) const
-      REQUIRES(mutex_);
-  // Some blocks from `offset` on, of those up to `end`; or none, and then it is to be tried again.
-  Result<std::vector<Block>> bring(Object object, std::uint64_t offset, std::uint64_t end,
-                                   Observer* observer) EXCLUDES(mutex_);
-  FlightPtr announce(std::string_view key, ByteRange range) REQUIRES(mutex_);
-  Result<> send(Flight& flight, Observer* observer) EXCLUDES(mutex_);
-  Result<> await(Flight& flight) EXCLUDES(mutex_);
-  void land(Flight& flight, std::string_view bytes) EXCLUDES(mutex_);
-  void give_up(Flight& flight, std::optional<Error> error) EXCLUDES(mutex_);
-  void withdraw(const Flight& flight) REQUIRES(mutex_);
-
-  const std::unique_ptr<BlockFiles> files_;
-  ObjectStore& store_;
   const Limits limits_;
-  std::function<std::optional<Error>()> refusal_ = [] { return std::nullopt; };
-  mutable base::Mutex mutex_;
-  std::map<BlockId, Cached> blocks_ GUARDED_BY(mutex_);
-  std::map<BlockId, FlightPtr> flights_ GUARDED_BY(mutex_);  // By each of their blocks.
-  std::list<BlockId> uses_ GUARDED_BY(mutex_);               // The most recent first.
-  std::chrono::nanoseconds now_ GUARDED_BY(mutex_){};
-  RangeCacheStats stats_ GUARDED_BY(mutex_);
+  const std::unique_ptr<BlockFiles> files_;
+  const std::unique_ptr<MemoryBlocks> memory_;
+  const std::unique_ptr<RangeFlights> flights_;
+  std::atomic<std::uint64_t> memory_hits_{0};
+  std::atomic<std::uint64_t> disk_hits_{0};
 };
 
 }  // namespace lynxdb::io

@@ -1,191 +1,135 @@
-// The part of RangeCache that asks the store: each block once, and few requests for many blocks.
+#include "platform/io/range_cache_flights.h"
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
+#include "platform/base/parallel.h"
 #include "platform/base/runtime.h"
 #include "platform/base/stop_scope.h"
-#include "platform/io/range_cache.h"
+#include "platform/io/block_files.h"
+#include "platform/io/byte_ranges.h"
+#include "platform/io/memory_blocks.h"
 
 namespace lynxdb::io {
 namespace {
 
-// Blocks that nobody asked for are fetched where that saves a request.
-constexpr std::uint64_t kBridgedBytesMax = 2 * RangeCache::kBlockBytes;
-constexpr std::uint64_t kRequestBytesMax = std::uint64_t{16} << 20U;
-// Who waits for another's request looks so often whether anybody waits for it.
+constexpr std::size_t kExtraRequestsPerCallMax = 31;
+constexpr std::size_t kExtraRequestsMax = 64;
+// How often a reader that waits for another's request checks whether it must stop.
 constexpr std::chrono::milliseconds kFlightLook{20};
-
-// Offsets, ascending.
-std::vector<std::uint64_t> blocks_of(std::span<const ByteRange> ranges,
-                                     std::uint64_t object_bytes) {
-  constexpr std::uint64_t kStep = RangeCache::kBlockBytes;
-  std::vector<std::uint64_t> blocks;
-  for (const ByteRange& range : ranges) {
-    const std::uint64_t end = std::min(object_bytes, range.offset + range.size);
-    if (range.offset >= end) continue;
-    for (std::uint64_t at = range.offset / kStep * kStep; at < end; at += kStep)
-      blocks.push_back(at);
-  }
-  std::ranges::sort(blocks);
-  blocks.erase(std::unique(blocks.begin(), blocks.end()), blocks.end());
-  return blocks;
-}
 
 }  // namespace
 
-bool RangeCache::is_missing(const BlockId& id) const {
-  return !blocks_.contains(id) && !flights_.contains(id) && !files_->has(id);
-}
-
-std::vector<ByteRange> RangeCache::requests_for(Object object,
-                                                std::span<const ByteRange> ranges) const {
-  std::vector<ByteRange> requests;
-  BlockId id{std::string(object.key), 0};
-  for (const std::uint64_t offset : blocks_of(ranges, object.size_bytes)) {
-    id.offset = offset;
-    if (!is_missing(id)) continue;
-    const std::uint64_t end = std::min(object.size_bytes, offset + kBlockBytes);
-    if (!requests.empty()) {
-      ByteRange& last = requests.back();
-      id.offset = last.offset + last.size;
-      if (offset - id.offset <= kBridgedBytesMax && end - last.offset <= kRequestBytesMax) {
-        while (id.offset < offset && is_missing(id)) id.offset += kBlockBytes;
-        if (id.offset == offset) {
-          last.size = end - last.offset;
-          continue;
-        }
-      }
+std::vector<ByteRange> RangeFlights::plan(Object object, const std::vector<ByteRange>& ranges,
+                                          std::vector<FlightPtr>& others) const {
+  std::vector<ByteRange> missing = memory_.missing(object, ranges);
+  if (!missing.empty()) missing = files_.missing(object, missing);
+  if (const auto under_way = flights_.find(object.key); under_way != flights_.end()) {
+    for (const FlightPtr& flight : under_way->second) {
+      const auto is_served = [&](ByteRange range) {
+        return overlap(range, flight->range).size > 0;
+      };
+      if (flight->object_bytes != object.size_bytes || std::ranges::none_of(missing, is_served))
+        continue;
+      missing = without(missing, flight->range);
+      others.push_back(flight);
     }
-    requests.push_back({offset, end - offset});
   }
-  return requests;
+  return join_into_requests(std::move(missing));
 }
 
-std::uint64_t RangeCache::missing_bytes(Object object, std::span<const ByteRange> ranges) const {
+RangeFlights::Claim RangeFlights::claim(Object object, const std::vector<ByteRange>& ranges) {
+  Claim claim;
   const base::MutexLock lock(mutex_);
-  std::uint64_t bytes = 0;
-  for (const ByteRange& request : requests_for(object, ranges)) bytes += request.size;
-  return bytes;
+  for (const ByteRange request : plan(object, ranges, claim.others)) {
+    const FlightPtr& flight = claim.own.emplace_back(std::make_shared<Flight>());
+    flight->object_bytes = object.size_bytes;
+    flight->range = request;
+    flights_[std::string(object.key)].push_back(flight);
+  }
+  return claim;
 }
 
-Result<> RangeCache::fetch(Object object, std::span<const ByteRange> ranges, Observer* observer) {
-  std::vector<FlightPtr> flights;
+std::vector<ByteRange> RangeFlights::requests_for(Object object,
+                                                  const std::vector<ByteRange>& ranges) const {
+  std::vector<FlightPtr> others;
+  const base::MutexLock lock(mutex_);
+  return plan(object, ranges, others);
+}
+
+Result<> RangeFlights::send(Object object, std::vector<FlightPtr> flights, Observer* observer) {
+  if (flights.empty()) return {};
+  std::size_t extra = std::min(flights.size() - 1, kExtraRequestsPerCallMax);
   {
     const base::MutexLock lock(mutex_);
-    for (const ByteRange& request : requests_for(object, ranges))
-      flights.push_back(announce(object.key, request));
+    extra = std::min(extra, kExtraRequestsMax - extra_requests_);
+    extra_requests_ += extra;
   }
-  Result<> sent;
-  for (FlightPtr& flight : flights) {
-    if (sent)
-      sent = send(*flight, observer);
-    else
-      give_up(*flight, std::nullopt);
-    flight.reset();  // With its blocks.
-  }
+  Result<> sent = base::run_in_parallel(flights.size(), 1 + extra, [&](std::size_t i) {
+    const FlightPtr flight = std::exchange(flights[i], nullptr);  // Frees its bytes early.
+    return send_one(object, *flight, observer);
+  });
+  const base::MutexLock lock(mutex_);
+  extra_requests_ -= extra;
+  for (const FlightPtr& unsent : flights)
+    if (unsent != nullptr) give_up(object, *unsent, std::nullopt);
   return sent;
 }
 
-Result<std::vector<RangeCache::Block>> RangeCache::bring(Object object, std::uint64_t offset,
-                                                         std::uint64_t end, Observer* observer) {
-  FlightPtr flight;
-  bool is_own = false;
-  {
-    const base::MutexLock lock(mutex_);
-    BlockId id{std::string(object.key), offset};
-    if (const auto other = flights_.find(id); other != flights_.end()) {
-      flight = other->second;
-    } else {
-      while (id.offset < end && is_missing(id)) id.offset += kBlockBytes;
-      if (id.offset == offset) return std::vector<Block>();  // It has come meanwhile.
-      flight = announce(object.key, {offset, std::min(id.offset, object.size_bytes) - offset});
-      is_own = true;
-    }
-  }
-  if (observer != nullptr) observer->set_waiting(true);
-  const Result<> ended = is_own ? send(*flight, observer) : await(*flight);
-  if (observer != nullptr) observer->set_waiting(false);
-  TRY(ended);
-  std::vector<Block> blocks;
-  std::uint64_t at = flight->range.offset;
-  for (const Block& block : flight->blocks) {
-    if (at >= offset && at < end) {
-      if (!is_own && observer != nullptr) observer->found(object.key, at);
-      blocks.push_back(block);
-    }
-    at += kBlockBytes;
-  }
-  return blocks;
-}
-
-RangeCache::FlightPtr RangeCache::announce(std::string_view key, ByteRange range) {
-  auto flight = std::make_shared<Flight>();
-  flight->key = key;
-  flight->range = range;
-  for (std::uint64_t at = 0; at < range.size; at += kBlockBytes)
-    flights_.emplace(BlockId{flight->key, range.offset + at}, flight);
-  return flight;
-}
-
-void RangeCache::withdraw(const Flight& flight) {
-  if (flight.is_forgotten) return;
-  for (std::uint64_t at = 0; at < flight.range.size; at += kBlockBytes)
-    flights_.erase({flight.key, flight.range.offset + at});
-}
-
-Result<> RangeCache::send(Flight& flight, Observer* observer) {
+Result<> RangeFlights::send_one(Object object, Flight& flight, Observer* observer) {
   std::optional<Error> error = refusal_();
   if (!error) {
-    if (observer != nullptr) observer->requested(flight.key, flight.range);
-    const Result<std::string> bytes = store_.get(flight.key, flight.range);
+    if (observer != nullptr) observer->requested(object.key, flight.range);
+    Result<std::string> bytes = store_.get(object.key, flight.range);
     if (bytes) {
       if (observer != nullptr) observer->received(bytes->size());
-      land(flight, *bytes);
+      flight.bytes = *std::move(bytes);
+      land(object, flight, observer != nullptr ? observer->reader() : 0);
       return {};
     }
     error = bytes.error();
   }
-  // That this reader's time is over is nothing to others.
-  give_up(flight, base::must_stop() ? std::nullopt : error);
+  // That this reader has to stop does not concern the others.
+  const bool is_stopping = base::must_stop();
+  const base::MutexLock lock(mutex_);
+  give_up(object, flight, is_stopping ? std::nullopt : error);
   return *std::move(error);
 }
 
-void RangeCache::give_up(Flight& flight, std::optional<Error> error) {
-  const base::MutexLock lock(mutex_);
-  withdraw(flight);
+// Those who wait for the bytes do not wait for the disk.
+void RangeFlights::land(Object object, Flight& flight, std::uint64_t reader) {
+  fetched_blocks_ += memory_.write(object, flight.range.offset, flight.bytes, reader);
+  {
+    const base::MutexLock lock(mutex_);
+    flight.has_ended = true;
+    flight.ended.notify_all();
+  }
+  files_.write(object, flight.range.offset, flight.bytes, reader);
+  {
+    const base::MutexLock lock(mutex_);
+    withdraw(object, flight);
+    if (!flight.is_forgotten) return;
+  }
+  files_.forget(object.key);
+  memory_.forget(object.key);
+}
+
+void RangeFlights::give_up(Object object, Flight& flight, std::optional<Error> error) {
+  withdraw(object, flight);
   flight.error = std::move(error);
   flight.has_ended = true;
   flight.ended.notify_all();
 }
 
-// Those who wait for the blocks do not wait for the disk.
-void RangeCache::land(Flight& flight, std::string_view bytes) {
-  std::vector<Block> blocks;
-  for (std::size_t at = 0; at < bytes.size(); at += kBlockBytes)
-    blocks.push_back(std::make_shared<const std::string>(bytes.substr(at, kBlockBytes)));
-  const auto id_of = [&](std::size_t i) {
-    return BlockId{flight.key, flight.range.offset + i * kBlockBytes};
-  };
-  {
-    const base::MutexLock lock(mutex_);
-    for (std::size_t i = 0; i < blocks.size() && !flight.is_forgotten; ++i)
-      keep(id_of(i), blocks[i]);
-    stats_.misses += blocks.size();
-    flight.blocks = blocks;
-    flight.has_ended = true;
-    flight.ended.notify_all();
-  }
-  for (std::size_t i = 0; i < blocks.size(); ++i) files_->write(id_of(i), *blocks[i]);
-  {
-    const base::MutexLock lock(mutex_);
-    withdraw(flight);
-    if (!flight.is_forgotten) return;
-  }
-  files_->forget(flight.key);
+void RangeFlights::withdraw(Object object, const Flight& flight) {
+  if (flight.is_forgotten) return;
+  const auto under_way = flights_.find(object.key);
+  std::erase_if(under_way->second, [&](const FlightPtr& other) { return other.get() == &flight; });
+  if (under_way->second.empty()) flights_.erase(under_way);
 }
 
-Result<> RangeCache::await(Flight& flight) {
+Result<> RangeFlights::await(Flight& flight) {
   const base::MutexLock lock(mutex_);
   while (!flight.has_ended) {
     if (base::must_stop()) return Error{ErrorCode::kTimeout, "no answer in time"};
@@ -193,6 +137,14 @@ Result<> RangeCache::await(Flight& flight) {
   }
   if (flight.error) return *flight.error;
   return {};
+}
+
+void RangeFlights::forget(std::string_view key) {
+  const base::MutexLock lock(mutex_);
+  const auto under_way = flights_.find(key);
+  if (under_way == flights_.end()) return;
+  for (const FlightPtr& flight : under_way->second) flight->is_forgotten = true;
+  flights_.erase(under_way);
 }
 
 }  // namespace lynxdb::io

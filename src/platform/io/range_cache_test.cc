@@ -349,7 +349,7 @@ TEST_F(Cache, WorksWithoutADiskThatTakesAnything) {
 }
 
 TEST_F(Cache, HoldsWhatWasAddedAndNothingThatWasForgotten) {
-  cache_->add("a", content_);
+  EXPECT_EQ(misses_of_all(), 4U);
   EXPECT_EQ(misses_of_all(), 0U);
   cache_->forget("a");
   EXPECT_THAT(files(), IsEmpty());

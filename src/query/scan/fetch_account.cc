@@ -1,11 +1,23 @@
 #include "query/scan/fetch_account.h"
 
+#include <atomic>
 #include <utility>
 
 #include "query/execution/cpu_turns.h"
 #include "query/execution/query_scopes.h"
 
 namespace lynxdb::scan {
+namespace {
+
+std::uint64_t next_account_id() {
+  static std::atomic<std::uint64_t> last{0};
+  return ++last;
+}
+
+}  // namespace
+
+FetchAccount::FetchAccount(event::ScanCounters& counters)
+    : counters_(counters), id_(next_account_id()) {}
 
 bool FetchAccount::is_new(std::string_view key, std::uint64_t offset) {
   const auto block = static_cast<std::size_t>(offset / io::RangeCache::kBlockBytes);
@@ -43,6 +55,7 @@ void FetchScope::requested(std::string_view key, io::ByteRange range) {
   ++account_.counters_.fetch_requests;
   for (std::uint64_t at = 0; at < range.size; at += io::RangeCache::kBlockBytes)
     account_.is_new(key, range.offset + at);
+  account_.is_new(key, range.offset + range.size - 1);
 }
 
 void FetchScope::received(std::uint64_t bytes) { account_.counters_.fetch_bytes += bytes; }

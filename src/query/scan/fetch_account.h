@@ -19,7 +19,7 @@ namespace lynxdb::scan {
 // Thread-safe. Memory: the key and a bit for each block, of the objects that were read.
 class FetchAccount {
  public:
-  explicit FetchAccount(event::ScanCounters& counters) : counters_(counters) {}
+  explicit FetchAccount(event::ScanCounters& counters);
 
  private:
   friend class FetchScope;
@@ -29,6 +29,7 @@ class FetchAccount {
   void set_waiting(bool is_waiting) EXCLUDES(mutex_);
 
   event::ScanCounters& counters_;
+  const std::uint64_t id_;
   base::Mutex mutex_;
   std::map<std::string, std::vector<bool>, std::less<>> met_ GUARDED_BY(mutex_);
   std::size_t waiting_ GUARDED_BY(mutex_) = 0;  // Workers. Time counts once, however many wait.
@@ -51,6 +52,7 @@ class FetchScope final : public io::RangeCache::Observer {
   // Calls `notify` whenever this thread is about to wait for the store, also in a nested scope.
   void before_waiting(std::function<void()> notify) { before_waiting_ = std::move(notify); }
 
+  std::uint64_t reader() const override { return account_.id_; }
   void found(std::string_view key, std::uint64_t offset) override;
   void requested(std::string_view key, io::ByteRange range) override;
   void received(std::uint64_t bytes) override;

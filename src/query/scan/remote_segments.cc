@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "query/scan/fetch_account.h"
+#include "storage/segment/footer.h"
 #include "storage/store/object_source.h"
 
 namespace lynxdb::scan {
@@ -22,8 +23,20 @@ class CachedBytes final : public segment::ByteSource {
     if (!bytes) return storage::object_read_error(std::move(bytes).error(), key_);
     return segment::SharedBytes::of(*std::move(bytes));
   }
-  // Whole blocks are fetched anyway.
-  std::uint64_t gap_bytes() const override { return io::RangeCache::kBlockBytes; }
+  Result<std::vector<segment::SharedBytes>> read_many(
+      std::span<const segment::ByteRange> ranges) override {
+    std::vector<io::ByteRange> wanted;
+    wanted.reserve(ranges.size());
+    for (const segment::ByteRange& range : ranges) wanted.push_back({range.offset, range.size});
+    auto bytes = cache_.read_many({key_, size_bytes_}, wanted, FetchScope::current());
+    if (!bytes) return storage::object_read_error(std::move(bytes).error(), key_);
+    std::vector<segment::SharedBytes> parts;
+    parts.reserve(ranges.size());
+    for (std::string& part : *bytes) parts.push_back(segment::SharedBytes::of(std::move(part)));
+    return parts;
+  }
+  // Whole pages are fetched anyway.
+  std::uint64_t gap_bytes() const override { return io::RangeCache::kPageBytes; }
 
  private:
   io::RangeCache& cache_;
@@ -40,8 +53,7 @@ std::shared_ptr<segment::ByteSource> RemoteSegments::bytes_of(const metadata::Se
 std::uint64_t RemoteSegments::ahead_bytes_max() const {
   constexpr std::uint64_t kScans = 16;
   constexpr std::uint64_t kEnoughBytes = std::uint64_t{256} << 20U;
-  const io::RangeCache::Limits& limits = cache_.limits();
-  return std::min(kEnoughBytes, std::max(limits.memory_bytes, limits.disk_bytes) / kScans);
+  return std::min(kEnoughBytes, cache_.buffer_bytes() / kScans);
 }
 
 }  // namespace lynxdb::scan

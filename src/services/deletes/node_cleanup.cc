@@ -52,6 +52,8 @@ Result<> NodeCleanup::clean(Round& round) {
   TRY(parts_.check_no_salvage());
   // Before the history is forgotten, which has the earlier alert states.
   TRY(hooks_.check_alerts());
+  if (auto* remote = parts_.segments.remote(); remote != nullptr && remote->cache().is_loading())
+    return Error{ErrorCode::kUnavailable, "the disk cache is still loading"};
   clear_caches();
   if (!round.forgets_history) return {};
   return parts_.metadata.forget_history(metadata::History::kOwn);

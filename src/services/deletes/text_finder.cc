@@ -7,6 +7,7 @@
 #include "consensus/metadata/records.h"
 #include "data/event/batch_codec.h"
 #include "platform/base/bytes.h"
+#include "platform/io/block_file_format.h"
 #include "platform/io/record_log.h"
 #include "platform/io/record_log_format.h"
 #include "services/deletes/compressed_text.h"
@@ -106,14 +107,11 @@ Result<bool> lookup_table_has_text(std::string_view bytes, std::string_view text
 
 // Only a block that holds a whole segment can be decoded.
 Result<bool> cache_block_has_text(std::string_view bytes, std::string_view text) {
-  base::ByteReader in(bytes);
-  in.take(3 * sizeof(std::uint32_t));
-  const std::string key(in.string());
-  in.take(sizeof(std::uint64_t));
-  Result<bool> found = segment_has_text(
-      std::make_shared<segment::MemoryByteSource>(std::string(in.take(in.remaining()))), text);
+  const io::BlockFileContent block = io::block_file_content(bytes);
+  Result<bool> found =
+      segment_has_text(std::make_shared<segment::MemoryByteSource>(std::string(block.bytes)), text);
   if (found) return found;
-  return Error{ErrorCode::kCorruption, "it caches only a part of " + key};
+  return Error{ErrorCode::kCorruption, "it caches only a part of " + std::string(block.key)};
 }
 
 // `files` is null for objects, which are never logs.

@@ -4,8 +4,10 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "data/event/column.h"
 #include "platform/base/result.h"
@@ -14,6 +16,8 @@
 #include "platform/io/resident_spans.h"
 
 namespace lynxdb::segment {
+
+struct ByteRange;
 
 // Bytes and what keeps them alive, so that a cache can lend what it holds without copying.
 struct SharedBytes {
@@ -32,6 +36,9 @@ class ByteSource {
   // Exactly the `size` bytes from `offset`, which lie within size(). Errors: kIo, kNotFound,
   // kTimeout..., as the place gives them; kCorruption when it holds fewer bytes than it said.
   virtual Result<SharedBytes> read(std::uint64_t offset, std::uint64_t size) = 0;
+  // The bytes of each range, in their order. A remote source fetches them in parallel, without
+  // waiting for any thread pool. By default, neighbours are joined and read one after the other.
+  virtual Result<std::vector<SharedBytes>> read_many(std::span<const ByteRange> ranges);
   // Readers join two ranges that are no further apart than this into one read: about what a
   // request costs, in bytes.
   virtual std::uint64_t gap_bytes() const = 0;

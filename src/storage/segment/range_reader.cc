@@ -36,6 +36,10 @@ Joined join(std::span<const ByteRange> ranges, std::span<const std::size_t> orde
 
 Result<std::vector<SharedBytes>> read_ranges(ByteSource& source,
                                              std::span<const ByteRange> ranges) {
+  return source.read_many(ranges);
+}
+
+Result<std::vector<SharedBytes>> ByteSource::read_many(std::span<const ByteRange> ranges) {
   std::vector<std::size_t> order(ranges.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   std::ranges::sort(order, {}, [&](std::size_t i) { return ranges[i].offset; });
@@ -43,8 +47,8 @@ Result<std::vector<SharedBytes>> read_ranges(ByteSource& source,
   std::vector<SharedBytes> parts(ranges.size());
   std::span<const std::size_t> rest = order;
   while (!rest.empty()) {
-    const Joined joined = join(ranges, rest, source.gap_bytes());
-    const SharedBytes bytes = TRY(source.read(joined.bytes.offset, joined.bytes.size));
+    const Joined joined = join(ranges, rest, gap_bytes());
+    const SharedBytes bytes = TRY(read(joined.bytes.offset, joined.bytes.size));
     for (const std::size_t i : rest.first(joined.count)) {
       const std::uint64_t begin = ranges[i].offset - joined.bytes.offset;
       parts[i] = {bytes.view.substr(static_cast<std::size_t>(begin),
