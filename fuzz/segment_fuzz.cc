@@ -10,6 +10,7 @@
 #include "platform/base/bytes.h"
 #include "platform/base/check.h"
 #include "platform/base/hash.h"
+#include "storage/segment/encoding/compression.h"
 #include "storage/segment/footer.h"
 #include "storage/segment/footer_format.h"
 #include "storage/segment/segment_reader.h"
@@ -96,10 +97,27 @@ void check_footer(const std::string& body, std::string_view magic) {
     next = stripe.end;
   }
   LYNXDB_CHECK(next == footer->row_groups.size());
+  if (!footer->pages.empty()) return;
   const std::string again = encode_footer(*footer);
   const auto back = decode_footer(again, kPartsBytes + again.size());
   LYNXDB_CHECK(back.has_value());
   LYNXDB_CHECK(encode_footer(*back) == again);
+}
+
+// The descriptions of two row groups, of which the second is loaded.
+void check_descriptions(const std::string& descriptions) {
+  std::string page;
+  put_compressed(descriptions, Compression::kNone, page);
+  base::put_fixed(base::crc32c(page), page);
+  constexpr std::uint64_t kPartsBytes = 1U << 20U;
+  Footer footer;
+  footer.columns.resize(16);
+  footer.row_groups.resize(2);
+  footer.row_groups[1].rows = 100;
+  footer.pages = {{.end = 2, .bytes = {kPartsBytes, page.size()}}};
+  if (!decode_description_page(page, footer.pages[0], std::vector<std::size_t>{1}, footer)) return;
+  for (const ColumnChunk& chunk : footer.row_groups[1].columns)
+    LYNXDB_CHECK(chunk.column < 16 && chunk.bytes.offset + chunk.bytes.size <= kPartsBytes);
 }
 
 void check_index(const std::string& bytes) {
@@ -155,6 +173,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_segment(bytes);
   check_footer(bytes, kSegmentMagic);
   check_footer(bytes, kGroupedSegmentMagic);
+  check_footer(bytes, kPagedSegmentMagic);
+  check_descriptions(bytes);
   check_index(bytes);
   check_small_index(bytes);
   check_ids(bytes);

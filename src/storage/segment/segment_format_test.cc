@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "storage/segment/footer.h"
+#include "storage/segment/segment_reader.h"
 #include "storage/segment/text_index.h"
 
 namespace lynxdb::segment {
@@ -65,12 +66,23 @@ Footer footer_of_the_page() {
 
 TEST(SegmentFormat, WritesTheBytesThatItsPageShows) {
   const std::vector<std::string> blocks = worked_bytes();
-  ASSERT_EQ(blocks.size(), 2U);
+  ASSERT_EQ(blocks.size(), 3U);
   EXPECT_EQ(encode_footer(footer_of_the_page()), blocks[0]);
   EXPECT_TRUE(decode_footer(blocks[0], 390 + blocks[0].size()));
   TextIndexBuilder builder;
   builder.add("Abcd");
   EXPECT_EQ(builder.finish(), blocks[1]);
+}
+
+TEST(SegmentFormat, ReadsTheHeadAndDescriptionsThatItsPageShows) {
+  const auto reader = SegmentReader::open(
+      std::make_shared<MemoryByteSource>(std::string(400, '\0') + worked_bytes().at(2)));
+  ASSERT_TRUE(reader) << reader.error().message;
+  const Footer& footer = (*reader)->footer();
+  EXPECT_EQ(encode_footer(footer), encode_footer(footer_of_the_page()));
+  EXPECT_EQ(footer.key_index.bytes, (ByteRange{390, 10}));
+  EXPECT_EQ(footer.key_index.directory, "k");
+  EXPECT_FALSE(footer.summary.exists());
 }
 
 }  // namespace

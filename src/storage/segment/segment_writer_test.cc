@@ -1,0 +1,162 @@
+// Version 4 holds the same events as the older ones, column by column, and tells its sections about
+// every row group.
+#include "storage/segment/segment_writer.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "platform/base/hash.h"
+#include "storage/segment/range_reader.h"
+#include "storage/segment/section_writer.h"
+#include "storage/segment/segment_head.h"
+#include "storage/segment/segment_test_support.h"
+
+namespace lynxdb::segment {
+namespace {
+
+WriterOptions paged_options(bool is_paged = true) {
+  WriterOptions options;
+  options.row_group_rows = 100;
+  options.indexes_values = true;
+  options.is_paged = is_paged;
+  return options;
+}
+
+Result<std::string> copy_of_segment(const std::string& bytes, WriterOptions options) {
+  StringSink sink;
+  SegmentWriter writer(sink, std::move(options));
+  const auto input = open_bytes(bytes);
+  for (std::size_t i = 0; i < input->footer().row_groups.size(); ++i)
+    TRY(writer.copy_row_group(input, i));
+  TRY(writer.seal());
+  (void)TRY(writer.finish({}));
+  return sink.take();
+}
+
+// For a column of every `step`th row group, or for their text indexes if `column` is empty.
+std::size_t reads_for_column(const std::string& bytes, std::string_view column,
+                             std::size_t step = 1) {
+  const Footer footer = open_bytes(bytes)->footer();
+  const std::optional<std::uint32_t> number = footer.column_named(column);
+  std::vector<ByteRange> ranges;
+  for (std::size_t i = 0; i < footer.row_groups.size(); i += step) {
+    const RowGroup& group = footer.row_groups[i];
+    ranges.push_back(number ? group.find(*number)->bytes : group.text_index);
+  }
+  CountingByteSource source(bytes);
+  EXPECT_TRUE(read_ranges(source, ranges));
+  return source.reads.size();
+}
+
+TEST(PagedSegment, KeepsEachColumnAndTheTextIndexesTogetherInABand) {
+  const event::EventBatch events = events_of(json_lines(1200, 1));
+  WriterOptions options = paged_options();
+  const std::string one = segment_of({events}, options).bytes;
+  options.band_bytes = one.size() * 2 / 5;
+  const std::string three = segment_of({events}, options).bytes;
+  for (const std::string_view column : {"_time", "_raw", ""}) {
+    EXPECT_EQ(reads_for_column(one, column), 1U);
+    EXPECT_EQ(reads_for_column(three, column), 3U);
+  }
+  expect_same_events(read_all(*open_bytes(three)), events);
+}
+
+TEST(PagedSegment, PutsRowGroupsWithTheSameColumnsSideBySide) {
+  const event::EventBatch events = events_of(json_lines(600, 2));
+  std::vector<event::EventBatch> batches;
+  for (std::size_t i = 0; i < 6; ++i) {
+    event::EventBatch& batch = batches.emplace_back(events.slice(i * 100, 100));
+    if (i % 2 == 1) batch.set("seen", event::ColumnPtr(*batch.find(event::kTime)));
+  }
+  EXPECT_EQ(reads_for_column(segment_of(batches, paged_options()).bytes, "_raw", 2), 1U);
+}
+
+TEST(PagedSegment, CopiesRowGroupsFromEitherVersion) {
+  const event::EventBatch events = events_of(json_lines(6000, 3));
+  for (const bool is_paged : {false, true}) {
+    WriterOptions options = paged_options(is_paged);
+    options.row_group_rows = 2500;
+    const std::string input = segment_of({events}, options).bytes;
+    const std::string copy = *copy_of_segment(input, paged_options());
+    EXPECT_TRUE(copy.ends_with("LYNXSEG4"));
+    expect_same_events(read_all(*open_bytes(copy)), events);
+    // That includes the indexes.
+    EXPECT_TRUE(*copy_of_segment(copy, paged_options(false)) ==
+                *copy_of_segment(input, paged_options(false)));
+  }
+}
+
+TEST(PagedSegment, StaysTinyWithFewEvents) {
+  const event::EventBatch one = events_of(json_lines(1, 4));
+  EXPECT_LE(segment_of({one}, paged_options()).bytes.size(), segment_of({one}).bytes.size() + 16);
+  EXPECT_EQ(open_bytes(segment_of({}, paged_options()).bytes)->footer().rows, 0U);
+}
+
+// Writes down its calls. It can copy only the first row group.
+struct DiarySection final : SectionWriter {
+  Result<> add(std::size_t row_group, const event::EventBatch& batch) override {
+    return note(fmt::format("add {}: {} rows;", row_group, batch.rows()));
+  }
+  Result<bool> copy(std::size_t row_group, const std::shared_ptr<const SegmentReader>& /*input*/,
+                    std::size_t input_row_group) override {
+    TRY(note(fmt::format("copy {};", row_group)));
+    return input_row_group == 0;
+  }
+  Result<std::string> finish(ByteSink& sink, const Footer& footer,
+                             std::uint64_t /*data_bytes*/) override {
+    TRY(note("finish"));
+    TRY(sink.append(diary));
+    return std::to_string(footer.rows);
+  }
+  Result<> note(const std::string& call) {
+    if (call.starts_with(failing)) return Error{ErrorCode::kIo, failing};
+    diary += call;
+    return {};
+  }
+
+  std::string diary;
+  std::string failing = "nothing";
+};
+
+TEST(PagedSegment, TellsItsSectionsAboutEncodedAndCopiedRowGroups) {
+  WriterOptions options = paged_options();
+  options.summary = std::make_shared<DiarySection>();
+  const Segment flushed = segment_of({events_of(json_lines(130, 5))}, options);
+  EXPECT_EQ(flushed.info.crc32c, base::crc32c(flushed.bytes));
+  auto head = open_bytes(flushed.bytes)->head();
+  const auto content = [&](const Section& section) {
+    return std::string(head->read_section(section, {0, section.bytes.size})->view);
+  };
+  EXPECT_FALSE(head->footer().key_index.exists());
+  const Section summary = head->footer().summary;
+  EXPECT_EQ(summary.directory, "130");
+  EXPECT_EQ(content(summary), "add 0: 100 rows;add 1: 30 rows;finish");
+  EXPECT_EQ(head->read_section(summary, {1, summary.bytes.size}).error().code,
+            ErrorCode::kCorruption);
+
+  options.summary = std::make_shared<DiarySection>();
+  options.key_index = std::make_shared<DiarySection>();
+  head = open_bytes(*copy_of_segment(flushed.bytes, options))->head();
+  for (const Section& section : {head->footer().key_index, head->footer().summary})
+    EXPECT_EQ(content(section), "copy 0;copy 1;add 1: 30 rows;finish");
+}
+
+TEST(PagedSegment, FailsIfASectionDoes) {
+  const auto failing_at = [](const std::string& call) {
+    const auto section = std::make_shared<DiarySection>();
+    section->failing = call;
+    WriterOptions options = paged_options();
+    options.key_index = section;
+    return options;
+  };
+  const event::EventBatch events = events_of(json_lines(130, 6));
+  const std::string input = segment_of({events}, paged_options()).bytes;
+  for (const char* call : {"add", "copy", "finish"})
+    EXPECT_EQ(copy_of_segment(input, failing_at(call)).error().message, call);
+  StringSink sink;
+  EXPECT_FALSE(SegmentWriter(sink, failing_at("add")).add(events));
+}
+
+}  // namespace
+}  // namespace lynxdb::segment
