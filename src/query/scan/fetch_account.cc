@@ -41,7 +41,11 @@ void FetchAccount::set_waiting(bool is_waiting) {
 }
 
 FetchScope::FetchScope(FetchAccount& account, Reader reader)
-    : account_(account), reader_(reader), outer_(std::exchange(query::query_scopes.fetch, this)) {}
+    : account_(account),
+      // A thread that reads ahead is no worker, whatever it calls.
+      reader_(current() != nullptr && current()->reader_ == Reader::kAhead ? Reader::kAhead
+                                                                           : reader),
+      outer_(std::exchange(query::query_scopes.fetch, this)) {}
 
 FetchScope::~FetchScope() { query::query_scopes.fetch = outer_; }
 

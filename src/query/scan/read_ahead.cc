@@ -4,63 +4,73 @@
 #include <bit>
 #include <utility>
 
+#include "platform/io/byte_ranges.h"
 #include "query/scan/unit_ranges.h"
+#include "storage/store/object_source.h"
 
 namespace lynxdb::scan {
 namespace {
 
 // In row groups beyond those of the slices that have begun.
-constexpr std::size_t kFirstReach = 16;
 constexpr std::size_t kFirstReachForFew = 1;
+constexpr std::size_t kFirstReach = 16;
+constexpr std::size_t kFirstReachForAll = 256;
 constexpr std::size_t kReachGrowth = 3;
-constexpr std::size_t kReachMax = 4 * RemoteSegments::kRequestsMax;
+constexpr std::size_t kReachMax = 1024;
+constexpr std::size_t kBatchUnitsMax = 512;
+constexpr std::uint64_t kFetchBatchBytes = std::uint64_t{8} << 20U;
 // One row group with rows says nothing about the next: it may be the needle.
 constexpr int kWithRowsMin = 2;
+// Of a larger index, only the pages that a lookup needs are read.
 constexpr std::uint64_t kWholeIndexBytesMax = std::uint64_t{1} << 20U;
 
-bool wants_few(const query::ScanRequest& request) {
-  return request.rows_wanted > 0 || request.passing_wanted > 0 ||
-         (request.limit && request.limit->order.empty());
+std::size_t first_reach(const query::ScanRequest& request, bool is_first_wave) {
+  if (wants_few(request)) return is_first_wave ? kFirstReachForFew : kFirstReach;
+  return request.any_order && !request.limit ? kFirstReachForAll : kFirstReach;
+}
+
+// In bytes, with a request counted as the bytes that could arrive in its time.
+double fetch_cost(const std::vector<io::ByteRange>& ranges) {
+  constexpr std::uint64_t kBytesPerRequest = 128U << 10U;
+  std::uint64_t cost = 0;
+  for (const io::ByteRange& request : io::join_into_requests(ranges))
+    cost += kBytesPerRequest + request.size;
+  return static_cast<double>(cost);
 }
 
 }  // namespace
 
-FootersAhead::FootersAhead(SegmentOpener& opener, std::vector<metadata::SegmentPtr> segments,
-                           FetchAccount& account, std::function<bool()> must_stop)
-    : opener_(opener), segments_(std::move(segments)), account_(account) {
-  if (opener.remote() != nullptr) fetches_.emplace(opener.remote()->pool(), std::move(must_stop));
-}
+// Row groups of one segment that are fetched together.
+struct ReadAhead::Batch {
+  std::vector<std::uint32_t> units;
+  std::vector<io::ByteRange> columns;
+  std::vector<std::size_t> column_ends;  // For each unit, where its ranges end in `columns`.
+  std::vector<io::ByteRange> indexes;
+  std::uint64_t missing_bytes = 0;
+  bool has_rest = false;
+  bool asks_indexes = false;  // Before it fetches the columns of the units that they leave.
+  // Under the mutex.
+  bool is_started = false;
+  bool needs_store = false;  // Not if cached indexes rule out all that is missing.
+  std::optional<Result<>> result;
+};
 
-void FootersAhead::advance_to(const metadata::SegmentEntry& segment) {
-  if (!fetches_ || reached_ == segments_.size() || segments_[reached_]->id != segment.id) return;
-  const std::size_t end = std::min(segments_.size(), ++reached_ + kReachMax);
-  for (; planned_ < end; ++planned_) {
-    const metadata::SegmentEntry& entry = *segments_[planned_];
-    if (opener_.is_open(entry)) continue;
-    fetches_->add([this, &entry]() -> Result<> {
-      const FetchScope scope(account_, FetchScope::Reader::kAhead);
-      TRY(opener_.open(entry));
-      return {};
-    });
-  }
-}
-
-ReadAhead::ReadAhead(RemoteSegments& remote, const query::ScanRequest& request,
-                     std::span<const Unit> units, std::span<const TimeSlice> slices,
-                     FetchAccount& account, std::function<bool()> must_stop)
+ReadAhead::ReadAhead(RemoteSegments& remote, const UnitScan& scan, std::span<const Unit> units,
+                     std::span<const TimeSlice> slices, FetchAccount& account,
+                     std::function<bool()> must_stop, bool is_first_wave)
     : cache_(remote.cache()),
-      request_(request),
+      scan_(scan),
       units_(units),
       account_(account),
       bytes_max_(remote.ahead_bytes_max()),
+      positions_(units.size(), units.size()),
       items_(units.size()),
-      reach_(wants_few(request) ? kFirstReachForFew : kFirstReach),
+      reach_(first_reach(scan.request, is_first_wave)),
       fetches_(remote.pool(), std::move(must_stop)) {
-  std::vector<bool> is_listed(units.size());
   for (const TimeSlice& slice : slices) {
     for (const std::uint32_t i : slice.units) {
-      if (is_listed[i] || !is_remote(i)) continue;
-      is_listed[i] = true;
+      if (positions_[i] < units.size() || !is_remote(i)) continue;
+      positions_[i] = order_.size();
       order_.push_back(i);
     }
     needed_by_.push_back(order_.size());
@@ -71,6 +81,16 @@ bool ReadAhead::is_remote(std::uint32_t unit) const {
   return units_[unit].reader != nullptr && !units_[unit].is_staged;
 }
 
+bool ReadAhead::wants_rest() const {
+  return !picks_rows(scan_.request) || std::popcount(had_rows_) >= kWithRowsMin;
+}
+
+bool ReadAhead::lacks(std::uint32_t unit, Part part) const {
+  const Item& item = items_[unit];
+  if (item.is_scanned || item.access == Access::kRuledOut) return false;
+  return part == Part::kFirst ? !item.first : item.first && !item.rest;
+}
+
 void ReadAhead::begin_slice(std::size_t slice) {
   const base::MutexLock lock(mutex_);
   needed_ = std::max(needed_, needed_by_[slice]);
@@ -78,84 +98,199 @@ void ReadAhead::begin_slice(std::size_t slice) {
   if (needed_ > 0) advance();
 }
 
+Result<ReadAhead::Access> ReadAhead::await(std::uint32_t unit) {
+  if (!is_remote(unit)) return Access::kWithIndexes;
+  const base::MutexLock lock(mutex_);
+  const Item& item = items_[unit];
+  // The room may be taken by row groups of other segments that come later.
+  const auto upcoming = std::span(order_).subspan(positions_[unit]);
+  plan(upcoming.first(std::min(upcoming.size(), reach_)), Part::kFirst);
+  if (item.first) TRY(finish(*item.first));
+  if (item.rest) TRY(finish(*item.rest));
+  return item.access;
+}
+
 void ReadAhead::scanned(std::uint32_t unit, bool had_rows) {
   if (!is_remote(unit)) return;
   const base::MutexLock lock(mutex_);
-  set_bytes(unit, 0);
+  release(unit);
   if (std::exchange(items_[unit].is_scanned, true)) return;
   had_rows_ = static_cast<std::uint16_t>(had_rows_ << 1U | (had_rows ? 1U : 0U));
+  ++scanned_;
+  if (!had_rows) ++scanned_in_vain_;
   // Who has found some of a few rows may be content with them: the next slice tells.
-  reach_ = std::min(kReachMax, reach_ + (had_rows && wants_few(request_) ? 1 : kReachGrowth));
-  if (!had_rows || !wants_few(request_)) advance();
+  const bool may_end = had_rows && wants_few(scan_.request);
+  reach_ = std::min(kReachMax, reach_ + (may_end ? 1 : kReachGrowth));
+  if (!may_end || !scan_.request.limit) advance();
 }
 
-void ReadAhead::come_back(std::uint32_t unit) {
-  if (!is_remote(unit)) return;
+void ReadAhead::come_back(std::vector<std::uint32_t> units) {
+  std::erase_if(units, [&](std::uint32_t unit) { return !is_remote(unit); });
   const base::MutexLock lock(mutex_);
-  set_bytes(unit, 0);
-  items_[unit] = {};
-  late_.push_back(unit);
+  for (const std::uint32_t unit : units) items_[unit].is_scanned = false;
+  late_.insert(late_.end(), units.begin(), units.end());
   advance_late();
 }
 
 void ReadAhead::passed(std::uint32_t unit) {
   const base::MutexLock lock(mutex_);
-  set_bytes(unit, 0);
+  release(unit);
   items_[unit].is_scanned = true;
   advance_late();
 }
 
+void ReadAhead::release(std::uint32_t unit) { bytes_ -= std::exchange(items_[unit].bytes, 0); }
+
 void ReadAhead::advance_late() {
-  for (; !late_.empty() && bytes_ < 2 * bytes_max_; late_.pop_front()) plan(late_.front(), true);
+  for (; late_planned_ < late_.size() && bytes_ < 2 * bytes_max_; ++late_planned_)
+    plan(std::span(late_).subspan(late_planned_), Part::kRest);
 }
 
+// A batch reaches twice as far as the point that triggers it. Otherwise each step of the scan would
+// fetch a single row group.
 void ReadAhead::advance() {
-  const bool with_rest = std::popcount(had_rows_) >= kWithRowsMin;
+  const auto within_reach = std::span(order_).first(std::min(order_.size(), needed_ + 2 * reach_));
   // What is nearest comes first, even if first parts further on have taken all the room.
-  for (; with_rest && rest_planned_ < planned_ && bytes_ < 2 * bytes_max_; ++rest_planned_)
-    plan(order_[rest_planned_], true);
+  for (; wants_rest() && rest_planned_ < planned_ && bytes_ < 2 * bytes_max_; ++rest_planned_)
+    plan(within_reach.subspan(rest_planned_), Part::kRest);
   const std::size_t end = std::min(order_.size(), needed_ + reach_);
-  for (; planned_ < end && bytes_ < bytes_max_; ++planned_) plan(order_[planned_], with_rest);
+  for (; planned_ < end && bytes_ < bytes_max_; ++planned_)
+    plan(within_reach.subspan(planned_), Part::kFirst);
 }
 
-void ReadAhead::set_bytes(std::uint32_t unit, std::uint64_t bytes) {
-  Item& item = items_[unit];
-  if (item.is_scanned) return;
-  bytes_ = bytes_ - std::exchange(item.bytes, bytes) + bytes;
-}
-
-void ReadAhead::plan(std::uint32_t i, bool with_rest) {
-  Item& item = items_[i];
-  if (item.is_scanned || item.has_rest) return;
-  item.has_rest = with_rest || !picks_rows(request_);
-  const Unit& unit = units_[i];
-  std::vector<io::ByteRange> ranges = column_ranges(unit, request_, item.has_rest);
-  for (const io::ByteRange& index : index_ranges(unit, request_)) ranges.push_back(index);
-  const std::uint64_t missing = cache_.missing_bytes(object_of(unit), ranges);
-  if (missing == 0) return;
-  set_bytes(i, std::max(item.bytes, missing));
-  fetches_.add([this, i, with_rest = item.has_rest] { return fetch(i, with_rest); });
-}
-
-Result<> ReadAhead::fetch(std::uint32_t i, bool with_rest) {
-  {
-    const base::MutexLock lock(mutex_);
-    if (items_[i].is_scanned) return {};
-  }
-  const Unit& unit = units_[i];
-  FetchScope scope(account_, FetchScope::Reader::kAhead);
-  if (std::vector<io::ByteRange> indexes = index_ranges(unit, request_); !indexes.empty()) {
-    // Pages are asked for in several rounds, and lie all over an index: small ones come whole.
-    std::erase_if(indexes, [](io::ByteRange index) { return index.size > kWholeIndexBytesMax; });
-    const std::uint64_t index_bytes = cache_.missing_bytes(object_of(unit), indexes);
-    TRY(cache_.fetch(object_of(unit), indexes, &scope));
-    if (!TRY(indexes_leave_rows(unit, request_))) {
-      const base::MutexLock lock(mutex_);
-      set_bytes(i, index_bytes);
-      return {};
+ReadAhead::BatchPtr ReadAhead::gather(std::span<const std::uint32_t> upcoming, Part part) const {
+  const std::uint64_t bytes_max = std::min(kFetchBatchBytes, bytes_max_ / 4);
+  const Unit& leader = units_[upcoming.front()];
+  auto batch = std::make_shared<Batch>();
+  batch->has_rest = part == Part::kRest || wants_rest();
+  std::uint64_t bytes = 0;
+  for (const std::uint32_t i : upcoming) {
+    if (units_[i].reader != leader.reader || !lacks(i, part)) continue;
+    for (const io::ByteRange& range : column_ranges(units_[i], scan_, batch->has_rest)) {
+      batch->columns.push_back(range);
+      bytes += range.size;
     }
+    batch->units.push_back(i);
+    batch->column_ends.push_back(batch->columns.size());
+    if (bytes >= bytes_max || batch->units.size() == kBatchUnitsMax) break;
   }
-  return cache_.fetch(object_of(unit), column_ranges(unit, request_, with_rest), &scope);
+  // Joined requests also fetch the gaps between the ranges.
+  while (true) {
+    batch->missing_bytes = cache_.missing_bytes(object_of(leader), batch->columns);
+    if (batch->missing_bytes <= 2 * bytes_max || batch->units.size() == 1) return batch;
+    batch->units.resize(batch->units.size() / 2);
+    batch->columns.resize(batch->column_ends[batch->units.size() - 1]);
+  }
+}
+
+// Indexes are fetched if they cost less than the columns that they are likely to rule out. Few of
+// the row groups that the key index has left lack matches, but most others do.
+void ReadAhead::choose_access(Batch& batch) {
+  constexpr double kGuessWeight = 8;  // In scanned row groups.
+  constexpr std::size_t kManyUnits = 8;
+  for (const std::uint32_t i : batch.units)
+    for (const io::ByteRange& index : index_ranges(units_[i], scan_.request)) {
+      batch.asks_indexes = true;
+      if (index.size <= kWholeIndexBytesMax) batch.indexes.push_back(index);
+    }
+  const Unit& leader = units_[batch.units.front()];
+  const std::uint64_t index_bytes = cache_.missing_bytes(object_of(leader), batch.indexes);
+  if (index_bytes == 0) return;
+  const double guess = leader.is_pruned_by_keys ? 0.1 : 0.9;
+  const double in_vain = (static_cast<double>(scanned_in_vain_) + guess * kGuessWeight) /
+                         (static_cast<double>(scanned_) + kGuessWeight);
+  // Cached columns are being searched again, and indexes will save CPU time in every such search.
+  batch.asks_indexes = batch.missing_bytes == 0
+                           ? batch.units.size() >= kManyUnits
+                           : fetch_cost(batch.indexes) < in_vain * fetch_cost(batch.columns);
+  if (batch.asks_indexes)
+    batch.missing_bytes += index_bytes;
+  else
+    for (const std::uint32_t i : batch.units) items_[i].access = Access::kWithoutIndexes;
+}
+
+void ReadAhead::plan(std::span<const std::uint32_t> upcoming, Part part) {
+  if (!lacks(upcoming.front(), part)) return;
+  const BatchPtr batch = gather(upcoming, part);
+  if (part == Part::kFirst) choose_access(*batch);
+  const std::uint64_t bytes_each = batch->missing_bytes / batch->units.size();
+  for (const std::uint32_t i : batch->units) {
+    Item& item = items_[i];
+    if (part == Part::kFirst) item.first = batch;
+    if (batch->has_rest) item.rest = batch;
+    item.bytes += bytes_each;
+    bytes_ += bytes_each;
+  }
+  if (batch->missing_bytes == 0) {
+    batch->result.emplace();
+    return;
+  }
+  fetches_.add([this, batch]() -> Result<> {
+    const FetchScope scope(account_, FetchScope::Reader::kAhead);
+    const base::MutexLock lock(mutex_);
+    bool is_wanted = false;
+    for (const std::uint32_t i : batch->units) is_wanted = is_wanted || !items_[i].is_scanned;
+    if (is_wanted) run(*batch);
+    return batch->result.value_or(Result<>());
+  });
+}
+
+void ReadAhead::run(Batch& batch) {
+  if (std::exchange(batch.is_started, true)) return;
+  mutex_.unlock();
+  Result<> result = fetch(batch);
+  mutex_.lock();
+  batch.result = std::move(result);
+  fetched_.notify_all();
+}
+
+// A worker never waits for a batch that has not begun, so a busy pool cannot block it.
+Result<> ReadAhead::finish(Batch& batch) {
+  if (!batch.result) run(batch);
+  while (!batch.result && !batch.needs_store) fetched_.wait(mutex_);
+  if (!batch.result) {
+    FetchScope worker(account_);
+    worker.set_waiting(true);
+    while (!batch.result) fetched_.wait(mutex_);
+    worker.set_waiting(false);
+  }
+  return *batch.result;
+}
+
+Result<> ReadAhead::fetch(Batch& batch) {
+  FetchScope scope(account_);
+  scope.before_waiting([&] {
+    const base::MutexLock lock(mutex_);
+    batch.needs_store = true;
+    fetched_.notify_all();
+  });
+  const io::RangeCache::Object object = object_of(units_[batch.units.front()]);
+  const auto bring = [&](const std::vector<io::ByteRange>& ranges) -> Result<> {
+    if (cache_.missing_bytes(object, ranges) == 0) return {};
+    scope.set_waiting(true);
+    Result<> done = cache_.fetch(object, ranges, &scope);
+    scope.set_waiting(false);
+    if (done) return {};
+    return storage::object_read_error(std::move(done).error(), std::string(object.key));
+  };
+  if (batch.asks_indexes) TRY(bring(batch.indexes));
+  std::vector<io::ByteRange> columns;
+  for (std::size_t i = 0; i < batch.units.size(); ++i) {
+    const std::uint32_t unit = batch.units[i];
+    // The scan reports a damaged index, if it gets that far.
+    const Result<bool> is_left =
+        batch.asks_indexes ? indexes_leave_rows(units_[unit], scan_.request) : true;
+    if (!is_left && is_left.error().code != ErrorCode::kCorruption) return is_left.error();
+    const base::MutexLock lock(mutex_);
+    if (is_left && !*is_left) items_[unit].access = Access::kRuledOut;
+    if (items_[unit].access == Access::kRuledOut) {
+      release(unit);
+      continue;
+    }
+    for (std::size_t at = i == 0 ? 0 : batch.column_ends[i - 1]; at < batch.column_ends[i]; ++at)
+      columns.push_back(batch.columns[at]);
+  }
+  return bring(columns);
 }
 
 }  // namespace lynxdb::scan

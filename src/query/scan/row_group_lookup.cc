@@ -83,7 +83,8 @@ Result<> rule_out_by_values(const Unit& unit, const segment::ColumnChunk& chunk,
   if (chunk.value_index.size == 0 && chunk.type != event::Type::kInt && has_few_values(unit, chunk))
     return {};
   const auto hashes = wanted_hashes(chunk, condition);
-  if (!hashes || (!hashes->empty() && chunk.value_index.size == 0)) return {};
+  const bool has_index = chunk.value_index.size > 0 && unit.uses_indexes;
+  if (!hashes || (!hashes->empty() && !has_index)) return {};
   const std::uint32_t blocks =
       hashes->empty() ? 0 : TRY(unit.reader->blocks_with_values(unit.row_group, chunk, *hashes));
   keep_blocks(blocks, mask);
@@ -93,6 +94,7 @@ Result<> rule_out_by_values(const Unit& unit, const segment::ColumnChunk& chunk,
 // Those of `rows` that the text index leaves.
 Result<RowMask> text_candidates(const Unit& unit, std::span<const std::string> literals,
                                 RowMask rows) {
+  if (!unit.uses_indexes) return rows;
   const std::optional<segment::RowIds> found =
       TRY(unit.reader->candidates(unit.row_group, literals));
   if (found) keep_rows(*found, rows);
@@ -179,7 +181,7 @@ Result<> settle_by_value_index(const Unit& unit, const RowCondition& condition, 
   const segment::ColumnChunk* chunk =
       condition.failing_texts ? subject_of(unit, condition) : nullptr;
   if (chunk == nullptr || chunk->type != event::Type::kString || chunk->null_count > 0 ||
-      chunk->value_index.size == 0)
+      chunk->value_index.size == 0 || !unit.uses_indexes)
     return {};
   std::vector<std::uint64_t> hashes;
   for (const std::string& text : *condition.failing_texts)

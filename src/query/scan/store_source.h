@@ -32,8 +32,8 @@ std::vector<std::string> select_indexes(const std::set<std::string>& known,
 // Columns besides those asked for: what says where a row stands among others (unit_scan.h).
 enum class KeepOrder : std::uint8_t { kNo, kYes };
 
-// Opens the segments that may hold events for `request` (their footers) and gives a source over
-// them and the tail; remote segments may be opened only when it gets to them (waves.h). `opener`,
+// A source over the segments that may hold events for `request`, and over the tail. It opens the
+// segments of the first wave now, and the others when it gets to them (wave_planner.h). `opener`,
 // `counters` and `execution` outlive the source. Errors: those of SegmentOpener::open.
 Result<query::SourcePtr> open_store_source(storage::ReadView view, SegmentOpener& opener,
                                            const std::vector<spl2::SourceName>& names,

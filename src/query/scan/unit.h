@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <span>
@@ -23,6 +24,9 @@ struct TimeRange {
     return low_ns <= other.low_ns && other.high_ns <= high_ns;
   }
 };
+
+inline constexpr TimeRange kAllTime{std::numeric_limits<std::int64_t>::min(),
+                                    std::numeric_limits<std::int64_t>::max()};
 
 inline TimeRange overlap(const TimeRange& a, const TimeRange& b) {
   return {a.low_ns > b.low_ns ? a.low_ns : b.low_ns, a.high_ns < b.high_ns ? a.high_ns : b.high_ns};
@@ -48,6 +52,8 @@ struct Unit {
   std::optional<std::uint32_t> stripe{};  // Its number, if the segment has grouped stripes.
   std::string_view object_key{};          // Of the segment, for errors; the read view keeps it.
   bool is_staged = false;                 // The segment is not in the object store yet.
+  bool is_pruned_by_keys = false;         // The key index has ruled out others of its segment.
+  bool uses_indexes = true;               // Whether its text and value indexes are read.
   storage::TailBatchPtr tail{};
   // Set if some of its rows may be deleted: its statistics then prove nothing about the others.
   const PendingDeletes* deletes = nullptr;

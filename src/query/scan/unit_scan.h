@@ -26,6 +26,11 @@ inline constexpr std::string_view kRankColumn = "\x01rank";
 
 inline bool is_hidden(std::string_view name) { return name.starts_with('\x01'); }
 
+inline void count_skipped(event::ScanCounters::Count (&counts)[event::kSkips], event::Skip why,
+                          std::uint64_t count = 1) {
+  counts[static_cast<std::size_t>(why)] += count;
+}
+
 // What is the same for all units of a scan. Outlives their scans; thread-safe.
 struct UnitScan {
   const query::ScanRequest& request;

@@ -1,4 +1,5 @@
-// Waves hand on every batch with unbroken sequence numbers, also when a slice has several.
+// Waves hand on every batch with unbroken sequence numbers, also when a slice has several. Only one
+// wave lives at a time, and a failure to plan one never looks like the end.
 #include "query/scan/waves.h"
 
 #include <gtest/gtest.h>
@@ -6,8 +7,12 @@
 namespace lynxdb::scan {
 namespace {
 
-class TwoBatchesPerSlice final : public query::Source {
+class TwoBatchesPerSlice final : public Wave {
  public:
+  TwoBatchesPerSlice(std::uint64_t slices, int& alive) : slices_(slices), alive_(++alive) {}
+  ~TwoBatchesPerSlice() override { --alive_; }
+
+  std::uint64_t slices() const override { return slices_; }
   Result<std::optional<event::EventBatch>> next() override {
     const auto sequence = [](std::uint64_t n) { return n / 2 * kSequencesPerSlice + n % 2; };
     event::EventBatch batch(1);
@@ -15,23 +20,50 @@ class TwoBatchesPerSlice final : public query::Source {
     ++given_;
     return std::optional(batch);
   }
-  Progress progress() const override { return {.events = given_}; }
 
  private:
+  const std::uint64_t slices_;
+  int& alive_;
   std::uint64_t given_ = 0;
 };
 
+// Waves of three, no and three slices.
+struct ThreeWaves final : WaveSupplier {
+  Result<Supplied> next_wave() override {
+    EXPECT_EQ(alive, 0);
+    if (++made == failing) return Error{ErrorCode::kUnavailable, "no store"};
+    return Supplied{std::make_unique<TwoBatchesPerSlice>(made == 2 ? 0 : 3, alive), made == 3};
+  }
+  void prepare_next_wave() override { ++prepared; }
+
+  int failing = 0;
+  int made = 0;
+  int alive = 0;
+  int prepared = 0;
+};
+
 TEST(Waves, PassOnAllBatchesOfEachSlice) {
-  const auto three_slices = [](const TimeRange&) {
-    return Wave{std::make_shared<TwoBatchesPerSlice>(), [] { return Result<std::uint64_t>(3U); }};
-  };
-  const query::SourcePtr source = open_in_waves({{5, 9}, {0, 4}}, three_slices).value();
+  ThreeWaves supplier;
+  Waves waves(supplier);
+  ASSERT_TRUE(waves.begin());
   std::uint64_t expected = 0;
-  while (const auto batch = source->next().value()) {
+  while (const auto batch = waves.next().value()) {
     ASSERT_EQ(batch->sequence(), expected);
     expected = batch->next_sequence();
   }
-  EXPECT_EQ(source->progress().events, 12U);
+  EXPECT_EQ(expected, 6 * kSequencesPerSlice);
+  EXPECT_EQ(supplier.prepared, 1);
+}
+
+TEST(Waves, TellEveryWorkerThatPlanningFailed) {
+  ThreeWaves supplier;
+  supplier.failing = 2;
+  Waves waves(supplier);
+  ASSERT_TRUE(waves.begin());
+  for (int batch = 0; batch < 6; ++batch) ASSERT_TRUE(waves.next().value());
+  EXPECT_FALSE(waves.next());
+  EXPECT_FALSE(waves.next());
+  EXPECT_EQ(supplier.made, 2);
 }
 
 }  // namespace

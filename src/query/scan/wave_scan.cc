@@ -1,0 +1,266 @@
+#include "query/scan/wave_scan.h"
+
+#include <algorithm>
+#include <numeric>
+#include <string_view>
+#include <unordered_set>
+#include <utility>
+
+#include "platform/base/shortcuts.h"
+#include "platform/base/stop_scope.h"
+#include "query/execution/cpu_turns.h"
+#include "query/scan/extremes.h"
+#include "query/scan/unit_reader.h"
+
+namespace lynxdb::scan {
+namespace {
+
+using event::Column;
+using event::EventBatch;
+
+// Rows of a slice: what is decoded, merged and handed on at once.
+constexpr std::uint64_t kSliceRows = 65'536;
+constexpr std::uint64_t kSliceRowsMin = 1'024;
+// How many rows are read at first for each that must pass the query's filters.
+constexpr std::uint64_t kReadPerPassing = 16;
+
+// In the order in which their rows come where these are equal in all else (time_slices.cc).
+std::vector<Unit> newest_first(std::vector<Unit> units) {
+  std::vector<std::size_t> places(units.size());
+  std::iota(places.begin(), places.end(), std::size_t{0});
+  std::ranges::sort(places, [&](std::size_t a, std::size_t b) {
+    return std::pair(units[b].time.high_ns, a) < std::pair(units[a].time.high_ns, b);
+  });
+  std::vector<Unit> sorted;
+  sorted.reserve(units.size());
+  for (const std::size_t place : places) sorted.push_back(std::move(units[place]));
+  return sorted;
+}
+
+// Row groups of ordinary logs are many, and much alike: their names are not looked at.
+void look_at_units(std::vector<Unit>& units) {
+  constexpr std::size_t kManyFields = 128;
+  std::unordered_set<std::string_view> known;
+  for (Unit& unit : units) {
+    const auto count = [&](std::string_view name) { unit.new_fields += known.insert(name).second; };
+    if (unit.reader != nullptr) {
+      const segment::Footer& footer = unit.reader->footer();
+      const auto& columns = footer.row_groups[unit.row_group].columns;
+      unit.fields = columns.size();
+      if (!footer.sources.empty()) {
+        unit.partition = footer.sources.front().partition;
+        unit.first_offset = static_cast<std::int64_t>(footer.sources.front().begin);
+        unit.last_offset = unit.first_offset;
+      }
+      if (columns.size() < kManyFields) continue;
+      for (const segment::ColumnChunk& chunk : columns) count(footer.columns[chunk.column]);
+      continue;
+    }
+    unit.partition = unit.tail->partition.value();
+    unit.first_offset = static_cast<std::int64_t>(unit.tail->base_offset);
+    unit.last_offset = static_cast<std::int64_t>(unit.tail->end_offset()) - 1;
+    if (unit.tail->events != nullptr) {
+      unit.fields = unit.tail->events->field_count();
+      for (const event::Field& field : unit.tail->events->fields()) count(field.name);
+    }
+  }
+}
+
+}  // namespace
+
+WaveScan::WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first)
+    : shared_(shared), scan_(shared.scan), units_(std::move(units)) {
+  const query::ScanRequest& request = scan_.request;
+  if (!request.window)
+    count_skipped(scan_.counters.row_groups_skipped, event::Skip::kStats,
+                  drop_units_without(request.extremes, units_));
+  if (shared.limit != nullptr) units_ = newest_first(std::move(units_));
+  if (shared.top) {
+    // First the units that may have the best rows, which then rule out the others.
+    base::note_taken(base::Shortcut::kBestRows);
+    for (const std::uint32_t i : most_promising_first(units_, *shared.limit))
+      slices_.push_back({.time = units_[i].time, .units = {i}});
+  } else if (request.any_order) {
+    for (std::uint32_t i = 0; i < units_.size(); ++i)
+      slices_.push_back({.time = units_[i].time, .units = {i}});
+  } else {
+    if (request.all_fields) look_at_units(units_);
+    slices_ = make_slices(units_, first_slice_rows(), kSliceRows);
+  }
+  findings_ = std::vector<UnitFindings>(units_.size());
+  for (const TimeSlice& slice : slices_)
+    for (const std::uint32_t i : slice.units) findings_[i].expect_slice();
+  if (shared.opener.remote() != nullptr)
+    ahead_.emplace(
+        *shared.opener.remote(), scan_, units_, slices_, shared.account,
+        [&shared] { return shared.must_stop(); }, is_first);
+}
+
+void WaveScan::prefetch() {
+  // The best rows of the previous wave may rule out all of this one.
+  if (ahead_ && !slices_.empty() && !shared_.top) ahead_->begin_slice(0);
+}
+
+std::uint64_t WaveScan::first_slice_rows() const {
+  // Of a row group no more is read than it takes to find the rows, whatever the slice holds.
+  if (shared_.limit != nullptr && !units_.empty() && units_.front().tail == nullptr)
+    return kSliceRows;
+  if (scan_.request.rows_wanted > 0)
+    return std::clamp(scan_.request.rows_wanted, kSliceRowsMin, kSliceRows);
+  if (scan_.request.passing_wanted == 0 || scan_.request.passing_wanted >= kSliceRows)
+    return kSliceRows;
+  return std::clamp(scan_.request.passing_wanted * kReadPerPassing, kSliceRowsMin, kSliceRows);
+}
+
+template <typename Use>
+Result<> WaveScan::with_reader(std::uint32_t i, const Use& use) {
+  using Access = ReadAhead::Access;
+  TRY(scan_.execution.cancellation.check());
+  const Unit& unit = units_[i];
+  if (unit.tail != nullptr) return use(*TRY(open_tail_reader(unit, scan_, findings_[i])));
+  Result<> done = [&]() -> Result<> {
+    const Access access = ahead_ ? TRY(ahead_->await(i)) : Access::kWithIndexes;
+    if (access == Access::kRuledOut) {
+      count_skipped(scan_.counters.row_groups_skipped, event::Skip::kText);
+      return {};
+    }
+    Unit accessed = unit;
+    accessed.uses_indexes = access == Access::kWithIndexes;
+    return use(*open_row_group_reader(accessed, scan_, findings_[i]));
+  }();
+  if (!done) return shared_.opener.failed(std::move(done).error(), unit.object_key, unit.is_staged);
+  return {};
+}
+
+// `rows_max`: 0 for all.
+Result<> WaveScan::scan_slice(std::size_t number, std::uint64_t rows_max, SliceRows& out) {
+  const TimeSlice& slice = slices_[number];
+  if (ahead_) ahead_->begin_slice(number);
+  const OrderColumns order = slice.units.size() > 1 || shared_.keeps_order || scan_.request.window
+                                 ? OrderColumns::kYes
+                                 : OrderColumns::kNo;
+  // Most units of a slice have none of its first few rows.
+  std::optional<BestRows> best;
+  if (rows_max > 0 && slice.units.size() > 1)
+    best.emplace(query::ScanLimit{.rows = rows_max}, scan_.execution);
+  out.begin(order, /*copies_text=*/false);
+  for (const std::uint32_t i : slice.units) {
+    if (best && !best->may_gain_from(units_[i])) {
+      if (ahead_) ahead_->passed(i);
+      continue;
+    }
+    bool has_rows = false;
+    TRY(with_reader(i, [&](UnitReader& reader) -> Result<> {
+      query::RowMask rows = TRY(passing_rows(reader, units_[i], overlap(slice.time, units_[i].time),
+                                             scan_, findings_[i], number == 0 ? rows_max : 0));
+      has_rows = rows.any();
+      if (!has_rows) return {};
+      if (rows_max > 0) {
+        reader.keep_first(rows_max, rows);
+        base::note_taken(base::Shortcut::kScanLimit);
+      }
+      if (best) return best->add(i, reader, rows);
+      return out.add(units_[i], reader, rows);
+    }));
+    if (ahead_) ahead_->scanned(i, has_rows);
+    if (!best) findings_[i].slice_done(scan_.findings_room);
+  }
+  if (!best) return {};
+  Result<> fetched = fetch_best(*best, out);
+  for (const std::uint32_t i : slice.units) findings_[i].slice_done(scan_.findings_room);
+  return fetched;
+}
+
+// All rows come in the batch of the slice that is done last.
+Result<> WaveScan::scan_top(std::size_t slice, SliceRows& out) {
+  const std::uint32_t i = slices_[slice].units.front();
+  if (shared_.top->may_gain_from(units_[i])) {
+    if (ahead_) ahead_->begin_slice(slice);
+    TRY(with_reader(i, [&](UnitReader& reader) -> Result<> {
+      const query::RowMask rows =
+          TRY(passing_rows(reader, units_[i], units_[i].time, scan_, findings_[i], 0));
+      return rows.any() ? shared_.top->add(i, reader, rows) : Result<>();
+    }));
+    if (ahead_) ahead_->scanned(i, false);
+  } else if (ahead_) {
+    ahead_->passed(i);
+  }
+  return ++top_units_done_ == units_.size() ? fetch_best(*shared_.top, out) : Result<>();
+}
+
+Result<> WaveScan::fetch_best(const BestRows& best, SliceRows& out) {
+  const std::map<std::uint32_t, segment::RowIds> rows_by_unit = best.rows_by_unit();
+  const OrderColumns order =
+      rows_by_unit.size() > 1 || shared_.keeps_order ? OrderColumns::kYes : OrderColumns::kNo;
+  if (ahead_) {
+    std::vector<std::uint32_t> units;
+    for (const auto& [unit, rows] : rows_by_unit) units.push_back(unit);
+    ahead_->come_back(std::move(units));
+  }
+  out.begin(order, /*copies_text=*/true);
+  for (const auto& [unit, rows] : rows_by_unit) {
+    TRY(with_reader(unit, [&](UnitReader& reader) -> Result<> {
+      query::RowMask mask(reader.rows(), false);
+      for (const std::uint32_t row : rows) mask.set(row);
+      return out.add(units_[unit], reader, mask);
+    }));
+    if (ahead_) ahead_->passed(unit);
+  }
+  return {};
+}
+
+Result<WaveScan::Slice> WaveScan::next_slice() {
+  Slice unfinished;
+  {
+    const base::MutexLock lock(mutex_);
+    if (!unfinished_.empty())
+      unfinished = std::move(unfinished_.extract(unfinished_.begin()).mapped());
+  }
+  if (unfinished.rows != nullptr) {
+    query::TurnScope::take();
+    return unfinished;
+  }
+  // Looked at first: these rows are then all of slices before the one that is taken here.
+  const std::uint64_t given = shared_.events.load();
+  const bool is_head = shared_.limit != nullptr && !shared_.top;
+  const std::size_t number = next_slice_.fetch_add(1);
+  if (number >= slices_.size()) return Slice();
+  query::TurnScope::take();
+  const FetchScope fetching(shared_.account);
+  auto rows = std::make_unique<SliceRows>(scan_, shared_.keeps_order);
+  if (shared_.top)
+    TRY(scan_top(number, *rows));
+  else if (!is_head || given < shared_.limit->rows)
+    TRY(scan_slice(number, is_head ? shared_.limit->rows - given : 0, *rows));
+  return Slice{number * kSequencesPerSlice, std::move(rows)};
+}
+
+Result<std::optional<EventBatch>> WaveScan::next() {
+  if (scan_.stopped.load(std::memory_order_relaxed)) return std::optional<EventBatch>();
+  const auto asks = [this] { return shared_.must_stop(); };
+  const base::StopScope scope(asks);
+  Result<Slice> scanned = next_slice();
+  if (scanned && scanned->rows == nullptr) return std::optional<EventBatch>();
+  EventBatch batch = scanned ? scanned->rows->take() : EventBatch();
+  const query::Cancellation& cancellation = scan_.execution.cancellation;
+  // Who waited for the object store until the time was over is told of the store.
+  const bool waited = !scanned && scanned.error().code == ErrorCode::kUnavailable;
+  if (!waited || cancellation.cancelled()) TRY(cancellation.check());
+  if (scan_.stopped.load(std::memory_order_relaxed)) return std::optional<EventBatch>();
+  Slice slice = TRY(std::move(scanned));
+  shared_.events += batch.rows();
+  if (shared_.marks_batches && batch.rows() > 0)
+    batch.set(query::kFilteredField, Column::nulls(batch.rows()));
+  const std::uint64_t sequence = slice.sequence++;
+  if (slice.rows->has_more()) {
+    batch.set_sequence(sequence);
+    const base::MutexLock lock(mutex_);
+    unfinished_.emplace(sequence, std::move(slice));
+  } else {
+    batch.set_sequence(sequence, (sequence / kSequencesPerSlice + 1) * kSequencesPerSlice);
+    ++scan_.counters.slices_done;
+  }
+  return std::optional<EventBatch>(std::move(batch));
+}
+
+}  // namespace lynxdb::scan
