@@ -8,8 +8,11 @@
 #include "query/engine/plan/delete_filter.h"
 #include "query/execution/spill.h"
 #include "query/scan/unit_filter.h"
+#include "query/scan/unit_ranges.h"
 #include "query/scan/unit_reader.h"
 #include "query/scan/unit_scan.h"
+#include "storage/segment/log_positions.h"
+#include "storage/segment/segment_head.h"
 #include "storage/store/memtable.h"
 
 namespace lynxdb::scan {
@@ -42,6 +45,7 @@ Result<DeleteMatcher> DeleteMatcher::compile(const metadata::DeleteFilter& filte
   else
     matcher.time_ = {std::max(filter.from_ns, matcher.request_.from_ns),
                      to_ns == std::numeric_limits<std::int64_t>::max() ? to_ns : to_ns - 1};
+  matcher.pruner_ = KeyPruner(matcher.request_.filters);
   matcher.below_ends_ = matcher.request_;
   matcher.below_ends_.window = {query::LogPosition(filter.ends.size()), filter.ends};
   return matcher;
@@ -87,6 +91,41 @@ Result<segment::RowIds> DeleteMatcher::matches(
   query::RowMask mask(group.rows, true);
   TRY(keep_matches(unit, execution, mask));
   return mask.selected();
+}
+
+Result<std::vector<std::size_t>> DeleteMatcher::candidates(const segment::SegmentHead& head) const {
+  const std::vector<bool> may_match = TRY(pruner_.candidates(head, *head.source()));
+  std::vector<std::size_t> groups;
+  for (std::size_t i = 0; i < head.footer().row_groups.size(); ++i) {
+    const segment::RowGroup& group = head.footer().row_groups[i];
+    if (may_match[i] && !overlap(time_, {group.time_min_ns, group.time_max_ns}).is_empty())
+      groups.push_back(i);
+  }
+  return groups;
+}
+
+std::vector<segment::ByteRange> DeleteMatcher::ranges(
+    Part part, const std::shared_ptr<const segment::SegmentReader>& reader,
+    std::size_t row_group) const {
+  const segment::Footer& footer = reader->footer();
+  const segment::RowGroup& group = footer.row_groups[row_group];
+  if (skip_row_group(footer, group, request_)) return {};
+  if (part == Part::kIndexes) {
+    const Unit unit{.rows = group.rows, .reader = reader, .row_group = row_group};
+    std::vector<segment::ByteRange> ranges;
+    for (const io::ByteRange& range : index_ranges(unit, request_))
+      ranges.push_back({range.offset, range.size});
+    return ranges;
+  }
+  std::vector<std::string> fields;
+  for (const query::ScanFilter& filter : request_.filters)
+    fields.insert(fields.end(), filter.fields.begin(), filter.fields.end());
+  if (!time_.covers({group.time_min_ns, group.time_max_ns})) fields.emplace_back(event::kTime);
+  if (!lies_within_window(footer, *below_ends_.window)) {
+    fields.emplace_back(segment::kLogPartition);
+    fields.emplace_back(segment::kLogOffset);
+  }
+  return reader->ranges(row_group, fields);
 }
 
 Result<event::EventBatch> DeleteMatcher::without_matches(event::EventBatch events) const {

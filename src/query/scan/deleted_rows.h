@@ -10,6 +10,7 @@
 #include "query/engine/transforms/row_mask.h"
 #include "query/execution/execution.h"
 #include "query/execution/scan_request.h"
+#include "query/scan/key_pruning.h"
 #include "query/scan/unit.h"
 
 namespace lynxdb::scan {
@@ -26,6 +27,13 @@ class DeleteMatcher {
   // All selected rows of a row group, ascending. Errors: likewise.
   Result<segment::RowIds> matches(const std::shared_ptr<const segment::SegmentReader>& reader,
                                   std::size_t row_group, query::Execution& execution) const;
+  // The row groups that times and the key index do not rule out, ascending. Errors: the segment's.
+  Result<std::vector<std::size_t>> candidates(const segment::SegmentHead& head) const;
+  // What matches() is likely to read.
+  enum class Part : std::uint8_t { kIndexes, kColumns };
+  std::vector<segment::ByteRange> ranges(
+      Part part, const std::shared_ptr<const segment::SegmentReader>& reader,
+      std::size_t row_group) const;
   // For events outside the log, whatever their offsets were. Errors: kOutOfBudget.
   Result<event::EventBatch> without_matches(event::EventBatch events) const;
 
@@ -34,6 +42,7 @@ class DeleteMatcher {
 
   std::string index_;
   TimeRange time_;
+  KeyPruner pruner_;
   query::ScanRequest request_;
   query::ScanRequest below_ends_;  // The same, for segments that also hold later events.
 };

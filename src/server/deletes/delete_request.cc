@@ -10,6 +10,7 @@
 #include "data/event/json_writer.h"
 #include "data/event/time/time_zone.h"
 #include "platform/base/index_name.h"
+#include "platform/base/runtime.h"
 #include "query/engine/parse_query.h"
 #include "query/engine/plan/delete_filter.h"
 #include "query/engine/run/shard_text.h"
@@ -27,6 +28,7 @@ namespace lynxdb::server {
 namespace {
 
 constexpr std::size_t kDeleteSampleValueBytes = 1000;
+constexpr std::chrono::seconds kDeleteEstimateTime{30};
 
 Result<> set_delete_member(const event::JsonMember& member, DeleteRequest& out) {
   if (member.json == "null") return {};
@@ -106,6 +108,16 @@ void write_hidden_sample(event::JsonWriter& out, const std::string& index,
   out.begin_object().member(event::kTime, event::ValueView::timestamp(sample.time_ns));
   out.member(event::kRaw, alerts::shortened(sample.raw, kDeleteSampleValueBytes));
   out.member(event::kIndex, index).member("_hidden", sample.reason).end_object();
+}
+
+void write_rewrite_estimate(event::JsonWriter& out, std::uint64_t visible_events,
+                            const deletes::RewriteEstimate& estimate) {
+  const deletes::HiddenMatches& hidden = estimate.hidden;
+  out.member("matched_events", visible_events + hidden.total());
+  out.name("hidden_events").begin_object().member("dropped", hidden.dropped);
+  out.member("expired", hidden.expired).member("deleted", hidden.deleted).end_object();
+  out.member("segments_to_rewrite", estimate.segments).member("bytes_to_rewrite", estimate.bytes);
+  if (estimate.unchecked_segments > 0) out.member("segments_to_check", estimate.unchecked_segments);
 }
 
 }  // namespace
@@ -197,14 +209,11 @@ Result<std::string> preview_delete(queries::QueryContext& context,
   event::JsonWriter out(json);
   out.begin_object().member("dry_run", true).member("index", filter.index);
   write_delete_filter(out, filter);
-  const std::uint64_t visible = TRY(count_delete_matches(context, filter));
-  const deletes::RewriteEstimate estimate =
-      TRY(eraser.estimate(filter, [&] { return context.cancelled() || context.is_overdue(); }));
-  const deletes::HiddenMatches& hidden = estimate.hidden;
-  out.member("matched_events", visible + hidden.total());
-  out.name("hidden_events").begin_object().member("dropped", hidden.dropped);
-  out.member("expired", hidden.expired).member("deleted", hidden.deleted).end_object();
-  out.member("segments_to_rewrite", estimate.segments).member("bytes_to_rewrite", estimate.bytes);
+  Result<std::uint64_t> visible = count_delete_matches(context, filter);
+  if (!visible && context.is_overdue())
+    visible.error().suggestion =
+        "preview a shorter time range; the delete itself (--yes) does not need the count";
+  if (!visible) return visible.error();
 
   const auto samples = TRY(start_over_matches(context, filter, "head 5", {filter.index}));
   out.name("samples").begin_array();
@@ -216,9 +225,19 @@ Result<std::string> preview_delete(queries::QueryContext& context,
       out.raw(std::string_view(line).substr(0, line.size() - 1));
     }
   }
-  for (const deletes::HiddenMatches::Sample& sample : hidden.samples)
+  const auto until = base::steady_now() + kDeleteEstimateTime;
+  const deletes::RewriteEstimate estimate = TRY(eraser.estimate(
+      filter, [&] { return context.cancelled() && !context.is_overdue(); },
+      [&] { return context.is_overdue() || base::steady_now() >= until; }));
+  for (const deletes::HiddenMatches::Sample& sample : estimate.hidden.samples)
     write_hidden_sample(out, filter.index, sample);
-  out.end_array().name("hints").begin_array();
+  out.end_array();
+  write_rewrite_estimate(out, *visible, estimate);
+  out.name("hints").begin_array();
+  if (estimate.unchecked_segments > 0)
+    out.string("there was no time to check " + std::to_string(estimate.unchecked_segments) +
+               " of the segments: they may need no rewrite, or hold more matches that queries do "
+               "not show");
   for (const std::string& hint : samples->hints()) out.string(hint);
   out.end_array().name("other_indexes").raw(matches_in_other_indexes(context, filter));
   write_affected_views(out, state.records, caller, filter);

@@ -20,6 +20,8 @@ using metadata::DeletePhase;
 
 // After this long, progress is stored and the next delete gets its turn.
 constexpr std::chrono::seconds kRewriteTurn{2};
+// A turn may take this much longer for segments that have been searched already.
+constexpr std::chrono::seconds kRewriteOvertime{20};
 
 std::string driver_step_name(const metadata::Delete& entry) { return "delete " + entry.id; }
 
@@ -103,7 +105,19 @@ Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
   const auto until = base::steady_now() + kRewriteTurn;
   const auto segments = unchecked_segments(*parts_.metadata.state(), entry);
   RowSelector selector(TRY(scan::DeleteMatcher::compile(entry.filter)));
-  for (const metadata::SegmentPtr& segment : segments) {
+  constexpr std::size_t kBatch = storage::kSegmentSearchesMax;
+  std::vector<bool> is_affected;
+  for (std::size_t i = 0; i < segments.size(); ++i) {
+    if (i % kBatch == 0) {
+      if (i > 0 && base::steady_now() >= until) return store(recorded, entry);
+      is_affected = TRY(parts_.store.erasure().find_affected(
+          std::span(segments).subspan(i, std::min(kBatch, segments.size() - i)), selector.match()));
+    }
+    const metadata::SegmentPtr& segment = segments[i];
+    if (!is_affected[i % kBatch]) {
+      entry.next_segment = segment->id.next();
+      continue;
+    }
     metadata::Delete next = entry;
     next.next_segment = segment->id.next();
     const Result<bool> was_rewritten =
@@ -127,8 +141,8 @@ Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
           stored->phase != DeletePhase::kRewriting)
         return Pace::kAtOnce;
       entry = recorded = *stored;
+      if (base::steady_now() >= until + kRewriteOvertime) return Pace::kAtOnce;
     }
-    if (base::steady_now() >= until) return store(recorded, entry);
   }
   // Only a state whose segments were all clean proves that later merges are, too.
   if (unchecked_segments(*parts_.metadata.state(), entry).empty())

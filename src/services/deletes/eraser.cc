@@ -10,14 +10,25 @@
 namespace lynxdb::deletes {
 
 storage::MatchRows RowSelector::match() {
-  return [this](const storage::SegmentReaderPtr& reader,
-                std::size_t row_group) -> Result<segment::RowIds> {
+  using Matcher = scan::DeleteMatcher;
+  const auto candidates =
+      [this](const segment::SegmentHead& head) -> Result<std::vector<std::size_t>> {
+    auto groups = matcher_.candidates(head);
+    if (base::must_stop()) return Error{ErrorCode::kCancelled, "it was cancelled"};
+    return groups;
+  };
+  const auto matches = [this](const storage::SegmentReaderPtr& reader,
+                              std::size_t row_group) -> Result<segment::RowIds> {
     Result<segment::RowIds> rows = matcher_.matches(reader, row_group, execution_);
     // A filter that was interrupted may have selected any rows.
     if (base::must_stop()) return Error{ErrorCode::kCancelled, "it was cancelled"};
     TRY(reader->check_source());
     return rows;
   };
+  return {.candidates = candidates,
+          .rows = matches,
+          .index_ranges = std::bind_front(&Matcher::ranges, &matcher_, Matcher::Part::kIndexes),
+          .column_ranges = std::bind_front(&Matcher::ranges, &matcher_, Matcher::Part::kColumns)};
 }
 
 std::string problem_text(const Result<>& outcome) {
@@ -82,9 +93,13 @@ void Eraser::check(std::vector<base::Problem>& out) const {
 }
 
 Result<RewriteEstimate> Eraser::estimate(metadata::DeleteFilter filter,
-                                         const std::function<bool()>& must_stop) const {
-  const base::StopScope scope(must_stop);
-  return estimate_rewrite(impl_->parts, std::move(filter));
+                                         const std::function<bool()>& must_stop,
+                                         const std::function<bool()>& is_late) const {
+  const auto must_end = [&] { return must_stop() || is_late(); };
+  const base::StopScope scope(must_end);
+  Result<RewriteEstimate> estimate = estimate_rewrite(impl_->parts, std::move(filter));
+  if (must_stop()) return Error{ErrorCode::kCancelled, "it was cancelled"};
+  return estimate;
 }
 
 }  // namespace lynxdb::deletes

@@ -51,6 +51,7 @@ struct RewriteEstimate {
   std::uint64_t segments = 0;
   std::uint64_t bytes = 0;
   HiddenMatches hidden{};
+  std::uint64_t unchecked_segments = 0;  // Included in `segments` and `bytes`, but not in `hidden`.
 };
 
 // Thread-safe.
@@ -70,10 +71,12 @@ class Eraser {
   // Reports the steps of this node that have been blocked for a while. Never waits.
   void check(std::vector<base::Problem>& out) const;
 
-  // The committed segments with matches, including expired and dropped ones.
+  // The committed segments with matches, including expired and dropped ones. Once `is_late` says
+  // so, the remaining segments count as unchecked.
   // Errors: those of reading them; kCancelled once `must_stop` says so.
   Result<RewriteEstimate> estimate(metadata::DeleteFilter filter,
-                                   const std::function<bool()>& must_stop) const;
+                                   const std::function<bool()>& must_stop,
+                                   const std::function<bool()>& is_late) const;
 
  private:
   struct Impl;

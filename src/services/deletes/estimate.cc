@@ -3,11 +3,15 @@
 #include <functional>
 #include <list>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
+#include "platform/base/parallel.h"
+#include "platform/base/stop_scope.h"
 #include "query/scan/segment_opener.h"
 #include "services/deletes/steps.h"
+#include "storage/segment/segment_head.h"
 #include "storage/store/store.h"
 
 namespace lynxdb::deletes {
@@ -20,8 +24,9 @@ class HiddenMatchCounter {
       : view_(view), found_(found) {}
 
   // Whether the segment has any matches, hidden or not.
-  Result<bool> add(const metadata::SegmentEntry& segment, const storage::SegmentReaderPtr& reader,
+  Result<bool> add(const metadata::SegmentEntry& segment, scan::SegmentOpener& opener,
                    const storage::MatchRows& match) {
+    const std::shared_ptr<segment::ByteSource> source = TRY(opener.head(segment))->source();
     is_dropped_ = !view_.state().segments.contains(segment.id);
     visible_from_ns_ = view_.visible_from_ns(segment.index);
     other_deletes_.clear();
@@ -29,15 +34,9 @@ class HiddenMatchCounter {
       if (!is_dropped_ && other.may_cover(segment))
         other_deletes_.emplace_back(TRY(scan::DeleteMatcher::compile(other)));
     if (!is_dropped_ && segment.time_min_ns >= visible_from_ns_ && other_deletes_.empty())
-      return storage::has_matching_rows(reader, match);
-    bool has_matches = false;
-    for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group) {
-      const segment::RowIds rows = TRY(match(reader, group));
-      if (rows.empty()) continue;
-      has_matches = true;
-      TRY(add_rows(reader, group, rows));
-    }
-    return has_matches;
+      return storage::find_matching_rows(source, match);
+    return storage::find_matching_rows(source, match,
+                                       std::bind_front(&HiddenMatchCounter::add_rows, this));
   }
 
  private:
@@ -51,7 +50,7 @@ class HiddenMatchCounter {
                     const segment::RowIds& rows) {
     std::vector<bool> is_deleted(reader->footer().row_groups[group].rows);
     for (RowSelector& other : other_deletes_)
-      for (const std::uint32_t row : TRY(other.match()(reader, group))) is_deleted[row] = true;
+      for (const std::uint32_t row : TRY(other.match().rows(reader, group))) is_deleted[row] = true;
     const event::ColumnPtr times = TRY(read_column(*reader, group, event::kTime, rows));
     std::vector<Candidate> hidden;
     for (std::size_t at = 0; at < rows.size(); ++at) {
@@ -111,6 +110,18 @@ class HiddenMatchCounter {
   std::list<RowSelector> other_deletes_;
 };
 
+void add_hidden_matches(const HiddenMatches& some, HiddenMatches& all) {
+  all.dropped += some.dropped;
+  all.expired += some.expired;
+  all.deleted += some.deleted;
+  all.samples.insert(all.samples.end(), some.samples.begin(), some.samples.end());
+  // Segments finish in any order, which must not show.
+  std::ranges::sort(all.samples, std::greater(), [](const HiddenMatches::Sample& sample) {
+    return std::tie(sample.time_ns, sample.raw, sample.reason);
+  });
+  all.samples.resize(std::min(all.samples.size(), HiddenMatches::kSamplesMax));
+}
+
 }  // namespace
 
 Result<RewriteEstimate> estimate_rewrite(const EraserParts& parts, metadata::DeleteFilter filter) {
@@ -119,16 +130,28 @@ Result<RewriteEstimate> estimate_rewrite(const EraserParts& parts, metadata::Del
   filter.ends = flushed_offsets(*state);
   RowSelector selector(TRY(scan::DeleteMatcher::compile(filter)));
   RewriteEstimate estimate;
-  HiddenMatchCounter counter(view, estimate.hidden);
-  for (const metadata::SegmentPtr& segment : unchecked_segments(*state, {.filter = filter})) {
-    const auto reader = parts.segments.open(*segment);
-    Result<bool> found =
-        reader ? counter.add(*segment, *reader, selector.match()) : Result<bool>(reader.error());
-    if (!found) return parts.segments.failed(std::move(found).error(), segment->object_key);
-    if (!*found) continue;
+  base::Mutex mutex;
+  const std::vector<metadata::SegmentPtr> segments = unchecked_segments(*state, {.filter = filter});
+  const auto search = [&](std::size_t i) -> Result<> {
+    const metadata::SegmentEntry& segment = *segments[i];
+    HiddenMatches hidden;
+    Result<bool> found = false;
+    if (!base::must_stop())
+      found = HiddenMatchCounter(view, hidden).add(segment, parts.segments, selector.match());
+    const bool is_checked = !base::must_stop();
+    if (is_checked && !found)
+      return parts.segments.failed(std::move(found).error(), segment.object_key);
+    if (is_checked && !*found) return {};
+    const base::MutexLock lock(mutex);
     ++estimate.segments;
-    estimate.bytes += segment->size_bytes;
-  }
+    estimate.bytes += segment.size_bytes;
+    if (is_checked)
+      add_hidden_matches(hidden, estimate.hidden);
+    else
+      ++estimate.unchecked_segments;
+    return {};
+  };
+  TRY(base::run_in_parallel(segments.size(), storage::kSegmentSearchesMax, search));
   return estimate;
 }
 

@@ -11,7 +11,8 @@ namespace lynxdb::deletes {
 namespace {
 
 Result<RewriteEstimate> estimate_on(testing::ErasingNode& node, bool is_cancelled = false) {
-  return Eraser(*node.parts).estimate(node.filter_for(), [=] { return is_cancelled; });
+  return Eraser(*node.parts)
+      .estimate(node.filter_for(), [=] { return is_cancelled; }, [] { return false; });
 }
 
 TEST(Estimate, CountsEachHiddenMatchOnceAndAgreesWithTheDelete) {

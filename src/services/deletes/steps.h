@@ -30,7 +30,7 @@ class RowSelector {
   query::Execution execution_{kMemoryBytes, spill_};
 };
 
-// See Eraser::estimate().
+// See Eraser::estimate(). It is late on base::must_stop().
 Result<RewriteEstimate> estimate_rewrite(const EraserParts& parts, metadata::DeleteFilter filter);
 
 // The error and its remedy on one line of bounded length; empty for success.

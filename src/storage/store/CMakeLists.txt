@@ -14,7 +14,7 @@ lynxdb_module(storage
           last_run.cc manifest/manifest_recovery.cc
           manifest/lineage.cc manifest/lineage_guard.cc manifest/manifest_archive.cc manifest/rollback_check.cc
           compressed_events.cc log_writes.cc shared_events.cc wal/shared_record.cc
-          erasure/leftovers.cc erasure/segment_rewrite.cc
+          erasure/leftovers.cc erasure/segment_rewrite.cc erasure/segment_search.cc
           compaction/merge_assignment.cc compaction/merge_backlog.cc compaction/merge_read_cache.cc
           compaction/merge_layers.cc
   TESTS   checkpoint_file_test.cc last_run_test.cc recovery_test.cc salvage_files_test.cc unflushed_age_test.cc

@@ -15,6 +15,7 @@
 #include "consensus/metadata/arrival.h"
 #include "platform/base/low_priority.h"
 #include "platform/base/mutex.h"
+#include "platform/base/parallel.h"
 #include "platform/base/pending_writes.h"
 #include "platform/base/rare_path.h"
 #include "platform/base/thread.h"
@@ -139,6 +140,21 @@ class MergedSegment final : public MergeSink {
   const std::span<const std::shared_ptr<const segment::SegmentReader>> readers_;
   const std::function<Result<>(std::uint64_t)> wait_;
 };
+
+Result<std::vector<std::shared_ptr<const segment::SegmentReader>>> open_merge_inputs(
+    io::ObjectStore& objects, const CompactionJob& job) {
+  constexpr std::size_t kOpensMax = 8;
+  const MergeReadCache cache(MergeReadCache::kLimitBytes, job.inputs.size());
+  std::vector<std::shared_ptr<const segment::SegmentReader>> readers(job.inputs.size());
+  const auto open = [&](std::size_t i) -> Result<> {
+    auto reader = cache.open(object_source(objects, *job.inputs[i]));
+    if (!reader) return segment_error(std::move(reader).error(), job.inputs[i]->object_key);
+    readers[i] = *std::move(reader);
+    return {};
+  };
+  TRY(base::run_in_parallel(readers.size(), kOpensMax, open));
+  return readers;
+}
 
 }  // namespace
 
@@ -267,14 +283,10 @@ Result<> Compactor::compact(const Task& task) {
 Result<std::unique_ptr<SegmentBuilder>> Compactor::merge(const Task& task) {
   const CompactionJob& job = task.job;
   const StoreOptions& options = context_.options;
-  MergeReadCache cache;
-  std::vector<std::shared_ptr<const segment::SegmentReader>> readers;
+  const auto readers = TRY(open_merge_inputs(context_.objects, job));
   std::uint64_t bytes = 0;
   std::uint64_t rows = 0;
   for (const auto& input : job.inputs) {
-    auto reader = segment::SegmentReader::open(cache.wrap(object_source(context_.objects, *input)));
-    if (!reader) return segment_error(std::move(reader).error(), input->object_key);
-    readers.push_back(*std::move(reader));
     bytes += input->size_bytes;
     rows += input->rows;
   }

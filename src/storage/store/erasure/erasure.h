@@ -6,12 +6,14 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "consensus/metadata/metadata_store.h"
 #include "platform/io/object_store.h"
 #include "platform/retention/now.h"
-#include "storage/segment/segment_reader.h"
+#include "storage/store/erasure/segment_search.h"
 
 namespace lynxdb::storage {
 
@@ -26,18 +28,6 @@ class Tail;
 class Uploader;
 class Wal;
 struct SegmentContext;
-
-using SegmentReaderPtr = std::shared_ptr<const segment::SegmentReader>;
-// The rows of a row group that are to be erased, ascending.
-using MatchRows =
-    std::function<Result<segment::RowIds>(const SegmentReaderPtr& reader, std::size_t row_group)>;
-
-// The segment's bytes for an erasure, which reads every row group, perhaps several times. A small
-// object is fetched at once. Errors: those of the object store.
-Result<std::shared_ptr<segment::ByteSource>> erasure_source(io::ObjectStore& objects,
-                                                            const metadata::SegmentEntry& segment);
-
-Result<bool> has_matching_rows(const SegmentReaderPtr& reader, const MatchRows& match);
 
 // Thread-safe. A step that has to wait fails with kUnavailable and says for what. Steps end early
 // on base::must_stop().
@@ -64,6 +54,10 @@ class Erasure {
   bool is_in_charge() const;
   retention::Now now() const;
   io::ObjectStore& objects() const;
+  // Searches the segments in parallel, and tells for each whether it needs rewrite(). One that
+  // cannot be read does: rewrite() then says why.
+  Result<std::vector<bool>> find_affected(std::span<const metadata::SegmentPtr> segments,
+                                          const MatchRows& match) const;
   // Gives the record change that is committed together with a rewrite.
   using Progress = std::function<metadata::RecordChange(std::uint64_t erased_rows)>;
   // Replaces the segment with one that lacks the matching rows, in a merge's bounded memory.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "consensus/metadata/views.h"
+#include "platform/base/parallel.h"
 #include "storage/store/compaction/garbage.h"
 #include "storage/store/erasure/erasure.h"
 #include "storage/store/manifest/manifest.h"
@@ -36,10 +37,7 @@ Result<bool> holds_erased_rows(const SegmentContext& context, const io::ObjectIn
   metadata::SegmentEntry entry;
   entry.object_key = object.key;
   entry.size_bytes = object.size_bytes;
-  Result<bool> found = [&]() -> Result<bool> {
-    auto source = TRY(erasure_source(context.objects, entry));
-    return has_matching_rows(TRY(segment::SegmentReader::open(std::move(source))), match);
-  }();
+  Result<bool> found = find_matching_rows(object_source(context.objects, entry), match);
   if (found || found.error().code != ErrorCode::kCorruption) return found;
   if (is_missing_object(found.error())) return false;
   // An unreadable object may hold anything, and can go once no upload can be committing it.
@@ -54,9 +52,15 @@ Result<> find_unlisted_matches(const SegmentContext& context, const std::string&
                                const MatchRows& match, std::vector<std::string>& keys) {
   for (std::string after;;) {
     const io::ObjectPage page = TRY(context.objects.list(prefix, after));
-    for (const io::ObjectInfo& object : page.objects)
-      if (!listed.contains(object.key) && TRY(holds_erased_rows(context, object, match)))
-        keys.push_back(object.key);
+    std::vector<io::ObjectInfo> unlisted = page.objects;
+    std::erase_if(unlisted, [&](const auto& object) { return listed.contains(object.key); });
+    const auto clear_if_clean = [&](std::size_t i) -> Result<> {
+      if (!TRY(holds_erased_rows(context, unlisted[i], match))) unlisted[i].key.clear();
+      return {};
+    };
+    TRY(base::run_in_parallel(unlisted.size(), kSegmentSearchesMax, clear_if_clean));
+    for (const io::ObjectInfo& object : unlisted)
+      if (!object.key.empty()) keys.push_back(object.key);
     if (!page.more || page.objects.empty()) return {};
     after = page.objects.back().key;
   }

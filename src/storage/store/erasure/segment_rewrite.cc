@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "consensus/metadata/arrival.h"
+#include "platform/base/parallel.h"
 #include "platform/base/stop_scope.h"
 #include "storage/segment/attached_index.h"
 #include "storage/segment/log_positions.h"
@@ -112,7 +113,7 @@ class ErasingSink final : public MergeSink {
                                                    std::size_t row_group) override {
     if (!input_.remainder.has_matches[row_group]) return std::optional<segment::RowIds>();
     return std::optional(
-        rows_other_than(TRY(input_.match(input_.reader, row_group)), rows_of(row_group)));
+        rows_other_than(TRY(input_.match.rows(input_.reader, row_group)), rows_of(row_group)));
   }
   Result<> add(const event::EventBatch& batch) override {
     TRY(pace(batch.rows()));
@@ -174,16 +175,36 @@ Result<UploadedSegment> upload_remainder(const Erasure::Parts& parts,
   return uploaded;
 }
 
+Result<SegmentRemainder> find_remainder(PlannedSource& bytes, const SegmentReaderPtr& reader,
+                                        const MatchRows& match) {
+  const segment::Footer& footer = reader->footer();
+  std::vector<bool> is_candidate(footer.row_groups.size());
+  for (const std::size_t group : TRY(match.candidates(*reader->head()))) is_candidate[group] = true;
+  const std::vector<std::string> partition{std::string(segment::kLogPartition)};
+  ReadPlan plan;
+  for (std::size_t group = 0; group < is_candidate.size(); ++group)
+    plan.push_back(is_candidate[group] ? stored_ranges(footer.row_groups[group])
+                                       : reader->ranges(group, partition));
+  bytes.expect({std::move(plan)});
+  SegmentRemainder remainder;
+  remainder.raw_bytes = footer.raw_bytes;
+  for (std::size_t group = 0; group < is_candidate.size(); ++group) {
+    segment::RowIds erased;
+    if (is_candidate[group]) erased = TRY(match.rows(reader, group));
+    TRY(remainder.add(*reader, group, erased));
+  }
+  return remainder;
+}
+
 Result<bool> rewrite_without_matches(const Erasure::Parts& parts,
                                      const metadata::SegmentEntry& entry, const MatchRows& match,
                                      const Erasure::Progress& progress) {
-  const auto bytes = MergeReadCache().wrap(TRY(erasure_source(parts.context.objects, entry)));
+  const MergeReadCache cache;
+  const auto bytes = cache.wrap(object_source(parts.context.objects, entry), cache.window_bytes());
   const SegmentReaderPtr reader = TRY(segment::SegmentReader::open(bytes));
-  if (!TRY(has_matching_rows(reader, match))) return false;
-  SegmentRemainder remainder;
-  remainder.raw_bytes = reader->footer().raw_bytes;
-  for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group)
-    TRY(remainder.add(*reader, group, TRY(match(reader, group))));
+  const SegmentRemainder remainder = TRY(find_remainder(*bytes, reader, match));
+  if (remainder.rows == reader->footer().rows) return false;
+  bytes->expect(merge_read_plans(reader->footer()));
 
   metadata::EraseRows command{.segment = entry.id,
                               .object_key = entry.object_key,
@@ -207,20 +228,18 @@ Result<bool> rewrite_without_matches(const Erasure::Parts& parts,
 
 }  // namespace
 
-Result<std::shared_ptr<segment::ByteSource>> erasure_source(io::ObjectStore& objects,
-                                                            const metadata::SegmentEntry& segment) {
-  constexpr std::uint64_t kWholeBytesMax = std::uint64_t{4} << 20U;
-  std::shared_ptr<segment::ByteSource> source = object_source(objects, segment);
-  if (segment.size_bytes == 0 || segment.size_bytes > kWholeBytesMax) return source;
-  const segment::SharedBytes whole = TRY(source->read(0, segment.size_bytes));
-  source = std::make_shared<segment::MemoryByteSource>(std::string(whole.view));
-  return source;
-}
-
-Result<bool> has_matching_rows(const SegmentReaderPtr& reader, const MatchRows& match) {
-  for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group)
-    if (!TRY(match(reader, group)).empty()) return true;
-  return false;
+Result<std::vector<bool>> Erasure::find_affected(std::span<const metadata::SegmentPtr> segments,
+                                                 const MatchRows& match) const {
+  if (auto fenced = parts_.lease.takeover()) return *std::move(fenced);
+  TRY(parts_.manifest.ready());
+  std::vector<std::uint8_t> is_affected(segments.size());  // Bits cannot be set concurrently.
+  const auto search = [&](std::size_t i) {
+    const Result<bool> found = find_matching_rows(object_source(objects(), *segments[i]), match);
+    is_affected[i] = !found || *found ? 1 : 0;
+    return Result<>();
+  };
+  TRY(base::run_in_parallel(segments.size(), kSegmentSearchesMax, search));
+  return std::vector<bool>(is_affected.begin(), is_affected.end());
 }
 
 Result<bool> Erasure::rewrite(const metadata::SegmentEntry& segment, const MatchRows& match,
