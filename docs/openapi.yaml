@@ -5186,10 +5186,11 @@ components:
         erase_at: {type: string, format: date-time}
         finished_at: {type: string, format: date-time}
         matched_events: {type: integer, description: Visible when it was requested. A preview also includes hidden_events.}
+        uncounted: {type: boolean, description: "Present if the count has not finished. All matches are hidden, and matched_events follows erased_events."}
         erased_events: {type: integer}
         rewritten_segments: {type: integer}
         rewritten_bytes: {type: integer}
-        segments_to_check: {type: integer}
+        segments_to_check: {type: integer, description: "In a preview, those that it had no time for. They count as segments to rewrite."}
         waiting_for: {type: array, items: {type: string}}
         may_remain_in: {type: object, additionalProperties: {type: string}}
         uncorrected_views:

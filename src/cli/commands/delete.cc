@@ -58,7 +58,7 @@ int run_delete(const Session& given) {
   if (!given.arguments.index) return wrong_arguments(given, kDeleteCommand, "--index is required");
   Session session = given;
   Arguments& arguments = session.arguments;
-  if (!arguments.timeout) arguments.timeout = "10m";  // The server counts the matches first.
+  if (!arguments.timeout) arguments.timeout = "10m";  // The answer waits for the count.
   if (arguments.dry_run || !arguments.yes) {
     const CallOutcome preview = post_delete(session, /*is_dry_run=*/true);
     if (!preview.data) return preview.exit_code;
@@ -91,7 +91,7 @@ int list_deletes(const Session& session) {
     event::JsonWriter out(brief);
     out.begin_object();
     for (const char* name : {"id", "index", "status", "requested_at", "requested_by",
-                             "matched_events", "erased_events", "waiting_for"})
+                             "matched_events", "uncounted", "erased_events", "waiting_for"})
       if (const auto value = json_member(row, name); value && *value != "[]")
         out.name(name).raw(*value);
     out.end_object();

@@ -127,9 +127,10 @@ std::string delete_status_text(const std::string& entry) {
   const std::string state = json["status"].string();
   if (state == "erased") return delete_receipt_text(entry);
   if (state == "undone") return "Delete " + id + " was undone. Its events are visible again.\n";
-  std::string text =
-      fmt::format("Delete {} hides {}.\n{}", id, delete_count_text(json["matched_events"], "event"),
-                  delete_scope_text(json));
+  const std::string hidden = json["uncounted"].exists()
+                                 ? "all matching events, which have not been counted"
+                                 : delete_count_text(json["matched_events"], "event");
+  std::string text = fmt::format("Delete {} hides {}.\n{}", id, hidden, delete_scope_text(json));
   text += uncorrected_views_text(entry);
   const bool is_due = json["erase_at"].time_ns() <= base::real_clock().wall_ns();
   if (state == "hidden" && !is_due)

@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::uint64_t kDeleteFormat = 1;
 constexpr std::uint8_t kImmediateDelete = 1;
+constexpr std::uint8_t kUncountedDelete = 2;
 
 std::vector<Delete> deletes_of_kind(const State& state, std::string_view kind) {
   std::vector<Delete> found;
@@ -81,7 +82,9 @@ std::string encode_delete(const Delete& entry) {
        {entry.matched_events, entry.erased_events, entry.rewritten_segments, entry.rewritten_bytes,
         entry.next_segment.value()})
     base::put_varint(count, out);
-  if (entry.is_immediate) base::put_fixed(kImmediateDelete, out);
+  const auto flags = static_cast<std::uint8_t>((entry.is_immediate ? kImmediateDelete : 0) |
+                                               (entry.is_uncounted ? kUncountedDelete : 0));
+  if (flags != 0) base::put_fixed(flags, out);
   return out;
 }
 
@@ -99,8 +102,12 @@ std::optional<Delete> decode_delete(const Record& record) {
                                &entry.rewritten_segments, &entry.rewritten_bytes})
     *count = in.varint();
   entry.next_segment = SegmentId(in.varint());
-  entry.is_immediate = in.remaining() > 0;
-  if (entry.is_immediate && in.fixed<std::uint8_t>() != kImmediateDelete) return std::nullopt;
+  if (in.remaining() > 0) {
+    const auto flags = in.fixed<std::uint8_t>();
+    if (flags == 0 || flags > (kImmediateDelete | kUncountedDelete)) return std::nullopt;
+    entry.is_immediate = (flags & kImmediateDelete) != 0;
+    entry.is_uncounted = (flags & kUncountedDelete) != 0;
+  }
   if (in.failed() || in.remaining() > 0 || entry.phase < DeletePhase::kHidden ||
       entry.phase > DeletePhase::kDone)
     return std::nullopt;

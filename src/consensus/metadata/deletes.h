@@ -65,6 +65,7 @@ struct Delete {
   SegmentId next_segment{};    // Segments with lower ids have none of its events.
   std::uint64_t revision = 0;  // Of its record; 0 before it is stored.
   bool is_immediate = false;   // It is due whatever the clocks say. From feature level 10 on.
+  bool is_uncounted = false;   // `matched_events` is not known. From feature level 10 on.
 
   bool hides_events() const { return phase <= DeletePhase::kRewriting; }
   bool needs_nodes() const { return !hides_events() && phase != DeletePhase::kDone; }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "data/event/json_writer.h"
+#include "platform/base/thread.h"
 #include "server/deletes/delete_json.h"
 #include "server/deletes/delete_request.h"
 #include "server/http/errors.h"
@@ -18,6 +19,8 @@ namespace {
 
 constexpr std::string_view kDeletesPath = "/api/v1/deletes";
 constexpr std::size_t kDeleteRequestsWaitingMax = 64;
+// How long the events stay visible for the sake of their count.
+constexpr std::chrono::seconds kDeleteCountWait{1};
 
 std::string delete_requester(const Request& request) {
   const metadata::ApiKey* key = request.caller == nullptr ? nullptr : request.caller->key();
@@ -45,6 +48,19 @@ Result<> require_addressed_delete(deletes::DeleteService& service, const Request
     return {};
   const metadata::Delete entry = TRY(service.find(delete_id(request)));
   return require_delete_in(request, entry.filter.index);
+}
+
+// `other_indexes` is JSON, or empty.
+std::string delete_meta(const std::vector<std::string>& silent_nodes,
+                        std::string_view other_indexes = {}) {
+  std::string meta;
+  event::JsonWriter out(meta);
+  out.begin_object().name("silent_nodes").begin_array();
+  for (const std::string& node : silent_nodes) out.string(node);
+  out.end_array();
+  if (!other_indexes.empty()) out.name("other_indexes").raw(other_indexes);
+  out.end_object();
+  return meta;
 }
 
 }  // namespace
@@ -115,17 +131,52 @@ Response DeleteApi::create(queries::QueryContext& context, const Request& reques
         preview_delete(context, filter, *service_.eraser(), **state, request.caller.get());
     return preview ? data_response(*preview) : api_.query.failure(preview.error());
   }
-  const Result<std::uint64_t> matched = count_delete_matches(context, filter);
-  if (!matched) return api_.query.failure(matched.error());
-  const std::string others = matches_in_other_indexes(context, filter);
-  if (context.cancelled())
+  return record(context, request,
+                {filter, delete_requester(request), std::nullopt, wanted->is_immediate});
+}
+
+// The count gets a head start, so that a filter that cannot run is refused. If it takes longer, the
+// events are hidden meanwhile: it reads a view from before the delete.
+Response DeleteApi::record(queries::QueryContext& context, const Request& request,
+                           deletes::DeleteService::Request wanted) {
+  std::optional<Result<metadata::Delete>> added;
+  std::vector<std::string> silent_nodes;
+  const auto hide = [&] {
+    if (context.cancelled() || !added.emplace(service_.add(wanted))) return;
+    silent_nodes =
+        announce(request, **added, wanted.is_immediate ? "requested without undo" : "requested");
+  };
+  const base::Future<bool> counted;
+  base::Thread timer([&] {
+    if (!counted.wait_until(base::steady_now() + kDeleteCountWait)) hide();
+  });
+  const Result<std::uint64_t> matched = count_delete_matches(context, wanted.filter);
+  counted.set_value(true);
+  timer.join();
+  if (!added) {
+    if (!matched && !ran_out_of_time(context, matched.error()))
+      return api_.query.failure(matched.error());
+    if (matched) wanted.matched_events = *matched;
+    hide();
+  }
+  if (!added)
     return api_.query.failure(
         Error{ErrorCode::kCancelled, "the request was cancelled, and nothing was deleted"});
-  const Result<metadata::Delete> entry =
-      service_.add({filter, delete_requester(request), *matched, wanted->is_immediate});
-  if (!entry) return error_response(entry.error());
-  return announce(request, *entry, wanted->is_immediate ? "requested without undo" : "requested",
-                  others);
+  if (!*added) return error_response(added->error());
+  const std::string& id = (*added)->id;
+  if (request.caller != nullptr) request.caller->set_target(id);
+  if (!wanted.matched_events) {
+    const Result<> stored = matched ? service_.set_matched_events(id, *matched) : matched.error();
+    // Not the reason, which could quote the filter.
+    if (!stored) log_(base::Severity::kInfo, "delete " + id + " has no count until it is erased");
+  }
+  const std::string others = matches_in_other_indexes(context, wanted.filter);
+  const metadata::StatePtr state = metadata_.state();
+  metadata::Delete entry = find_delete(*state, id).value_or(**added);
+  entry.is_uncounted = !matched;
+  if (matched) entry.matched_events = *matched;
+  return data_response(delete_json(*state, entry, DeleteDetail::kFull, request.caller.get()),
+                       delete_meta(silent_nodes, others));
 }
 
 Result<Response> DeleteApi::list(const Request& request) {
@@ -149,15 +200,13 @@ Result<Response> DeleteApi::show(const Request& request) {
 Result<Response> DeleteApi::undo(const Request& request) {
   TRY(require_addressed_delete(service_, request));
   const deletes::DeleteService::Change change = TRY(service_.undo(delete_id(request)));
-  return change.was_needed ? announce(request, change.entry, "undone")
-                           : describe(request, change.entry);
+  return describe_change(request, change, "undone");
 }
 
 Result<Response> DeleteApi::erase_now(const Request& request) {
   TRY(require_addressed_delete(service_, request));
   const deletes::DeleteService::Change change = TRY(service_.erase_now(delete_id(request)));
-  return change.was_needed ? announce(request, change.entry, "told to erase now")
-                           : describe(request, change.entry);
+  return describe_change(request, change, "told to erase now");
 }
 
 // The eraser may have moved it on meanwhile.
@@ -169,20 +218,20 @@ Response DeleteApi::describe(const Request& request, const metadata::Delete& ent
                        meta);
 }
 
-Response DeleteApi::announce(const Request& request, const metadata::Delete& entry,
-                             std::string_view change, std::string_view other_indexes) {
+Response DeleteApi::describe_change(const Request& request,
+                                    const deletes::DeleteService::Change& change,
+                                    std::string_view what) {
+  if (!change.was_needed) return describe(request, change.entry);
+  if (request.caller != nullptr) request.caller->set_target(change.entry.id);
+  return describe(request, change.entry, delete_meta(announce(request, change.entry, what)));
+}
+
+std::vector<std::string> DeleteApi::announce(const Request& request, const metadata::Delete& entry,
+                                             std::string_view change) {
   log_(base::Severity::kWarning,
        fmt::format("delete {} in the index {} was {} by {}", entry.id, entry.filter.index, change,
                    delete_requester(request)));
-  if (request.caller != nullptr) request.caller->set_target(entry.id);
-  std::string meta;
-  event::JsonWriter out(meta);
-  out.begin_object().name("silent_nodes").begin_array();
-  for (const std::string& node : service_.announce()) out.string(node);
-  out.end_array();
-  if (!other_indexes.empty()) out.name("other_indexes").raw(other_indexes);
-  out.end_object();
-  return describe(request, entry, meta);
+  return service_.announce();
 }
 
 }  // namespace lynxdb::server

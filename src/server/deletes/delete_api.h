@@ -26,6 +26,8 @@ class DeleteApi {
   void add_routes(Router& router);
   void submit(Action action, const ExchangePtr& exchange);
   Response create(queries::QueryContext& context, const Request& request);
+  Response record(queries::QueryContext& context, const Request& request,
+                  deletes::DeleteService::Request wanted);
   Result<Response> list(const Request& request);
   Result<Response> show(const Request& request);
   Result<Response> undo(const Request& request);
@@ -33,9 +35,11 @@ class DeleteApi {
   Response describe(const Request& request, const metadata::Delete& entry,
                     std::string_view meta = {}) const;
   // Logs the change, and waits until the other nodes have applied it.
-  // `other_indexes` is JSON for the response's meta, or empty.
-  Response announce(const Request& request, const metadata::Delete& entry, std::string_view change,
-                    std::string_view other_indexes = {});
+  // Returns those that have not.
+  std::vector<std::string> announce(const Request& request, const metadata::Delete& entry,
+                                    std::string_view change);
+  Response describe_change(const Request& request, const deletes::DeleteService::Change& change,
+                           std::string_view what);
 
   Api& api_;
   deletes::DeleteService& service_;

@@ -94,7 +94,10 @@ std::string delete_json(const metadata::State& state, const metadata::Delete& en
   out.member("requested_at", event::ValueView::timestamp(entry.filter.now_ns));
   if (!entry.is_undone) out.member("erase_at", event::ValueView::timestamp(entry.erase_at_ns));
   if (is_done) out.member("finished_at", event::ValueView::timestamp(entry.finished_ns));
-  out.member("matched_events", entry.matched_events).member("erased_events", entry.erased_events);
+  out.member("matched_events", entry.is_uncounted ? entry.erased_events : entry.matched_events);
+  if (entry.is_uncounted && (entry.hides_events() || entry.is_undone))
+    out.member("uncounted", true);
+  out.member("erased_events", entry.erased_events);
   out.member("rewritten_segments", entry.rewritten_segments);
   out.member("rewritten_bytes", entry.rewritten_bytes);
   if (!is_done) write_delete_progress(out, state, entry);

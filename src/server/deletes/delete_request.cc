@@ -194,6 +194,11 @@ Result<std::uint64_t> count_delete_matches(queries::QueryContext& context,
   return count;
 }
 
+// A read that the deadline interrupts fails as unavailable.
+bool ran_out_of_time(const queries::QueryContext& context, const Error& error) {
+  return error.code == ErrorCode::kTimeout || context.is_overdue();
+}
+
 // Trouble in another index must not stop the delete.
 std::string matches_in_other_indexes(queries::QueryContext& context,
                                      const metadata::DeleteFilter& filter) {
@@ -210,7 +215,7 @@ Result<std::string> preview_delete(queries::QueryContext& context,
   out.begin_object().member("dry_run", true).member("index", filter.index);
   write_delete_filter(out, filter);
   Result<std::uint64_t> visible = count_delete_matches(context, filter);
-  if (!visible && context.is_overdue())
+  if (!visible && ran_out_of_time(context, visible.error()))
     visible.error().suggestion =
         "preview a shorter time range; the delete itself (--yes) does not need the count";
   if (!visible) return visible.error();

@@ -34,9 +34,10 @@ std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(queries::QueryC
                                                                  const DeleteRequest& request,
                                                                  const metadata::State& state);
 
-// Of the events that are visible now. Errors of both: those of queries.
+// Of the events that are visible now. Errors: those of queries.
 Result<std::uint64_t> count_delete_matches(queries::QueryContext& context,
                                            const metadata::DeleteFilter& filter);
+bool ran_out_of_time(const queries::QueryContext& context, const Error& error);
 // A JSON array of the other indexes with matches, or `null` if they could not be searched.
 std::string matches_in_other_indexes(queries::QueryContext& context,
                                      const metadata::DeleteFilter& filter);

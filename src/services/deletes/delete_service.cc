@@ -22,7 +22,7 @@ Error delete_is_past_undo(const metadata::Delete& entry) {
           (entry.is_undone ? " was undone" : " can no longer be undone: erasure has begun")};
 }
 
-bool knows_immediate_deletes(const metadata::State& state) {
+bool knows_delete_flags(const metadata::State& state) {
   return state.feature_level >= base::FeatureLevel::kLevel10;
 }
 
@@ -86,18 +86,29 @@ Result<metadata::Delete> DeleteService::add(Request request) {
                          .filter = std::move(request.filter),
                          .requested_by = std::move(request.requested_by),
                          .cluster_id = (*flushed)->cluster_id,
-                         .matched_events = request.matched_events};
+                         .matched_events = request.matched_events.value_or(0)};
   entry.filter.ends = flushed_offsets(**flushed);
   entry.erase_at_ns =
       request.is_immediate
           ? due_now_ns(entry.filter.now_ns)
           : parts_.now().latest_ns() + std::chrono::nanoseconds(metadata::kDeleteUndoTime).count();
-  entry.is_immediate = request.is_immediate && knows_immediate_deletes(**flushed);
+  entry.is_immediate = request.is_immediate && knows_delete_flags(**flushed);
+  entry.is_uncounted = !request.matched_events && knows_delete_flags(**flushed);
   auto stored = change_records(parts_.metadata, {put_delete(entry)});
   if (stored) return entry;
   Error error = std::move(stored).error();
   error.suggestion = "check with `lynxdb deletes` whether " + entry.id + " was recorded";
   return error;
+}
+
+Result<> DeleteService::set_matched_events(const std::string& id, std::uint64_t count) {
+  const metadata::Delete before = TRY(find(id));
+  if (before.phase != metadata::DeletePhase::kHidden) return {};
+  metadata::Delete entry = before;
+  entry.matched_events = count;
+  entry.is_uncounted = false;
+  TRY(change_records(parts_.metadata, {update_delete(before, entry)}));
+  return {};
 }
 
 Result<std::vector<metadata::Delete>> DeleteService::list() const {
@@ -140,7 +151,7 @@ Result<DeleteService::Change> DeleteService::erase_now(const std::string& id) {
   if (entry.is_undone) return delete_is_past_undo(entry);
   if (entry.phase != metadata::DeletePhase::kHidden) return Change{entry, false};
   entry.erase_at_ns = due_now_ns(entry.erase_at_ns);
-  entry.is_immediate = knows_immediate_deletes(*parts_.metadata.state());
+  entry.is_immediate = knows_delete_flags(*parts_.metadata.state());
   TRY(change_records(parts_.metadata, {update_delete(before, entry)}));
   return Change{entry, true};
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -41,8 +42,8 @@ class DeleteService {
   struct Request {
     metadata::DeleteFilter filter;  // Without its offsets.
     std::string requested_by;
-    std::uint64_t matched_events = 0;
-    bool is_immediate = false;  // No time to undo it.
+    std::optional<std::uint64_t> matched_events = 0;  // None: not counted yet.
+    bool is_immediate = false;                        // No time to undo it.
   };
 
   struct Change {
@@ -65,6 +66,9 @@ class DeleteService {
   // The newest metadata, if another delete can be added to it. Errors: kConflict, kUnavailable.
   Result<metadata::StatePtr> check_allowed() const;
   Result<metadata::Delete> add(Request request);
+  // Stores a count that finished after add(). Does nothing once the erasure, which counts too, has
+  // begun. Errors: those of find() and of the metadata.
+  Result<> set_matched_events(const std::string& id, std::uint64_t count);
 
   // Newest first. Errors of both: those of unreadable records; kNotFound.
   Result<std::vector<metadata::Delete>> list() const;

@@ -78,6 +78,8 @@ export interface Delete extends DeleteRequest {
   erase_at?: string;
   finished_at?: string;
   matched_events: number;
+  /** The count has not finished, so `matched_events` is too low. */
+  uncounted?: boolean;
   erased_events: number;
   waiting_for?: string[];
   may_remain_in?: Record<string, string>;

@@ -39,7 +39,8 @@ export function NewDeleteDialog({ wanted, onDone }: { wanted: DeleteRequest; onD
   // The preview's absolute times, since a relative range moves on while the user reads it.
   const commit = async ({ from, to }: DeletePreview) => {
     const reply = await createDelete({ ...wanted, from: from ?? wanted.from, to: to ?? wanted.to });
-    return `Deleted ${counted(reply.data.matched_events, "event")}.${unconfirmed(reply)}`;
+    const { uncounted, matched_events: count } = reply.data;
+    return `Deleted ${uncounted ? "all matches" : counted(count, "event")}.${unconfirmed(reply)}`;
   };
   return (
     <Preview
@@ -95,7 +96,7 @@ const DeleteFacts = (entry: Delete) => (
       Index: entry.index,
       Filter: entry.filter && <code>{entry.filter}</code>,
       Period: entry.filter && <Period {...entry} />,
-      Matched: counted(entry.matched_events, "event"),
+      Matched: entry.uncounted ? "not counted" : counted(entry.matched_events, "event"),
       Erased: entry.status === "erased" && counted(entry.erased_events, "event"),
       Requested: (
         <>

@@ -71,7 +71,9 @@ const COLUMNS: Column<Delete>[] = [
     name: "Events",
     isNumber: true,
     cell: (entry) =>
-      rounded(entry.status === "erased" ? entry.erased_events : entry.matched_events),
+      entry.uncounted
+        ? "not counted"
+        : rounded(entry.status === "erased" ? entry.erased_events : entry.matched_events),
   },
   {
     name: "Status",
