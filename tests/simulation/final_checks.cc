@@ -7,6 +7,7 @@
 #include "services/deletes/text_finder.h"
 #include "services/indexes/changes.h"
 #include "storage/backup/restore.h"
+#include "storage/store/manifest/lineage_guard.h"
 #include "tests/simulation/world.h"
 
 namespace lynxdb::simulation {
@@ -257,7 +258,9 @@ void World::check_garbage() {
     return unused.empty() ? "" : *unused.begin();
   };
   if (leaked().empty()) return;
-  const Time round = Time(members_.front()->config().storage.compaction_interval) + 5s;
+  // Each suspension may elect a leader that has not deleted before, and must wait first.
+  const Time round = 2 * Time(members_.front()->config().storage.compaction_interval) +
+                     storage::kLineageProbation + 5s;
   suspend_all(190min);
   for (int left = 6; !leaked().empty(); --left) {
     if (left == 0) journal_.fail("an object leaked: " + leaked());

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "consensus/metadata/lookup_tables.h"
+#include "platform/base/hash.h"
 #include "storage/backup/integrity.h"
 #include "tests/simulation/reader.h"
 #include "tests/simulation/world.h"
@@ -35,6 +36,17 @@ bool World::names_lost_object(std::string_view text) const {
   });
 }
 
+// --accept-loss takes back a merge's inputs first. Until its second step, the rows that they lack
+// stay listed as lost, under a new key.
+bool World::note_remainder(const metadata::SegmentEntry& segment) {
+  const auto lost = given_up_.find(segment.crc32c);
+  if (lost == given_up_.end()) return false;
+  lost->second = segment.object_key;
+  lost_objects_.insert(segment.object_key);
+  journal_.count("merges taken back in part");
+  return true;
+}
+
 Result<BadObjects> World::find_bad_objects(Machine& machine) {
   return machine.request<BadObjects>(1min, [](Node& node) -> Result<BadObjects> {
     BadObjects found;
@@ -59,13 +71,16 @@ Result<> World::repair_object(const std::string& key, const Bucket::Object& copy
             [&] { return !listed_objects().contains(key) || bucket_.objects().contains(key); }))
     return {};
   if (!found.contains(key)) journal_.fail("verify overlooks a lost object: " + key);
-  if (random.chance(25)) {
+  const std::uint32_t checksum = base::crc32c(copy.bytes);
+  const bool has_begun = given_up_.contains(checksum);
+  if (!has_begun && random.chance(25)) {
     bucket_.objects()[key] = copy;
     return {};
   }
   const metadata::SegmentId id = found.at(key);
-  const bool gives_up = state_->segments.contains(id) && random.chance(30);
+  const bool gives_up = state_->segments.contains(id) && (has_begun || random.chance(30));
   if (gives_up) {
+    given_up_.emplace(checksum, key);
     const std::vector<EventId> events = TRY(events_in_segment(copy.bytes));
     for (const EventId event : events) model_.events()[event].is_given_up = true;
   }
@@ -84,7 +99,7 @@ void World::lose_object(base::Random& random) {
     if (!lost_objects_.contains(key)) keys.push_back(key);
   if (keys.empty()) return;
   // The few tables and view parts sort before the many segments.
-  const std::string key = random.chance(30) ? keys.front() : keys[random.below(keys.size())];
+  std::string key = random.chance(30) ? keys.front() : keys[random.below(keys.size())];
   journal_.trace("bucket", "FAULT: loses {}", key);
   lost_objects_.insert(key);
   const Bucket::Object copy = bucket_.objects().at(key);
@@ -94,6 +109,8 @@ void World::lose_object(base::Random& random) {
     const Result<> repaired = repair_object(key, copy, random);
     journal_.trace("operator", "repairs {}: {}", key, repaired ? "done" : repaired.error().message);
     await(2s, [] { return false; });
+    if (const auto lost = given_up_.find(base::crc32c(copy.bytes)); lost != given_up_.end())
+      key = lost->second;
   }
 }
 

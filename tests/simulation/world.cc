@@ -185,6 +185,7 @@ void World::observe_segments(const metadata::State& state) {
   for (const auto& [id, segment] : state.segments) {
     if (!seen_segments_.insert(segment->object_key).second) continue;
     const auto object = bucket_.objects().find(segment->object_key);
+    if (object == bucket_.objects().end() && note_remainder(*segment)) continue;
     if (object == bucket_.objects().end())
       journal_.fail("the metadata lists an object that does not exist: " + segment->object_key);
     const auto events = events_in_segment(object->second.bytes);

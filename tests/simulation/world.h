@@ -134,6 +134,7 @@ class World {
   // lost_objects.cc
   std::set<std::string> listed_objects() const;
   bool names_lost_object(std::string_view text) const;
+  bool note_remainder(const metadata::SegmentEntry& segment);
   void lose_object(base::Random& random);
   // Ids by key.
   static Result<std::map<std::string, metadata::SegmentId>> find_bad_objects(Machine& machine);
@@ -213,6 +214,8 @@ class World {
   std::set<std::uint32_t> harmed_partitions_;  // A fault has destroyed a copy of these.
   bool may_lose_quorum_ = false;
   std::set<std::string> lost_objects_;  // Also those that were repaired since.
+  // The key under which each segment that is being given up is listed, by its checksum.
+  std::map<std::uint32_t, std::string> given_up_;
   std::vector<TableWrite> table_writes_;
   std::vector<Backup> backups_;
 };
