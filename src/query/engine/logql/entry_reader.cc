@@ -6,9 +6,9 @@
 #include <variant>
 
 #include "data/event/attached_fields.h"
+#include "data/event/line_envelope.h"
 #include "query/engine/logql/row_classes.h"
 #include "query/execution/interrupted.h"
-#include "query/logql/stored/envelope.h"
 #include "query/logql/syntax/parser.h"
 
 namespace lynxdb::query {
@@ -86,7 +86,7 @@ logql::Entry* BatchEntries::run(std::size_t row) {
   entry_.line = reads_line_ ? labels_->line(row, arena_) : std::string_view();
   entry_.envelope = {};
   if (entry_.line.starts_with('{') && labels_->may_be_envelope(row))
-    if (const auto inner = logql::line_in_envelope(entry_.line, arena_))
+    if (const auto inner = event::line_in_envelope(entry_.line, arena_))
       entry_.envelope = std::exchange(entry_.line, *inner);
   return reader_.pipeline_->run(entry_, arena_) ? &entry_ : nullptr;
 }

@@ -1,6 +1,6 @@
 # The labels and the line of a stored event.
 lynxdb_module(logql_stored NO_TSAN
   COMPILE hot
-  SOURCES envelope.cc event_labels.cc label_sources.cc prefilter.cc required_texts.cc shape.cc
-  TESTS   envelope_test.cc prefilter_test.cc
+  SOURCES event_labels.cc label_sources.cc prefilter.cc required_texts.cc shape.cc
+  TESTS   prefilter_test.cc
   DEPS    base regex event spl2 expression logql_syntax logql_labels)

@@ -29,7 +29,7 @@ class BatchLabels {
   virtual void read(std::size_t row, Labels& labels) = 0;
   // The line as it was sent. Requires that the batch has `_raw`.
   virtual std::string_view line(std::size_t row, event::Arena& arena) = 0;
-  // Whether that may be a shipper's document around the real line (envelope.h).
+  // Whether that may be a shipper's document around the real line (line_envelope.h).
   virtual bool may_be_envelope(std::size_t row) = 0;
 
   // Whether it came through Loki's push API, where an identical entry is a replay.

@@ -149,7 +149,7 @@ std::vector<TextChoice> stored_parts(const std::vector<TextChoice>& parts) {
   return best_parts(std::move(stored));
 }
 
-// A line in an envelope (envelope.h) is stored as a JSON string.
+// A line in an envelope (line_envelope.h) is stored as a JSON string.
 void add_escaped_forms(const std::string& text, std::vector<std::string>& any) {
   std::string escaped;
   for (const char c : text) {

@@ -26,7 +26,7 @@ struct StoredShape {
   std::map<std::string, LabelPlace, std::less<>> labels{};
   bool has_classes = false;  // They were recorded at ingest.
   bool has_bare_warn = false;
-  bool may_be_envelope = false;  // See envelope.h.
+  bool may_be_envelope = false;  // See line_envelope.h.
   std::string_view level_word{};
   std::string_view spacing{};
   std::string_view line_end{};

@@ -7,10 +7,10 @@
 
 #include "data/event/column.h"
 
-namespace lynxdb::logql {
+namespace lynxdb::event {
 
 // The line without its final line break, borrowed from `text` or `arena`. Nullopt if `text`, which
 // may be any bytes, is not such a document.
-std::optional<std::string_view> line_in_envelope(std::string_view text, event::Arena& arena);
+std::optional<std::string_view> line_in_envelope(std::string_view text, Arena& arena);
 
-}  // namespace lynxdb::logql
+}  // namespace lynxdb::event

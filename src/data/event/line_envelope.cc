@@ -1,18 +1,18 @@
-#include "query/logql/stored/envelope.h"
+#include "data/event/line_envelope.h"
 
 #include "data/event/parse/json_reader.h"
 #include "platform/base/text_search.h"
 
-namespace lynxdb::logql {
+namespace lynxdb::event {
 
-std::optional<std::string_view> line_in_envelope(std::string_view text, event::Arena& arena) {
+std::optional<std::string_view> line_in_envelope(std::string_view text, Arena& arena) {
   static const base::SubstringFinder kLogName(R"("log")");
-  event::JsonReader reader(text);
+  JsonReader reader(text);
   if (!reader.take('{') || !kLogName.contains(text)) return std::nullopt;
-  std::optional<event::JsonString> log;
+  std::optional<JsonString> log;
   bool is_from_container = false;
   for (bool has_more = true; has_more; has_more = reader.take(',')) {
-    event::JsonString name;
+    JsonString name;
     reader.skip_spaces();
     if (reader.peek() != '"' || !reader.read_name(name)) return std::nullopt;
     is_from_container = is_from_container || name.raw == "stream" || name.raw == "kubernetes";
@@ -21,8 +21,8 @@ std::optional<std::string_view> line_in_envelope(std::string_view text, event::A
     reader.skip_spaces();
   }
   if (!log || !is_from_container || !reader.take('}') || !reader.at_end()) return std::nullopt;
-  const std::string_view line = event::unescaped(*log, arena);
+  const std::string_view line = unescaped(*log, arena);
   return line.substr(0, line.find_last_not_of("\r\n") + 1);
 }
 
-}  // namespace lynxdb::logql
+}  // namespace lynxdb::event

@@ -1,19 +1,19 @@
 // Only a whole container document gives up its line.
-#include "query/logql/stored/envelope.h"
+#include "data/event/line_envelope.h"
 
 #include <gtest/gtest.h>
 
-namespace lynxdb::logql {
+namespace lynxdb::event {
 namespace {
 
 TEST(Envelope, GivesTheUnescapedLine) {
-  event::Arena arena;
+  Arena arena;
   EXPECT_EQ(line_in_envelope(R"({"log":"a=\"\u00e9\"\n","stream":"stdout"})", arena), "a=\"é\"");
   EXPECT_EQ(line_in_envelope(R"({"kubernetes": {"log": 1}, "log": "\n" })", arena), "");
 }
 
 TEST(Envelope, LeavesOtherTextAlone) {
-  event::Arena arena;
+  Arena arena;
   for (const char* text : {R"({"log":"a"})", R"({"log":{"level":1},"stream":"s"})",
                            R"({"a":{"log":"a"},"stream":"s"})", R"({"log":"a","stream":"s"} x)"})
     EXPECT_EQ(line_in_envelope(text, arena), std::nullopt) << text;
@@ -23,4 +23,4 @@ TEST(Envelope, LeavesOtherTextAlone) {
 }
 
 }  // namespace
-}  // namespace lynxdb::logql
+}  // namespace lynxdb::event
