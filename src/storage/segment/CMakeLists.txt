@@ -15,6 +15,8 @@ lynxdb_module(segment
           encoding/json_members.cc encoding/match_sieve.cc encoding/template_slots.cc encoding/template_table.cc
           row_group_lengths.cc encoding/text_lengths.cc
           row_group_windows.cc encoding/match_walk.cc encoding/template_hits.cc encoding/template_layout.cc encoding/template_words.cc encoding/text_windows.cc
+          summary/label_kinds.cc summary/row_group_table.cc summary/summary.cc summary/table.cc
+          summary/table_choice.cc summary/table_codec.cc summary/weighted_rows.cc
   TESTS   encoding/slot_text_test.cc encoding/template_matcher_test.cc encoding/template_renderer_test.cc encoding/text_hits_test.cc
           footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc
           compact_texts_test.cc encoding/residuals_test.cc encoding/distinct_texts_test.cc encoding/text_blocks_test.cc

@@ -6,6 +6,7 @@
 
 #include "consensus/metadata/arrival.h"
 #include "platform/base/random_id.h"
+#include "storage/segment/summary/summary.h"
 #include "storage/store/staging.h"
 
 namespace lynxdb::storage {
@@ -53,6 +54,7 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   if (plan_.feature_level >= base::FeatureLevel::kLevel9)
     writer.chunk_version_max = segment::ChunkVersion::kCompact;
   writer.is_paged = plan_.feature_level >= base::FeatureLevel::kLevel10;
+  if (writer.is_paged) writer.summary = segment::make_summary_writer();
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }
 

@@ -1,0 +1,264 @@
+#include "storage/segment/summary/row_group_table.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "data/event/json_spacing.h"
+#include "data/event/line_envelope.h"
+#include "data/event/stream_marks.h"
+#include "storage/segment/encoding/prefetch.h"
+#include "storage/segment/summary/numbering.h"
+
+namespace lynxdb::segment::summary {
+namespace {
+
+// Limits for one row group. Fields of unknown meaning get the lower ones.
+constexpr std::uint32_t kStreamSetsMax = 8192;
+constexpr std::uint32_t kOtherSetsMax = 2048;
+constexpr std::uint32_t kLevelValuesMax = 256;
+constexpr std::size_t kStreamValueBytesMax = 4096;
+constexpr std::size_t kOtherValueBytesMax = 100;
+constexpr std::size_t kStreamLabelsMax = 64;
+constexpr std::size_t kOtherLabelsMax = 12;
+
+// Turns a column into a label with a code for each row, unless it exceeds the limits.
+class ColumnCoder {
+ public:
+  ColumnCoder(const event::Field& field, LabelKind kind)
+      : column_(*field.column),
+        label_{field.name, {std::string()}, std::vector<std::uint32_t>(column_.size())} {
+    if (kind == LabelKind::kLevel) values_max_ = kLevelValuesMax;
+    if (kind < LabelKind::kStatus) return;
+    values_max_ = std::clamp<std::size_t>(column_.size() / 4, 64, kOtherSetsMax / 2);
+    value_bytes_max_ = kOtherValueBytesMax;
+  }
+
+  std::optional<Label> run() {
+    if (!code_column()) return std::nullopt;
+    return std::move(label_);
+  }
+
+ private:
+  bool code_column() {
+    if (records_only_presence(label_.name)) {
+      label_.values.push_back(pack_value(event::ValueView::boolean(true)));
+      for (std::size_t row = 0; row < column_.size(); ++row)
+        label_.codes[row] = column_.is_null(row) ? 0 : 1;
+      return true;
+    }
+    if (column_.kind() == event::Kind::kDictionary)
+      return code_rows([&](std::size_t row) { return std::uint64_t{column_.codes()[row]}; });
+    if (column_.kind() == event::Kind::kInt)
+      return code_rows(
+          [&](std::size_t row) { return static_cast<std::uint64_t>(column_.int_values()[row]); });
+    if (column_.kind() == event::Kind::kBool)
+      return code_rows([&](std::size_t row) { return std::uint64_t{column_.bool_values()[row]}; });
+    if (column_.kind() == event::Kind::kString)
+      return code_rows([texts = column_.string_values()](std::size_t row) {
+        prefetch_begin(texts, row);
+        return texts[row];
+      });
+    event::Arena packed;
+    return code_rows([&](std::size_t row) { return packed.copy(pack_value(column_.view(row))); });
+  }
+
+  bool code_rows(const auto& key_at) {
+    using Key = decltype(key_at(0));
+    Numbering<Key> numbers;
+    Key last{};
+    std::uint32_t code = 0;
+    const bool has_nulls = column_.has_nulls();
+    for (std::size_t row = 0; row < column_.size(); ++row) {
+      if (has_nulls && column_.is_null(row)) continue;
+      if (const Key key = key_at(row); code == 0 || key != last) {
+        last = key;
+        code = numbers.of(key) + 1;
+        if (code == label_.values.size() && !add_value(row)) return false;
+      }
+      label_.codes[row] = code;
+    }
+    return true;
+  }
+
+  bool add_value(std::size_t row) {
+    label_.values.push_back(pack_value(column_.view(row)));
+    return label_.values.size() <= values_max_ && label_.values.back().size() <= value_bytes_max_;
+  }
+
+  const event::Column& column_;
+  Label label_;
+  std::size_t values_max_ = kStreamSetsMax;
+  std::size_t value_bytes_max_ = kStreamValueBytesMax;
+};
+
+// How LogQL restores a line from `_raw`, by a value of event::kAttachedNames.
+struct LineForm {
+  explicit LineForm(std::string_view names) {
+    event::for_each_entry(names, [this](std::string_view entry) {
+      using enum event::Mark;
+      const event::Mark kind = event::is_mark_entry(entry) ? event::kind_of_mark(entry) : kAdded;
+      if (kind == kClasses || event::is_about_field(kind)) may_be_envelope = false;
+      if (kind == kSpacing)
+        spacing = event::text_of_mark(entry);
+      else if (kind == kLineEnd)
+        line_end = event::text_of_mark(entry);
+      else
+        other_entries.append(entry) += event::kAttachedNameEnd;
+    });
+    // An event with any entry differs from one with none: see logql_tenant.
+    if (other_entries.empty() && !names.empty())
+      event::append_mark(event::Mark::kSpacing, "", other_entries);
+    if (line_end.find_first_not_of("\r\n") != std::string_view::npos) line_end = {};
+  }
+
+  std::size_t line_bytes(std::string_view line, event::Arena& arena) const {
+    if (!spacing.empty()) line = event::with_spacing(line, spacing, arena);
+    if (may_be_envelope && line.starts_with('{'))
+      if (const auto inner = event::line_in_envelope(line, arena)) return inner->size();
+    return line.size() + line_end.size();
+  }
+
+  std::string_view spacing;
+  std::string_view line_end;
+  bool may_be_envelope = true;
+  std::string other_entries;
+};
+
+const event::Column* column_in(const event::EventBatch& batch, std::string_view name) {
+  const event::ColumnPtr* const column = batch.find(name);
+  return column == nullptr ? nullptr : column->get();
+}
+
+class RowGroupCounter {
+ public:
+  RowGroupCounter(const event::EventBatch& batch, const Table& so_far, LabelHistory& history)
+      : batch_(batch),
+        so_far_(so_far),
+        history_(history),
+        raw_(column_in(batch, event::kRaw)),
+        names_(column_in(batch, event::kAttachedNames), batch.rows()),
+        forms_(names_.lists.begin(), names_.lists.end()),
+        sets_(batch.rows()) {}
+
+  Table run(std::uint32_t row_group) {
+    Table table{.minutes = so_far_.minutes};
+    for (auto& [kind, label] : candidates())
+      if (split_sets(kind, label)) table.labels.push_back(std::move(label));
+    table.sets = sets_.size();
+    for (Label& label : table.labels) {
+      std::vector<std::uint32_t> codes = sets_.first_item;
+      for (std::uint32_t& code : codes) code = label.codes[code];
+      label.codes = std::move(codes);
+    }
+    for (const event::Field& field : batch_.fields())
+      if (table.find(field.name) == nullptr) history_.dropped.insert(field.name);
+    count(row_group, table);
+    return table;
+  }
+
+ private:
+  using Candidate = std::pair<LabelKind, Label>;
+
+  // The most wanted first.
+  std::vector<Candidate> candidates() {
+    std::vector<Candidate> found;
+    if (batch_.find(event::kAttachedNames) != nullptr &&
+        !history_.dropped.contains(event::kAttachedNames)) {
+      found.emplace_back(LabelKind::kService, names_label());
+      history_.stream_labels.merge(ListedNames(&found.back().second).stream_labels);
+    }
+    std::size_t others = 0;
+    for (const event::Field& field : batch_.fields()) {
+      if (history_.dropped.contains(field.name) || found.size() == kStreamLabelsMax) continue;
+      const LabelKind kind = kind_of_label(field.name, history_.stream_labels);
+      if (!may_be_label(field, kind) || (kind == LabelKind::kOther && others == kOtherLabelsMax))
+        continue;
+      if (std::optional<Label> label = ColumnCoder(field, kind).run()) {
+        others += kind == LabelKind::kOther ? 1 : 0;
+        found.emplace_back(kind, *std::move(label));
+      }
+    }
+    std::ranges::sort(found, {}, [](const Candidate& each) {
+      return std::pair(std::max(each.first, LabelKind::kInstance), each.second.values.size());
+    });
+    return found;
+  }
+
+  bool may_be_label(const event::Field& field, LabelKind kind) const {
+    if (field.name.starts_with('\x01') || field.name == event::kTime || field.name == event::kRaw ||
+        field.name == event::kId)
+      return false;
+    // In this label, null stands for the segment's index.
+    if (field.name == event::kIndex) return !field.column->has_nulls();
+    if (kind != LabelKind::kOther || so_far_.find(field.name) != nullptr) return true;
+    return 4 * field.column->null_count() <= 3 * batch_.rows();
+  }
+
+  // Without the marks that only affect the line's length: they can differ in every row.
+  Label names_label() const {
+    Label label{std::string(event::kAttachedNames), {}, names_.list_of_row};
+    Numbering<std::string_view> lists;
+    std::vector<std::uint32_t> codes(forms_.size());
+    for (std::size_t i = 0; i < forms_.size(); ++i) codes[i] = lists.of(forms_[i].other_entries);
+    for (const std::string_view list : lists.keys())
+      label.values.push_back(list.empty() ? "" : pack_value(event::ValueView::string(list)));
+    for (std::uint32_t& code : label.codes) code = codes[code];
+    return label;
+  }
+
+  bool split_sets(LabelKind kind, const Label& label) {
+    Classes split = sets_.split_by(label.codes);
+    const std::uint32_t sets_max = kind < LabelKind::kOther
+                                       ? kStreamSetsMax
+                                       : std::max(kOtherSetsMax, sets_.size() + (sets_.size() / 8));
+    if (split.size() > sets_max) return false;
+    sets_ = std::move(split);
+    return true;
+  }
+
+  // Rows are in time order, so only the latest cell of a set can still grow.
+  void count(std::uint32_t row_group, Table& table) {
+    const std::span<const std::int64_t> times = column_in(batch_, event::kTime)->int_values();
+    std::vector<std::size_t> latest(table.sets, SIZE_MAX);
+    for (std::size_t row = 0; row < batch_.rows(); ++row) {
+      const std::int32_t slot = slot_of(times[row], table.minutes);
+      std::size_t& at = latest[sets_.of_item[row]];
+      if (at == SIZE_MAX || table.cells[at].slot != slot) {
+        at = table.cells.size();
+        table.cells.push_back({row_group, sets_.of_item[row], slot});
+      }
+      ++table.cells[at].events;
+      table.cells[at].bytes += line_bytes(row);
+    }
+  }
+
+  std::size_t line_bytes(std::size_t row) {
+    constexpr std::size_t kArenaBytesMax = std::size_t{1} << 20U;
+    if (raw_ == nullptr) return 0;
+    if (arena_.memory_bytes() > kArenaBytesMax) arena_ = event::Arena();
+    prefetch_text(raw_->string_values(), row);
+    const LineForm& form = forms_[names_.list_of_row[row]];
+    const event::ValueView raw = raw_->view(row);
+    return raw.type() == event::Type::kString ? form.line_bytes(raw.as_string(), arena_)
+                                              : form.line_bytes(event::text(raw), arena_);
+  }
+
+  const event::EventBatch& batch_;
+  const Table& so_far_;
+  LabelHistory& history_;
+  const event::Column* const raw_;
+  const event::NameLists names_;
+  const std::vector<LineForm> forms_;  // For each of names_.
+  Classes sets_;
+  event::Arena arena_;
+};
+
+}  // namespace
+
+Table table_of_row_group(const event::EventBatch& batch, std::uint32_t row_group,
+                         const Table& so_far, LabelHistory& history) {
+  return RowGroupCounter(batch, so_far, history).run(row_group);
+}
+
+}  // namespace lynxdb::segment::summary
