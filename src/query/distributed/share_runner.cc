@@ -188,7 +188,7 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
         within.shard_text = share.scan.shard_text;
         within.query_from_ns = share.scan.query_from_ns;
         within.query_to_ns = share.scan.query_to_ns;
-        if (share.cache != query::CacheUse::kOff) within.level = share.scan.level;
+        within.level = share.scan.level;
         return scan::open_cached_source(share_view(share.segments, running.tail, share.border),
                                         segments_, share.indexes, within, execution,
                                         running.counters, share.cache);

@@ -21,7 +21,7 @@ set(leads_sources
 lynxdb_module(query
   SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc hidden_fields.cc parse_query.cc
           restricted_scan.cc rounds.cc shard.cc
-          cache/cacheable_shard.cc cache/result_cache.cc
+          cache/cacheable_shard.cc cache/result_cache.cc cache/summary_shard.cc
           commands/correlate.cc commands/describe.cc commands/explode.cc commands/pack.cc commands/registry.cc
           commands/rollup.cc commands/sessionize.cc commands/trace.cc commands/trendline.cc commands/unpack.cc commands/unpack_aliases.cc
           commands/view_commands.cc

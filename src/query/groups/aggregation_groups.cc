@@ -76,11 +76,13 @@ void GroupSet::add(const GroupRows& rows, std::size_t begin, std::size_t end) {
   groups_.resize(end - begin);
   // Without keys all are 0, as they were made.
   if (!rows.keys.empty()) table_.assign(rows.keys, begin, groups_);
-  const RowOrigin origin{.sequence = rows.sequence,
-                         .time = rows.time.get(),
-                         .rows = rows.batch_rows,
-                         .first = begin,
-                         .newest_first = spec_->newest_first};
+  const RowOrigin origin{
+      .sequence = rows.sequence,
+      .time = rows.time.get(),
+      .rows = rows.batch_rows,
+      .first = begin,
+      .newest_first = spec_->newest_first,
+      .weights = rows.weights ? rows.weights->int_values() : std::span<const std::int64_t>()};
   for (std::size_t i = 0; i < states_.size(); ++i) {
     states_[i]->resize(table_.size());
     update(*states_[i], rows.arguments[i].get(), origin);

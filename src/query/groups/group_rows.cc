@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "data/event/column_codec.h"
+#include "data/event/row_weights.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/keys/byte_codec.h"
 #include "query/groups/keys/explode_lists.h"
@@ -29,7 +30,7 @@ ColumnPtr repeats(const ExplodedKeys& keys, std::size_t rows) {
 }  // namespace
 
 GroupInputs::GroupInputs(const AggregationSpec& spec, const event::EventBatch& batch)
-    : size(batch.rows()), sequence(batch.sequence()) {
+    : size(batch.rows()), weights(event::find_weights(batch)), sequence(batch.sequence()) {
   keys.reserve(spec.keys.size());
   for (const AggregationSpec::Key& key : spec.keys) keys.push_back(key.expr->evaluate(batch));
   if (spec.overflows && spec.keys.front().output == kEscapingViewTimeKey)
@@ -50,12 +51,14 @@ GroupInputs GroupInputs::slice(std::size_t begin, std::size_t end) const {
   std::ranges::for_each(part.keys, narrow);
   std::ranges::for_each(part.arguments, narrow);
   narrow(part.time);
+  narrow(part.weights);
   return part;
 }
 
 GroupRows::GroupRows(const AggregationSpec& spec, GroupInputs inputs)
     : arguments(std::move(inputs.arguments)),
       time(std::move(inputs.time)),
+      weights(std::move(inputs.weights)),
       sequence(inputs.sequence) {
   ExplodedKeys exploded = explode_lists(
       std::move(inputs.keys),
@@ -66,6 +69,7 @@ GroupRows::GroupRows(const AggregationSpec& spec, GroupInputs inputs)
   };
   std::ranges::for_each(arguments, repeat);
   repeat(time);
+  repeat(weights);
   for (std::size_t i = 0; i < arguments.size(); ++i)
     if (spec.calls[i].repeats_of_last_key) arguments[i] = repeats(exploded, size);
   keys = std::move(exploded.columns);
@@ -85,6 +89,7 @@ GroupRows GroupRows::take(std::span<const std::uint32_t> rows) const {
   std::ranges::transform(keys, std::back_inserter(taken.keys), of_rows);
   std::ranges::transform(arguments, std::back_inserter(taken.arguments), of_rows);
   taken.time = of_rows(time);
+  taken.weights = of_rows(weights);
   taken.sequence = sequence;
   taken.batch_rows.assign(rows.begin(), rows.end());
   if (!batch_rows.empty())
@@ -100,7 +105,8 @@ std::size_t GroupRows::memory_bytes() const {
   return bytes;
 }
 
-// size:varint sequence:varint, then keys, arguments, time and rows, each as `0 | 1 column`.
+// size:varint sequence:varint, then keys, arguments, time, weights and rows, each as `0 | 1
+// column`.
 void GroupRows::encode(const AggregationSpec& spec, std::string& out) const {
   const auto put = [&](const ColumnPtr& column) {
     out.push_back(column ? 1 : 0);
@@ -111,6 +117,7 @@ void GroupRows::encode(const AggregationSpec& spec, std::string& out) const {
   std::ranges::for_each(keys, put);
   std::ranges::for_each(arguments, put);
   put(time);
+  put(weights);
   const bool has_order =
       !batch_rows.empty() &&
       std::ranges::any_of(spec.calls, needs_order, &AggregationSpec::Call::aggregate);
@@ -129,6 +136,7 @@ Result<GroupRows> GroupRows::decode(const AggregationSpec& spec, std::string_vie
   while (rows.keys.size() < spec.keys.size()) rows.keys.push_back(TRY(next()));
   while (rows.arguments.size() < spec.calls.size()) rows.arguments.push_back(TRY(next()));
   rows.time = TRY(next());
+  rows.weights = TRY(next());
   if (const ColumnPtr order = TRY(next()))
     for (const std::int64_t row : order->int_values())
       rows.batch_rows.push_back(static_cast<std::uint32_t>(row));

@@ -23,6 +23,7 @@ struct GroupInputs {
   std::vector<event::ColumnPtr> keys;
   std::vector<event::ColumnPtr> arguments;  // These are as in GroupRows.
   event::ColumnPtr time;
+  event::ColumnPtr weights;
   std::uint64_t sequence = 0;
 };
 
@@ -46,6 +47,7 @@ struct GroupRows {
   std::vector<event::ColumnPtr> keys;       // Without lists.
   std::vector<event::ColumnPtr> arguments;  // Of each call; null where it has none.
   event::ColumnPtr time;                    // Null if no call needs it.
+  event::ColumnPtr weights;                 // event::kRowEvents, or null.
   std::uint64_t sequence = 0;
   std::vector<std::uint32_t> batch_rows;  // Empty: 0, 1, 2...
 };

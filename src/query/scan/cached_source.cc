@@ -7,6 +7,7 @@
 #include "query/engine/cache/cacheable_shard.h"
 #include "query/scan/segment_groups.h"
 #include "query/scan/store_parts.h"
+#include "query/scan/summary_groups.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -32,6 +33,52 @@ class CachedSource final : public query::Source {
   const std::unique_ptr<SegmentGroups> groups_;
 };
 
+class SummarizedSource final : public query::Source, public query::RemoteGroups {
+ public:
+  SummarizedSource(storage::ReadView view, query::SourcePtr rest,
+                   std::unique_ptr<SummaryGroups> groups, query::Execution& execution)
+      : view_(std::move(view)),
+        rest_(std::move(rest)),
+        groups_(std::move(groups)),
+        execution_(execution) {}
+
+  Result<std::optional<event::EventBatch>> next() override { return rest_->next(); }
+  void stop() override { rest_->stop(); }
+  Progress progress() const override { return rest_->progress(); }
+  std::vector<std::string> known_fields() const override {
+    std::vector<std::string> names = rest_->known_fields();
+    std::ranges::copy(groups_->known_fields(), std::back_inserter(names));
+    return names;
+  }
+  query::RemoteGroups* remote_groups() override { return this; }
+
+  Result<query::AggregationParts> collect(std::shared_ptr<const query::AggregationSpec> spec,
+                                          const Aggregate& aggregate) override {
+    query::AggregationParts parts;
+    if (query::RemoteGroups* cached = rest_->remote_groups())
+      parts = TRY(cached->collect(spec, aggregate));
+    parts.push_back(std::make_unique<query::PartialAggregation>(std::move(spec), execution_));
+    TRY(groups_->collect(*parts.back()));
+    return parts;
+  }
+  bool is_on_this_node() const override { return true; }
+
+ private:
+  const storage::ReadView view_;  // Keeps its segments from being deleted.
+  const query::SourcePtr rest_;
+  const std::unique_ptr<SummaryGroups> groups_;
+  query::Execution& execution_;
+};
+
+storage::ReadView with_segments_of(std::shared_ptr<metadata::State> state,
+                                   const storage::ReadView& view) {
+  return {std::move(state),
+          {view.staged().begin(), view.staged().end()},
+          {view.tail().begin(), view.tail().end()},
+          view.border(),
+          nullptr};
+}
+
 // The scan of the remaining segments does not see the unwanted ones, so they are counted here.
 void count_unwanted_segments(const metadata::Segments& all, const std::vector<std::string>& indexes,
                              std::size_t wanted, event::ScanCounters& counters) {
@@ -44,13 +91,10 @@ void count_unwanted_segments(const metadata::Segments& all, const std::vector<st
       all.size() - wanted - in_other_indexes;
 }
 
-}  // namespace
-
-Result<query::SourcePtr> open_cached_source(const storage::ReadView& view, SegmentOpener& opener,
-                                            std::vector<std::string> indexes,
-                                            const query::ScanRequest& request,
-                                            query::Execution& execution,
-                                            event::ScanCounters& counters, query::CacheUse use) {
+Result<query::SourcePtr> open_with_result_cache(
+    const storage::ReadView& view, SegmentOpener& opener, std::vector<std::string> indexes,
+    const query::ScanRequest& request, query::Execution& execution, event::ScanCounters& counters,
+    query::CacheUse use) {
   const auto open_rows = [&](storage::ReadView part) {
     return open_store_source(std::move(part), opener, std::move(indexes), request, execution,
                              counters, KeepOrder::kNo);
@@ -78,13 +122,38 @@ Result<query::SourcePtr> open_cached_source(const storage::ReadView& view, Segme
   for (const metadata::SegmentPtr& segment : groups->take(cuts, use)) rest->segments.put(segment);
   if (rest->segments.size() == wanted.size()) return open_rows(view);
 
-  count_unwanted_segments(view.state().segments, indexes, wanted.size(), counters);
-  query::SourcePtr rows = TRY(open_rows({rest,
-                                         {view.staged().begin(), view.staged().end()},
-                                         {view.tail().begin(), view.tail().end()},
-                                         view.border(),
-                                         nullptr}));
+  if (!request.segments)
+    count_unwanted_segments(view.state().segments, indexes, wanted.size(), counters);
+  query::SourcePtr rows = TRY(open_rows(with_segments_of(rest, view)));
   return query::SourcePtr(std::make_shared<CachedSource>(view, std::move(rows), std::move(groups)));
+}
+
+}  // namespace
+
+Result<query::SourcePtr> open_cached_source(const storage::ReadView& view, SegmentOpener& opener,
+                                            std::vector<std::string> indexes,
+                                            const query::ScanRequest& request,
+                                            query::Execution& execution,
+                                            event::ScanCounters& counters, query::CacheUse use) {
+  const auto open_rest = [&](const storage::ReadView& part) {
+    return open_with_result_cache(part, opener, std::move(indexes), request, execution, counters,
+                                  use);
+  };
+  std::optional<query::SummaryShard> shard = query::summary_shard(request, execution.now_ns);
+  if (!shard) return open_rest(view);
+  const std::vector<metadata::SegmentPtr> wanted = wanted_segments(view, indexes, request);
+  auto groups = std::make_unique<SummaryGroups>(*std::move(shard), request.level, opener, execution,
+                                                counters);
+  const std::vector<metadata::SegmentPtr> others = TRY(groups->take(view, wanted));
+  if (others.size() == wanted.size()) return open_rest(view);
+
+  if (!request.segments)
+    count_unwanted_segments(view.state().segments, indexes, wanted.size(), counters);
+  const auto state = std::make_shared<metadata::State>();
+  for (const metadata::SegmentPtr& segment : others) state->segments.put(segment);
+  query::SourcePtr rest = TRY(open_rest(with_segments_of(state, view)));
+  return query::SourcePtr(
+      std::make_shared<SummarizedSource>(view, std::move(rest), std::move(groups), execution));
 }
 
 }  // namespace lynxdb::scan

@@ -1,4 +1,4 @@
-// A store source that takes the groups of segments from the result cache.
+// A store source that takes the groups of segments from their summaries or the result cache.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 namespace lynxdb::scan {
 
 // Like open_store_source(), without order columns. If the request has a cacheable shard text,
-// segments that are cached or being cached give no rows: their groups come from
+// segments that are summarized, cached or being cached give no rows: their groups come from
 // Source::remote_groups().
 Result<query::SourcePtr> open_cached_source(const storage::ReadView& view, SegmentOpener& opener,
                                             std::vector<std::string> indexes,

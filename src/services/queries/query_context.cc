@@ -151,7 +151,7 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
   QueryView* view = TRY(this->view());
   std::call_once(has_query_, [&] { first_query_ = query; });
   query::QueryOptions options = service_.query_options(*view);
-  if (cache_use_ != query::CacheUse::kOff) options.describes_shards = true;  // The cache key.
+  options.describes_shards = true;  // For the result cache and the summaries.
   if (cache_use_ == query::CacheUse::kOff || partial_results_) options.result_cache = nullptr;
   options.cancellation = &job_.cancellation;
   options.cpu = &job_.cpu;

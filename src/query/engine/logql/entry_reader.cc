@@ -65,6 +65,18 @@ std::vector<std::string> EntryReader::fields_read() const {
   return reads;
 }
 
+bool EntryReader::stages_read_only_labels() const {
+  const auto ignores_line = [](const logql::Stage& stage) {
+    // Grafana's query builder begins with |= ``.
+    if (const auto* filter = std::get_if<logql::LineFilter>(&stage.node))
+      return filter->kind == logql::LineFilter::Kind::kContains && filter->terms.size() == 1 &&
+             filter->terms.front().text.empty();
+    return std::holds_alternative<logql::LabelFilter>(stage.node) ||
+           std::holds_alternative<logql::LabelListStage>(stage.node);
+  };
+  return !parts_->options.unwrap && std::ranges::all_of(parts_->stages, ignores_line);
+}
+
 BatchEntries::BatchEntries(const EntryReader& reader, const event::EventBatch& batch)
     : reader_(reader),
       batch_(batch),

@@ -33,6 +33,10 @@ class EntryReader {
 
   // Events need not have any of them.
   std::vector<std::string> fields_read() const;
+  // Those that labels come from.
+  const std::vector<std::string>& label_fields() const { return parts_->label_fields; }
+  // Whether all stages only filter or drop labels, and nothing is unwrapped.
+  bool stages_read_only_labels() const;
   bool reads_clock() const { return pipeline_->reads_clock(); }
 
  private:

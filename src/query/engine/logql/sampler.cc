@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "data/event/row_weights.h"
 #include "platform/base/hash.h"
 #include "platform/base/mutex.h"
 #include "query/engine/logql/replay_records.h"
@@ -114,6 +115,32 @@ class BatchSampler {
     add_counts();
     if (!runs_.runs().empty()) add_records(pack_records(runs_.runs()));
     return finish();
+  }
+
+  // For rows of a summary. Their bytes go to one sample, and the other samples have none.
+  Result<event::EventBatch> run_weighted(std::span<const std::int64_t> events,
+                                         std::span<const std::int64_t> bytes) {
+    const std::vector<std::uint32_t> classes = entries_.classes();
+    std::vector<std::uint32_t> known(batch_.rows(), kUnknown);
+    std::vector<std::int64_t> weights;
+    for (std::size_t row = 0; row < batch_.rows(); ++row) {
+      const std::int64_t time_ns = entries_.time_of(row).value_or(0);
+      if (is_in_gap(time_ns)) continue;
+      std::uint32_t& series = known[classes.empty() ? row : classes[row]];
+      if (series == kUnknown) series = TRY(outcome_of(row)).series;
+      if (series == kDropped) continue;
+      const auto add_samples = [&](std::int64_t value, std::int64_t weight) {
+        codes_.push_back(series);
+        if (has_slices()) slices_.push_back(slice_of(time_ns));
+        values_.append_int(value);
+        weights.push_back(weight);
+      };
+      add_samples(is_counting_ ? events[row] : bytes[row], 1);
+      if (!is_counting_ && events[row] > 1) add_samples(0, events[row] - 1);
+    }
+    event::EventBatch samples = finish();
+    samples.set(event::kRowEvents, event::Column::ints(std::move(weights)));
+    return samples;
   }
 
   Result<event::EventBatch> identify() {
@@ -312,7 +339,11 @@ class SamplerTransform final : public Transform {
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     BatchSampler sampler(reader_, sampling_, batch);
     if (sampling_.identifies) return sampler.identify();
-    event::EventBatch samples = TRY(sampler.run());
+    const event::ColumnPtr events = event::find_weights(batch);
+    const event::ColumnPtr bytes = event::find_weights(batch, event::kRowLineBytes);
+    event::EventBatch samples =
+        TRY(events && bytes ? sampler.run_weighted(events->int_values(), bytes->int_values())
+                            : sampler.run());
     if (sampling_.series_max > 0) TRY(count_series(sampler.series_hashes()));
     return samples;
   }

@@ -141,6 +141,22 @@ class LogqlSamplesCommand final : public LogqlCommand {
     return make_sampler(TRY(reader_.at(context.now_ns)), sampling_);
   }
 
+  std::optional<WeightedSampling> weighted() const {
+    // Summaries count the bytes of lines by the rules of level 10.
+    if (!reader_.stages_read_only_labels() || sampling_.identifies ||
+        sampling_.summary > logql::Summary::kSum || level() < base::FeatureLevel::kLevel10)
+      return std::nullopt;
+    WeightedSampling needs{.reads_line_bytes = sampling_.counts_bytes,
+                           .finds_replays = sampling_.period_ns > 0};
+    for (const std::string& field : reader_.label_fields()) needs.reads.add(field);
+    if (sampling_.grid) {
+      needs.bucket_end = [grid = *sampling_.grid](std::int64_t time_ns) {
+        return logql::slice_at(grid, time_ns).last_ns;
+      };
+    }
+    return needs;
+  }
+
  private:
   const EntryReader reader_;
   const Sampling sampling_;
@@ -156,6 +172,11 @@ bool parse_logql_samples(spl2::Context& context, std::string_view word,
 }
 
 }  // namespace
+
+std::optional<WeightedSampling> weighted_sampling(const spl2::Command& command) {
+  const auto* const samples = dynamic_cast<const LogqlSamplesCommand*>(find_descriptor(command));
+  return samples == nullptr ? std::nullopt : samples->weighted();
+}
 
 std::int64_t fitted_logql_step(std::int64_t step_ns, std::int64_t from_ns, std::int64_t to_ns) {
   // The margin keeps a range of exactly 1,000 steps, with its lookback, at that step.

@@ -15,8 +15,11 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string_view>
+
+#include "query/engine/plan/field_usage.h"
 
 namespace lynxdb::query {
 
@@ -40,5 +43,17 @@ std::optional<double> timed_sample_value(std::string_view text);
 
 // A multiple of `step_ns` that needs at most about 1,000 steps for the time range.
 std::int64_t fitted_logql_step(std::int64_t step_ns, std::int64_t from_ns, std::int64_t to_ns);
+
+// What logql_samples needs of weighted rows (data/event/row_weights.h).
+struct WeightedSampling {
+  FieldSet reads{};
+  // The last nanosecond of a time's slice. Unset: there is one slice.
+  std::function<std::int64_t(std::int64_t)> bucket_end{};
+  bool reads_line_bytes = false;
+  bool finds_replays = false;  // It must see each event that came through Loki's push API.
+};
+
+// Nullopt unless `command` is a logql_samples that counts lines or bytes by their labels alone.
+std::optional<WeightedSampling> weighted_sampling(const spl2::Command& command);
 
 }  // namespace lynxdb::query

@@ -22,6 +22,9 @@ struct RowOrigin {
   std::span<const std::uint32_t> rows = {};  // Row numbers within the batch; empty = 0, 1, 2...
   std::size_t first = 0;                     // The first row of the argument that is meant.
   bool newest_first = false;  // Of two rows with one time the first is the later event.
+  // How many events each row of the argument stands for; empty = one. Only counts, sums and
+  // averages read it (engine/cache/summary_shard.h).
+  std::span<const std::int64_t> weights = {};
 
   std::uint32_t row(std::size_t i) const {
     return rows.empty() ? static_cast<std::uint32_t>(first + i) : rows[first + i];

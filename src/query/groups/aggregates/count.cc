@@ -24,6 +24,7 @@ class CountStates final : public AggregateStates {
 
   void update(std::span<const std::uint32_t> groups, const Column* argument,
               const RowOrigin& origin) override {
+    if (!origin.weights.empty()) return count_weighted(groups, argument, origin);
     if (what_ == CountWhat::kRows || argument == nullptr) return count_rows(groups);
     if (what_ == CountWhat::kTrue) return count_true(groups, *argument, origin.first);
     if (argument->kind() == Kind::kNull) return;
@@ -70,6 +71,17 @@ class CountStates final : public AggregateStates {
   std::size_t memory_bytes() const override { return counts_.capacity() * sizeof(std::int64_t); }
 
  private:
+  void count_weighted(std::span<const std::uint32_t> groups, const Column* argument,
+                      const RowOrigin& origin) {
+    const auto add = [&](std::size_t i) { counts_[groups[i]] += origin.weights[origin.first + i]; };
+    const bool counts_rows = what_ == CountWhat::kRows || argument == nullptr;
+    if (!counts_rows && what_ != CountWhat::kTrue)
+      return visit_values(*argument, origin.first, groups.size(),
+                          [&](std::size_t i, event::ValueView) { add(i); });
+    for (std::size_t i = 0; i < groups.size(); ++i)
+      if (counts_rows || truth(argument->view(origin.first + i)).value_or(false)) add(i);
+  }
+
   void count_rows(std::span<const std::uint32_t> groups) {
     if (counts_.size() == 1) {
       counts_[0] += static_cast<std::int64_t>(groups.size());

@@ -3,6 +3,7 @@
 #include <array>
 #include <optional>
 #include <span>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -45,6 +46,8 @@ class SumStates final : public ScalarStates {
 
   void update(std::span<const std::uint32_t> groups, const event::Column* argument,
               const RowOrigin& origin) override {
+    if constexpr (kKind != SumKind::kSumOfSquares)
+      if (!origin.weights.empty()) return add_weighted(groups, *argument, origin);
     const bool is_plain = !argument->null_bitmap().any();
     if (is_plain && argument->kind() == event::Kind::kInt)
       return add_all(groups, argument->int_values().data() + origin.first);
@@ -118,6 +121,34 @@ class SumStates final : public ScalarStates {
   }
 
  private:
+  void add_weighted(std::span<const std::uint32_t> groups, const event::Column& argument,
+                    const RowOrigin& origin) {
+    const auto add_row = [&](std::size_t i, auto v) {
+      add_times(states_[groups[i]], v,
+                static_cast<std::uint64_t>(origin.weights[origin.first + i]));
+    };
+    visit_numbers(argument, origin.first, groups.size(), skips_names(), add_row, add_row);
+  }
+
+  template <typename V>
+  __attribute__((noinline)) void add_times(SumState& state, V v, std::uint64_t times) {
+    bool is_added = false;
+    if constexpr (std::is_integral_v<V>)
+      is_added = state.form == SumState::kInts && add_to(state.sum, static_cast<Int128>(v) * times);
+    if (!is_added) {
+      // A product of floats would be rounded; doubling is exact.
+      ExactSum power;
+      power.add(v);
+      for (std::uint64_t rest = times; rest != 0; rest >>= 1U) {
+        if ((rest & 1U) != 0) change(state, [&](ExactSum& sum) { sum.merge(power); });
+        ExactSum copy;
+        copy.merge(power);
+        power.merge(copy);
+      }
+    }
+    state.count += times;
+  }
+
   bool splits_floats() const {
     return kKind != SumKind::kSumOfSquares && states_.size() <= SplitSums::kGroupsMax;
   }

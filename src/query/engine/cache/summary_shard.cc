@@ -1,0 +1,196 @@
+#include "query/engine/cache/summary_shard.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <variant>
+
+#include "data/event/attached_fields.h"
+#include "data/event/label_fields.h"
+#include "platform/base/shortcuts.h"
+#include "query/engine/logql/samples.h"
+#include "query/engine/plan/rewrite.h"
+#include "query/engine/plan/scan_filters.h"
+#include "query/engine/run/shard_text.h"
+#include "query/expression/buckets/time_bucket.h"
+#include "query/expression/nodes/level.h"
+
+namespace lynxdb::query {
+namespace {
+
+// Their states either multiply by the weight or ignore repeated values.
+bool takes_weights(const spl2::Aggregate& aggregate) {
+  constexpr auto kNames = std::to_array<std::string_view>(
+      {"count", "sum", "avg", "min", "max", "range", "dc", "estdc", "values"});
+  return std::ranges::count(kNames, aggregate.function) > 0 ||
+         aggregate.function.starts_with("per_");
+}
+
+// Weighted samples keep only their number and their sum.
+bool only_adds_samples(const spl2::Command& command) {
+  const auto* const stats = std::get_if<spl2::StatsCommand>(&command.node);
+  const auto adds = [](const spl2::Aggregate& each) {
+    return each.argument == nullptr ||
+           (each.function == "sum" && each.argument->kind == spl2::ExprKind::kField);
+  };
+  const auto reads_value = [](const spl2::ByKey& key) {
+    return fields_of(*key.expr).may_read(kSampleValue);
+  };
+  return stats != nullptr && std::ranges::all_of(stats->aggregates, adds) &&
+         std::ranges::none_of(stats->by, reads_value);
+}
+
+// Follows the commands in order. Each must pass the weights on, and may use an event's time only
+// to copy it or to find its bucket.
+class WeightedWalk {
+ public:
+  explicit WeightedWalk(std::vector<BucketEnd>& grids) : grids_(grids) {}
+
+  bool accepts(const spl2::Command& command) {
+    if (is_filter(command) || std::holds_alternative<spl2::RexCommand>(command.node) ||
+        std::holds_alternative<spl2::FillnullCommand>(command.node) ||
+        std::holds_alternative<spl2::RenameCommand>(command.node) ||
+        std::holds_alternative<spl2::TopCommand>(command.node))
+      return !reads_time(fields_before(command, FieldSet()));
+    return std::visit([this](const auto& node) { return this->follow(node); }, command.node);
+  }
+
+ private:
+  bool reads_time(const FieldSet& read) const {
+    return read.all() || std::ranges::any_of(
+                             times_, [&](const std::string& name) { return read.may_read(name); });
+  }
+
+  static bool follow(const auto& /*command*/) { return false; }
+
+  bool follow(const spl2::EvalCommand& eval) {
+    return std::ranges::all_of(eval.assignments, [this](const auto& each) {
+      if (is_time(*each.expr)) {
+        times_.insert(each.field);
+        return true;
+      }
+      const bool is_accepted = accepts(each.expr);
+      times_.erase(each.field);
+      return is_accepted;
+    });
+  }
+
+  bool follow(const spl2::BinCommand& bin) {
+    FieldSet read;
+    read.add(bin.field);
+    if (reads_time(read) &&
+        (bin.number_span || !times_.contains(bin.field) || !add_grid(bin.time_span, bin.zone)))
+      return false;
+    times_.erase(bin.output.empty() ? bin.field : bin.output);
+    return true;
+  }
+
+  bool follow(const spl2::StatsCommand& stats) {
+    return accepts(stats.aggregates) &&
+           std::ranges::all_of(stats.by, [this](const auto& key) { return accepts(key.expr); });
+  }
+
+  bool follow(const spl2::TimechartCommand& chart) {
+    return accepts(chart.aggregates) && (!chart.by || accepts(chart.by->expr)) &&
+           add_grid(chart.span, chart.zone);
+  }
+
+  bool accepts(const std::vector<spl2::Aggregate>& aggregates) {
+    return std::ranges::all_of(aggregates, [this](const spl2::Aggregate& each) {
+      return takes_weights(each) && accepts(each.argument);
+    });
+  }
+
+  // Nesting is bounded by the parser.
+  bool accepts(const spl2::ExprPtr& expr) {
+    if (expr == nullptr || !reads_time(fields_of(*expr))) return true;
+    if (expr->args.empty() || times_.contains(expr->call_text)) return false;
+    if (expr->kind != spl2::ExprKind::kCall || expr->name != "time_bucket" ||
+        !is_time(*expr->args[0]))
+      return std::ranges::all_of(expr->args, [this](const auto& arg) { return accepts(arg); });
+    const std::string utc;
+    const auto* const text = std::get_if<std::string>(&expr->args[1]->literal);
+    const auto* const zone =
+        expr->args.size() > 2 ? std::get_if<std::string>(&expr->args[2]->literal) : &utc;
+    if (text == nullptr || zone == nullptr) return false;
+    const Result<spl2::TimeSpan> span = parse_time_span(*text);
+    return span && add_grid(*span, *zone);
+  }
+
+  bool is_time(const spl2::Expr& expr) const {
+    return expr.kind == spl2::ExprKind::kField && times_.contains(expr.name);
+  }
+
+  bool add_grid(const std::optional<spl2::TimeSpan>& given, const std::string& zone_name) {
+    const Result<event::TimeZone> named = zone_named(zone_name);
+    if (!given || !named) return false;
+    grids_.emplace_back([span = *given, zone = *named](std::int64_t time_ns) {
+      const std::int64_t start = floor_time(time_ns, span, zone);
+      const std::int64_t next = next_bucket(start, span, zone).value_or(time_ns);
+      // Where a change of the clocks makes buckets irregular, no time stands for another.
+      return next > time_ns && floor_time(next - 1, span, zone) == start ? next - 1 : time_ns;
+    });
+    return true;
+  }
+
+  std::vector<BucketEnd>& grids_;
+  std::set<std::string> times_{std::string(event::kTime)};  // Fields with the exact time.
+};
+
+// `read` leaves out LogQL's sampler, which asks by spelling for the values that it needs.
+void note_level_fields(FieldSet read, SummaryShard& summary) {
+  read.erase(std::string(kLevelField));
+  const std::set<std::string> others = stored_fields(read);
+  for (const std::string& field : level_fields()) {
+    if (!summary.fields.contains(field) || others.contains(field)) continue;
+    const auto reads_value = [&](const std::string& other) {
+      return event::is_spelling_request(other) && event::is_spelled_as(field, other);
+    };
+    if (std::ranges::none_of(summary.fields, reads_value)) summary.only_for_level.insert(field);
+  }
+}
+
+}  // namespace
+
+std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t now_ns) {
+  if (!base::is_enabled(base::Shortcut::kSummaries) || !scan.raw_contains.empty())
+    return std::nullopt;
+  std::optional<CacheableShard> shard = cacheable_shard(scan, now_ns);
+  if (!shard) return std::nullopt;
+  const Result<spl2::Query> parsed = read_shard_text(shard->text, scan.level);
+  if (!parsed || parsed->main->commands.empty()) return std::nullopt;
+  SummaryShard summary{*std::move(shard)};
+  std::span<const spl2::Command> commands = parsed->main->commands;
+
+  std::optional<WeightedSampling> sampling;
+  if (commands.size() >= 2 && only_adds_samples(commands.back()))
+    sampling = weighted_sampling(commands[commands.size() - 2]);
+  FieldSet read;
+  if (sampling) {
+    commands = commands.first(commands.size() - 2);
+    read = sampling->reads;
+    if (sampling->bucket_end) summary.grids.push_back(sampling->bucket_end);
+    summary.reads_line_bytes = sampling->reads_line_bytes;
+    summary.finds_replays = sampling->finds_replays;
+    if (!std::ranges::all_of(commands, is_filter) || read.may_read(event::kTime))
+      return std::nullopt;
+  }
+  WeightedWalk walk(summary.grids);
+  for (const spl2::Command& command : commands)
+    if (!walk.accepts(command)) return std::nullopt;
+  FieldSet before;
+  for (std::size_t i = commands.size(); i-- > 0;)
+    before = fields_before(commands[i], std::move(before));
+  read.add(before);
+  if (read.may_read(event::kRaw) || read.may_read(event::kId) ||
+      read.may_read(event::kAttachedValues))
+    return std::nullopt;
+  summary.fields = stored_fields(read);
+  summary.fields.erase(std::string(event::kTime));
+  if (!sampling && std::ranges::any_of(summary.fields, event::is_label_request))
+    return std::nullopt;
+  note_level_fields(std::move(before), summary);
+  return summary;
+}
+
+}  // namespace lynxdb::query

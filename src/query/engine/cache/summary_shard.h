@@ -1,0 +1,35 @@
+// Tells whether the shard part of a query gives the same groups for the weighted rows of a
+// segment's summary (data/event/row_weights.h) as for its events, and what those rows must have.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "query/engine/cache/cacheable_shard.h"
+
+namespace lynxdb::query {
+
+// The last nanosecond of the bucket that holds a time. Thread-safe.
+using BucketEnd = std::function<std::int64_t(std::int64_t time_ns)>;
+
+struct SummaryShard {
+  CacheableShard shard;
+  // Stored fields other than `_time`, and the requests of data/event/label_fields.h.
+  std::set<std::string> fields{};
+  // Those of them that are read only to derive a level.
+  std::set<std::string> only_for_level{};
+  // Times that share a bucket in each of these cannot be told apart.
+  std::vector<BucketEnd> grids{};
+  // As in WeightedSampling (logql/samples.h).
+  bool reads_line_bytes = false;
+  bool finds_replays = false;
+};
+
+// Nullopt if no summary can answer it, or base::Shortcut::kSummaries is off.
+std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t now_ns);
+
+}  // namespace lynxdb::query
