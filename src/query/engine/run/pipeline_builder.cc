@@ -41,12 +41,17 @@ using event::EventBatch;
 // A stored source narrowed to the query's time range.
 class TimeRangeSource final : public Source {
  public:
-  TimeRangeSource(SourcePtr source, TransformPtr range)
-      : source_(std::move(source)), range_(std::move(range)) {}
+  // `keeps_mark`: the pipeline understands kFilteredField.
+  TimeRangeSource(SourcePtr source, TransformPtr range, bool keeps_mark)
+      : source_(std::move(source)), range_(std::move(range)), keeps_mark_(keeps_mark) {}
 
   Result<std::optional<EventBatch>> next() override {
     std::optional<EventBatch> batch = TRY(source_->next());
     if (!batch) return batch;
+    const bool is_narrowed =
+        batch->find(kFilteredField) != nullptr && batch->find(event::kTime) == nullptr;
+    if (!keeps_mark_) batch->remove(kFilteredField);
+    if (is_narrowed) return batch;
     const std::uint64_t sequence = batch->sequence();
     const std::uint64_t next_sequence = batch->next_sequence();
     EventBatch rows = TRY(range_->apply(std::move(*batch)));
@@ -60,7 +65,19 @@ class TimeRangeSource final : public Source {
  private:
   SourcePtr source_;
   TransformPtr range_;
+  bool keeps_mark_;
 };
+
+// The range counts as one more whole filter, so a store that applies it need not deliver `_time`.
+void request_time_for_range(ScanRequest& request, bool is_stored) {
+  if (request.all_fields || std::ranges::count(request.fields, event::kTime) > 0) return;
+  request.fields.emplace_back(event::kTime);
+  if (!is_stored || !base::is_enabled(base::Shortcut::kScanFilters) ||
+      !base::is_enabled(base::Shortcut::kWholeFilters))
+    return;
+  ++request.whole_filters;
+  request.only_filtered_by.emplace_back(event::kTime);
+}
 
 // All nodes must make the same templates, and those below level 8 ignore exceptions.
 Result<StagePtr> stage_at_level(base::FeatureLevel level, const spl2::Command& command,
@@ -209,11 +226,7 @@ Result<SourcePtr> PipelineBuilder::open_stored(const Sources& names, const ScanR
     narrowed.from_ns = std::max(narrowed.from_ns, options_.from_ns.value_or(narrowed.from_ns));
     narrowed.to_ns = std::min(narrowed.to_ns, options_.to_ns.value_or(narrowed.to_ns));
     narrowed.rows_wanted = 0;  // Rows outside the range do not count.
-    const std::string time(event::kTime);
-    std::erase(narrowed.only_filtered_by, time);
-    if (!narrowed.all_fields &&
-        std::find(narrowed.fields.begin(), narrowed.fields.end(), time) == narrowed.fields.end())
-      narrowed.fields.push_back(time);
+    request_time_for_range(narrowed, options_.newest_first);
   }
   SourcePtr source = TRY(unmetered([&] { return open_(names, narrowed, execution_); }));
   remote_groups_ = source->remote_groups();
@@ -231,7 +244,8 @@ Result<SourcePtr> PipelineBuilder::open_stored(const Sources& names, const ScanR
   const TransformPtr range =
       make_time_range(options_.from_ns.value_or(std::numeric_limits<std::int64_t>::min()),
                       options_.to_ns.value_or(std::numeric_limits<std::int64_t>::max()));
-  return SourcePtr(std::make_shared<TimeRangeSource>(std::move(source), range));
+  return SourcePtr(
+      std::make_shared<TimeRangeSource>(std::move(source), range, request.whole_filters > 0));
 }
 
 Result<SourcePtr> PipelineBuilder::open_cte(const std::string& name) {
