@@ -223,11 +223,6 @@ std::map<std::uint32_t, segment::RowIds> BestRows::rows_by_unit() const {
   return rows;
 }
 
-void BestRows::forget_rows() {
-  const base::MutexLock lock(mutex_);
-  best_ = {};
-}
-
 std::vector<std::uint32_t> most_promising_first(std::span<const Unit> units,
                                                 const query::ScanLimit& limit) {
   const query::ScanLimit::Key& key = limit.order.front();

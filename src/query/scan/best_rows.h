@@ -27,9 +27,6 @@ class BestRows {
   Result<> add(std::uint32_t unit, UnitReader& reader, const query::RowMask& rows) EXCLUDES(mutex_);
 
   std::map<std::uint32_t, segment::RowIds> rows_by_unit() const EXCLUDES(mutex_);
-  // Starts over with other units. Rows whose keys lose against those found so far are still
-  // dropped.
-  void forget_rows() EXCLUDES(mutex_);
 
  private:
   std::shared_ptr<const event::EventBatch> worst() const EXCLUDES(mutex_);

@@ -88,7 +88,8 @@ bool ReadAhead::wants_rest() const {
 bool ReadAhead::lacks(std::uint32_t unit, Part part) const {
   const Item& item = items_[unit];
   if (item.is_scanned || item.access == Access::kRuledOut) return false;
-  return part == Part::kFirst ? !item.first : item.first && !item.rest;
+  if (part == Part::kFirst) return !item.first;
+  return !item.rest && (item.first || part == Part::kAll);
 }
 
 void ReadAhead::begin_slice(std::size_t slice) {
@@ -143,7 +144,7 @@ void ReadAhead::release(std::uint32_t unit) { bytes_ -= std::exchange(items_[uni
 
 void ReadAhead::advance_late() {
   for (; late_planned_ < late_.size() && bytes_ < 2 * bytes_max_; ++late_planned_)
-    plan(std::span(late_).subspan(late_planned_), Part::kRest);
+    plan(std::span(late_).subspan(late_planned_), Part::kAll);
 }
 
 // A batch reaches twice as far as the point that triggers it. Otherwise each step of the scan would
@@ -162,7 +163,7 @@ ReadAhead::BatchPtr ReadAhead::gather(std::span<const std::uint32_t> upcoming, P
   const std::uint64_t bytes_max = std::min(kFetchBatchBytes, bytes_max_ / 4);
   const Unit& leader = units_[upcoming.front()];
   auto batch = std::make_shared<Batch>();
-  batch->has_rest = part == Part::kRest || wants_rest();
+  batch->has_rest = part != Part::kFirst || wants_rest();
   std::uint64_t bytes = 0;
   for (const std::uint32_t i : upcoming) {
     if (units_[i].reader != leader.reader || !lacks(i, part)) continue;
@@ -216,7 +217,7 @@ void ReadAhead::plan(std::span<const std::uint32_t> upcoming, Part part) {
   const std::uint64_t bytes_each = batch->missing_bytes / batch->units.size();
   for (const std::uint32_t i : batch->units) {
     Item& item = items_[i];
-    if (part == Part::kFirst) item.first = batch;
+    if (!item.first) item.first = batch;
     if (batch->has_rest) item.rest = batch;
     item.bytes += bytes_each;
     bytes_ += bytes_each;

@@ -38,7 +38,7 @@ class ReadAhead {
   // Before a unit is read: fetches its batch, or waits for it. Errors: the segment's.
   Result<Access> await(std::uint32_t unit) EXCLUDES(mutex_);
   void scanned(std::uint32_t unit, bool had_rows) EXCLUDES(mutex_);
-  // The rest of these scanned units will be read after all: they have some of the first few rows.
+  // All fields of these units will be read after all: they have some of the first few rows.
   void come_back(std::vector<std::uint32_t> units) EXCLUDES(mutex_);
   // That is done; or the unit is not scanned at all.
   void passed(std::uint32_t unit) EXCLUDES(mutex_);
@@ -46,7 +46,7 @@ class ReadAhead {
  private:
   struct Batch;
   using BatchPtr = std::shared_ptr<Batch>;
-  enum class Part : std::uint8_t { kFirst, kRest };
+  enum class Part : std::uint8_t { kFirst, kRest, kAll };
 
   struct Item {
     BatchPtr first{};  // Null until it is planned.

@@ -93,8 +93,10 @@ class Remote : public ::testing::Test {
 
   void flushed(const event::EventBatch& batch, std::size_t row_group_rows, int copies = 1) {
     segment::StringSink sink;
-    segment::SegmentWriter writer(
-        sink, {.segment_id = "s", .index = "main", .row_group_rows = row_group_rows});
+    segment::SegmentWriter writer(sink, {.segment_id = "s",
+                                         .index = "main",
+                                         .row_group_rows = row_group_rows,
+                                         .is_paged = is_paged_});
     ASSERT_TRUE(writer.add(batch));
     const auto info = *writer.finish({{0, end_, end_ + batch.rows(), batch.rows()}});
     end_ += batch.rows();
@@ -130,6 +132,8 @@ class Remote : public ::testing::Test {
     const io::ObjectStoreStats before = store_.stats();
     query::QueryOptions options;
     options.threads = threads;
+    options.memory_limit_bytes = memory_bytes_;
+    options.from_ns = from_ns_;
     options.newest_first = true;
     options.cancellation = &cancellation_;
     const storage::ReadView view(std::make_shared<metadata::State>(state_), {}, tail_,
@@ -144,6 +148,7 @@ class Remote : public ::testing::Test {
       for (std::size_t row = 0; row < batch->rows(); ++row)
         for (const std::size_t field : event::print_order(*batch))
           rows += event::text(batch->fields()[field].column->view(row)) + " ";
+    scanned_ = running->progress().events;
     running.reset();
     requests_ = store_.stats().requests - before.requests;
     bytes_ = store_.stats().bytes_received - before.bytes_received;
@@ -170,12 +175,16 @@ class Remote : public ::testing::Test {
   std::vector<storage::TailBatchPtr> tail_;
   metadata::Offset end_ = 0;
   int number_ = 0;
+  bool is_paged_ = false;
+  std::size_t memory_bytes_ = 1U << 30U;
+  std::optional<std::int64_t> from_ns_;
   std::mt19937 random_{1};
   query::Cancellation cancellation_;
   // Of the last query.
   std::optional<event::ScanCounters> counters_;
   std::uint64_t requests_ = 0;
   std::uint64_t bytes_ = 0;
+  std::uint64_t scanned_ = 0;  // Rows that the source handed out.
 };
 
 TEST_F(Remote, RemovedSegmentsLeaveTheCacheOnceNoQueryUsesThem) {
@@ -227,6 +236,92 @@ TEST_F(Remote, GivesWhatLocalSegmentsGive) {
       EXPECT_EQ(ask(query, threads), expected);
     }
   }
+}
+
+// With this limit, a wave has about a hundred row groups.
+constexpr std::size_t kMemoryForSmallWaves = 8U << 20U;
+
+TEST_F(Remote, SmallWavesGiveWhatOneWaveGives) {
+  for (int i = 0; i < 9; ++i) {
+    is_paged_ = i % 3 != 0;
+    flushed(events(i / 2 * 300, i % 4, 400), 3);
+  }
+  unflushed(events(1'300, 20, 70));
+  for (const char* query :
+       {"| table n", "| head 2000 | table n", "k=k3 | head 300", "k3 OR n=7 | table n",
+        "n=5 | head 1", "| stats count, sum(n) by k | sort k", "| stats min(n), max(n)",
+        "| dedup k | table n", "| tail 9", "| stats first(n), last(n)", "absent | sort n | head 3",
+        "| sort -k | head 200 | table n", "| eval m=n%100 | sort m | head 50"}) {
+    SCOPED_TRACE(query);
+    memory_bytes_ = 1U << 30U;
+    const std::string expected = *ask(query, local_);
+    memory_bytes_ = kMemoryForSmallWaves;
+    EXPECT_EQ(*ask(query, local_, 4), expected);
+    restart();
+    EXPECT_EQ(ask(query, 4), expected);
+    EXPECT_EQ(ask(query, 1), expected);
+  }
+  EXPECT_EQ(scanned_, 50U);
+  EXPECT_EQ(counters_->slices_done, counters_->slices_total);
+}
+
+TEST_F(Remote, HoldsFewSegmentsWhateverTheRange) {
+  for (int i = 0; i < 40; ++i) {
+    is_paged_ = i >= 20;
+    flushed(events(i * 100, 1, 60), 1);
+  }
+  memory_bytes_ = kMemoryForSmallWaves;
+  std::vector<std::weak_ptr<segment::ByteSource>> opened;
+  std::size_t most = 0;
+  SegmentOpener opener(
+      [&](const metadata::SegmentEntry& entry) -> Result<std::shared_ptr<segment::ByteSource>> {
+        opener.close_all();  // Only the scan keeps segments open.
+        std::erase_if(opened, [](const auto& source) { return source.expired(); });
+        most = std::max(most, opened.size());
+        auto source = remote_->bytes_of(entry);
+        opened.push_back(source);
+        return source;
+      });
+  for (const char* query : {"| table n", "| stats sum(n)", "| stats max(n)",
+                            "| stats count(absent)", "| eval m=n%60 | sort m | head 40"}) {
+    ASSERT_TRUE(ask(query, opener)) << query;
+    EXPECT_LE(most, 5U) << query;
+  }
+}
+
+TEST_F(Remote, TheOpenerKeepsHeadsAndDropsReadersAtItsLimit) {
+  is_paged_ = true;
+  flushed(events(0, 1, 300), 1, 40);
+  restart(1U << 20U);
+  std::size_t loaded = 0;
+  for (const auto& [id, entry] : state_.segments)
+    loaded += (*opener_->open(*entry))->memory_bytes();
+  ASSERT_GT(loaded, 8U << 20U);
+  EXPECT_LE(opener_->cached_bytes(), 8U << 20U);
+  for (const auto& [id, entry] : state_.segments) EXPECT_TRUE(opener_->is_open(*entry));
+}
+
+TEST_F(Remote, FetchesAColumnOfManyRowGroupsAtOnceAndNoTimesInsideTheRange) {
+  is_paged_ = true;
+  flushed(events(10'000, 1, 3'000, 400), 50);
+  from_ns_ = 0;
+  EXPECT_EQ(ask("| stats count"), "3000 ");
+  EXPECT_EQ(requests_, 1U);
+  EXPECT_EQ(counters_->bytes_read, 0U);
+  EXPECT_EQ(ask("| stats sum(n)", 4), "4498500 ");
+  EXPECT_EQ(requests_, 1U);
+  EXPECT_LT(bytes_, state_.segments.begin()->second->size_bytes / 20);
+  from_ns_ = std::int64_t{1'768'000'000 + 10'000 - 74} * 1'000'000'000;
+  EXPECT_EQ(ask("| stats count"), "75 ");
+}
+
+TEST_F(Remote, AsksIndexesUnderOr) {
+  flushed(events(1'000, 1, 900, 2'500), 450);
+  EXPECT_EQ(ask("\"zyx wvu tsr\" OR trace_id=zyx | stats count"), "0 ");
+  EXPECT_LT(bytes_, state_.segments.begin()->second->size_bytes / 2);
+  EXPECT_EQ(ask("\"zyx wvu tsr\" OR n=7 | stats count"), "1 ");
+  restart();
+  EXPECT_EQ(ask("\"zyx wvu tsr\" OR NOT trace_id=zyx | stats count"), "900 ");
 }
 
 TEST_F(Remote, OpensFewSegmentsForTheNewestRows) {

@@ -64,6 +64,7 @@ class StoreSource final : public query::Source, private WaveSupplier {
   Result<Supplied> next_wave() override;
   void prepare_next_wave() override;
   Result<WavePtr> plan_wave();
+  Result<Supplied> next_finalists();
   std::function<bool()> stop_check() const {
     return [this] { return shared_.must_stop(); };
   }
@@ -74,7 +75,7 @@ class StoreSource final : public query::Source, private WaveSupplier {
   std::atomic<bool> stopped_{false};
   SharedScan shared_;
   std::optional<WavePlanner> planner_;  // None if no index is read.
-  bool is_first_wave_ = true;
+  std::size_t waves_planned_ = 0;
   std::uint64_t slices_guessed_ = 0;  // Of later waves, and included in the counters' total.
   std::optional<JobsAhead<WavePtr>> prepared_;  // While it is set, its job owns the planner.
   Waves waves_{*this};
@@ -118,8 +119,8 @@ Result<StoreSource::WavePtr> StoreSource::plan_wave() {
   std::vector<Unit> units = TRY(planner_->next());
   std::uint64_t rows = 0;
   for (const Unit& unit : units) rows += unit.rows;
-  auto wave =
-      std::make_unique<WaveScan>(shared_, std::move(units), std::exchange(is_first_wave_, false));
+  auto wave = std::make_unique<WaveScan>(shared_, std::move(units), ++waves_planned_ == 1,
+                                         planner_->is_done());
   // Progress is the share of slices done, so the total includes a guess for the later waves.
   const std::uint64_t guess =
       planner_->rows_left() * wave->slices() / std::max<std::uint64_t>(rows, 1);
@@ -129,7 +130,7 @@ Result<StoreSource::WavePtr> StoreSource::plan_wave() {
 }
 
 void StoreSource::prepare_next_wave() {
-  if (shared_.opener.remote() == nullptr || !planner_->is_long()) return;
+  if (shared_.opener.remote() == nullptr || !planner_->is_long() || planner_->is_done()) return;
   prepared_.emplace(shared_.opener.remote(), shared_.account, stop_check(), 1, [this](std::size_t) {
     Result<WavePtr> wave = plan_wave();
     if (wave) (*wave)->prefetch();
@@ -142,14 +143,24 @@ Result<WaveSupplier::Supplied> StoreSource::next_wave() {
   const bool has_enough = shared_.events > 0 && shared_.limit != nullptr && !shared_.top &&
                           shared_.events >= shared_.limit->rows;
   if (!planner_ || has_enough) return Supplied();
-  if (shared_.top) shared_.top->forget_rows();
   const auto asks = stop_check();
   const base::StopScope scope(asks);
   const query::TurnScope turn(shared_.scan.execution.cpu);
+  if (!prepared_ && waves_planned_ > 0 && planner_->is_done()) return next_finalists();
   Result<WavePtr> wave = prepared_ ? prepared_->next() : plan_wave();
   prepared_.reset();
   if (!wave) return std::move(wave).error();
-  return Supplied{*std::move(wave), planner_->is_done()};
+  const bool has_finalists = shared_.top && waves_planned_ > 1;
+  return Supplied{*std::move(wave), planner_->is_done() && !has_finalists};
+}
+
+// Other nodes rely on getting no more rows than the limit, so waves do not hand out their own best.
+Result<WaveSupplier::Supplied> StoreSource::next_finalists() {
+  if (shared_.finalists.empty()) return Supplied();
+  Finalists::OfWave wave =
+      TRY(shared_.finalists.take_wave(shared_.opener, shared_.account, stop_check()));
+  ++shared_.scan.counters.slices_total;
+  return Supplied{std::make_unique<WaveScan>(shared_, std::move(wave)), shared_.finalists.empty()};
 }
 
 // Those of segments and batches in which no event passes the filters, too.

@@ -35,8 +35,8 @@ class Slicer {
     // Rows of one time and one place in the log come as their units stand: always in one order,
     // whatever other units there are.
     std::sort(by_high_.begin(), by_high_.end(), [&](std::uint32_t a, std::uint32_t b) {
-      const std::int64_t high_a = units_[a].time.high_ns;
-      const std::int64_t high_b = units_[b].time.high_ns;
+      const std::pair high_a(units_[a].time.high_ns, units_[a].uncut_high_ns);
+      const std::pair high_b(units_[b].time.high_ns, units_[b].uncut_high_ns);
       return high_a != high_b ? high_a > high_b : a < b;
     });
     std::sort(lows.begin(), lows.end(), std::greater<>());

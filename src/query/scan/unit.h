@@ -38,6 +38,8 @@ class PendingDeletes;  // deleted_rows.h
 struct Unit {
   // Of the events that are to be read: what it holds, cut by the query's range and by retention.
   TimeRange time{};
+  // `time.high_ns` before a wave cut it. It keeps the order of units independent of the waves.
+  std::int64_t uncut_high_ns = 0;
   std::uint64_t rows = 0;  // That it holds.
   // Where all fields are read: how many it has, and how many of them no unit before it had.
   std::uint64_t fields = 0;
@@ -49,11 +51,12 @@ struct Unit {
 
   std::shared_ptr<const segment::SegmentReader> reader{};  // Null: `tail` is set.
   std::size_t row_group = 0;
-  std::optional<std::uint32_t> stripe{};  // Its number, if the segment has grouped stripes.
-  std::string_view object_key{};          // Of the segment, for errors; the read view keeps it.
-  bool is_staged = false;                 // The segment is not in the object store yet.
-  bool is_pruned_by_keys = false;         // The key index has ruled out others of its segment.
-  bool uses_indexes = true;               // Whether its text and value indexes are read.
+  std::optional<std::uint32_t> stripe{};         // Its number, if the segment has grouped stripes.
+  const storage::SegmentEntry* entry = nullptr;  // Set by scans; the read view keeps it.
+  std::string_view object_key{};   // Of the segment, for errors; the read view keeps it.
+  bool is_staged = false;          // The segment is not in the object store yet.
+  bool is_pruned_by_keys = false;  // The key index has ruled out others of its segment.
+  bool uses_indexes = true;        // Whether its text and value indexes are read.
   storage::TailBatchPtr tail{};
   // Set if some of its rows may be deleted: its statistics then prove nothing about the others.
   const PendingDeletes* deletes = nullptr;

@@ -150,10 +150,12 @@ Result<std::vector<Unit>> WavePlanner::load(const TimeRange& wave) {
       }
       if (candidate.group.time.low_ns < wave.low_ns) chosen_.push_back(candidate);
       units.push_back({.time = overlap(wave, candidate.group.time),
+                       .uncut_high_ns = candidate.group.time.high_ns,
                        .rows = group.rows,
                        .reader = *reader,
                        .row_group = candidate.group.number,
                        .stripe = candidate.group.stripe,
+                       .entry = segment.entry,
                        .object_key = segment.entry->object_key,
                        .is_staged = segment.staged != nullptr,
                        .is_pruned_by_keys = segment.is_pruned_by_keys,
@@ -178,7 +180,8 @@ void WavePlanner::add_tail(const TimeRange& wave, std::vector<Unit>& units) cons
       if (time.is_empty()) count_skipped(scan_.counters.tail_batches_skipped, event::Skip::kTime);
     }
     if (const TimeRange in_wave = overlap(wave, time); !in_wave.is_empty())
-      units.push_back({.time = in_wave, .rows = tail->rows, .tail = tail});
+      units.push_back(
+          {.time = in_wave, .uncut_high_ns = time.high_ns, .rows = tail->rows, .tail = tail});
   }
 }
 

@@ -29,7 +29,7 @@ std::vector<Unit> newest_first(std::vector<Unit> units) {
   std::vector<std::size_t> places(units.size());
   std::iota(places.begin(), places.end(), std::size_t{0});
   std::ranges::sort(places, [&](std::size_t a, std::size_t b) {
-    return std::pair(units[b].time.high_ns, a) < std::pair(units[a].time.high_ns, b);
+    return std::pair(units[b].uncut_high_ns, a) < std::pair(units[a].uncut_high_ns, b);
   });
   std::vector<Unit> sorted;
   sorted.reserve(units.size());
@@ -68,8 +68,11 @@ void look_at_units(std::vector<Unit>& units) {
 
 }  // namespace
 
-WaveScan::WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first)
-    : shared_(shared), scan_(shared.scan), units_(std::move(units)) {
+WaveScan::WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first, bool is_last)
+    : shared_(shared),
+      scan_(shared.scan),
+      units_(std::move(units)),
+      is_only_wave_(is_first && is_last) {
   const query::ScanRequest& request = scan_.request;
   if (!request.window)
     count_skipped(scan_.counters.row_groups_skipped, event::Skip::kStats,
@@ -87,13 +90,27 @@ WaveScan::WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first)
     if (request.all_fields) look_at_units(units_);
     slices_ = make_slices(units_, first_slice_rows(), kSliceRows);
   }
+  prepare_slices(is_first);
+}
+
+WaveScan::WaveScan(SharedScan& shared, Finalists::OfWave finalists)
+    : shared_(shared),
+      scan_(shared.scan),
+      units_(std::move(finalists.units)),
+      final_rows_(std::move(finalists.rows)),
+      slices_(1) {
+  for (const auto& [unit, rows] : final_rows_) slices_.front().units.push_back(unit);
+  prepare_slices(/*is_first=*/false);
+}
+
+void WaveScan::prepare_slices(bool is_first) {
   findings_ = std::vector<UnitFindings>(units_.size());
   for (const TimeSlice& slice : slices_)
     for (const std::uint32_t i : slice.units) findings_[i].expect_slice();
-  if (shared.opener.remote() != nullptr)
+  if (shared_.opener.remote() != nullptr)
     ahead_.emplace(
-        *shared.opener.remote(), scan_, units_, slices_, shared.account,
-        [&shared] { return shared.must_stop(); }, is_first);
+        *shared_.opener.remote(), scan_, units_, slices_, shared_.account,
+        [this] { return shared_.must_stop(); }, is_first);
 }
 
 void WaveScan::prefetch() {
@@ -166,30 +183,34 @@ Result<> WaveScan::scan_slice(std::size_t number, std::uint64_t rows_max, SliceR
     if (!best) findings_[i].slice_done(scan_.findings_room);
   }
   if (!best) return {};
-  Result<> fetched = fetch_best(*best, out);
+  Result<> fetched = fetch_best(best->rows_by_unit(), out);
   for (const std::uint32_t i : slice.units) findings_[i].slice_done(scan_.findings_room);
   return fetched;
 }
 
-// All rows come in the batch of the slice that is done last.
+// In a single wave, all rows come in the batch of the slice that is done last.
 Result<> WaveScan::scan_top(std::size_t slice, SliceRows& out) {
+  if (!final_rows_.empty()) return fetch_best(final_rows_, out);
   const std::uint32_t i = slices_[slice].units.front();
   if (shared_.top->may_gain_from(units_[i])) {
     if (ahead_) ahead_->begin_slice(slice);
     TRY(with_reader(i, [&](UnitReader& reader) -> Result<> {
       const query::RowMask rows =
           TRY(passing_rows(reader, units_[i], units_[i].time, scan_, findings_[i], 0));
-      return rows.any() ? shared_.top->add(i, reader, rows) : Result<>();
+      return rows.any() ? shared_.top->add(shared_.finalists.first_number() + i, reader, rows)
+                        : Result<>();
     }));
     if (ahead_) ahead_->scanned(i, false);
   } else if (ahead_) {
     ahead_->passed(i);
   }
-  return ++top_units_done_ == units_.size() ? fetch_best(*shared_.top, out) : Result<>();
+  if (++top_units_done_ < units_.size()) return {};
+  if (is_only_wave_) return fetch_best(shared_.top->rows_by_unit(), out);
+  shared_.finalists.add_wave(units_, shared_.top->rows_by_unit());
+  return {};
 }
 
-Result<> WaveScan::fetch_best(const BestRows& best, SliceRows& out) {
-  const std::map<std::uint32_t, segment::RowIds> rows_by_unit = best.rows_by_unit();
+Result<> WaveScan::fetch_best(const RowsByUnit& rows_by_unit, SliceRows& out) {
   const OrderColumns order =
       rows_by_unit.size() > 1 || shared_.keeps_order ? OrderColumns::kYes : OrderColumns::kNo;
   if (ahead_) {

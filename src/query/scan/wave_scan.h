@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "query/scan/best_rows.h"
+#include "query/scan/finalists.h"
 #include "query/scan/read_ahead.h"
 #include "query/scan/segment_opener.h"
 #include "query/scan/slice_rows.h"
@@ -25,9 +26,8 @@ struct SharedScan {
   bool marks_batches = false;               // With kFilteredField.
   const query::ScanLimit* limit = nullptr;  // The request's, where it is used.
   std::atomic<std::uint64_t> events{0};     // Handed out so far.
-  // Where the limit has an order, each wave hands out its own best rows, and starts from the
-  // threshold of the one before.
-  std::optional<BestRows> top{};
+  std::optional<BestRows> top{};            // Where the limit has an order.
+  Finalists finalists{};
 
   bool must_stop() const {
     return scan.stopped.load(std::memory_order_relaxed) || !scan.execution.cancellation.check();
@@ -37,7 +37,9 @@ struct SharedScan {
 // Thread-safe.
 class WaveScan final : public Wave {
  public:
-  WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first);
+  WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first, bool is_last);
+  // Hands out these rows in one slice.
+  WaveScan(SharedScan& shared, Finalists::OfWave finalists);
 
   // Starts fetching for the first slices.
   void prefetch();
@@ -50,12 +52,13 @@ class WaveScan final : public Wave {
     std::unique_ptr<SliceRows> rows;
   };
 
+  void prepare_slices(bool is_first);
   std::uint64_t first_slice_rows() const;
   // The earliest slice that has batches left, else a new one. Without rows at the end.
   Result<Slice> next_slice() EXCLUDES(mutex_);
   Result<> scan_slice(std::size_t number, std::uint64_t rows_max, SliceRows& out);
   Result<> scan_top(std::size_t slice, SliceRows& out);
-  Result<> fetch_best(const BestRows& best, SliceRows& out);
+  Result<> fetch_best(const RowsByUnit& rows_by_unit, SliceRows& out);
   // Gives `use` a reader of the unit, unless the read-ahead has ruled it out. Tells the opener of
   // failures.
   template <typename Use>
@@ -64,6 +67,8 @@ class WaveScan final : public Wave {
   SharedScan& shared_;
   const UnitScan& scan_;
   std::vector<Unit> units_;
+  const bool is_only_wave_ = false;
+  const RowsByUnit final_rows_;
   std::vector<UnitFindings> findings_;  // Of each unit.
   std::vector<TimeSlice> slices_;
   std::atomic<std::size_t> next_slice_{0};

@@ -33,6 +33,8 @@ Result<std::optional<event::EventBatch>> Waves::next() {
     (*batch)->set_sequence(first + (*batch)->sequence(), first + (*batch)->next_sequence());
     if ((*batch)->next_sequence() % kSequencesPerSlice != 0) ++left_;  // Its slice has more.
   }
+  // Later waves may depend on the slice that failed.
+  if (!batch && !current_.is_last) supplied_ = batch.error();
   if (--busy_ == 0) changed_.notify_all();
   return batch;
 }
