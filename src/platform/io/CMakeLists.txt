@@ -5,7 +5,7 @@ lynxdb_module(io
           block_file_format.cc block_index.cc byte_ranges.cc memory_blocks.cc resident_spans.cc whole_file.cc
   TESTS   directory_lock_test.cc failed_sync_test.cc fault_file_test.cc file_test.cc local_object_store_test.cc
           mapped_region_test.cc memory_file_test.cc range_cache_test.cc record_log_test.cc
-          whole_file_test.cc
+          byte_ranges_test.cc whole_file_test.cc
   DEPS    base)
 
 lynxdb_compile_apart(file.cc)

@@ -7,21 +7,25 @@
 
 #include <atomic>
 #include <future>
+#include <latch>
 #include <random>
 #include <thread>
 
+#include "platform/base/bytes.h"
 #include "platform/base/clock.h"
 #include "platform/base/stop_scope.h"
+#include "platform/io/block_file_format.h"
 #include "platform/io/fault_file.h"
 #include "platform/io/local_object_store.h"
 
 namespace lynxdb::io {
 namespace {
 
-using testing::IsEmpty;
-using testing::SizeIs;
+using ::testing::IsEmpty;
+using ::testing::SizeIs;
 
 constexpr std::uint64_t kBlock = RangeCache::kBlockBytes;
+constexpr std::uint64_t kPage = RangeCache::kPageBytes;
 constexpr std::uint64_t kSize = 3 * kBlock + 1'000;  // Four blocks, the last one short.
 
 std::string noise(std::size_t size) {
@@ -31,7 +35,7 @@ std::string noise(std::size_t size) {
   return bytes;
 }
 
-class Cache : public testing::Test {
+class Cache : public ::testing::Test {
  protected:
   Cache() {
     store_ = *LocalObjectStore::open(remote_, "/objects", base::real_clock());
@@ -42,15 +46,24 @@ class Cache : public testing::Test {
     cache_.reset();
     cache_ = *RangeCache::open(disk_, "/cache", *store_, limits_);
   }
+  void await_loading() {
+    while (cache_->is_loading()) base::sleep_for(std::chrono::milliseconds(1));
+  }
+  // Each is a request, and so a file.
+  void read_pages(std::uint64_t count) {
+    for (std::uint64_t i = 0; i < count; ++i)
+      EXPECT_EQ(read(i * kPage, 9), content_.substr(i * kPage, 9));
+  }
   std::string read(std::uint64_t offset, std::uint64_t size) {
     const auto bytes = cache_->read("a", kSize, {offset, size});
     EXPECT_TRUE(bytes) << bytes.error().message;
     return bytes ? *bytes : std::string();
   }
-  // Whether a read of all of it is right, and how many blocks came from the store.
+  // Whether a read of each block is right, and how many blocks came from the store.
   std::uint64_t misses_of_all() {
     const std::uint64_t before = cache_->stats().misses;
-    EXPECT_TRUE(read(0, kSize) == content_);
+    for (std::uint64_t at = 0; at < kSize; at += kBlock)
+      EXPECT_TRUE(read(at, std::min(kBlock, kSize - at)) == content_.substr(at, kBlock));
     return cache_->stats().misses - before;
   }
   std::vector<std::string> files() { return *disk_.list("/cache"); }
@@ -159,22 +172,146 @@ TEST_F(Cache, BlocksThatAreNotOnDiskDoNotExpire) {
   EXPECT_EQ(misses_of_all(), 0U);
 }
 
-TEST_F(Cache, FetchesRangesThatLieNearEachOtherWithOneRequest) {
-  const std::vector<ByteRange> ranges{{3 * kBlock + 1, 10}, {5, 10}};
-  const std::uint64_t before = requests();
-  EXPECT_EQ(cache_->missing_bytes({"a", kSize}, ranges), kSize);
+TEST_F(Cache, FetchesOnlyThePagesAskedForAndJoinsNeighbours) {
+  const std::vector<ByteRange> ranges{{2 * kBlock + 1, kPage}, {5, 10}, {3 * kPage, 1}};
+  const ObjectStoreStats before = store_->stats();
+  EXPECT_EQ(cache_->missing_bytes({"a", kSize}, ranges), 6 * kPage);
   ASSERT_TRUE(cache_->fetch({"a", kSize}, ranges));
   EXPECT_EQ(cache_->missing_bytes({"a", kSize}, ranges), 0U);
-  EXPECT_EQ(misses_of_all(), 0U);
+  ASSERT_TRUE(cache_->read_many({"a", kSize}, ranges));
+  EXPECT_EQ(requests() - before.requests, 2U);
+  EXPECT_EQ(store_->stats().bytes_received - before.bytes_received, 6 * kPage);
+  EXPECT_EQ(cache_->stats().memory_bytes, 6 * kPage);
+}
+
+TEST_F(Cache, ALargeRequestSpansCachedPagesAndReplacesTheirFiles) {
+  read(kBlock, 1);
+  read(2 * kBlock, 1);
+  const std::uint64_t before = requests();
+  EXPECT_TRUE(read(0, kSize) == content_);
+  ASSERT_THAT(files(), SizeIs(1));
+  const std::string file = disk_.contents("/cache/" + files().front());
+  EXPECT_TRUE(block_file_content(file).bytes == content_);
+  reopen();
+  EXPECT_EQ(read(kBlock + kPage, 9), content_.substr(kBlock + kPage, 9));
+  EXPECT_EQ(cache_->stats().memory_bytes, kPage);
   EXPECT_EQ(requests() - before, 1U);
 }
 
-TEST_F(Cache, FetchesNoBlockTwiceToSaveARequest) {
-  read(kBlock, 1);
-  const std::vector<ByteRange> ranges{{0, 1}, {2 * kBlock, 1}};
-  ASSERT_TRUE(cache_->fetch({"a", kSize}, ranges));
-  EXPECT_EQ(cache_->stats().misses, 3U);
-  EXPECT_EQ(misses_of_all(), 1U);
+struct ScanObserver final : RangeCache::Observer {
+  std::uint64_t reader() const override { return id; }
+  void found(std::string_view /*key*/, std::uint64_t /*offset*/) override {}
+  void requested(std::string_view /*key*/, ByteRange /*range*/) override { on_request(); }
+  void received(std::uint64_t /*bytes*/) override {}
+  void set_waiting(bool /*is_waiting*/) override {}
+
+  std::uint64_t id = 0;
+  std::function<void()> on_request = [] {};
+};
+
+TEST_F(Cache, SendsTheRequestsOfOneCallAtTheSameTime) {
+  std::latch together(3);
+  ScanObserver observer;
+  observer.on_request = [&] { together.arrive_and_wait(); };
+  const std::vector<ByteRange> ranges{{0, 1}, {kBlock, 1}, {2 * kBlock, 1}};
+  EXPECT_TRUE(cache_->read_many({"a", kSize}, ranges, &observer));
+  for (int round = 0; round < 2; ++round)
+    EXPECT_EQ(cache_->read_many({"absent", kSize}, ranges).error().code, ErrorCode::kNotFound);
+}
+
+TEST_F(Cache, KeepsNothingOfAnObjectThatWasForgottenOnItsWay) {
+  ScanObserver observer;
+  observer.on_request = [&] { cache_->forget("a"); };
+  EXPECT_EQ(*cache_->read("a", kSize, {0, 9}, &observer), content_.substr(0, 9));
+  EXPECT_THAT(cache_->keys(), IsEmpty());
+  EXPECT_THAT(files(), IsEmpty());
+}
+
+// Of objects of one page each, in tiers that hold about twenty.
+class CacheScans : public Cache {
+ protected:
+  static constexpr std::uint64_t kTierBytes = 21 * kPage;
+
+  CacheScans() {
+    for (int i = 0; i < 100; ++i) EXPECT_TRUE(store_->put(std::to_string(i), noise(kPage)));
+  }
+  // Fetches ahead and then reads, as a query does. Returns the requests.
+  std::uint64_t scan(int first, int count) {
+    ++observer_.id;
+    const ByteRange all{0, kPage};
+    const std::uint64_t before = requests();
+    for (int i = first; i < first + count; ++i) {
+      EXPECT_TRUE(cache_->fetch({std::to_string(i), kPage}, {&all, 1}, &observer_));
+      EXPECT_TRUE(cache_->read(std::to_string(i), kPage, all, &observer_));
+    }
+    return requests() - before;
+  }
+
+  ScanObserver observer_;
+};
+
+TEST_F(CacheScans, LongOnesSpareWhatIsReusedAndThoseThatFitBecomeWarm) {
+  for (const auto limits : {RangeCache::Limits{kTierBytes, 0}, RangeCache::Limits{0, kTierBytes}}) {
+    limits_ = limits;
+    reopen();
+    EXPECT_EQ(scan(0, 10), 10U);
+    EXPECT_EQ(scan(40, 60), 60U);
+    EXPECT_EQ(scan(0, 10), 0U);
+
+    EXPECT_EQ(scan(10, 5), 5U);
+    EXPECT_EQ(scan(10, 5), 0U);
+    for (int run = 0; run < 3; ++run) EXPECT_EQ(scan(40, 60), 60U);
+    EXPECT_EQ(scan(10, 5), 0U);
+
+    EXPECT_EQ(scan(20, 19), 19U);
+    scan(20, 19);
+    EXPECT_EQ(scan(20, 19), 0U);
+  }
+}
+
+TEST_F(CacheScans, ALongOneStopsWritingToTheDisk) {
+  limits_ = {kTierBytes, kTierBytes};
+  reopen();
+  EXPECT_EQ(scan(0, 100), 100U);
+  EXPECT_THAT(files(), SizeIs(20));
+  for (const std::string& name : files()) EXPECT_LT(std::stoi(name), 20);
+}
+
+TEST_F(Cache, LimitsTheNumberOfFiles) {
+  limits_.disk_files = 10;
+  reopen();
+  read_pages(30);
+  EXPECT_THAT(files(), SizeIs(10));
+  limits_.disk_files = 4;
+  reopen();
+  EXPECT_THAT(files(), SizeIs(4));
+}
+
+TEST_F(Cache, LoadsManyFilesInTheBackgroundWithoutThoseForgottenMeanwhile) {
+  read_pages(180);
+  reopen();
+  reopen();  // Interrupts the first load.
+  await_loading();
+  read_pages(180);
+  EXPECT_EQ(cache_->stats().disk_hits, 180U);
+  reopen();
+  read_pages(5);
+  cache_->forget("a");
+  await_loading();
+  EXPECT_THAT(files(), IsEmpty());
+}
+
+TEST_F(Cache, RemovesFilesOfVersion1) {
+  std::string file("xBlk\1\0\0\0crc!", 12);
+  base::put_string("a", file);
+  file += std::string(8, '\0') + "secret";
+  EXPECT_EQ(block_file_content(file).bytes, "secret");
+  for (int i = 0; i < 200; ++i) disk_.set_contents("/cache/" + std::to_string(i) + ".block", file);
+  reopen();
+  await_loading();
+  EXPECT_THAT(files(), IsEmpty());
+  EXPECT_EQ(misses_of_all(), 4U);
+  EXPECT_THAT(files(), SizeIs(4));
 }
 
 // Lets a second reader miss the block that the first is about to ask for.
@@ -236,7 +373,7 @@ TEST_F(Cache, GivesEveryRange) {
       EXPECT_TRUE(read(offset, size) == content_.substr(offset, size)) << offset << " " << size;
     }
   }
-  EXPECT_EQ(cache_->stats().misses, 4U);
+  EXPECT_EQ(cache_->stats().memory_bytes, kSize);
 }
 
 TEST_F(Cache, GivesWhatItHasWhenItIsInVainToAskForMore) {
@@ -251,10 +388,10 @@ TEST_F(Cache, GivesWhatItHasWhenItIsInVainToAskForMore) {
 }
 
 TEST_F(Cache, FetchesWhatIsMissingSideBySideAtOnce) {
-  (void)read(kBlock, 1);
+  (void)read(kPage, 2 * kBlock);
   const std::uint64_t before = requests();
-  EXPECT_EQ(misses_of_all(), 3U);
-  EXPECT_EQ(requests() - before, 2U);  // Before and after the block that was there.
+  EXPECT_TRUE(read(0, kSize) == content_);
+  EXPECT_EQ(requests() - before, 2U);  // Before and after what was there.
   EXPECT_EQ(misses_of_all(), 0U);
   EXPECT_EQ(requests() - before, 2U);
 }
@@ -324,11 +461,11 @@ TEST_F(Cache, StaysWithinItsLimits) {
   EXPECT_LE(files().size(), 3U);
   limits_.disk_bytes = kBlock / 2;
   reopen();
-  EXPECT_THAT(files(), SizeIs(testing::Le(1U)));  // The short last block may stay.
+  EXPECT_THAT(files(), SizeIs(::testing::Le(1U)));  // The short last block may stay.
 }
 
 TEST_F(Cache, KeepsWhatIsUsed) {
-  limits_ = {.memory_bytes = 2 * kBlock, .disk_bytes = 0};
+  limits_ = {.memory_bytes = 2 * kPage, .disk_bytes = 0};
   reopen();
   (void)read(0, 1);
   (void)read(kBlock, 1);
@@ -348,7 +485,7 @@ TEST_F(Cache, WorksWithoutADiskThatTakesAnything) {
   EXPECT_THAT(files(), SizeIs(1));
 }
 
-TEST_F(Cache, HoldsWhatWasAddedAndNothingThatWasForgotten) {
+TEST_F(Cache, HoldsNothingThatWasForgotten) {
   EXPECT_EQ(misses_of_all(), 4U);
   EXPECT_EQ(misses_of_all(), 0U);
   cache_->forget("a");
@@ -371,9 +508,17 @@ TEST_F(Cache, ServesManyThreads) {
   std::vector<std::thread> threads;
   for (std::uint64_t t = 0; t < 4; ++t) {
     threads.emplace_back([&, t] {
-      for (std::uint64_t i = 0; i < 20; ++i) {
-        const std::uint64_t offset = (t * 7 + i * 13) * 10'007 % (kSize - 1'000);
-        EXPECT_TRUE(read(offset, 1'000) == content_.substr(offset, 1'000));
+      std::mt19937_64 random(t);
+      for (std::uint64_t i = 0; i < 100; ++i) {
+        std::vector<ByteRange> ranges(random() % 5);
+        for (ByteRange& range : ranges) {
+          range.offset = random() % kSize;
+          range.size = (random() % (kSize - range.offset + 1)) >> (random() % 10);
+        }
+        if (i % 20 == t) cache_->forget("a");
+        const std::vector<std::string> parts = cache_->read_many({"a", kSize}, ranges).value();
+        for (std::size_t k = 0; k < ranges.size(); ++k)
+          EXPECT_TRUE(parts[k] == content_.substr(ranges[k].offset, ranges[k].size));
       }
     });
   }

@@ -2,7 +2,7 @@
 lynxdb_module(deletes NO_TSAN
   SOURCES compressed_text.cc delete_driver.cc delete_service.cc eraser.cc estimate.cc node_cleanup.cc stalls.cc
           text_finder.cc upload_sweep.cc
-  TESTS   compressed_text_test.cc delete_service_test.cc estimate_test.cc stalls_test.cc steps_test.cc
+  TESTS   compressed_text_test.cc delete_service_test.cc estimate_test.cc large_segment_test.cc stalls_test.cc steps_test.cc
           text_finder_test.cc upload_sweep_test.cc
   DEPS    base retention io event segment metadata backup storage execution query scan messages
   LIBS    PkgConfig::ZSTD)

@@ -72,6 +72,16 @@ TEST_F(DeleteServiceTest, CoversWhatItFlushedAndIsDueByBothClocks) {
     EXPECT_TRUE(find_delete(*metadata_->state(), id)->is_immediate);
 }
 
+TEST_F(DeleteServiceTest, StoresALateCountUnlessTheDeleteHasMovedOn) {
+  const std::string id = a_.add({{.index = "web"}, "root", std::nullopt, true}).value().id;
+  EXPECT_TRUE(b_.find(id)->is_uncounted && b_.find(id)->is_immediate);
+  ASSERT_TRUE(a_.set_matched_events(id, 7));
+  EXPECT_FALSE(b_.find(id)->is_uncounted);
+  ASSERT_TRUE(b_.undo(id));
+  ASSERT_TRUE(a_.set_matched_events(id, 8));
+  EXPECT_EQ(b_.find(id)->matched_events, 7U);
+}
+
 TEST_F(DeleteServiceTest, RecordsNothingIfTheFlushFails) {
   can_flush_ = false;
   EXPECT_THAT(add().error().message, ::testing::HasSubstr("nothing was deleted"));

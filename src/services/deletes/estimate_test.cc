@@ -63,5 +63,16 @@ TEST(Estimate, FailsInsteadOfCountingTooLittle) {
   EXPECT_EQ(estimate_on(node).value().segments, 1U);
 }
 
+TEST(Estimate, AssumesARewriteOfWhatItHasNoTimeFor) {
+  testing::ErasingNode node;
+  node.flush({"hunter2-1"});
+  node.flush({"a"});
+  const auto late =
+      Eraser(*node.parts).estimate(node.filter_for(), [] { return false; }, [] { return true; });
+  EXPECT_EQ(late.value().segments, 2U);
+  EXPECT_EQ(late->unchecked_segments, 2U);
+  EXPECT_EQ(estimate_on(node).value().unchecked_segments, 0U);
+}
+
 }  // namespace
 }  // namespace lynxdb::deletes

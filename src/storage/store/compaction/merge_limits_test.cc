@@ -8,11 +8,14 @@
 #include <vector>
 
 #include "platform/base/thread.h"
+#include "platform/io/local_object_store.h"
+#include "platform/io/memory_file.h"
 #include "storage/segment/segment_writer.h"
 #include "storage/store/compaction/merge_memory.h"
 #include "storage/store/compaction/merge_read_cache.h"
 #include "storage/store/compaction/segment_merge.h"
 #include "storage/store/compaction/write_yield.h"
+#include "storage/store/object_source.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -54,6 +57,40 @@ TEST(MergeReadCache, ServesRangesWithinRecentReadsOfTheSameSource) {
   digits->fails = false;
   EXPECT_EQ(cached->read(3, 3)->view, "345");
   EXPECT_EQ(digits->reads, 4);
+}
+
+TEST(MergeReadCache, FetchesEachWindowOfAPlanOnce) {
+  const auto digits = std::make_shared<CountedSource>("0123456789ab");
+  const auto cached = MergeReadCache(8).wrap(digits);
+  ReadPlan plan;
+  for (std::uint64_t at = 0; at < 12; ++at) plan.push_back({{at, 1}});
+  cached->expect({plan});
+  std::string read;
+  for (std::uint64_t at = 0; at < 12; ++at) read += cached->read(at, 1)->view;
+  EXPECT_EQ(read, "0123456789ab");
+  EXPECT_EQ(digits->reads, 3);
+  EXPECT_EQ(cached->read(0, 1)->view, "0");
+  EXPECT_EQ(cached->read(1, 1)->view, "1");
+  EXPECT_EQ(digits->reads, 5);
+}
+
+TEST(ObjectSource, SplitsLongRangesAndJoinsShortOnes) {
+  std::string bytes(9'000'000, 'x');
+  for (std::size_t at = 0; at < bytes.size(); at += 7) bytes[at] = static_cast<char>(at % 251);
+  io::MemoryFileSystem files(base::real_clock());
+  const auto objects = io::LocalObjectStore::open(files, "/objects", base::real_clock()).value();
+  ASSERT_TRUE(objects->put("a", bytes));
+  metadata::SegmentEntry entry;
+  entry.object_key = "a";
+  entry.size_bytes = bytes.size();
+  const std::vector<segment::ByteRange> ranges{{8'510'000, 90}, {3, 8'500'000}, {0, 0}, {70, 90}};
+  const std::uint64_t before = objects->stats().requests;
+  const auto parts = object_source(*objects, entry)->read_many(ranges).value();
+  for (std::size_t i = 0; i < ranges.size(); ++i)
+    EXPECT_TRUE(parts[i].view == bytes.substr(ranges[i].offset, ranges[i].size)) << i;
+  EXPECT_EQ(objects->stats().requests - before, 2U);
+  entry.object_key = "absent";
+  EXPECT_TRUE(is_missing_object(object_source(*objects, entry)->read_many(ranges).error()));
 }
 
 constexpr std::size_t kLongLineBytes = 1000;
