@@ -38,6 +38,7 @@ struct ScanCounters {
   Count fetch_bytes{0};
   Count fetch_cache_hits{0};  // Blocks that a scan read and did not have to fetch, each once.
   Count fetch_wait_us{0};     // In which a worker of a scan waited for the store.
+  Count fetch_reader{0};      // Names the query to the range cache. Its first scan sets it.
   // Pieces of work of this node's scans: how far they are.
   Count slices_total{0};
   Count slices_done{0};

@@ -9,15 +9,18 @@
 namespace lynxdb::scan {
 namespace {
 
-std::uint64_t next_account_id() {
+// A query that fills the result cache scans each segment separately, but is one long scan.
+std::uint64_t reader_id_of(event::ScanCounters& counters) {
   static std::atomic<std::uint64_t> last{0};
-  return ++last;
+  std::uint64_t unset = 0;
+  counters.fetch_reader.compare_exchange_strong(unset, ++last);
+  return counters.fetch_reader;
 }
 
 }  // namespace
 
 FetchAccount::FetchAccount(event::ScanCounters& counters)
-    : counters_(counters), id_(next_account_id()) {}
+    : counters_(counters), id_(reader_id_of(counters)) {}
 
 bool FetchAccount::is_new(std::string_view key, std::uint64_t offset) {
   const auto block = static_cast<std::size_t>(offset / io::RangeCache::kBlockBytes);
