@@ -115,8 +115,12 @@ SharePlan plan_shares(const ScanTask& task) {
     shares[tail.node] = share_of(tail);
   }
   SharePlan plan;
+  // A job's rounds differ from run to run. Spreading all of its segments sends each to the same
+  // node every time, which has it in its caches.
+  query::ScanRequest whole = task.request;
+  if (!whole.wants_unflushed()) whole.segments.reset();
   std::vector<metadata::SegmentPtr> wanted =
-      scan::wanted_segments(picture.local(), task.indexes, task.request);
+      scan::wanted_segments(picture.local(), task.indexes, whole);
   std::uint64_t rows = 0;
   for (const metadata::SegmentPtr& segment : wanted) rows += segment->rows;
   const auto nodes = scanners(picture);
@@ -126,6 +130,9 @@ SharePlan plan_shares(const ScanTask& task) {
     std::vector<std::vector<metadata::SegmentPtr>> spread =
         spread_out(std::move(wanted), rows, nodes);
     for (std::size_t i = 0; i < nodes.size(); ++i) {
+      std::erase_if(spread[i], [&](const metadata::SegmentPtr& segment) {
+        return !task.request.wants_segment(segment->id.value());
+      });
       if (nodes[i]->name == picture.options().own_name) {
         plan.own = std::move(spread[i]);
       } else if (!spread[i].empty()) {

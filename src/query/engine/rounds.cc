@@ -18,8 +18,13 @@ using Segments = std::span<const SegmentSize>;
 
 constexpr std::size_t kShownGroupsBytesMax = std::size_t{8} << 20U;
 constexpr std::uint64_t kFirstRoundRows = 65'536;
-// Rounds grow until one takes this long: nodes wait for each other at the end of each.
-constexpr std::chrono::milliseconds kRoundTime{500};
+// Opening a segment may take a request to the object store, so a first answer waits for few.
+constexpr std::size_t kFirstSegments = 8;
+// Each round waits for the object store and for the slowest node, so there must be few. A round
+// doubles what has been read; after a quick one, such as an index lookup, it grows eightfold.
+constexpr std::chrono::milliseconds kQuickRound{500};
+constexpr std::uint64_t kQuickGrowth = 8;
+constexpr std::size_t kSpreadSegmentsMin = 8;
 
 // As if the events of each segment came at a steady pace.
 std::uint64_t rows_since(Segments segments, std::int64_t ns) {
@@ -44,9 +49,17 @@ std::int64_t start_of_more_than(Segments segments, std::uint64_t rows, std::int6
   return low_ns;
 }
 
-// Opening a segment may take a request to the object store, so a first answer waits for few.
+// The longest prefix with at most `rows_max` rows, but of at least `count_min` segments.
+Segments leading_segments(Segments segments, std::uint64_t rows_max, std::size_t count_min) {
+  std::size_t count = 0;
+  for (std::uint64_t rows = 0; count < segments.size(); ++count) {
+    rows += segments[count].rows;
+    if (count >= count_min && rows > rows_max) break;
+  }
+  return segments.first(count);
+}
+
 std::uint64_t rows_of_few(Segments segments) {
-  constexpr std::uint64_t kFirstSegments = 8;
   return kFirstSegments * rows_since(segments, INT64_MIN) /
          std::max<std::size_t>(segments.size(), 1);
 }
@@ -89,45 +102,61 @@ class GroupsInRounds final : public GroupsOnly {
   Progress progress() const override { return {.events = events_}; }
 
   Result<AggregationParts> collect(SpecPtr spec, const Aggregate& aggregate) override {
-    const Rounds::OpenSoFar so_far = [this](Execution& execution) {
-      return std::make_shared<GroupsSoFar>(blocks_, execution);
-    };
+    const std::int64_t from_ns = rounds_.request.from_ns;
     // What is not flushed comes first: its leaders may be lost later on.
-    TRY(run_round({}, spec, aggregate));
-    ScanRequest& request = rounds_.request;
-    const Segments segments = rounds_.segments;
-    const std::int64_t oldest_ns = request.from_ns;
-    std::uint64_t rows_done = rows_since(segments, request.to_ns);
-    std::uint64_t rows_aim =
-        std::min({kFirstRoundRows, rows_of_few(segments), rows_since(segments, oldest_ns) / 16});
-    for (; request.to_ns > oldest_ns; request.to_ns = request.from_ns) {
-      rounds_.after_round(rows_done, many_.empty() ? so_far : nullptr);
-      request.from_ns =
-          start_of_more_than(segments, rows_done + rows_aim, oldest_ns, request.to_ns);
-      const std::uint64_t rows = rows_since(segments, request.from_ns) - rows_done;
-      std::vector<std::uint64_t> ids;
-      for (const SegmentSize& segment : segments)
-        if (segment.time_max_ns >= request.from_ns && segment.time_min_ns < request.to_ns)
-          ids.push_back(segment.id);
-      if (ids.empty()) continue;
+    TRY(run_round({}, from_ns, spec, aggregate));
+    std::ranges::sort(rounds_.segments, std::greater<>(), [](const SegmentSize& segment) {
+      return std::pair(segment.time_max_ns, segment.id);
+    });
+    Segments left = rounds_.segments;
+    Segments round =
+        leading_segments(left.first(std::min(left.size(), kFirstSegments)), kFirstRoundRows, 1);
+    std::uint64_t rows_done = 0;
+    while (!round.empty()) {
+      const std::uint64_t rows = rows_since(round, INT64_MIN);
+      show(rows_done, rows);
+      if (rows_done == 0 && rows > kFirstRoundRows) TRY(preview(round, spec, aggregate));
       const auto began = std::chrono::steady_clock::now();
-      TRY(run_round(std::move(ids), spec, aggregate));
+      TRY(run_round(round, from_ns, spec, aggregate));
+      const bool was_quick = std::chrono::steady_clock::now() - began < kQuickRound;
       rows_done += rows;
-      // A twentieth more is as much as anybody would notice, and keeps all nodes busy.
-      rows_aim = std::max(std::chrono::steady_clock::now() - began < kRoundTime ? 2 * rows : rows,
-                          rows_done / 20);
+      left = left.subspan(round.size());
+      round = leading_segments(left, rows_done * (was_quick ? kQuickGrowth - 1 : 1),
+                               rounds_.spreads ? kSpreadSegmentsMin : 1);
     }
-    rounds_.after_round(rows_done, nullptr);
+    rounds_.after_round(rows_done, 0, nullptr);
     if (many_.empty()) return decoded(spec, blocks_, execution_);
     return std::move(many_);
   }
 
  private:
-  Result<> run_round(std::vector<std::uint64_t> ids, const SpecPtr& spec,
+  void show(std::uint64_t rows_done, std::uint64_t rows_next) {
+    const Rounds::OpenSoFar so_far = [this](Execution& execution) {
+      return std::make_shared<GroupsSoFar>(blocks_, execution);
+    };
+    rounds_.after_round(rows_done, rows_next, many_.empty() ? so_far : nullptr);
+  }
+
+  // Shows the newest events of a large first round, and then forgets them.
+  Result<> preview(Segments round, const SpecPtr& spec, const Aggregate& aggregate) {
+    const auto start_ns = next_preview(rounds_.request, round, rounds_.request.to_ns);
+    if (!start_ns || !many_.empty()) return {};
+    std::vector<std::string> unflushed = blocks_;
+    TRY(run_round(round, *start_ns, spec, aggregate));
+    show(0, rows_since(round, INT64_MIN));
+    blocks_ = std::move(unflushed);
+    many_.clear();
+    return {};
+  }
+
+  Result<> run_round(Segments segments, std::int64_t from_ns, const SpecPtr& spec,
                      const Aggregate& aggregate) {
+    ScanRequest request = rounds_.request;
+    request.from_ns = from_ns;
+    std::vector<std::uint64_t>& ids = request.segments.emplace();
+    for (const SegmentSize& segment : segments) ids.push_back(segment.id);
     std::ranges::sort(ids);
-    rounds_.request.segments = std::move(ids);
-    const SourcePtr source = TRY(rounds_.open(rounds_.request));
+    const SourcePtr source = TRY(rounds_.open(request));
     AggregationParts parts = TRY(decoded(spec, std::exchange(blocks_, {}), execution_));
     for (auto& part : TRY(aggregate(*source))) parts.push_back(std::move(part));
     if (RemoteGroups* remote = source->remote_groups())

@@ -1,6 +1,6 @@
-// An aggregation that reads in rounds, each further back in time, so that it has something to show
-// after each. Nothing is read twice: a round's groups are merged into those before it, as are those
-// of another node.
+// An aggregation that reads in rounds, newest segments first, so that it has something to show
+// after each. A round's groups are merged into those before it, as are those of another node.
+// Rounds take whole segments, which summaries and the result cache can answer.
 #pragma once
 
 #include <functional>
@@ -21,7 +21,10 @@ struct Rounds {
   // The same query over `so_far` gives the answer for the rounds that are done. None when there
   // are too many groups to keep them twice. It is valid during the call.
   using OpenSoFar = std::function<SourcePtr(Execution&)>;
-  std::function<void(std::uint64_t rows_done, const OpenSoFar& so_far)> after_round;
+  // `rows_next`: those of the round that begins now.
+  std::function<void(std::uint64_t rows_done, std::uint64_t rows_next, const OpenSoFar& so_far)>
+      after_round;
+  bool spreads = false;  // Several nodes share the segments of each round.
 };
 
 // A source without rows, whose remote_groups() do all the work.

@@ -108,7 +108,7 @@ void HttpQueries::submit_job(const ExchangePtr& exchange, queries::Activity::Abo
       waiting->respond(error_response(refusal_error(refusal)));
   };
   const auto run = [this, work = std::move(work)](queries::QueryContext& context) {
-    context.set_cache_use(query::CacheUse::kOff);  // A job's rounds cut across segments.
+    context.set_cache_use(query::CacheUse::kAtOnce);  // It is slow, so a second run gains most.
     if (const Result<> done = work(context); !done) {
       count_failure(done.error());
       ApiError error = query_error(done.error());

@@ -98,7 +98,7 @@ Result<Response> run_query(Api& api, queries::QueryContext& context, const Query
 Result<> run_query_job(Api& api, queries::QueryContext& context, const QueryRequest& request,
                        const QueryPtr& query) {
   const queries::QueryLimits& limits = context.limits();
-  context.set_partial_results(request.partial_results.value_or(limits.partial_results));
+  prepare_context(context, request);
   const queries::TimeBounds bounds =
       TRY(context.time_bounds(request.from, request.to, request.zone));
   const std::uint64_t limit = std::min(request.limit.value_or(limits.rows_max), limits.rows_max);

@@ -68,9 +68,11 @@ void Activity::set_rows_total(std::uint64_t rows) {
   rows_total_ = rows;
 }
 
-void Activity::set_rows_done(std::uint64_t rows) {
+void Activity::set_rows_done(std::uint64_t rows, std::uint64_t rows_next) {
   const base::MutexLock lock(mutex_);
+  if (rows_done_ != rows || rows_next_ == 0) rows_read_before_ = figures().scanned;
   rows_done_ = rows;
+  rows_next_ = hides_sizes_ ? 0 : rows_next;  // The rows read depend on hidden events.
 }
 
 void Activity::count_slices_from_now() {
@@ -154,9 +156,10 @@ Activity::Figures Activity::figures() const {
   const auto share = [](std::uint64_t part, std::uint64_t all) {
     return all == 0 ? 0 : std::min(1.0, static_cast<double>(part) / static_cast<double>(all));
   };
+  const std::uint64_t of_next = std::min(counters.rows_read - rows_read_before_, rows_next_);
   return {.scanned = counters.rows_read,
           .bytes = counters.bytes_read,
-          .done = rows_done_ ? share(*rows_done_, rows_total_)
+          .done = rows_done_ ? share(*rows_done_ + of_next, rows_total_)
                              : share(counters.slices_done - slices_done_before_,
                                      counters.slices_total - slices_total_before_)};
 }

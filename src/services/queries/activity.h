@@ -62,7 +62,8 @@ class Activity {
   void watch(const QueryView* view) EXCLUDES(mutex_);
   // Of stored events, where they are known; else the view's slices tell how far it is.
   void set_rows_total(std::uint64_t rows) EXCLUDES(mutex_);
-  void set_rows_done(std::uint64_t rows) EXCLUDES(mutex_);
+  // What the view reads from now on counts too, up to `rows_next`.
+  void set_rows_done(std::uint64_t rows, std::uint64_t rows_next = 0) EXCLUDES(mutex_);
   void count_slices_from_now() EXCLUDES(mutex_);  // In the place of rows.
   void add_bytes(std::uint64_t bytes) EXCLUDES(mutex_);
   void note_read(const std::string& index_pattern) EXCLUDES(mutex_);
@@ -114,6 +115,8 @@ class Activity {
   Figures figures_ GUARDED_BY(mutex_);
   std::uint64_t rows_total_ GUARDED_BY(mutex_) = 0;
   std::optional<std::uint64_t> rows_done_ GUARDED_BY(mutex_);
+  std::uint64_t rows_next_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t rows_read_before_ GUARDED_BY(mutex_) = 0;
   std::uint64_t slices_done_before_ GUARDED_BY(mutex_) = 0;
   std::uint64_t slices_total_before_ GUARDED_BY(mutex_) = 0;
   KeptResult result_ GUARDED_BY(mutex_);

@@ -59,7 +59,7 @@ class JobScan {
     const auto open_round = [this, names, &execution](const query::ScanRequest& round) {
       return view_.open(names, round, execution);
     };
-    const auto after_round = [this](std::uint64_t rows_done,
+    const auto after_round = [this](std::uint64_t rows_done, std::uint64_t rows_next,
                                     const query::Rounds::OpenSoFar& so_far) {
       // A command that reads events again, such as logql_collapse, finds none in a preview.
       bool is_first = true;
@@ -68,10 +68,10 @@ class JobScan {
           return Result<query::SourcePtr>(std::exchange(is_first, false) ? so_far(inner)
                                                                          : query::empty_source());
         });
-      context_.activity().set_rows_done(rows_done);
+      context_.activity().set_rows_done(rows_done, rows_next);
     };
-    return query::read_in_rounds({request, std::move(segments), open_round, after_round},
-                                 execution);
+    return query::read_in_rounds(
+        {request, std::move(segments), open_round, after_round, view_.spreads()}, execution);
   }
 
   // Gives the time before which events cannot matter to the result.

@@ -114,7 +114,7 @@ bool depends_only_on_events(const spl2::Command& command) {
 }
 
 std::optional<CacheableShard> cacheable_shard(const ScanRequest& scan, std::int64_t now_ns) {
-  if (scan.shard_text.empty() || scan.window || scan.segments) return std::nullopt;
+  if (scan.shard_text.empty() || scan.window) return std::nullopt;
   const Result<spl2::Query> parsed = read_shard_text(scan.shard_text, scan.level);
   if (!parsed) return std::nullopt;
   CacheableShard shard{.text = {}, .from_ns = scan.from_ns, .to_ns = scan.to_ns};
