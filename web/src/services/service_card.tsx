@@ -53,8 +53,8 @@ export function ServiceCard({ service, search, pattern }: ServiceCardProps) {
       ) : (
         <Link class="newest" to={logs(withPattern(search, pattern))} title={pattern.text}>
           <span class="faint">
-            New since {moment(pattern.firstSeen, now(), utc.value, false)},{" "}
-            {counted(pattern.count, "time")}
+            New {pattern.isSampled && "in the sample "}since{" "}
+            {moment(pattern.firstSeen, now(), utc.value, false)}, {counted(pattern.count, "time")}
           </span>
           <code>{pattern.text}</code>
         </Link>

@@ -11,7 +11,7 @@ import { isEmpty } from "../state/session";
 import { addStyles } from "../ui/on_demand";
 import { describe } from "../ui/toast";
 import { ServiceCard } from "./service_card";
-import { SERVICES_MAX, type Service, searchOf } from "./service_queries";
+import { SAMPLE_EVENTS, SERVICES_MAX, type Service, searchOf } from "./service_queries";
 import css from "./services.css" with { type: "text" };
 import { useServices } from "./use_services";
 
@@ -41,7 +41,7 @@ const NoEvents = () => (
 );
 
 export function ServicesPage() {
-  const { services, patterns, fields } = useServices(groupedBy.value);
+  const { services, patterns, fields, readAll } = useServices(groupedBy.value);
   const [wanted, setWanted] = useState("");
   const [order, setOrder] = useState("Errors");
   const [shown, setShown] = useState(CARDS_AT_ONCE);
@@ -51,12 +51,12 @@ export function ServicesPage() {
   const found = all
     .filter(({ name }) => name.toLowerCase().includes(wanted.toLowerCase()))
     .sort(ORDERS[order]);
-  const newest = new Map(patterns.isBehind.value ? [] : patterns.data.value);
+  const newest = patterns.isBehind.value ? undefined : patterns.data.value;
   const noPattern = patterns.busy.value
     ? "Looking for new patterns…"
     : patterns.error.value
       ? "Patterns not loaded"
-      : "No new pattern";
+      : `No new pattern${newest?.isSampled ? " in the sample" : ""}`;
   const groups = (fields.data.value?.fields ?? [])
     .filter(({ name, type }) => type === "string" && !/^_(raw|id)$/.test(name))
     .map(({ name }) => name)
@@ -100,6 +100,15 @@ export function ServicesPage() {
           Some partitions cannot be reached, so their newest events are missing.
         </p>
       )}
+      {all.length > 0 && patterns.data.value?.isSampled && (
+        <p class="faint">
+          Patterns come from a sample of up to {counted(SAMPLE_EVENTS, "event")}, which can miss
+          rare or brief ones. Event and error counts are exact.{" "}
+          <button type="button" class="link" disabled={patterns.busy.value} onClick={readAll}>
+            Read all events
+          </button>
+        </p>
+      )}
       {services.data.value?.length === 0 && !services.isBehind.value && <NoEvents />}
       {all.length > 0 && found.length === 0 && <p class="placeholder">No service has that name.</p>}
       <ul class={services.busy.value ? "stale" : ""}>
@@ -108,7 +117,7 @@ export function ServicesPage() {
             key={service.name}
             service={service}
             search={searchOf(service, names)}
-            pattern={newest.get(service.name) ?? noPattern}
+            pattern={newest?.byService.get(service.name) ?? noPattern}
           />
         ))}
       </ul>
