@@ -117,8 +117,8 @@ Result<query::SourcePtr> open_with_result_cache(
     else
       rest->segments.put(segment);
   }
-  auto groups = std::make_unique<SegmentGroups>(
-      SegmentGroups::Parts{opener, execution, counters, shard->text, request.level});
+  auto groups = std::make_unique<SegmentGroups>(SegmentGroups::Parts{
+      opener, execution, counters, shard->text, request.level, KeyPruner(request.filters)});
   for (const metadata::SegmentPtr& segment : groups->take(cuts, use)) rest->segments.put(segment);
   if (rest->segments.size() == wanted.size()) return open_rows(view);
 

@@ -4,20 +4,24 @@
 
 #include <algorithm>
 #include <iterator>
-#include <thread>
 #include <utility>
 
+#include "platform/base/parallel.h"
+#include "platform/base/stop_scope.h"
 #include "query/engine/shard.h"
+#include "query/scan/heads_ahead.h"
 #include "query/scan/store_source.h"
 #include "query/scan/unit_scan.h"
+#include "storage/segment/segment_head.h"
 
 namespace lynxdb::scan {
 namespace {
 
 // Segments that are read one by one cannot share read-ahead. With an object store, several are
-// therefore read at once and only for a while; later runs of the query fill in the rest.
+// therefore read at once, and small ones only for a while; later runs fill in the rest.
 constexpr std::size_t kRemoteFillers = 8;
 constexpr std::chrono::seconds kRemoteFillTime{2};
+constexpr std::uint64_t kAlwaysFilledBytes = std::uint64_t{64} << 20U;
 constexpr std::size_t kFieldSampleSegments = 8;
 
 std::size_t cached_bytes_ceiling(SegmentOpener& opener) {
@@ -29,22 +33,32 @@ std::size_t cached_bytes_ceiling(SegmentOpener& opener) {
 std::vector<std::string> fields_in_segment(SegmentOpener& opener,
                                            const metadata::SegmentEntry& segment,
                                            std::vector<std::string> names) {
-  const auto reader = opener.open(segment);
-  if (!reader) return {};
-  std::erase_if(names, [&](const auto& name) { return !(*reader)->footer().column_named(name); });
+  const auto head = opener.head(segment);
+  if (!head) return {};
+  std::erase_if(names, [&](const auto& name) { return !(*head)->footer().column_named(name); });
   return names;
+}
+
+// Without the segment itself, which its inner piece has counted as cached, skipped or scanned.
+void add_edge_work(const event::ScanCounters& edge, event::ScanCounters& all) {
+  using Counters = event::ScanCounters;
+  for (const auto count :
+       {&Counters::row_groups_total, &Counters::row_groups_skipped_by_keys, &Counters::rows_read,
+        &Counters::bytes_read, &Counters::fetch_requests, &Counters::fetch_bytes,
+        &Counters::fetch_cache_hits, &Counters::fetch_wait_us})
+    all.*count += edge.*count;
+  for (std::size_t i = 0; i < event::kSkips; ++i)
+    all.row_groups_skipped[i] += edge.row_groups_skipped[i];
 }
 
 }  // namespace
 
 // What the threads that fill the cache share.
 struct SegmentGroups::Filling {
-  query::PartialAggregation& merged;  // Guarded by `mutex`.
-  std::chrono::steady_clock::time_point deadline;
+  query::PartialAggregation& merged;     // Guarded by `mutex`.
+  std::vector<SegmentPiece> unfilled{};  // Likewise.
   base::Mutex mutex{};
-  std::atomic<std::size_t> next{0};
   std::atomic<bool> found_too_large{false};
-  std::atomic<bool> failed{false};
 };
 
 SegmentGroups::SegmentGroups(Parts parts)
@@ -92,66 +106,96 @@ Result<query::AggregationParts> SegmentGroups::collect(
   return parts;
 }
 
+Result<std::vector<std::uint64_t>> SegmentGroups::prune_misses() {
+  std::vector<std::uint64_t> bytes;
+  if (!parts_.keys.can_prune() || parts_.opener.remote() == nullptr) {
+    for (const SegmentPiece& piece : misses_) bytes.push_back(piece.segment->size_bytes);
+    return bytes;
+  }
+  const auto must_stop = [this] { return !parts_.execution.cancellation.check(); };
+  const base::StopScope stop(must_stop);
+  std::vector<metadata::SegmentPtr> segments;
+  for (const SegmentPiece& piece : misses_) segments.push_back(piece.segment);
+  FetchAccount account(parts_.counters);
+  HeadsAhead<std::vector<bool>> lookups(parts_.opener, account, must_stop, std::move(segments),
+                                        [this](std::size_t, const HeadPtr& head) {
+                                          return parts_.keys.candidates(*head, *head->source());
+                                        });
+  for (const SegmentPiece& piece : std::exchange(misses_, {})) {
+    TRY(parts_.execution.cancellation.check());
+    const std::vector<bool> found = TRY(lookups.next());
+    if (const auto left = static_cast<std::size_t>(std::ranges::count(found, true)); left > 0) {
+      misses_.push_back(piece);
+      bytes.push_back(piece.segment->size_bytes / found.size() * left);
+      continue;
+    }
+    constexpr auto kByKeys = static_cast<std::size_t>(event::Skip::kText);
+    ++parts_.counters.segments_total;
+    ++parts_.counters.segments_skipped[kByKeys];
+    parts_.counters.row_groups_total += found.size();
+    parts_.counters.row_groups_skipped[kByKeys] += found.size();
+    parts_.counters.row_groups_skipped_by_keys += found.size();
+  }
+  return bytes;
+}
+
+Result<> SegmentGroups::in_parallel(
+    std::size_t count, const std::function<Result<>(std::size_t, std::size_t)>& work) const {
+  if (count == 0) return {};
+  const std::size_t threads = parts_.execution.threads;
+  const bool is_remote = parts_.opener.remote() != nullptr;
+  const std::size_t workers = std::min(count, std::max(threads, is_remote ? kRemoteFillers : 1));
+  const std::size_t threads_each = std::max<std::size_t>(1, threads / workers);
+  return base::run_in_parallel(count, workers,
+                               [&](std::size_t i) { return work(i, threads_each); });
+}
+
 Result<> SegmentGroups::fill(query::PartialAggregation& merged) {
   using Clock = std::chrono::steady_clock;
-  const bool is_remote = parts_.opener.remote() != nullptr;
-  const std::size_t threads = parts_.execution.threads;
-  Filling filling{merged, is_remote ? Clock::now() + kRemoteFillTime : Clock::time_point::max()};
-  std::vector<Result<>> results(
-      std::min(misses_.size(), is_remote ? std::max(threads, kRemoteFillers) : threads));
-  if (!results.empty()) {
-    const std::size_t threads_each = std::max<std::size_t>(1, threads / results.size());
-    std::vector<std::jthread> workers;
-    for (std::size_t i = 1; i < results.size(); ++i)
-      workers.emplace_back([&, i] { results[i] = fill_next(filling, threads_each); });
-    results.front() = fill_next(filling, threads_each);
-  }
-  for (Result<>& result : results) TRY(std::move(result));
-  TRY(scan_unfilled(filling));
-  for (const SegmentPiece& edge : edges_) {
-    TRY(compute({&edge, 1}, threads, filling));
-    --parts_.counters.segments_total;  // Its inner piece has counted.
-  }
-  return {};
+  const std::vector<std::uint64_t> bytes = TRY(prune_misses());
+  const Clock::time_point deadline =
+      parts_.opener.remote() != nullptr ? Clock::now() + kRemoteFillTime : Clock::time_point::max();
+  Filling filling{merged};
+  const auto fill_one = [&](std::size_t i, std::size_t threads) -> Result<> {
+    const SegmentPiece& piece = misses_[i];
+    // Its segment has more events than one whose groups exceeded the ceiling.
+    const bool is_too_large = filling.found_too_large;
+    query::SegmentResult result{.is_too_large = true};
+    if (is_too_large || (Clock::now() >= deadline && bytes[i] < kAlwaysFilledBytes)) {
+      const base::MutexLock lock(filling.mutex);
+      filling.unfilled.push_back(piece);
+      if (!is_too_large) return {};
+    } else {
+      result = TRY(compute({&piece, 1}, threads, filling, parts_.counters));
+    }
+    parts_.opener.results().store(query_key_, piece.cache_key(),
+                                  std::make_shared<const query::SegmentResult>(std::move(result)));
+    return {};
+  };
+  TRY(in_parallel(misses_.size(), fill_one));
+  return scan_unfilled(filling);
 }
 
 Result<> SegmentGroups::scan_unfilled(Filling& filling) {
-  const auto too_large =
-      std::make_shared<const query::SegmentResult>(query::SegmentResult{.is_too_large = true});
   std::vector<SegmentPiece> whole;
-  for (std::size_t i = filling.next; i < misses_.size(); ++i) {
-    const SegmentPiece& piece = misses_[i];
-    // Its segment has more events than one whose groups exceeded the ceiling.
-    if (filling.found_too_large)
-      parts_.opener.results().store(query_key_, piece.cache_key(), too_large);
-    if (piece.is_whole())
-      whole.push_back(piece);
-    else
-      TRY(compute({&piece, 1}, parts_.execution.threads, filling));
-  }
-  if (!whole.empty()) TRY(compute(whole, parts_.execution.threads, filling));
-  return {};
-}
-
-Result<> SegmentGroups::fill_next(Filling& filling, std::size_t threads) {
-  while (!filling.failed && !filling.found_too_large &&
-         std::chrono::steady_clock::now() < filling.deadline) {
-    const std::size_t i = filling.next++;
-    if (i >= misses_.size()) break;
-    Result<query::SegmentResult> result = compute({&misses_[i], 1}, threads, filling);
-    if (!result) {
-      filling.failed = true;
-      return std::move(result).error();
-    }
-    parts_.opener.results().store(query_key_, misses_[i].cache_key(),
-                                  std::make_shared<const query::SegmentResult>(*std::move(result)));
-  }
-  return {};
+  std::vector<SegmentPiece> cut;
+  for (const SegmentPiece& piece : filling.unfilled)
+    (piece.is_whole() ? whole : cut).push_back(piece);
+  if (!whole.empty()) TRY(compute(whole, parts_.execution.threads, filling, parts_.counters));
+  const std::size_t inner_pieces = cut.size();
+  std::ranges::copy(edges_, std::back_inserter(cut));
+  return in_parallel(cut.size(), [&](std::size_t i, std::size_t threads) -> Result<> {
+    event::ScanCounters of_edge;
+    TRY(compute({&cut[i], 1}, threads, filling, i < inner_pieces ? parts_.counters : of_edge));
+    add_edge_work(of_edge, parts_.counters);
+    return {};
+  });
 }
 
 // Uses only what is in the cache key: not the query's time range, the retention or the clock.
 Result<query::SegmentResult> SegmentGroups::compute(Pieces pieces, std::size_t threads,
-                                                    Filling& filling) {
+                                                    Filling& filling,
+                                                    event::ScanCounters& counters) {
   const auto state = std::make_shared<metadata::State>();
   std::set<std::string> indexes;
   for (const SegmentPiece& piece : pieces) {
@@ -165,7 +209,7 @@ Result<query::SegmentResult> SegmentGroups::compute(Pieces pieces, std::size_t t
     request.from_ns = std::max(request.from_ns, pieces.front().from_ns);
     request.to_ns = std::min(request.to_ns, pieces.front().to_ns);
     return open_store_source({state, {}, {}, {INT64_MIN, {}}, nullptr}, parts_.opener,
-                             {indexes.begin(), indexes.end()}, request, execution, parts_.counters,
+                             {indexes.begin(), indexes.end()}, request, execution, counters,
                              KeepOrder::kNo);
   };
   // Merging more than a byte per event saves little over a scan.
@@ -205,9 +249,8 @@ void SegmentGroups::note(const query::SegmentResult& result) {
 std::vector<std::string> SegmentGroups::known_fields() const {
   std::vector<std::string> names;
   for (const metadata::SegmentPtr& segment : sample_)
-    if (const auto reader = parts_.opener.open(*segment))
-      names.insert(names.end(), (*reader)->footer().columns.begin(),
-                   (*reader)->footer().columns.end());
+    if (const auto head = parts_.opener.head(*segment))
+      names.insert(names.end(), (*head)->footer().columns.begin(), (*head)->footer().columns.end());
   const base::MutexLock lock(mutex_);
   names.insert(names.end(), fields_.begin(), fields_.end());
   std::erase_if(names, is_hidden);

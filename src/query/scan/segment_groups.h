@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <set>
 #include <span>
 #include <string>
@@ -13,6 +14,7 @@
 #include "query/engine/cache/result_cache.h"
 #include "query/execution/cache_use.h"
 #include "query/groups/remote_groups.h"
+#include "query/scan/key_pruning.h"
 #include "query/scan/segment_opener.h"
 #include "query/scan/segment_piece.h"
 
@@ -27,6 +29,7 @@ class SegmentGroups final : public query::RemoteGroups {
     event::ScanCounters& counters;
     std::string shard_text;  // Of query::cacheable_shard().
     base::FeatureLevel level;
+    KeyPruner keys{};  // Of the scan's filters.
   };
 
   explicit SegmentGroups(Parts parts);
@@ -46,10 +49,16 @@ class SegmentGroups final : public query::RemoteGroups {
   struct Filling;
 
   Result<> fill(query::PartialAggregation& merged);
-  Result<> fill_next(Filling& filling, std::size_t threads);
+  // Asks all key indexes at once, and drops the misses in which nothing can match. Returns the
+  // stored bytes that are left to scan in each of the others.
+  Result<std::vector<std::uint64_t>> prune_misses();
+  // Calls `work` with each number below `count` and the threads that it may use, until one fails.
+  Result<> in_parallel(std::size_t count,
+                       const std::function<Result<>(std::size_t, std::size_t)>& work) const;
   Result<> scan_unfilled(Filling& filling);
   // Computes the groups of one piece, or of several whole segments together, and merges them.
-  Result<query::SegmentResult> compute(Pieces pieces, std::size_t threads, Filling& filling);
+  Result<query::SegmentResult> compute(Pieces pieces, std::size_t threads, Filling& filling,
+                                       event::ScanCounters& counters);
   void note(const query::SegmentResult& result) EXCLUDES(mutex_);
 
   const Parts parts_;
