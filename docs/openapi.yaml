@@ -343,6 +343,10 @@ paths:
           in: query
           description: Run the query and report the rows and time of each step.
           schema: {type: boolean}
+        - name: reads
+          in: query
+          description: Estimate what the query would read. With `false`, no segment is opened for that.
+          schema: {type: boolean, default: true}
       responses:
         "200":
           description: The plan, or the errors of an invalid query.
@@ -4774,6 +4778,26 @@ components:
               suggestion: {type: string}
               position: {type: integer}
               length: {type: integer}
+        reads:
+          type: array
+          description: One entry for each scan of stored events. Unflushed events and caches are left out.
+          items:
+            type: object
+            required: [pipeline, from, stops_early, indexed_terms, advice]
+            properties:
+              pipeline: {type: string, description: "`main`, `$NAME`, or the kind of subsearch."}
+              from: {type: string}
+              unavailable: {type: string, description: Why the method and the figures are missing.}
+              method: {type: string, enum: [none, summary, index, columns, full], description: How most of the stored bytes are searched.}
+              segments: {type: integer, description: Segments that overlap the time range.}
+              events: {type: integer, description: Events in those segments.}
+              stored_bytes: {type: integer, description: Size of those segments.}
+              estimated_bytes: {type: integer, description: What the scan reads if it runs to its end.}
+              older_segments: {type: integer, description: Estimated number of segments whose format has no key index or summary.}
+              sampled_segments: {type: integer, description: Segments that the method and the estimates are based on.}
+              stops_early: {type: boolean, description: A `head` ends the scan once it has enough events.}
+              indexed_terms: {type: array, items: {type: string}}
+              advice: {type: array, items: {type: string}}
         parsed:
           type: object
           properties:

@@ -28,7 +28,7 @@ lynxdb_module(server
           lookups/lookup_routes.cc lookups/query_writer.cc
           metrics/cluster_status.cc metrics/limit_status.cc metrics/metric_names.cc metrics/store_status.cc
           pipelines/pipeline_routes.cc
-          query/batch_request.cc query/batch_route.cc query/cache_routes.cc query/histogram_query.cc
+          query/batch_request.cc query/batch_route.cc query/cache_routes.cc query/explain_reads.cc query/histogram_query.cc
           query/http_queries.cc query/internal_query.cc query/json_values.cc query/query_request.cc
           receivers/receiver_routes.cc
           routes/auth_routes.cc routes/cluster_admin_routes.cc routes/cluster_routes.cc routes/es_routes.cc
@@ -47,7 +47,7 @@ lynxdb_module(server
           connection_limit_test.cc loki/loki_test.cc http/websocket_messages_test.cc loki/tail_messages_test.cc
   DEPS    base retention indexes config io event ingest protocols metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
           deletes pipelines usage metrics messages queries tables tails rollout metering shippers alerting host
-          patterns logql_labels logql_syntax logql_stages logql_series views materializer
+          patterns logql_labels logql_syntax logql_stages logql_series scan views materializer
   LIBS    lynxdb_openapi lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB PkgConfig::DEFLATE PkgConfig::ZSTD simdjson::simdjson)
 
 lynxdb_test(server_api_test

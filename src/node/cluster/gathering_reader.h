@@ -24,6 +24,7 @@ class GatheringReader final : public queries::EventReader {
       const queries::ViewOptions& options) override;
   base::FeatureLevel feature_level() const override { return store_.feature_level(); }
   query::ResultCache* result_cache() override { return &segments_.results(); }
+  scan::SegmentOpener* segment_opener() override { return &segments_; }
 
  private:
   cluster::ClusterReader& reader_;

@@ -17,6 +17,7 @@ class StoreReader final : public queries::EventReader {
   Result<std::shared_ptr<queries::QueryView>> view_with(
       const queries::ViewOptions& options) override;
   query::ResultCache* result_cache() override { return &segments_.results(); }
+  scan::SegmentOpener* segment_opener() override { return &segments_; }
   base::FeatureLevel feature_level() const override { return store_.feature_level(); }
 
  private:

@@ -4,6 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "query/engine/plan/attached_values.h"
+#include "query/engine/plan/store_shortcuts.h"
+#include "query/engine/run/shard_text.h"
 #include "query/spl2/printer.h"
 
 namespace lynxdb::query {
@@ -21,7 +24,7 @@ std::string text_of(const Sources& sources) {
 class Describer {
  public:
   Describer(const spl2::Query& query, const QueryOptions& options)
-      : options_(options), ctes_(query) {}
+      : options_(options), ctes_(query), level_(query.level) {}
 
   PipelineDescription describe(std::string label, const spl2::Pipeline& pipeline,
                                const FieldSet& needed, const Sources& defaults) const {
@@ -43,12 +46,27 @@ class Describer {
       result.steps.push_back(describe_step(plan, i));
       add_subs(plan.commands[i].command, behind[i + 1], plan.sources, result.subs);
     }
+    if (options_.newest_first) describe_stored_scan(plan, needed, result);
     return result;
   }
 
   ShapeOfCte cte_shape() const { return ctes_.lookup(); }
 
  private:
+  // Follows PipelineBuilder::open_pipeline().
+  void describe_stored_scan(Plan plan, const FieldSet& needed, PipelineDescription& out) const {
+    plan.scan.level = level_;
+    plan_store_shortcuts(plan, needed, options_.now_ns);
+    request_attached_values(plan, false);
+    describe_shard(plan, options_);
+    out.indexes = std::move(plan.sources);
+    std::erase_if(out.indexes, [](const spl2::SourceName& name) { return name.cte; });
+    out.stored_scan = std::move(plan.scan);
+    out.stored_scan.from_ns = out.scan.from_ns;
+    out.stored_scan.to_ns = out.scan.to_ns;
+    out.rereads = std::ranges::any_of(plan.commands, rereads, &PlannedCommand::command);
+  }
+
   static StepDescription describe_step(const Plan& plan, std::size_t i) {
     StepDescription step;
     step.text = spl2::to_text(plan.commands[i].command);
@@ -75,6 +93,7 @@ class Describer {
 
   const QueryOptions& options_;
   const CteShapes ctes_;
+  const base::FeatureLevel level_;
 };
 
 std::string join(const std::vector<std::string>& parts) {

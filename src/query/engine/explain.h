@@ -21,6 +21,10 @@ struct PipelineDescription {
   std::string label;    // "main", "$name", "join", "append", "multisearch".
   std::string sources;  // "main", "$x"; empty when the first command makes the rows.
   ScanRequest scan;
+  // With QueryOptions::newest_first: the sources that are no CTEs, and what a store is asked.
+  std::vector<spl2::SourceName> indexes;
+  ScanRequest stored_scan;
+  bool rereads = false;  // A command such as `compare` scans again.
   std::vector<StepDescription> steps;
   ResultType result_type = ResultType::kEvents;
   std::optional<std::vector<std::string>> columns;

@@ -8,6 +8,7 @@
 #include "query/execution/spill.h"
 #include "query/spl2/expansion/expansion.h"
 #include "query/spl2/parser.h"
+#include "server/query/explain_reads.h"
 #include "server/query/query_request.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
@@ -125,8 +126,28 @@ Result<> plan_check(queries::QueryContext& context, const std::shared_ptr<const 
   return query::PipelineBuilder(query, options, nullptr, execution).check();
 }
 
-Result<Response> explain_parsed(queries::QueryContext& context, const QueryRequest& request,
-                                bool analyze, const std::shared_ptr<const spl2::Query>& query) {
+struct ExplainOptions {
+  bool analyze = false;
+  bool reads = true;
+  std::shared_ptr<const auth::Caller> caller;
+};
+
+Result<ExplainOptions> read_explain_options(const Request& request) {
+  const auto flag = [&](const std::string& name, bool fallback) -> Result<bool> {
+    const std::string_view value = request.query.get(name);
+    if (value.empty()) return fallback;
+    if (value == "true" || value == "1") return true;
+    if (value == "false" || value == "0") return false;
+    return Error{ErrorCode::kInvalidArgument, name + " must be true or false"};
+  };
+  const bool analyze = TRY(flag("analyze", false));
+  const bool reads = TRY(flag("reads", true));
+  return ExplainOptions{analyze, reads, request.caller};
+}
+
+Result<Response> explain_parsed(Api& api, queries::QueryContext& context,
+                                const QueryRequest& request, const ExplainOptions& wanted,
+                                const std::shared_ptr<const spl2::Query>& query) {
   const queries::TimeBounds bounds =
       TRY(context.time_bounds(request.from, request.to, request.zone));
   std::string text;
@@ -143,12 +164,14 @@ Result<Response> explain_parsed(queries::QueryContext& context, const QueryReque
   options.now_ns = context.now_ns();
   options.from_ns = bounds.from_ns;
   options.to_ns = bounds.to_ns;
+  options.newest_first = true;
   const auto plan = query::describe(*query, options);
   out.member("is_valid", true);
   write_errors(out, {});
   write_parsed(out, request.text, *query, plan);
   write_distributed(out, plan.back());
-  if (analyze) TRY(execute(out, context, query, bounds));
+  if (wanted.analyze) TRY(execute(out, context, query, bounds));
+  if (wanted.reads) write_reads(out, api.queries, context, wanted.caller.get(), plan);
   out.end_object();
   std::vector<std::string> hints;
   for (const spl2::Hint& hint : query->hints) hints.push_back(hint.message);
@@ -167,13 +190,11 @@ Response explain_broken(const std::vector<spl2::ParseError>& errors) {
 void explain(Api& api, const ExchangePtr& exchange) {
   auto request = read_query_request(exchange->request(), QueryRoute::kQuery);
   if (!request.has_value()) return exchange->respond(error_response(request.error()));
-  const std::string_view analyze = exchange->request().query.get("analyze");
-  const bool runs = analyze == "true" || analyze == "1";
-  if (!runs && !analyze.empty() && analyze != "false" && analyze != "0")
-    return exchange->respond(validation_error("analyze must be true or false"));
+  const Result<ExplainOptions> wanted = read_explain_options(exchange->request());
+  if (!wanted) return exchange->respond(validation_error(wanted.error().message));
   api.query.submit(
       exchange, api.query.limits().sync_timeout,
-      [&api, runs, request = std::move(*request)](queries::QueryContext& context) {
+      [&api, wanted = *wanted, request = std::move(*request)](queries::QueryContext& context) {
         auto parsed =
             query::parse_query(request.text, with_request(context.parse_options(), request));
         if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
@@ -181,7 +202,7 @@ void explain(Api& api, const ExchangePtr& exchange) {
         prepare_context(context, request);
         context.set_cache_use(query::CacheUse::kOff);  // The profile shows what each step does.
         Result<Response> response = explain_parsed(
-            context, request, runs,
+            api, context, request, wanted,
             std::make_shared<const spl2::Query>(std::move(std::get<spl2::Query>(parsed))));
         return response.has_value() ? std::move(*response) : api.query.failure(response.error());
       });
@@ -190,12 +211,14 @@ void explain(Api& api, const ExchangePtr& exchange) {
 }  // namespace
 
 void add_explain_route(Router& router, Api& api) {
+  std::vector<std::string_view> parameters = query_parameters("analyze");
+  parameters.emplace_back("reads");
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/query/explain",
               .needs = auth::Permission::kQuery,
               .handler = [&api](const ExchangePtr& exchange) { explain(api, exchange); },
               .cancellable = true,
-              .parameters = query_parameters("analyze")});
+              .parameters = std::move(parameters)});
 }
 
 }  // namespace lynxdb::server

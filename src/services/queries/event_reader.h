@@ -26,6 +26,10 @@ namespace lynxdb::query {
 class ResultCache;  // query/engine/cache/result_cache.h
 }  // namespace lynxdb::query
 
+namespace lynxdb::scan {
+class SegmentOpener;
+}  // namespace lynxdb::scan
+
 namespace lynxdb::storage {
 struct RetentionBorder;
 }  // namespace lynxdb::storage
@@ -85,8 +89,9 @@ class EventReader {
   }
   // Whose rules queries follow (spl2::ParseOptions).
   virtual base::FeatureLevel feature_level() const { return base::kNewestFeatureLevel; }
-  // That of this node; null if there are no segments.
+  // Those of this node; null if there are no segments.
   virtual query::ResultCache* result_cache() { return nullptr; }
+  virtual scan::SegmentOpener* segment_opener() { return nullptr; }
 };
 
 }  // namespace lynxdb::queries
