@@ -170,7 +170,7 @@ suite(
         await me.press("Enter");
         await comesToMatch(me.facts, /\d events so far/);
         assert.notEqual(await me.facts(), `${errors} so far`);
-        assert.match(await me.notice(), /Still searching/);
+        await comesToMatch(me.notice, /Still searching.*may read about \d.*How to narrow it/s);
         assert.ok((await running()) > 0);
         await me.run("level=warn");
         await becomes(running, 0);

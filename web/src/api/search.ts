@@ -165,4 +165,33 @@ export const loadLanguage = (signal: AbortSignal) => request<Language>("language
 
 /** Only parses the query. Its hints are in `meta`. */
 export const explainQuery = (q: string, dialect: string | undefined, signal: AbortSignal) =>
-  request("query/explain", { parameters: { q, dialect }, signal });
+  request("query/explain", { parameters: { q, dialect, reads: false }, signal });
+
+interface Estimate {
+  unavailable?: undefined;
+  method: "none" | "summary" | "index" | "columns" | "full";
+  segments: number;
+  stored_bytes: number;
+  estimated_bytes: number;
+  older_segments: number;
+  sampled_segments: number;
+}
+
+/** What one scan of a query would read. */
+export type Read = (Estimate | { unavailable: string }) & {
+  from: string;
+  stops_early: boolean;
+  indexed_terms: string[];
+  advice: string[];
+};
+
+export interface Explanation {
+  errors: { message: string }[];
+  reads?: Read[];
+}
+
+export const loadReads = (query: Query, signal: AbortSignal) =>
+  request<Explanation>("query/explain", {
+    parameters: { ...query },
+    signal,
+  });

@@ -22,6 +22,7 @@ import {
   text,
   typedText,
 } from "./question";
+import { ExplainButton } from "./reads/reads";
 import { DownloadMenu } from "./share/download_menu";
 import { SavedMenu } from "./share/saved_menu";
 import { WatchButtons } from "./share/watch_buttons";
@@ -125,6 +126,7 @@ export function Facts({
             Fields
           </button>
         )}
+        {!readsView.value && <ExplainButton />}
         <WatchButtons />
         <SavedMenu />
         <DownloadMenu />

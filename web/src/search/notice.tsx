@@ -25,6 +25,7 @@ import {
   retry,
 } from "./loads";
 import { ask, asksForEvents, draft, isLive, isLogql, text } from "./question";
+import { ReadsNote } from "./reads/reads";
 import { SearchAllIndexes } from "./scope/index_picker";
 import { useTypedHints } from "./scope/typed_hints";
 
@@ -92,7 +93,8 @@ function progressNote(): ComponentChildren {
       Still searching, newest events first: {done}% so far.{" "}
       <button type="button" class="link" onClick={stop}>
         Stop
-      </button>
+      </button>{" "}
+      <ReadsNote />
     </>
   );
 }
@@ -100,7 +102,7 @@ function progressNote(): ComponentChildren {
 function slowNote(tookMs: number, scanned = 0): string {
   if (scanned < MANY_EVENTS)
     return `The server took ${duration(tookMs)} to respond. Check its load on the Cluster page.`;
-  return `It took ${duration(tookMs)} to read ${counted(scanned, "event")}. A shorter time range is faster.`;
+  return `It took ${duration(tookMs)} to read ${counted(scanned, "event")}. Explain shows how to narrow the search.`;
 }
 
 function answerNotes(typedHints: string[]): string[] {
