@@ -1,0 +1,102 @@
+"""Jobs use summaries, the key index and the result cache, and `explain` says what a search will read."""
+
+import hashlib
+import json
+import time
+from collections import Counter
+from urllib.parse import urlencode
+
+import pytest
+
+from testbed import await_true
+
+DAY = 86_400
+SETTINGS = {"storage.compaction_interval": "0s", "retention": "90d"}
+MONTH = {"from": "-30d"}
+
+
+def store(db, sizes, index="main"):
+    """Flushes a segment of each size, a day apart and the newest first. Returns the events."""
+    events = []
+    today = int(time.time()) // DAY * DAY
+    for day, size in enumerate(sizes, 2):
+        batch = [{"time": today - day * DAY + n * 600 // size, "service": f"svc-{n % 3}", "ms": n * 7 % 5003,
+                  "message": "handled " + hashlib.md5(f"{index} {day} {n}".encode()).hexdigest()} for n in range(size)]
+        headers = {"Content-Type": "application/x-ndjson", "X-Index": index}
+        status, answer = db.request("POST", "/api/v1/ingest", "\n".join(map(json.dumps, batch)), headers)
+        assert status == 200, answer
+        assert db.request("POST", "/api/v1/cluster/flush")[0] == 200
+        events += batch
+    return events
+
+
+def get(db, path, headers=None, **parameters):
+    status, body = db.request("GET", f"/api/v1/{path}?{urlencode(parameters)}", None, headers)
+    assert status in (200, 202), body
+    return json.loads(body)
+
+
+def run_job(db, path="query", **parameters):
+    """The result and the statistics."""
+    job = "query/jobs/" + get(db, path, wait=0, **MONTH, **parameters)["data"]["job_id"]
+    await_true("the job", lambda: get(db, job)["data"]["status"] != "running")
+    done = get(db, job)["data"]
+    assert done["status"] == "complete", done
+    return done["results"], done["meta"]["stats"]
+
+
+def reads(db, q, headers=None):
+    return get(db, "query/explain", headers, q=q, **MONTH)["data"]["reads"]
+
+
+@pytest.mark.deployment(settings=SETTINGS)
+def test_jobs_read_only_what_explain_announces(s3, db):
+    events = store(db, [70_000, 20_000, 20_000] + [10] * 9)  # The first is large enough for a preview.
+
+    histogram, stats = run_job(db, "histogram", by="service", buckets=180)
+    totals = map(sum, zip(*(bucket["counts"] for bucket in histogram["buckets"])))
+    assert dict(zip(histogram["series"], totals)) == Counter(event["service"] for event in events)
+    assert stats["segments_summarized"] >= 3, stats
+    assert reads(db, "| timechart span=6h count by service")[0]["method"] == "summary"
+
+    wanted = events[100_000]["message"].split()[1]
+    result, stats = run_job(db, q=f"{wanted} | stats count")
+    assert result["rows"] == [[1]] and stats["segments_skipped"]["bloom"] >= 2, stats
+    (lookup,) = reads(db, wanted)
+    assert (lookup["method"], lookup["advice"]) == ("index", []) and wanted in lookup["indexed_terms"][0], lookup
+    assert (lookup["events"], lookup["older_segments"]) == (len(events), 0), lookup
+
+    total = "| stats sum(ms)"
+    (scan,) = reads(db, total)
+    assert scan["method"] == "columns" and scan["estimated_bytes"] < scan["stored_bytes"] / 4, scan
+    for run, cache in enumerate(["true", "true", "true", "false"]):
+        result, stats = run_job(db, q=total, cache=cache)
+        assert result["rows"] == [[sum(event["ms"] for event in events)]]
+        assert stats["segments_cached"] >= scan["segments"] if run in (1, 2) else stats["segments_cached"] == 0, stats
+    assert get(db, "query", q=total, **MONTH)["meta"]["stats"]["segments_cached"] == scan["segments"]
+
+    common, unindexed = reads(db, "handled | append [search NOT handled]")
+    assert common["method"] == "full" and "rarer" in common["advice"][0], common
+    assert unindexed["indexed_terms"] == [] and "cannot look up" in unindexed["advice"][0], unindexed
+
+
+@pytest.mark.deployment(settings=SETTINGS, keys=True)
+def test_explain_tells_nothing_of_hidden_events(server):
+    def holder(name, **limits):
+        role = {"role": name, "can": ["read"], "indexes": ["main"], **limits}
+        assert server.request("PUT", f"/api/v1/definitions/role/{name}", json.dumps(role))[0] == 200
+        return {"Authorization": "Bearer " + server.create_key(name=name, roles=[name])}
+
+    filtered = [holder("rows", where="service=svc-1"), holder("fields", hide=["ms"])]
+    before = [reads(server, "FROM * | search handled", key) for key in filtered]
+    store(server, [30])
+    store(server, [50], "secret")
+    assert [reads(server, "FROM * | search handled", key) for key in filtered] == before
+    assert all(read["unavailable"] and read["advice"] for (read,) in before), before
+
+    whole = holder("whole")
+    assert [reads(server, "FROM *", key)[0]["events"] for key in (whole, None)] == [30, 80]
+    secret, absent = (json.dumps(reads(server, f"FROM {index}", whole)) for index in ("secret", "absent"))
+    assert secret.replace("secret", "absent") == absent
+    assert "reads" not in get(server, "query/explain", q="*", reads="false")["data"]
+    assert server.request("GET", "/api/v1/query/explain?q=*&reads=maybe")[0] == 400
