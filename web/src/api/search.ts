@@ -112,7 +112,8 @@ export function loadFieldValues(
   signal: AbortSignal,
 ) {
   return request<{ fields: FieldWithValues[] }>("fields", {
-    parameters: { ...query, partial_results: true },
+    // Without `sample`, the server takes the same one but first counts the whole range.
+    parameters: { ...query, sample: 100_000, partial_results: true },
     signal,
     exact: true,
   });
