@@ -14,7 +14,7 @@ lynxdb_test(query_script_test END_TO_END
 target_compile_definitions(query_script_test PRIVATE
   LYNXDB_QUERY_SCRIPTS="${LYNXDB_CHECKOUT}/tests/query")
 lynxdb_test(stored_labels_test NO_TSAN
-  SOURCES query/stored_labels_test.cc
+  SOURCES query/stored_labels_test.cc query/summaries_test.cc
   LIBS    lynxdb_logql_stored lynxdb_files lynxdb_scan lynxdb_protocols lynxdb_pipelines)
 # The same scripts on a server, whose clock stands still.
 add_executable(lynxdb_clocked_server server/clocked_server.cc)

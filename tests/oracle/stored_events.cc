@@ -5,6 +5,8 @@
 #include <sstream>
 #include <string>
 
+#include "platform/base/shortcuts.h"
+#include "query/scan/cached_source.h"
 #include "query/scan/stored_testing.h"
 
 namespace lynxdb::oracle {
@@ -38,13 +40,17 @@ query::OpenSource store_events(const Events& events, Random& random,
     for (std::string line; wanted > 0 && std::getline(input, line); --wanted) lines += line + "\n";
     return parse_stored_lines(lines);
   };
+  set_mode(base::Shortcut::kSummaries, base::ShortcutMode::kForced);
   for (const std::size_t size : {first, flushed - first})
     if (size > 0) store->stored.flushed(next_lines(size));
+  set_mode(base::Shortcut::kSummaries, base::ShortcutMode::kAuto);
   if (flushed < count) store->stored.unflushed(next_lines(count - flushed));
   return
       [store](const auto& names, const query::ScanRequest& request, query::Execution& execution) {
-        return scan::open_store_source(store->stored.view(), store->stored.opener(), names, request,
-                                       execution, store->counters);
+        const storage::ReadView view = store->stored.view();
+        return scan::open_cached_source(view, store->stored.opener(),
+                                        scan::select_indexes(view, names, execution.hints), request,
+                                        execution, store->counters, query::CacheUse::kOff);
       };
 }
 

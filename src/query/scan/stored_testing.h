@@ -13,6 +13,7 @@
 #include "query/spl2/parser.h"
 #include "storage/segment/segment_writer.h"
 #include "storage/segment/stripes.h"
+#include "storage/segment/summary/summary.h"
 
 namespace lynxdb::scan::stored_testing {
 
@@ -73,13 +74,15 @@ class Stored {
   void flushed(const event::EventBatch& batch, const std::string& index = "main",
                std::size_t streams = 1) {
     segment::StringSink sink;
-    segment::SegmentWriter writer(
-        sink, {.segment_id = "s",
-               .index = index,
-               .row_group_rows = row_group_rows_,
-               .indexes_values = true,
-               .chunk_version_max = segment::ChunkVersion::kNewest,
-               .records_attached = batch.find(event::kAttachedNames) != nullptr});
+    segment::SegmentWriter writer(sink,
+                                  {.segment_id = "s",
+                                   .index = index,
+                                   .row_group_rows = row_group_rows_,
+                                   .indexes_values = true,
+                                   .chunk_version_max = segment::ChunkVersion::kNewest,
+                                   .records_attached = batch.find(event::kAttachedNames) != nullptr,
+                                   .is_paged = true,
+                                   .summary = segment::make_summary_writer()});
     const event::EventBatch sorted = batch.take(newest_first(batch));
     LYNXDB_CHECK(
         (streams == 1 ? writer.add(sorted) : add_streams(sorted, streams, writer)).has_value());
@@ -161,6 +164,7 @@ inline Answer ask(const std::string& text, query::OpenSource open,
   options.spill_directory = ::testing::TempDir();
   options.now_ns = kStart;
   options.newest_first = true;
+  options.describes_shards = true;
   auto running =
       query::start(std::make_shared<spl2::Query>(std::move(*query)), options, std::move(open));
   LYNXDB_CHECK(running.has_value());

@@ -23,6 +23,7 @@ lynxdb_module(segment
           segment_head_test.cc segment_writer_test.cc
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc
           encoding/bit_packing_test.cc encoding/dictionary_search_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc value_index_test.cc
+          summary/summary_test.cc
   DEPS    base io event
   LIBS    PkgConfig::LZ4 PkgConfig::ZSTD)
 
