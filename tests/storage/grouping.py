@@ -25,7 +25,7 @@ INDEXES = ["auto", "named", "plain"]
 ROUNDS, ROUND_EVENTS, START_S = 4, 4500, 1_767_225_600
 APPS = ["billing", "gateway", "mailer", "search", "storage", "uploads"]
 SETTINGS = {"retention": "0", "storage.row_group_size": 512, "storage.compaction_interval": "0",
-            "storage.l0_threshold": 2, "query.result_cache_bytes": 0}
+            "storage.l0_threshold": 2, "query.result_cache_bytes": 0, "query.disabled_shortcuts": "summaries"}
 
 
 def make_events(db, rng, number):
