@@ -51,8 +51,7 @@ class Summaries : public ::testing::Test {
     unflushed.unflushed(batch);
   }
 
-  std::vector<std::string> answer(Stored& stored, const std::string& text,
-                                  event::ScanCounters& counters) const {
+  Answer answer(Stored& stored, const std::string& text, event::ScanCounters& counters) const {
     const auto open = [&](const auto& /*names*/, query::ScanRequest request,
                           query::Execution& execution) {
       request.from_ns = std::max(request.from_ns, from_ns);
@@ -62,16 +61,16 @@ class Summaries : public ::testing::Test {
                                   counters, query::CacheUse::kOff);
       });
     };
-    return ask(text, open).rows;
+    return ask(text, open);
   }
 
   // Returns the number of events that were read.
   std::uint64_t expect_summarized(const std::string& text, std::uint64_t segments = 2) {
     event::ScanCounters counters;
     event::ScanCounters unused;
-    const std::vector<std::string> expected = answer(unflushed, text, unused);
+    const std::vector<std::string> expected = answer(unflushed, text, unused).rows;
     EXPECT_FALSE(expected.empty()) << text;
-    EXPECT_EQ(answer(flushed, text, counters), expected) << text;
+    EXPECT_EQ(answer(flushed, text, counters).rows, expected) << text;
     EXPECT_EQ(counters.segments_summarized, segments) << text;
     return counters.rows_read;
   }
@@ -142,6 +141,9 @@ TEST_F(Summaries, RolesSeeOnlyTheirOwn) {
   from_ns = kStart + (10 * kSecond);
   expect_summarized("| stats count by status");
   expect_summarized("| stats count by service", 0);
+  event::ScanCounters counters;
+  EXPECT_THAT(answer(flushed, "status=200 | stats count by pod", counters).hints,
+              ::testing::IsEmpty());
   grants = {{"name=n1*"}};
   expect_summarized("| stats count by status", 0);
 }

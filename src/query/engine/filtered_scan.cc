@@ -9,6 +9,7 @@
 #include "query/engine/plan/scan_filters.h"
 #include "query/engine/run/command_compiler.h"
 #include "query/engine/run/shard_text.h"
+#include "query/groups/remote_groups.h"
 #include "query/spl2/printer.h"
 
 namespace lynxdb::query {
@@ -17,8 +18,8 @@ namespace {
 // Passes on nothing else that the source knows of its events, such as the names of their fields.
 class FilteredSource final : public Source {
  public:
-  FilteredSource(SourcePtr source, TransformPtr filter)
-      : source_(std::move(source)), filter_(std::move(filter)) {}
+  FilteredSource(SourcePtr source, TransformPtr filter, std::vector<std::string> assumed)
+      : source_(std::move(source)), filter_(std::move(filter)), assumed_(std::move(assumed)) {}
 
   Result<std::optional<event::EventBatch>> next() override {
     std::optional<event::EventBatch> batch = TRY(source_->next());
@@ -34,11 +35,13 @@ class FilteredSource final : public Source {
   Progress progress() const override {
     return {.events = events_, .has_ended = source_->progress().has_ended};
   }
+  std::vector<std::string> known_fields() const override { return assumed_; }
   RemoteGroups* remote_groups() override { return source_->remote_groups(); }
 
  private:
   const SourcePtr source_;
   const TransformPtr filter_;
+  const std::vector<std::string> assumed_;
   std::atomic<std::uint64_t> events_{0};
 };
 
@@ -73,7 +76,12 @@ Result<SourcePtr> open_filtered(const std::string& filter, const std::string& fi
   if (!request.shard_text.empty()) TRY(put_first(command, request.level, request.shard_text));
   TransformPtr keep = TRY(compile_transform(command, CompileContext()));
   SourcePtr source = TRY(open(request));
-  return SourcePtr(std::make_shared<FilteredSource>(std::move(source), std::move(keep)));
+  // The query does not see the rows behind summaries and cached groups, so it cannot miss a field.
+  std::vector<std::string> assumed;
+  if (const RemoteGroups* groups = source->remote_groups(); groups && groups->is_on_this_node())
+    assumed = request.fields;
+  return SourcePtr(
+      std::make_shared<FilteredSource>(std::move(source), std::move(keep), std::move(assumed)));
 }
 
 }  // namespace lynxdb::query

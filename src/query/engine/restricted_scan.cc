@@ -22,6 +22,7 @@
 #include "query/engine/run/shard_text.h"
 #include "query/engine/transforms/search.h"
 #include "query/execution/execution.h"
+#include "query/groups/remote_groups.h"
 #include "query/spl2/printer.h"
 
 namespace lynxdb::query {
@@ -395,6 +396,10 @@ Result<SourcePtr> open_restricted(
       restriction.filter_fields.clear();
   }
   SourcePtr source = TRY(open(request));
+  // Nor does the query see the rows behind summaries and cached groups.
+  if (const RemoteGroups* groups = source->remote_groups(); groups && groups->is_on_this_node())
+    restriction.known_fields.insert(restriction.known_fields.end(), request.fields.begin(),
+                                    request.fields.end());
   return SourcePtr(std::make_shared<RestrictedSource>(std::move(source), std::move(restriction)));
 }
 
