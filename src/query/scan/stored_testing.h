@@ -11,6 +11,7 @@
 #include "query/engine/engine.h"
 #include "query/scan/store_source.h"
 #include "query/spl2/parser.h"
+#include "storage/segment/keys/key_index.h"
 #include "storage/segment/segment_writer.h"
 #include "storage/segment/stripes.h"
 #include "storage/segment/summary/summary.h"
@@ -74,15 +75,16 @@ class Stored {
   void flushed(const event::EventBatch& batch, const std::string& index = "main",
                std::size_t streams = 1) {
     segment::StringSink sink;
-    segment::SegmentWriter writer(sink,
-                                  {.segment_id = "s",
-                                   .index = index,
-                                   .row_group_rows = row_group_rows_,
-                                   .indexes_values = true,
-                                   .chunk_version_max = segment::ChunkVersion::kNewest,
-                                   .records_attached = batch.find(event::kAttachedNames) != nullptr,
-                                   .is_paged = true,
-                                   .summary = segment::make_summary_writer()});
+    segment::SegmentWriter writer(
+        sink, {.segment_id = "s",
+               .index = index,
+               .row_group_rows = row_group_rows_,
+               .indexes_values = true,
+               .chunk_version_max = segment::ChunkVersion::kNewest,
+               .records_attached = batch.find(event::kAttachedNames) != nullptr,
+               .is_paged = true,
+               .key_index = segment::make_key_index_writer({.data_bytes_min = 0}),
+               .summary = segment::make_summary_writer()});
     const event::EventBatch sorted = batch.take(newest_first(batch));
     LYNXDB_CHECK(
         (streams == 1 ? writer.add(sorted) : add_streams(sorted, streams, writer)).has_value());

@@ -1,3 +1,6 @@
+set(key_sources keys/code_set.cc keys/key.cc keys/key_block.cc keys/key_index.cc keys/key_lookup.cc keys/key_merge.cc keys/key_query.cc
+  keys/key_table.cc keys/row_group_keys.cc keys/text_keys.cc keys/text_patterns.cc)
+
 lynxdb_module(segment
   COMPILE hot
   SOURCES attached_index.cc byte_source.cc footer.cc footer_decode.cc range_reader.cc segment_reader.cc segment_writer.cc sparse_events.cc
@@ -17,6 +20,7 @@ lynxdb_module(segment
           row_group_windows.cc encoding/match_walk.cc encoding/template_hits.cc encoding/template_layout.cc encoding/template_words.cc encoding/text_windows.cc
           summary/label_kinds.cc summary/row_group_table.cc summary/summary.cc summary/table.cc
           summary/table_choice.cc summary/table_codec.cc summary/weighted_rows.cc
+          ${key_sources}
   TESTS   encoding/slot_text_test.cc encoding/template_matcher_test.cc encoding/template_renderer_test.cc encoding/text_hits_test.cc
           footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc
           compact_texts_test.cc encoding/residuals_test.cc encoding/distinct_texts_test.cc encoding/text_blocks_test.cc
@@ -33,6 +37,7 @@ if(LYNXDB_SANITIZE MATCHES thread)
     FAIL_REGULAR_EXPRESSION "Running 0 tests")
 endif()
 
+lynxdb_compile_apart(${key_sources})
 lynxdb_compile_apart(encoding/distinct_texts.cc encoding/integers_writer.cc encoding/null_rows.cc
   footer_decode.cc)
 lynxdb_compile_apart(encoding/integers_test.cc row_group_codec_test.cc segment_format_test.cc)

@@ -6,6 +6,7 @@
 
 #include "consensus/metadata/arrival.h"
 #include "platform/base/random_id.h"
+#include "storage/segment/keys/key_index.h"
 #include "storage/segment/summary/summary.h"
 #include "storage/store/staging.h"
 
@@ -55,6 +56,7 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
     writer.chunk_version_max = segment::ChunkVersion::kCompact;
   writer.is_paged = plan_.feature_level >= base::FeatureLevel::kLevel10;
   if (writer.is_paged) writer.summary = segment::make_summary_writer();
+  if (writer.is_paged) writer.key_index = segment::make_key_index_writer();
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }
 

@@ -152,6 +152,7 @@ RowCondition row_condition(const spl2::SearchExpr& expr, std::int64_t now_ns) {
     return condition;
   }
   condition.test = make_matcher(expr, now_ns);
+  condition.search = std::make_shared<spl2::SearchExpr>(expr);
   condition.fields = stored_list(fields_of(expr));
   condition.is_word = expr.kind == kText || expr.kind == kTerm || expr.kind == kCase;
   if (condition.is_word) describe_term(expr, condition);
@@ -180,6 +181,7 @@ std::optional<RowCondition> row_condition(const spl2::Expr& expr, std::int64_t n
   Result<ExpressionPtr> compiled = compile(expr, now_ns);
   if (!compiled) return std::nullopt;
   condition.test = std::make_shared<ExpressionMatcher>(std::move(*compiled));
+  condition.expression = std::make_shared<spl2::Expr>(expr);
   condition.fields = stored_list(fields_of(expr));
   describe_values(expr, condition);
   describe_pattern_words(expr, condition);

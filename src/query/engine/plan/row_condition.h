@@ -22,6 +22,9 @@ struct RowCondition {
   // --- Where it has no parts.
 
   SearchMatcherPtr test{};
+  // What `test` was compiled from: at most one of these.
+  spl2::SearchPtr search{};
+  spl2::ExprPtr expression{};
   std::vector<std::string> fields{};  // The stored fields that `test` can read.
   // A word or phrase: a row also passes if one of its attached fields would as its `_raw`.
   bool is_word = false;
