@@ -181,7 +181,8 @@ std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOpti
       field.chunk = encoder.encode(place, memories[order[place]]);
       if (options.indexes_values && from.name != event::kRaw && from.name != kLogOffset &&
           from.name != kTieBreak && !is_ruled_out_by_bounds(from, field.chunk, batch, options))
-        field.value_index = build_value_index(*from.column, field.chunk.bytes.size());
+        field.value_index =
+            build_value_index(*from.column, field.chunk.bytes.size(), options.has_key_index);
     }
   };
   std::vector<base::Thread> helpers;

@@ -20,6 +20,7 @@ struct FieldOptions {
   Compression compression = Compression::kZstd;
   ChunkVersion version_max = ChunkVersion::kFractionDigits;
   bool indexes_values = false;
+  bool has_key_index = false;
   std::size_t threads = 1;
   // Of the row group before; is left with those of this one.
   TemplateMemories* memories = nullptr;

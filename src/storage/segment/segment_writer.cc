@@ -190,6 +190,7 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
                     {.compression = options.compression,
                      .version_max = options.chunk_version_max,
                      .indexes_values = options.indexes_values,
+                     .has_key_index = options.key_index != nullptr,
                      .threads = options.threads ? options.threads() : 1,
                      .memories = &template_memories},
                     [&] {
