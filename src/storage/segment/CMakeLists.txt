@@ -27,6 +27,7 @@ lynxdb_module(segment
           segment_head_test.cc segment_writer_test.cc
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc
           encoding/bit_packing_test.cc encoding/dictionary_search_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc value_index_test.cc
+          keys/key_index_test.cc keys/key_table_test.cc
           summary/summary_test.cc
   DEPS    base io event
   LIBS    PkgConfig::LZ4 PkgConfig::ZSTD)
@@ -38,6 +39,7 @@ if(LYNXDB_SANITIZE MATCHES thread)
 endif()
 
 lynxdb_compile_apart(${key_sources})
+lynxdb_compile_apart(keys/key_index_test.cc keys/key_table_test.cc)
 lynxdb_compile_apart(encoding/distinct_texts.cc encoding/integers_writer.cc encoding/null_rows.cc
   footer_decode.cc)
 lynxdb_compile_apart(encoding/integers_test.cc row_group_codec_test.cc segment_format_test.cc)

@@ -10,7 +10,9 @@
 
 #include "data/event/attached_fields.h"
 #include "platform/base/ascii.h"
+#include "platform/base/byte_block.h"
 #include "platform/base/hash.h"
+#include "platform/base/text_hash.h"
 #include "storage/segment/encoding/prefetch.h"
 
 namespace lynxdb::segment::keys {
@@ -35,29 +37,30 @@ bool visit_scalars(ValueView value, const auto& visit) {
   return true;
 }
 
+LYNXDB_INLINE bool visit_rows(const Column& column, const auto& visit) {
+  for (std::size_t begin = 0; begin < column.size(); begin += 64) {
+    std::uint64_t present = ~column.null_bitmap().word_from(begin);
+    if (column.size() - begin < 64) present &= (std::uint64_t{1} << (column.size() - begin)) - 1;
+    for (; present != 0; present &= present - 1)
+      if (!visit(begin + std::countr_zero(present))) return false;
+  }
+  return true;
+}
+
 // Visits each value and list element at least once, until `visit` returns false. A dictionary may
 // have entries of other row groups or of erased rows, which must not be visited.
 bool visit_values(const Column& column, const auto& visit) {
   const event::NullBitmap& nulls = column.null_bitmap();
-  const auto visit_changes = [&](const auto values, const auto& take) {
-    const auto* last = values.data();
-    bool is_first = true;
-    bool goes_on = true;
-    constexpr std::size_t kStep = 1024;
-    for (std::size_t begin = 0; begin < values.size() && goes_on; begin += kStep) {
-      nulls.for_each_present(begin, std::min(kStep, values.size() - begin), [&](std::size_t i) {
-        if (!goes_on || (!std::exchange(is_first, false) && values[begin + i] == *last)) return;
-        last = &values[begin + i];
-        goes_on = take(*last);
-      });
-    }
-    return goes_on;
-  };
-  if (column.kind() == Kind::kString)
-    return visit_changes(column.string_values(),
-                         [&](auto v) { return visit(ValueView::string(v)); });
+  if (column.kind() == Kind::kString) {
+    const std::span<const std::string_view> texts = column.string_values();
+    return visit_rows(column, [&](std::size_t row) {
+      prefetch_begin(texts, row, 0);
+      return visit(ValueView::string(texts[row]));
+    });
+  }
   if (column.kind() == Kind::kInt)
-    return visit_changes(column.int_values(), [&](auto v) { return visit(ValueView::integer(v)); });
+    return visit_rows(
+        column, [&](auto row) { return visit(ValueView::integer(column.int_values()[row])); });
   if (column.kind() == Kind::kDictionary) {
     const std::span<const std::string_view> entries = column.dictionary()->string_values();
     std::vector<std::uint8_t> used(entries.size());
@@ -78,16 +81,18 @@ bool can_have_key(ValueView value) {
 }
 
 // Collects distinct strings and ints. False at another type, or when there are more than `limit`.
-bool collect_distinct(const Column& column, std::size_t limit, std::vector<ValueView>& distinct) {
+__attribute__((flatten)) bool collect_distinct(const Column& column, std::size_t limit,
+                                               std::vector<ValueView>& distinct) {
   std::vector<std::uint16_t> slots(std::bit_ceil(4 * limit));
   return visit_values(column, [&](ValueView value) {
     if (!can_have_key(value)) return false;
     const bool is_int = value.type() == Type::kInt;
-    std::size_t slot = is_int ? base::mix64(value.as_int()) : base::xxh3(value.as_string());
+    std::size_t slot = is_int ? base::mix64(value.as_int()) : base::text_hash(value.as_string());
     for (; slots[slot &= slots.size() - 1] != 0; ++slot) {
       const ValueView known = distinct[slots[slot] - 1];
       if (known.type() == value.type() &&
-          (is_int ? known.as_int() == value.as_int() : known.as_string() == value.as_string()))
+          (is_int ? known.as_int() == value.as_int()
+                  : base::same_text(known.as_string(), value.as_string())))
         return true;
     }
     distinct.push_back(value);
@@ -208,7 +213,7 @@ void KeyExtractor::for_each_text(const auto& take) {
     column->null_bitmap().for_each_present(texts.size(), [&](std::size_t row) {
       if (column != raw_ && has_lines && lies_within(texts[row], raw_->string_values()[row]))
         return;
-      prefetch_begin(texts, row);
+      prefetch_text(texts, row);
       take(texts[row]);
       enforce_id_limit();
     });

@@ -276,12 +276,19 @@ void for_each_word_sample(std::string_view text, const auto& take) {
 class GramSet {
  public:
   LYNXDB_INLINE void add(const char* symbols, std::span<const std::uint32_t> windows) {
+    slots_.resize(std::max(slots_.size(), windows.size()));
+    std::uint32_t* slot = slots_.data();
     for (const std::uint32_t window : windows) {
-      const char* const at = symbols + window;
-      const auto words = load_as<std::array<std::uint64_t, 4>>(at);
+      const auto words = load_as<std::array<std::uint64_t, 4>>(symbols + window);
       const std::uint64_t hash = (words[0] + 8 * words[1]) * 0x9e37'79b9'7f4a'7c15U +
                                  (words[2] + 8 * words[3]) * 0xc2b2'ae3d'27d4'eb4fU;
-      char* const seen = seen_[hash >> (64 - kSeenBits)].data();
+      *slot = static_cast<std::uint32_t>(hash >> (64 - kSeenBits));
+      __builtin_prefetch(&seen_[*slot++]);
+    }
+    slot = slots_.data();
+    for (const std::uint32_t window : windows) {
+      const char* const at = symbols + window;
+      char* const seen = seen_[*slot++].data();
       if (base::bytes_different(at, seen) == 0) continue;
       std::memcpy(seen, at, base::kBlockBytes);
       std::uint32_t starts = ~base::bytes_not_ascii(at);
@@ -309,6 +316,7 @@ class GramSet {
   static constexpr unsigned kSeenBits = 13;
   alignas(64) std::array<std::array<char, base::kBlockBytes>, std::size_t{1} << kSeenBits> seen_{};
   std::array<std::uint64_t, (std::size_t{1} << kGramBits) / 64> bits_{};
+  std::vector<std::uint32_t> slots_;
 };
 
 }  // namespace
@@ -358,7 +366,7 @@ void TextScanner::set_times(std::int64_t min_ns, std::int64_t max_ns) {
 }
 
 void TextScanner::add(std::string_view text) {
-  constexpr std::size_t kBatchBytes = 16U << 10U;
+  constexpr std::size_t kBatchBytes = 8U << 10U;
   if (text.size() < kGramLength) return;
   state_->append(text);
   if (state_->patterns.size() >= kBatchBytes) state_->scan();
