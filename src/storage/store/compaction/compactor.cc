@@ -130,6 +130,15 @@ class MergedSegment final : public MergeSink {
     if (!copied) return in_input(input, std::move(copied).error());
     return {};
   }
+  // The sections read those of the inputs now, and know a damaged one only by its id.
+  Result<> seal() {
+    Result<> sealed = builder_.writer().seal();
+    for (std::size_t input = 0; !sealed && input < readers_.size(); ++input) {
+      if (sealed.error().message.find(readers_[input]->footer().segment_id) != std::string::npos)
+        return in_input(input, std::move(sealed).error());
+    }
+    return sealed;
+  }
   Error in_input(std::size_t input, Error error) const override {
     return segment_error(std::move(error), job_.inputs[input]->object_key);
   }
@@ -309,7 +318,7 @@ Result<std::unique_ptr<SegmentBuilder>> Compactor::merge(const Task& task) {
   Result<> done;
   const auto work = [&] {
     done = merge_segments(readers, options.flush.row_group_rows, sink, grouping);
-    if (done) done = builder->writer().seal();
+    if (done) done = sink.seal();
   };
   yields() ? base::run_at_low_priority(work) : work();
   TRY(std::move(done));
