@@ -84,7 +84,11 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   std::vector<io::RecordParts> records;
   records.reserve(writes.size() + 1);
   for (const WalWrite& write : writes) records.push_back({write.type, write.bytes});
-  if (!marks_syncs_) marks_syncs_ = options_.marks_syncs();
+  if (!marks_syncs_ && options_.marks_syncs()) {
+    // Behind unmarked records, a hole that swallowed the first mark would pass for damage.
+    if (size_bytes_ > io::kLogHeaderBytes) TRY(write_durable_mark());
+    marks_syncs_ = true;
+  }
   const base::MutexLock lock(mutex_);
   if (broken_) return broken_wal_error();
   if (current_.size_bytes >= options_.file_bytes_max) TRY(rotate_locked());
@@ -93,6 +97,26 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   const std::string mark = encode_sync_mark(synced);
   const bool has_mark = marks_syncs_ && synced != marked_bytes_ && !writes.empty();
   if (has_mark) records.insert(records.begin(), {kSyncMarkRecord, mark});
+  TRY(write_records(records));
+  if (has_mark) marked_bytes_ = synced;
+  note(writes, has_mark ? before + io::kRecordHeaderBytes + mark.size() : before);
+  return {};
+}
+
+Result<> Wal::write_durable_mark() {
+  {
+    const base::MutexLock lock(mutex_);
+    if (broken_) return broken_wal_error();
+    const std::uint64_t before = writer_.size_bytes();
+    const std::string mark = encode_sync_mark(before - unsynced_bytes());
+    const io::RecordParts record{kSyncMarkRecord, mark};
+    TRY(write_records({&record, 1}));
+  }
+  return sync();
+}
+
+Result<> Wal::write_records(std::span<const io::RecordParts> records) {
+  const std::uint64_t before = writer_.size_bytes();
   auto appended = writer_.append(records);
   if (!appended) {
     if (writer_.broken()) broken_ = true;
@@ -101,8 +125,6 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   written_total_ += writer_.size_bytes() - before;
   current_.size_bytes = writer_.size_bytes();
   size_bytes_ += current_.size_bytes - before;
-  if (has_mark) marked_bytes_ = synced;
-  note(writes, has_mark ? before + io::kRecordHeaderBytes + mark.size() : before);
   return {};
 }
 

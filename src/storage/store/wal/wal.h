@@ -117,6 +117,8 @@ class Wal {
       std::shared_ptr<io::File> sync_handle);
 
   void publish_size() REQUIRES(mutex_);
+  Result<> write_records(std::span<const io::RecordParts> records) REQUIRES(mutex_);
+  Result<> write_durable_mark() EXCLUDES(mutex_);
   Result<> rotate_locked() REQUIRES(mutex_);
   Result<> begin_file(const std::string& path, std::uint64_t number) REQUIRES(mutex_);
   Result<> open_window(const LogRun& run) const REQUIRES(reader_mutex_) EXCLUDES(index_mutex_);

@@ -454,6 +454,19 @@ TEST_F(WalWithHoles, ReadsBatchesBackBetweenTheMarks) {
   EXPECT_THAT(log_.wal->read(PartitionId(0), {0, 5}, 1 << 20).value(), SizeIs(5));
 }
 
+TEST_F(WalWithHoles, SurvivesAHoleOverTheFirstMarkAfterTheLevelRose) {
+  write(false);
+  log_ = {};
+  log_ = open(disk_, 1 << 20, false, true);
+  for (metadata::Offset offset = 5; offset <= 6; ++offset)
+    ASSERT_TRUE(append(*log_.wal, offset, std::string(2000, 'y')));
+  const std::size_t synced = log_.wal->size_bytes() - log_.wal->unsynced_bytes();
+  overwrite(synced, (synced / 512 + 2) * 512);
+  log_ = open(disk_, 1 << 20, false, true);
+  ASSERT_EQ(log_.error, "");
+  EXPECT_THAT(log_.replayed, SizeIs(5));
+}
+
 TEST_F(WalWithHoles, EndsAtTheFirstHoleThatWasNeverSynced) {
   write(true);
   overwrite(synced_bytes_, 512);
