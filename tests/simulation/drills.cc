@@ -97,16 +97,19 @@ void World::roll_back_all() {
   };
   if (!await(20s, [&] { return std::ranges::any_of(members_, names_cure); }))
     journal_.fail("a rollback of all disks is not reported");
+  recover_from(any_member(random_));
+  journal_.count("drills with a rollback");
+}
+
+void World::recover_from(Machine& survivor) {
   for (Machine* machine : members_) take_down(*machine, random_, false);
   suspend_all(61s);  // The command does not probe ports here, so it goes by the leases.
   update_seeds();
-  Machine& survivor = any_member(random_);
   journal_.trace("operator", "recovers the cluster from {}", survivor.name());
   if (const Result<> done = recover_cluster_from(survivor, bucket_); !done)
     journal_.fail("cannot recover from a rollback: " + done.error().message);
   is_rolled_back_ = false;
   for (Machine* machine : members_) machine->release();
-  journal_.count("drills with a rollback");
 }
 
 // The clone has a network of its own, and drops an index that the original still needs.

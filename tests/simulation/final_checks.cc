@@ -79,6 +79,16 @@ void World::await_accepted_clock() {
 
 // The operator accepts a loss only if a fault can have caused one.
 void World::follow_recovery_guide() {
+  // After another disk's rollback, the only node with a committed change missed an election.
+  for (Machine* machine : members_) {
+    if ((rolled_back_ & ~machine->bit()) == 0 ||
+        machine->last_error().find("holds committed metadata") == std::string::npos)
+      continue;
+    recover_from(*machine);
+    await(20s, [&] { return machine->is_serving(); });
+    journal_.count("recoveries of lost metadata");
+    return;
+  }
   using Kind = server::ClusterWish::Kind;
   for (Machine* machine : Machines(members_)) {
     const Result<Problems> problems = problems_of(*machine);

@@ -145,6 +145,7 @@ class World {
   void check_works_around_link();
   void stop_voters();
   void roll_back_all();
+  void recover_from(Machine& survivor);
   void run_clone();
   void write_and_flush();
 
