@@ -15,6 +15,7 @@
 #include "query/engine/engine.h"
 #include "query/scan/store_source.h"
 #include "query/spl2/parser.h"
+#include "storage/segment/keys/key_index.h"
 #include "storage/segment/segment_writer.h"
 
 namespace lynxdb::scan {
@@ -93,10 +94,13 @@ class Remote : public ::testing::Test {
 
   void flushed(const event::EventBatch& batch, std::size_t row_group_rows, int copies = 1) {
     segment::StringSink sink;
-    segment::SegmentWriter writer(sink, {.segment_id = "s",
-                                         .index = "main",
-                                         .row_group_rows = row_group_rows,
-                                         .is_paged = is_paged_});
+    segment::SegmentWriter writer(
+        sink,
+        {.segment_id = "s",
+         .index = "main",
+         .row_group_rows = row_group_rows,
+         .is_paged = is_paged_,
+         .key_index = has_keys_ ? segment::make_key_index_writer({.data_bytes_min = 0}) : nullptr});
     ASSERT_TRUE(writer.add(batch));
     const auto info = *writer.finish({{0, end_, end_ + batch.rows(), batch.rows()}});
     end_ += batch.rows();
@@ -176,6 +180,7 @@ class Remote : public ::testing::Test {
   metadata::Offset end_ = 0;
   int number_ = 0;
   bool is_paged_ = false;
+  bool has_keys_ = false;
   std::size_t memory_bytes_ = 1U << 30U;
   std::optional<std::int64_t> from_ns_;
   std::mt19937 random_{1};
@@ -313,6 +318,22 @@ TEST_F(Remote, FetchesAColumnOfManyRowGroupsAtOnceAndNoTimesInsideTheRange) {
   EXPECT_LT(bytes_, state_.segments.begin()->second->size_bytes / 20);
   from_ns_ = std::int64_t{1'768'000'000 + 10'000 - 74} * 1'000'000'000;
   EXPECT_EQ(ask("| stats count"), "75 ");
+}
+
+TEST_F(Remote, LooksForAnAbsentKeyInManySegmentsAtOnceAndLoadsOnlyHeads) {
+  is_paged_ = has_keys_ = true;
+  for (int i = 0; i < 50; ++i) flushed(events(i * 100, 1, 20), 10);
+  for (const char* query : {"k=absent | stats count", "segfaulted | head 10 | stats count"}) {
+    SCOPED_TRACE(query);
+    restart();
+    store_.hold_until(4);
+    EXPECT_EQ(ask(query), "0 ");
+    EXPECT_GE(store_.most_at_once(), 4U);
+    EXPECT_EQ(requests_, 50U);
+    EXPECT_EQ(counters_->segments_scanned(), 0U);
+    EXPECT_EQ(counters_->row_groups_skipped_by_keys, 100U);
+    EXPECT_EQ(counters_->slices_total, 0U);
+  }
 }
 
 TEST_F(Remote, AsksIndexesUnderOr) {
