@@ -227,6 +227,7 @@ std::string SegmentWriter::Impl::make_text_index(const EventBatch& batch) {
   const auto text_of = [&](event::ValueView value) -> std::string_view {
     return value.type() == event::Type::kString ? value.as_string() : other = event::text(value);
   };
+  text_index.expect_rows(batch.rows());
   std::optional<AttachedIndexer> attached;
   if (const ColumnPtr* names = batch.find(event::kAttachedNames)) attached.emplace(**names, batch);
   for (std::size_t row = 0; row < batch.rows(); ++row) {

@@ -32,6 +32,8 @@ class TextIndexBuilder {
   TextIndexBuilder();
   ~TextIndexBuilder();
 
+  // Optional, before the first row. Saves time if the rows are too few for lists.
+  void expect_rows(std::size_t rows);
   // The text of the next row; at most kBlockRows * kBlocksMax of them. A row without text is "".
   void add(std::string_view text);
   // One more text of the row added last.

@@ -2,7 +2,9 @@
 #include <array>
 #include <bit>
 #include <cstring>
+#include <functional>
 #include <memory>
+#include <numeric>
 #include <utility>
 
 #include "platform/base/byte_block.h"
@@ -166,13 +168,16 @@ struct TextIndexBuilder::Work {
   // that their trips to memory overlap.
   std::array<std::uint32_t, 2 * kPieceBytes> rare{};
   std::size_t rare_count = 0;
-  std::vector<Bitmap> blocks = std::vector<Bitmap>(kBlocksMax);  // Slots that stand in each.
+  std::vector<Bitmap> blocks;  // Slots that stand in each.
   // Of each slot its last rows, 16 bits each, the newest lowest.
   std::vector<std::uint64_t> rows = std::vector<std::uint64_t>(kSlots);
   std::vector<std::uint32_t> masks = std::vector<std::uint32_t>(kSlots);  // Made of `blocks`.
   std::size_t text_bytes = 0;
 
-  Work() { states.fill(kNoRows); }
+  Work() {
+    states.fill(kNoRows);
+    blocks.reserve(kBlocksMax);
+  }
   std::size_t find_new_windows(std::string_view piece);
   void add_inlined(std::string_view piece, std::uint32_t row);
   void add_avx2(std::string_view piece, std::uint32_t row);
@@ -264,7 +269,7 @@ void TextIndexBuilder::Work::note_rare() {
 
 void TextIndexBuilder::Work::end_block() {
   note_rare();
-  Bitmap& of_block = blocks[block];
+  Bitmap& of_block = block < blocks.size() ? blocks[block] : blocks.emplace_back();
   const auto* const bytes = reinterpret_cast<const char*>(states.data());
   static_assert(kInBlock == 0x80);
   for (std::size_t i = 0; i < kBitmapWords; ++i)
@@ -314,13 +319,14 @@ RowList TextIndexBuilder::Work::rows_of(std::size_t first, std::size_t count) co
 // From slot `first` on, `fold` slots make one of the page.
 void TextIndexBuilder::Work::fill_page(std::size_t first, std::size_t fold, std::size_t block_count,
                                        IndexPage& page) const {
-  std::array<std::uint8_t, kPageSlots> most{};
   page.blocks.fill(0);
-  for (std::size_t k = 0; k < fold; ++k) {
-    for (std::size_t i = 0; i < kPageSlots; ++i) {
-      page.blocks[i] |= masks[first + i * fold + k];
-      most[i] = std::max(most[i], states[first + i * fold + k]);
-    }
+  if (fold >= 8) {  // Long enough for vectors.
+    for (std::size_t i = 0; i < kPageSlots; ++i)
+      page.blocks[i] = std::accumulate(masks.data() + first + i * fold,
+                                       masks.data() + first + (i + 1) * fold, 0U, std::bit_or<>());
+  } else {
+    for (std::size_t k = 0; k < fold; ++k)
+      for (std::size_t i = 0; i < kPageSlots; ++i) page.blocks[i] |= masks[first + i * fold + k];
   }
   const std::uint32_t all = all_blocks(block_count);
   for (std::size_t i = 0; i < kPageSlots; ++i) {
@@ -330,6 +336,10 @@ void TextIndexBuilder::Work::fill_page(std::size_t first, std::size_t fold, std:
   }
   page.list_bytes = 0;
   if (block_count < kBlocksForLists) return;
+  std::array<std::uint8_t, kPageSlots> most{};
+  for (std::size_t k = 0; k < fold; ++k)
+    for (std::size_t i = 0; i < kPageSlots; ++i)
+      most[i] = std::max(most[i], states[first + i * fold + k]);
   std::array<std::uint16_t, kPageSlots> few;
   std::size_t count = 0;
   for (std::size_t i = 0; i < kPageSlots; ++i) {
@@ -348,6 +358,11 @@ void TextIndexBuilder::Work::fill_page(std::size_t first, std::size_t fold, std:
 
 TextIndexBuilder::TextIndexBuilder() : work_(std::make_unique<Work>()) {}
 TextIndexBuilder::~TextIndexBuilder() = default;
+
+void TextIndexBuilder::expect_rows(std::size_t rows) {
+  LYNXDB_CHECK(rows_ == 0);
+  if (block_count(rows, kBlockRows) < kBlocksForLists) work_->states.fill(Work::kCrowded);
+}
 
 void TextIndexBuilder::add(std::string_view text) {
   LYNXDB_CHECK(rows_ < kBlockRows * kBlocksMax);

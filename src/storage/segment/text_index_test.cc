@@ -254,5 +254,17 @@ TEST(TextIndex, LosesNoRowOfRealLogs) {
   }
 }
 
+TEST(TextIndex, KnowingTheNumberOfRowsDoesNotChangeItsBytes) {
+  TextIndexBuilder plain;
+  TextIndexBuilder informed;
+  for (const std::size_t rows : {8 * kBlockRows, 8 * kBlockRows + 1, std::size_t{3}}) {
+    informed.expect_rows(rows);
+    for (std::size_t row = 0; row < rows; ++row)
+      for (TextIndexBuilder* builder : {&plain, &informed})
+        builder->add("this is the row numbered " + std::to_string(row));
+    EXPECT_EQ(informed.finish(), plain.finish());
+  }
+}
+
 }  // namespace
 }  // namespace lynxdb::segment
