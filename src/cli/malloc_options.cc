@@ -7,9 +7,32 @@
 // An arena for each CPU: a query's threads then reuse what earlier ones freed, which is still in
 // the cache. Without a number of arenas, jemalloc refuses that aloud in a process limited to some
 // CPUs.
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#define LYNXDB_MALLOC_OPTIONS                                                           \
+  "background_thread:true,oversize_threshold:0,thp:always,lg_extent_max_active_fit:63," \
+  "percpu_arena:percpu,narenas:"
+
 extern "C" {
 extern const char* malloc_conf;
-const char* malloc_conf =
-    "background_thread:true,oversize_threshold:0,thp:always,lg_extent_max_active_fit:63,"
-    "percpu_arena:percpu,narenas:1024";
+const char* malloc_conf = LYNXDB_MALLOC_OPTIONS "1024";
 }
+
+namespace {
+
+// The first query's mallctl() takes 37 KB for each arena, used or not. The kernel refuses a mask
+// that is too short for any possible CPU, which tells how many arenas are enough.
+void limit_malloc_arenas(int /*argc*/, char** /*argv*/, char** /*envp*/) {
+  unsigned char mask[256 / 8];
+  if (syscall(SYS_sched_getaffinity, 0, 64 / 8, mask) > 0)
+    malloc_conf = LYNXDB_MALLOC_OPTIONS "64";
+  else if (syscall(SYS_sched_getaffinity, 0, sizeof mask, mask) > 0)
+    malloc_conf = LYNXDB_MALLOC_OPTIONS "256";
+}
+
+// Runs before any library can allocate.
+[[gnu::used, gnu::section(".preinit_array")]] constexpr auto kLimitMallocArenas =
+    &limit_malloc_arenas;
+
+}  // namespace
