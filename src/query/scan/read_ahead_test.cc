@@ -297,7 +297,7 @@ TEST_F(Remote, HoldsFewSegmentsWhateverTheRange) {
 TEST_F(Remote, TheOpenerKeepsHeadsAndDropsReadersAtItsLimit) {
   is_paged_ = true;
   flushed(events(0, 1, 300), 1, 40);
-  restart(1U << 20U);
+  restart(32U << 20U);
   std::size_t loaded = 0;
   for (const auto& [id, entry] : state_.segments)
     loaded += (*opener_->open(*entry))->memory_bytes();

@@ -21,9 +21,9 @@ constexpr std::size_t kLocalSegmentsMax = 256;  // Each holds a file or a mappin
 constexpr std::size_t kRemoteSegmentsMax = 16'384;
 constexpr std::size_t kReadersPerSegmentMax = 8;
 
-std::size_t opener_bytes_max(RemoteSegments* remote) {
+std::size_t reader_bytes_max(RemoteSegments* remote) {
   constexpr std::size_t kLocalBytes = std::size_t{256} << 20U;
-  constexpr std::size_t kBytesMin = std::size_t{8} << 20U;
+  constexpr std::size_t kBytesMin = std::size_t{1} << 20U;
   if (remote == nullptr) return kLocalBytes;
   return std::max<std::size_t>(kBytesMin, remote->cache().limits().memory_bytes / 4);
 }
@@ -158,9 +158,12 @@ void SegmentOpener::release_unlisted(const metadata::Segments& listed) {
 
 // Readers go first, down to a quarter of the room: a long scan must not evict the heads.
 void SegmentOpener::trim() {
-  const std::size_t bytes_max = opener_bytes_max(remote_);
+  constexpr std::size_t kRoomForHeadsMin = std::size_t{8} << 20U;
+  const std::size_t readers_max = reader_bytes_max(remote_);
+  const std::size_t bytes_max = std::max(kRoomForHeadsMin, readers_max);
   for (auto open = recent_.rbegin(); open != recent_.rend(); ++open) {
-    if (head_bytes_ + reader_bytes_ <= bytes_max || reader_bytes_ <= bytes_max / 4) break;
+    const bool fits = reader_bytes_ <= readers_max && head_bytes_ + reader_bytes_ <= bytes_max;
+    if (fits || reader_bytes_ <= readers_max / 4) break;
     drop_readers(*open, 0);
   }
   const std::size_t count_max = remote_ == nullptr ? kLocalSegmentsMax : kRemoteSegmentsMax;
