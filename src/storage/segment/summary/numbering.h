@@ -17,11 +17,7 @@ class Numbering {
  public:
   std::uint32_t of(Key key) {
     std::uint32_t& slot = slot_for(key);
-    if (slot != 0) return slot - 1;
-    keys_.push_back(key);
-    slot = size();
-    if (4 * keys_.size() > slots_.size()) grow();
-    return size() - 1;
+    return slot != 0 ? slot - 1 : add(key, slot);
   }
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(keys_.size()); }
@@ -38,13 +34,20 @@ class Numbering {
     return slots_[at];
   }
 
+  __attribute__((noinline)) std::uint32_t add(Key key, std::uint32_t& slot) {
+    keys_.push_back(key);
+    slot = size();
+    if (2 * keys_.size() > slots_.size()) grow();
+    return size() - 1;
+  }
+
   void grow() {
-    slots_.assign(2 * slots_.size(), 0);
+    slots_.assign(4 * slots_.size(), 0);
     for (std::uint32_t i = 0; i < size(); ++i) slot_for(keys_[i]) = i + 1;
   }
 
   std::vector<Key> keys_;
-  std::vector<std::uint32_t> slots_ = std::vector<std::uint32_t>(256);  // A number plus 1, or 0.
+  std::vector<std::uint32_t> slots_ = std::vector<std::uint32_t>(1024);  // A number plus 1, or 0.
 };
 
 inline std::uint64_t pair_key(std::uint32_t high, std::uint32_t low) {

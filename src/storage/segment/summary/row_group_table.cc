@@ -15,6 +15,8 @@ namespace {
 
 // Limits for one row group. Fields of unknown meaning get the lower ones.
 constexpr std::uint32_t kStreamSetsMax = 8192;
+constexpr std::size_t kProbeRows = 2048;
+constexpr std::uint32_t kOtherSetsMin = 64;
 constexpr std::uint32_t kOtherSetsMax = 2048;
 constexpr std::uint32_t kLevelValuesMax = 256;
 constexpr std::size_t kStreamValueBytesMax = 4096;
@@ -143,8 +145,9 @@ class RowGroupCounter {
 
   Table run(std::uint32_t row_group) {
     Table table{.minutes = so_far_.minutes};
-    for (auto& [kind, label] : candidates())
-      if (split_sets(kind, label)) table.labels.push_back(std::move(label));
+    add_labels(known_labels(), kStreamSetsMax, table);
+    const std::uint32_t sets_max = sets_max_with_others();
+    add_labels(other_labels(sets_max), sets_max, table);
     table.sets = sets_.size();
     for (Label& label : table.labels) {
       std::vector<std::uint32_t> codes = sets_.first_item;
@@ -158,30 +161,50 @@ class RowGroupCounter {
   }
 
  private:
-  using Candidate = std::pair<LabelKind, Label>;
-
-  // The most wanted first.
-  std::vector<Candidate> candidates() {
-    std::vector<Candidate> found;
+  std::vector<Label> known_labels() {
+    std::vector<Label> found;
     if (batch_.find(event::kAttachedNames) != nullptr &&
         !history_.dropped.contains(event::kAttachedNames)) {
-      found.emplace_back(LabelKind::kService, names_label());
-      history_.stream_labels.merge(ListedNames(&found.back().second).stream_labels);
+      found.push_back(names_label());
+      history_.stream_labels.merge(ListedNames(&found.back()).stream_labels);
     }
-    std::size_t others = 0;
     for (const event::Field& field : batch_.fields()) {
       if (history_.dropped.contains(field.name) || found.size() == kStreamLabelsMax) continue;
       const LabelKind kind = kind_of_label(field.name, history_.stream_labels);
-      if (!may_be_label(field, kind) || (kind == LabelKind::kOther && others == kOtherLabelsMax))
-        continue;
-      if (std::optional<Label> label = ColumnCoder(field, kind).run()) {
-        others += kind == LabelKind::kOther ? 1 : 0;
-        found.emplace_back(kind, *std::move(label));
-      }
+      if (!may_be_label(field, kind)) continue;
+      if (kind == LabelKind::kOther)
+        others_.push_back(&field);
+      else if (std::optional<Label> label = ColumnCoder(field, kind).run())
+        found.push_back(*std::move(label));
     }
-    std::ranges::sort(found, {}, [](const Candidate& each) {
-      return std::pair(std::max(each.first, LabelKind::kInstance), each.second.values.size());
-    });
+    return found;
+  }
+
+  // Other labels must follow from the known ones, or leave several events in each cell.
+  std::uint32_t sets_max_with_others() const {
+    const std::span<const std::int64_t> times = column_in(batch_, event::kTime)->int_values();
+    const auto minutes =
+        static_cast<std::size_t>(slot_of(times.front(), 1) - slot_of(times.back(), 1)) / 2;
+    const std::size_t affordable = std::clamp<std::size_t>(
+        (kOtherSetsMax + (batch_.rows() / 8)) / (minutes + 1), kOtherSetsMin, kOtherSetsMax);
+    return std::max(static_cast<std::uint32_t>(affordable), sets_.size() + (sets_.size() / 8));
+  }
+
+  std::vector<Label> other_labels(std::uint32_t sets_max) const {
+    // The first rows rule out most fields.
+    const std::size_t rows = std::min(batch_.rows(), kProbeRows);
+    const Classes first_sets = Classes(rows).split_by(std::span(sets_.of_item).first(rows));
+    std::vector<Label> found;
+    for (const event::Field* field : others_) {
+      if (found.size() == kOtherLabelsMax) break;
+      const event::Field first{field->name, event::slice(field->column, 0, rows)};
+      std::optional<Label> label = ColumnCoder(first, LabelKind::kOther).run();
+      if (!label ||
+          first_sets.split_by(label->codes).size() - first_sets.size() > sets_max - sets_.size())
+        continue;
+      if (rows < batch_.rows()) label = ColumnCoder(*field, LabelKind::kOther).run();
+      if (label) found.push_back(*std::move(label));
+    }
     return found;
   }
 
@@ -207,14 +230,17 @@ class RowGroupCounter {
     return label;
   }
 
-  bool split_sets(LabelKind kind, const Label& label) {
-    Classes split = sets_.split_by(label.codes);
-    const std::uint32_t sets_max = kind < LabelKind::kOther
-                                       ? kStreamSetsMax
-                                       : std::max(kOtherSetsMax, sets_.size() + (sets_.size() / 8));
-    if (split.size() > sets_max) return false;
-    sets_ = std::move(split);
-    return true;
+  void add_labels(std::vector<Label> labels, std::uint32_t sets_max, Table& table) {
+    std::ranges::sort(labels, {}, [&](const Label& label) {
+      return std::pair(kind_of_label(label.name, history_.stream_labels) == LabelKind::kStatus,
+                       label.values.size());
+    });
+    for (Label& label : labels) {
+      Classes split = sets_.split_by(label.codes);
+      if (split.size() > sets_max) continue;
+      sets_ = std::move(split);
+      table.labels.push_back(std::move(label));
+    }
   }
 
   // Rows are in time order, so only the latest cell of a set can still grow.
@@ -249,7 +275,8 @@ class RowGroupCounter {
   LabelHistory& history_;
   const event::Column* const raw_;
   const event::NameLists names_;
-  const std::vector<LineForm> forms_;  // For each of names_.
+  const std::vector<LineForm> forms_;        // For each of names_.
+  std::vector<const event::Field*> others_;  // Candidates of unknown meaning.
   Classes sets_;
   event::Arena arena_;
 };

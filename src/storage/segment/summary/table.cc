@@ -144,7 +144,7 @@ void Table::append(Table other) {
 }
 
 Table Table::reduced(std::span<const Label* const> kept, std::int32_t period_minutes,
-                     RowGroups row_groups) const {
+                     RowGroups row_groups, std::size_t cells_max) const {
   std::vector<std::uint32_t> used;
   std::vector<std::uint32_t> place_in_used(sets, event::kNoRow);
   for (const Cell& cell : cells) {
@@ -171,6 +171,7 @@ Table Table::reduced(std::span<const Label* const> kept, std::int32_t period_min
     if (at == result.cells.size()) result.cells.push_back(key);
     result.cells[at].events += cell.events;
     result.cells[at].bytes += cell.bytes;
+    if (at == cells_max) break;
   }
   return result;
 }
@@ -212,7 +213,7 @@ const Label* Table::find(std::string_view name) const {
 }
 
 std::size_t Table::estimated_bytes() const {
-  std::size_t bytes = (3 * cells.size()) + (sets * labels.size() / 5);
+  std::size_t bytes = (kBytesPerCell * cells.size()) + (sets * labels.size() / 5);
   for (const Label& label : labels)
     for (const std::string& value : label.values) bytes += 2 + (value.size() / 6);
   return bytes;

@@ -46,6 +46,9 @@ struct Cell {
   std::uint64_t bytes = 0;
 };
 
+// Encoded, roughly.
+inline constexpr std::size_t kBytesPerCell = 3;
+
 enum class RowGroups : std::uint8_t { kKeep, kMerge };
 
 // Values, sets and cells may repeat or be unused, except in a result of reduced().
@@ -53,8 +56,9 @@ struct Table {
   // A label that only one of the two has is null in the other. The longer period applies to both.
   void append(Table other);
   // Sums the cells over all but the `kept` labels, in periods that are at least as long as now.
+  // It stops, with an incomplete result, once that has more than `cells_max` cells.
   Table reduced(std::span<const Label* const> kept, std::int32_t period_minutes,
-                RowGroups row_groups) const;
+                RowGroups row_groups, std::size_t cells_max = SIZE_MAX) const;
   // Orders values, sets and cells so that they compress well.
   void sort();
 

@@ -23,27 +23,41 @@ bool is_in_rollup(RollupLabels wanted, const Label& label, LabelKind kind) {
   return kind <= LabelKind::kService || kind == LabelKind::kStatus;
 }
 
-bool table_fits(const Table& table, std::size_t bytes_max) {
-  return table.labels.size() <= kLabelsMax && table.sets <= kSetsMax &&
-         table.cells.size() <= kCellsMax && table.estimated_bytes() <= bytes_max;
+std::optional<Table> reduced_within(const Table& table, std::span<const Label* const> labels,
+                                    std::int32_t minutes, std::size_t bytes_max) {
+  if (labels.size() > kLabelsMax) return std::nullopt;
+  const std::size_t cells_max = std::min(kCellsMax, bytes_max / kBytesPerCell);
+  Table result = table.reduced(labels, minutes, RowGroups::kKeep, cells_max);
+  if (result.cells.size() > cells_max || result.sets > kSetsMax ||
+      result.estimated_bytes() > bytes_max)
+    return std::nullopt;
+  return result;
 }
 
-// The largest number in [low, high] that passes, or `low`.
-std::size_t largest_passing(std::size_t low, std::size_t high, const auto& passes) {
-  for (std::size_t tried = high; low < high; tried = (low + high + 1) / 2) {
-    if (passes(tried))
-      low = tried;
-    else
-      high = tried - 1;
+// With as many of the first labels as fit, and at least `least`.
+std::optional<Table> with_most_labels(const Table& table, std::span<const Label* const> labels,
+                                      std::size_t least, std::int32_t minutes,
+                                      std::size_t bytes_max) {
+  std::optional<Table> best;
+  for (std::size_t end = labels.size() + 1, tried = end - 1; least < end;
+       tried = (least + end) / 2) {
+    if (auto fitted = reduced_within(table, labels.first(tried), minutes, bytes_max)) {
+      best = std::move(fitted);
+      least = tried + 1;
+    } else {
+      end = tried;
+    }
   }
-  return low;
+  return best;
 }
 
 }  // namespace
 
 std::optional<Table> fit_table(Table table, const NameSet& stream_labels, std::size_t bytes_max) {
   table = table.reduced(table.all_labels(), table.minutes, RowGroups::kKeep);
-  if (table_fits(table, bytes_max)) return table;
+  if (table.labels.size() <= kLabelsMax && table.sets <= kSetsMax &&
+      table.estimated_bytes() <= std::min(bytes_max, kBytesPerCell * kCellsMax))
+    return table;
 
   const auto rank = [&](const Label* label) {
     if (label->values.size() == 1) return LabelKind::kInstance;
@@ -52,19 +66,20 @@ std::optional<Table> fit_table(Table table, const NameSet& stream_labels, std::s
   std::vector<const Label*> labels = table.all_labels();
   std::ranges::sort(
       labels, {}, [&](const Label* label) { return std::pair(rank(label), label->values.size()); });
-  std::int32_t minutes = kPeriodMinutes.back();
-  const auto with_first = [&](std::size_t count) {
-    return table.reduced(std::span(labels).first(count), minutes, RowGroups::kKeep);
-  };
-  const auto fits = [&](std::size_t count) { return table_fits(with_first(count), bytes_max); };
-  const std::size_t needed = largest_passing(
-      0, static_cast<std::size_t>(std::ranges::count(labels, LabelKind::kInstance, rank)), fits);
-  for (const std::int32_t period : kPeriodMinutes) {
-    minutes = period;
-    if (minutes >= table.minutes && fits(needed))
-      return with_first(largest_passing(needed, labels.size(), fits));
+  const auto preferred =
+      static_cast<std::size_t>(std::ranges::count(labels, LabelKind::kInstance, rank));
+  std::optional<Table> best = with_most_labels(table, std::span(labels).first(preferred), 0,
+                                               kPeriodMinutes.back(), bytes_max);
+  if (!best) return best;
+  const std::size_t kept = best->labels.size();
+  for (const std::int32_t minutes : kPeriodMinutes) {
+    if (minutes < table.minutes || minutes >= best->minutes) continue;
+    if (auto finer = reduced_within(table, std::span(labels).first(kept), minutes, bytes_max))
+      best = std::move(finer);
   }
-  return std::nullopt;
+  if (kept < preferred) return best;
+  if (auto more = with_most_labels(table, labels, kept + 1, best->minutes, bytes_max)) return more;
+  return best;
 }
 
 std::vector<Table> with_rollups(Table table, const NameSet& stream_labels) {
@@ -90,7 +105,8 @@ std::vector<Table> with_rollups(Table table, const NameSet& stream_labels) {
     }
     if (parent->cells.size() < kRollupCellsMin) continue;
     for (const Label*& label : labels) label = parent->find(label->name);
-    Table rollup = parent->reduced(labels, minutes, RowGroups::kMerge);
+    Table rollup =
+        parent->reduced(labels, minutes, RowGroups::kMerge, parent->cells.size() / kRollupGainMin);
     if (kRollupGainMin * rollup.cells.size() <= parent->cells.size())
       tables.push_back(std::move(rollup));
   }
