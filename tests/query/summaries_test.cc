@@ -93,7 +93,8 @@ class Summaries : public ::testing::Test {
 TEST_F(Summaries, AnswerQuestionsAboutLabelsWithoutReadingEvents) {
   for (const char* text :
        {"| stats count by service, app, _level, index", "service=b NOT pod=p1 | stats count",
-        "| top app by pod", "| rename pod AS p | fillnull value=x service | rare service by p",
+        "| top app by pod", "| timechart count by pod", "earliest=-1d | timechart count",
+        "| rename pod AS p | fillnull value=x service | rare service by p",
         "| stats sum(status), avg(status), count(app), count(eval(status>300)), dc(pod) by service",
         "| stats min(pod), max(_level), values(app), range(status)",
         "| timechart span=7m count, per_minute(status) by _level",
@@ -109,9 +110,10 @@ TEST_F(Summaries, AnswerQuestionsAboutLabelsWithoutReadingEvents) {
 TEST_F(Summaries, LeaveOtherQuestionsToTheScan) {
   for (const char* text :
        {"| stats count by name", "| stats count by M, _level", "ERROR | stats count",
-        "| stats p50(status), stdev(status)", "| stats max(_time) by pod", "| timechart count",
-        "| timechart span=90s count", "| eval t=_time | stats dc(t)", "| stats dc(_timestamp)",
-        "| rename _time AS t | stats dc(t)", "| bin _time span=1h AS t | stats dc(_time) by t",
+        "| stats p50(status), stdev(status)", "| stats max(_time) by pod",
+        "pod=p1 | timechart count", "| timechart span=90s count", "| eval t=_time | stats dc(t)",
+        "| stats dc(_timestamp)", "| rename _time AS t | stats dc(t)",
+        "| bin _time span=1h AS t | stats dc(_time) by t",
         R"(| where strftime(_time, "%S")="03" | stats count)", "| table pod | stats count by pod"})
     expect_summarized(text, 0);
 }

@@ -139,9 +139,11 @@ Result<query::SourcePtr> open_cached_source(const storage::ReadView& view, Segme
     return open_with_result_cache(part, opener, std::move(indexes), request, execution, counters,
                                   use);
   };
-  std::optional<query::SummaryShard> shard = query::summary_shard(request, execution.now_ns);
-  if (!shard) return open_rest(view);
+  if (request.shard_text.empty()) return open_rest(view);
   const std::vector<metadata::SegmentPtr> wanted = wanted_segments(view, indexes, request);
+  std::optional<query::SummaryShard> shard =
+      summary_shard_for(view, wanted, request, execution.now_ns);
+  if (!shard) return open_rest(view);
   auto groups = std::make_unique<SummaryGroups>(*std::move(shard), request.level, opener, execution,
                                                 counters);
   const std::vector<metadata::SegmentPtr> others = TRY(groups->take(view, wanted));

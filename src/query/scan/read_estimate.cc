@@ -61,10 +61,11 @@ Result<double> share_of_columns(const HeadPtr& head, std::vector<std::size_t> ro
 
 class SegmentProber {
  public:
-  SegmentProber(const query::ScanRequest& request, std::int64_t now_ns)
+  SegmentProber(const query::ScanRequest& request, std::int64_t now_ns,
+                std::set<std::int64_t> event_times)
       : request_(request),
         keys_(request.filters),
-        summary_(query::summary_shard(request, now_ns)) {}
+        summary_(query::summary_shard(request, now_ns, std::move(event_times))) {}
 
   Result<SegmentProbe> probe(const metadata::SegmentEntry& entry, const HeadPtr& head) const {
     const segment::Footer& footer = head->footer();
@@ -121,7 +122,10 @@ Result<ReadEstimate> estimate_reads(SegmentOpener& opener,
     const std::size_t begin = i * segments.size() / periods;
     return std::span(segments).subspan(begin, (i + 1) * segments.size() / periods - begin);
   };
-  const SegmentProber prober(request, now_ns);
+  std::set<std::int64_t> event_times;
+  for (const metadata::SegmentPtr& entry : segments)
+    event_times.insert({entry->time_min_ns, entry->time_max_ns});
+  const SegmentProber prober(request, now_ns, std::move(event_times));
   const base::StopScope stop(must_stop);
   event::ScanCounters uncounted;
   FetchAccount account(uncounted);

@@ -40,6 +40,13 @@ struct HeadVerdict {
   std::vector<std::string> columns{};
 };
 
+// A summary includes the events that a pending delete hides.
+bool may_use_summary(const storage::ReadView& view, const metadata::SegmentEntry& entry) {
+  return entry.rows >= segment::summary_rows_min() &&
+         std::ranges::none_of(view.border().deletes,
+                              [&](const auto& filter) { return filter.may_cover(entry); });
+}
+
 // Its segments have been counted as summarized.
 void count_edge(const event::ScanCounters& edge, event::ScanCounters& all) {
   using Counters = event::ScanCounters;
@@ -154,6 +161,19 @@ class WeightedSource final : public query::Source {
 
 }  // namespace
 
+std::optional<query::SummaryShard> summary_shard_for(
+    const storage::ReadView& view, const std::vector<metadata::SegmentPtr>& wanted,
+    const query::ScanRequest& request, std::int64_t now_ns) {
+  std::set<std::int64_t> event_times;
+  for (const metadata::SegmentPtr& entry : wanted) {
+    if (!may_use_summary(view, *entry)) continue;
+    for (const std::int64_t time_ns : {entry->time_min_ns, entry->time_max_ns})
+      if (time_ns >= view.visible_from_ns(entry->index)) event_times.insert(time_ns);
+  }
+  if (event_times.empty()) return std::nullopt;
+  return query::summary_shard(request, now_ns, std::move(event_times));
+}
+
 SummaryGroups::SummaryGroups(query::SummaryShard shard, base::FeatureLevel level,
                              SegmentOpener& opener, query::Execution& execution,
                              event::ScanCounters& counters)
@@ -167,12 +187,7 @@ SummaryGroups::SummaryGroups(query::SummaryShard shard, base::FeatureLevel level
 Result<std::vector<metadata::SegmentPtr>> SummaryGroups::take(
     const storage::ReadView& view, std::vector<metadata::SegmentPtr> wanted) {
   std::vector<metadata::SegmentPtr> asked(wanted.rbegin(), wanted.rend());
-  std::erase_if(asked, [&](const metadata::SegmentPtr& entry) {
-    // A summary includes the events that a pending delete hides.
-    return entry->rows < segment::summary_rows_min() ||
-           std::ranges::any_of(
-               view.border().deletes, [&](const auto& filter) { return filter.may_cover(*entry); });
-  });
+  std::erase_if(asked, [&](const auto& entry) { return !may_use_summary(view, *entry); });
   const auto judge = [&](std::size_t i, const HeadPtr& head) -> Result<HeadVerdict> {
     const std::int64_t visible_from_ns = view.visible_from_ns(asked[i]->index);
     HeadVerdict verdict{TRY(plan_summary_read(shard_, head->footer(), visible_from_ns)),

@@ -18,6 +18,11 @@
 
 namespace lynxdb::scan {
 
+// query::summary_shard() for a scan of these segments. Nullopt also if none of them can take part.
+std::optional<query::SummaryShard> summary_shard_for(
+    const storage::ReadView& view, const std::vector<metadata::SegmentPtr>& wanted,
+    const query::ScanRequest& request, std::int64_t now_ns);
+
 struct SummarizedSegment {
   metadata::SegmentPtr segment;
   SummaryRead read;

@@ -12,6 +12,7 @@
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/plan/scan_filters.h"
 #include "query/engine/run/shard_text.h"
+#include "query/engine/stages/timechart_span.h"
 #include "query/expression/buckets/time_bucket.h"
 #include "query/expression/nodes/level.h"
 
@@ -40,13 +41,24 @@ bool only_adds_samples(const spl2::Command& command) {
          std::ranges::none_of(stats->by, reads_value);
 }
 
+bool keeps_events_and_times(const spl2::Command& command) {
+  if (const auto* search = std::get_if<spl2::SearchCommand>(&command.node))
+    return search->expr->kind == spl2::SearchKind::kAll;
+  FieldSet time;
+  time.add(event::kTime);
+  return std::holds_alternative<spl2::TimechartCommand>(command.node) ||
+         (keeps_row_count(command) && commutes(time, command));
+}
+
 // Follows the commands in order. Each must pass the weights on, and may use an event's time only
 // to copy it or to find its bucket.
 class WeightedWalk {
  public:
-  explicit WeightedWalk(std::vector<BucketEnd>& grids) : grids_(grids) {}
+  WeightedWalk(std::vector<BucketEnd>& grids, std::set<std::int64_t> event_times)
+      : grids_(grids), event_times_(std::move(event_times)) {}
 
   bool accepts(const spl2::Command& command) {
+    if (!keeps_events_and_times(command)) event_times_.clear();
     if (is_filter(command) || std::holds_alternative<spl2::RexCommand>(command.node) ||
         std::holds_alternative<spl2::FillnullCommand>(command.node) ||
         std::holds_alternative<spl2::RenameCommand>(command.node) ||
@@ -92,7 +104,19 @@ class WeightedWalk {
 
   bool follow(const spl2::TimechartCommand& chart) {
     return accepts(chart.aggregates) && (!chart.by || accepts(chart.by->expr)) &&
-           add_grid(chart.span, chart.zone);
+           add_grid(chart.span ? chart.span : part_of_fitted_span(chart), chart.zone);
+  }
+
+  // A span that divides whichever one the events will choose. More events only make that longer.
+  // It must itself be too short, so that rounding times to it cannot change the choice.
+  std::optional<spl2::TimeSpan> part_of_fitted_span(const spl2::TimechartCommand& chart) const {
+    const Result<event::TimeZone> zone = zone_named(chart.zone);
+    if (!zone || event_times_.empty() || chart.bins != 0) return std::nullopt;
+    const spl2::TimeSpan least = fitting_span(event_times_, *zone, chart.bins, chart.span_min_ns);
+    for (const char* text : {"15m", "5m", "1m"})
+      if (const Result<spl2::TimeSpan> part = parse_time_span(text); part->ns < least.ns)
+        return *part;
+    return std::nullopt;
   }
 
   bool accepts(const std::vector<spl2::Aggregate>& aggregates) {
@@ -134,6 +158,7 @@ class WeightedWalk {
   }
 
   std::vector<BucketEnd>& grids_;
+  std::set<std::int64_t> event_times_;
   std::set<std::string> times_{std::string(event::kTime)};  // Fields with the exact time.
 };
 
@@ -152,7 +177,8 @@ void note_level_fields(FieldSet read, SummaryShard& summary) {
 
 }  // namespace
 
-std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t now_ns) {
+std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t now_ns,
+                                          std::set<std::int64_t> event_times) {
   if (!base::is_enabled(base::Shortcut::kSummaries) || !scan.raw_contains.empty())
     return std::nullopt;
   std::optional<CacheableShard> shard = cacheable_shard(scan, now_ns);
@@ -175,7 +201,10 @@ std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t 
     if (!std::ranges::all_of(commands, is_filter) || read.may_read(event::kTime))
       return std::nullopt;
   }
-  WeightedWalk walk(summary.grids);
+  std::erase_if(event_times, [&](std::int64_t time_ns) {
+    return time_ns < summary.shard.from_ns || time_ns >= summary.shard.to_ns;
+  });
+  WeightedWalk walk(summary.grids, std::move(event_times));
   for (const spl2::Command& command : commands)
     if (!walk.accepts(command)) return std::nullopt;
   FieldSet before;

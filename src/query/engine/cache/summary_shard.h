@@ -30,6 +30,9 @@ struct SummaryShard {
 };
 
 // Nullopt if no summary can answer it, or base::Shortcut::kSummaries is off.
-std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t now_ns);
+// `event_times`: some times at which the scan is sure to find an event. They tell how long the
+// buckets of an unfiltered timechart without a span will be at least.
+std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t now_ns,
+                                          std::set<std::int64_t> event_times);
 
 }  // namespace lynxdb::query
