@@ -9,7 +9,6 @@ compared with each other and with the order in which the events were sent, after
 import contextlib
 import http.client
 import itertools
-import io
 import json
 import random
 import subprocess
@@ -20,6 +19,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "shippers"))
 from deployment import Deployment, await_true  # noqa: E402
 from follower import Follower, server_events  # noqa: E402
+from segment_head import SegmentHead  # noqa: E402
 
 INDEXES = ["auto", "named", "plain"]
 ROUNDS, ROUND_EVENTS, START_S = 4, 4500, 1_767_225_600
@@ -118,29 +118,6 @@ def first_cursors(db):
     return cursors
 
 
-def has_grouped_stripes(segment):
-    """Reads the flags of the row groups from the head, as docs/formats/segment.md describes it."""
-    assert segment.endswith(b"LYNXSEG4")
-    head = io.BytesIO(segment[-16 - int.from_bytes(segment[-16:-12], "little"):])
-
-    def varint():
-        byte = head.read(1)[0]
-        return byte if byte < 128 else byte - 128 + 128 * varint()
-
-    def varints(count):
-        return [varint() for _ in range(count)]
-
-    for _ in ("id", "index"):
-        head.read(varint())
-    varints(2)  # level, rows
-    head.read(16)  # times
-    varint()  # raw bytes
-    varints(4 * varint())  # sources
-    for _ in range(varint()):  # column names
-        head.read(varint())
-    return any(rows % 2 for rows in varints(3 * varint())[::3])
-
-
 def of_segments(db, index, level, read):
     found = set()
     for path in Path(db.directory).rglob(f"{index}/*/l{level}-*.lsg"):
@@ -156,7 +133,7 @@ def versions(db, index, level):
 
 
 def groupings(db, index, level):
-    return of_segments(db, index, level, has_grouped_stripes)
+    return of_segments(db, index, level, lambda segment: SegmentHead(segment).has_grouped_stripes)
 
 
 def check_grouped(db, level):
