@@ -9,7 +9,6 @@ import datetime
 import itertools
 import json
 import random
-import re
 import statistics
 import subprocess
 import sys
@@ -200,14 +199,6 @@ def check_flow_commands(db):
         compare(query, db.query("from flow " + query))
 
 
-def shortcuts_taken(db):
-    taken = collections.Counter()
-    for node in db.nodes:
-        metrics = node.request("GET", "/metrics")[1].decode()
-        taken.update({name: int(count) for name, count in re.findall(r'shortcut="(\w+)"} (\d+)', metrics)})
-    return taken
-
-
 def check_disabled_shortcuts(db):
     db.post("/api/v1/ingest/raw?index=short", "".join(LINES.splitlines(keepends=True)[:600]))
     db.post("/api/v1/cluster/flush", {})
@@ -218,8 +209,8 @@ def check_disabled_shortcuts(db):
 
     def answers_and_shortcuts(disabled):
         db.reload({"query.disabled_shortcuts": disabled})
-        before = shortcuts_taken(db)
-        return [db.query("from short | " + query) for query in queries], set(shortcuts_taken(db) - before)
+        before = db.shortcuts_taken()
+        return [db.query("from short | " + query) for query in queries], set(db.shortcuts_taken() - before)
 
     rows, taken = answers_and_shortcuts([])
     assert all(rows) and {"best_rows", "like_case", "scan_filters"} <= taken, (rows, taken)

@@ -3,9 +3,11 @@
 import itertools
 import json
 import os
+import re
 import signal
 import sys
 import tempfile
+from collections import Counter
 from pathlib import Path
 
 from .cluster import Cluster
@@ -131,3 +133,11 @@ class Deployment(Cluster):
         """Until all events are in segments. Set storage.flush_idle_timeout, or this takes 30 s."""
         for node in self.nodes:
             await_true("a flush", lambda: b"memtable_events 0\n" in node.request("GET", "/metrics")[1])
+
+    def shortcuts_taken(self):
+        """How often the nodes have applied each query optimisation since they started."""
+        taken = Counter()
+        for node in self.nodes:
+            metrics = node.request("GET", "/metrics")[1].decode()
+            taken.update({name: int(count) for name, count in re.findall(r'shortcut="(\w+)"} (\d+)', metrics)})
+        return taken
