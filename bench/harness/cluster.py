@@ -28,6 +28,16 @@ def is_settled(node: Server) -> bool:
     return status["status"] == "healthy" and "feature_level_newest" not in status
 
 
+def await_settled(nodes: list[Server]) -> None:
+    deadline = time.monotonic() + 120
+    for node in nodes:
+        node.await_up(deadline)
+    while not all(map(is_settled, nodes)):
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"the cluster did not become healthy: {cluster_status(nodes[0])}")
+        time.sleep(0.2)
+
+
 def await_balanced(node: Server) -> None:
     """Until no replica or leader has moved for a while."""
     before = None
@@ -77,8 +87,7 @@ def running_nodes(binary: str, directory: Path, count: int, flags: Sequence[str]
     with ExitStack() as stack:
         with ThreadPoolExecutor(count) as pool:  # None is up before most are.
             list(pool.map(stack.enter_context, nodes))
-        while not all(map(is_settled, nodes)):
-            time.sleep(0.1)
+        await_settled(nodes)
         await_balanced(nodes[0])
         try:
             yield nodes

@@ -1,17 +1,18 @@
 """An S3 service that keeps its objects on disk, and a proxy that counts the requests to it."""
 
+import hashlib
 import os
 import shutil
 import socket
 import subprocess
 import sys
+import tempfile
 import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import NamedTuple
-from urllib.parse import urlsplit
 
 from .slow_proxy import SlowProxy
 from .tools import ROOT
@@ -30,8 +31,7 @@ class CountingProxy(SlowProxy):
     """Counts requests by the class in which AWS bills them."""
 
     def __init__(self, endpoint: str) -> None:
-        parts = urlsplit(endpoint)
-        super().__init__((parts.hostname or "", parts.port or 80), 0)
+        super().__init__(endpoint, 0)
         self._counts: Counter[str] = Counter()
 
     def counts(self) -> dict[str, int]:
@@ -43,6 +43,17 @@ class CountingProxy(SlowProxy):
         is_write = method in (b"PUT", b"POST") or b"list-type" in target
         with self._lock:
             self._counts["s3_writes" if is_write else "free" if method == b"DELETE" else "s3_reads"] += 1
+
+
+def put_object(bucket: Bucket, key: str, body: bytes) -> None:
+    keys = {**os.environ, **bucket.credentials}
+    with tempfile.NamedTemporaryFile() as file:
+        Path(file.name).write_bytes(body)
+        subprocess.run(["curl", "--silent", "--show-error", "--fail", "--config", "-", "--upload-file", file.name,
+                        "--aws-sigv4", f"aws:amz:{keys.get('AWS_REGION', 'us-east-1')}:s3",
+                        "--header", f"x-amz-content-sha256: {hashlib.sha256(body).hexdigest()}",
+                        f"{bucket.endpoint}/{bucket.name}/{key}"], check=True, text=True,
+                       input=f'user = "{keys["AWS_ACCESS_KEY_ID"]}:{keys["AWS_SECRET_ACCESS_KEY"]}"')
 
 
 def distinct_free_ports(count: int) -> list[int]:

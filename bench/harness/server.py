@@ -119,8 +119,15 @@ class Server:
 
     def own_memory_mb(self) -> float:
         """Resident memory without mapped files."""
+        return self._status_mb("RssAnon:")
+
+    def peak_memory_mb(self) -> float:
+        """The most resident memory since the start, with mapped files."""
+        return self._status_mb("VmHWM:")
+
+    def _status_mb(self, name: str) -> float:
         for line in Path(f"/proc/{self.process.pid}/status").read_text().splitlines():
-            if line.startswith("RssAnon:"):
+            if line.startswith(name):
                 return int(line.split()[1]) / 1024
         raise RuntimeError("the server has ended")
 

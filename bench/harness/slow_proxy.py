@@ -5,16 +5,16 @@ import socket
 import socketserver
 import threading
 import time
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from io import BufferedReader
+from urllib.parse import urlsplit
 
 
 @dataclass
 class Traffic:
     requests: int = 0
     bytes: int = 0  # That were asked for.
-    most_at_once: int = 0
 
 
 def read_head(stream: BufferedReader) -> bytes:
@@ -43,14 +43,14 @@ class SlowProxy(socketserver.ThreadingTCPServer):
     daemon_threads = True
     request_queue_size = 256
 
-    def __init__(self, service: tuple[str, int], delay_seconds: float) -> None:
+    def __init__(self, endpoint: str, delay_seconds: float) -> None:
         super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
-        self._service = service
+        service = urlsplit(endpoint)
+        self._service = (service.hostname or "", service.port or 80)
         self._delay_seconds = delay_seconds
         self._lock = threading.Lock()
         self._traffic = Traffic()
-        self._delayed = 0
 
     def __enter__(self) -> "SlowProxy":
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -68,25 +68,31 @@ class SlowProxy(socketserver.ThreadingTCPServer):
 
     def finish_request(self, request: object, client_address: object) -> None:
         assert isinstance(request, socket.socket)
-        with suppress(OSError), socket.create_connection(self._service) as service, request.makefile("rb") as stream:
-            for end in (request, service):
-                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            threading.Thread(target=copy, args=(service, request), daemon=True).start()
+        service = None
+        with suppress(OSError), ExitStack() as stack, request.makefile("rb") as stream:
+            request.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while head := read_head(stream):
                 length = re.search(rb"(?i)\r\ncontent-length: *(\d+)", head)
                 body = stream.read(int(length[1])) if length else b""
                 self._delay(head)
-                service.sendall(head + body)
-            service.shutdown(socket.SHUT_RDWR)
+                if not self._answer(head, request):
+                    service = service or self._connect(request, stack)
+                    service.sendall(head + body)
+
+    def _connect(self, client: socket.socket, stack: ExitStack) -> socket.socket:
+        service = stack.enter_context(socket.create_connection(self._service))
+        stack.callback(service.shutdown, socket.SHUT_RDWR)
+        service.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        threading.Thread(target=copy, args=(service, client), daemon=True).start()
+        return service
+
+    def _answer(self, head: bytes, client: socket.socket) -> bool:
+        """A subclass returns True if it has answered in the service's place."""
+        return False
 
     def _delay(self, head: bytes) -> None:
-        wanted = re.match(rb"(?is)GET \S*/segments/.*\r\nrange: *bytes=(\d+)-(\d+)", head)
-        with self._lock:
-            self._delayed += 1
-            if wanted:
+        if wanted := re.match(rb"(?is)GET \S*/segments/.*\r\nrange: *bytes=(\d+)-(\d+)", head):
+            with self._lock:
                 self._traffic.requests += 1
                 self._traffic.bytes += int(wanted[2]) - int(wanted[1]) + 1
-                self._traffic.most_at_once = max(self._traffic.most_at_once, self._delayed)
         time.sleep(self._delay_seconds)
-        with self._lock:
-            self._delayed -= 1
