@@ -113,16 +113,37 @@ ColumnPtr Column::lists(std::vector<std::uint32_t> offsets, ColumnPtr elements) 
 
 namespace {
 
-ColumnPtr lists_of(std::span<const Value> values) {
+bool has_mixed_elements(std::span<const Value> lists) {
+  Type last = Type::kNull;
+  for (const Value& list : lists)
+    for (const Value& element : list.as_list()) {
+      if (last != Type::kNull && element.type() != last) return true;
+      last = element.type();
+    }
+  return false;
+}
+
+// Frees each list once it is copied: a query reserves memory for its values only once.
+ColumnPtr lists_of(std::vector<Value> lists) {
   std::vector<std::uint32_t> offsets;
-  offsets.reserve(values.size() + 1);
+  offsets.reserve(lists.size() + 1);
   offsets.push_back(0);
-  ColumnBuilder elements;
-  for (const Value& value : values) {
-    for (const Value& element : value.as_list()) elements.append(element);
-    offsets.push_back(static_cast<std::uint32_t>(elements.size()));
+  for (const Value& list : lists)
+    offsets.push_back(offsets.back() + static_cast<std::uint32_t>(list.as_list().size()));
+  // A builder would copy all elements again when it meets the second type.
+  const bool is_mixed = has_mixed_elements(lists);
+  std::vector<Value> mixed;
+  if (is_mixed) mixed.reserve(offsets.back());
+  ColumnBuilder typed;
+  for (Value& each : lists) {
+    const Value list = std::move(each);
+    if (is_mixed)
+      mixed.insert(mixed.end(), list.as_list().begin(), list.as_list().end());
+    else
+      for (const Value& element : list.as_list()) typed.append(element);
   }
-  return Column::lists(std::move(offsets), elements.finish());
+  return Column::lists(std::move(offsets),
+                       is_mixed ? Column::mixed(std::move(mixed)) : typed.finish());
 }
 
 }  // namespace
@@ -135,10 +156,10 @@ ColumnPtr Column::mixed(std::vector<Value> values) {
     if (only == Type::kNull) only = value.type();
     uniform = uniform && value.type() == only;
   }
-  if (uniform && only == Type::kList) return lists_of(values);
+  if (uniform && only == Type::kList) return lists_of(std::move(values));
   if (uniform) {
     ColumnBuilder builder;
-    for (const Value& value : values) builder.append(value);
+    for (Value& value : values) builder.append(Value(std::move(value)));
     return builder.finish();
   }
   auto column = ColumnAccess::make(Kind::kMixed, values.size());
@@ -167,7 +188,7 @@ ColumnPtr Column::constant(const Value& value, std::size_t rows) {
     }
     case Type::kList: {
       const std::vector<std::uint32_t> same(rows, 0);
-      return take(lists_of(std::span(&value, 1)), same);
+      return take(lists_of({value}), same);
     }
   }
   return nulls(rows);

@@ -44,7 +44,10 @@ void AllocationMeter::add(std::int64_t bytes) {
   const base::MemoryBudget& budget = execution_.memory;
   const std::int64_t unreserved = before + bytes - static_cast<std::int64_t>(budget.peak_bytes());
   const std::size_t slack = kSlackPerThreadBytes * (execution_.threads + 1);
-  if (std::cmp_less_equal(unreserved, std::max(budget.limit_bytes(), slack))) return;
+  // A query that has reserved most of its limit must be stopped before it holds twice as much.
+  const std::size_t limit = budget.limit_bytes();
+  const std::size_t allowed = limit - (std::min(budget.peak_bytes(), limit) / 4);
+  if (std::cmp_less_equal(unreserved, std::max(allowed, slack))) return;
   execution_.cancellation.fail(
       {ErrorCode::kOutOfBudget,
        fmt::format("allocated {} bytes, more than the query's memory limit of {} bytes "

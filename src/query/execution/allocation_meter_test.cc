@@ -42,12 +42,12 @@ struct MeteredQuery : ::testing::Test {
   MeterScope scope{&meter};
 };
 
-TEST_F(MeteredQuery, FailsForGoodWhenUnreservedMemoryExceedsTheLimit) {
+TEST_F(MeteredQuery, FailsForGoodBeforeItHoldsTwiceItsLimit) {
   base::MemoryReservation reserved(execution.memory);
-  ASSERT_TRUE(reserved.resize(30U << 20U));
-  EXPECT_TRUE(runs_after_mb(130));
+  ASSERT_TRUE(reserved.resize(100U << 20U));
+  EXPECT_TRUE(runs_after_mb(175));
   ASSERT_FALSE(runs_after_mb(1));
-  heap.free_mb(131);
+  heap.free_mb(176);
   const Error error = execution.cancellation.check().error();
   EXPECT_EQ(error.code, ErrorCode::kOutOfBudget);
   EXPECT_THAT(error.message, ::testing::HasSubstr("query.max_query_memory_bytes"));

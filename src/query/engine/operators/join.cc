@@ -115,13 +115,13 @@ class JoinOperator final : public Operator {
   // --- On disk
   // --------------------------------------------------------------------------------------
 
-  Result<> join_on_disk(std::unique_ptr<JoinBuild> build, const event::EventBatch& refused,
+  Result<> join_on_disk(std::unique_ptr<JoinBuild> build, event::EventBatch refused,
                         Operator& right, std::int64_t right_rows) {
     PartitionFiles right_files(execution_, std::string(kJoinCommand), 0);
-    const std::vector<event::EventBatch> kept = build->take_batches();
+    std::vector<event::EventBatch> kept = build->take_batches();
     build.reset();
-    for (const event::EventBatch& batch : kept) TRY(put_right(batch, right_files));
-    TRY(put_right(refused, right_files));
+    kept.push_back(std::move(refused));
+    TRY(move_right(std::move(kept), right_files));
     while (std::optional<event::EventBatch> batch = TRY(right.next())) {
       TRY(execution_.cancellation.check());
       right_names_.see(*batch);
@@ -150,6 +150,12 @@ class JoinOperator final : public Operator {
     const event::EventBatch unmatched = TRY(put(batch, files));
     if (command_.type != spl2::JoinCommand::Type::kFull) return {};
     return add_unmatched_right(unmatched);
+  }
+
+  // Their reservation has ended, so they must be gone before anything else runs.
+  Result<> move_right(std::vector<event::EventBatch> batches, PartitionFiles& files) {
+    for (event::EventBatch& batch : batches) TRY(put_right(std::exchange(batch, {}), files));
+    return {};
   }
 
   Result<> put_left(const event::EventBatch& batch, PartitionFiles& files) {
@@ -199,22 +205,20 @@ class JoinOperator final : public Operator {
       const bool one_key = build->keys() < 2 && !build->empty();
       std::vector<event::EventBatch> kept = build->take_batches();
       build.reset();
-      if (one_key || depth >= PartitionFiles::kDepthMax) {
-        kept.push_back(*std::move(batch));
+      kept.push_back(*std::move(batch));
+      if (one_key || depth >= PartitionFiles::kDepthMax)
         return join_in_parts(std::move(kept), right_rows, std::move(left));
-      }
-      return split_files(kept, *batch, right_rows, std::move(left), depth);
+      return split_files(std::move(kept), right_rows, std::move(left), depth);
     }
     build->finish();
     FileOperator left_rows(std::move(left));
     return join_in_memory(left_rows, *build);
   }
 
-  Result<> split_files(const std::vector<event::EventBatch>& kept, const event::EventBatch& refused,
-                       Operator& right, std::unique_ptr<SpillFile> left, unsigned depth) {
+  Result<> split_files(std::vector<event::EventBatch> kept, Operator& right,
+                       std::unique_ptr<SpillFile> left, unsigned depth) {
     PartitionFiles right_files(execution_, std::string(kJoinCommand), depth);
-    for (const event::EventBatch& batch : kept) TRY(put_right(batch, right_files));
-    TRY(put_right(refused, right_files));
+    TRY(move_right(std::move(kept), right_files));
     while (std::optional<event::EventBatch> batch = TRY(right.next()))
       TRY(put_right(*batch, right_files));
     PartitionFiles left_files(execution_, std::string(kJoinCommand), depth);
