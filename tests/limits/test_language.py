@@ -35,6 +35,12 @@ def watched(deploy):
     return prepare(deploy(1, settings=SETTINGS))
 
 
+def drop_collected_events(db):
+    """Their flush and merges would count towards whichever query runs half a minute later."""
+    db.post("/api/v1/cluster/flush", {})
+    assert db.request("DELETE", "/api/v1/indexes/summary?now=true")[0] in (200, 404)
+
+
 def run_a_valid_query(watched, seed, kind, name, detail):
     rng = random.Random(f"{seed} {kind} {name}")
     for _ in range(2000):
@@ -55,6 +61,8 @@ def check_all_names(binary, watched, seeds):
             if os.environ.get("LIMITS_NAME", name) != name:
                 continue
             query, outcome = run_a_valid_query(watched, seed, kind, name, detail)
+            if name == "collect":
+                drop_collected_events(watched.db)
             if outcome.fault:
                 faults.append(f"seed {seed}, {kind} {name}: {query[:60]} ... {query[-100:]}: {outcome}")
     assert not faults, "\n".join(faults)
@@ -72,6 +80,19 @@ def test_rows_that_share_a_large_value_keep_the_limits(watched):
                   "FROM numbers_texts_numbers | streamstats values(b) by a"):
         outcome = watched.run({"q": query})
         assert not outcome.fault and not outcome.is_invalid(), (query[-60:], outcome)
+
+
+def test_lists_that_fill_the_limit_are_not_held_twice(watched):
+    for call in "mvappend(b, t)", "mvappend(tostring(b), t)", "mvmap(mvappend(b, b), t)":
+        query = f'FROM rows | eval t="{VALUES["array"]}" | eval x={call} | stats count(x)'
+        outcome = watched.run({"q": query}, cancel_after_seconds=10)
+        assert not outcome.fault and "QUERY_MEMORY_EXCEEDED" in outcome.answer, (call, outcome)
+
+
+def test_joins_free_the_rows_that_they_have_spilled(watched):
+    rows = "FROM numbers_texts_numbers"
+    outcome = watched.run({"q": rows + f" | appendcols [{rows}]" * 30}, cancel_after_seconds=3)
+    assert not outcome.fault and not outcome.is_invalid(), outcome
 
 
 def test_many_seeds(binary, watched):

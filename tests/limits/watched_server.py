@@ -35,10 +35,10 @@ class WatchedServer:
         self.node.launcher = ["taskset", "-c", ",".join(map(str, sorted(os.sched_getaffinity(0))[:2]))]
         db.restart()
 
-    def run(self, request):
+    def run(self, request, cancel_after_seconds=CANCEL_AFTER_SECONDS):
         (self._proc() / "clear_refs").write_text("5")  # Resets the peak.
         self._start_mb, self._start_seconds = self._peak_mb(), self._cpu_seconds()
-        answer = self._ask(json.dumps(request).encode())
+        answer = self._ask(json.dumps(request).encode(), cancel_after_seconds)
         idle_polls = 0
         while idle_polls < 3 and not self._measure(answer).fault:
             time.sleep(POLL_SECONDS)
@@ -49,13 +49,13 @@ class WatchedServer:
             self.db.start()
         return outcome
 
-    def _ask(self, body):
+    def _ask(self, body, cancel_after_seconds):
         """Closing the connection cancels the query."""
         answer = b""
         with socket.create_connection(self.db.address(), timeout=60) as link:
             link.sendall(b"POST /api/v1/query/stream HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
                          b"Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%b" % (len(body), body))
-            while not (so_far := self._measure("")).fault and so_far.cpu_seconds < CANCEL_AFTER_SECONDS:
+            while not (so_far := self._measure("")).fault and so_far.cpu_seconds < cancel_after_seconds:
                 if select.select([link], [], [], 5 * POLL_SECONDS)[0]:
                     if not (piece := link.recv(1 << 20)):
                         break
