@@ -57,6 +57,25 @@ def test_logql_rules(mimir, ruler):
     await_true("both rules to report the skipped lines", lambda: ruler.count('FROM _alerts | search "__error__"') == 2)
 
 
+def test_a_rule_fails_only_if_a_stage_works_on_no_line(ruler):
+    texts = ["took=5ms size=1KB n=1", "took=7ms size=2KB n=2", "other=1"] + [f"took={c} size={c} n={c}" for c in "xy"]
+    push(ruler, [entry(time.time_ns() - 60 * NS, text, app="api") for text in texts], TENANT)
+    broken = ["json | n != `z`", "logfmt | unwrap took", "logfmt | unwrap duration(size)", "logfmt | took > 9",
+              "logfmt | n > 9 or size > 1s", "logfmt | n > 0 | unwrap size"]
+    working = ["logfmt | unwrap duration(took)", "logfmt | unwrap bytes(size)", "logfmt | took > 9s",
+               "logfmt | n > 9 or absent > 1", "logfmt | n > 9 | unwrap n"]
+    rules = [{"alert": f"R{i}", "expr": f'sum(rate({{app="api"}} | {stages} [1h])) > 1000'}
+             for i, stages in enumerate(broken + working)]
+    ruler.post("/loki/api/v1/rules/api", {"name": "g", "interval": "1s", "rules": rules}, TENANT)
+
+    def outcomes():
+        rows = ruler.query("FROM _alerts | stats count by rule, event")
+        return len(rows) >= len(rules) and {(row["rule"], row["event"]) for row in rows}
+
+    expected = {(f"R{i}", "error" if i < len(broken) else "gap") for i in range(len(rules))}
+    assert await_true("each rule's first tick", outcomes) == expected
+
+
 def test_spl2_alert(mimir, ruler):
     rule = {"alert": "Slow", "expr": "app=shop | stats sum(ms) AS ms by user | where ms > 0", "window": "1h"}
     group = {"alerts": "g", "interval": "1s", "notify": ["alertmanager"], "rules": [rule]}

@@ -154,7 +154,16 @@ Result<std::vector<std::string>> read_logql_samples(const Runner& runner, const 
   return lines;
 }
 
-// Whether one of the rule's pipelines fails on several lines of `scan` and parses none.
+// The label filters of a quiet alert drop all the lines that were parsed.
+logql::LogQuery without_label_filters(logql::LogQuery logs) {
+  std::erase_if(logs.stages, [](const logql::Stage& stage) {
+    return std::holds_alternative<logql::LabelFilter>(stage.node);
+  });
+  return logs;
+}
+
+// Whether the parsers of a pipeline, or one of its conversions, fail on several lines of `scan` and
+// succeed on none.
 Result<bool> parses_no_line(const Runner& runner, const LogqlRule& rule, Scan scan) {
   const auto has_lines = [&](logql::LogQuery logs, logql::MatchOp error_to_empty,
                              std::size_t wanted) -> Result<bool> {
@@ -166,14 +175,17 @@ Result<bool> parses_no_line(const Runner& runner, const LogqlRule& rule, Scan sc
     TRY(runner.run(scan, [&](const EventBatch& /*batch*/, std::size_t /*row*/) { ++found; }));
     return found == wanted;
   };
-  for (const logql::LogQuery& logs : rule.inputs) {
-    // The label filters of a quiet alert drop all the lines that were parsed.
-    logql::LogQuery unfiltered = logs;
-    std::erase_if(unfiltered.stages, [](const logql::Stage& stage) {
-      return std::holds_alternative<logql::LabelFilter>(stage.node);
-    });
-    if (TRY(has_lines(unfiltered, logql::MatchOp::kEqual, 1))) continue;
-    if (TRY(has_lines(logs, logql::MatchOp::kNotEqual, 2))) return true;
+  using enum logql::MatchOp;
+  for (const logql::LogQuery& logs : sampled_pipelines(rule)) {
+    bool never_works = !TRY(has_lines(without_label_filters(logs), kEqual, 1));
+    for (const logql::LogQuery& conversion : conversions_in(logs)) {
+      if (never_works) break;
+      logql::LogQuery unfiltered = without_label_filters(conversion);
+      unfiltered.stages.push_back(conversion.stages.back());
+      if (!TRY(has_lines(unfiltered, kEqual, 1)))
+        never_works = TRY(has_lines(conversion, kNotEqual, 2));
+    }
+    if (never_works && TRY(has_lines(logs, kNotEqual, 2))) return true;
   }
   return false;
 }
