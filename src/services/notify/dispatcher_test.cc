@@ -309,6 +309,28 @@ TEST_F(DispatcherTest, ResendsEachTenantsAlertsInItsOwnRequest) {
                 request.body.find(tenant) == std::string::npos);
 }
 
+TEST_F(DispatcherTest, OneTenantsFailureIsReportedAndDoesNotDelayTheOthers) {
+  options_.resend_interval = 10ms;
+  server_.answer({"429 Slow\r\nRetry-After: 600", "200 OK", ScriptedServer::kHang});
+  start(ReceiverType::kAlertmanager);
+  dispatcher_->set_firing({"ops"}, {.rule = "r",
+                                    .alerts = {{.labels = {{"n", "1"}}, .tenant = "a"},
+                                               {.labels = {{"n", "2"}}, .tenant = "b"}}});
+  ASSERT_TRUE(server_.await_requests(3));
+  EXPECT_THAT(status().error, testing::HasSubstr("429"));
+  EXPECT_GT(status().last_success_ns, 0);
+}
+
+TEST_F(DispatcherTest, NamesNoTenantUntilAllNodesDo) {
+  options_.names_tenants = [this] { return !server_.requests().empty(); };
+  start(ReceiverType::kAlertmanager);
+  for (const char* id : {"a", "b"})
+    ASSERT_TRUE(send({.id = id, .rule = "r", .alerts = {{.tenant = "t"}}}));
+  ASSERT_TRUE(server_.await_requests(2));
+  EXPECT_THAT(server_.requests()[0].head, testing::Not(testing::HasSubstr("X-Scope-OrgID")));
+  EXPECT_THAT(server_.requests()[1].head, testing::HasSubstr("X-Scope-OrgID: t"));
+}
+
 TEST_F(DispatcherTest, ResendsFiringAlertsWithTheirSamplesUntilTheyResolve) {
   options_.resend_interval = 10ms;
   start(ReceiverType::kAlertmanager);

@@ -427,8 +427,12 @@ void ReceiverQueue::finish(const EntryPtr& entry) {
 void ReceiverQueue::resend(const Target& target) {
   FiringSets::Position position;
   Labels expiring_position;
-  Verdict verdict;
-  while (verdict.action != Verdict::Action::kRetry && !is_cancelled()) {
+  std::optional<Verdict> success;
+  std::optional<Verdict> failure;
+  std::set<std::string> tenants;
+  std::set<std::string> deferred_tenants;
+  milliseconds pause = options_.resend_interval;
+  while (!is_cancelled()) {
     Message batch;
     {
       const base::MutexLock lock(mutex_);
@@ -440,15 +444,24 @@ void ReceiverQueue::resend(const Target& target) {
     std::map<std::string, Message> by_tenant;
     for (Alert& alert : batch.alerts) by_tenant[alert.tenant].alerts.push_back(std::move(alert));
     for (auto& [tenant, message] : by_tenant) {
+      tenants.insert(tenant);
+      if (deferred_tenants.contains(tenant)) continue;
       for (const std::string& body : bodies_of(message, target, sender_)) {
-        verdict = sender_.send(target.receiver, "", body, tenant);
-        const base::MutexLock lock(mutex_);
-        if (!is_cancelled()) record(verdict);
+        const Verdict verdict = sender_.send(target.receiver, "", body, tenant);
+        if (verdict.action == Verdict::Action::kRetry) deferred_tenants.insert(tenant);
+        pause = std::max(pause, verdict.retry_after);
+        (verdict.error.empty() ? success : failure) = verdict;
       }
     }
   }
   const base::MutexLock lock(mutex_);
-  next_resend_ = steady_clock::now() + std::max(options_.resend_interval, verdict.retry_after);
+  // Once for the round, so that one tenant's success does not hide another's failure.
+  if (success && !is_cancelled()) status_.last_success_ns = options_.clock->wall_ns();
+  if (const auto& verdict = failure ? failure : success; verdict && !is_cancelled())
+    record(*verdict);
+  // One tenant's Retry-After must not let the alerts of the others expire.
+  const bool serves_others = tenants.size() > deferred_tenants.size();
+  next_resend_ = steady_clock::now() + (serves_others ? options_.resend_interval : pause);
 }
 
 // Also sets when its alerts expire, which may take a request.
