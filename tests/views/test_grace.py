@@ -51,6 +51,8 @@ def test_a_dropped_view_returns_with_later_events_and_without_erased_ones(db):
     assert "mv undrop mv_a" in lynxdb(db, "mv", "drop", "mv_a", "--yes")
     assert not get(db, "views")["views"] and not counts(db)
     assert "dropped" in lynxdb(db, "mv", "pending")
+    assert "mv undrop mv_a" in hints(db, "FROM mv_a")
+    assert b"mv undrop" in db.request("GET", "/api/v1/views/mv_a")[1]
     ingest(db, "web", [{"at": 1, "user": "late"}])
     assert erase(db, "user=u1")["uncorrected_views"] == []
     drop_events(db)
@@ -73,6 +75,19 @@ def test_shrinking_and_dropping_can_be_undone(db):
     lynxdb(db, "mv", "drop", "mv_a", "--yes")
     lynxdb(db, "definitions", "undo", "view", "mv_a")
     assert counts(db) == COUNTS
+
+
+def test_a_lowered_retention_is_pending_while_it_hides_buckets(server):
+    query = "FROM web | timechart span=1h count"
+    ingest(server, "web", [{"at": 0}, {"at": 3600}])
+    flush(server)
+    define(server, "mv_a", query, retention="30d")
+    await_stored(server, "mv_a", 2)
+    for retention, expected in ("1d", [("mv_a", "shrunk")]), ("30d", []), ("2d", [("mv_a", "shrunk")]):
+        define(server, "mv_a", query, retention=retention)
+        assert pending(server) == expected
+    lynxdb(server, "mv", "skip-grace", "mv_a", "--yes")
+    assert not pending(server)
 
 
 def test_kept_history_is_backed_up_and_ends_on_request(server):

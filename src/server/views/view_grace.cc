@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "data/event/json_writer.h"
+#include "platform/base/units.h"
 #include "platform/retention/history.h"
 #include "server/definitions/definition_routes.h"
 #include "server/views/view_changes.h"
@@ -31,10 +33,21 @@ std::string retired_view_json(const metadata::View& view, const metadata::ViewRe
   out.member("status", std::string_view(retired.definition.empty() ? "shrunk" : "dropped"));
   out.member("delete_at", event::ValueView::timestamp(until_ns)).member("rows", rows);
   out.member("max_groups", view.groups_max).member("query", view.current.queries.back());
+  const std::string retention = base::duration_text(view.retention_ns);
+  out.member("retention",
+             view.retention_ns == 0 ? event::ValueView() : event::ValueView::string(retention));
   out.member("error",
              view.error.empty() ? event::ValueView() : event::ValueView::string(view.error));
   out.end_object();
   return text;
+}
+
+// Whether it stores buckets that its retention hides, and has yet to delete them.
+bool keeps_expired_buckets(const metadata::View& view, std::int64_t now_ns) {
+  return view.retention_ns != 0 && view.keep_until_ns > now_ns &&
+         std::ranges::any_of(view.serving().parts, [&](const metadata::ViewPart& part) {
+           return part.first_bucket_ns < now_ns - view.retention_ns;
+         });
 }
 
 Error no_view_grace(std::string message) {
@@ -84,10 +97,20 @@ void audit_skipped_view_grace(const Api& api, const Request& request, const std:
 
 std::vector<std::string> report_retired_views(const Api& api, const Request& request) {
   std::vector<std::string> items;
-  for (const metadata::View& view : metadata::retired_views(current_views(api)->records)) {
+  const metadata::StatePtr state = current_views(api);
+  const std::int64_t now_ns = api.clock.wall_ns();
+  std::vector<metadata::View> kept = metadata::retired_views(state->records);
+  // After a lowered retention, the view itself holds the history.
+  for (const metadata::RecordPtr& record : state->records.list(metadata::kViewStateKind)) {
+    Result<metadata::View> view = metadata::decode_view(*record);
+    if (!view || !keeps_expired_buckets(*view, now_ns)) continue;
+    view->retired = {.until_ns = view->keep_until_ns};
+    kept.push_back(*std::move(view));
+  }
+  for (const metadata::View& view : kept) {
     const auto layout = views::make_layout(view.current.queries);
     if (view.retired && layout && queries::may_read_view(request.caller.get(), view, **layout))
-      items.push_back(retired_view_json(view, *view.retired, api.clock.wall_ns()));
+      items.push_back(retired_view_json(view, *view.retired, now_ns));
   }
   return items;
 }

@@ -168,7 +168,8 @@ Result<ViewReport> report_view(const metadata::State& state, const auth::Caller*
 
 Error missing_view(std::string_view name) {
   return {ErrorCode::kNotFound, fmt::format("there is no view '{}' that you may read", name),
-          "list the views with `lynxdb mv list`"};
+          "list the views with `lynxdb mv list`; `lynxdb mv undrop` brings back a dropped one that "
+          "`lynxdb mv pending` shows"};
 }
 
 }  // namespace lynxdb::server

@@ -22,7 +22,10 @@ class EventsAndViews final : public queries::QueryView {
                                 const query::ScanRequest& request,
                                 query::Execution& execution) override {
     const auto found = TRY(queries::find_materialized(*events_, names));
-    if (!found) return events_->open(names, request, execution);
+    if (!found) {
+      hint_at_dropped_views(names, execution.hints);
+      return events_->open(names, request, execution);
+    }
     // A window rule's search for late events has an end, and finds none.
     if (request.window && request.to_ns == INT64_MAX) return queries::cannot_follow(found->view);
     if (std::ranges::count(events_->indexes(), names.front().name) > 0)
@@ -49,6 +52,18 @@ class EventsAndViews final : public queries::QueryView {
   const metadata::State* state() const override { return events_->state(); }
 
  private:
+  void hint_at_dropped_views(const std::vector<spl2::SourceName>& names,
+                             query::Hints& hints) const {
+    if (state() == nullptr) return;
+    for (const metadata::RecordPtr& record : state()->records.list(metadata::kRetiredViewKind)) {
+      const std::string name = record->name.substr(0, record->name.find('.'));
+      if (std::ranges::count(names, name, &spl2::SourceName::name) > 0 &&
+          std::ranges::count(indexes(), name) == 0)
+        hints.add(
+            fmt::format("view '{0}' was dropped; `lynxdb mv undrop {0}` brings it back", name));
+    }
+  }
+
   query::QueryOptions options_within(query::Execution& execution) const {
     query::QueryOptions options = queries::limited_options(queries_.limits());
     options.now_ns = execution.now_ns;

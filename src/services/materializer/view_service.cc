@@ -71,7 +71,8 @@ std::shared_ptr<queries::QueryView> ViewService::add_to(
     std::shared_ptr<queries::QueryView> events) const {
   const metadata::State* state = events->state();
   if (parts_.segments == nullptr || state == nullptr ||
-      state->records.list(metadata::kViewStateKind).empty())
+      (state->records.list(metadata::kViewStateKind).empty() &&
+       state->records.list(metadata::kRetiredViewKind).empty()))
     return events;
   return with_views(std::move(events), parts_.queries, *parts_.segments, parts_.now());
 }

@@ -102,6 +102,8 @@ bool RetiredViews::unshrink(metadata::View& view, const std::vector<std::string>
   });
   if (found == views_.end()) return false;
   metadata::View earlier = *found;
+  // The present rows are not kept, and only a working copy of the same query has them all.
+  if (queries != view.current.queries || !earlier.error.empty()) effects_.is_destructive = true;
   // Otherwise a change to one of their queries would count as an undo, and lose history unasked.
   for (const metadata::View& later : std::vector(found + 1, views_.end()))
     if (is_copy(later)) remove(later);

@@ -135,7 +135,7 @@ TEST_F(ViewGrace, GoingBackUndoesForcedQueriesWhichThenNeedForceAgain) {
   build(view("mv_a"), 1);
   build(view("mv_a", "a=1 | stats count\ndrop_history: true"), 2);
   build(view("mv_a", "a=2 | stats count\ndrop_history: true"), 3);
-  apply({.puts = {view("mv_a")}});
+  EXPECT_TRUE(apply({.puts = {view("mv_a")}}).is_destructive);
   EXPECT_EQ(rows(), 1U);
   EXPECT_THAT(refusal({.puts = {view("mv_a", "a=1 | stats count")}}),
               ::testing::HasSubstr("would lose history"));
