@@ -31,8 +31,8 @@ def texts(db, headers, query=ANY):
 
 def check_roles(db):
     at = START + NS
-    push(db, [entry(at, '{"user":"ana","card":"secret-1"}', metadata={"secretmeta": "secret-2"}, app="pay",
-                    secretlabel="secret-3"),
+    push(db, [entry(at, '{"user":"ana","card":"secret-1","req":{"id":"7"}}', metadata={"secretmeta": "secret-2"},
+                    app="pay", secretlabel="secret-3"),
               entry(at + 1, "user=bo card=secret-4", app="pay"),
               entry(at + 2, "secret line", app="secret-app", secretname="x", owner="secret-5")])
     assert define_role(db, "pay", can=["read"], where="app=pay", hide=["card", "secretlabel", "secretmeta"]) == 200
@@ -43,6 +43,8 @@ def check_roles(db):
         shown = everything(db, reader)
         assert '"pay"' in shown and "secret" not in shown, [line for line in shown.split("\n") if "secret" in line]
         assert get(db, "index/stats", reader, query=ANY)["entries"] == 2
+        for stages in 'json | user="bo"', 'json | req_id="7"', 'json n=`["req.id"]` | n="7"':
+            assert len(texts(db, reader, f"{ANY} | {stages}")) == 1, stages
         for guess in ('{secretlabel="secret-3"}', ANY + ' |= "secret-1"', ANY + ' | secretmeta="secret-2"',
                       ANY + ' | logfmt | card="secret-4"', '{app="secret-app"}'):
             assert texts(db, reader, guess) == [] and texts(db, {}, guess) != [], guess
