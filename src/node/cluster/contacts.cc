@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/cluster/fault_tolerance.h"
+
 namespace lynxdb::node {
 namespace {
 
@@ -44,7 +46,8 @@ void Contacts::fall_silent(Contact& contact) {
 void Contacts::compare(const metadata::State& state) {
   std::erase_if(all_, [&](const auto& entry) { return !state.nodes.contains(entry.first); });
   const auto holds_metadata = [&](metadata::NodeId node) {
-    return state.nodes.at(node).has(metadata::Role::kMeta);
+    const metadata::NodeEntry& entry = state.nodes.at(node);
+    return entry.has(metadata::Role::kMeta) && !is_replaced(state, entry);
   };
   const auto members = std::ranges::count_if(
       state.nodes, [&](const auto& entry) { return holds_metadata(entry.first); });

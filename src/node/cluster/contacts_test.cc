@@ -52,6 +52,7 @@ TEST(Contacts, WithoutAMajorityThoseWhoAreMissingAreSilentAtOnce) {
     metadata::NodeEntry& node = state.nodes[metadata::NodeId(i)];
     node.id = metadata::NodeId(i);
     node.roles = metadata::kAllRoles;
+    node.fenced = false;
   }
   Contacts contacts(std::chrono::milliseconds(6000));
   const auto is_silent = [&](std::uint32_t node) {
@@ -73,6 +74,25 @@ TEST(Contacts, WithoutAMajorityThoseWhoAreMissingAreSilentAtOnce) {
   EXPECT_TRUE(is_silent(2));
   EXPECT_TRUE(is_silent(3));
   EXPECT_FALSE(contacts.is_in_doubt());
+}
+
+TEST(Contacts, AReplacedNodeDoesNotCountAgainstTheMajority) {
+  metadata::State state;
+  for (std::uint32_t i = 1; i <= 4; ++i) {
+    metadata::NodeEntry& node = state.nodes[metadata::NodeId(i)];
+    node.id = metadata::NodeId(i);
+    node.roles = metadata::kAllRoles;
+    node.fenced = i == 2;
+  }
+  Contacts contacts(std::chrono::milliseconds(6000));
+  const auto is_silent_after_two_misses = [&](std::uint32_t node) {
+    for (const std::int64_t ms : {1000, 1250}) contacts.missed(metadata::NodeId(node), ms);
+    contacts.compare(state);
+    return contacts.all().at(metadata::NodeId(node)).is_silent;
+  };
+  EXPECT_FALSE(is_silent_after_two_misses(2));
+  EXPECT_FALSE(is_silent_after_two_misses(3));
+  EXPECT_TRUE(is_silent_after_two_misses(4));
 }
 
 }  // namespace
