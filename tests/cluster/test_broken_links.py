@@ -147,3 +147,15 @@ def test_both_ends_answer_503_if_neither_can_be_replaced(wired):
         assert leader.is_healthy() and not problems(leader, "withdrawn")
         assert leader.query("* | stats count") == [{"count": 0}]
     wired.await_whole()
+
+
+def test_only_the_faulty_node_answers_503_if_nobody_reaches_its_replicas(wired):
+    wired.cluster_settings += ["replication_factor: 1", "min_isr: 1"]
+    *others, faulty = start(wired)
+    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in faulty.status()["nodes"]))
+    with wrong_mtu(faulty):
+        await_true("503 on the faulty node", lambda: not faulty.is_healthy(), 90)
+        for node in others:
+            await_true("the warning", lambda: "may fail" in node.status()["effect"], 90)
+            assert node.is_healthy() and problems(node, "broken_link")
+    wired.await_whole()

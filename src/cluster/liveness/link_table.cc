@@ -180,6 +180,10 @@ std::optional<ProbeReply> LinkTable::reply_to(const Probe& probe) const {
 
 LinkStatus LinkTable::status() const {
   LinkStatus status;
+  const NodeStanding own = own_standing();
+  const bool is_any_unaffected = std::ranges::any_of(links_, [](const auto& entry) {
+    return entry.second.standing && entry.second.standing->broken_links == 0;
+  });
   if (is_withdrawn_) status.withdrawn.insert(self_.node);
   for (const auto& [id, link] : links_) {
     if (link.standing && link.standing->is_withdrawn) status.withdrawn.insert(id);
@@ -187,7 +191,9 @@ LinkStatus LinkTable::status() const {
     status.broken[id] = {
         .fault = link.fault,
         .is_recovering = link.passed > 0,
-        .is_overdue = round_ - link.failed_at <= 1 && round_ - link.broken_at >= kOverdueRounds};
+        .is_overdue = round_ - link.failed_at <= 1 && round_ - link.broken_at >= kOverdueRounds,
+        .is_peer_isolated = !is_any_unaffected && link.standing &&
+                            withdrawal_rank(own) < withdrawal_rank(*link.standing)};
   }
   return status;
 }

@@ -22,6 +22,8 @@ struct BrokenLink {
   LinkFault fault = LinkFault::kNone;
   bool is_recovering = false;  // Probes pass again, but not for long enough yet.
   bool is_overdue = false;     // It fails, and one end should have been fenced by now.
+  // No node reaches all others, and the peer is the end that would withdraw if it could.
+  bool is_peer_isolated = false;
 };
 
 struct LinkStatus {

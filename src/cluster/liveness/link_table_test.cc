@@ -165,6 +165,18 @@ TEST_F(LinkTables, IrreplaceableNodesStayAndTheirLinkBecomesOverdue) {
   EXPECT_FALSE(tables_[2].status().broken.at(NodeId(3)).is_overdue);
   EXPECT_EQ(run(15), "-");
   EXPECT_TRUE(tables_[2].status().broken.at(NodeId(3)).is_overdue);
+  EXPECT_FALSE(tables_[2].status().broken.at(NodeId(3)).is_peer_isolated);
+}
+
+TEST_F(LinkTables, AnIrreplaceableNodeThatNobodyReachesIsIsolated) {
+  create(3);
+  for (auto& [id, self] : selves_) self.is_irreplaceable = true;
+  lossy_ = between(1, {2, 3});
+  EXPECT_EQ(run(30), "-");
+  for (const unsigned other : {2U, 3U}) {
+    EXPECT_TRUE(tables_[other].status().broken.at(NodeId(1)).is_peer_isolated);
+    EXPECT_FALSE(tables_[1].status().broken.at(NodeId(other)).is_peer_isolated);
+  }
 }
 
 TEST_F(LinkTables, RestartingTheFaultyNodeDrivesNoOtherOut) {

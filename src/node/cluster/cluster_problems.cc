@@ -278,7 +278,7 @@ std::string effect_of(const ClusterView& view, const PartitionCounts& counts) {
   // It cannot tell what the others do.
   if (view.is_shut_out())
     return "no events are accepted here, and queries are answered with partial_results only";
-  if (view.is_stopped_by_links()) return "writes and queries may fail on this node";
+  if (view.is_hampered_by_links()) return "writes and queries may fail on this node";
   if (counts.refusing > 0) {
     const std::string events = counts.refusing == counts.total
                                    ? "no events are accepted"

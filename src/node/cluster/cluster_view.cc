@@ -39,13 +39,29 @@ bool ClusterView::is_shut_out() const {
   return !has_lease || !hears_anybody();
 }
 
-bool ClusterView::is_stopped_by_links() const {
+bool ClusterView::is_hampered_by_links() const {
   const metadata::NodeEntry* const own = metadata::find_node(state, own_name);
   if (own != nullptr && links.withdrawn.contains(own->id)) return true;
   return std::ranges::any_of(state.partitions, [&](const auto& entry) {
     const auto& leader = entry.second.copies.leader;
     return leader && links.broken.contains(*leader) && links.broken.at(*leader).is_overdue;
   });
+}
+
+bool ClusterView::is_stopped_by_links() const {
+  if (!is_hampered_by_links()) return false;
+  const metadata::NodeEntry* const own = metadata::find_node(state, own_name);
+  if (own != nullptr && links.withdrawn.contains(own->id)) return true;
+  bool reaches_a_leader = false;
+  for (const auto& [id, partition] : state.partitions) {
+    if (!partition.copies.leader) continue;
+    const auto link = links.broken.find(*partition.copies.leader);
+    if (link == links.broken.end() || !link->second.is_overdue)
+      reaches_a_leader = true;
+    else if (!link->second.is_peer_isolated)
+      return true;
+  }
+  return !reaches_a_leader;
 }
 
 std::optional<std::int64_t> ClusterView::heard_ns(NodeId node) const {

@@ -55,6 +55,9 @@ struct ClusterView {
   // Its own certificate ran out, and no connection from before is left that would do.
   bool is_shut_out() const;
   // It has withdrawn, or still depends on a partition leader behind a broken link.
+  bool is_hampered_by_links() const;
+  // So much that clients should go elsewhere. Not if it reaches some leaders, and the others are
+  // isolated: every node would say so then.
   bool is_stopped_by_links() const;
   // When it answered last, for people.
   std::optional<std::int64_t> heard_ns(metadata::NodeId node) const;
