@@ -116,6 +116,20 @@ TEST(Lineage, ARollbackIsFoundAfterItsCountersHaveCaughtUp) {
   }
 }
 
+TEST(Lineage, OldManifestsOutlastTheProbation) {
+  LineageScene scene;
+  const std::string oldest =
+      manifest_key(scene.original.agreed.cluster_id, scene.original.agreed.version);
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(scene.original.publish());
+  scene.clock.advance(std::chrono::hours(2));
+  LineageNode& clone = scene.copy_of(scene.original.agreed);
+  ASSERT_TRUE(clone.publish());
+  EXPECT_TRUE(scene.bucket->head(oldest));
+  scene.clock.advance(kLineageProbation);
+  ASSERT_TRUE(clone.publish());
+  EXPECT_FALSE(scene.bucket->head(oldest));
+}
+
 TEST(Lineage, AFreshCloneDeletesNothingAndEitherCopyCanBeChosen) {
   for (const bool keeps_clone : {false, true}) {
     LineageScene scene;

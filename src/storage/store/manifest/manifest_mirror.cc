@@ -30,7 +30,8 @@ Result<> ManifestMirror::update() {
   if (written_ == nullptr || !metadata::rebuilds_alike(*written_, *state) ||
       TRY(lineage_of(*written_)).revision != TRY(lineage_of(*state)).revision) {
     TRY(publish());
-    TRY(prune(*written_));
+    // This may be a clone, whose original has yet to object.
+    if (!lineage_.is_on_probation()) TRY(prune(*written_));
   }
   // Only now can the cluster be rebuilt without the order that founded it.
   if (!is_order_removed_) TRY(remove_order(objects_, state->cluster_id));
