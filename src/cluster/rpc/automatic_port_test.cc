@@ -197,7 +197,7 @@ TEST_F(AutomaticPortTest, AHandshakeGetsLongerThanAPlainAttempt) {
   std::atomic<int> tls_attempts{0};
   std::atomic<int> plain_attempts{0};
   PortAcceptor silent(tls_with(open));
-  address_ = "127.0.0.1:" + std::to_string(silent.bind("127.0.0.1:0"));
+  address_ = "127.0.0.1:" + std::to_string(silent.bind("127.0.0.1:0").value());
   silent.start([&](int /*listener*/, int connection, bool is_tls) {
     unanswered.push_back(connection);
     ++(is_tls ? tls_attempts : plain_attempts);
@@ -230,6 +230,12 @@ TEST_F(AutomaticPortTest, OnlyAMatchingKeyAndCertificateAreRead) {
   EXPECT_FALSE(parse_node_certificate(forged));
   EXPECT_EQ(parse_node_certificate(peer_.certificate.pem + stranger_.certificate.pem)->pem,
             peer_.certificate.pem);
+}
+
+TEST(PortAcceptor, SaysWhyItCannotBind) {
+  PortAcceptor first(nullptr);
+  const std::string address = "127.0.0.1:" + std::to_string(first.bind("127.0.0.1:0").value());
+  EXPECT_EQ(PortAcceptor(nullptr).bind(address).error().message, "Address already in use");
 }
 
 }  // namespace

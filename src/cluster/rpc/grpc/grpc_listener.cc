@@ -212,8 +212,9 @@ bool GrpcListener::start(const std::string& address) {
 
 bool GrpcListener::start_behind_acceptor(grpc::ServerBuilder& builder, const std::string& address) {
   using Entrance = grpc::experimental::ExternalConnectionAcceptor;
-  port_ = acceptor_->bind(address);
-  if (port_ == 0) return false;
+  const Result<int> bound = acceptor_->bind(address);
+  if (!bound) return false;
+  port_ = *bound;
   const auto add_entrance = [&](std::shared_ptr<grpc::ServerCredentials> credentials) {
     return std::shared_ptr<Entrance>(builder.experimental().AddExternalConnectionAcceptor(
         grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
@@ -240,10 +241,14 @@ Result<std::unique_ptr<PortListener>> listen_with_grpc(const std::string& addres
   // Debian's abseil notes the order of all of gRPC's locks, under one lock for the whole process.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   auto listener = std::make_unique<GrpcListener>(handler, tls);
-  if (!listener->start(address))
-    return Error{ErrorCode::kIo, "cannot listen on " + address + " for the cluster",
-                 "choose a free port with cluster.listen"};
-  return std::unique_ptr<PortListener>(std::move(listener));
+  if (listener->start(address)) return std::unique_ptr<PortListener>(std::move(listener));
+  // gRPC does not say why, so try the address again without it.
+  listener.reset();
+  const Result<int> bound = PortAcceptor(tls).bind(address);
+  return Error{ErrorCode::kIo,
+               "cannot listen on " + address + " for the cluster: " +
+                   (bound ? "the port is free now, but gRPC did not start" : bound.error().message),
+               "set cluster.listen to a free port on an address of this machine"};
 }
 
 }  // namespace lynxdb::cluster

@@ -12,6 +12,7 @@
 #include <chrono>
 #include <cstdint>
 #include <cstring>
+#include <system_error>
 
 #include "cluster/resolve.h"
 
@@ -61,7 +62,7 @@ int listen_at(const addrinfo& at, std::uint16_t& port) {
 
 }  // namespace
 
-int PortAcceptor::bind(const std::string& address) {
+Result<int> PortAcceptor::bind(const std::string& address) {
   // As with gRPC's own listener, either wildcard means both families where the machine has them.
   std::vector<std::string> choices{address};
   if (address.starts_with("0.0.0.0:") || address.starts_with("[::]:")) {
@@ -69,17 +70,19 @@ int PortAcceptor::bind(const std::string& address) {
     choices = {"[::]" + suffix, "0.0.0.0" + suffix};
   }
   std::uint16_t port = 0;
+  int cause = 0;
   for (const std::string& choice : choices) {
     const Resolved resolved = resolve(choice);
-    bool is_taken = false;
     for (const addrinfo* at = resolved.first.get(); at != nullptr; at = at->ai_next) {
       const int socket = listen_at(*at, port);
       if (socket >= 0) listeners_.push_back(socket);
-      is_taken = is_taken || (socket < 0 && errno == EADDRINUSE);
+      if (socket < 0 && cause != EADDRINUSE) cause = errno;
     }
-    if (is_taken || !listeners_.empty()) break;
+    if (cause == EADDRINUSE || !listeners_.empty()) break;
   }
-  return port;
+  if (port != 0) return int{port};
+  return Error{ErrorCode::kIo, cause == 0 ? "the host name cannot be resolved"
+                                          : std::generic_category().message(cause)};
 }
 
 void PortAcceptor::start(Serve serve) {

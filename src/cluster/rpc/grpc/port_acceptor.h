@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "cluster/rpc/cluster_tls.h"
+#include "platform/base/result.h"
 #include "platform/base/runtime.h"
 #include "platform/base/thread.h"
 
@@ -30,8 +31,8 @@ class PortAcceptor {
   PortAcceptor(const PortAcceptor&) = delete;
   PortAcceptor& operator=(const PortAcceptor&) = delete;
 
-  // The port, or 0 if `address` cannot be bound.
-  int bind(const std::string& address);
+  // The port. Errors: kIo, with only the cause as its message.
+  Result<int> bind(const std::string& address);
   void start(Serve serve);
   // Closes the port, but not the connections that were passed on. Idempotent.
   void stop();
