@@ -147,7 +147,10 @@ Result<client::Response> BatchSender::deliver(const LineBatch& batch,
   if (!wait(milliseconds(0))) return Error{ErrorCode::kCancelled, "interrupted"};
   std::string compressed;
   client::Request request = request_for(batch, compressed);
-  const Clock::time_point deadline = (first ? first->began : Clock::now()) + options_.retry_max;
+  constexpr std::chrono::seconds kQuietRetries{3};
+  const Clock::time_point began = first ? first->began : Clock::now();
+  const Clock::time_point deadline = began + options_.retry_max;
+  bool is_reported = !options_.on_delay;
   backoff_.reset();
   while (true) {
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - Clock::now());
@@ -161,6 +164,9 @@ Result<client::Response> BatchSender::deliver(const LineBatch& batch,
                            : std::nullopt;
     const milliseconds pause = backoff_.next(asked);
     if (Clock::now() + pause >= deadline) return response;
+    if (Clock::now() + pause >= began + kQuietRetries && !std::exchange(is_reported, true))
+      options_.on_delay(response ? client::read_server_error(*response).message
+                                 : response.error().message);
     client_.pass_on();
     ++retries_;
     if (!wait(pause)) return Error{ErrorCode::kCancelled, "interrupted"};

@@ -23,6 +23,8 @@ class BatchSender {
   struct Options {
     client::Headers labels;                       // X-Source, X-Index...
     std::chrono::milliseconds retry_max{60'000};  // For one batch.
+    // Told why, once for each batch that is still being retried after a few seconds.
+    std::function<void(const std::string&)> on_delay{};
   };
   struct RefusedLine {
     std::uint64_t number = 0;

@@ -125,13 +125,14 @@ class Ingest {
          const BatchSender::Options& sender, std::size_t lines_max, const ConvertInput& convert)
       : session_(session),
         console_(session.console),
-        pipeline_(client, sender),
+        pipeline_(client, reporting_delays(sender)),
         lines_max_(lines_max),
         convert_(convert) {}
 
   int run(const std::vector<std::string>& paths);
 
  private:
+  BatchSender::Options reporting_delays(BatchSender::Options sender);
   QueryWatch::Options watch_options();
   Result<> send_file(const std::string& path);
   Result<> await_oldest();
@@ -195,6 +196,15 @@ int Ingest::run(const std::vector<std::string>& paths) {
   for (IngestJournal& journal : journals_) journal.complete();
   report_summary(paths.size());
   return refused_ == 0 ? kExitOk : kExitFailure;
+}
+
+BatchSender::Options Ingest::reporting_delays(BatchSender::Options sender) {
+  sender.on_delay = [this,
+                     limit = std::chrono::nanoseconds(sender.retry_max)](const std::string& why) {
+    progress_.clear();
+    console_.note("warning: " + why + "; retrying for up to " + base::duration_text(limit.count()));
+  };
+  return sender;
 }
 
 QueryWatch::Options Ingest::watch_options() {
