@@ -139,6 +139,22 @@ def test_lost_metadata_is_restored(server):
     answers(server, "web", events)
 
 
+def test_doctor_and_ingest_say_that_most_nodes_are_down(cluster):
+    for node in cluster.nodes[1:]:
+        node.kill()
+    await_true("the outage", lambda: proposal(cluster) == "server")
+    report = doctor(cluster)
+    assert "already stopped" in report["failures"]
+    assert all(node.name in report["repair_problem"] for node in cluster.nodes[1:])
+    Path(cluster.directory, "app.log").write_text("one line\n")
+    with subprocess.Popen([cluster.binary, "ingest", "app.log", "--timeout", "2m"], env=environment(cluster),
+                          cwd=cluster.directory, stderr=subprocess.PIPE, text=True) as ingest:
+        assert "retrying for up to 2m" in ingest.stderr.readline()
+        for node in cluster.nodes[1:]:
+            node.start()
+        assert ingest.wait(120) == 0
+
+
 def test_one_then_most_then_all_disks_are_lost(cluster):
     first, *others = cluster.nodes
     events = flushed(cluster, "web", 20)
@@ -190,7 +206,7 @@ def test_rolled_back_disks_adopt_the_bucket(with_store, count):
     await_refusal(db.nodes[0])
     for node in db.nodes[1:]:
         node.kill()
-    repair(db, "cluster recover --yes")
+    assert repair(db, "cluster recover --yes")["repair_loses"].startswith("events that were acknowledged")
     assert proposal(db) == "server"
     db.start()
     assert db.count("FROM web", retry=OUTAGE) == 50

@@ -149,7 +149,10 @@ Check check_cluster_tls(const std::string& tls) {
 void check_redundancy(const std::string& cluster, std::vector<Check>& checks) {
   const auto survived = json_member(cluster, "failures_survived");
   if (!survived || json_elements(json_member(cluster, "nodes").value_or("[]")).size() < 2) return;
-  if (*survived == "0")
+  if (doctor::has_stopped_partitions(cluster))
+    checks.push_back(
+        {"failures", Verdict::kFailed, "writes have already stopped, in some or all partitions"});
+  else if (*survived == "0")
     checks.push_back({"failures", Verdict::kWarning,
                       "there is no spare vote or replica, so one more failure stops writes; start "
                       "or add a node"});

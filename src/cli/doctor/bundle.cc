@@ -49,11 +49,13 @@ std::string without_url_credentials(std::string text) {
   return text;
 }
 
-// The others can quote field names, sources or a line of the configuration.
+// The others can quote field names, sources or a line of the configuration. "server" repeats the
+// message of every problem.
 std::string shareable_checks(const Report& report) {
   constexpr std::string_view kShareable =
-      "binary data_dir disk disk_limits s3 s3_costs s3_expiry certificates retention listen server "
-      "clock cluster cluster_tls node_certificates failures links segments crash peers node";
+      "binary data_dir disk disk_limits s3 s3_costs s3_expiry certificates retention listen "
+      "clock cluster cluster_tls node_certificates failures links segments crash peers node "
+      "broken_link withdrawn cut_off slow_disk";
   std::string rows;
   for (Check check : report.checks) {
     if (!is_among_words(check.name, kShareable)) check.detail = kWithheld;
@@ -74,7 +76,7 @@ void add_server_files(const Session& session, BundleFiles& files) {
     session.console.print("warning: the bundle lacks " + path + ": " + why);
     return std::string();
   };
-  files["partitions.json"] = get("/api/v1/cluster/partitions");
+  files["partitions.json"] = shareable_status(get("/api/v1/cluster/partitions"));
   files["metrics.txt"] = shareable_metrics(get("/metrics"));
 }
 
@@ -139,9 +141,30 @@ std::string shareable_metrics(const std::string& metrics) {
   return kept;
 }
 
+std::string shareable_status(std::string_view json) {
+  constexpr std::string_view kShareable =
+      "cluster_id status cause node_id since effect meta_leader metadata_hash "
+      "feature_level_held_by tls address http_address roles zone state last_heard version leader "
+      "isr elr replicas";
+  std::string kept;
+  std::string_view member;
+  for (auto begin = json.find('"'); begin != std::string_view::npos; begin = json.find('"')) {
+    std::size_t end = begin + 1;
+    while (end < json.size() && json[end] != '"') end += json[end] == '\\' ? 2 : 1;
+    if (end >= json.size()) return kept;
+    const std::string_view text = json.substr(begin + 1, end - begin - 1);
+    const bool is_name = json.substr(end + 1).starts_with(':');
+    if (is_name) member = text;
+    kept += fmt::format("{}\"{}\"", json.substr(0, begin),
+                        is_name || is_among_words(member, kShareable) ? text : kWithheld);
+    json.remove_prefix(end + 1);
+  }
+  return kept.append(json);
+}
+
 Result<> write_bundle(const Session& session, const Report& report, const std::string& path) {
   BundleFiles files = {{"doctor.ndjson", shareable_checks(report)},
-                       {"cluster.json", report.server.cluster},
+                       {"cluster.json", shareable_status(report.server.cluster)},
                        {"system.txt", system_text()}};
   for (const auto& [key, value] : session.settings.all())
     files["settings.txt"] += key + ": " + shareable_setting(key, value.text) + "\n";

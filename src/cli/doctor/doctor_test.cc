@@ -80,5 +80,25 @@ TEST(Doctor, BundlesNoMetricWithAnUnknownLabel) {
             "b 1\nc{le=\"2\"} 3\n");
 }
 
+TEST(Doctor, BundlesOnlyKnownTextsOfTheStatus) {
+  EXPECT_EQ(shareable_status(R"({"problems":[{"cause":"view","message":"a \"cause\":\"b\\"}],)"
+                             R"("isr":["n1","n2"],"later":["c"],"total":3})"),
+            R"({"problems":[{"cause":"view","message":"********"}],)"
+            R"("isr":["n1","n2"],"later":["********"],"total":3})");
+  EXPECT_EQ(shareable_status(R"({"message":"cut off\)"), R"({"message")");
+}
+
+TEST(Doctor, NamesAbsentNodesOnlyIfWritesHaveStopped) {
+  const auto repair_with = [](const std::string& partitions) {
+    return repair_running_server({.cluster = R"({"nodes":[{"node_id":"a","state":"alive"},
+        {"node_id":"b","state":"silent"},{"node_id":"c","state":"fenced"}],"partitions":)" +
+                                             partitions + "}"},
+                                 false);
+  };
+  EXPECT_EQ(repair_with(R"({"leaderless":6})").value_or(node::Repair()).problem,
+            "writes have stopped without b, c");
+  EXPECT_FALSE(repair_with(R"({"leaderless":0,"under_replicated":6})"));
+}
+
 }  // namespace
 }  // namespace lynxdb::cli::doctor

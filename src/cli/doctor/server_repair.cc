@@ -89,6 +89,22 @@ std::optional<Repair> replica_repair(const Json& cluster, const Json& listed) {
   return std::nullopt;
 }
 
+std::optional<Repair> outage_repair(const Json& cluster) {
+  std::vector<std::string> absent;
+  for (const Json& node : cluster["nodes"].items())
+    if (const std::string state = node["state"].string(); state == "silent" || state == "fenced")
+      absent.push_back(node["node_id"].string());
+  if (absent.empty()) return std::nullopt;
+  return Repair{.problem = "writes have stopped without " + status::joined(absent, ", "),
+                .before =
+                    "check the network; then run this on each of those nodes that is stopped, even "
+                    "if it has lost its disk",
+                .command = "server",
+                .after =
+                    "run doctor again; if most nodes are gone for good, stop this one and see "
+                    "`lynxdb cluster recover --dry-run`"};
+}
+
 Repair object_repair(const Json& page, bool has_backup) {
   ObjectTally damaged;
   ObjectTally dropped;
@@ -118,6 +134,11 @@ Repair object_repair(const Json& page, bool has_backup) {
 
 }  // namespace
 
+bool has_stopped_partitions(const std::string& cluster) {
+  const Json partitions = Json(cluster)["partitions"];
+  return partitions["leaderless"].number() + partitions["under_min_isr"].number() > 0;
+}
+
 std::optional<Repair> repair_running_server(const ServerAnswers& server, bool has_backup) {
   const Json cluster(server.cluster);
   if (auto repair = ownership_repair(cluster)) return repair;
@@ -132,6 +153,8 @@ std::optional<Repair> repair_running_server(const ServerAnswers& server, bool ha
                       "one of them and run this there",
                   .command = "doctor"};
   if (auto repair = replica_repair(cluster, Json(server.salvage))) return repair;
+  if (auto repair = outage_repair(cluster); repair && has_stopped_partitions(server.cluster))
+    return repair;
   if (const Json page(server.segments); !page["problems"].items().empty())
     return object_repair(page, has_backup);
   for (const char* cause : {"damaged_segments", "unreadable_segment", "compaction_blocked"})

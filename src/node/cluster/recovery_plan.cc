@@ -147,11 +147,10 @@ RecoveryPreview preview_recovery(const RecoveryFindings& found) {
     preview.flushed_events += index.rows;
   if (found.metadata.was_behind)
     preview.warnings.emplace_back(
-        "this node's metadata is behind the manifest in the object store, which is used instead; "
         "events that were acknowledged without this node and not flushed are lost, although "
-        "lost_events cannot count them, and so are "
-        "the last seconds' changes to keys and definitions: check that revoked keys are still "
-        "revoked");
+        "lost_events cannot count them, and so are the last seconds' changes to keys and "
+        "definitions: check that revoked keys are still revoked; this node's metadata is behind "
+        "the manifest in the object store, which is used instead");
   else
     preview.warnings.emplace_back(
         "if this node stopped or fell behind before the others were lost, it lacks their last "
@@ -181,10 +180,14 @@ Result<> check_recovery(const RecoveryFindings& found, RecoveryConsent consent) 
     TRY(check_lost_nodes_are_down(found));
   }
   if (found.has_diverged && !consent.accept_loss)
-    return Error{ErrorCode::kConflict,
-                 "this copy has run since it was rolled back or cloned, and the events and changes "
-                 "that it accepted then would be lost",
-                 "start it and export those events, then stop it and add --accept-loss"};
+    return Error{
+        ErrorCode::kConflict,
+        found.knows_divergence
+            ? "this copy has run since it was rolled back or cloned, and the events and changes "
+              "that it accepted then would be lost"
+            : "this copy has run without confirming that it owns the object store; if it was "
+              "rolled back or cloned, the events and changes that it accepted then would be lost",
+        "start it and export those events, then stop it and add --accept-loss"};
   const std::uint64_t lost = preview_recovery(found).lost_events;
   if (lost == 0 || consent.accept_loss) return {};
   return Error{ErrorCode::kConflict,

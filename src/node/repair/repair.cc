@@ -109,9 +109,8 @@ Repair recover_repair(const StoppedNode& node, bool is_rollback) {
                                  preview.flushed_events, preview.unflushed_events),
           .before = is_rollback ? "make sure that this is not a clone, and stop all nodes" : "",
           .command = lossless ? "cluster recover --yes" : "cluster recover --yes --accept-loss",
-          .loses = fmt::format(
-              "{}; {}", lossless ? "nothing that this node knows of" : lossless.error().message,
-              fmt::join(preview.warnings, "; ")),
+          .loses = fmt::format("{}{}", lossless ? "" : lossless.error().message + "; ",
+                               fmt::join(preview.warnings, "; ")),
           .after = node.is_in_cluster ? "start this node, then the others" : "start the server"};
 }
 
