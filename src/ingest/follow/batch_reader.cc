@@ -13,6 +13,7 @@
 #include "data/input/flow_log.h"
 #include "data/input/w3c_lines.h"
 #include "platform/base/ascii.h"
+#include "platform/base/check.h"
 #include "platform/base/hash.h"
 #include "platform/base/utf8.h"
 
@@ -350,6 +351,7 @@ Result<Chunk> read_chunk(LogFile& file, const Position& position, const Layout& 
   chunk.next.packed_bytes = 0;
   chunk.next.tail_crc =
       base::crc32c(taken.substr(taken.size() - std::min(taken.size(), kTailBytes)));
+  LYNXDB_CHECK(cut.bytes == 0 || taken.size() == before + cut.bytes);  // No unread byte is skipped.
   chunk.next.offset += cut.bytes;
   chunk.next.head = head;
   chunk.next.in_long_line = cut.in_long_line;

@@ -15,6 +15,8 @@
 #include "ingest/sink/part_encoding.h"
 #include "ingest/sink/retry_probe.h"
 #include "ingest/sink/tenant_claims.h"
+#include "platform/base/check.h"
+#include "platform/base/invariants.h"
 #include "platform/base/limit_hits.h"
 #include "platform/base/mutex.h"
 #include "platform/base/random_id.h"
@@ -209,6 +211,8 @@ class Pending {
   void finished(std::size_t part, Result<storage::Appended> outcome) EXCLUDES(mutex_) {
     {
       base::MutexLock lock(mutex_);
+      LYNXDB_CHECK(left_ > 0);
+      if (outcome && base::checks_invariants()) check_offsets(parts_[part], *outcome);
       if (is_unknown(parts_[part], outcome)) {
         // They never were stored.
       } else if (!outcome) {
@@ -228,6 +232,14 @@ class Pending {
   }
 
  private:
+  // Each acknowledged row got one offset or was a duplicate. A retry gets its first attempt's
+  // answer.
+  static void check_offsets(const Part& part, const storage::Appended& appended) {
+    for (const std::uint32_t row : appended.duplicate_rows) LYNXDB_CHECK(row < part.rows.size());
+    if (appended.duplicate || part.is_question) return;
+    LYNXDB_CHECK(appended.offsets.size() + appended.duplicate_rows.size() == part.rows.size());
+  }
+
   // Nodes of 0.2.0 know no questions: kInvalidArgument.
   static bool is_unknown(const Part& part, const Result<storage::Appended>& outcome) {
     return part.is_question && !outcome &&

@@ -11,6 +11,8 @@
 #include "node/feature_levels.h"
 #include "node/node_context.h"
 #include "node/storage_options.h"
+#include "platform/base/check.h"
+#include "platform/base/invariants.h"
 
 namespace lynxdb::node {
 
@@ -170,7 +172,11 @@ void ClusterNode::join() {
     if (auto marked = life_->requesting(epoch); !marked) log_.note(marked.error().message);
   };
   session.lost_power = lost_power_;
-  session.registered = [this](metadata::NodeId node, metadata::NodeEpoch epoch) {
+  session.registered = [this, last = std::pair<metadata::NodeId, metadata::NodeEpoch>()](
+                           metadata::NodeId node, metadata::NodeEpoch epoch) mutable {
+    // Fencing relies on a running node's epoch never going back.
+    if (base::checks_invariants()) LYNXDB_CHECK(node != last.first || epoch >= last.second);
+    last = {node, epoch};
     // Without it the next life is in doubt for nothing.
     if (auto marked = life_->registered(epoch); !marked) log_.note(marked.error().message);
     copies_->replicas().registered(node, epoch);

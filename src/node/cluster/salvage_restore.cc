@@ -7,7 +7,9 @@
 
 #include "consensus/metadata/deletes.h"
 #include "consensus/metadata/safety_records.h"
+#include "platform/base/check.h"
 #include "platform/base/generated_id.h"
+#include "platform/base/invariants.h"
 #include "query/scan/deleted_rows.h"
 #include "storage/store/compressed_events.h"
 
@@ -46,6 +48,8 @@ class SalvageRestore {
     for (const auto& [requested_ns, matcher] : deletes_)
       if (batch.appended_ns <= requested_ns)
         events = TRY(matcher.without_matches(std::move(events)));
+    // An interrupted restore resumes at end_, and would skip batches that are out of order.
+    if (base::checks_invariants()) LYNXDB_CHECK(batch.base_offset >= end_);
     end_ = batch.end_offset();
     if (events.rows() == 0) return {};
     // A generated id is forgotten within minutes, too soon for a restore that is interrupted.

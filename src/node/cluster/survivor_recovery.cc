@@ -19,6 +19,8 @@
 #include "node/cluster/cluster_settings.h"
 #include "node/storage_options.h"
 #include "node/trust/automatic_tls.h"
+#include "platform/base/check.h"
+#include "platform/base/invariants.h"
 #include "platform/base/random_id.h"
 #include "platform/base/runtime.h"
 #include "platform/base/thread.h"
@@ -228,6 +230,13 @@ Result<> SurvivorRecovery::compare_with_bucket(const metadata::State& logged,
         partition.retired_rows += own - partition.flushed_offset;
         partition.flushed_offset = own;
       });
+  // These offsets change without a command, so the state machine does not check them.
+  if (base::checks_invariants()) {
+    LYNXDB_CHECK(metadata::find_fault(found_.metadata.state).empty());
+    for (const auto& [id, partition] : manifest->partitions)
+      LYNXDB_CHECK(found_.metadata.state.partitions.at(id).flushed_offset >=
+                   partition.flushed_offset);
+  }
   return {};
 }
 
