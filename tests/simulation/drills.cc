@@ -38,13 +38,18 @@ void World::write_and_flush() {
   if (!flushed) journal_.fail("a healthy node cannot flush: " + flushed.error().message);
 }
 
-// One node may give up, and must say so. All others serve, and name the cause.
-void World::check_works_around_link() {
+// One faulty node may give up, and must say so. All others serve, and name the cause.
+void World::check_works_around_link(NodeSet faulty) {
   scheduler_.sleep(30s);
   std::size_t withdrawn = 0;
   for (Machine* machine : members_) {
     const auto health = health_of(*machine);
-    if (health && health->state == server::HealthState::kUnhealthy && ++withdrawn == 1) continue;
+    if (health && health->state == server::HealthState::kUnhealthy) {
+      if ((faulty & machine->bit()) == 0 || ++withdrawn > 1 || !reports(*machine, "withdrawn"))
+        journal_.fail("a broken link stops the wrong node: " + machine->name() + ": " +
+                      health->reason);
+      continue;
+    }
     if (const Result<> sent = send(*machine, make_batch(random_), 5s); !sent)
       journal_.fail("a broken link stops writes: " + machine->name() + ": " + sent.error().message);
     if (const Result<Verdict> read = read_and_judge(*machine); !read)
@@ -149,7 +154,7 @@ void World::run_drill() {
   const bool can_spare_a_node =
       members_.size() >= 3 && state_->replication_factor > state_->min_isr;
   if (plan_.drill == Drill::kBreakLink && can_spare_a_node)
-    break_link(random_, [this] { check_works_around_link(); });
+    break_link(random_, [this](NodeSet faulty) { check_works_around_link(faulty); });
   if (plan_.drill == Drill::kStopVoters) stop_voters();
   if (plan_.drill == Drill::kRollBackAll) roll_back_all();
   if (plan_.drill == Drill::kClone) run_clone();

@@ -32,6 +32,11 @@ std::string damage_file(Disk& disk, const std::string& directory, base::Random& 
   return fmt::format("flipped a bit in byte {} of {} in {}", at, bytes.size(), path);
 }
 
+// The mark outlasts the repair by a moment, and a restart meanwhile renews the suspicion.
+bool has_torn_log(Machine* member) {
+  return member->disk().image().contains(std::string(kDataDirectory) + "/raft/cut");
+}
+
 }  // namespace
 
 void World::last(base::Random& random, Time longest) {
@@ -88,7 +93,16 @@ void World::lose_copies(Machine& machine, const std::function<void()>& harm) {
 
 // A founder has no metadata before its first start. See choose_for_metadata_loss().
 void World::note_torn_write() {
-  if (is_changing_members_ || state_->nodes.size() < members_.size()) may_lose_quorum_ = true;
+  absent_at_tear_ |= changing_members_;
+  for (const Machine* member : members_)
+    if (metadata::find_node(*state_, member->name()) == nullptr) absent_at_tear_ |= member->bit();
+}
+
+// It takes two voters: one whose Raft log really tore, and another that had no metadata.
+bool World::may_lose_quorum() const {
+  return std::ranges::any_of(members_, [this](Machine* member) {
+    return (absent_at_tear_ & ~member->bit()) != 0 && has_torn_log(member);
+  });
 }
 
 void World::take_down(Machine& machine, base::Random& random, bool cuts_power) {
@@ -159,26 +173,26 @@ void World::damage_most_logs(base::Random& random) {
 // has. More than that needs `lynxdb cluster recover`, so disks are lost one at a time. If
 // another tears meanwhile, the cluster may stop, but must stay correct.
 Machine* World::choose_for_metadata_loss(base::Random& random) {
-  // The mark outlasts the repair by a moment, and a restart meanwhile renews the suspicion.
-  const auto has_torn_log = [](Machine* member) {
-    return member->disk().image().contains(std::string(kDataDirectory) + "/raft/cut");
-  };
   const auto is_calm = [this] { return !is_changing_members_ && is_settled(); };
   await(kNever,
         [&] { return !has_faults_ || (is_calm() && why_unhealthy().empty() && is_calm()); });
   if (!has_faults_ || members_.size() < 3 || state_->feature_level < base::FeatureLevel::kLevel9)
     return nullptr;
   is_changing_members_ = true;
-  if (failing_disks_ > 0 || std::ranges::any_of(members_, has_torn_log)) note_torn_write();
   update_seeds();
-  return &any_member(random);
+  Machine& chosen = any_member(random);
+  changing_members_ = chosen.bit();
+  if (failing_disks_ > 0 || std::ranges::any_of(members_, has_torn_log)) note_torn_write();
+  return &chosen;
 }
 
 void World::await_repair(Machine& machine) {
+  changing_members_ |= machine.bit();
   await(kNever, [&] { return !has_faults_ || (machine.is_serving() && is_settled()); });
   // The repaired member is a voter again a moment after it has caught up.
   await(5s, [this] { return !has_faults_; });
   is_changing_members_ = false;
+  changing_members_ = 0;
 }
 
 void World::lose_metadata(Action action, base::Random& random) {
@@ -240,7 +254,7 @@ void World::partition(base::Random& random) {
   for (const Cut& cut : cuts) network_.mend(cut.from, cut.to, cut.loss);
 }
 
-void World::break_link(base::Random& random, const std::function<void()>& meanwhile) {
+void World::break_link(base::Random& random, const std::function<void(NodeSet)>& meanwhile) {
   if (members_.size() < 2) return;
   const std::size_t first = random.below(members_.size());
   const Machine& one = *members_[first];
@@ -249,13 +263,13 @@ void World::break_link(base::Random& random, const std::function<void()>& meanwh
   if (random.chance(50)) {
     journal_.trace(one.name(), "FAULT: drops large packets");
     network_.set_drops_large_packets(one.address(), true);
-    meanwhile();
+    meanwhile(one.bit());
     network_.set_drops_large_packets(one.address(), false);
   } else {
     journal_.trace(one.name(), "FAULT: its link to {} is cut", other.name());
     network_.cut(one.address(), other.address(), Loss::kRequests);
     network_.cut(other.address(), one.address(), Loss::kRequests);
-    meanwhile();
+    meanwhile(one.bit() | other.bit());
     network_.mend(one.address(), other.address(), Loss::kRequests);
     network_.mend(other.address(), one.address(), Loss::kRequests);
   }
@@ -404,7 +418,7 @@ void World::inject(Action action, base::Random& random) {
     case Action::kPartition:
       return partition(random);
     case Action::kBreakLink:
-      return break_link(random, [&] { last(random, 60s); });
+      return break_link(random, [&](NodeSet /*faulty*/) { last(random, 60s); });
     case Action::kLoseObject:
       return lose_object(random);
     case Action::kDeposeLeaders:

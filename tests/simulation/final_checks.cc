@@ -137,7 +137,7 @@ void World::await_recovery() {
   bool has_waited_for_pins = false;
   for (std::string wrong; !(wrong = what_is_wrong()).empty(); scheduler_.sleep(1s)) {
     const Time waited = scheduler_.time() - began_at;
-    if (waited > 80s && may_lose_quorum_ && has_lost_quorum()) {
+    if (waited > 80s && may_lose_quorum() && has_lost_quorum()) {
       journal_.count("runs that ended without a quorum");
       journal_.finish();
     }
@@ -148,7 +148,7 @@ void World::await_recovery() {
       journal_.fail("no recovery: " + wrong);
     if (waited > 5s) follow_recovery_guide();
   }
-  may_lose_quorum_ = false;
+  absent_at_tear_ = 0;
   journal_.trace("world", "the cluster has recovered");
 }
 

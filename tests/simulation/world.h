@@ -81,6 +81,7 @@ class World {
   void crash(base::Random& random, bool cuts_power,
              const std::function<void(Machine&)>& while_down);
   void note_torn_write();
+  bool may_lose_quorum() const;
   void take_down(Machine& machine, base::Random& random, bool cuts_power);
   void harm_disk(Machine& machine, const std::function<void()>& harm);
   void lose_copies(Machine& machine, const std::function<void()>& harm);
@@ -90,7 +91,8 @@ class World {
   void await_repair(Machine& machine);
   void lose_metadata(Action action, base::Random& random);
   void partition(base::Random& random);
-  void break_link(base::Random& random, const std::function<void()>& meanwhile);
+  // `meanwhile` gets the nodes at fault.
+  void break_link(base::Random& random, const std::function<void(NodeSet)>& meanwhile);
   Machine* leader_of(metadata::PartitionId partition) const;
   void depose_leaders(base::Random& random);
   void disturb_disk(Action action, base::Random& random);
@@ -142,7 +144,7 @@ class World {
 
   // drills.cc
   void run_drill();
-  void check_works_around_link();
+  void check_works_around_link(NodeSet faulty);
   void stop_voters();
   void roll_back_all();
   void recover_from(Machine& survivor);
@@ -213,8 +215,9 @@ class World {
   bool is_rolled_back_ = false;  // All nodes, so their metadata does not count.
   Time accepts_loss_until_{0};
   std::set<std::uint32_t> harmed_partitions_;  // A fault has destroyed a copy of these.
-  bool may_lose_quorum_ = false;
-  std::set<std::string> lost_objects_;  // Also those that were repaired since.
+  NodeSet changing_members_ = 0;               // Those that is_changing_members_ is about.
+  NodeSet absent_at_tear_ = 0;                 // They may have had no metadata when a write tore.
+  std::set<std::string> lost_objects_;         // Also those that were repaired since.
   // The key under which each segment that is being given up is listed, by its checksum.
   std::map<std::uint32_t, std::string> given_up_;
   std::vector<TableWrite> table_writes_;
