@@ -12,7 +12,7 @@ namespace {
 
 // A head takes about 14 bytes per row group, plus the names and the sections' directories.
 constexpr std::uint64_t kFirstReadBytesMin = 32U << 10U;
-constexpr std::uint64_t kFileBytesPerFirstReadByte = 4096;
+constexpr std::uint64_t kFileBytesPerFirstReadByte = 12'000;
 
 std::vector<DescriptionPage> description_pages_of(const Footer& footer,
                                                   std::span<const std::size_t> row_groups) {
