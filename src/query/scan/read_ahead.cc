@@ -6,6 +6,7 @@
 
 #include "platform/io/byte_ranges.h"
 #include "query/scan/unit_ranges.h"
+#include "storage/segment/band.h"
 #include "storage/store/object_source.h"
 
 namespace lynxdb::scan {
@@ -18,7 +19,9 @@ constexpr std::size_t kFirstReachForAll = 256;
 constexpr std::size_t kReachGrowth = 3;
 constexpr std::size_t kReachMax = 1024;
 constexpr std::size_t kBatchUnitsMax = 512;
+// A batch of this size only completes its band: splitting one costs a request for each column.
 constexpr std::uint64_t kFetchBatchBytes = std::uint64_t{8} << 20U;
+constexpr std::uint64_t kFetchBatchBytesMax = std::uint64_t{24} << 20U;
 // One row group with rows says nothing about the next: it may be the needle.
 constexpr int kWithRowsMin = 2;
 // Of a larger index, only the pages that a lookup needs are read.
@@ -160,13 +163,18 @@ void ReadAhead::advance() {
 }
 
 ReadAhead::BatchPtr ReadAhead::gather(std::span<const std::uint32_t> upcoming, Part part) const {
-  const std::uint64_t bytes_max = std::min(kFetchBatchBytes, bytes_max_ / 4);
+  const std::uint64_t bytes_max = std::min(kFetchBatchBytesMax, bytes_max_ / 4);
   const Unit& leader = units_[upcoming.front()];
+  const auto& groups = leader.reader->footer().row_groups;
   auto batch = std::make_shared<Batch>();
   batch->has_rest = part != Part::kFirst || wants_rest();
   std::uint64_t bytes = 0;
   for (const std::uint32_t i : upcoming) {
     if (units_[i].reader != leader.reader || !lacks(i, part)) continue;
+    if (bytes >= kFetchBatchBytes &&
+        !segment::share_a_band(groups[units_[batch->units.back()].row_group],
+                               groups[units_[i].row_group]))
+      continue;
     for (const io::ByteRange& range : column_ranges(units_[i], scan_, batch->has_rest)) {
       batch->columns.push_back(range);
       bytes += range.size;

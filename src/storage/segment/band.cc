@@ -67,6 +67,13 @@ void arrange_band(const Footer& footer, std::vector<BandPart>& parts) {
   std::ranges::sort(parts, {}, [&](const BandPart& part) { return order.key(part); });
 }
 
+bool share_a_band(const RowGroup& a, const RowGroup& b) {
+  // All chunks of a band precede all of its text indexes.
+  return !a.columns.empty() && !b.columns.empty() &&
+         a.columns[0].bytes.offset < b.text_index.offset &&
+         b.columns[0].bytes.offset < a.text_index.offset;
+}
+
 void place_band_part(const BandPart& part, std::uint64_t offset, Footer& footer) {
   const ByteRange range{offset, part.bytes.size()};
   RowGroup& group = footer.row_groups[part.row_group];

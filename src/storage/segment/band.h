@@ -24,6 +24,10 @@ struct BandPart {
 // Sorts the parts into the order of the file. `footer` has their row groups.
 void arrange_band(const Footer& footer, std::vector<BandPart>& parts);
 
+// Whether two row groups of a segment lie in one band. For planning reads only: it is false if one
+// has no text index.
+bool share_a_band(const RowGroup& a, const RowGroup& b);
+
 // Records in `footer` that `part` lies at `offset`.
 void place_band_part(const BandPart& part, std::uint64_t offset, Footer& footer);
 

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "platform/base/hash.h"
+#include "storage/segment/band.h"
 #include "storage/segment/range_reader.h"
 #include "storage/segment/section_writer.h"
 #include "storage/segment/segment_head.h"
@@ -60,6 +61,18 @@ TEST(PagedSegment, KeepsEachColumnAndTheTextIndexesTogetherInABand) {
     EXPECT_EQ(reads_for_column(three, column), 3U);
   }
   expect_same_events(read_all(*open_bytes(three)), events);
+}
+
+TEST(PagedSegment, TellsWhichRowGroupsShareABand) {
+  const event::EventBatch events = events_of(json_lines(400, 1));
+  for (const bool is_paged : {false, true}) {
+    WriterOptions options = paged_options(is_paged);
+    options.band_bytes = segment_of({events}, options).bytes.size() * 3 / 8;
+    const auto groups = open_bytes(segment_of({events}, options).bytes)->footer().row_groups;
+    for (std::size_t a = 0; a < 4; ++a)
+      for (std::size_t b = 0; b < 4; ++b)
+        EXPECT_EQ(share_a_band(groups[a], groups[b]), is_paged ? a / 2 == b / 2 : a == b);
+  }
 }
 
 TEST(PagedSegment, PutsRowGroupsWithTheSameColumnsSideBySide) {
