@@ -5,6 +5,7 @@
 
 #include "data/event/json_writer.h"
 #include "data/event/time/time_expression.h"
+#include "query/engine/cache/summary_shard.h"
 #include "query/lookups/table_write.h"
 #include "query/spl2/traits.h"
 #include "services/queries/materialized.h"
@@ -151,7 +152,8 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
   QueryView* view = TRY(this->view());
   std::call_once(has_query_, [&] { first_query_ = query; });
   query::QueryOptions options = service_.query_options(*view);
-  options.describes_shards = true;  // For the result cache and the summaries.
+  if (cache_use_ != query::CacheUse::kOff || query::may_use_summaries(*query))
+    options.describes_shards = true;
   if (cache_use_ == query::CacheUse::kOff || partial_results_) options.result_cache = nullptr;
   options.cancellation = &job_.cancellation;
   options.cpu = &job_.cpu;

@@ -134,6 +134,7 @@ std::optional<CacheableShard> cacheable_shard(const ScanRequest& scan, std::int6
     if (!std::visit(IsRepeatable{has_stored_time}, command.node)) return std::nullopt;
   }
   shard.text = spl2::to_text(pipeline);
+  shard.commands = std::move(pipeline.commands);
   return shard;
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "query/execution/scan_request.h"
 #include "query/spl2/ast.h"
@@ -17,6 +18,7 @@ struct CacheableShard {
   // For events with from <= _time < to, `text` gives the same groups as the original.
   std::int64_t from_ns = 0;
   std::int64_t to_ns = 0;
+  std::vector<spl2::Command> commands{};  // Those of `text`.
 };
 
 // Nullopt if the scan has no shard text, or its result may depend on the clock or on other state.

@@ -11,10 +11,10 @@
 #include "query/engine/logql/samples.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/plan/scan_filters.h"
-#include "query/engine/run/shard_text.h"
 #include "query/engine/stages/timechart_span.h"
 #include "query/expression/buckets/time_bucket.h"
 #include "query/expression/nodes/level.h"
+#include "query/spl2/traits.h"
 
 namespace lynxdb::query {
 namespace {
@@ -175,18 +175,40 @@ void note_level_fields(FieldSet read, SummaryShard& summary) {
   }
 }
 
+// LogQL asks for `_raw` also when it only counts bytes.
+bool reads_lines(const ScanRequest& scan) {
+  return !scan.raw_contains.empty() || (std::ranges::count(scan.fields, event::kRaw) > 0 &&
+                                        std::ranges::none_of(scan.fields, event::is_label_request));
+}
+
 }  // namespace
+
+bool may_use_summaries(const spl2::Query& query) {
+  if (!base::is_enabled(base::Shortcut::kSummaries)) return false;
+  const std::vector<spl2::Command>& commands = query.main->commands;
+  const auto has_scans = [](const spl2::Command& each) {
+    return !spl2::subsearches_of(each).empty();
+  };
+  if (!query.ctes.empty() || std::ranges::any_of(commands, has_scans)) return true;
+  for (const spl2::Command& command : commands) {
+    if (const auto* stats = std::get_if<spl2::StatsCommand>(&command.node))
+      return std::ranges::all_of(stats->aggregates, takes_weights);
+    if (const auto* chart = std::get_if<spl2::TimechartCommand>(&command.node))
+      return std::ranges::all_of(chart->aggregates, takes_weights);
+    if (!is_transform(command)) return std::holds_alternative<spl2::TopCommand>(command.node);
+    const auto* const search = std::get_if<spl2::SearchCommand>(&command.node);
+    if (search != nullptr && fields_of(*search->expr).may_read(event::kRaw)) return false;
+  }
+  return false;
+}
 
 std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t now_ns,
                                           std::set<std::int64_t> event_times) {
-  if (!base::is_enabled(base::Shortcut::kSummaries) || !scan.raw_contains.empty())
-    return std::nullopt;
+  if (!base::is_enabled(base::Shortcut::kSummaries) || reads_lines(scan)) return std::nullopt;
   std::optional<CacheableShard> shard = cacheable_shard(scan, now_ns);
-  if (!shard) return std::nullopt;
-  const Result<spl2::Query> parsed = read_shard_text(shard->text, scan.level);
-  if (!parsed || parsed->main->commands.empty()) return std::nullopt;
+  if (!shard || shard->commands.empty()) return std::nullopt;
   SummaryShard summary{*std::move(shard)};
-  std::span<const spl2::Command> commands = parsed->main->commands;
+  std::span<const spl2::Command> commands = summary.shard.commands;
 
   std::optional<WeightedSampling> sampling;
   if (commands.size() >= 2 && only_adds_samples(commands.back()))

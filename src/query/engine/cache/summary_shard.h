@@ -29,6 +29,9 @@ struct SummaryShard {
   bool finds_replays = false;
 };
 
+// A quick test, before planning. False if its scans are not worth describing for summaries.
+bool may_use_summaries(const spl2::Query& query);
+
 // Nullopt if no summary can answer it, or base::Shortcut::kSummaries is off.
 // `event_times`: some times at which the scan is sure to find an event. They tell how long the
 // buckets of an unfiltered timechart without a span will be at least.
