@@ -70,6 +70,30 @@ def test_the_count_follows_the_delete(relay, deploy, count):
     assert_rows(db.nodes[0], "web", kept)
 
 
+def test_an_immediate_erasure_follows_the_count(relay, deploy):
+    db, kept, matches = stalled_deployment(relay, deploy, 1)
+    with ThreadPoolExecutor() as pool:
+        answer = pool.submit(delete, db, "web", now=True)
+        await_true("the delete", lambda: call(db.nodes[0], "GET", "deletes")["deletes"])
+        relay.gate.set()
+    receipt = await_receipt(db, answer.result())
+    assert receipt["matched_events"] == receipt["erased_events"] == matches, receipt
+    assert_rows(db.nodes[0], "web", kept)
+
+
+@pytest.mark.parametrize("now", [False, True])
+def test_a_filter_that_fails_late_deletes_nothing(relay, deploy, now):
+    db, kept, matches = stalled_deployment(relay, deploy, 1)
+    db.reload({"query.max_query_memory_bytes": "16mb"})
+    body = {"index": "web", "now": now, "filter": '* | where len(replace(replace(_raw, ".", _raw), ".", _raw)) > 5'}
+    with ThreadPoolExecutor() as pool:
+        answer = pool.submit(call, db.nodes[0], "POST", "deletes", body, status=400)
+        await_true("the delete", lambda: call(db.nodes[0], "GET", "deletes")["deletes"])
+        relay.gate.set()
+    assert db.nodes[0].query("FROM web | stats count") == [{"count": len(kept) + matches}]
+    assert "nothing was deleted" in answer.result()["message"]
+
+
 def test_a_count_that_times_out_is_replaced_by_the_erasure(relay, deploy):
     db, kept, matches = stalled_deployment(relay, deploy, 1)
     db.reload({"query.max_query_runtime": "2s"})

@@ -136,15 +136,17 @@ Response DeleteApi::create(queries::QueryContext& context, const Request& reques
 }
 
 // The count gets a head start, so that a filter that cannot run is refused. If it takes longer, the
-// events are hidden meanwhile: it reads a view from before the delete.
+// events are hidden meanwhile: it reads a view from before the delete. Their erasure still waits
+// for it, because a delete that makes every query of its index fail must remain undoable.
 Response DeleteApi::record(queries::QueryContext& context, const Request& request,
                            deletes::DeleteService::Request wanted) {
   std::optional<Result<metadata::Delete>> added;
   std::vector<std::string> silent_nodes;
+  const bool is_immediate = std::exchange(wanted.is_immediate, false);
   const auto hide = [&] {
     if (context.cancelled() || !added.emplace(service_.add(wanted))) return;
     silent_nodes =
-        announce(request, **added, wanted.is_immediate ? "requested without undo" : "requested");
+        announce(request, **added, is_immediate ? "requested without undo" : "requested");
   };
   const base::Future<bool> counted;
   base::Thread timer([&] {
@@ -157,6 +159,7 @@ Response DeleteApi::record(queries::QueryContext& context, const Request& reques
     if (!matched && !ran_out_of_time(context, matched.error()))
       return api_.query.failure(matched.error());
     if (matched) wanted.matched_events = *matched;
+    wanted.is_immediate = is_immediate;
     hide();
   }
   if (!added)
@@ -165,10 +168,17 @@ Response DeleteApi::record(queries::QueryContext& context, const Request& reques
   if (!*added) return error_response(added->error());
   const std::string& id = (*added)->id;
   if (request.caller != nullptr) request.caller->set_target(id);
+  if (!matched && matched.error().code == ErrorCode::kOutOfBudget)
+    return api_.query.failure(retract(request, id, matched.error()));
   if (!wanted.matched_events) {
     const Result<> stored = matched ? service_.set_matched_events(id, *matched) : matched.error();
     // Not the reason, which could quote the filter.
     if (!stored) log_(base::Severity::kInfo, "delete " + id + " has no count until it is erased");
+  }
+  if (is_immediate && !wanted.is_immediate) {
+    if (auto due = service_.erase_now(id); !due)
+      return error_response(std::move(due).error().in(
+          "delete " + id + " was recorded, but its erasure was not started"));
   }
   const std::string others = matches_in_other_indexes(context, wanted.filter);
   const metadata::StatePtr state = metadata_.state();
@@ -177,6 +187,17 @@ Response DeleteApi::record(queries::QueryContext& context, const Request& reques
   if (matched) entry.matched_events = *matched;
   return data_response(delete_json(*state, entry, DeleteDetail::kFull, request.caller.get()),
                        delete_meta(silent_nodes, others));
+}
+
+Error DeleteApi::retract(const Request& request, const std::string& id, Error cause) {
+  const Result<deletes::DeleteService::Change> undone = service_.undo(id);
+  if (!undone) {
+    cause.suggestion =
+        "queries of the index may fail until you run `lynxdb deletes " + id + " --undo`";
+    return std::move(cause).in("delete " + id + " was recorded, but its filter failed");
+  }
+  announce(request, undone->entry, "undone");
+  return std::move(cause).in("nothing was deleted");
 }
 
 Result<Response> DeleteApi::list(const Request& request) {

@@ -28,6 +28,8 @@ class DeleteApi {
   Response create(queries::QueryContext& context, const Request& request);
   Response record(queries::QueryContext& context, const Request& request,
                   deletes::DeleteService::Request wanted);
+  // Undoes a delete whose filter has failed with `cause`. Returns the error for the client.
+  Error retract(const Request& request, const std::string& id, Error cause);
   Result<Response> list(const Request& request);
   Result<Response> show(const Request& request);
   Result<Response> undo(const Request& request);
