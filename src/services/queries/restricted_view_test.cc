@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "query/engine/restricted_scan.h"
+#include "query/execution/testing/batch_source.h"
 #include "services/catalog/kinds/role.h"
 #include "services/queries/testing/service_fixture.h"
 
@@ -46,7 +47,8 @@ class RoleViewTest : public testing::ServiceTest {
     query::ScanRequest seen;
     const auto open = [&seen](const query::ScanRequest& scan) -> Result<query::SourcePtr> {
       seen = scan;
-      return query::SourcePtr();
+      return query::SourcePtr(
+          std::make_shared<query::testing::BatchSource>(std::vector<event::EventBatch>()));
     };
     EXPECT_TRUE(query::open_restricted({&grant, 1}, std::move(request), 0, open));
     return seen;
