@@ -100,3 +100,18 @@ def test_explain_tells_nothing_of_hidden_events(server):
     assert secret.replace("secret", "absent") == absent
     assert "reads" not in get(server, "query/explain", q="*", reads="false")["data"]
     assert server.request("GET", "/api/v1/query/explain?q=*&reads=maybe")[0] == 400
+
+
+@pytest.mark.deployment(settings=SETTINGS)
+def test_a_pending_delete_leaves_the_summaries_of_other_segments_in_use(s3, server):
+    events = store(server, [17_000] * 3)
+    first, second = (events[n]["message"].split()[1] for n in (20_000, 5))
+    for text, matches, summarized in [(first, lambda event: first in event["message"], 2),
+                                      (second, lambda event: second in event["message"], 1),
+                                      ("ms>5000", lambda event: event["ms"] > 5000, 0)]:
+        status, answer = server.request("POST", "/api/v1/deletes", json.dumps({"index": "main", "filter": text}))
+        assert status < 300, answer
+        events = [event for event in events if not matches(event)]
+        result, stats = run_job(server, q="| stats count by service")
+        assert dict(result["rows"]) == Counter(event["service"] for event in events)
+        assert stats["segments_summarized"] == summarized, (text, stats)

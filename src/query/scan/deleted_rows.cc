@@ -180,6 +180,16 @@ Result<bool> PendingDeletes::prepare(const metadata::SegmentEntry& segment) {
   return is_covered;
 }
 
+Result<bool> PendingDeletes::may_match(const metadata::SegmentEntry& entry,
+                                       const segment::SegmentHead& head) const {
+  for (std::size_t i = 0; i < matchers_.size(); ++i) {
+    if (!filters_[compiled_[i]].may_cover(entry)) continue;
+    const std::vector<std::size_t> row_groups = TRY(matchers_[i].candidates(head));
+    if (!row_groups.empty()) return true;
+  }
+  return false;
+}
+
 Result<> PendingDeletes::hide(const Unit& unit, query::Execution& execution,
                               query::RowMask& mask) const {
   for (const DeleteMatcher& matcher : matchers_) {

@@ -55,6 +55,10 @@ class PendingDeletes {
 
   // Whether any may select rows of the segment. Not thread-safe: call it while planning.
   Result<bool> prepare(const metadata::SegmentEntry& segment);
+  // False if times and the key index prove that none selects a row of a prepared segment.
+  // Thread-safe. Errors: the segment's.
+  Result<bool> may_match(const metadata::SegmentEntry& entry,
+                         const segment::SegmentHead& head) const;
   // Clears the deleted rows. Thread-safe. Errors: as for DeleteMatcher.
   Result<> hide(const Unit& unit, query::Execution& execution, query::RowMask& mask) const;
 

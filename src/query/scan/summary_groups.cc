@@ -13,6 +13,7 @@
 #include "query/engine/shard.h"
 #include "query/execution/allocation_meter.h"
 #include "query/execution/cpu_turns.h"
+#include "query/scan/deleted_rows.h"
 #include "query/scan/heads_ahead.h"
 #include "query/scan/jobs_ahead.h"
 #include "query/scan/store_source.h"
@@ -37,14 +38,12 @@ constexpr std::size_t kRefusalsPerOldFormat = 32;
 struct HeadVerdict {
   std::optional<SummaryRead> read;
   bool has_old_format = false;
+  bool may_have_deleted_rows = false;  // The summary would count them.
   std::vector<std::string> columns{};
 };
 
-// A summary includes the events that a pending delete hides.
-bool may_use_summary(const storage::ReadView& view, const metadata::SegmentEntry& entry) {
-  return entry.rows >= segment::summary_rows_min() &&
-         std::ranges::none_of(view.border().deletes,
-                              [&](const auto& filter) { return filter.may_cover(entry); });
+bool may_have_summary(const metadata::SegmentPtr& entry) {
+  return entry->rows >= segment::summary_rows_min();
 }
 
 // Its segments have been counted as summarized.
@@ -164,13 +163,15 @@ class WeightedSource final : public query::Source {
 std::optional<query::SummaryShard> summary_shard_for(
     const storage::ReadView& view, const std::vector<metadata::SegmentPtr>& wanted,
     const query::ScanRequest& request, std::int64_t now_ns) {
+  if (std::ranges::none_of(wanted, may_have_summary)) return std::nullopt;
   std::set<std::int64_t> event_times;
   for (const metadata::SegmentPtr& entry : wanted) {
-    if (!may_use_summary(view, *entry)) continue;
+    // A pending delete may hide the first or the last event.
+    const auto covers = [&](const auto& filter) { return filter.may_cover(*entry); };
+    if (!may_have_summary(entry) || std::ranges::any_of(view.border().deletes, covers)) continue;
     for (const std::int64_t time_ns : {entry->time_min_ns, entry->time_max_ns})
       if (time_ns >= view.visible_from_ns(entry->index)) event_times.insert(time_ns);
   }
-  if (event_times.empty()) return std::nullopt;
   return query::summary_shard(request, now_ns, std::move(event_times));
 }
 
@@ -187,11 +188,14 @@ SummaryGroups::SummaryGroups(query::SummaryShard shard, base::FeatureLevel level
 Result<std::vector<metadata::SegmentPtr>> SummaryGroups::take(
     const storage::ReadView& view, std::vector<metadata::SegmentPtr> wanted) {
   std::vector<metadata::SegmentPtr> asked(wanted.rbegin(), wanted.rend());
-  std::erase_if(asked, [&](const auto& entry) { return !may_use_summary(view, *entry); });
+  std::erase_if(asked, [&](const auto& entry) { return !may_have_summary(entry); });
+  PendingDeletes deletes(view.border().deletes);
+  for (const metadata::SegmentPtr& entry : asked) TRY(deletes.prepare(*entry));
   const auto judge = [&](std::size_t i, const HeadPtr& head) -> Result<HeadVerdict> {
     const std::int64_t visible_from_ns = view.visible_from_ns(asked[i]->index);
     HeadVerdict verdict{TRY(plan_summary_read(shard_, head->footer(), visible_from_ns)),
                         head->is_complete()};
+    if (verdict.read) verdict.may_have_deleted_rows = TRY(deletes.may_match(*asked[i], *head));
     if (verdict.read && i < kSummaryFieldSamples) verdict.columns = head->footer().columns;
     return verdict;
   };
@@ -205,6 +209,7 @@ Result<std::vector<metadata::SegmentPtr>> SummaryGroups::take(
     refusals += verdict.has_old_format ? kRefusalsPerOldFormat : 1;
     if (!verdict.read) continue;
     refusals = 0;
+    if (verdict.may_have_deleted_rows) continue;
     taken.insert(asked[i]->id);
     fields_.insert(verdict.columns.begin(), verdict.columns.end());
     add({asked[i], *std::move(verdict.read)}, view.visible_from_ns(asked[i]->index));
