@@ -12,6 +12,7 @@
 #include "platform/base/hash.h"
 #include "storage/segment/keys/key_lookup.h"
 #include "storage/segment/keys/row_group_keys.h"
+#include "storage/segment/keys/text_keys.h"
 #include "storage/segment/segment_head.h"
 #include "storage/segment/segment_test_support.h"
 
@@ -108,6 +109,9 @@ const Texts kIdShapes = {"xxxxxxxxxxxxxxxx",
                          "4###########",
                          "4##################",
                          "ORD-########",
+                         "ORD-2027-#######",
+                         "114-#######-#######",
+                         "inv_#######",
                          "anna.*****@mail.test"};
 
 std::string odd_text(std::mt19937_64& random) {
@@ -167,6 +171,16 @@ TEST(KeyIndex, FindsTheRowGroupOfAnIdInTextAndAsAValue) {
       EXPECT_EQ(admitted(in_text, text_contains(id), pages_max), Groups{i % 3}) << id;
       EXPECT_EQ(admitted(as_value, field_equals("request", id), 2), Groups{i % 3}) << id;
     }
+  }
+}
+
+TEST(KeyIndex, TheRuleForSevenDigitsAddsNoKeysToTimesOrUuids) {
+  EXPECT_TRUE(literal_keys("2027-01-03T03:35:22.1234567-05:00").ids.empty());
+  for (const char* uuid :
+       {"abcdef12-7f3a-11ee-b962-0242120ac002", "abcdef12-7f3a-11ee-b962-024212ac0002"}) {
+    const std::vector<LiteralKey> in_text = literal_keys(uuid).ids;
+    ASSERT_EQ(in_text.size(), 2U) << uuid;
+    EXPECT_EQ(keys_of_hex_id(uuid)->second, in_text[1].key) << uuid;
   }
 }
 
@@ -253,7 +267,7 @@ TEST(KeyIndex, TheKeysAndBytesOfVersionOneStayTheSame) {
   for (std::string& line : groups[0]) line += " sent";
   for (const std::string& shape : kIdShapes)
     groups.push_back({shaped(shape, random), odd_text(random)});
-  EXPECT_EQ(base::fnv32a(index_bytes(indexed(groups, "k8s.note"))), 4000410710U);
+  EXPECT_EQ(base::fnv32a(index_bytes(indexed(groups, "k8s.note"))), 2866837193U);
 }
 
 }  // namespace

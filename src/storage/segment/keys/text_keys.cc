@@ -397,7 +397,10 @@ LYNXDB_INLINE std::optional<ValueKeys> hex_id_keys(std::string_view value) {
   };
   // A number has at most one letter, and ids with few are more likely padded counters.
   if (std::popcount(LYNXDB_BLOCK_MASK(letters)) < 5) return std::nullopt;
-  if (value.size() == 36 && hex == ~kUuidDashes) return ValueKeys{key_at(0), key_at(24)};
+  if (value.size() == 36 && hex == ~kUuidDashes) {
+    const bool has_seven_digits = (LYNXDB_BLOCK_MASK(letters) >> 24U & 0x7fU) == 0;
+    return ValueKeys{key_at(0), key_at(has_seven_digits ? 23 : 24)};
+  }
   if (value.size() != 32 || ~hex != 0) return std::nullopt;
   const auto chosen = choose_samples(lower.data(), std::make_index_sequence<32>());
   return ValueKeys{key_at(chosen.starts[0]), key_at(chosen.starts[16])};

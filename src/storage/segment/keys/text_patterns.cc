@@ -86,9 +86,12 @@ LYNXDB_INLINE void match_patterns(const std::uint64_t* classes, std::size_t word
     const Lookahead octet = colon & hex.twice(1) >> 1;
     const Lookahead ipv6 = (hex | colon).twice(1).twice(2) >> 1 & octet >> 5 & hex >> 8;
     const Lookahead mac = octet.twice(3).twice(6);
-    put(Pattern::kAnchored, ((eight & (joiner | joiner >> 9)) | ipv6).here);
+    // A joiner and seven digits replace the eight bytes behind it, so longer ids pay nothing.
+    const Lookahead seven_digits = digit.twice(1).twice(2).twice(3) >> 1;
+    const std::uint64_t anchors = (joiner.here & ~seven_digits.here) | (joiner >> 9).here;
+    put(Pattern::kAnchored, (eight.here & anchors) | ((joiner & seven_digits) >> 1 | ipv6).here);
     put(Pattern::kLongToken, ~alnum.here & eight.twice(8).here);
-    put(Pattern::kLongNumber, ~digit.here & (digit.twice(1).twice(2).twice(4).twice(2) >> 1).here);
+    put(Pattern::kLongNumber, ~digit.here & seven_digits.twice(3).here);
     const Lookahead dotted = digit.twice(2) & dot >> 1;
     const Lookahead ipv4 = dotted & (dotted >> 2 | dotted >> 3 | dotted >> 4);
     put(Pattern::kOther, (ipv4 | (rare | mac) >> 1).here);
