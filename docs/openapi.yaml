@@ -4795,7 +4795,7 @@ components:
               estimated_bytes: {type: integer, description: What the scan reads if it runs to its end.}
               older_segments: {type: integer, description: Estimated number of segments whose format has no key index or summary.}
               sampled_segments: {type: integer, description: Segments that the method and the estimates are based on.}
-              stops_early: {type: boolean, description: A `head` ends the scan once it has enough events.}
+              stops_early: {type: boolean, description: A `head` or the `limit` ends the scan once it has enough events.}
               indexed_terms: {type: array, items: {type: string}}
               advice: {type: array, items: {type: string}}
         parsed:

@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import random
 import time
 from collections import Counter
 from urllib.parse import urlencode
@@ -115,3 +116,34 @@ def test_a_pending_delete_leaves_the_summaries_of_other_segments_in_use(s3, serv
         result, stats = run_job(server, q="| stats count by service")
         assert dict(result["rows"]) == Counter(event["service"] for event in events)
         assert stats["segments_summarized"] == summarized, (text, stats)
+
+
+@pytest.mark.deployment(settings=SETTINGS)
+def test_explain_agrees_with_itself_and_its_advice_works(server):
+    store(server, [17_000] * 3)
+    for word, expected in ("handled", ("full", "medium", True)), ("segfault", ("index", "low", False)):
+        plan = get(server, "query/explain", q=f"{word} | stats count by service", **MONTH)["data"]
+        parsed = plan["parsed"]
+        assert (plan["reads"][0]["method"], parsed["estimated_cost"], parsed["uses_full_scan"]) == expected, plan
+
+    (newest,) = reads(server, "*")
+    assert newest["stops_early"] and newest["advice"] == [], newest
+    assert 0 < newest["estimated_bytes"] < newest["stored_bytes"] / 2, newest
+    assert not reads(server, "* | sort ms")[0]["stops_early"]
+
+    for q, is_short in ("48213", True), ("handled a7f3", True), ("handled", False), ("ORD-2027-2783188", False):
+        assert ("field=value" in str(reads(server, q)[0]["advice"])) == is_short, q
+
+    # Each pod logs once or twice a minute, which is too little for a summary by minute.
+    start = int(time.time()) // DAY * DAY - DAY
+    rng = random.Random(1)
+    lines = (json.dumps({"time": start + n // 5, "pod": f"pod-{rng.randrange(200)}", "token": rng.randbytes(16).hex()})
+             for n in range(20_000))
+    headers = {"Content-Type": "application/x-ndjson", "X-Index": "sparse"}
+    assert server.request("POST", "/api/v1/ingest", "\n".join(lines), headers)[0] == 200
+    assert server.request("POST", "/api/v1/cluster/flush")[0] == 200
+    (fine,) = reads(server, "FROM sparse | timechart span=1m count by pod")
+    span = fine["advice"][0].split()[1]
+    assert span in ("span=5m", "span=15m"), fine
+    assert reads(server, f"FROM sparse | timechart {span} count by pod")[0]["method"] == "summary"
+    assert "span=" not in str(reads(server, "| timechart span=1m sum(ms)")[0]["advice"])

@@ -12,6 +12,7 @@
 #include "query/scan/segment_opener.h"
 #include "query/scan/summary_plan.h"
 #include "storage/segment/segment_head.h"
+#include "storage/segment/summary/table.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -21,6 +22,8 @@ struct SegmentProbe {
   double share = 1;  // Of the segment's bytes, if all of it were in the time range.
   bool is_older = false;
   bool has_common_keys = false;
+  std::int32_t summary_minutes = 0;
+  std::uint64_t row_group_bytes = 0;  // On average.
 };
 
 double fraction_of(std::uint64_t part, std::uint64_t whole) {
@@ -57,6 +60,21 @@ Result<double> share_of_columns(const HeadPtr& head, std::vector<std::size_t> ro
     all += size_of_ranges(reader->ranges(i, head->footer().columns));
   }
   return fraction_of(wanted, all);
+}
+
+// The shortest time buckets with which the segment's summary would answer, or 0.
+Result<std::int32_t> minutes_for_summary(query::SummaryShard shard, const segment::Footer& footer,
+                                         std::int64_t from_ns) {
+  if (shard.grids.empty()) return 0;
+  for (const std::int32_t minutes : {1, 5, 15}) {
+    shard.grids.assign(1, [minutes](std::int64_t ns) {
+      return segment::summary::slot_start_ns(segment::summary::slot_of(ns, minutes) + 1, minutes) -
+             1;
+    });
+    const auto read = TRY(plan_summary_read(shard, footer, from_ns));
+    if (read) return minutes;
+  }
+  return 0;
 }
 
 class SegmentProber {
@@ -97,6 +115,9 @@ class SegmentProber {
     else if (columns <= kColumnsMax)
       found.method = ReadMethod::kColumns;
     found.has_common_keys = index > 0 && found.method != ReadMethod::kIndex;
+    found.row_group_bytes = entry.size_bytes / std::max<std::size_t>(footer.row_groups.size(), 1);
+    if (summary_)
+      found.summary_minutes = TRY(minutes_for_summary(*summary_, footer, request_.from_ns));
     return found;
   }
 
@@ -137,6 +158,7 @@ Result<ReadEstimate> estimate_reads(SegmentOpener& opener,
       [&](std::size_t i, const HeadPtr& head) { return prober.probe(*sample[i], head); });
   ReadEstimate estimate{.segments = segments.size(), .sampled_segments = periods};
   std::map<ReadMethod, double> bytes_by_method;
+  std::uint64_t row_group_bytes = 0;
   for (std::size_t i = 0; i < periods; ++i) {
     const SegmentProbe probe = TRY(probes.next());
     for (const metadata::SegmentPtr& segment : period(i)) {
@@ -148,8 +170,16 @@ Result<ReadEstimate> estimate_reads(SegmentOpener& opener,
     }
     if (probe.is_older) estimate.older_segments += period(i).size();
     estimate.has_common_keys |= probe.has_common_keys;
+    estimate.summary_minutes = std::max(estimate.summary_minutes, probe.summary_minutes);
+    row_group_bytes = std::max(row_group_bytes, probe.row_group_bytes);
     if (bytes_by_method[probe.method] >= bytes_by_method[estimate.method])
       estimate.method = probe.method;
+  }
+  if (request.passing_wanted > 0 && request.filters.empty()) {
+    const double wanted = fraction_of(request.passing_wanted, estimate.events) *
+                          static_cast<double>(estimate.stored_bytes);
+    estimate.read_bytes =
+        std::min(estimate.read_bytes, static_cast<std::uint64_t>(wanted) + row_group_bytes);
   }
   return estimate;
 }

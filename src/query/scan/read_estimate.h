@@ -32,9 +32,11 @@ struct ReadEstimate {
   std::uint64_t sampled_segments = 0;
   // Extrapolated from the sample.
   ReadMethod method = ReadMethod::kNone;  // That of most stored bytes.
-  std::uint64_t read_bytes = 0;           // With empty caches, if the scan runs to its end.
+  std::uint64_t read_bytes = 0;           // With empty caches. A filtered scan counts to its end.
   std::uint64_t older_segments = 0;       // Of a format without key index and summary.
   bool has_common_keys = false;           // A key index was asked, and ruled out little.
+  // Time buckets of this length would let more summaries answer. 0: they would not.
+  std::int32_t summary_minutes = 0;
 };
 
 // Reads no events, and makes a few small requests for each sampled segment, in parallel. It reveals

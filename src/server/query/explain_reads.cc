@@ -41,6 +41,11 @@ std::vector<std::string> filter_terms(const query::ScanRequest& request, bool ar
   return terms;
 }
 
+bool searches_text_for_id(const query::ScanFilter& filter) {
+  return filter.condition != nullptr && filter.condition->is_word &&
+         filter.text.find_first_of("0123456789") != std::string::npos;
+}
+
 // `estimate` is null if there is none.
 std::vector<std::string> reading_advice(const query::ScanRequest& request,
                                         const scan::ReadEstimate* estimate) {
@@ -49,15 +54,23 @@ std::vector<std::string> reading_advice(const query::ScanRequest& request,
     advice.emplace_back(
         "older segments have no index or summary, so a range that leaves them out is faster");
   if (estimate != nullptr && estimate->method < scan::ReadMethod::kColumns) return advice;
-  if (request.filters.empty() && request.rows_wanted > 0) return advice;
-  if (filter_terms(request, true).empty()) {
+  if (request.filters.empty() && request.passing_wanted > 0) return advice;
+  const bool is_unindexed = filter_terms(request, true).empty();
+  const bool has_common_keys = estimate != nullptr && estimate->has_common_keys;
+  if (estimate != nullptr && estimate->summary_minutes > 0) {
+    advice.push_back(fmt::format("use span={}m or a multiple of it, which summaries can answer",
+                                 estimate->summary_minutes));
+  } else if (is_unindexed) {
     if (const auto others = filter_terms(request, false); !others.empty())
       advice.push_back(fmt::format("the index cannot look up {}", fmt::join(others, ", ")));
     advice.emplace_back(
         "start the search with a whole id, a rare word or a label such as pod=NAME");
-  } else if (estimate != nullptr && estimate->has_common_keys) {
+  } else if (has_common_keys) {
     advice.emplace_back("the index rules out little for these terms: add a rarer word or a label");
   }
+  if ((is_unindexed || has_common_keys) &&
+      std::ranges::any_of(request.filters, searches_text_for_id))
+    advice.emplace_back("search for a short id or number as field=value, if a field holds it");
   advice.emplace_back("shorten the time range, or search fewer indexes");
   return advice;
 }
@@ -76,6 +89,8 @@ class ReadsWriter {
     }
   }
 
+  bool has_full_scan() const { return has_full_scan_; }
+
  private:
   void write_scan(const query::PipelineDescription& pipeline) {
     const query::ScanRequest& request = pipeline.stored_scan;
@@ -85,7 +100,9 @@ class ReadsWriter {
       write_estimate(*estimate);
     else
       out_.member("unavailable", estimate.error().message);
-    out_.member("stops_early", request.rows_wanted > 0 || request.passing_wanted > 0);
+    const bool stops_early = request.rows_wanted > 0 || request.passing_wanted > 0;
+    has_full_scan_ |= estimate && estimate->method == scan::ReadMethod::kFull && !stops_early;
+    out_.member("stops_early", stops_early);
     write_list("indexed_terms", filter_terms(request, true));
     std::vector<std::string> advice;
     if (estimate || is_withheld())
@@ -162,16 +179,19 @@ class ReadsWriter {
   const std::chrono::steady_clock::time_point deadline_ =
       std::chrono::steady_clock::now() + kEstimateTime;
   std::shared_ptr<queries::QueryView> view_;
+  bool has_full_scan_ = false;
 };
 
 }  // namespace
 
-void write_reads(event::JsonWriter& out, queries::QueryService& service,
+bool write_reads(event::JsonWriter& out, queries::QueryService& service,
                  const queries::QueryContext& context, const auth::Caller* caller,
                  const std::vector<query::PipelineDescription>& plan) {
   out.name("reads").begin_array();
-  ReadsWriter(out, service, context, caller).write_all(plan);
+  ReadsWriter writer(out, service, context, caller);
+  writer.write_all(plan);
   out.end_array();
+  return writer.has_full_scan();
 }
 
 }  // namespace lynxdb::server

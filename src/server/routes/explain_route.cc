@@ -42,7 +42,7 @@ bool scans_everything(const query::PipelineDescription& pipeline) {
 }
 
 void write_parsed(event::JsonWriter& out, std::string_view text, const spl2::Query& query,
-                  const std::vector<query::PipelineDescription>& plan) {
+                  const std::vector<query::PipelineDescription>& plan, bool has_full_scan) {
   if (query.expansion != nullptr) text = query.expansion->text;
   const query::PipelineDescription& main = plan.back();
   out.name("parsed").begin_object().name("pipeline").begin_array();
@@ -55,8 +55,9 @@ void write_parsed(event::JsonWriter& out, std::string_view text, const spl2::Que
     out.end_object();
   }
   out.end_array().member("result_type", type_name(main.result_type));
-  out.member("estimated_cost", query::estimated_cost(plan));
-  out.member("uses_full_scan", scans_everything(main));
+  const std::string_view cost = query::estimated_cost(plan);
+  out.member("estimated_cost", has_full_scan && cost == "low" ? "medium" : cost);
+  out.member("uses_full_scan", has_full_scan || scans_everything(main));
   const std::vector<std::string> everything = {"*"};
   write_strings(out, "fields_read", main.scan.all_fields ? everything : main.scan.fields);
   write_strings(out, "fields_produced", main.columns.value_or(everything));
@@ -168,10 +169,19 @@ Result<Response> explain_parsed(Api& api, queries::QueryContext& context,
   const auto plan = query::describe(*query, options);
   out.member("is_valid", true);
   write_errors(out, {});
-  write_parsed(out, request.text, *query, plan);
-  write_distributed(out, plan.back());
+  // Before the estimate, which would warm its caches.
   if (wanted.analyze) TRY(execute(out, context, query, bounds));
-  if (wanted.reads) write_reads(out, api.queries, context, wanted.caller.get(), plan);
+  bool has_full_scan = false;
+  if (wanted.reads) {
+    const queries::QueryLimits& limits = context.limits();
+    const std::uint64_t limit =
+        std::min(request.limit.value_or(limits.rows_default), limits.rows_max);
+    const auto page = queries::limited(context, query, request.offset, limit);
+    has_full_scan = write_reads(out, api.queries, context, wanted.caller.get(),
+                                query::describe(*page, options));
+  }
+  write_parsed(out, request.text, *query, plan, has_full_scan);
+  write_distributed(out, plan.back());
   out.end_object();
   std::vector<std::string> hints;
   for (const spl2::Hint& hint : query->hints) hints.push_back(hint.message);
