@@ -26,7 +26,8 @@ event::EventBatch mixed_events(std::int64_t first_second) {
   };
   std::string lines;
   for (std::int64_t i = 0; i < 2000; ++i) {
-    std::string more = fmt::format(R"(,"pod":"p{}","name":"n{}")", random() % 3, i);
+    std::string more =
+        fmt::format(R"(,"pod":"p{0}","name":"n{1}","label":"l{1}")", random() % 3, i);
     more += one_of({R"(,"service":"a")", R"(,"service":"B")", R"(,"app":["x","y"])", ""});
     more += one_of(
         {R"(,"level":"ERROR")", R"(,"level":30)", R"(,"L":"warn","M":"hi")", R"(,"L":"warn")"});
@@ -93,7 +94,7 @@ class Summaries : public ::testing::Test {
 TEST_F(Summaries, AnswerQuestionsAboutLabelsWithoutReadingEvents) {
   for (const char* text :
        {"| stats count by service, app, _level, index", "service=b NOT pod=p1 | stats count",
-        "| top app by pod", "| timechart count by pod", "earliest=-1d | timechart count",
+        "| top app by pod", "| timechart count by pod", "* earliest=-1d | timechart count",
         "| rename pod AS p | fillnull value=x service | rare service by p",
         "| stats sum(status), avg(status), count(app), count(eval(status>300)), dc(pod) by service",
         "| stats min(pod), max(_level), values(app), range(status)",
@@ -109,8 +110,8 @@ TEST_F(Summaries, AnswerQuestionsAboutLabelsWithoutReadingEvents) {
 
 TEST_F(Summaries, LeaveOtherQuestionsToTheScan) {
   for (const char* text :
-       {"| stats count by name", "| stats count by M, _level", "ERROR | stats count",
-        "| stats p50(status), stdev(status)", "| stats max(_time) by pod",
+       {"| stats count by name", "| stats dc(label) by _level", "| stats count by M, _level",
+        "ERROR | stats count", "| stats p50(status), stdev(status)", "| stats max(_time) by pod",
         "pod=p1 | timechart count", "| timechart span=90s count", "| eval t=_time | stats dc(t)",
         "| stats dc(_timestamp)", "| rename _time AS t | stats dc(t)",
         "| bin _time span=1h AS t | stats dc(_time) by t",

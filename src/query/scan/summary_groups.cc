@@ -78,7 +78,7 @@ class WeightedSource final : public query::Source {
     query::TurnScope::take();
     TRY(execution_.cancellation.check());
     Result<event::EventBatch> batch = read(work);
-    if (!batch) return opener_.failed(std::move(batch).error(), work.of->segment->object_key);
+    if (!batch) return failed(std::move(batch).error(), *work.of->segment);
     batch->set_sequence(sequence_++);
     if (work.rows->has_more()) {
       const base::MutexLock lock(unfinished_mutex_);
@@ -104,6 +104,16 @@ class WeightedSource final : public query::Source {
       return TableReader::fetch(taken.read.table, *opener_.remote()->bytes_of(*taken.segment));
     const HeadPtr head = TRY(opener_.head(*taken.segment));
     return TableReader::fetch(taken.read.table, *head->source());
+  }
+
+  // Bytes of a mapped file that cannot be read are zeros, which look like damage.
+  Error failed(Error error, const metadata::SegmentEntry& entry) const {
+    if (opener_.remote() == nullptr) {
+      const Result<HeadPtr> head = opener_.head(entry);
+      const Result<> readable = head ? (*head)->source()->check() : Result<>(head.error());
+      if (!readable) error = readable.error();
+    }
+    return opener_.failed(std::move(error), entry.object_key);
   }
 
   // How many tables from `first` on may be held at once.

@@ -34,6 +34,13 @@ summary::NameSet unnamed_labels(const query::SummaryShard& shard, const segment:
   return names;
 }
 
+// These common names hold a level only beside another field (expression/nodes/level.cc).
+bool cannot_be_level(std::string_view name, const segment::Footer& footer) {
+  return (name == "label" && !footer.column_named("err_code")) ||
+         (name == "s" && !footer.column_named("t.$date")) ||
+         (name == "L" && !footer.column_named("M"));
+}
+
 // The segment's columns that the query reads. Nullopt if no label can stand for one of them.
 std::optional<summary::NameSet> needed_labels(const query::SummaryShard& shard,
                                               const segment::Footer& footer,
@@ -42,6 +49,7 @@ std::optional<summary::NameSet> needed_labels(const query::SummaryShard& shard,
   if (std::ranges::any_of(names, summary::records_only_presence)) return std::nullopt;
   for (const std::string& name : footer.columns) {
     if (!shard.fields.contains(name)) continue;
+    if (shard.only_for_level.contains(name) && cannot_be_level(name, footer)) continue;
     if (event::is_label_request(name) ||
         (summary::records_only_presence(name) && !shard.only_for_level.contains(name)))
       return std::nullopt;

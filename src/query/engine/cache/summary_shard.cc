@@ -41,9 +41,16 @@ bool only_adds_samples(const spl2::Command& command) {
          std::ranges::none_of(stats->by, reads_value);
 }
 
+// Nesting is bounded by the parser.
+bool matches_every_event(const spl2::SearchPtr& search) {
+  return search->kind == spl2::SearchKind::kAll ||
+         (search->kind == spl2::SearchKind::kAnd &&
+          std::ranges::all_of(search->args, matches_every_event));
+}
+
 bool keeps_events_and_times(const spl2::Command& command) {
   if (const auto* search = std::get_if<spl2::SearchCommand>(&command.node))
-    return search->expr->kind == spl2::SearchKind::kAll;
+    return matches_every_event(search->expr);
   FieldSet time;
   time.add(event::kTime);
   return std::holds_alternative<spl2::TimechartCommand>(command.node) ||
