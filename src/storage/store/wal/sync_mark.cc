@@ -14,8 +14,7 @@ std::string encode_sync_mark(std::uint64_t synced_bytes) {
   return mark;
 }
 
-Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& path,
-                                     bool expects_marks) {
+Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& path) {
   auto reader = TRY(io::RecordLogReader::open(files, path, io::LogKind::kWal));
   std::optional<std::uint64_t> first_hole;
   bool has_marks = false;
@@ -28,12 +27,8 @@ Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& p
       continue;
     }
     const std::optional<io::Record>& record = *next;
-    if (!record) return has_marks || expects_marks;
-    if (record->type != kSyncMarkRecord) {
-      // A file that does not begin with a mark dates from before the level rose.
-      if (!first_hole) expects_marks = false;
-      continue;
-    }
+    if (!record) return has_marks;
+    if (record->type != kSyncMarkRecord) continue;
     has_marks = true;
     base::ByteReader in(record->payload);
     const auto synced_bytes = in.fixed<std::uint64_t>();

@@ -15,9 +15,8 @@ namespace lynxdb::storage {
 std::string encode_sync_mark(std::uint64_t synced_bytes);
 
 // Whether all damage in a log file consists of holes, and no mark says that the first was synced.
-// A file without an intact mark proves nothing, unless `expects_marks`. Errors: kIo, kNotFound,
+// A file without an intact mark proves nothing. Errors: kIo, kNotFound,
 // and kCorruption for the file's header.
-Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& path,
-                                     bool expects_marks);
+Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& path);
 
 }  // namespace lynxdb::storage

@@ -59,8 +59,7 @@ Result<std::unique_ptr<Wal>> Wal::open(io::FileSystem& files, std::string direct
                                        const WalOptions& options, bool accept_damage,
                                        const Log& log, const WalVisitor& visitor) {
   TRY(files.create_directories(directory));
-  ReplayedWal replayed =
-      TRY(replay_wal(files, directory, {accept_damage, options.marks_syncs()}, log, visitor));
+  ReplayedWal replayed = TRY(replay_wal(files, directory, accept_damage, log, visitor));
   if (replayed.files.empty()) {
     const std::string path = wal_path(directory, replayed.next_sequence);
     auto writer = TRY(create_file(files, path, replayed.next_sequence));
@@ -84,14 +83,11 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   std::vector<io::RecordParts> records;
   records.reserve(writes.size() + 1);
   for (const WalWrite& write : writes) records.push_back({write.type, write.bytes});
-  if (!marks_syncs_ && options_.marks_syncs()) {
-    // Behind unmarked records, a hole that swallowed the first mark would pass for damage.
-    if (size_bytes_ > io::kLogHeaderBytes) TRY(write_durable_mark());
-    marks_syncs_ = true;
-  }
+  if (!marks_syncs_) marks_syncs_ = options_.marks_syncs();
   const base::MutexLock lock(mutex_);
   if (broken_) return broken_wal_error();
   if (current_.size_bytes >= options_.file_bytes_max) TRY(rotate_locked());
+  if (marks_syncs_ && marked_bytes_ == 0) TRY(write_durable_mark());
   const std::uint64_t before = writer_.size_bytes();
   const std::uint64_t synced = before - unsynced_bytes();
   const std::string mark = encode_sync_mark(synced);
@@ -103,16 +99,14 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   return {};
 }
 
+// Otherwise a hole could swallow a file's only mark, and would then pass for damage.
 Result<> Wal::write_durable_mark() {
-  {
-    const base::MutexLock lock(mutex_);
-    if (broken_) return broken_wal_error();
-    const std::uint64_t before = writer_.size_bytes();
-    const std::string mark = encode_sync_mark(before - unsynced_bytes());
-    const io::RecordParts record{kSyncMarkRecord, mark};
-    TRY(write_records({&record, 1}));
-  }
-  return sync();
+  const std::uint64_t synced = writer_.size_bytes() - unsynced_bytes();
+  const std::string mark = encode_sync_mark(synced);
+  const io::RecordParts record{kSyncMarkRecord, mark};
+  TRY(write_records({&record, 1}));
+  marked_bytes_ = synced;
+  return sync_locked();
 }
 
 Result<> Wal::write_records(std::span<const io::RecordParts> records) {
@@ -139,6 +133,10 @@ void Wal::note(std::span<const WalWrite> records, std::uint64_t begin_bytes) {
 
 Result<> Wal::sync() {
   const base::MutexLock lock(mutex_);
+  return sync_locked();
+}
+
+Result<> Wal::sync_locked() {
   if (broken_) return broken_wal_error();
   auto synced = writer_.sync();
   if (!synced) {

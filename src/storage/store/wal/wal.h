@@ -118,7 +118,8 @@ class Wal {
 
   void publish_size() REQUIRES(mutex_);
   Result<> write_records(std::span<const io::RecordParts> records) REQUIRES(mutex_);
-  Result<> write_durable_mark() EXCLUDES(mutex_);
+  Result<> write_durable_mark() REQUIRES(mutex_);
+  Result<> sync_locked() REQUIRES(mutex_);
   Result<> rotate_locked() REQUIRES(mutex_);
   Result<> begin_file(const std::string& path, std::uint64_t number) REQUIRES(mutex_);
   Result<> open_window(const LogRun& run) const REQUIRES(reader_mutex_) EXCLUDES(index_mutex_);

@@ -32,7 +32,7 @@ Result<> extend_by_file(io::FileSystem& files, const std::string& path, WalExten
   while (true) {
     const auto next = log.next();
     if (!next && next.error().code == ErrorCode::kCorruption &&
-        TRY(has_only_unsynced_holes(files, path, false)))
+        TRY(has_only_unsynced_holes(files, path)))
       break;
     if (!next) return next.error();
     const std::optional<io::Record>& record = *next;

@@ -69,11 +69,11 @@ Result<> copy_aside(io::FileSystem& files, const std::string& path, std::uint64_
 
 class Replay {
  public:
-  Replay(io::FileSystem& files, std::string directory, DamageRules rules, const Log& log,
+  Replay(io::FileSystem& files, std::string directory, bool accept_damage, const Log& log,
          const WalVisitor& visitor)
       : files_(files),
         directory_(std::move(directory)),
-        rules_(rules),
+        accept_damage_(accept_damage),
         log_(log),
         visitor_(visitor) {}
 
@@ -170,8 +170,7 @@ class Replay {
 
   // A hole in what was never synced is a torn end like any other.
   Result<> end_at_damage(const std::string& path, std::uint64_t at_bytes, const Error& damage) {
-    if (damage.code == ErrorCode::kCorruption &&
-        TRY(has_only_unsynced_holes(files_, path, rules_.expects_marks))) {
+    if (damage.code == ErrorCode::kCorruption && TRY(has_only_unsynced_holes(files_, path))) {
       base::reached<"log: cut at an unsynced hole">();
       return {};
     }
@@ -194,7 +193,7 @@ class Replay {
   // The error, unless it is damage that the operator has accepted.
   Result<> refuse(Error error) {
     if (error.code != ErrorCode::kCorruption) return error;
-    if (!rules_.accept_damage) {
+    if (!accept_damage_) {
       error.suggestion = kWayOut;
       return error;
     }
@@ -210,7 +209,7 @@ class Replay {
 
   io::FileSystem& files_;
   const std::string directory_;
-  const DamageRules rules_;
+  const bool accept_damage_;
   const Log& log_;
   const WalVisitor& visitor_;
   ReplayedWal result_;
@@ -256,8 +255,8 @@ Result<> set_wal_aside(io::FileSystem& files, const std::string& directory) {
 }
 
 Result<ReplayedWal> replay_wal(io::FileSystem& files, const std::string& directory,
-                               DamageRules rules, const Log& log, const WalVisitor& visitor) {
-  return Replay(files, directory, rules, log, visitor).run();
+                               bool accept_damage, const Log& log, const WalVisitor& visitor) {
+  return Replay(files, directory, accept_damage, log, visitor).run();
 }
 
 }  // namespace lynxdb::storage

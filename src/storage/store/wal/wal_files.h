@@ -21,14 +21,9 @@ struct ReplayedWal {
   bool had_torn_end = false;
 };
 
-struct DamageRules {
-  bool accept_damage = false;
-  bool expects_marks = false;  // See sync_mark.h.
-};
-
 // Reads all files of `directory`. See Wal::open.
 Result<ReplayedWal> replay_wal(io::FileSystem& files, const std::string& directory,
-                               DamageRules rules, const Log& log, const WalVisitor& visitor);
+                               bool accept_damage, const Log& log, const WalVisitor& visitor);
 
 // Renames every file of the log to end in .damaged, so that it starts empty. Errors: kIo.
 Result<> set_wal_aside(io::FileSystem& files, const std::string& directory);

@@ -467,6 +467,18 @@ TEST_F(WalWithHoles, SurvivesAHoleOverTheFirstMarkAfterTheLevelRose) {
   EXPECT_THAT(log_.replayed, SizeIs(5));
 }
 
+TEST_F(WalWithHoles, SurvivesAHoleInANewFileBeforeTheLevelIsKnown) {
+  write(true);
+  ASSERT_TRUE(log_.wal->rotate());
+  for (metadata::Offset offset = 5; offset <= 6; ++offset)
+    ASSERT_TRUE(append(*log_.wal, offset, std::string(2000, 'y')));
+  const std::string path = wal_path("wal", log_.wal->newest_file_number());
+  const std::size_t synced = disk_.contents(path).size() - log_.wal->unsynced_bytes();
+  log_ = {};
+  disk_.set_contents(path, disk_.contents(path).replace(synced, 512 - synced, 512 - synced, '\0'));
+  EXPECT_THAT(open(disk_).replayed, SizeIs(5));
+}
+
 TEST_F(WalWithHoles, EndsAtTheFirstHoleThatWasNeverSynced) {
   write(true);
   overwrite(synced_bytes_, 512);
