@@ -48,16 +48,16 @@ class Summaries : public ::testing::Test {
   void TearDown() override { base::disable_shortcuts({}); }
 
   void add(const event::EventBatch& batch) {
-    flushed.flushed(batch, "main", 2);
-    unflushed.unflushed(batch);
+    flushed_.flushed(batch, "main", 2);
+    unflushed_.unflushed(batch);
   }
 
   Answer answer(Stored& stored, const std::string& text, event::ScanCounters& counters) const {
     const auto open = [&](const auto& /*names*/, query::ScanRequest request,
                           query::Execution& execution) {
-      request.from_ns = std::max(request.from_ns, from_ns);
-      request.to_ns = std::min(request.to_ns, to_ns);
-      return query::open_restricted(grants, request, kStart, [&](const query::ScanRequest& scan) {
+      request.from_ns = std::max(request.from_ns, from_ns_);
+      request.to_ns = std::min(request.to_ns, to_ns_);
+      return query::open_restricted(grants_, request, kStart, [&](const query::ScanRequest& scan) {
         return open_cached_source(stored.view(), stored.opener(), {"main"}, scan, execution,
                                   counters, query::CacheUse::kOff);
       });
@@ -69,9 +69,9 @@ class Summaries : public ::testing::Test {
   std::uint64_t expect_summarized(const std::string& text, std::uint64_t segments = 2) {
     event::ScanCounters counters;
     event::ScanCounters unused;
-    const std::vector<std::string> expected = answer(unflushed, text, unused).rows;
+    const std::vector<std::string> expected = answer(unflushed_, text, unused).rows;
     EXPECT_FALSE(expected.empty()) << text;
-    EXPECT_EQ(answer(flushed, text, counters).rows, expected) << text;
+    EXPECT_EQ(answer(flushed_, text, counters).rows, expected) << text;
     EXPECT_EQ(counters.segments_summarized, segments) << text;
     return counters.rows_read;
   }
@@ -79,16 +79,16 @@ class Summaries : public ::testing::Test {
   std::string metric(std::string_view text, std::int64_t step_seconds = 300) {
     const auto series = query::logql_series_query(
         **logql::parse(text), {kStart, kStart + (9000 * kSecond), step_seconds * kSecond}, {});
-    from_ns = series->from_ns;
-    to_ns = series->to_ns;
+    from_ns_ = series->from_ns;
+    to_ns_ = series->to_ns;
     return series->text;
   }
 
-  Stored flushed{500};
-  Stored unflushed;
-  std::vector<query::ScanGrant> grants{{}};
-  std::int64_t from_ns = INT64_MIN;
-  std::int64_t to_ns = INT64_MAX;
+  Stored flushed_{500};
+  Stored unflushed_;
+  std::vector<query::ScanGrant> grants_{{}};
+  std::int64_t from_ns_ = INT64_MIN;
+  std::int64_t to_ns_ = INT64_MAX;
 };
 
 TEST_F(Summaries, AnswerQuestionsAboutLabelsWithoutReadingEvents) {
@@ -121,33 +121,33 @@ TEST_F(Summaries, LeaveOtherQuestionsToTheScan) {
 
 TEST_F(Summaries, OnlyTheEdgesOfARangeAreScanned) {
   for (const std::int64_t shift : {-kSecond * 10, -1L, 0L, 1L, 2L, kSecond * 30}) {
-    from_ns = kStart + (4800 * kSecond) + shift;
-    to_ns = kStart + (5700 * kSecond) + shift;
+    from_ns_ = kStart + (4800 * kSecond) + shift;
+    to_ns_ = kStart + (5700 * kSecond) + shift;
     EXPECT_LE(expect_summarized("| timechart span=5m count by pod"), shift == 0 ? 0U : 80U)
         << shift;
   }
 }
 
 TEST_F(Summaries, ExpiredAndDeletedEventsDoNotCount) {
-  flushed.border.all_ns = unflushed.border.all_ns = kStart + (100 * kSecond);
+  flushed_.border.all_ns = unflushed_.border.all_ns = kStart + (100 * kSecond);
   expect_summarized("| stats count by pod");
-  flushed.border.deletes.push_back({.index = "main",
-                                    .text = "| search n>=0",
-                                    .to_ns = kStart + (200 * kSecond),
-                                    .ends = {4000}});
-  unflushed.border.all_ns = kStart + (200 * kSecond);
+  flushed_.border.deletes.push_back({.index = "main",
+                                     .text = "| search n>=0",
+                                     .to_ns = kStart + (200 * kSecond),
+                                     .ends = {4000}});
+  unflushed_.border.all_ns = kStart + (200 * kSecond);
   expect_summarized("| stats count by pod", 1);
 }
 
 TEST_F(Summaries, RolesSeeOnlyTheirOwn) {
-  grants = {{"NOT pod=p1", {"service"}}};
-  from_ns = kStart + (10 * kSecond);
+  grants_ = {{"NOT pod=p1", {"service"}}};
+  from_ns_ = kStart + (10 * kSecond);
   expect_summarized("| stats count by status");
   expect_summarized("| stats count by service", 0);
   event::ScanCounters counters;
-  EXPECT_THAT(answer(flushed, "status=200 | stats count by pod", counters).hints,
+  EXPECT_THAT(answer(flushed_, "status=200 | stats count by pod", counters).hints,
               ::testing::IsEmpty());
-  grants = {{"name=n1*"}};
+  grants_ = {{"name=n1*"}};
   expect_summarized("| stats count by status", 0);
 }
 
