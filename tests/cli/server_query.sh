@@ -125,7 +125,12 @@ expect_code 3
 
 # Ends from outside; the server sees the client leave.
 forget_requests
-timeout --preserve-status -s INT 1 "$lynxdb" query hang >out 2>err
+: >out
+timeout --preserve-status --foreground 60 "$lynxdb" query hang >out 2>err &
+asking=$!
+for _ in $(seq 300); do [ -s out ] && break; sleep 0.1; done
+kill -INT "$asking"
+wait "$asking"
 code=$? ran='lynxdb query hang, then SIGINT'
 expect_code 130; expect_out '{"n":0}'; expect_err_has 'interrupted'
 for _ in $(seq 30); do requests | grep -q 'client left' && break; sleep 0.1; done
