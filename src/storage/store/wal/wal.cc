@@ -51,8 +51,11 @@ Wal::Wal(io::FileSystem& files, std::string directory, const WalOptions& options
       sync_handle_(std::move(sync_handle)),
       index_(std::move(index)),
       reader_(files) {
+  marks_syncs_ = options_.marks_syncs();
   const base::MutexLock lock(mutex_);
   publish_size();
+  // Now, so that no append waits for this sync. After a failure, append() retries and reports it.
+  if (marks_syncs_) (void)write_durable_mark().has_value();
 }
 
 Result<std::unique_ptr<Wal>> Wal::open(io::FileSystem& files, std::string directory,
@@ -197,6 +200,7 @@ Result<> Wal::rotate_locked() {
   // The old file goes on, and nothing may seem to follow it. If this fails, too, the next start
   // does it (wal_files.cc).
   if (!begun) (void)files_.remove(path).has_value();
+  if (begun && marks_syncs_) return write_durable_mark();
   return begun;
 }
 
