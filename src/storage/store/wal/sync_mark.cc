@@ -1,5 +1,6 @@
 #include "storage/store/wal/sync_mark.h"
 
+#include <array>
 #include <optional>
 
 #include "platform/base/bytes.h"
@@ -7,11 +8,32 @@
 #include "storage/store/wal/wal_record.h"
 
 namespace lynxdb::storage {
+namespace {
+
+// The first sector is as it was when only the header had been synced. Damage would not spare that.
+Result<bool> lacks_first_write(io::FileSystem& files, const std::string& path) {
+  using SectorRest = std::array<std::byte, 512 - io::kLogHeaderBytes>;
+  SectorRest rest{};
+  const auto file = TRY(files.open(path, io::OpenMode::kRead));
+  TRY(file->read_at(io::kLogHeaderBytes, rest));
+  return rest == SectorRest{};
+}
+
+}  // namespace
 
 std::string encode_sync_mark(std::uint64_t synced_bytes) {
   std::string mark;
   base::put_fixed(synced_bytes, mark);
   return mark;
+}
+
+bool begins_with_sync_mark(io::FileSystem& files, const std::string& path) {
+  auto reader = io::RecordLogReader::open(files, path, io::LogKind::kWal);
+  if (!reader) return false;
+  const auto first = reader->next();
+  if (!first) return false;
+  const std::optional<io::Record>& record = *first;
+  return record && record->type == kSyncMarkRecord;
 }
 
 Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& path) {
@@ -27,7 +49,7 @@ Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& p
       continue;
     }
     const std::optional<io::Record>& record = *next;
-    if (!record) return has_marks;
+    if (!record) return has_marks ? Result<bool>(true) : lacks_first_write(files, path);
     if (record->type != kSyncMarkRecord) continue;
     has_marks = true;
     base::ByteReader in(record->payload);

@@ -14,9 +14,12 @@ namespace lynxdb::storage {
 
 std::string encode_sync_mark(std::uint64_t synced_bytes);
 
+// False for a file that was begun at a lower feature level, or cannot be read.
+bool begins_with_sync_mark(io::FileSystem& files, const std::string& path);
+
 // Whether all damage in a log file consists of holes, and no mark says that the first was synced.
-// A file without an intact mark proves nothing. Errors: kIo, kNotFound,
-// and kCorruption for the file's header.
+// A file without an intact mark proves nothing, unless its first write is missing. Errors: kIo,
+// kNotFound, and kCorruption for the file's header.
 Result<bool> has_only_unsynced_holes(io::FileSystem& files, const std::string& path);
 
 }  // namespace lynxdb::storage

@@ -51,11 +51,8 @@ Wal::Wal(io::FileSystem& files, std::string directory, const WalOptions& options
       sync_handle_(std::move(sync_handle)),
       index_(std::move(index)),
       reader_(files) {
-  marks_syncs_ = options_.marks_syncs();
   const base::MutexLock lock(mutex_);
   publish_size();
-  // Now, so that no append waits for this sync. After a failure, append() retries and reports it.
-  if (marks_syncs_) (void)write_durable_mark().has_value();
 }
 
 Result<std::unique_ptr<Wal>> Wal::open(io::FileSystem& files, std::string directory,
@@ -90,7 +87,9 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   const base::MutexLock lock(mutex_);
   if (broken_) return broken_wal_error();
   if (current_.size_bytes >= options_.file_bytes_max) TRY(rotate_locked());
-  if (marks_syncs_ && marked_bytes_ == 0) TRY(write_durable_mark());
+  if (marks_syncs_ && marked_bytes_ == 0 && current_.size_bytes > io::kLogHeaderBytes &&
+      !begins_with_sync_mark(files_, current_.path))
+    TRY(write_durable_mark());
   const std::uint64_t before = writer_.size_bytes();
   const std::uint64_t synced = before - unsynced_bytes();
   const std::string mark = encode_sync_mark(synced);
@@ -102,7 +101,7 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   return {};
 }
 
-// Otherwise a hole could swallow a file's only mark, and would then pass for damage.
+// Behind unmarked records, a hole that swallowed the only mark would pass for damage.
 Result<> Wal::write_durable_mark() {
   const std::uint64_t synced = writer_.size_bytes() - unsynced_bytes();
   const std::string mark = encode_sync_mark(synced);
@@ -200,7 +199,6 @@ Result<> Wal::rotate_locked() {
   // The old file goes on, and nothing may seem to follow it. If this fails, too, the next start
   // does it (wal_files.cc).
   if (!begun) (void)files_.remove(path).has_value();
-  if (begun && marks_syncs_) return write_durable_mark();
   return begun;
 }
 
