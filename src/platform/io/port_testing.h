@@ -17,8 +17,8 @@ namespace lynxdb::io::testing {
 // connections, or one of another test might take it before the server does; processes begin at
 // different places and never offer a port twice in a row, for the same reason. Thread-safe.
 inline std::uint16_t free_port() {
-  constexpr std::uint32_t kFirst = 10'000;
-  constexpr std::uint32_t kCount = 22'000;
+  constexpr std::uint32_t kFirst = 28'000;  // tests/testbed reserves those below.
+  constexpr std::uint32_t kCount = 4'000;
   static std::atomic<std::uint32_t> next = static_cast<std::uint32_t>(::getpid()) * 97U;
   for (std::uint32_t tried = 0; tried < kCount; ++tried) {
     const auto port = static_cast<std::uint16_t>(kFirst + next++ % kCount);
