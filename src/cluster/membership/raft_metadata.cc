@@ -243,7 +243,8 @@ Result<> RaftMetadata::hand_over(Deadline deadline) {
   const raft::NodeId own = raft_id();
   RaftView view = group->view();
   if (view.role != raft::Role::kLeader) return {};
-  for (const raft::NodeId voter : view.members.voters) {
+  const auto voters = view.members.voters;  // A copy, since the loop replaces `view`.
+  for (const raft::NodeId voter : voters) {
     if (voter == own || is_over(deadline)) continue;
     if (!group->transfer_leadership(voter, deadline)) continue;
     const Deadline given_up = std::min(deadline, in(milliseconds(1000)));
