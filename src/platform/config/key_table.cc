@@ -243,7 +243,8 @@ constexpr SettingKey kKeys[] = {
      .type = kChoice,
      .otherwise = "write",
      .about = "when the write-ahead log is synced. All modes survive a process crash; in a power "
-              "cut, write loses at most wal_sync_interval and fsync nothing",
+              "cut, fsync loses nothing, and write loses what is not synced yet: normally about "
+              "wal_sync_interval, but more while the disk is slow",
      .choices = "none|write|fsync"},
     {.name = "storage.wal_sync_interval",
      .store = LYNXDB_MEMBER(storage.wal_sync_interval),
@@ -574,7 +575,8 @@ constexpr SettingKey kKeys[] = {
      .store = LYNXDB_MEMBER(ingest.max_batch_events),
      .type = kInteger,
      .otherwise = "1000",
-     .about = "accepted for compatibility; a request is stored atomically as one log record",
+     .about = "accepted for compatibility; a request may be stored in parts, so retry a failed one "
+              "with the same batch id",
      .min = 1,
      .max = 1000000,
      .has_effect = false},
