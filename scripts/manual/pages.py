@@ -127,7 +127,7 @@ def highlight(match: re.Match[str]) -> str:
         code = pygments.highlight(html.unescape(code), lexer, HtmlFormatter(nowrap=True))
     except ClassNotFound:
         pass
-    return f'<div class="highlight"><pre><code>{code}</code></pre></div>'
+    return f'<div class="highlight" data-language="{language or ""}"><pre><code>{code}</code></pre></div>'
 
 
 def add_anchors(content: str) -> tuple[str, list[Any]]:
