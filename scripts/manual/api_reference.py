@@ -118,8 +118,8 @@ class Reference:
             response = self.resolve(written)
             headers = [f"<br>Header `{name}`: {self.resolve(header).get('description', '')}"
                        for name, header in response.get("headers", {}).items()]
-            rows.append([status.replace("default", "other"), "".join([response["description"], *headers]),
-                         formats(response)])
+            label = status.replace("default", "other" if rows else "any")
+            rows.append([label, "".join([response["description"], *headers]), formats(response)])
             if status.startswith("2") and (body := "\n\n".join(self.body_fields(response)).strip()):
                 successes.setdefault(body, []).append(status)
         yield table("status meaning body", rows)
@@ -135,7 +135,8 @@ class Reference:
         if others := operation["servers"][1:]:
             yield f"Also served under {' and '.join(map(code, others))} in place of `{operation['servers'][0]}`."
         yield table("parameter in type description", [
-            [code(it["name"]), it["in"], type_of(it["schema"]), describe(it["schema"] | it, it.get("required", False))]
+            [code(it["name"]), it["in"], type_of(it["schema"]),
+             describe(it["schema"] | it, it.get("required", False) and it["in"] != "path")]
             for it in operation["all_parameters"].values()])
         if body := operation.get("requestBody"):
             yield f"**Request body:** {formats(body)}"
