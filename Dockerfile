@@ -4,7 +4,7 @@
 FROM debian:12 AS build
 WORKDIR /src
 COPY scripts/install-deps scripts/common.sh scripts/
-RUN scripts/install-deps && apt-get update && apt-get install -y --no-install-recommends tzdata
+RUN scripts/install-deps --manual && apt-get update && apt-get install -y --no-install-recommends tzdata
 COPY . .
 RUN scripts/build
 RUN scripts/package --binary build/release/lynxdb --output /package \

@@ -16,7 +16,13 @@ dpkg-deb -x "$package" "$work/root"
 zgrep -q '^\.TH' "$work/root/usr/share/man/man1/lynxdb.1.gz" || fail "no manual page"
 while IFS=: read -r page link; do
   [ -e "${page%/*}/$link" ] || fail "${page#"$work"/root} links to $link, which is not in the package"
-done < <(grep -roP --include='*.md' '\]\(\K[\w./-]+\.(md|png|yaml)(?=[)#])' "$work/root/usr/share/doc/lynxdb")
+done < <(grep -roP --include='*.md' '\]\(\K[\w./-]+\.(md|png|svg|yaml)(?=[)#])' "$work/root/usr/share/doc/lynxdb")
+site=$work/root/usr/share/doc/lynxdb/manual
+for file in index.html guide/install.html api/queries.html search/search_index.js assets/LICENSES.txt; do
+  [ -s "$site/$file" ] || fail "the manual lacks $file"
+done
+hidden=$(find "$site" -type l -o ! -perm -o=r)
+[ -z "$hidden" ] || fail "these files of the manual are links, or not readable by everyone: $hidden"
 # What is commented out is the configuration of a cluster's node.
 sed -n '/^# listen/,$s/^# \{0,1\}//p' "$work/root/etc/lynxdb/config.yaml" >"$work/node.yaml"
 grep -q 'node_id' "$work/node.yaml" || fail "no example of a node"
@@ -51,6 +57,7 @@ sh -n "$work/postinst" && sh -n "$work/prerm"
 tar -xzf "$work"/lynxdb-*.tar.gz -C "$work"
 archived=$(echo "$work"/lynxdb-*/lynxdb)
 "$archived" version | grep -q LynxDB || fail "the program of the archive does not run"
+diff -rq "$site" "${archived%/*}/manual" || fail "the archive has another manual than the package"
 
 # Libraries are linked statically by `release` alone, but what this code asks of glibc shows here, too. What
 # is built where glibc is later asks for more by itself.
