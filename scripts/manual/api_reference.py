@@ -112,7 +112,7 @@ class Reference:
             yield table("field type description", list(fields(schema)))
 
     def responses(self, responses: dict[str, Node]) -> Iterator[str]:
-        rows = []
+        rows: list[list[str]] = []
         successes: dict[str, list[str]] = {}  # The statuses that have each body.
         for status, written in responses.items():
             response = self.resolve(written)
