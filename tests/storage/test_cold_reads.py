@@ -15,7 +15,7 @@ from harness.slow_proxy import SlowProxy  # noqa: E402
 
 FLUSHES, FLUSH_EVENTS = 4, 30_000
 # The most requests, and the largest share of the stored bytes. The segment has over 100 row groups.
-LOOKUP, SUMMARY, ONE_COLUMN = (20, 0.10), (4, 0.02), (8, 0.10)
+LOOKUP, SUMMARY, ONE_COLUMN, WITH_DELETES = (20, 0.10), (4, 0.02), (8, 0.10), (25, 0.25)
 
 
 def segment_bytes(db):
@@ -78,3 +78,15 @@ def test_cold_queries_fetch_little(deploy, enter, s3):
         assert (reported["requests"], reported["bytes"]) == (traffic.requests, traffic.bytes), text
     answer, _ = cold("label values", SUMMARY, lambda: loki.get(db, "label/host/values", start=START, end=END))
     assert answer["data"] == sorted({event.fields["host"] for event in events})
+
+    # The key index narrows down the first delete, but not the second.
+    uuid = next(event.token for event in events if len(event.token) == 36)
+    highest = sorted(event.fields["order"] for event in events)[-1000]
+    for text, is_deleted in [(contains(uuid).text, contains(uuid).matches),
+                             (f"order>{highest}", lambda event: event.fields["order"] > highest)]:
+        db.post("/api/v1/deletes", {"index": DOCUMENTS, "filter": text})
+        events = [event for event in events if not is_deleted(event)]
+        query = {"q": f"FROM {DOCUMENTS} | stats sum(order), dc(host)"}
+        answer, _ = cold(text, WITH_DELETES, lambda: db.post("/api/v1/query", query))
+        assert answer["data"]["rows"] == [[sum(event.fields["order"] for event in events),
+                                           len({event.fields["host"] for event in events})]]

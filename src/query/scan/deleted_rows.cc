@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <iterator>
 #include <limits>
 #include <utility>
 
@@ -32,6 +33,8 @@ bool lies_beyond_window(const segment::Footer& footer, const query::LogWindow& w
            return window.has(source.partition, source.begin);
          });
 }
+
+std::uint64_t bit_of_delete(std::size_t number) { return std::uint64_t{1} << (number % 64); }
 
 }  // namespace
 
@@ -162,12 +165,9 @@ Result<event::EventBatch> DeleteMatcher::without_matches(event::EventBatch event
   return matched.any() ? event::compact(events.take(kept.selected())) : events;
 }
 
-Result<bool> PendingDeletes::prepare(const metadata::SegmentEntry& segment) {
-  bool is_covered = false;
+Result<> PendingDeletes::prepare(const metadata::SegmentEntry& segment) {
   for (std::size_t i = 0; i < filters_.size(); ++i) {
-    if (!filters_[i].may_cover(segment)) continue;
-    is_covered = true;
-    if (std::ranges::count(compiled_, i) > 0) continue;
+    if (!filters_[i].may_cover(segment) || std::ranges::count(compiled_, i) > 0) continue;
     Result<DeleteMatcher> matcher = DeleteMatcher::compile(filters_[i]);
     // The reason could quote the filter, which only administrators may see.
     if (!matcher)
@@ -177,25 +177,37 @@ Result<bool> PendingDeletes::prepare(const metadata::SegmentEntry& segment) {
     compiled_.push_back(i);
     matchers_.push_back(*std::move(matcher));
   }
-  return is_covered;
+  return {};
 }
 
-Result<bool> PendingDeletes::may_match(const metadata::SegmentEntry& entry,
-                                       const segment::SegmentHead& head) const {
+Result<std::vector<std::uint64_t>> PendingDeletes::candidates(
+    const metadata::SegmentEntry& entry, const segment::SegmentHead& head) const {
+  std::vector<std::uint64_t> found(head.footer().row_groups.size());
   for (std::size_t i = 0; i < matchers_.size(); ++i) {
     if (!filters_[compiled_[i]].may_cover(entry)) continue;
     const std::vector<std::size_t> row_groups = TRY(matchers_[i].candidates(head));
-    if (!row_groups.empty()) return true;
+    for (const std::size_t row_group : row_groups) found[row_group] |= bit_of_delete(i);
   }
-  return false;
+  return found;
+}
+
+std::vector<segment::ByteRange> PendingDeletes::ranges(const Unit& unit) const {
+  std::vector<segment::ByteRange> all;
+  for (std::size_t i = 0; i < matchers_.size(); ++i) {
+    if ((unit.delete_bits & bit_of_delete(i)) == 0) continue;
+    for (const auto part : {DeleteMatcher::Part::kIndexes, DeleteMatcher::Part::kColumns})
+      std::ranges::copy(matchers_[i].ranges(part, unit.reader, unit.row_group),
+                        std::back_inserter(all));
+  }
+  return all;
 }
 
 Result<> PendingDeletes::hide(const Unit& unit, query::Execution& execution,
                               query::RowMask& mask) const {
-  for (const DeleteMatcher& matcher : matchers_) {
-    if (!mask.any()) break;
+  for (std::size_t i = 0; i < matchers_.size() && mask.any(); ++i) {
+    if ((unit.delete_bits & bit_of_delete(i)) == 0) continue;
     query::RowMask deleted = mask;
-    TRY(matcher.keep_matches(unit, execution, deleted));
+    TRY(matchers_[i].keep_matches(unit, execution, deleted));
     mask.subtract(deleted);
   }
   return {};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <vector>
 
@@ -53,12 +54,14 @@ class PendingDeletes {
   // `filters` outlive it.
   explicit PendingDeletes(const std::vector<metadata::DeleteFilter>& filters) : filters_(filters) {}
 
-  // Whether any may select rows of the segment. Not thread-safe: call it while planning.
-  Result<bool> prepare(const metadata::SegmentEntry& segment);
-  // False if times and the key index prove that none selects a row of a prepared segment.
-  // Thread-safe. Errors: the segment's.
-  Result<bool> may_match(const metadata::SegmentEntry& entry,
-                         const segment::SegmentHead& head) const;
+  // Compiles those that may select rows of the segment. Not thread-safe: call it while planning.
+  Result<> prepare(const metadata::SegmentEntry& segment);
+  // For each row group of a prepared segment, a bit for each delete that times and the key index do
+  // not rule out. Beyond 64, deletes share bits. Thread-safe. Errors: the segment's.
+  Result<std::vector<std::uint64_t>> candidates(const metadata::SegmentEntry& entry,
+                                                const segment::SegmentHead& head) const;
+  // What hide() is likely to read. Thread-safe.
+  std::vector<segment::ByteRange> ranges(const Unit& unit) const;
   // Clears the deleted rows. Thread-safe. Errors: as for DeleteMatcher.
   Result<> hide(const Unit& unit, query::Execution& execution, query::RowMask& mask) const;
 

@@ -56,10 +56,11 @@ TimeRange visible_range(const UnitScan& scan, std::string_view index) {
 }
 
 SegmentCandidates::SegmentCandidates(const UnitScan& scan, SegmentOpener& opener,
-                                     FetchAccount& account, std::function<bool()> must_stop,
-                                     bool by_time)
+                                     const PendingDeletes& deletes, FetchAccount& account,
+                                     std::function<bool()> must_stop, bool by_time)
     : scan_(scan),
       opener_(opener),
+      deletes_(deletes),
       pruner_(scan.request.filters),
       filtered_fields_(scan.request.only_filtered_by) {
   const query::ScanRequest& request = scan.request;
@@ -128,7 +129,10 @@ Result<SegmentCandidates::Examined> SegmentCandidates::examine(std::size_t posit
     segment.row_groups.shrink_to_fit();
     segment.is_pruned_by_keys = examined.skipped_by_keys > 0;
   }
-  if (!segment.row_groups.empty()) segment.head = head;
+  if (segment.row_groups.empty()) return examined;
+  segment.head = head;
+  const std::vector<std::uint64_t> bits = TRY(deletes_.candidates(*segment.entry, *head));
+  for (auto& group : segment.row_groups) group.delete_bits = bits[group.number];
   return examined;
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "platform/base/mutex.h"
+#include "query/scan/deleted_rows.h"
 #include "query/scan/heads_ahead.h"
 #include "query/scan/key_pruning.h"
 #include "query/scan/unit_scan.h"
@@ -25,6 +26,7 @@ struct CandidateSegment {
     TimeRange time{};  // Within the visible range.
     std::optional<std::uint32_t> stripe{};
     std::size_t description_bytes = 0;  // An estimate of what loading it adds to the head.
+    std::uint64_t delete_bits = 0;      // See PendingDeletes::candidates().
   };
 
   const metadata::SegmentEntry* entry = nullptr;  // The read view keeps it.
@@ -40,9 +42,10 @@ struct CandidateSegment {
 // it.
 class SegmentCandidates {
  public:
-  // Segments come by rank, or with `by_time` newest first.
-  SegmentCandidates(const UnitScan& scan, SegmentOpener& opener, FetchAccount& account,
-                    std::function<bool()> must_stop, bool by_time);
+  // Segments come by rank, or with `by_time` newest first. Prepare `deletes` for all of them before
+  // calling next().
+  SegmentCandidates(const UnitScan& scan, SegmentOpener& opener, const PendingDeletes& deletes,
+                    FetchAccount& account, std::function<bool()> must_stop, bool by_time);
 
   // The segments that next() has yet to return, without heads and row groups.
   std::span<const CandidateSegment> remaining() const { return std::span(all_).subspan(taken_); }
@@ -68,6 +71,7 @@ class SegmentCandidates {
 
   const UnitScan& scan_;
   SegmentOpener& opener_;
+  const PendingDeletes& deletes_;
   const KeyPruner pruner_;
   std::vector<std::string> filtered_fields_;
   std::vector<CandidateSegment> all_;

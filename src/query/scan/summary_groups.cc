@@ -205,7 +205,10 @@ Result<std::vector<metadata::SegmentPtr>> SummaryGroups::take(
     const std::int64_t visible_from_ns = view.visible_from_ns(asked[i]->index);
     HeadVerdict verdict{TRY(plan_summary_read(shard_, head->footer(), visible_from_ns)),
                         head->is_complete()};
-    if (verdict.read) verdict.may_have_deleted_rows = TRY(deletes.may_match(*asked[i], *head));
+    if (verdict.read) {
+      const std::vector<std::uint64_t> bits = TRY(deletes.candidates(*asked[i], *head));
+      verdict.may_have_deleted_rows = std::ranges::any_of(bits, [](auto of) { return of != 0; });
+    }
     if (verdict.read && i < kSummaryFieldSamples) verdict.columns = head->footer().columns;
     return verdict;
   };

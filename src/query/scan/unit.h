@@ -60,6 +60,7 @@ struct Unit {
   storage::TailBatchPtr tail{};
   // Set if some of its rows may be deleted: its statistics then prove nothing about the others.
   const PendingDeletes* deletes = nullptr;
+  std::uint64_t delete_bits = 0;  // Which of them, as PendingDeletes::candidates() gives it.
 };
 
 // A stretch of time and the units that have events in it.

@@ -6,6 +6,7 @@
 
 #include "data/event/label_fields.h"
 #include "query/scan/attached_scan.h"
+#include "query/scan/deleted_rows.h"
 #include "query/scan/row_group_lookup.h"
 #include "query/scan/unit_scan.h"
 #include "storage/segment/log_positions.h"
@@ -160,6 +161,9 @@ std::vector<io::ByteRange> column_ranges(const Unit& unit, const UnitScan& scan,
   std::vector<io::ByteRange> ranges;
   for (const segment::ByteRange& range : unit.reader->ranges(unit.row_group, fields))
     ranges.push_back({range.offset, range.size});
+  if (unit.deletes != nullptr)
+    for (const segment::ByteRange& range : unit.deletes->ranges(unit))
+      ranges.push_back({range.offset, range.size});
   return ranges;
 }
 

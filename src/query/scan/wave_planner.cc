@@ -40,7 +40,7 @@ WavePlanner::WavePlanner(const UnitScan& scan, SegmentOpener& opener, FetchAccou
       must_stop_(std::move(must_stop)),
       by_time_(!scan.request.any_order || scan.request.limit),
       deletes_(scan.view.border().deletes),
-      segments_(scan, opener, account, must_stop_, by_time_) {
+      segments_(scan, opener, deletes_, account, must_stop_, by_time_) {
   const query::ScanRequest& request = scan.request;
   const auto is_cold = [&](const CandidateSegment& segment) {
     return segment.staged == nullptr && !opener.is_open(*segment.entry);
@@ -159,7 +159,8 @@ Result<std::vector<Unit>> WavePlanner::load(const TimeRange& wave) {
                        .object_key = segment.entry->object_key,
                        .is_staged = segment.staged != nullptr,
                        .is_pruned_by_keys = segment.is_pruned_by_keys,
-                       .deletes = has_deletes_[segment.rank] ? &deletes_ : nullptr});
+                       .deletes = candidate.group.delete_bits != 0 ? &deletes_ : nullptr,
+                       .delete_bits = candidate.group.delete_bits});
     }
   }
   return units;
@@ -187,11 +188,9 @@ void WavePlanner::add_tail(const TimeRange& wave, std::vector<Unit>& units) cons
 
 Result<std::vector<Unit>> WavePlanner::next() {
   // All deletes are prepared now, because workers use them while later waves are planned.
-  if (++waves_ == 1) {
-    has_deletes_.resize(segments_.remaining().size());
+  if (++waves_ == 1)
     for (const CandidateSegment& segment : segments_.remaining())
-      has_deletes_[segment.rank] = TRY(deletes_.prepare(*segment.entry));
-  }
+      TRY(deletes_.prepare(*segment.entry));
   const std::int64_t low_ns = TRY(choose());
   const TimeRange wave{low_ns, high_ns_};
   if (low_ns != kAllTime.low_ns) high_ns_ = low_ns - 1;

@@ -55,7 +55,6 @@ class WavePlanner {
   const bool by_time_;
   bool starts_small_ = false;
   PendingDeletes deletes_;
-  std::vector<bool> has_deletes_;  // By a segment's rank.
   std::size_t waves_ = 0;
   std::int64_t high_ns_ = kAllTime.high_ns;  // Of the next wave.
   std::vector<Candidate> waiting_;           // A heap, with the newest on top.
