@@ -61,11 +61,11 @@ struct ReadAhead::Batch {
 ReadAhead::ReadAhead(RemoteSegments& remote, const UnitScan& scan, std::span<const Unit> units,
                      std::span<const TimeSlice> slices, FetchAccount& account,
                      std::function<bool()> must_stop, bool is_first_wave)
-    : cache_(remote.cache()),
+    : remote_(remote),
+      cache_(remote.cache()),
       scan_(scan),
       units_(units),
       account_(account),
-      bytes_max_(remote.ahead_bytes_max()),
       positions_(units.size(), units.size()),
       items_(units.size()),
       reach_(first_reach(scan.request, is_first_wave)),
@@ -78,6 +78,11 @@ ReadAhead::ReadAhead(RemoteSegments& remote, const UnitScan& scan, std::span<con
     }
     needed_by_.push_back(order_.size());
   }
+  if (!order_.empty()) remote_.begin_scan();
+}
+
+ReadAhead::~ReadAhead() {
+  if (!order_.empty()) remote_.end_scan();
 }
 
 bool ReadAhead::is_remote(std::uint32_t unit) const {
@@ -146,7 +151,8 @@ void ReadAhead::passed(std::uint32_t unit) {
 void ReadAhead::release(std::uint32_t unit) { bytes_ -= std::exchange(items_[unit].bytes, 0); }
 
 void ReadAhead::advance_late() {
-  for (; late_planned_ < late_.size() && bytes_ < 2 * bytes_max_; ++late_planned_)
+  const std::uint64_t share = remote_.ahead_bytes_share();
+  for (; late_planned_ < late_.size() && bytes_ < 2 * share; ++late_planned_)
     plan(std::span(late_).subspan(late_planned_), Part::kAll);
 }
 
@@ -154,16 +160,17 @@ void ReadAhead::advance_late() {
 // fetch a single row group.
 void ReadAhead::advance() {
   const auto within_reach = std::span(order_).first(std::min(order_.size(), needed_ + 2 * reach_));
+  const std::uint64_t share = remote_.ahead_bytes_share();
   // What is nearest comes first, even if first parts further on have taken all the room.
-  for (; wants_rest() && rest_planned_ < planned_ && bytes_ < 2 * bytes_max_; ++rest_planned_)
+  for (; wants_rest() && rest_planned_ < planned_ && bytes_ < 2 * share; ++rest_planned_)
     plan(within_reach.subspan(rest_planned_), Part::kRest);
   const std::size_t end = std::min(order_.size(), needed_ + reach_);
-  for (; planned_ < end && bytes_ < bytes_max_; ++planned_)
+  for (; planned_ < end && bytes_ < share; ++planned_)
     plan(within_reach.subspan(planned_), Part::kFirst);
 }
 
 ReadAhead::BatchPtr ReadAhead::gather(std::span<const std::uint32_t> upcoming, Part part) const {
-  const std::uint64_t bytes_max = std::min(kFetchBatchBytesMax, bytes_max_ / 4);
+  const std::uint64_t bytes_max = std::min(kFetchBatchBytesMax, remote_.ahead_bytes_max() / 4);
   const Unit& leader = units_[upcoming.front()];
   const auto& groups = leader.reader->footer().row_groups;
   auto batch = std::make_shared<Batch>();

@@ -33,6 +33,7 @@ class ReadAhead {
   ReadAhead(RemoteSegments& remote, const UnitScan& scan, std::span<const Unit> units,
             std::span<const TimeSlice> slices, FetchAccount& account,
             std::function<bool()> must_stop, bool is_first_wave);
+  ~ReadAhead();
 
   void begin_slice(std::size_t slice) EXCLUDES(mutex_);
   // Before a unit is read: fetches its batch, or waits for it. Errors: the segment's.
@@ -71,11 +72,11 @@ class ReadAhead {
   Result<> finish(Batch& batch) REQUIRES(mutex_);
   void release(std::uint32_t unit) REQUIRES(mutex_);
 
+  RemoteSegments& remote_;
   io::RangeCache& cache_;
   const UnitScan& scan_;
   const std::span<const Unit> units_;
   FetchAccount& account_;
-  const std::uint64_t bytes_max_;
   std::vector<std::uint32_t> order_;    // Units in the object store, as slices first need them.
   std::vector<std::size_t> positions_;  // Of each of these units in `order_`.
   std::vector<std::size_t> needed_by_;  // For each slice, how many of these up to and with it.

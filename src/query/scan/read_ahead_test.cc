@@ -385,6 +385,18 @@ TEST_F(Remote, HasManyRequestsUnderWayForOneWorkerAndCountsThem) {
   EXPECT_EQ(counters_->fetch_cache_hits, 0U);
 }
 
+TEST_F(Remote, ManyScansShareWhatMayWaitInTheCache) {
+  flushed(events(1000, 1, 1000), 100);
+  EXPECT_EQ(ask("| stats sum(n)"), "499500 ");
+  EXPECT_EQ(remote_->ahead_bytes_share(), remote_->ahead_bytes_max());
+  for (int scan = 0; scan < 16; ++scan) remote_->begin_scan();
+  EXPECT_LT(16 * remote_->ahead_bytes_share(), cache_->buffer_bytes() / 4);
+  EXPECT_EQ(ask("| stats dc(k)"), "7 ");
+  for (int scan = 0; scan < 15; ++scan) remote_->end_scan();
+  remote_->begin_scan();
+  EXPECT_EQ(remote_->ahead_bytes_share(), remote_->ahead_bytes_max());
+}
+
 TEST_F(Remote, EndsItsRequestsWithTheQuery) {
   flushed(events(1'000, 1, 10), 100, 30);
   store_.hold_until(kThreadsAhead, [this] { cancellation_.cancel(); });

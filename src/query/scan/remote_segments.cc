@@ -56,4 +56,11 @@ std::uint64_t RemoteSegments::ahead_bytes_max() const {
   return std::min(kEnoughBytes, cache_.buffer_bytes() / kScans);
 }
 
+std::uint64_t RemoteSegments::ahead_bytes_share() const {
+  // Long scans get half of the cache, and each may hold twice its share and one batch.
+  constexpr std::uint64_t kParts = 8;
+  const std::uint64_t scans = std::max<std::uint64_t>(1, scans_);
+  return std::min(ahead_bytes_max(), cache_.buffer_bytes() / (kParts * scans) + 1);
+}
+
 }  // namespace lynxdb::scan

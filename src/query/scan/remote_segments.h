@@ -1,6 +1,7 @@
 // Segments in an object store where each request takes its time: read through a cache, and ahead.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -26,12 +27,17 @@ class RemoteSegments {
 
   // How far one scan may read ahead. The bytes wait in the cache: it must hold those of many scans.
   std::uint64_t ahead_bytes_max() const;
+  // The same, but less while many scans run, so that they do not evict each other's unread bytes.
+  std::uint64_t ahead_bytes_share() const;
+  void begin_scan() { ++scans_; }
+  void end_scan() { --scans_; }
 
   io::RangeCache& cache() { return cache_; }
   FetchPool& pool() { return pool_; }
 
  private:
   io::RangeCache& cache_;
+  std::atomic<std::uint64_t> scans_{0};
   FetchPool pool_;
 };
 
