@@ -22,6 +22,12 @@ std::optional<std::uint64_t> number_of(std::string_view name) {
   return number;
 }
 
+// A small file still takes whole blocks of its file system.
+std::uint64_t disk_cost(std::uint64_t file_bytes) {
+  constexpr std::uint64_t kDiskBlockBytes = 4096;
+  return (file_bytes + kDiskBlockBytes - 1) / kDiskBlockBytes * kDiskBlockBytes;
+}
+
 // How large a cache that now holds `cached_bytes` may be.
 std::uint64_t room_below_ceiling(const DiskCeiling& ceiling, const DiskSpace& disk,
                                  std::uint64_t cached_bytes) {
@@ -91,12 +97,13 @@ void BlockFiles::load(std::uint64_t number) {
   {
     const base::MutexLock lock(mutex_);
     next_number_ = std::max(next_number_, number + 1);
-    if (header && !forgotten_.contains(header->key) && index_.has_room(header->file_bytes)) {
+    if (header && !forgotten_.contains(header->key) &&
+        index_.has_room(disk_cost(header->file_bytes))) {
       const Object object{header->key, header->object_bytes};
       if (index_.overlapping(object, header->range).empty()) {
-        index_.add_oldest(
-            object,
-            {.range = header->range, .cost_bytes = header->file_bytes, .file_number = number});
+        index_.add_oldest(object, {.range = header->range,
+                                   .cost_bytes = disk_cost(header->file_bytes),
+                                   .file_number = number});
         return;
       }
     }
@@ -152,7 +159,7 @@ void BlockFiles::write(Object object, std::uint64_t offset, std::string_view byt
   if (is_loading_ || bytes.size() > options_.bytes_max) return;
   const std::string prefix = encode_block_prefix(object, offset, bytes);
   BlockIndex::Block block{.range = {offset, bytes.size()},
-                          .cost_bytes = prefix.size() + bytes.size(),
+                          .cost_bytes = disk_cost(prefix.size() + bytes.size()),
                           .reader = reader};
   if (!admit(object, block) || !give_way(block.cost_bytes)) return;
   {

@@ -450,6 +450,13 @@ TEST_F(Cache, TakesNoFileForABlockThatIsNone) {
   EXPECT_THAT(files(), SizeIs(5));
 }
 
+TEST_F(Cache, CountsTheDiskBlocksOfSmallFiles) {
+  limits_.disk_bytes = 16 * kPage;
+  reopen();
+  read_pages(16);
+  EXPECT_THAT(files(), SizeIs(8));
+}
+
 TEST_F(Cache, StaysWithinItsLimits) {
   limits_ = {.memory_bytes = 2 * kBlock, .disk_bytes = 3 * kBlock};
   reopen();
