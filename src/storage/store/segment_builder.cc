@@ -55,7 +55,10 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   if (plan_.feature_level >= base::FeatureLevel::kLevel9)
     writer.chunk_version_max = segment::ChunkVersion::kCompact;
   writer.is_paged = plan_.feature_level >= base::FeatureLevel::kLevel10;
-  if (writer.is_paged) writer.summary = segment::make_summary_writer();
+  // Only a flush knows its rows in advance.
+  const bool is_small =
+      plan_.rows_expected != 0 && plan_.rows_expected < segment::summary_rows_min();
+  if (writer.is_paged && !is_small) writer.summary = segment::make_summary_writer();
   if (writer.is_paged) writer.key_index = segment::make_key_index_writer();
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }

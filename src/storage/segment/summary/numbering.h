@@ -8,8 +8,12 @@
 #include <vector>
 
 #include "platform/base/hash.h"
+#include "platform/base/text_hash.h"
 
 namespace lynxdb::segment::summary {
+
+inline bool same_key(std::uint64_t a, std::uint64_t b) { return a == b; }
+inline bool same_key(std::string_view a, std::string_view b) { return base::same_text(a, b); }
 
 // Key is std::uint64_t, or a std::string_view whose bytes outlive it.
 template <typename Key>
@@ -25,12 +29,12 @@ class Numbering {
 
  private:
   static std::uint64_t hash(std::uint64_t key) { return base::mix64(key); }
-  static std::uint64_t hash(std::string_view key) { return base::xxh3(key); }
+  static std::uint64_t hash(std::string_view key) { return base::text_hash(key); }
 
   std::uint32_t& slot_for(Key key) {
     const std::size_t mask = slots_.size() - 1;
     std::size_t at = hash(key) & mask;
-    while (slots_[at] != 0 && keys_[slots_[at] - 1] != key) at = (at + 1) & mask;
+    while (slots_[at] != 0 && !same_key(keys_[slots_[at] - 1], key)) at = (at + 1) & mask;
     return slots_[at];
   }
 

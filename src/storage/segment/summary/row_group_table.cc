@@ -73,7 +73,7 @@ class ColumnCoder {
     const bool has_nulls = column_.has_nulls();
     for (std::size_t row = 0; row < column_.size(); ++row) {
       if (has_nulls && column_.is_null(row)) continue;
-      if (const Key key = key_at(row); code == 0 || key != last) {
+      if (const Key key = key_at(row); code == 0 || !same_key(key, last)) {
         last = key;
         code = numbers.of(key) + 1;
         if (code == label_.values.size() && !add_value(row)) return false;
