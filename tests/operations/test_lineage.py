@@ -3,6 +3,7 @@
 import re
 import shutil
 import signal
+import subprocess
 from contextlib import ExitStack, closing
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -11,7 +12,7 @@ import pytest
 
 from backup_support import cli, config_of, send, status, unstarted
 from proxy import Proxy
-from testbed import OUTAGE, Etcd, await_true, free_ports, require
+from testbed import OUTAGE, Etcd, await_true, free_ports, require, server_environment
 
 SETTINGS = {"storage.flush_idle_timeout": "1h", "storage.compaction_interval": "1s"}
 
@@ -205,6 +206,7 @@ def test_a_running_clone_erases_nothing_and_one_command_ends_the_conflict(site, 
     await_true("a blocked erasure", lambda: "is waiting: another copy" in clone.nodes[0].log_text())
     send(site, "meanwhile", 30)
     token = token_in(str(problems(site.nodes[0])["history_conflict"]))
+    assert token_in(cli(site, "cluster", "flush", code=1)[1]) == token
     assert "--yes" in offline(site, "claim", token, code=1)[1]
     assert "knows no copy" in offline(site, "claim", "mistyped", "--yes", code=1)[1]
     offline(site, "claim", token, "--yes")
@@ -224,6 +226,40 @@ def test_a_stale_clone_neither_starts_nor_recovers(site, enter):
     start_and_be_refused(clone)
     assert "is using the object store" in offline(clone, "recover", "--yes", code=1)[1]
     flush(site, "new", 20)
+
+
+@pytest.mark.parametrize("site", ["raft"], indirect=True)
+def test_a_clone_of_an_idle_cluster_is_not_recovered(site, enter):
+    # In a network of its own, the clone finds the other nodes' ports closed.
+    isolated = ["unshare", "-rn", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
+    if subprocess.call([*isolated, "true"]) != 0:
+        pytest.skip("this machine makes no network namespaces")
+    site.start()
+    flush(site, "web", 100)
+    node = site.nodes[0]
+    with paused(site):
+        shutil.copytree(disks(site)[0], f"{node.directory}/clone")
+    done = subprocess.run([*isolated, site.binary, "cluster", "recover", "--yes", "--config", config_of(site)],
+                          env={**server_environment(), "LYNXDB_DATA_DIR": f"{node.directory}/clone"},
+                          capture_output=True, text=True, timeout=120, stdin=subprocess.DEVNULL)
+    assert done.returncode == 1 and "is using the object store" in done.stderr, done
+    site.restart()
+    check_events(site, web=100)
+
+
+@pytest.mark.parametrize("site", ["single"], indirect=True)
+def test_a_stopped_original_is_told_to_claim_and_what_a_recovery_would_lose(site, enter):
+    site.start()
+    flush(site, "web", 100)
+    clone = clone_of(site, enter)
+    clone.start()
+    await_true("a divergence", lambda: "that this cluster lacks" in str(problems(site.nodes[0])))
+    kill(clone)
+    send(site, "late", 500)
+    cli(site, "cluster", "flush", code=1)
+    kill(site)
+    (preview,), errors = offline(site, "recover", "--dry-run", code=1)
+    assert preview["lost_events"] == 500 and "cluster claim" in errors
 
 
 def test_a_restored_bucket_gives_the_inputs_of_a_merge_back(site):

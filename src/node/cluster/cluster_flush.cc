@@ -9,6 +9,7 @@
 
 #include "cluster/membership/waiting.h"
 #include "platform/base/runtime.h"
+#include "storage/store/manifest/lineage.h"
 
 namespace lynxdb::node {
 namespace {
@@ -175,6 +176,7 @@ Result<> ClusterFlush::await_manifest(Attempt& attempt, metadata::Version versio
                                     {FlushWorker::Task::kMirror, attempt.pauses_ingest});
     for (const auto& [id, reply] : replies)
       if (reply.progress.mirrored >= version) return {};
+    if (auto conflict = storage::history_conflict(*metadata_.state())) return *std::move(conflict);
     if (replies.empty() || metadata_.leader_address().empty())
       attempt.problem = "the metadata has no leader";
     if (!keeps_waiting(attempt, replies)) return incomplete_flush(0, attempt.problem);

@@ -143,6 +143,7 @@ bool is_recovered(const RecoveryFindings& found) {
 
 RecoveryPreview preview_recovery(const RecoveryFindings& found) {
   RecoveryPreview preview;
+  preview.lost_events = found.given_up_events;
   for (const auto& [name, index] : found.metadata.state.segments.indexes())
     preview.flushed_events += index.rows;
   if (found.metadata.was_behind)
@@ -184,10 +185,15 @@ Result<> check_recovery(const RecoveryFindings& found, RecoveryConsent consent) 
         ErrorCode::kConflict,
         found.knows_divergence
             ? "this copy has run since it was rolled back or cloned, and the events and changes "
-              "that it accepted then would be lost"
+              "that it accepted then may be lost"
             : "this copy has run without confirming that it owns the object store; if it was "
-              "rolled back or cloned, the events and changes that it accepted then would be lost",
-        "start it and export those events, then stop it and add --accept-loss"};
+              "rolled back or cloned, the events and changes that it accepted then may be lost",
+        "if a clone wrote the newer history, stop the clone, start this copy and run the `lynxdb "
+        "cluster claim` command that it reports. After a rollback, start this copy and export "
+        "those "
+        "events, then stop it and add --accept-loss. Some unflushed ones are kept, so load only "
+        "the "
+        "missing ones afterwards, with new batch ids"};
   const std::uint64_t lost = preview_recovery(found).lost_events;
   if (lost == 0 || consent.accept_loss) return {};
   return Error{ErrorCode::kConflict,

@@ -46,12 +46,14 @@ struct RecoveryFindings {
   bool is_rolled_back = false;
   bool has_diverged = false;      // And this copy may have accepted events since.
   bool knows_divergence = false;  // The cluster itself has recorded that, so it is not just stale.
+  std::uint64_t given_up_events = 0;  // At least so many were flushed only by this copy.
 };
 
 struct RecoveryPreview {
   std::uint64_t flushed_events = 0;
   std::uint64_t unflushed_events = 0;  // In the survivor's log.
-  // Flushed by the lost nodes, but named neither in the survivor's metadata nor in the manifest.
+  // Flushed by the lost nodes, but named neither in the survivor's metadata nor in the manifest; or
+  // flushed by a copy whose history is given up.
   std::uint64_t lost_events = 0;
   std::vector<metadata::PartitionId> at_risk;  // Without an in-sync replica on the survivor.
   std::vector<std::string> warnings;

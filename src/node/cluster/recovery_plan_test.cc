@@ -53,6 +53,14 @@ TEST_F(RecoveryPlan, CountsWhatIsHeld) {
   EXPECT_FALSE(is_recovered(found_));
 }
 
+TEST_F(RecoveryPlan, CountsWhatOnlyADivergedCopyHasFlushedAsLost) {
+  found_.is_rolled_back = found_.has_diverged = found_.knows_divergence = true;
+  found_.given_up_events = 500;
+  EXPECT_EQ(preview_recovery(found_).lost_events, 500U);
+  EXPECT_THAT(check_recovery(found_, {}).error().suggestion, ::testing::HasSubstr("cluster claim"));
+  EXPECT_EQ(refusal({.accept_loss = true}), "");
+}
+
 TEST_F(RecoveryPlan, NamesPartitionsWithoutAnInSyncReplicaAndTheirHolders) {
   std::erase(found_.metadata.state.partitions.edit(kPartition)->copies.isr, metadata::NodeId(1));
   const RecoveryPreview preview = preview_recovery(found_);

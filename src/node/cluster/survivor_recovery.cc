@@ -222,11 +222,13 @@ Result<> SurvivorRecovery::compare_with_bucket(const metadata::State& logged,
   found_.knows_divergence =
       TRY(storage::lineage_of(logged)).standing == storage::Standing::kDiverged;
   found_.has_diverged = TRY(storage::lineage_of(logged)).standing != storage::Standing::kOwner;
+  found_.given_up_events = 0;
   // The logs of the other nodes may begin as late as this copy has flushed.
   found_.metadata.state.partitions.edit_all(
       [&](metadata::PartitionId id, metadata::PartitionState& partition) {
         const metadata::Offset own = logged.partitions.at(id).flushed_offset;
         if (!found_.has_diverged || own <= partition.flushed_offset) return;
+        found_.given_up_events += own - partition.flushed_offset;
         partition.retired_rows += own - partition.flushed_offset;
         partition.flushed_offset = own;
       });
@@ -241,7 +243,6 @@ Result<> SurvivorRecovery::compare_with_bucket(const metadata::State& logged,
 }
 
 Result<> SurvivorRecovery::check_no_copy_runs() {
-  if (!found_.is_rolled_back) return {};
   const std::string& cluster_id = found_.survivor.identity.cluster_id;
   const auto last_renewal_ns = [&]() -> Result<std::int64_t> {
     storage::Owners owners = TRY(storage::read_owners(*objects_));

@@ -105,9 +105,17 @@ Repair recover_repair(const StoppedNode& node, bool is_rollback) {
             .command = "cluster recover --dry-run"};
   const RecoveryPreview preview = preview_recovery(found);
   const Result<> lossless = check_recovery(found, {});
+  // To the original, a clone that wrote last looks like a rollback.
+  const char* const condition =
+      found.knows_divergence
+          ? "if a clone has used the object store, do not run this: stop the clone, start this "
+            "copy "
+            "and run the `lynxdb cluster claim` command that it reports; otherwise make sure that "
+            "this is not a clone, and stop all nodes"
+          : "make sure that this is not a clone, and stop all nodes";
   return {.problem = fmt::format("{}; {} flushed and {} unflushed events can be kept", problem,
                                  preview.flushed_events, preview.unflushed_events),
-          .before = is_rollback ? "make sure that this is not a clone, and stop all nodes" : "",
+          .before = is_rollback ? condition : "",
           .command = lossless ? "cluster recover --yes" : "cluster recover --yes --accept-loss",
           .loses = fmt::format("{}{}", lossless ? "" : lossless.error().message + "; ",
                                fmt::join(preview.warnings, "; ")),

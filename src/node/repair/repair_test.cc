@@ -30,6 +30,15 @@ TEST(Repair, AStaleNodeIsRecoveredOnlyAfterItsClusterRefusedToRun) {
   EXPECT_EQ(repair_stopped_node(node).command, "server");
 }
 
+TEST(Repair, ADivergedCopyLearnsOfTheClaimBeforeItGivesUpEvents) {
+  StoppedNode node = stopped_raft_node(true);
+  node.recovery->is_rolled_back = node.recovery->has_diverged = true;
+  node.recovery->knows_divergence = true;
+  const Repair repair = repair_stopped_node(node);
+  EXPECT_EQ(repair.command, "cluster recover --yes --accept-loss");
+  EXPECT_NE(repair.before.find("cluster claim"), std::string::npos);
+}
+
 TEST(Repair, AnEmptyNodeIsNotRebuiltWhileAPeerRuns) {
   StoppedNode node = stopped_raft_node(false);
   EXPECT_EQ(repair_stopped_node(node).command, "cluster rebuild c1");
