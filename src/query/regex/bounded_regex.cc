@@ -20,6 +20,9 @@ constexpr std::size_t kPositionsMax = 1'000'000;
 constexpr std::size_t kOptionalsMax = 16'000;
 // A step takes up to about 10 ns.
 constexpr std::size_t kSearchStepsMax = 500'000'000;
+// A short pattern gets through any event, so that one long line cannot stop a view or a rule.
+constexpr std::size_t kShortPatternSteps = 2048;  // For each byte.
+constexpr std::size_t kSearchedEventBytes = std::size_t{1} << 20U;
 // While RE2 looks for groups, each position may hold 16 bytes for each group.
 constexpr std::size_t kCaptureSlotsMax = 4'000'000;
 
@@ -141,7 +144,9 @@ BoundedRegex::Outcome BoundedRegex::search(std::string_view text,
   const std::size_t steps = worst_steps(text.size() - start, groups.size());
   if (interrupted_before(steps)) return Outcome::kNoMatch;
   if (size_.positions * groups.size() > kCaptureSlotsMax) return Outcome::kTooCostly;
-  if (steps > kSearchStepsMax) return search_guarded(text, groups, start);
+  const bool is_ordinary = worst_steps(0, groups.size()) <= kShortPatternSteps &&
+                           text.size() - start <= kSearchedEventBytes;
+  if (steps > kSearchStepsMax && !is_ordinary) return search_guarded(text, groups, start);
   return run(text, groups, start) ? Outcome::kMatch : Outcome::kNoMatch;
 }
 

@@ -60,6 +60,15 @@ TEST(BoundedRegex, FindsOneOfManyWordsInALongText) {
   EXPECT_FALSE(*regex->try_find(std::string_view(text).substr(0, text.size() - 1)));
 }
 
+TEST(BoundedRegex, AShortPatternGetsThroughTheLongestEvent) {
+  const BoundedRegexPtr regex = *BoundedRegex::compile(R"(^(\S{1,255}) (\S{1,500}) (.*))");
+  const std::string text = "bob /a é" + std::string(900'000, 'y');
+  std::array<std::string_view, 4> groups;
+  ASSERT_TRUE(regex->try_find(text, groups).value_or(false));
+  EXPECT_EQ(groups[2], "/a");
+  EXPECT_EQ(groups[3].size(), 900'002U);
+}
+
 TEST(BoundedRegex, RefusesManyGroupsInALongMatch) {
   const BoundedRegexPtr regex = *BoundedRegex::compile(times(900, "(a*)"));
   const std::string text(100'000, 'a');
