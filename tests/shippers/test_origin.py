@@ -49,6 +49,18 @@ def test_a_pipeline_neither_undoes_that_nor_misses_the_lines_value(server):
     assert "SECRET" not in str(event)
 
 
+def test_a_parse_step_replaces_neither_labels_nor_the_fields_of_a_wide_event(server):
+    pipeline = {"pipeline": "p", "steps": [{"parse": "msg"}, {"parse": "log"}]}
+    status, answer = server.request("PUT", "/api/v1/definitions/pipeline/p", json.dumps(pipeline))
+    assert status < 300, answer
+    line = json.dumps({"msg": "login failed for bob namespace=shop"})
+    server.post("/loki/api/v1/push", {"streams": [{"stream": {"namespace": "hr"}, "values": [[str(NOW), line]]}]})
+    assert server.query("bob | table namespace, line.namespace") == [{"namespace": "hr", "line.namespace": "shop"}]
+    wide = [{"env": "shop", **{f"f{i}": i for i in range(count)}} for count in range(990, 1001)]
+    bulk(server, [{"env": "prod", "stream": "stdout", "log": json.dumps(fields)} for fields in wide])
+    assert server.query("f0=0 | stats count by env") == [{"env": "prod", "count": len(wide)}]
+
+
 def test_a_parse_step_marks_the_events_whose_fields_it_cuts_off(server):
     pipeline = {"pipeline": "p", "steps": [{"parse": "details"}]}
     status, answer = server.request("PUT", "/api/v1/definitions/pipeline/p", json.dumps(pipeline))

@@ -1,10 +1,14 @@
 // `parse`: detects the format of a field's text, as for a line of a file, and adds its fields.
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <utility>
 
+#include "data/event/attached_fields.h"
 #include "data/event/parse/event_parser.h"
 #include "data/event/parse/field_corrections.h"
+#include "data/event/parse/held_lines.h"
+#include "data/event/parse/shipper_names.h"
 #include "ingest/core/body.h"
 #include "ingest/pipelines/columns.h"
 #include "ingest/pipelines/step.h"
@@ -44,24 +48,65 @@ event::ColumnPtr found_times(const event::Column& times, std::int64_t fallback_n
                                    std::move(missing));
 }
 
-// Parsing a line again must not give it the fields that it lost to its shipper, nor Kubernetes
-// metadata or the tenant.
+// Which of an event's values came from its shipper, as far as the event still shows that.
+class ShipperFields {
+ public:
+  explicit ShipperFields(const event::EventBatch& batch)
+      : batch_(batch), cut_off_(batch.find(event::kTruncatedField)) {
+    if (const event::ColumnPtr* names = batch.find(event::kAttachedNames))
+      attached_.emplace(**names);
+  }
+
+  RowMask rows_of(const std::string& name) const {
+    RowMask rows(batch_.rows(), true);
+    if (name.starts_with("kubernetes.") || name.starts_with("k8s.") || name == "tenant" ||
+        name == event::kTruncatedField)
+      return rows;
+    const event::ColumnPtr* const lost = batch_.find(std::string(event::kLinePrefix) + name);
+    const bool is_origin = !is_built_in(name) && event::describes_origin(name, {}, {}) &&
+                           std::ranges::count(event::kLineHolders, name) == 0;
+    rows.filter([&](std::size_t row) {
+      // An event that was cut off may have lost the line's value.
+      return has_value(lost, row) ||
+             (is_origin && (has_value(cut_off_, row) || is_attached(name, row)));
+    });
+    return rows;
+  }
+
+ private:
+  static bool has_value(const event::ColumnPtr* column, std::size_t row) {
+    return column != nullptr && !(*column)->is_null(row);
+  }
+  bool is_attached(const std::string& name, std::size_t row) const {
+    if (!attached_) return false;
+    const std::vector<std::string>& names = attached_->names();
+    return std::ranges::any_of(attached_->of(row),
+                               [&](std::uint32_t number) { return names[number] == name; });
+  }
+
+  const event::EventBatch& batch_;
+  const event::ColumnPtr* const cut_off_;
+  std::optional<event::AttachedFields> attached_;
+};
+
+// Parsing a line again must not give it the fields of its shipper.
 event::FieldCorrections origin_to_keep(const event::EventBatch& parsed,
                                        std::span<const std::uint32_t> rows,
                                        const event::EventBatch& batch) {
+  const ShipperFields shipper(batch);
   event::FieldCorrections kept;
   for (const event::Field& field : parsed.fields()) {
     const std::string& name = field.name;
     const event::ColumnPtr* const before = batch.find(name);
-    const event::ColumnPtr* const lost = batch.find(std::string(event::kLinePrefix) + name);
-    const bool is_origin = name.starts_with("kubernetes.") || name.starts_with("k8s.") ||
-                           name == "tenant" || name == event::kTruncatedField;
-    if (before == nullptr || (lost == nullptr && !is_origin)) continue;
+    if (before == nullptr) continue;
+    const RowMask of_shipper = shipper.rows_of(name);
     for (std::size_t i = 0; i < rows.size(); ++i) {
-      if (field.column->is_null(i) || (*before)->is_null(rows[i])) continue;
-      if (!is_origin && (*lost)->is_null(rows[i])) continue;
-      kept.set(rows[i], name, (*before)->view(rows[i]));
-      kept.keep_line_value(rows[i], name, field.column->view(i));
+      if (field.column->is_null(i) || (*before)->is_null(rows[i]) || !of_shipper.test(rows[i]))
+        continue;
+      const event::ValueView value = (*before)->view(rows[i]);
+      kept.set(rows[i], name, value);
+      if (!event::have_same_text(value, field.column->view(i)))
+        kept.keep_line_value(rows[i], name, field.column->view(i));
     }
   }
   return kept;

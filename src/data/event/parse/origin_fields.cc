@@ -65,9 +65,10 @@ Value BatchAssembler::list_of(std::span<const ValueView> elements) {
 }
 
 void BatchAssembler::end_corrections() {
-  if (touched_.size() + unwanted_ + std::exchange(line_values_, 0) > options_.fields_max)
-    corrections_.forget_line_values(rows_);
-  if (row_dropped_fields_ || row_refused_names_) mark_cut_off();
+  const std::size_t of_line = std::exchange(line_values_, 0);
+  const bool is_full = touched_.size() + unwanted_ + of_line > options_.fields_max;
+  if (is_full) corrections_.forget_line_values(rows_);
+  if ((is_full && of_line > 0) || row_dropped_fields_ || row_refused_names_) mark_cut_off();
 }
 
 void BatchAssembler::mark_cut_off() {
