@@ -52,7 +52,8 @@ TEST(HiddenColumns, IncludeTheLinesFromWhichAHiddenFieldIsParsed) {
   EXPECT_FALSE(is_shown(wide + R"("card":1})"));
   for (const char* line :
        {"paid card=1", R"({"c\u0061rd":{"n":1}})", R"(<b> paid {"card":1})",
-        R"({"msg":"paid card=1"})", "GET /pay?card=1", "\x1b[1mcard\x1b[0m=1",
+        R"(<3 left {"card":1})", "Jan 15 10:30:00 card=1 a: b", R"({"msg":"paid card=1"})",
+        "GET /pay?card=1", "\x1b[1mcard\x1b[0m=1",
         R"(10.0.0.7 - - [15/Jan/2026:10:30:00 +0000] "GET /a HTTP/1.1" 200 512)"})
     EXPECT_FALSE(is_shown(line)) << line;
   for (const char* line : {"the card was declined", "cards=2", R"({"msg":"paid"})", ""})

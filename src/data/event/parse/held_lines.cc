@@ -22,6 +22,9 @@ EventBatch fields_in_lines(const Column& lines, std::span<const std::uint32_t> r
     parser.document_row().begin();
     RowHead head;
     parser.add_container_event(text, head);
+    // What looks like a syslog header here may be part of a message behind the real one.
+    if (text.starts_with('<') || assembler.was_set(kSlotAppName))
+      parser.add_syslog_message(text, head);
     assembler.end_row(head);
     if (assembler.is_full()) break;
   }

@@ -69,6 +69,10 @@ class LineParser {
   void add_container_event(std::string_view text, RowHead& head) {
     add_event_inside({.text = text, .is_container_line = true}, head, 0);
   }
+  // The same for the message behind a syslog header.
+  void add_syslog_message(std::string_view text, RowHead& head) {
+    add_event_inside({.text = text, .is_journal_entry = true}, head, 0);
+  }
   // The same for ParserOptions::shipped_line.
   void add_shipped_line(std::string_view text, RowHead& head) {
     add_event_inside({.text = text, .is_shipped_line = true}, head, 0);
