@@ -29,6 +29,24 @@ def test_otlp_records_have_lokis_labels(db):
         assert "k8s_node_name" not in get(db, "labels")["data"]
 
 
+def test_a_line_cannot_choose_its_namespace_with_another_shippers_name(server):
+    resource = {"attributes": [{"key": "k8s.namespace.name", "value": {"stringValue": "hr"}}]}
+    record = {"timeUnixNano": str(AT), "body": {"stringValue": "failed kubernetes.namespace_name=shop"}}
+    server.post("/otlp/v1/logs", {"resourceLogs": [{"resource": resource, "scopeLogs": [{"logRecords": [record]}]}]})
+    for _ in before_and_after_flush(server):
+        assert [len(lines(server, f'{{namespace="{name}"}}')) for name in ("hr", "shop")] == [1, 0]
+
+
+def test_a_line_filter_finds_what_the_shipper_escaped(server):
+    line = "level=error it's 1+1"
+    document = json.dumps({"@timestamp": AT // NS, "log": line, "kubernetes": {"container_name": "api"}})
+    escaped = document.replace("=", r"\u003d").replace("'", r"\u0027").replace("+", r"\u002B")
+    server.post("/_bulk", '{"create":{"_index":"fluent-bit"}}\n' + escaped + "\n")
+    for _ in before_and_after_flush(server):
+        for word in line.split():
+            assert [text for _, text, _ in lines(server, f'{{service_name="api"}} |= "{word}"')] == [line]
+
+
 def test_a_container_document_shows_its_line(db):
     pairs, document = 'level=error msg="no café" path=/a', '{"level":"warn","n":1}'
     for line in pairs, document:

@@ -81,6 +81,15 @@ def test_readers_with_other_roles_share_no_findings(server):
         assert value(server, headers=key_with(server, team)) == expected
 
 
+@pytest.mark.deployment(keys=True)
+def test_lines_that_a_role_cannot_tell_apart_all_count(server):
+    push(server, [entry(START + NS, f"payment {letter} failed", app="shop") for letter in "abcdefghij"])
+    assert define_role(server, "support", can=["read"], hide=["card"]) < 300
+    key = key_with(server, "support")
+    for _ in before_and_after_flush(server):
+        assert value(server, headers=key) == value(server) == 10
+
+
 @pytest.mark.deployment(settings={"cluster.feature_level_max": 9})
 def test_level_9_keeps_its_answers(cluster):
     push(cluster, [entry(START + NS, "WARN full", app="shop")] * 2)

@@ -27,6 +27,7 @@ enum class Mark : std::uint8_t {
   kLineEnd = 'E',    // The text is the line breaks that were removed from its end.
   kBareWarn = 'U',   // Below feature level 10: only the bare word WARN tells its level.
   kLevelWord = 'V',  // The text is the level that the first such word in the line names.
+  kRebuilt = 'R',    // Never stored: a role hides part of the line, so it identifies no entry.
 };
 
 inline bool is_mark_entry(std::string_view entry) {

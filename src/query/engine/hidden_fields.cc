@@ -180,6 +180,9 @@ event::ColumnPtr visible_names(const event::Column& names, const event::EventBat
     kept.clear();
     event::for_each_entry(lists.lists[lists.list_of_row[row]], [&](std::string_view entry) {
       if (original.test(row) || is_shown(entry)) kept.append(entry) += event::kAttachedNameEnd;
+      if (!original.test(row) && event::is_mark_entry(entry) &&
+          event::kind_of_mark(entry) == event::Mark::kClasses)
+        event::append_mark(event::Mark::kRebuilt, "", kept);
     });
     shown.append(kept);
   }

@@ -146,7 +146,10 @@ class StoredBatchLabels final : public BatchLabels {
   }
 
   bool may_be_envelope(std::size_t row) override { return shape_of(row).stored.may_be_envelope; }
-  bool is_pushed(std::size_t row) override { return shape_of(row).stored.has_classes; }
+  bool is_pushed(std::size_t row) override {
+    const StoredShape& shape = shape_of(row).stored;
+    return shape.has_classes && !shape.is_rebuilt;
+  }
 
   std::uint64_t identity(std::size_t row) override {
     const StoredShape& shape = shape_of(row).stored;

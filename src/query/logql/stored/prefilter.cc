@@ -159,7 +159,8 @@ void add_escaped_forms(const std::string& text, std::vector<std::string>& any) {
   if (escaped != text) any.push_back("_raw=" + search_value(escaped, "*"));
   // Only some writers escape these.
   const auto may_be_escaped = [](char c) {
-    return static_cast<unsigned char>(c) >= 0x80 || c == '/' || c == '<' || c == '>' || c == '&';
+    return static_cast<unsigned char>(c) >= 0x80 ||
+           std::string_view("/<>&='+").find(c) != std::string_view::npos;
   };
   if (std::ranges::any_of(text, may_be_escaped))
     any.push_back("`_attached#as:log`=" + search_value(text, "*"));

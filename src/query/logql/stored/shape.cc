@@ -55,6 +55,7 @@ class ShapeBuilder {
     if (kind == kLabel) add(label_name_of(pushed_name(text, "label.")), text, &LabelPlace::stream);
     if (kind == kSourceLabel) add(std::string(kSourceName), text, &LabelPlace::stream);
     if (kind == kClasses) shape_.has_classes = true;
+    if (kind == kRebuilt) shape_.is_rebuilt = true;
     if (kind == kBareWarn) shape_.has_bare_warn = !has_level_10_;
     if (kind == kLevelWord && has_level_10_) shape_.level_word = text;
     if (kind == kSpacing) shape_.spacing = text;
@@ -72,8 +73,12 @@ class ShapeBuilder {
     const auto attached = shape_.labels.find(label);
     if (attached != shape_.labels.end() && !event::alias_target(entry))
       promote_metadata(attached->second);
-    for (const std::string& field : fields_of_setting(entry))
-      add(label, field, &LabelPlace::stream);
+    // The line may use another shipper's spelling, but the attached field wins.
+    const std::vector<std::string> fields = fields_of_setting(entry);
+    for (const bool is_attached : {true, false})
+      for (const std::string& field : fields)
+        if ((has_level_10_ && placed_.contains(field)) == is_attached)
+          add(label, field, &LabelPlace::stream);
   }
 
   // The protocol is not stored, but its names tell.

@@ -25,6 +25,7 @@ struct LabelPlace {
 struct StoredShape {
   std::map<std::string, LabelPlace, std::less<>> labels{};
   bool has_classes = false;  // They were recorded at ingest.
+  bool is_rebuilt = false;   // Different lines may then look the same.
   bool has_bare_warn = false;
   bool may_be_envelope = false;  // See line_envelope.h.
   std::string_view level_word{};
