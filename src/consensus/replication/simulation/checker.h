@@ -1,5 +1,6 @@
-// What must hold after every step (the invariants of REPLICATION: I1 to I16), kept up step by step:
-// each check looks at what has just changed, and compares it with all that was ever committed.
+// What must hold after every step (the invariants of decision 010: I1 to I16), kept up step by
+// step: each check looks at what has just changed, and compares it with all that was ever
+// committed.
 #pragma once
 
 #include <cstdint>
