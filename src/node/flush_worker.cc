@@ -48,8 +48,10 @@ Result<metadata::StatePtr> FlushWorker::flush_alone(bool mirrors,
     if (unflushed == 0 && !mirrors) return state;
     const Progress progress = request(unflushed > 0 ? Task::kFlush : Task::kMirror);
     if (unflushed == 0 && progress.mirrored >= state->version) return state;
-    if (auto conflict = storage::history_conflict(*metadata_.state()); conflict && unflushed == 0)
-      return *std::move(conflict);
+    // Not before a failure: the attempt may find that a claim has ended the conflict.
+    if (unflushed == 0 && !progress.problem.empty())
+      if (auto conflict = storage::history_conflict(*metadata_.state()))
+        return *std::move(conflict);
     if (is_stopping_) return incomplete_flush(unflushed, "the server is stopping");
     if (base::steady_now() >= deadline) return incomplete_flush(unflushed, progress.problem);
     base::sleep_for(kFlushPollInterval);

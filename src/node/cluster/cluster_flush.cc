@@ -176,7 +176,11 @@ Result<> ClusterFlush::await_manifest(Attempt& attempt, metadata::Version versio
                                     {FlushWorker::Task::kMirror, attempt.pauses_ingest});
     for (const auto& [id, reply] : replies)
       if (reply.progress.mirrored >= version) return {};
-    if (auto conflict = storage::history_conflict(*metadata_.state())) return *std::move(conflict);
+    // Not before a failure: the attempt may find that a claim has ended the conflict.
+    const auto has_failed = [](const auto& each) { return !each.second.progress.problem.empty(); };
+    if (std::ranges::any_of(replies, has_failed))
+      if (auto conflict = storage::history_conflict(*metadata_.state()))
+        return *std::move(conflict);
     if (replies.empty() || metadata_.leader_address().empty())
       attempt.problem = "the metadata has no leader";
     if (!keeps_waiting(attempt, replies)) return incomplete_flush(0, attempt.problem);
