@@ -64,7 +64,8 @@ TEST(BoundedRegex, AShortPatternGetsThroughTheLongestEvent) {
   const BoundedRegexPtr regex = *BoundedRegex::compile(R"(^(\S{1,255}) (\S{1,500}) (.*))");
   const std::string text = "bob /a é" + std::string(900'000, 'y');
   std::array<std::string_view, 4> groups;
-  ASSERT_TRUE(regex->try_find(text, groups).value_or(false));
+  const Result<bool> found = regex->try_find(text, groups);
+  ASSERT_TRUE(found.has_value() && *found);
   EXPECT_EQ(groups[2], "/a");
   EXPECT_EQ(groups[3].size(), 900'002U);
 }
