@@ -103,7 +103,8 @@ export function ServicesPage() {
       {all.length > 0 && patterns.data.value?.isSampled && (
         <p class="faint">
           Patterns come from a sample of up to {counted(SAMPLE_EVENTS, "event")}, which can miss
-          rare or brief ones. Event and error counts are exact.{" "}
+          rare or brief ones, and a pattern may have begun earlier. Event and error counts are
+          exact.{" "}
           <button type="button" class="link" disabled={patterns.busy.value} onClick={readAll}>
             Read all events
           </button>
