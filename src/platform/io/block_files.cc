@@ -149,7 +149,7 @@ std::vector<ByteRange> BlockFiles::missing(Object object,
 bool BlockFiles::admit(Object object, BlockIndex::Block& block) {
   if (block.cost_bytes > options_.bytes_max) return false;
   const base::MutexLock lock(mutex_);
-  block.is_protected = index_.offer(object, block.range, block.reader);
+  block.is_protected = index_.offer(object, block.range, block.cost_bytes, block.reader);
   return !options_.skips_long_scans || block.is_protected || block.reader == 0 ||
          index_.has_room(block.cost_bytes) || index_.victim()->reader != block.reader;
 }

@@ -52,7 +52,8 @@ std::set<std::string> BlockIndex::keys() const {
 }
 
 // History is kept by cell, because two runs of a query need not make the very same requests.
-bool BlockIndex::offer(Object object, ByteRange range, std::uint64_t reader) {
+bool BlockIndex::offer(Object object, ByteRange range, std::uint64_t cost_bytes,
+                       std::uint64_t reader) {
   constexpr std::uint64_t kCellsMax = 65'536;
   const std::uint64_t cell_bytes = std::max(RangeCache::kBlockBytes, bytes_max_ / kCellsMax);
   if (offers_.empty()) offers_.resize(std::max<std::uint64_t>(1024, 4 * (bytes_max_ / cell_bytes)));
@@ -65,8 +66,8 @@ bool BlockIndex::offer(Object object, ByteRange range, std::uint64_t reader) {
     last = {hash, offered_bytes_, reader, is_recent && (last.reader != reader || last.is_repeat)};
     is_repeat = is_repeat || last.is_repeat;
   }
-  offered_bytes_ += range.size;
-  return is_repeat || can_protect(range.size);
+  offered_bytes_ += cost_bytes;
+  return is_repeat || can_protect(cost_bytes);
 }
 
 BlockIndex::Handle BlockIndex::insert(Object object, Block block) {

@@ -49,7 +49,7 @@ class BlockIndex {
   std::set<std::string> keys() const;
 
   // Records that `reader` wants to add this range. Returns whether it should be protected.
-  bool offer(Object object, ByteRange range, std::uint64_t reader);
+  bool offer(Object object, ByteRange range, std::uint64_t cost_bytes, std::uint64_t reader);
   // The block must not overlap another one.
   void add(Object object, Block block);
   // The same, as the least recently used block.

@@ -47,7 +47,7 @@ void MemoryBlocks::keep(Object object, ByteRange range, std::string_view bytes,
   const base::MutexLock lock(mutex_);
   // Another thread may have added some of it meanwhile.
   for (const ByteRange part : index_.missing(object, {range})) {
-    const bool is_protected = index_.offer(object, part, reader);
+    const bool is_protected = index_.offer(object, part, part.size, reader);
     while (!index_.has_room(part.size)) index_.remove(index_.victim());
     if (part.size != range.size)
       copy = std::make_shared<std::string>(bytes.substr(part.offset - range.offset, part.size));

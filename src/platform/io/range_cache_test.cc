@@ -231,6 +231,8 @@ TEST_F(Cache, KeepsNothingOfAnObjectThatWasForgottenOnItsWay) {
 class CacheScans : public Cache {
  protected:
   static constexpr std::uint64_t kTierBytes = 21 * kPage;
+  static constexpr std::uint64_t kDiskTierBytes =
+      kPage * 2 * 20;  // With its header, a page takes two.
 
   CacheScans() {
     for (int i = 0; i < 100; ++i) EXPECT_TRUE(store_->put(std::to_string(i), noise(kPage)));
@@ -251,7 +253,8 @@ class CacheScans : public Cache {
 };
 
 TEST_F(CacheScans, LongOnesSpareWhatIsReusedAndThoseThatFitBecomeWarm) {
-  for (const auto limits : {RangeCache::Limits{kTierBytes, 0}, RangeCache::Limits{0, kTierBytes}}) {
+  for (const auto limits :
+       {RangeCache::Limits{kTierBytes, 0}, RangeCache::Limits{0, kDiskTierBytes}}) {
     limits_ = limits;
     reopen();
     EXPECT_EQ(scan(0, 10), 10U);
@@ -270,7 +273,7 @@ TEST_F(CacheScans, LongOnesSpareWhatIsReusedAndThoseThatFitBecomeWarm) {
 }
 
 TEST_F(CacheScans, ALongOneStopsWritingToTheDisk) {
-  limits_ = {kTierBytes, kTierBytes};
+  limits_ = {kDiskTierBytes, kDiskTierBytes};
   reopen();
   EXPECT_EQ(scan(0, 100), 100U);
   EXPECT_THAT(files(), SizeIs(20));
