@@ -138,6 +138,19 @@ def test_cut(wired, start_writers, position):
     check_recovery(wired, writers, withdrawn)
 
 
+def test_a_cut_between_the_only_two_replicas(wired, start_writers):
+    wired.cluster_settings += ["replication_factor: 2", "min_isr: 1"]
+    leader, *ends = start(wired)
+    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in leader.status()["nodes"]))
+    writers = start_writers(wired, threads=2, pause=1, patience=3, retry=OUTAGE)
+    writers.await_more()
+    with cut_link(*ends):
+        withdrawn = await_withdrawal(wired, leader)
+        assert withdrawn in ends
+        check_others_serve(wired, withdrawn)
+    check_recovery(wired, writers, withdrawn)
+
+
 def test_both_ends_answer_503_if_neither_can_be_replaced(wired):
     wired.cluster_settings += ["replication_factor: 1", "min_isr: 1"]
     leader, *ends = start(wired)

@@ -185,8 +185,10 @@ LinkStatus LinkTable::status() const {
     return entry.second.standing && entry.second.standing->broken_links == 0;
   });
   if (is_withdrawn_) status.withdrawn.insert(self_.node);
+  if (own.broken_links > 0) status.badly_linked.insert(self_.node);
   for (const auto& [id, link] : links_) {
     if (link.standing && link.standing->is_withdrawn) status.withdrawn.insert(id);
+    if (link.standing && link.standing->broken_links > 0) status.badly_linked.insert(id);
     if (link.fault == LinkFault::kNone) continue;
     status.broken[id] = {
         .fault = link.fault,

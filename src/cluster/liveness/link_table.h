@@ -29,6 +29,7 @@ struct BrokenLink {
 struct LinkStatus {
   std::map<metadata::NodeId, BrokenLink> broken;  // By the other end.
   std::set<metadata::NodeId> withdrawn;           // May include this node.
+  std::set<metadata::NodeId> badly_linked;        // The ends of all broken links, likewise.
 };
 
 class LinkTable {

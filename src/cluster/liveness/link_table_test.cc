@@ -166,6 +166,8 @@ TEST_F(LinkTables, IrreplaceableNodesStayAndTheirLinkBecomesOverdue) {
   EXPECT_EQ(run(15), "-");
   EXPECT_TRUE(tables_[2].status().broken.at(NodeId(3)).is_overdue);
   EXPECT_FALSE(tables_[2].status().broken.at(NodeId(3)).is_peer_isolated);
+  for (const auto& [id, table] : tables_)
+    EXPECT_EQ(table.status().badly_linked, (std::set{NodeId(2), NodeId(3)})) << id;
 }
 
 TEST_F(LinkTables, AnIrreplaceableNodeThatNobodyReachesIsIsolated) {

@@ -6,6 +6,8 @@
 //   a node is gone   its copies are made anew elsewhere; nothing else moves
 //   nodes fell       a partition that lacks so many live copies that nothing is committed gets more
 //   silent           at once: they may come back, but writes need not wait for that
+//   a link breaks    a partition whose leader is cut off from all its followers gets a copy on a
+//                    third node: with the only complete one, the leader could not withdraw
 //   a node is new    others give copies away one by one, until nobody has two more than it: first
 //                    the new copy joins the ISR, then the old one goes
 //   a node drains    its copies are made anew elsewhere first, as many at a time as for balance;
@@ -39,6 +41,8 @@ struct PlacementOptions {
   // Live nodes that take no events for now: their disks are nearly full, for example. Also
   // those whose disks are slow.
   std::set<metadata::NodeId> refusing{};
+  // The ends of broken links between live nodes.
+  std::set<metadata::NodeId> badly_linked{};
 };
 
 // `gone`: nodes that were silent for so long that they are not waited for. All of the commands fit

@@ -9,7 +9,7 @@
 namespace lynxdb::cluster {
 
 PlacementLoop::PlacementLoop(ClusterMetadata& metadata, PlacementLoopOptions options)
-    : metadata_(metadata), options_(options), balances_(options.placement.balances) {
+    : metadata_(metadata), options_(std::move(options)), balances_(options_.placement.balances) {
   thread_.start([this] {
     look();
     return options_.interval;
@@ -41,7 +41,9 @@ void PlacementLoop::look() {
     options.balances = balances_;
     options.refusing = refusing_;
   }
-  const Inputs inputs{state->version, gone(*state), options.refusing, options.balances};
+  if (options_.badly_linked) options.badly_linked = options_.badly_linked();
+  const Inputs inputs{state->version, gone(*state), options.refusing, options.badly_linked,
+                      options.balances};
   if (inputs == settled_) return;
   note_leaders(*state);
   const auto plan = plan_placement(*state, inputs.gone, options);

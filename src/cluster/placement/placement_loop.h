@@ -23,6 +23,8 @@ struct PlacementLoopOptions {
   // A copy is not taken from a live node so soon after its partition's leader changed: until its
   // lease is over, and it has heard of it, it may believe that it still leads.
   std::chrono::milliseconds keeps_copy{6'000};
+  // Gives PlacementOptions::badly_linked. Optional.
+  std::function<std::set<metadata::NodeId>()> badly_linked{};
 };
 
 class PlacementLoop {
@@ -48,6 +50,7 @@ class PlacementLoop {
     metadata::Version version = 0;
     std::set<metadata::NodeId> gone;
     std::set<metadata::NodeId> refusing;
+    std::set<metadata::NodeId> badly_linked;
     bool balances = false;
 
     friend bool operator==(const Inputs&, const Inputs&) = default;

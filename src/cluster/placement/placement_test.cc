@@ -122,6 +122,32 @@ class Placement : public ::testing::Test {
   int copied_ = 0;
 };
 
+TEST_F(Placement, ALeaderThatIsCutOffFromItsOnlyFollowerGetsAnother) {
+  apply(metadata::CreateCluster{"c", 1, 2, 1});
+  for (int i = 0; i < 3; ++i) add_node();
+  settle();
+  const metadata::PartitionId id(0);
+  const auto partition = [&] { return state_.partitions.at(id); };
+  const std::vector<NodeId> ends = partition().copies.replicas;
+  const NodeId leader = *partition().copies.leader;
+  options_.badly_linked = {ends.begin(), ends.end()};
+  EXPECT_TRUE(plan_placement(state_, gone_, options_).empty());
+
+  apply(metadata::ChangeIsr{
+      id, partition().leader_epoch, partition().partition_epoch, {{leader, 1}}});
+  EXPECT_TRUE(plan_placement(state_, gone_, {}).empty());
+  for (const auto& command : plan_placement(state_, gone_, options_)) apply(command);
+  EXPECT_EQ(partition().copies.replicas.size(), 3U);
+  EXPECT_TRUE(plan_placement(state_, gone_, options_).empty());
+
+  options_.badly_linked.clear();
+  catch_up();
+  for (int round = 0; round < 3; ++round)
+    for (const auto& command : plan_placement(state_, gone_, options_)) apply(command);
+  EXPECT_EQ(partition().copies.replicas.size(), 2U);
+  EXPECT_EQ(partition().copies.isr.size(), 2U);
+}
+
 TEST_F(Placement, NewPartitionsAreSpreadWithTheirLeaders) {
   create(64, 3);
   settle();

@@ -160,9 +160,23 @@ bool Planner::rescue(PartitionId id) {
   return replicas.size() > before && assign(id, std::move(replicas));
 }
 
+// True when the partition got a copy that its leader can reach. shrink() removes one later.
+bool Planner::bridge(PartitionId id) {
+  const metadata::Replication& copies = state_.partitions.at(id).copies;
+  const auto is_badly_linked = [&](NodeId node) { return options_.badly_linked.contains(node); };
+  if (!copies.leader || copies.isr.size() != 1 || copies.replicas.size() < 2 ||
+      !std::ranges::all_of(copies.replicas, is_badly_linked))
+    return false;
+  const auto next = emptiest({options_.badly_linked.begin(), options_.badly_linked.end()});
+  if (!next) return false;
+  std::vector<NodeId> replicas = copies.replicas;
+  replicas.push_back(*next);
+  return assign(id, std::move(replicas));
+}
+
 // Copies of gone nodes are replaced; what is too many goes once the others are complete.
 void Planner::repair(PartitionId id) {
-  if (rescue(id)) return;
+  if (rescue(id) || bridge(id)) return;
   const PartitionState& partition = state_.partitions.at(id);
   std::vector<NodeId> replicas = partition.copies.replicas;
   std::erase_if(replicas, [&](NodeId node) { return !stays(node); });

@@ -53,6 +53,7 @@ class Planner {
 
   void begin(PartitionId id);
   bool rescue(PartitionId id);
+  bool bridge(PartitionId id);
   void repair(PartitionId id);
   void shrink(PartitionId id);
   void relieve_refusing();

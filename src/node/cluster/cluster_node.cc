@@ -190,7 +190,7 @@ void ClusterNode::join() {
     if (history_check_->is_refused()) log_.end(checked.error());
     return checked ? fitness() : checked;
   };
-  membership_->join(std::move(session));
+  membership_->join(std::move(session), [this] { return links_->status().badly_linked; });
 }
 
 // An unfit node stops sending heartbeats, so that the others take over.

@@ -141,7 +141,8 @@ Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_st
   }
 }
 
-void Membership::join(cluster::NodeSessionOptions session) {
+void Membership::join(cluster::NodeSessionOptions session,
+                      std::function<std::set<metadata::NodeId>()> badly_linked) {
   session.registration.name = config_.cluster.node_id;
   session.registration.incarnation = metadata_->incarnation();
   session.registration.roles = node_roles(config_);
@@ -166,7 +167,8 @@ void Membership::join(cluster::NodeSessionOptions session) {
   placement.placement.moves_max = config_.cluster.rebalance_max_moves;
   placement.placement.balances = config_.cluster.rebalance_enabled;
   placement.keeps_copy = in_ms(config_.cluster.fence_timeout);
-  placement_ = std::make_unique<cluster::PlacementLoop>(*metadata_, placement);
+  placement.badly_linked = std::move(badly_linked);
+  placement_ = std::make_unique<cluster::PlacementLoop>(*metadata_, std::move(placement));
 }
 
 void Membership::leave() {

@@ -48,7 +48,8 @@ class Membership {
   Result<metadata::StatePtr> form(const std::function<bool()>& must_stop,
                                   const std::function<void(server::StartStage)>& waits);
   // From here on the others count on this node. `session` says what the rest of the node knows.
-  void join(cluster::NodeSessionOptions session);
+  void join(cluster::NodeSessionOptions session,
+            std::function<std::set<metadata::NodeId>()> badly_linked);
 
   // Others take over what this node led.
   void leave();
