@@ -3,7 +3,8 @@
 //
 // RE2 is linear in the text, but a search can cost the pattern's size for each byte and cannot be
 // cancelled. A search that could take more than a few seconds therefore runs only as long as RE2's
-// fast automaton copes with it, as it does with long lists of words.
+// fast automaton copes with it, as it does with long lists of words. The exception is a short
+// pattern on up to 1 MB, which always runs to its end and can take about 20 seconds.
 #pragma once
 
 #include <cstddef>
