@@ -116,9 +116,19 @@ SurvivorRecovery::SurvivorRecovery(config::ServerConfig config, io::FileSystem& 
       objects_(&objects) {}
 
 Result<SurvivorRecovery> SurvivorRecovery::inspect(const config::ServerConfig& config) {
+  return inspect_locked(config, false);
+}
+
+Result<RecoveryFindings> SurvivorRecovery::survey(const config::ServerConfig& config) {
+  return TRY(inspect_locked(config, true)).found_;
+}
+
+Result<SurvivorRecovery> SurvivorRecovery::inspect_locked(const config::ServerConfig& config,
+                                                          bool is_shared) {
   TRY(check_recoverable(config));
   const bool uses_etcd = config.cluster.metadata == config::MetadataEngine::kEtcd;
-  auto lock = io::DirectoryLock::acquire(config.data_dir);
+  auto lock = is_shared ? io::DirectoryLock::acquire_shared(config.data_dir)
+                        : io::DirectoryLock::acquire(config.data_dir);
   if (!lock && lock.error().code == ErrorCode::kConflict)
     return Error{
         ErrorCode::kConflict, lock.error().message,

@@ -22,6 +22,8 @@ class SurvivorRecovery {
   // Changes nothing. Errors: kConflict, the node is running; kInvalidArgument, it has no external
   // object store; kNotFound, it has no data; those of the disk and the object store.
   static Result<SurvivorRecovery> inspect(const config::ServerConfig& config);
+  // The same for a report. A server that starts meanwhile waits for it instead of failing.
+  static Result<RecoveryFindings> survey(const config::ServerConfig& config);
   // The same without locking the directory or asking other nodes. The arguments must outlive it.
   static Result<SurvivorRecovery> inspect(const config::ServerConfig& config, io::FileSystem& files,
                                           io::ObjectStore& objects);
@@ -37,6 +39,8 @@ class SurvivorRecovery {
  private:
   SurvivorRecovery(config::ServerConfig config, io::FileSystem& files, io::ObjectStore& objects);
 
+  static Result<SurvivorRecovery> inspect_locked(const config::ServerConfig& config,
+                                                 bool is_shared);
   Result<> read_node(const config::ServerConfig& config);
   Result<> read_single_server();
   Result<> compare_with_bucket(const metadata::State& logged,

@@ -53,11 +53,11 @@ Result<> inspect_node_data(const config::ServerConfig& config, StoppedNode& node
     node.log_damage = TRY(storage::read_wal_extents(io::posix(), config.data_dir + "/wal")).damage;
     return {};
   }
-  const auto recovery = SurvivorRecovery::inspect(config);
+  const auto recovery = SurvivorRecovery::survey(config);
   if (!recovery && recovery.error().code != ErrorCode::kNotFound) return recovery.error();
   node.has_data = recovery.has_value();
   if (!recovery) return {};
-  node.recovery = recovery->findings();
+  node.recovery = *recovery;
   node.log_damage = node.recovery->wal.damage;
   node.peers = node.recovery->nodes;
   return {};

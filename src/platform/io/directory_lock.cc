@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <string_view>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 namespace lynxdb::io {
@@ -34,15 +35,23 @@ Error in_use(const std::string& directory, int descriptor) {
 
 }  // namespace
 
-Result<DirectoryLock> DirectoryLock::acquire(const std::string& directory) {
+Result<DirectoryLock> DirectoryLock::acquire(const std::string& directory,
+                                             std::chrono::seconds patience) {
   const std::string path = directory + "/lynxdb.pid";
   constexpr mode_t kOwnerAndGroup = 0640;
   const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, kOwnerAndGroup);
   if (descriptor < 0) return errno_error("open " + path);
   DirectoryLock lock(descriptor);
-  if (::flock(descriptor, LOCK_EX | LOCK_NB) != 0) {
-    if (errno == EWOULDBLOCK) return in_use(directory, descriptor);
-    return errno_error("lock " + path);
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  while (::flock(descriptor, LOCK_EX | LOCK_NB) != 0) {
+    if (errno != EWOULDBLOCK) return errno_error("lock " + path);
+    // Only readers admit another reader.
+    if (::flock(descriptor, LOCK_SH | LOCK_NB) != 0) return in_use(directory, descriptor);
+    ::flock(descriptor, LOCK_UN);
+    if (std::chrono::steady_clock::now() >= deadline)
+      return Error{ErrorCode::kConflict, directory + " is being inspected",
+                   "try again when `lynxdb doctor` has finished, or stop it"};
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }
   const std::string text = std::to_string(::getpid()) + "\n";
   const bool written =
@@ -52,12 +61,20 @@ Result<DirectoryLock> DirectoryLock::acquire(const std::string& directory) {
   return lock;
 }
 
-Result<bool> DirectoryLock::is_held(const std::string& directory) {
+Result<DirectoryLock> DirectoryLock::acquire_shared(const std::string& directory) {
   const std::string path = directory + "/lynxdb.pid";
-  const DirectoryLock file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.descriptor_ >= 0 && ::flock(file.descriptor_, LOCK_SH | LOCK_NB) == 0) return false;
-  if (errno == ENOENT || errno == EWOULDBLOCK) return errno == EWOULDBLOCK;
+  DirectoryLock lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (lock.descriptor_ >= 0 && ::flock(lock.descriptor_, LOCK_SH | LOCK_NB) == 0) return lock;
+  // A file that root created here would keep the server's user out.
+  if (errno == ENOENT) return lock;
+  if (errno == EWOULDBLOCK) return in_use(directory, lock.descriptor_);
   return errno_error("lock " + path);
+}
+
+Result<bool> DirectoryLock::is_held(const std::string& directory) {
+  const Result<DirectoryLock> lock = acquire_shared(directory);
+  if (!lock && lock.error().code != ErrorCode::kConflict) return lock.error();
+  return !lock.has_value();
 }
 
 DirectoryLock::DirectoryLock(DirectoryLock&& other) noexcept
