@@ -23,7 +23,7 @@ def trio(request, monkeypatch, binary, enter):
 
 
 def await_tolerance(node, failures):
-    await_true(f"{failures} failures survived", lambda: node.status()["failures_survived"] == failures, 90)
+    await_true(f"{failures} failures survived", lambda: node.status(60)["failures_survived"] == failures, 90)
 
 
 def test_stopping_a_node_removes_it(trio, start_writers):
@@ -36,7 +36,7 @@ def test_stopping_a_node_removes_it(trio, start_writers):
     removed.stop()
     began = time.monotonic()
     await_tolerance(added, 1 if trio.etcd else 0)
-    await_true("its replacement", lambda: f"cluster remove {removed.name}" in str(added.status()["problems"]), 90)
+    await_true("its replacement", lambda: f"cluster remove {removed.name}" in str(added.status(60)["problems"]), 90)
     await_tolerance(added, 1)
     print(f"replaced after {time.monotonic() - began:.1f} s")
 

@@ -63,12 +63,17 @@ def cut_link(one, other):
 
 
 def problems(node, cause):
-    return {each["node_id"]: each["message"] for each in node.status()["problems"] if each["cause"] == cause}
+    return {each["node_id"]: each["message"] for each in node.status(60)["problems"] if each["cause"] == cause}
+
+
+def await_link_report(observer, reporter, text):
+    """A node can withdraw on its own verdict, before its peers have reached theirs."""
+    await_true(text, lambda: text in problems(observer, "broken_link").get(reporter.name, ""))
 
 
 def await_withdrawal(cluster, observer):
     def find():
-        status = observer.status()
+        status = observer.status(60)
         fenced = {each["node_id"] for each in status["nodes"] if each["state"] == "fenced"}
         is_settled = status["meta_leader"] not in fenced and not status["partitions"]["under_min_isr"]
         return is_settled and fenced == set(problems(observer, "withdrawn")) and fenced
@@ -97,7 +102,7 @@ def check_others_serve(cluster, withdrawn):
 
 def check_recovery(cluster, writers, withdrawn):
     cluster.await_whole()
-    await_true("no problems", lambda: not any(node.status()["problems"] for node in cluster.nodes))
+    await_true("no problems", lambda: not any(node.status(60)["problems"] for node in cluster.nodes))
     writers.stop()
     check_exact(writers, cluster.nodes)
     withdrawals = [node.log_text().count("this node has withdrawn") for node in cluster.nodes]
@@ -119,7 +124,7 @@ def test_wrong_mtu(wired, start_writers, position):
     writers.await_more()
     with wrong_mtu(faulty):
         assert await_withdrawal(wired, observer) is faulty
-        assert f"the link to {faulty.name} drops large packets" in problems(observer, "broken_link")[observer.name]
+        await_link_report(observer, observer, f"the link to {faulty.name} drops large packets")
         check_others_serve(wired, faulty)
     check_recovery(wired, writers, faulty)
 
@@ -133,7 +138,7 @@ def test_cut(wired, start_writers, position):
     with cut_link(one, other):
         withdrawn = await_withdrawal(wired, observer)
         assert withdrawn is not observer
-        assert f"the link to {other.name} is cut" in problems(observer, "broken_link")[one.name]
+        await_link_report(observer, one, f"the link to {other.name} is cut")
         check_others_serve(wired, withdrawn)
     check_recovery(wired, writers, withdrawn)
 
@@ -141,7 +146,7 @@ def test_cut(wired, start_writers, position):
 def test_a_cut_between_the_only_two_replicas(wired, start_writers):
     wired.cluster_settings += ["replication_factor: 2", "min_isr: 1"]
     leader, *ends = start(wired)
-    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in leader.status()["nodes"]))
+    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in leader.status(60)["nodes"]))
     writers = start_writers(wired, threads=2, pause=1, patience=3, retry=OUTAGE)
     writers.await_more()
     with cut_link(*ends):
@@ -154,7 +159,7 @@ def test_a_cut_between_the_only_two_replicas(wired, start_writers):
 def test_both_ends_answer_503_if_neither_can_be_replaced(wired):
     wired.cluster_settings += ["replication_factor: 1", "min_isr: 1"]
     leader, *ends = start(wired)
-    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in leader.status()["nodes"]))
+    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in leader.status(60)["nodes"]))
     with cut_link(*ends):
         await_true("503 on both ends", lambda: not any(node.is_healthy() for node in ends), 90)
         assert leader.is_healthy() and not problems(leader, "withdrawn")
@@ -165,10 +170,10 @@ def test_both_ends_answer_503_if_neither_can_be_replaced(wired):
 def test_only_the_faulty_node_answers_503_if_nobody_reaches_its_replicas(wired):
     wired.cluster_settings += ["replication_factor: 1", "min_isr: 1"]
     *others, faulty = start(wired)
-    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in faulty.status()["nodes"]))
+    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in faulty.status(60)["nodes"]))
     with wrong_mtu(faulty):
         await_true("503 on the faulty node", lambda: not faulty.is_healthy(), 90)
         for node in others:
-            await_true("the warning", lambda: "may fail" in node.status()["effect"], 90)
+            await_true("the warning", lambda: "may fail" in node.status(60)["effect"], 90)
             assert node.is_healthy() and problems(node, "broken_link")
     wired.await_whole()

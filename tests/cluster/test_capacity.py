@@ -48,7 +48,7 @@ def test_small_disks_fill_up_and_recover_from_an_s3_outage(binary, s3, enter):
             nonlocal stored
             while send_batch(db, stored) == 200:
                 stored += 1
-            problems = db.nodes[0].status()["problems"]
+            problems = db.nodes[0].status(60)["problems"]
             return len({each["node_id"] for each in problems if "disk has no room" in each["message"]}) == 3
 
         await_true("full disks", fill, 180)

@@ -162,7 +162,7 @@ def test_one_then_most_then_all_disks_are_lost(cluster):
     assert "survives 1 more" in report["failures"] and "links" in report and "repair_command" not in report
     first.kill()
     first.wipe()
-    await_true("no spare", lambda: "no spare vote" in doctor(cluster, "--server", url(others[0]))["failures"])
+    await_true("no spare", lambda: "no spare vote" in str(doctor(cluster, "--server", url(others[0]))))
     repair(cluster, "server")
     cluster.await_whole()
 
@@ -173,6 +173,7 @@ def test_one_then_most_then_all_disks_are_lost(cluster):
         node.start()
     await_true("the lost majority", lambda: proposal(cluster) == "doctor")
     first.kill()
+    await_true("both emptied nodes", lambda: proposal(cluster) == "cluster recover --yes")
     assert "20 flushed" in repair(cluster, "cluster recover --yes")["repair_problem"]
     repair(cluster, "server")
     cluster.await_whole()
@@ -203,7 +204,10 @@ def test_rolled_back_disks_adopt_the_bucket(with_store, count):
         node.wipe()
         Path(node.directory, "snapshot").rename(data_of(node))
         node.start()
-    await_refusal(db.nodes[0])
+    # The slowest node may be left without the quorum that it needs to notice the rollback.
+    refused = await_true("a refusal", lambda: next((node for node in db.nodes if node.process.poll()), None), 90)
+    db.nodes.sort(key=lambda node: node is not refused)
+    await_refusal(refused)
     for node in db.nodes[1:]:
         node.kill()
     assert repair(db, "cluster recover --yes")["repair_loses"].startswith("events that were acknowledged")

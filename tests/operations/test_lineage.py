@@ -1,5 +1,6 @@
 """Rolled-back disks, clones and restored buckets never cost events that the object store still has."""
 
+import os
 import re
 import shutil
 import signal
@@ -42,8 +43,7 @@ def paused(db):
     for process in [node.process for node in db.nodes] + ([db.etcd.process] if db.etcd else []):
         process.send_signal(signal.SIGSTOP)
         stack.callback(process.send_signal, signal.SIGCONT)
-        tasks = Path(f"/proc/{process.pid}/task")
-        await_true("a pause", lambda: all(") T " in path.read_text() for path in tasks.glob("*/stat")))
+        os.waitid(os.P_PID, process.pid, os.WSTOPPED)
     return stack
 
 
@@ -252,7 +252,9 @@ def test_a_stopped_original_is_told_to_claim_and_what_a_recovery_would_lose(site
     site.start()
     flush(site, "web", 100)
     clone = clone_of(site, enter)
-    clone.start()
+    with paused(site):  # Otherwise the original may object before the clone has written a manifest.
+        clone.start()
+        cli(clone, "cluster", "flush")
     await_true("a divergence", lambda: "that this cluster lacks" in str(problems(site.nodes[0])))
     kill(clone)
     send(site, "late", 500)

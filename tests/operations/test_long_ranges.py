@@ -46,8 +46,16 @@ def run_job(db, path="query", **parameters):
     return done["results"], done["meta"]["stats"]
 
 
+def explain(db, q, headers=None):
+    """An estimate gives up after 3 s and asks to be repeated."""
+    def attempt():
+        plan = get(db, "query/explain", headers, q=q, **MONTH)["data"]
+        return "took too long" not in str(plan["reads"]) and plan
+    return await_true("an estimate", attempt)
+
+
 def reads(db, q, headers=None):
-    return get(db, "query/explain", headers, q=q, **MONTH)["data"]["reads"]
+    return explain(db, q, headers)["reads"]
 
 
 @pytest.mark.deployment(settings=SETTINGS)
@@ -70,10 +78,16 @@ def test_jobs_read_only_what_explain_announces(s3, db):
     total = "| stats sum(ms)"
     (scan,) = reads(db, total)
     assert scan["method"] == "columns" and scan["estimated_bytes"] < scan["stored_bytes"] / 4, scan
-    for run, cache in enumerate(["true", "true", "true", "false"]):
+
+    def cached(cache="true"):
         result, stats = run_job(db, q=total, cache=cache)
         assert result["rows"] == [[sum(event["ms"] for event in events)]]
-        assert stats["segments_cached"] >= scan["segments"] if run in (1, 2) else stats["segments_cached"] == 0, stats
+        return stats["segments_cached"]
+
+    assert cached() == 0
+    # One run fills the cache from S3 for at most 2 s, and leaves the rest to the next.
+    await_true("a full cache", lambda: cached() >= scan["segments"])
+    assert cached("false") == 0
     assert get(db, "query", q=total, **MONTH)["meta"]["stats"]["segments_cached"] == scan["segments"]
 
     common, unindexed = reads(db, "handled | append [search NOT handled]")
@@ -122,7 +136,7 @@ def test_a_pending_delete_leaves_the_summaries_of_other_segments_in_use(s3, serv
 def test_explain_agrees_with_itself_and_its_advice_works(server):
     store(server, [17_000] * 3)
     for word, expected in ("handled", ("full", "medium", True)), ("segfault", ("index", "low", False)):
-        plan = get(server, "query/explain", q=f"{word} | stats count by service", **MONTH)["data"]
+        plan = explain(server, f"{word} | stats count by service")
         parsed = plan["parsed"]
         assert (plan["reads"][0]["method"], parsed["estimated_cost"], parsed["uses_full_scan"]) == expected, plan
 

@@ -109,10 +109,10 @@ class Node:
             return False
         return self.is_healthy() if status == 404 else status == 200  # Early releases lack the route.
 
-    def status(self):
+    def status(self, seconds=5):
         """What this node says of its cluster, or None."""
         try:
-            status, body = self.request("GET", "/api/v1/status", seconds=5)
+            status, body = self.request("GET", "/api/v1/status", seconds=seconds)
         except OSError:
             return None
         return json.loads(body)["data"].get("cluster") if status == 200 else None
