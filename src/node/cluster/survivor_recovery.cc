@@ -268,7 +268,8 @@ Result<> SurvivorRecovery::check_no_copy_runs() {
   };
   const std::int64_t before_ns = TRY(last_renewal_ns());
   const std::chrono::nanoseconds age(TRY(storage::object_store_time_ns(*objects_)) - before_ns);
-  const std::chrono::nanoseconds watch = storage::kLeaseRenewal + std::chrono::seconds(5);
+  // A live node may be late with a renewal, or have to repeat it.
+  const std::chrono::nanoseconds watch = 2 * storage::kLeaseRenewal;
   for (const auto until = base::steady_now() + std::min(watch, watch - age);
        base::steady_now() < until;) {
     base::sleep_for(std::chrono::seconds(1));

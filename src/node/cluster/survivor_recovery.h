@@ -29,7 +29,7 @@ class SurvivorRecovery {
                                           io::ObjectStore& objects);
 
   const RecoveryFindings& findings() const { return found_; }
-  // Watches for up to 20 seconds whether the leases of stopped nodes are renewed.
+  // Watches for up to 30 seconds whether the leases of stopped nodes are renewed.
   // kConflict: they are, so this is a clone of a running cluster.
   Result<> check_no_copy_runs();
   // Replaces the metadata; with Raft, the node becomes the only voter. If this fails or is
