@@ -44,6 +44,7 @@ std::chrono::seconds LifecycleWatch::refresh(s3::S3ObjectStore& bucket) {
   }
   const base::MutexLock lock(mutex_);
   if (found) problem_ = lifecycle_problem(found->harmful_rules);
+  if (!found && !problem_) return std::chrono::seconds(30);
   return problem_ ? std::chrono::seconds(5) : std::chrono::minutes(5);
 }
 
