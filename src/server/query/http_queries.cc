@@ -47,7 +47,7 @@ ApiError parse_failure(std::string_view text, const std::vector<spl2::ParseError
 
 ApiError query_error(const Error& error) {
   ApiError api = api_error(error);
-  if (error.code == ErrorCode::kTimeout) {
+  if (error.code == ErrorCode::kTimeout && error.suggestion.empty()) {
     api.suggestion =
         "narrow the time range, use POST /api/v1/query/stream, or start a job with \"wait\": 0";
   } else if (error.code == ErrorCode::kCancelled) {
