@@ -105,7 +105,7 @@ def test_kept_history_is_backed_up_and_ends_on_request(server):
     lynxdb(server, "restore", backups, "--config", f"{node.directory}/config.yaml")
     server.start()
     assert server.request("POST", "/api/v1/views/mv_a/skip-grace")[0] == 409
-    lynxdb(server, "mv", "undrop", "mv_a")
+    assert "matches none" not in lynxdb(server, "mv", "undrop", "mv_a")
     assert counts(server) == COUNTS
 
 

@@ -346,7 +346,8 @@ Result<catalog::Plan> DefinitionRoutes::change(const Request& request, catalog::
   if (!edit.dry_run) audit(request, edit, plan);
   // Even if nothing changed: this may be the retry of a change that some node has yet to apply.
   if (!edit.dry_run && settle_) std::ranges::move(settle_(plan), std::back_inserter(plan.warnings));
-  if (review_) review_(request, plan);
+  // A view that returns from a drop has its history, whether or not events still match it.
+  if (review_ && !edit.undrops) review_(request, plan);
   return plan;
 }
 

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "data/event/json_writer.h"
-#include "platform/base/units.h"
 #include "platform/retention/history.h"
+#include "platform/retention/period.h"
 #include "server/definitions/definition_routes.h"
 #include "server/views/view_changes.h"
 #include "services/auth/caller.h"
@@ -33,9 +33,11 @@ std::string retired_view_json(const metadata::View& view, const metadata::ViewRe
   out.member("status", std::string_view(retired.definition.empty() ? "shrunk" : "dropped"));
   out.member("delete_at", event::ValueView::timestamp(until_ns)).member("rows", rows);
   out.member("max_groups", view.groups_max).member("query", view.current.queries.back());
-  const std::string retention = base::duration_text(view.retention_ns);
+  const std::string period =
+      retention::period_text(std::chrono::duration_cast<std::chrono::seconds>(
+          std::chrono::nanoseconds(view.retention_ns)));
   out.member("retention",
-             view.retention_ns == 0 ? event::ValueView() : event::ValueView::string(retention));
+             view.retention_ns == 0 ? event::ValueView() : event::ValueView::string(period));
   out.member("error",
              view.error.empty() ? event::ValueView() : event::ValueView::string(view.error));
   out.end_object();
