@@ -55,8 +55,9 @@ Repair rebuild_repair(const StoppedNode& node, const RebuildSource& source,
   if (node.is_in_cluster)
     repair.before += "; if any node has kept its data_dir, run doctor there instead";
   if (!source.lease_holders.empty())
-    repair.before += fmt::format("; wait until {} has been down for a minute",
-                                 fmt::join(source.lease_holders, ", "));
+    repair.before += fmt::format("; wait until {} {} been down for a minute",
+                                 fmt::join(source.lease_holders, ", "),
+                                 source.lease_holders.size() == 1 ? "has" : "have");
   return repair;
 }
 
