@@ -162,7 +162,7 @@ def test_one_then_most_then_all_disks_are_lost(cluster):
     assert "survives 1 more" in report["failures"] and "links" in report and "repair_command" not in report
     first.kill()
     first.wipe()
-    await_true("no spare", lambda: "no spare vote" in str(doctor(cluster, "--server", url(others[0]))))
+    await_true("no spare", lambda: "no spare vote" in doctor(cluster, "--server", url(others[0])).get("failures", ""))
     repair(cluster, "server")
     cluster.await_whole()
 

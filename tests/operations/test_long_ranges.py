@@ -78,16 +78,10 @@ def test_jobs_read_only_what_explain_announces(s3, db):
     total = "| stats sum(ms)"
     (scan,) = reads(db, total)
     assert scan["method"] == "columns" and scan["estimated_bytes"] < scan["stored_bytes"] / 4, scan
-
-    def cached(cache="true"):
+    for run, cache in enumerate(["true", "true", "true", "false"]):
         result, stats = run_job(db, q=total, cache=cache)
         assert result["rows"] == [[sum(event["ms"] for event in events)]]
-        return stats["segments_cached"]
-
-    assert cached() == 0
-    # One run fills the cache from S3 for at most 2 s, and leaves the rest to the next.
-    await_true("a full cache", lambda: cached() >= scan["segments"])
-    assert cached("false") == 0
+        assert stats["segments_cached"] >= scan["segments"] if run in (1, 2) else stats["segments_cached"] == 0, stats
     assert get(db, "query", q=total, **MONTH)["meta"]["stats"]["segments_cached"] == scan["segments"]
 
     common, unindexed = reads(db, "handled | append [search NOT handled]")
