@@ -144,7 +144,11 @@ suite(
       query: { slow_query_threshold_ms: 1 },
     });
     // A job's first round takes some 65,000 events. Only the older ones will be hard work.
-    await server.ingest(LOGS.map((event) => ({ ...event, hard: 1 })));
+    // There must be minutes of it: a search that ends is cached, and leaves nothing to stop.
+    const copies = Array.from({ length: 10 }, () => LOGS).flat();
+    await server.ingest(
+      copies.map((event, i) => ({ ...event, message: `${event.message} ${i}`, hard: 1 })),
+    );
     await eventually(async () => assert.equal((await server.call("stats")).memtable_events, 0));
     const time = new Date(Date.now() - 60_000).toISOString();
     for (let part = 0; part < 2; part += 1) {
@@ -154,8 +158,9 @@ suite(
     return server;
   },
   (self) => {
-    // Each old event is made long and rewritten sixty times.
-    let rewritten = `replace(message, ".", "${"ab".repeat(20)}")`;
+    // Each old event is made long and rewritten sixty times. Its digits stay, because equal texts
+    // are rewritten only once.
+    let rewritten = `replace(message, "[^0-9]", "${"ab".repeat(20)}")`;
     for (let round = 0; round < 60; round += 1)
       rewritten = `replace(${rewritten}, "(a)(b)", "$1$2")`;
     const slow = `| where if(isnull(hard), true, len(${rewritten}) > 0)`;
