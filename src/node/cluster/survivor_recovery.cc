@@ -129,7 +129,9 @@ Result<SurvivorRecovery> SurvivorRecovery::inspect_locked(const config::ServerCo
   const bool uses_etcd = config.cluster.metadata == config::MetadataEngine::kEtcd;
   auto lock = is_shared ? io::DirectoryLock::acquire_shared(config.data_dir)
                         : io::DirectoryLock::acquire(config.data_dir);
-  if (!lock && lock.error().code == ErrorCode::kConflict)
+  // If only `doctor` is in the way, the lock's own advice fits.
+  if (!lock && lock.error().code == ErrorCode::kConflict &&
+      TRY(io::DirectoryLock::is_held(config.data_dir)))
     return Error{
         ErrorCode::kConflict, lock.error().message,
         uses_etcd ? "with etcd, lost disks need no recovery; after a rollback, stop all nodes first"

@@ -22,11 +22,11 @@ class SurvivorRecovery {
   // Changes nothing. Errors: kConflict, the node is running; kInvalidArgument, it has no external
   // object store; kNotFound, it has no data; those of the disk and the object store.
   static Result<SurvivorRecovery> inspect(const config::ServerConfig& config);
-  // The same for a report. A server that starts meanwhile waits for it instead of failing.
-  static Result<RecoveryFindings> survey(const config::ServerConfig& config);
   // The same without locking the directory or asking other nodes. The arguments must outlive it.
   static Result<SurvivorRecovery> inspect(const config::ServerConfig& config, io::FileSystem& files,
                                           io::ObjectStore& objects);
+  // Inspects for a report. A server that starts meanwhile waits for it instead of failing.
+  static Result<RecoveryFindings> survey(const config::ServerConfig& config);
 
   const RecoveryFindings& findings() const { return found_; }
   // Watches for up to 30 seconds whether the leases of stopped nodes are renewed.

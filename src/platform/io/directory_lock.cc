@@ -8,8 +8,9 @@
 #include <cerrno>
 #include <string_view>
 #include <system_error>
-#include <thread>
 #include <utility>
+
+#include "platform/base/runtime.h"
 
 namespace lynxdb::io {
 namespace {
@@ -42,16 +43,16 @@ Result<DirectoryLock> DirectoryLock::acquire(const std::string& directory,
   const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, kOwnerAndGroup);
   if (descriptor < 0) return errno_error("open " + path);
   DirectoryLock lock(descriptor);
-  const auto deadline = std::chrono::steady_clock::now() + patience;
+  const auto deadline = base::steady_now() + patience;
   while (::flock(descriptor, LOCK_EX | LOCK_NB) != 0) {
     if (errno != EWOULDBLOCK) return errno_error("lock " + path);
     // Only readers admit another reader.
     if (::flock(descriptor, LOCK_SH | LOCK_NB) != 0) return in_use(directory, descriptor);
     ::flock(descriptor, LOCK_UN);
-    if (std::chrono::steady_clock::now() >= deadline)
+    if (base::steady_now() >= deadline)
       return Error{ErrorCode::kConflict, directory + " is being inspected",
                    "try again when `lynxdb doctor` has finished, or stop it"};
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    base::sleep_for(std::chrono::milliseconds(20));
   }
   const std::string text = std::to_string(::getpid()) + "\n";
   const bool written =

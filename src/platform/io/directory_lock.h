@@ -16,7 +16,7 @@ class DirectoryLock {
   // Waits for readers, and gives kConflict if they are still there after `patience`.
   static Result<DirectoryLock> acquire(const std::string& directory,
                                        std::chrono::seconds patience = std::chrono::minutes(1));
-  // For a reader, which holds up acquire() but does not make it fail. Writes nothing. Same errors.
+  // For a reader, for which acquire() waits. Writes nothing. Same errors.
   static Result<DirectoryLock> acquire_shared(const std::string& directory);
   // Whether a process holds it. Writes nothing. Errors: kIo.
   static Result<bool> is_held(const std::string& directory);
