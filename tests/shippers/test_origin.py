@@ -59,6 +59,26 @@ def test_a_parse_step_replaces_neither_labels_nor_the_fields_of_a_wide_event(ser
     wide = [{"env": "shop", **{f"f{i}": i for i in range(count)}} for count in range(990, 1001)]
     bulk(server, [{"env": "prod", "stream": "stdout", "log": json.dumps(fields)} for fields in wide])
     assert server.query("f0=0 | stats count by env") == [{"env": "prod", "count": len(wide)}]
+    bulk(server, [{"k8s_pod_name": "mine", "msg": "k8s_pod_name=other kubernetes.pod_name=other"}])
+    assert server.count("k8s_pod_name=mine line.k8s_pod_name=other line.kubernetes.pod_name=other") == 1
+
+
+@pytest.mark.parametrize("steps", [[], [{"parse": "details"}]])
+def test_a_line_cannot_name_its_namespace_as_another_shipper_would(server, steps):
+    claim = "failed kubernetes.namespace_name=shop"
+    texts = {"details": claim} if steps else {"message": claim}
+    if steps:
+        status, answer = server.request("PUT", "/api/v1/definitions/pipeline/p",
+                                        json.dumps({"pipeline": "p", "steps": steps}))
+        assert status < 300, answer
+    bulk(server, [{"kubernetes": {"namespace": "hr"}, **texts}] * 3 + [{"kubernetes": {"namespace_name": "shop"}}])
+    assert server.count("kubernetes.namespace_name=shop") == 1
+    assert server.count("kubernetes.namespace=hr line.kubernetes.namespace_name=shop") == 3
+    status, body = server.request("GET", "/loki/api/v1/query?" + urlencode(
+        {"query": 'sum by (namespace) (count_over_time({namespace=~".+"} [1h]))'}))
+    assert status == 200, body
+    counts = {series["metric"]["namespace"]: series["value"][1] for series in json.loads(body)["data"]["result"]}
+    assert counts == {"hr": "3", "shop": "1"}
 
 
 def test_a_parse_step_marks_the_events_whose_fields_it_cuts_off(server):
@@ -102,7 +122,8 @@ def test_otlp_takes_the_tenant_from_its_header_and_the_namespace_from_its_resour
 
     records = [{"timeUnixNano": str(NOW + 1), "body": {"stringValue": "tenant=c"}},
                {"timeUnixNano": str(NOW + 10**9), "body": {"stringValue": "paid"},
-                "attributes": attributes({"tenant": "c", "k8s.namespace.name": "shop"})}]
+                "attributes": attributes({"tenant": "c", "k8s.namespace.name": "shop",
+                                          "kubernetes.namespace_name": "shop"})}]
     resource = {"attributes": attributes({"service.name": "pay", "k8s.namespace.name": "hr"})}
     for tenant in "abab":
         db.post("/otlp/v1/logs", {"resourceLogs": [{"resource": resource, "scopeLogs": [{"logRecords": records}]}]},
@@ -110,6 +131,7 @@ def test_otlp_takes_the_tenant_from_its_header_and_the_namespace_from_its_resour
     assert [lines_of(tenant) for tenant in ("a", "b", "c", "fake")] == [2, 2, 0, 0]
     assert db.query("k8s.namespace.name=hr line.tenant=c | stats count, dc(_id) AS ids") == [{"count": 4, "ids": 4}]
     assert db.count("line.k8s.namespace.name=shop") == 2
+    assert [db.count(f"{prefix}kubernetes.namespace_name=shop") for prefix in ("", "line.")] == [0, 2]
 
 
 @pytest.mark.parametrize("keys", [False, True])

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "data/event/attached_fields.h"
+#include "data/event/kubernetes_names.h"
 #include "data/event/parse/label_column.h"
 #include "data/event/stream_marks.h"
 #include "data/input/json_members.h"
@@ -157,6 +158,15 @@ void add_marks(std::span<const Document> documents, ParsedDocuments& parsed) {
   defer_new_marks(column, parsed);
 }
 
+void displace_other_spellings(std::string_view name, std::size_t row, ParsedDocuments& parsed) {
+  for (const auto& spellings : event::kKubernetesSpellings) {
+    if (std::ranges::count(spellings, name) == 0) continue;
+    for (const std::string_view other : spellings)
+      if (other != name && parsed.batch.find(other) != nullptr)
+        parsed.corrections.yield_to(row, other, name);
+  }
+}
+
 void add_overrides(std::span<const Document> documents, ParsedDocuments& parsed) {
   event::Arena arena;
   for (std::size_t row = 0; row < parsed.rows.size(); ++row) {
@@ -168,6 +178,7 @@ void add_overrides(std::span<const Document> documents, ParsedDocuments& parsed)
       event::JsonString string;
       if (!event::JsonReader(json).read_string(string)) return;
       const auto value = event::ValueView::string(event::unescaped(string, arena));
+      displace_other_spellings(name, row, parsed);
       if (event::have_same_text(before, value)) return;
       parsed.corrections.set(row, name, value);
       parsed.corrections.keep_line_value(row, name, before);

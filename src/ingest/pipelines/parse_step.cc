@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "data/event/attached_fields.h"
+#include "data/event/kubernetes_names.h"
 #include "data/event/parse/event_parser.h"
 #include "data/event/parse/field_corrections.h"
 #include "data/event/parse/held_lines.h"
@@ -59,8 +60,10 @@ class ShipperFields {
 
   RowMask rows_of(const std::string& name) const {
     RowMask rows(batch_.rows(), true);
+    const auto has_name = [&](const auto& names) { return std::ranges::count(names, name) > 0; };
     if (name.starts_with("kubernetes.") || name.starts_with("k8s.") || name == "tenant" ||
-        name == event::kTruncatedField)
+        name == event::kTruncatedField ||
+        std::ranges::any_of(event::kKubernetesSpellings, has_name))
       return rows;
     const event::ColumnPtr* const lost = batch_.find(std::string(event::kLinePrefix) + name);
     const bool is_origin = !is_built_in(name) && event::describes_origin(name, {}, {}) &&
@@ -89,6 +92,26 @@ class ShipperFields {
   std::optional<event::AttachedFields> attached_;
 };
 
+// The event's namespace, pod and container also win over other spellings of these.
+void keep_spellings(const event::EventBatch& parsed, std::span<const std::uint32_t> rows,
+                    const event::EventBatch& batch, event::FieldCorrections& kept) {
+  for (const auto& spellings : event::kKubernetesSpellings) {
+    for (const std::string_view name : spellings) {
+      const event::ColumnPtr* const claimed = parsed.find(name);
+      for (std::size_t i = 0; claimed != nullptr && i < rows.size(); ++i) {
+        const auto is_present = [&](std::string_view other) {
+          const event::ColumnPtr* const column = batch.find(other);
+          return column != nullptr && !(*column)->is_null(rows[i]);
+        };
+        if ((*claimed)->is_null(i) || is_present(name)) continue;
+        if (const auto rival = std::ranges::find_if(spellings, is_present);
+            rival != spellings.end())
+          kept.yield_to(rows[i], name, *rival);
+      }
+    }
+  }
+}
+
 // Parsing a line again must not give it the fields of its shipper.
 event::FieldCorrections origin_to_keep(const event::EventBatch& parsed,
                                        std::span<const std::uint32_t> rows,
@@ -109,6 +132,7 @@ event::FieldCorrections origin_to_keep(const event::EventBatch& parsed,
         kept.keep_line_value(rows[i], name, field.column->view(i));
     }
   }
+  keep_spellings(parsed, rows, batch, kept);
   return kept;
 }
 

@@ -108,6 +108,8 @@ void BatchAssembler::register_names() {
   fields_.clear();
   names_.clear();
   last_attached_.clear();
+  spellings_ = {};
+  has_rival_spellings_ = false;
   first_ = kNoSlot;
   // Each request has an assembler of its own, and most have few lines.
   constexpr std::size_t kSlotsExpected = 96;
@@ -172,6 +174,7 @@ Slot BatchAssembler::add_slot(std::string_view name, const NameRole& role) {
   slots_.push_back(state);
   fields_.emplace_back();
   slot_by_name_.emplace(stable, slot);
+  note_spelling(slot);
   return slot;
 }
 
@@ -225,6 +228,7 @@ void BatchAssembler::begin_row() {
   row_dropped_fields_ = false;
   row_refused_names_ = false;
   speaker_ = Speaker::kNobody;
+  depth_ = kDocumentDepth;
 }
 
 void BatchAssembler::drop_row() { begin_row(); }
@@ -232,6 +236,7 @@ void BatchAssembler::drop_row() { begin_row(); }
 BatchAssembler::SlotState* BatchAssembler::touch_again(Slot slot, ValueView value) {
   SlotState& state = slots_[slot];
   if (speaker_ != Speaker::kNobody) settle(state, value);
+  if (!value.is_null()) state.depth = std::min(state.depth, depth_);
   if (state.row <= protected_serial_ || speaker_ == Speaker::kLateWrapper) return nullptr;
   state.row = row_serial_;
   state.list_size = 0;
@@ -260,6 +265,7 @@ BatchAssembler::SlotState* BatchAssembler::touch(Slot slot) {
   state.row = row_serial_;
   state.list_size = 0;
   state.place = static_cast<std::uint32_t>(touched_.size());
+  state.depth = depth_;
   touched_.push_back(slot);
   return &state;
 }
@@ -385,6 +391,8 @@ void BatchAssembler::end_row(const RowHead& head) {
   if (wants_time_) times_.append(head.time_ns);
   if (wants_raw_) raws_.emplace_back(head.raw.data(), head.raw.size());
   append_labels(head);
+  if (has_rival_spellings_) [[unlikely]]
+    settle_spellings();
   if (row_dropped_fields_ || row_refused_names_ || line_values_ > 0) [[unlikely]] {
     if (row_dropped_fields_) ++fields_dropped_;
     if (row_refused_names_) ++names_refused_;

@@ -17,6 +17,7 @@
 // arena(). Belongs to one thread. Slots stay valid until finish(); fixed slots always.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <deque>
@@ -31,6 +32,7 @@
 
 #include "data/event/column.h"
 #include "data/event/event_batch.h"
+#include "data/event/kubernetes_names.h"
 #include "data/event/parse/event_parser.h"
 #include "data/event/parse/event_times.h"
 #include "data/event/parse/field_corrections.h"
@@ -238,6 +240,9 @@ class BatchAssembler {
   // Who sets the values that follow, until the row ends.
   void listen_to(Speaker speaker) {
     speaker_ = speaker;
+    depth_ = speaker == Speaker::kLine          ? std::max(depth_, kDocumentDepth) + 1
+             : speaker == Speaker::kLateWrapper ? kDocumentDepth
+                                                : 0;
     contested_ = touched_.size();
     contested_serial_ = row_serial_;
   }
@@ -258,6 +263,9 @@ class BatchAssembler {
   EventBatch finish(const Column::Owner& owner, ParseCounts& counts);
 
  private:
+  // An envelope's fields are less deep than this, and each line within the document is deeper.
+  static constexpr int kDocumentDepth = 1;
+
   struct SlotState {
     std::string_view name;
     NameRole role;
@@ -268,6 +276,7 @@ class BatchAssembler {
     std::uint32_t list_begin = 0;
     std::uint32_t list_size = 0;
     std::uint32_t place = 0;        // In touched_.
+    int depth = 0;                  // Of the outermost speaker that set it in the row.
     std::optional<bool> is_origin;  // Worked out when first needed.
     bool in_chunk = false;          // Has a column in this chunk.
     bool was_dense = false;         // Had values in most rows of the chunk before.
@@ -295,6 +304,8 @@ class BatchAssembler {
   void settle(SlotState& state, ValueView value);
   void settle_values(std::string_view name, ValueView before, ValueView value);
   void keep_line_value(std::string_view name, ValueView value);
+  void note_spelling(Slot slot);
+  void settle_spellings();
   void end_corrections();
   static Value list_of(std::span<const ValueView> elements);
   void append(Slot slot, const SlotState& state);
@@ -336,6 +347,9 @@ class BatchAssembler {
   std::size_t contested_ = 0;  // So many of touched_ were set before it spoke.
   std::uint64_t contested_serial_ = 0;
   std::size_t line_values_ = 0;  // Of the current row.
+  int depth_ = kDocumentDepth;   // Of the speaker.
+  std::array<std::vector<Slot>, kKubernetesSpellings.size()> spellings_;
+  bool has_rival_spellings_ = false;  // Some list of them has several slots.
   FieldCorrections corrections_;
 
   std::size_t rows_expected_ = 0;

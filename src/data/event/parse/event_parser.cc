@@ -41,7 +41,7 @@ std::string_view cut_line(std::string_view line, std::size_t bytes_max) {
   return line.substr(0, end);
 }
 
-// `line.NAME` is found only where NAME is read.
+// `line.NAME` is found only where NAME is read, and all of its other spellings.
 ParserOptions with_contested_fields(ParserOptions options) {
   if (options.before_level_9) options.corrections = Corrections::kNone;
   std::vector<std::string>& fields = options.projection.fields;
@@ -50,6 +50,11 @@ ParserOptions with_contested_fields(ParserOptions options) {
     std::string name = fields[i].substr(kLinePrefix.size());
     if (!options.projection.wants(name)) fields.push_back(std::move(name));
   }
+  const auto is_wanted = [&](std::string_view name) { return options.projection.wants(name); };
+  for (const auto& spellings : kKubernetesSpellings)
+    if (std::ranges::any_of(spellings, is_wanted))
+      for (const std::string_view name : spellings)
+        if (!is_wanted(name)) fields.emplace_back(name);
   return options;
 }
 

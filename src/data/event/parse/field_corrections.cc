@@ -45,6 +45,10 @@ void FieldCorrections::keep_line_value(std::size_t row, std::string_view name, V
     cells_of(line_values_, name).add(row, value);
 }
 
+void FieldCorrections::yield_to(std::size_t row, std::string_view name, std::string_view rival) {
+  cells_of(rivals_, name).add(row, ValueView::string(rival));
+}
+
 void FieldCorrections::forget_line_values(std::size_t row) {
   for (auto& [name, cells] : line_values_)
     if (cells.ends_at(row)) cells.add(row, {});
@@ -55,7 +59,8 @@ void FieldCorrections::append(FieldCorrections other, std::size_t first_row) {
     *this = std::move(other);
     return;
   }
-  for (const auto member : {&FieldCorrections::values_, &FieldCorrections::line_values_}) {
+  for (const auto member :
+       {&FieldCorrections::values_, &FieldCorrections::line_values_, &FieldCorrections::rivals_}) {
     for (auto& [name, cells] : other.*member) {
       Cells& target = cells_of(this->*member, name);
       const ColumnPtr values = cells.values.finish();
@@ -93,6 +98,24 @@ void FieldCorrections::write(Cells cells, std::string_view name, EventBatch& bat
   batch.set(name, merged.finish());
 }
 
+void FieldCorrections::remove_contradicted(Cells rivals, std::string_view name, EventBatch& batch) {
+  const ColumnPtr* const claimed = batch.find(name);
+  if (claimed == nullptr) return;
+  const ColumnPtr names = rivals.values.finish();
+  Cells removed;
+  for (std::size_t i = 0; i < rivals.rows.size(); ++i) {
+    const std::uint32_t row = rivals.rows[i];
+    const ColumnPtr* const rival = batch.find(names->view(i).as_string());
+    const ValueView value = (*claimed)->view(row);
+    if (rival == nullptr || (*rival)->is_null(row) || value.is_null() ||
+        have_same_text(value, (*rival)->view(row)))
+      continue;
+    keep_line_value(row, name, value);
+    removed.add(row, {});
+  }
+  write(std::move(removed), name, batch);
+}
+
 void FieldCorrections::apply(EventBatch& batch) && {
   for (const Field& field : columns_) batch.set(field.name, field.column);
   const std::size_t columns_max =
@@ -109,6 +132,7 @@ void FieldCorrections::apply(EventBatch& batch) && {
       for (const std::uint32_t row : cells.rows) lost.add(row, ValueView::boolean(true));
   }
   write(std::move(lost), kTruncatedField, batch);
+  for (auto& [name, cells] : rivals_) remove_contradicted(std::move(cells), name, batch);
   for (auto& [name, cells] : line_values_) {
     const std::string target = std::string(kLinePrefix) + name;
     if (fits(target)) write(differing(std::move(cells), batch.find(name)), target, batch);

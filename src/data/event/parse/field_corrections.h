@@ -24,7 +24,9 @@ inline constexpr std::string_view kTruncatedField = "_truncated";
 // Copies its values. Of two for the same row and name, the later counts. Not thread-safe.
 class FieldCorrections {
  public:
-  bool empty() const { return values_.empty() && line_values_.empty() && columns_.empty(); }
+  bool empty() const {
+    return values_.empty() && line_values_.empty() && rivals_.empty() && columns_.empty();
+  }
 
   // Null removes the field.
   void set(std::size_t row, std::string_view name, ValueView value);
@@ -32,7 +34,10 @@ class FieldCorrections {
   void set_once(std::size_t row, std::string_view name, ValueView value);
   // Sets `line.NAME`, unless the corrected event has this value as NAME.
   void keep_line_value(std::size_t row, std::string_view name, ValueView value);
-  // Takes back those of the latest row.
+  // Moves the row's value of `name` to `line.NAME` if the corrected event has a different one as
+  // `rival`, which is its shipper's spelling of the same field.
+  void yield_to(std::size_t row, std::string_view name, std::string_view rival);
+  // Takes back the line's values of the latest row.
   void forget_line_values(std::size_t row);
   // Replaces a whole column. append() does not carry it over.
   void replace(Field field) { columns_.push_back(std::move(field)); }
@@ -56,10 +61,12 @@ class FieldCorrections {
   static Cells& cells_of(CellsByName& all, std::string_view name);
   static Cells differing(Cells cells, const ColumnPtr* column);
   static void write(Cells cells, std::string_view name, EventBatch& batch);
+  void remove_contradicted(Cells rivals, std::string_view name, EventBatch& batch);
 
   std::vector<Field> columns_;
   CellsByName values_;
   CellsByName line_values_;  // Without the prefix.
+  CellsByName rivals_;       // Their values are names.
 };
 
 // Whether both have the same text, as a label "80" and the number 80 do.

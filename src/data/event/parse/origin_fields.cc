@@ -1,5 +1,7 @@
 // The part of BatchAssembler that settles a field which both a line and its wrapper name. It never
 // changes what the row holds, but only notes corrections.
+#include <algorithm>
+#include <limits>
 #include <utility>
 #include <vector>
 
@@ -50,6 +52,36 @@ void BatchAssembler::pass_over(Slot slot, ValueView value) {
   if (speaker_ != Speaker::kLine || !is_wrappers || !is_origin_field(state)) return;
   if (state.list_size > 0 || !have_same_text(state.value, value))
     keep_line_value(state.name, value);
+}
+
+void BatchAssembler::note_spelling(Slot slot) {
+  if (options_.corrections == Corrections::kNone || !is_field(slot)) return;
+  for (std::size_t i = 0; i < spellings_.size(); ++i) {
+    if (std::ranges::count(kKubernetesSpellings[i], name(slot)) == 0) continue;
+    // In a fixed order, which decides between spellings of equal depth.
+    spellings_[i].push_back(slot);
+    std::ranges::sort(spellings_[i], {}, [this](Slot each) { return name(each); });
+    has_rival_spellings_ |= spellings_[i].size() > 1;
+  }
+}
+
+// Otherwise a line could name its namespace as another shipper would, and so choose its readers.
+void BatchAssembler::settle_spellings() {
+  constexpr int kAbsent = std::numeric_limits<int>::max();
+  const auto depth_of = [this](Slot slot) {
+    const SlotState& state = slots_[slot];
+    // protect() marks a value of direct_column() as set, too.
+    const bool is_touched = state.place < touched_.size() && touched_[state.place] == slot;
+    if (is_touched) return state.depth;
+    return fields_[slot].scalars.size() > rows_ ? kDocumentDepth : kAbsent;
+  };
+  for (const std::vector<Slot>& slots : spellings_) {
+    if (slots.size() < 2) continue;
+    const Slot outermost = *std::ranges::min_element(slots, {}, depth_of);
+    for (const Slot slot : slots)
+      if (const int depth = depth_of(slot); depth != kAbsent && depth > depth_of(outermost))
+        corrections_.yield_to(rows_, name(slot), name(outermost));
+  }
 }
 
 void BatchAssembler::correct_host(std::string_view host, std::string_view of_line) {

@@ -43,6 +43,24 @@ TEST(OriginFields, WinInEveryKindOfWrapper) {
   expect_contest(R"({"fields":{"hostname":"a"},"event":{"host":"b"}})", "host", R"("a")", "null");
 }
 
+TEST(OriginFields, WinOverAnotherShippersSpelling) {
+  const std::string name = "kubernetes.namespace_name";
+  for (
+      const char* line :
+      {R"({"kubernetes":{"namespace":"a"},"message":"failed kubernetes.namespace_name=b"})",
+       R"({"kubernetes":{"namespace":"a"},"message":"{\"kubernetes\":{\"namespace_name\":\"b\"}}"})",
+       R"({"k8s_namespace_name":"a","stream":"stdout","log":"kubernetes.namespace_name=b"})",
+       R"({"fields":{"k8s.namespace.name":"a"},"event":"kubernetes.namespace_name=b"})",
+       R"({"fields":{"k8s.namespace.name":"a"},"event":{"kubernetes.namespace_name":"b"}})"})
+    expect_contest(line, name, "null", R"("b")");
+  // The line agrees, the shipper uses both spellings, or it names only the pod.
+  for (const char* line :
+       {R"({"kubernetes":{"namespace":"b"},"message":"failed kubernetes.namespace_name=b"})",
+        R"({"kubernetes":{"namespace":"a","namespace_name":"b"},"stream":"s","log":"x=1"})",
+        R"({"kubernetes":{"pod_name":"a"},"message":"failed kubernetes.namespace_name=b"})"})
+    expect_contest(line, name, R"("b")", "null");
+}
+
 TEST(OriginFields, SurviveListsAndNulls) {
   expect_contest(R"({"n":[1,2],"stream":"s","log":"n=3"})", "n", "[1,2]", "3");
   expect_contest(R"({"n":1,"stream":"s","log":"{\"n\":[2,3]}"})", "n", "1", "[2,3]");

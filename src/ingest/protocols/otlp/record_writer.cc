@@ -93,6 +93,7 @@ ingest::Record RecordWriter::convert(const LogRecord& record) {
   // Collectors parse a line into attributes, which must not move it to another pod or namespace.
   const bool may_displace =
       !kubernetes_.empty() && (record.attributes.find("k8s") != std::string_view::npos ||
+                               record.attributes.find("kubernetes") != std::string_view::npos ||
                                record.attributes.find("\\u") != std::string_view::npos);
   return {.message = record.body.empty() ? record.event_name : record.body,
           .fields = fields_,

@@ -3,8 +3,10 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 
+#include "data/event/kubernetes_names.h"
 #include "data/event/label_fields.h"
 #include "query/logql/labels/labels.h"
 
@@ -41,31 +43,18 @@ std::string request_for_label(std::string_view label, std::span<const std::strin
 // The shippers' names come first, as a line may mention another pod.
 std::vector<std::string> fields_of_setting(std::string_view entry) {
   if (const auto target = event::alias_target(entry)) return {std::string(*target)};
-  if (entry == "namespace")
-    return {"kubernetes.namespace_name",
-            "kubernetes.pod_namespace",
-            "kubernetes.namespace",
-            "k8s.namespace.name",
-            "k8s_namespace_name",
-            "resource.attributes.k8s.namespace.name",
-            "namespace"};
-  if (entry == "pod")
-    return {"kubernetes.pod_name",
-            "kubernetes.pod.name",
-            "k8s.pod.name",
-            "k8s_pod_name",
-            "resource.attributes.k8s.pod.name",
-            "pod"};
-  if (entry == "container")
-    return {"kubernetes.container_name",
-            "kubernetes.container.name",
-            "k8s.container.name",
-            "k8s_container_name",
-            "resource.attributes.k8s.container.name",
-            "container.name",
-            "container_name",
-            "container"};
-  return {std::string(entry)};
+  std::vector<std::string> fields;
+  const auto add = [&](const auto& names) {
+    fields.insert(fields.end(), names.begin(), names.end());
+  };
+  if (entry == "namespace") add(event::kNamespaceSpellings);
+  if (entry == "pod") add(event::kPodSpellings);
+  if (entry == "container") {
+    add(event::kContainerSpellings);
+    add(std::array{"container.name", "container_name"});
+  }
+  fields.emplace_back(entry);
+  return fields;
 }
 
 std::string_view pushed_name(std::string_view field, std::string_view prefix) {
