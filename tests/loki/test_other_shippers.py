@@ -47,6 +47,16 @@ def test_a_line_filter_finds_what_the_shipper_escaped(server):
             assert [text for _, text, _ in lines(server, f'{{service_name="api"}} |= "{word}"')] == [line]
 
 
+def test_a_line_filter_finds_escaped_text_that_the_field_log_lacks(server):
+    coloured, nested = "\x1b[31mÉchec\x1b[0m", json.dumps({"log": "other", "city": "Zürich"}, ensure_ascii=False)
+    for line in coloured, nested:
+        document = {"@timestamp": AT // NS, "log": line, "stream": "stdout", "kubernetes": {"container_name": "api"}}
+        server.post("/_bulk", '{"create":{"_index":"fluent-bit"}}\n' + json.dumps(document) + "\n")
+    for _ in before_and_after_flush(server):
+        for word, line in {"[31mÉchec": coloured, "Zürich": nested}.items():
+            assert [text for _, text, _ in lines(server, f'{{service_name="api"}} |= "{word}"')] == [line]
+
+
 def test_a_container_document_shows_its_line(db):
     pairs, document = 'level=error msg="no café" path=/a', '{"level":"warn","n":1}'
     for line in pairs, document:

@@ -162,8 +162,11 @@ void add_escaped_forms(const std::string& text, std::vector<std::string>& any) {
     return static_cast<unsigned char>(c) >= 0x80 ||
            std::string_view("/<>&='+").find(c) != std::string_view::npos;
   };
-  if (std::ranges::any_of(text, may_be_escaped))
-    any.push_back("`_attached#as:log`=" + search_value(text, "*"));
+  if (std::ranges::none_of(text, may_be_escaped)) return;
+  any.push_back("`_attached#as:log`=" + search_value(text, "*"));
+  // That field lacks the line's colours, and a line may replace it. A phrase finds what the known
+  // writers make of the text.
+  any.push_back(search_value(text, "*"));
 }
 
 void add_line_texts(const TextChoice& choice, std::vector<std::string>& conditions) {

@@ -30,8 +30,9 @@ TEST(Prefilter, NamesTheTextsOfLineFilters) {
   EXPECT_EQ(line_prefilter_of(R"(|= "ab" or "cd")"), R"(| search (_raw="*ab*" OR _raw="*cd*"))");
   EXPECT_EQ(line_prefilter_of(R"(|~ `took \d+ms`)"), R"(| search _raw="*took*" _raw="*ms*")");
   EXPECT_EQ(line_prefilter_of(R"(|> "<_>paid<_>EUR")"), R"(| search _raw="*paid*" _raw="*EUR*")");
-  EXPECT_EQ(line_prefilter_of(R"(|~ "(?i)Disc")"),
-            R"(| search (_raw="*disc*" OR _raw="*diſc*" OR `_attached#as:log`="*diſc*"))");
+  EXPECT_EQ(
+      line_prefilter_of(R"(|~ "(?i)Disc")"),
+      R"(| search (_raw="*disc*" OR _raw="*diſc*" OR `_attached#as:log`="*diſc*" OR "*diſc*"))");
 }
 
 TEST(Prefilter, LeavesOutWhatTheStoredLineMayLack) {
