@@ -72,9 +72,13 @@ let serverAheadMs = 0;
 /** By the server's clock, where this computer's is off. */
 export const now = () => Date.now() + serverAheadMs;
 
-function noteClock(response: Response) {
+const SKEW_IGNORED_MS = 3000;
+
+function noteClock(response: Response, sentMs: number) {
+  // A response that was held up would look like a server whose clock is behind.
+  if (Date.now() - sentMs > SKEW_IGNORED_MS) return;
   const ahead = Date.parse(response.headers.get("Date") ?? "") + 1000 - Date.now();
-  if (!Number.isNaN(ahead)) serverAheadMs = Math.abs(ahead) > 3000 ? ahead : 0;
+  if (!Number.isNaN(ahead)) serverAheadMs = Math.abs(ahead) > SKEW_IGNORED_MS ? ahead : 0;
 }
 
 export function asApiError(error: unknown): ApiError {
@@ -96,6 +100,7 @@ export async function send(path: string, call: Call = {}): Promise<Response> {
   for (const [name, value] of Object.entries(call.parameters ?? {}))
     if (value !== undefined) url.searchParams.set(name, String(value));
   const key = apiKey.peek();
+  const sentMs = Date.now();
   const response = await fetch(url, {
     method: call.method ?? (call.body === undefined ? "GET" : "POST"),
     // Authorization is left to proxies that ask for a password of their own.
@@ -110,7 +115,7 @@ export async function send(path: string, call: Call = {}): Promise<Response> {
     keepalive: call.keepalive ?? false,
     cache: "no-store",
   });
-  noteClock(response);
+  noteClock(response, sentMs);
   if (response.ok) return response;
   const error = new ApiError(response.status, await failureOf(response));
   call.signal?.throwIfAborted();
