@@ -154,6 +154,8 @@ suite(
       await me.finds(countOf((event) => event.release === "5.2.0"));
     });
 
+    // Only the fields in sight are drawn, and a note about a slow query would hide the last ones.
+    const TALL = { viewport: { width: 1200, height: 1100 } };
     visit(
       "somebody else who opens the address sees the same events",
       async (me) => {
@@ -162,7 +164,7 @@ suite(
         await me.click("Column route");
         await comesToMatch(() => me.page.url(), /column=route/);
         await self.server.ingest([{ level: "error", message: "came later" }]);
-        const other = await Visitor.arrive(self.browser, me.page.url());
+        const other = await Visitor.arrive(self.browser, me.page.url(), TALL);
         await other.finds(ERRORS);
         assert.equal(await other.firstEvent(), await me.firstEvent());
         assert.equal(await other.panel.innerText(), await me.panel.innerText());
@@ -170,7 +172,7 @@ suite(
         await me.page.reload();
         await me.finds(ERRORS + 1);
       },
-      { address: "#from=-24h" },
+      { address: "#from=-24h", options: TALL },
     );
 
     visit(

@@ -111,12 +111,22 @@ suite(
         await Promise.all(nodes.slice(1).map((node) => node.kill()));
         await me.page.goto(`${self.server.url}/ui/${THE_HOUR}`);
         await comesToMatch(me.notice, /partitions? are missing/);
+        // A toast may be gone before the download has arrived.
+        const toasts = await me.page.locator(".toast").evaluateHandle((toast: HTMLElement) => {
+          const texts: string[] = [];
+          const changes = { childList: true, characterData: true, subtree: true };
+          new MutationObserver(() => texts.push(toast.textContent ?? "")).observe(toast, changes);
+          return texts;
+        });
         await me.click("Download");
         await Promise.all([
           me.page.waitForEvent("download"),
           me.click("Events as NDJSON (partial)"),
         ]);
-        await me.page.getByText(/^Downloaded .*Events may be missing\.$/).waitFor();
+        await comesToMatch(
+          async () => (await toasts.jsonValue()).join("\n"),
+          /^Downloaded .*Events may be missing\.$/m,
+        );
       },
       { address: "#page=cluster" },
     );

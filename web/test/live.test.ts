@@ -63,6 +63,10 @@ suite("live", startServer, (self) => {
     await comesToMatch(me.firstEvent, /number 100\./);
     await self.server.ingest(numbered(101, 1, "a"));
     await comesToMatch(() => me.page.locator(".fresh").first().innerText(), /number 101\./);
+    // A note about a slow histogram may come and go, which changes how many rows fit.
+    await me.page.locator(".notice").evaluate((notice: HTMLElement) => {
+      notice.style.display = "none";
+    });
     await me.events.nth(5).hover();
     await me.page.mouse.wheel(0, 600);
     await me.button("Resume").waitFor();
@@ -181,6 +185,7 @@ suite(
         await becomes(running, 0);
         await me.editor.fill(slow);
         await me.press("Enter");
+        await comesToMatch(me.facts, /\d events so far/);
         await me.click("Stop");
         await comesToMatch(me.notice, /Stopped after \d+% of the events/);
         await becomes(running, 0);

@@ -16,7 +16,8 @@ export function readingTests({ visit }: Suite) {
         await me.events.first().locator(".message").innerText(),
         /^\[exec-1\] ChargeService/,
       );
-      assert.equal(await me.notice(), "");
+      // No note about the query. Whether the server was slow is not for a test to say.
+      assert.match(await me.notice(), /^(The server took \S+ \S+ to respond\..* Cluster page\.)?$/);
       await me.events.first().click();
       const values = me.panel.getByRole("region", { name: "Values" });
       await eventually(async () => {
