@@ -1,6 +1,7 @@
-// The errors of operators that ran out of memory or temporary disk space.
+// The errors of work that is beyond a query's limits.
 #pragma once
 
+#include <cstddef>
 #include <string_view>
 
 #include "platform/base/memory_budget.h"
@@ -10,5 +11,10 @@ namespace lynxdb::query {
 
 // kOutOfBudget: `command` cannot go on within the query's memory, not even by spilling.
 Error out_of_memory(const base::MemoryBudget& budget, std::string_view command);
+
+// kInvalidArgument. It does not quote the pattern, which may be part of a role's filter.
+Error costly_search(std::size_t pattern_bytes, std::size_t text_bytes);
+// Also recognises the error of another node.
+bool is_costly_search(const Error& error);
 
 }  // namespace lynxdb::query

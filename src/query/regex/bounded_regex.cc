@@ -1,12 +1,12 @@
 #include "query/regex/bounded_regex.h"
 
-#include <fmt/format.h>
 #include <re2/re2.h>
 
 #include <boost/container/small_vector.hpp>
 #include <exception>
 #include <mutex>
 
+#include "query/execution/budget_error.h"
 #include "query/execution/interrupted.h"
 #include "query/regex/pattern_size.h"
 
@@ -20,7 +20,7 @@ constexpr std::size_t kPositionsMax = 1'000'000;
 constexpr std::size_t kOptionalsMax = 16'000;
 // A step takes up to about 10 ns.
 constexpr std::size_t kSearchStepsMax = 500'000'000;
-// A short pattern gets through any event, so that one long line cannot stop a view or a rule.
+// A short pattern gets through any event, so that one long line cannot fail an ordinary query.
 constexpr std::size_t kShortPatternSteps = 2048;  // For each byte.
 constexpr std::size_t kSearchedEventBytes = std::size_t{1} << 20U;
 // While RE2 looks for groups, each position may hold 16 bytes for each group.
@@ -122,7 +122,7 @@ const std::map<std::string, int>& BoundedRegex::group_numbers() const {
 Result<bool> BoundedRegex::try_find(std::string_view text, std::span<std::string_view> groups,
                                     std::size_t start) const {
   const Outcome outcome = search(text, groups, start);
-  if (outcome == Outcome::kTooCostly) return too_costly(text);
+  if (outcome == Outcome::kTooCostly) return costly_search(pattern().size(), text.size());
   return outcome == Outcome::kMatch;
 }
 
@@ -130,7 +130,8 @@ bool BoundedRegex::find(std::string_view text, std::span<std::string_view> group
                         std::size_t start) const {
   const Outcome outcome = search(text, groups, start);
   if (outcome != Outcome::kTooCostly) return outcome == Outcome::kMatch;
-  return !fail_query(too_costly(text)) && run(text, groups, start);
+  if (may_skip_costly_search()) return false;
+  return !fail_query(costly_search(pattern().size(), text.size())) && run(text, groups, start);
 }
 
 std::size_t BoundedRegex::worst_steps(std::size_t text_bytes, std::size_t groups) const {
@@ -180,14 +181,6 @@ bool BoundedRegex::run(std::string_view text, std::span<std::string_view> groups
     return false;
   for (std::size_t i = 0; i < groups.size(); ++i) groups[i] = {found[i].data(), found[i].size()};
   return true;
-}
-
-Error BoundedRegex::too_costly(std::string_view text) const {
-  // The pattern is not quoted, because it may be part of a role's filter.
-  return {ErrorCode::kInvalidArgument,
-          fmt::format("a regular expression of {} bytes is too complex for a text of {} bytes",
-                      pattern().size(), text.size()),
-          "use smaller repeat counts and fewer groups, or shorten the text first"};
 }
 
 }  // namespace lynxdb::query

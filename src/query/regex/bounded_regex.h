@@ -55,8 +55,9 @@ class BoundedRegex {
   // Error: kInvalidArgument if the search would cost too much.
   Result<bool> try_find(std::string_view text, std::span<std::string_view> groups = {},
                         std::size_t start = 0) const;
-  // For code that cannot return an error: it goes to fail_query(). If the thread has no query, the
-  // search runs to its end, because a false "no match" could expose what a mask should hide.
+  // For code that cannot return an error: it goes to fail_query(), unless the query skips such
+  // searches. If the thread has no query, the search runs to its end, because a false "no match"
+  // could expose what a mask should hide.
   bool find(std::string_view text, std::span<std::string_view> groups = {},
             std::size_t start = 0) const;
 
@@ -71,7 +72,6 @@ class BoundedRegex {
   Outcome search_guarded(std::string_view text, std::span<std::string_view> groups,
                          std::size_t start) const;
   bool run(std::string_view text, std::span<std::string_view> groups, std::size_t start) const;
-  Error too_costly(std::string_view text) const;
 
   const std::unique_ptr<const re2::RE2> engine_;
   const PatternSize size_;

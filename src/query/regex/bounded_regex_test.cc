@@ -1,4 +1,4 @@
-// Costly patterns and searches are refused, never answered wrongly; large but cheap ones work.
+// Costly patterns and searches are refused, unless a query skips them; large but cheap ones work.
 #include "query/regex/bounded_regex.h"
 
 #include <gmock/gmock.h>
@@ -89,6 +89,14 @@ TEST_F(CostlySearch, FailsTheQueryWhereNoErrorCanBeReturned) {
   ExpressionMemory scope(execution);
   EXPECT_FALSE(regex->find(text));
   EXPECT_THAT(scope.check("where").error().message, HasSubstr("too complex"));
+}
+
+TEST_F(CostlySearch, FindsNothingInAQueryThatSkipsIt) {
+  execution.skips_costly_searches = true;
+  ExpressionMemory scope(execution);
+  EXPECT_FALSE(regex->find(text));
+  EXPECT_TRUE(regex->find("abx"));
+  EXPECT_TRUE(scope.check("where").has_value());
 }
 
 TEST_F(CostlySearch, RunsToItsEndOutsideAQuery) {

@@ -63,6 +63,13 @@ Result<> DeleteMatcher::keep_matches(const Unit& unit, query::Execution& executi
     mask.keep_stretch(0, 0);
     return {};
   }
+  if (execution.skips_costly_searches) {
+    // A skipped search could bring a deleted event back.
+    query::Execution exact(execution.memory.limit_bytes(), execution.spill, &execution.cancellation,
+                           &execution.memory);
+    exact.cpu = execution.cpu;
+    return keep_matches(unit, exact, mask);
+  }
   // A reader of its own, because the query's may hold only parts of texts.
   static const storage::ReadView no_view(nullptr, {}, {}, {0, {}}, nullptr);
   event::ScanCounters uncounted;
