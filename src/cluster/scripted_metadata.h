@@ -14,7 +14,7 @@
 
 namespace lynxdb::cluster::testing {
 
-class ScriptedMetadata final : public ClusterMetadata {
+class ScriptedMetadata : public ClusterMetadata {
  public:
   // Nobody has a copy of any partition yet.
   explicit ScriptedMetadata(std::uint32_t partitions) {

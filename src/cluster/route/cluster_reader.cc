@@ -42,6 +42,17 @@ Error unreadable_tails(const metadata::State& state,
           "retry, or ask for partial_results=true (--partial-results); see `lynxdb status`"};
 }
 
+// Metadata that has stopped does not wait, so a reader that went on would spin until its deadline.
+Result<metadata::StatePtr> wait_unless_stopped(const ClusterMetadata& metadata,
+                                               metadata::Version version, milliseconds timeout) {
+  const Deadline began = base::steady_now();
+  metadata::StatePtr state = metadata.wait_beyond(version, timeout);
+  if (state->version > version || base::steady_now() - began >= timeout / 2) return state;
+  return Error{ErrorCode::kUnavailable,
+               "the newest events cannot be read: this node's metadata has stopped",
+               "retry on another node"};
+}
+
 }  // namespace
 
 // One attempt to read partitions by one version. Each leader's thread touches its own answer.
@@ -146,9 +157,9 @@ Result<ClusterPicture> ClusterReader::read(Deadline deadline, bool partial,
     release(round);
     if (now >= deadline) return unreadable_tails(*state, missing, outage);
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - now);
-    state = newer > state->version
-                ? metadata_.wait_beyond(newer - 1, left)
-                : metadata_.wait_beyond(state->version, std::min(left, kRoundPause));
+    state = TRY(newer > state->version
+                    ? wait_unless_stopped(metadata_, newer - 1, left)
+                    : wait_unless_stopped(metadata_, state->version, std::min(left, kRoundPause)));
   }
 }
 
@@ -173,7 +184,7 @@ Result<std::vector<LeaderTail>> ClusterReader::hold_again(metadata::Version vers
       return Error{ErrorCode::kUnavailable,
                    "the newest events cannot be read any more: " + missing.front().why, "retry"};
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - now);
-    state = metadata_.wait_beyond(state->version, std::min(left, kRoundPause));
+    state = TRY(wait_unless_stopped(metadata_, state->version, std::min(left, kRoundPause)));
   }
 }
 

@@ -74,6 +74,23 @@ TEST(ClusterReader, TellsLeadersWhatAQueryStillNeedsUntilItIsReleased) {
   (*server)->set_data_handlers(nullptr);
 }
 
+TEST(ClusterReader, GivesUpOnceTheMetadataHasStopped) {
+  struct Stopped final : testing::ScriptedMetadata {
+    using ScriptedMetadata::ScriptedMetadata;
+    metadata::StatePtr wait_beyond(metadata::Version, milliseconds) const override {
+      return state();
+    }
+  } metadata(1);
+  metadata.assign(0);
+  DataCalls calls(DataCallsOptions{});
+  testing::QuietNode own;
+  ClusterReader reader(metadata, calls, own, "n1");
+
+  const auto picture = reader.read(Deadline::max());
+  ASSERT_FALSE(picture);
+  EXPECT_TRUE(picture.error().message.ends_with("has stopped")) << picture.error().message;
+}
+
 TEST(ClusterReader, DoesNotWaitForAFailoverThatCannotCome) {
   testing::ScriptedMetadata metadata(1);
   metadata.assign(0);
