@@ -87,6 +87,16 @@ Result<bool> accepts_lost_history(const Proposal& proposal, const ViewDefinition
   return accepts_lost_history(proposal, TRY(stored_view_definition(*parent)));
 }
 
+// Consent lasts until its rebuild ends, also through a change of a source view that loses no more.
+Result<bool> still_has_consent(const metadata::View& view,
+                               const std::vector<std::string>& queries) {
+  if (!view.may_drop_history) return false;
+  if (queries == view.newest().queries) return true;
+  if (!view.next || queries.back() != view.next->queries.back()) return false;
+  const views::LayoutPtr accepted = TRY(views::make_layout(view.next->queries));
+  return views::keeps_history(*accepted, *TRY(views::make_layout(queries)));
+}
+
 Result<> change_view_query(const Proposal& proposal, std::vector<std::string> queries,
                            metadata::View& view, Effects& effects) {
   if (queries == view.newest().queries) return {};
@@ -207,7 +217,7 @@ Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definiti
   view.source_view = chain.source_view;
   TRY(change_view_settings(proposal, definition, view, effects));
   view.may_drop_history = (!is_revived && TRY(accepts_lost_history(proposal, definition))) ||
-                          (view.may_drop_history && chain.queries == view.newest().queries);
+                          TRY(still_has_consent(view, chain.queries));
   TRY(change_view_query(proposal, std::move(chain.queries), view, effects));
   // No version is left to take over, which would use up the consent.
   if (!view.next && view.current.queries != before.newest().queries) view.may_drop_history = false;

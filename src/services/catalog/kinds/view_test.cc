@@ -141,6 +141,23 @@ TEST_F(ViewGrace, GoingBackUndoesForcedQueriesWhichThenNeedForceAgain) {
               ::testing::HasSubstr("would lose history"));
 }
 
+TEST_F(ViewGrace, ConsentOutlastsOnlyAHarmlessChangeOfTheSource) {
+  upgrade(base::FeatureLevel::kLevel10);
+  build(view("mv_base", "stats count by a"), 1);
+  build(view("mv_a", "FROM mv_base | stats sum(count) by a"), 2);
+  apply({.puts = {view("mv_a", "FROM mv_base | stats sum(count)\ndrop_history: true")}});
+  ASSERT_TRUE(live().may_drop_history);
+  apply({.puts = {view("mv_base", "stats count, max(n) by a")}});
+  EXPECT_TRUE(live().may_drop_history);
+
+  // The source itself has no history to lose.
+  metadata::View source = live("mv_base");
+  source.current.parts.clear();
+  change_records(*store, {put_view(source)}).value();
+  EXPECT_THAT(refusal({.puts = {view("mv_base", "n=1 | stats count by a")}}),
+              ::testing::HasSubstr("would lose history of view 'mv_a'"));
+}
+
 TEST_F(ViewGrace, TheOldestHistoryMakesRoomWithAWarning) {
   upgrade(base::FeatureLevel::kLevel10);
   for (std::uint64_t i = 0; i <= kViewsMax; ++i) {
