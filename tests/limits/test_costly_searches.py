@@ -66,3 +66,4 @@ def test_a_roles_filter_is_never_skipped(server):
     define_rule(server, "Seen", "| stats count by user | where count > 0", key)
     await_true("the first tick", lambda: history(server, "Seen"))
     assert history(server, "Seen").keys() == {"error"}
+    assert "too complex" in history(server, "Seen")["error"]["detail"]

@@ -56,14 +56,13 @@ suite("refreshes", startWithDashboard, (self) => {
         await statOf(me, "Total");
         const totals = new Set<number>();
         const unequal: object[] = [];
-        for (const refreshes of [1, 2, 3, 4])
-          await eventually(async () => {
-            // A slow refresh shows its results one by one, and labels the older ones.
-            const seen = await totalAndSum(me);
-            if (seen.total === seen.sum) totals.add(seen.total);
-            else if (!seen.isLabelled) unequal.push(seen);
-            assert.ok(totals.size >= refreshes);
-          });
+        await eventually(async () => {
+          // A slow refresh shows its results one by one, and labels the older ones.
+          const seen = await totalAndSum(me);
+          if (seen.total === seen.sum) totals.add(seen.total);
+          else if (!seen.isLabelled) unequal.push(seen);
+          assert.ok(totals.size >= 4);
+        });
         assert.deepEqual(unequal, []);
       } finally {
         isIngesting = false;

@@ -16,8 +16,7 @@ export function readingTests({ visit }: Suite) {
         await me.events.first().locator(".message").innerText(),
         /^\[exec-1\] ChargeService/,
       );
-      // No note about the query. Whether the server was slow is not for a test to say.
-      assert.match(await me.notice(), /^(The server took \S+ \S+ to respond\..* Cluster page\.)?$/);
+      assert.equal(await me.notice(), "");
       await me.events.first().click();
       const values = me.panel.getByRole("region", { name: "Values" });
       await eventually(async () => {
