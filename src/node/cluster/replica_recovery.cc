@@ -17,6 +17,7 @@ constexpr std::size_t kSalvageReadBytes = std::size_t{1} << 20U;
 
 // Each is a request of its own to the router, because their batch ids differ.
 cluster::AppendOutcomes append_each(cluster::WriteRouter& router,
+                                    const std::atomic<bool>& is_stopping,
                                     std::vector<storage::AppendRequest> requests) {
   std::vector<base::Future<Result<storage::Appended>>> pending;
   for (storage::AppendRequest& request : requests) {
@@ -28,7 +29,14 @@ cluster::AppendOutcomes append_each(cluster::WriteRouter& router,
                   });
   }
   cluster::AppendOutcomes outcomes;
-  for (auto& outcome : pending) outcomes.push_back(outcome.get());
+  for (auto& outcome : pending) {
+    // A stopped router answers what is under way only when the store stops, which is after this.
+    while (!is_stopping && !outcome.wait_until(base::steady_now() + kSalvageInterval)) {
+    }
+    outcomes.push_back(outcome.wait_until(base::steady_now())
+                           ? outcome.get()
+                           : cluster::retriable("this node is stopping"));
+  }
   return outcomes;
 }
 
@@ -55,7 +63,8 @@ ReplicaRecovery::ReplicaRecovery(const config::ServerConfig& config, io::FileSys
                                                                   kSalvageReadBytes);
                     },
                 .salvaged = std::bind_front(&cluster::ReplicaHost::salvaged, &copies.replicas()),
-                .append = std::bind_front(append_each, std::ref(copies.router())),
+                .append = std::bind_front(append_each, std::ref(copies.router()),
+                                          std::cref(is_stopping_)),
                 .log = log.all()}),
       registration_(log.problems().add_scoped([this](std::vector<base::Problem>& out) {
         for (const auto& problems : {elections_.problems(), salvage_.problems()})
@@ -76,6 +85,7 @@ void ReplicaRecovery::start() {
 }
 
 void ReplicaRecovery::stop() {
+  is_stopping_ = true;
   election_thread_.stop();
   salvage_thread_.stop();
   checkpoint_thread_.stop();

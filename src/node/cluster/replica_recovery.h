@@ -3,6 +3,8 @@
 // neither of the others.
 #pragma once
 
+#include <atomic>
+
 #include <string>
 
 #include "node/cluster/copies.h"
@@ -32,6 +34,7 @@ class ReplicaRecovery {
   LeaderElections elections_;
   Salvage salvage_;
   bool is_started_ = false;
+  std::atomic<bool> is_stopping_{false};
   const base::Problems::Registration registration_;
   base::PeriodicThread checkpoint_thread_;
   base::PeriodicThread election_thread_;
