@@ -71,11 +71,30 @@ Result<> Salvage::follow_decisions() {
       TRY(change_records(parts_.metadata, {delete_salvage(record)}));
     } else if (record.decision != SalvageRecord::Decision::kNone) {
       if (Result<> one = carry_out(record, *state); done) done = std::move(one);
+    } else {
+      note_resent(record, *state);
     }
   }
   for (const storage::SalvageFile& file : unlisted)
     TRY(change_records(parts_.metadata, {put_salvage({parts_.node_name, file})}));
   return done;
+}
+
+// By the time an operator restores the file, the partition may have forgotten the ids of retries.
+// A failure is retried in the next step; its cause, such as a missing leader, has its own report.
+void Salvage::note_resent(SalvageRecord record, const metadata::State& state) {
+  const auto partition = state.partitions.find(record.file.partition);
+  if (partition == state.partitions.end() || !partition->second.copies.leader) return;
+  const metadata::Offset flushed = partition->second.flushed_offset;
+  metadata::Offset& compared_at = compared_at_[record.file.name()];
+  if (flushed == compared_at) return;
+  const std::size_t known = record.resent.size();
+  const Result<> found = find_resent(files_, record, flushed, parts_.append);
+  if (record.resent.size() > known) {
+    base::reached<"salvage: a batch was sent again">();
+    if (!store(record)) return;
+  }
+  if (found || found.error().code == ErrorCode::kCorruption) compared_at = flushed;
 }
 
 Result<> Salvage::carry_out(SalvageRecord record, const metadata::State& state) {
@@ -87,10 +106,10 @@ Result<> Salvage::carry_out(SalvageRecord record, const metadata::State& state) 
       TRY(store(record));
       return check_no_new_delete(state, *parts_.metadata.state());
     };
-    TRY(restore_salvage(files_, record.file, record.restored_to, state,
-                        {parts_.append, save_progress}));
+    TRY(restore_salvage(files_, record, state, {parts_.append, save_progress}));
   }
   TRY(files_.remove(record.file));
+  compared_at_.erase(record.file.name());
   TRY(count_files());
   parts_.log(
       base::Severity::kWarning,

@@ -49,12 +49,15 @@ class Salvage {
   Result<> save_quarantined();
   Result<std::vector<storage::SalvageFile>> count_files() EXCLUDES(mutex_);
   Result<> follow_decisions();
+  void note_resent(SalvageRecord record, const metadata::State& state);
   Result<> carry_out(SalvageRecord record, const metadata::State& state);
   Result<> store(SalvageRecord& record);
 
   const Parts parts_;
   storage::SalvageFiles files_;
   bool is_tidy_ = false;
+  // For each file, the partition's flushed offset when note_resent() last succeeded.
+  std::map<std::string, metadata::Offset> compared_at_;
   mutable base::Mutex mutex_;
   std::uint64_t events_ GUARDED_BY(mutex_) = 0;
   std::optional<Error> failure_ GUARDED_BY(mutex_);

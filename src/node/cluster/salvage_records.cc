@@ -43,6 +43,7 @@ Result<std::vector<SalvageRecord>> salvage_records(const metadata::State& state)
                      .decision = static_cast<SalvageDecision>(in.fixed<std::uint8_t>()),
                      .restored_to = in.varint(),
                      .revision = stored->revision});
+    while (!in.failed() && in.remaining() > 0) found.back().resent.insert(in.varint());
     if (in.failed() || found.back().decision > SalvageDecision::kDiscard)
       return Error{ErrorCode::kCorruption, "the salvage record " + stored->name + " is unreadable"};
   }
@@ -60,6 +61,7 @@ metadata::RecordChange put_salvage(const SalvageRecord& record) {
   base::put_varint(record.file.offsets.end, stored.body);
   base::put_fixed(static_cast<std::uint8_t>(record.decision), stored.body);
   base::put_varint(record.restored_to, stored.body);
+  for (const metadata::Offset offset : record.resent) base::put_varint(offset, stored.body);
   return {.record = std::move(stored), .expected = record.revision};
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,8 @@ struct SalvageRecord {
   Decision decision = Decision::kNone;
   metadata::Offset restored_to = 0;  // The batches below are in the partition again.
   std::uint64_t revision = 0;        // 0 before it is stored.
+  // The first offsets of the batches that their clients have sent again, and that are flushed.
+  std::set<metadata::Offset> resent{};
 };
 
 // Errors: kCorruption.

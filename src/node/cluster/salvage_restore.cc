@@ -1,5 +1,6 @@
 #include "node/cluster/salvage_restore.h"
 
+#include <map>
 #include <string>
 #include <utility>
 
@@ -23,6 +24,20 @@ constexpr std::size_t kRestoreBytesMax = std::size_t{8} << 20U;
 // The same on every node that has salvaged this batch.
 std::string salvage_batch_id(const storage::WalBatch& batch) {
   return fmt::format("\nsalvage.{}.{}", batch.leader_epoch, batch.base_offset);
+}
+
+bool has_client_id(const storage::WalBatch& batch) {
+  return !batch.batch_id.empty() && !base::parse_generated_id(batch.batch_id);
+}
+
+// As it is, it only asks whether the batch is stored.
+storage::AppendRequest request_without_events(const storage::WalBatch& batch) {
+  storage::AppendRequest request;
+  request.partition = batch.partition;
+  request.batch_id = batch.batch_id;
+  request.part = batch.part;
+  request.content_crc = batch.content_crc;
+  return request;
 }
 
 class SalvageRestore {
@@ -52,15 +67,11 @@ class SalvageRestore {
     if (base::checks_invariants()) LYNXDB_CHECK(batch.base_offset >= end_);
     end_ = batch.end_offset();
     if (events.rows() == 0) return {};
-    // A generated id is forgotten within minutes, too soon for a restore that is interrupted.
-    const bool keeps_id = !batch.batch_id.empty() && !base::parse_generated_id(batch.batch_id);
-    storage::AppendRequest& request = requests_.emplace_back();
-    request.partition = batch.partition;
+    storage::AppendRequest& request = requests_.emplace_back(request_without_events(batch));
     request.batch = std::move(events);
     own_ids_.push_back(salvage_batch_id(batch));
-    request.batch_id = keeps_id ? std::string(batch.batch_id) : own_ids_.back();
-    request.part = batch.part;
-    request.content_crc = batch.content_crc;
+    // A generated id is forgotten within minutes, too soon for a restore that is interrupted.
+    if (!has_client_id(batch)) request.batch_id = own_ids_.back();
     bytes_ += request.batch.memory_bytes();
     return requests_.size() < kRestoreBatchesMax && bytes_ < kRestoreBytesMax ? Result<>() : send();
   }
@@ -93,14 +104,41 @@ class SalvageRestore {
 
 }  // namespace
 
-Result<> restore_salvage(const storage::SalvageFiles& files, const storage::SalvageFile& file,
-                         metadata::Offset from, const metadata::State& state,
-                         const SalvageTarget& target) {
+Result<> find_resent(const storage::SalvageFiles& files, SalvageRecord& record,
+                     metadata::Offset flushed, const decltype(SalvageTarget::append)& append) {
+  constexpr std::size_t kQuestionsMax = 1024;
+  std::map<metadata::Offset, storage::AppendRequest> open;
+  TRY(files.read(record.file, [&](const storage::WalBatch& batch, const auto& /*bytes*/) {
+    if (!batch.batch_id.empty()) open.emplace(batch.base_offset, request_without_events(batch));
+    if (open.size() > kQuestionsMax) open.erase(open.begin());
+    return Result<>();
+  }));
+  for (const metadata::Offset known : record.resent) open.erase(known);
+  for (auto next = open.begin(); next != open.end();) {
+    std::vector<storage::AppendRequest> questions;
+    for (auto it = next; it != open.end() && questions.size() < kRestoreBatchesMax; ++it)
+      questions.push_back(it->second);
+    for (const Result<storage::Appended>& answer : append(std::move(questions))) {
+      if (!answer && answer.error().code != ErrorCode::kNotFound &&
+          answer.error().code != ErrorCode::kConflict)
+        return answer.error();
+      if (answer && answer->duplicate && answer->offsets.end <= flushed)
+        record.resent.insert(next->first);
+      ++next;
+    }
+  }
+  return {};
+}
+
+Result<> restore_salvage(const storage::SalvageFiles& files, const SalvageRecord& record,
+                         const metadata::State& state, const SalvageTarget& target) {
   SalvageRestore restore(target);
   TRY(restore.load_deletes(state));
   Result<> added;
-  Result<> read = files.read(file, [&](const storage::WalBatch& batch, const auto& record) {
-    return added = batch.end_offset() <= from ? Result<>() : restore.add(batch, record);
+  Result<> read = files.read(record.file, [&](const storage::WalBatch& batch, const auto& bytes) {
+    const bool is_stored =
+        batch.end_offset() <= record.restored_to || record.resent.contains(batch.base_offset);
+    return added = is_stored ? Result<>() : restore.add(batch, bytes);
   });
   TRY(std::move(added));
   // Of a damaged file, restore everything before the damage.

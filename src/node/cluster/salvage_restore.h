@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "consensus/metadata/state.h"
+#include "node/cluster/salvage_records.h"
 #include "platform/base/result.h"
 #include "storage/store/salvage_files.h"
 #include "storage/store/store.h"
@@ -18,12 +19,16 @@ struct SalvageTarget {
   std::function<Result<>(metadata::Offset)> save_progress;
 };
 
-// Skips the batches below `from`. A batch keeps its client's id, so one that the client has sent
-// again is not stored twice within the deduplication window. Events that a pending delete in
-// `state` would have erased are left out, so it refuses to start while one can be undone. After an
-// error, call it again from the saved progress.
-Result<> restore_salvage(const storage::SalvageFiles& files, const storage::SalvageFile& file,
-                         metadata::Offset from, const metadata::State& state,
-                         const SalvageTarget& target);
+// Adds to `record.resent` the batches whose ids the partition knows at offsets below `flushed`. It
+// asks about the newest 1,024, since clients send again only what was not acknowledged.
+Result<> find_resent(const storage::SalvageFiles& files, SalvageRecord& record,
+                     metadata::Offset flushed, const decltype(SalvageTarget::append)& append);
+
+// Skips the batches that `record` lists as restored or resent. A batch keeps its client's id, so
+// one that the client has sent since is not stored twice within the deduplication window. Events
+// that a pending delete in `state` would have erased are left out, so it refuses to start while one
+// can be undone. After an error, call it again from the saved progress.
+Result<> restore_salvage(const storage::SalvageFiles& files, const SalvageRecord& record,
+                         const metadata::State& state, const SalvageTarget& target);
 
 }  // namespace lynxdb::node

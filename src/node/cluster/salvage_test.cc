@@ -9,6 +9,7 @@
 
 #include "consensus/metadata/deletes.h"
 #include "consensus/metadata/local_metadata.h"
+#include "consensus/metadata/testing.h"
 #include "consensus/replication/testing.h"
 #include "platform/io/fault_file.h"
 #include "storage/store/compressed_events.h"
@@ -52,6 +53,13 @@ class Salvaging : public ::testing::Test {
   Result<storage::Appended> append(const storage::AppendRequest& request) {
     if (stored_.size() >= room_) return Error{ErrorCode::kUnavailable, "no leader"};
     if (request.batch_id == taken_id_) return Error{ErrorCode::kConflict, "other content"};
+    if (const auto known = known_ids_.find(request.batch_id); known != known_ids_.end()) {
+      storage::Appended earlier;
+      earlier.offsets = {known->second, known->second + 1};
+      earlier.duplicate = true;
+      return earlier;
+    }
+    if (request.batch.rows() == 0) return Error{ErrorCode::kNotFound, "unknown id"};
     storage::testing::add_ids(request.batch, stored_);
     return storage::Appended();
   }
@@ -74,6 +82,17 @@ class Salvaging : public ::testing::Test {
         .log = [](base::Severity, std::string_view) {}});
   }
 
+  void flush_to(metadata::Offset end) {
+    const metadata::NodeId first(1);
+    const metadata::NodeId second(2);
+    ASSERT_TRUE(metadata_->propose(replication::testing::registration(2, 0)));
+    for (const metadata::NodeId node : {first, second})
+      ASSERT_TRUE(metadata_->propose(metadata::UnfenceNode{node, 1}));
+    ASSERT_TRUE(metadata_->propose(metadata::AssignReplicas{kForked, 1, {first, second}}));
+    const auto epoch = metadata_->state()->partitions.at(kForked).leader_epoch;
+    ASSERT_TRUE(metadata_->propose(
+        metadata::CommitFlush{{{kForked, epoch, 0, end}}, {metadata::segment_of("s", 0, end)}}));
+  }
   void quarantine(metadata::OffsetRange offsets) {
     replicas_[kForked].salvage = offsets;
     salvage_->step();
@@ -97,6 +116,7 @@ class Salvaging : public ::testing::Test {
   std::vector<std::string> stored_;
   std::size_t room_ = 1000;
   std::string taken_id_;
+  std::map<std::string, metadata::Offset> known_ids_;
   std::unique_ptr<Salvage> salvage_ = start();
 };
 
@@ -138,6 +158,25 @@ TEST_F(Salvaging, AnInterruptedRestoreResumesWhereItStopped) {
   salvage_->step();
   ASSERT_EQ(stored_.size(), 150U);
   for (std::size_t i = 0; i < stored_.size(); ++i) EXPECT_EQ(stored_[i], "e" + std::to_string(i));
+}
+
+TEST_F(Salvaging, AFlushedRetryIsNotRestoredAlthoughItsIdIsForgottenLater) {
+  quarantine({0, 70});
+  known_ids_ = {{"b1", 0}, {"b68", 1}, {"b69", 2}};
+  taken_id_ = "b3";
+  flush_to(2);
+  room_ = 0;
+  salvage_->step();
+  room_ = 1000;
+  salvage_->step();
+  // All logs are lost, and with them the ids and the unflushed retry of b69.
+  known_ids_.clear();
+  salvage_ = start();
+  decide(Decision::kRestore);
+  std::vector<std::string> expected;
+  for (int i = 0; i < 70; ++i)
+    if (i != 1 && i != 68) expected.push_back("e" + std::to_string(i));
+  EXPECT_THAT(stored_, ::testing::UnorderedElementsAreArray(expected));
 }
 
 TEST_F(Salvaging, ADiscardStoresNothing) {
