@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "platform/s3/profile_file.h"
+
 namespace lynxdb::s3 {
 
 CredentialChain::CredentialChain(std::vector<std::unique_ptr<CredentialSource>> sources,
@@ -65,7 +67,10 @@ Result<Credentials> CredentialChain::ask() {
 
 std::vector<std::unique_ptr<CredentialSource>> default_sources(const SourceContext& context) {
   std::vector<std::unique_ptr<CredentialSource>> sources;
-  sources.push_back(environment_source(context));
+  // Otherwise the keys would hide the role that is to be assumed with them.
+  const auto profile = read_profile(*context.file_system, context.environment);
+  if (!profile || !profile->asked_for || profile->value("credential_source") != "Environment")
+    sources.push_back(environment_source(context));
   sources.push_back(profile_source(context));
   sources.push_back(web_identity_source(context));
   sources.push_back(container_source(context));

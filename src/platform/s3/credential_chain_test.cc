@@ -40,6 +40,7 @@ class CredentialsFrom : public ::testing::Test {
     context.file_system = &disk_;
     context.http = &http_;
     context.region = "eu-west-1";
+    context.clock = &clock_;
     return context;
   }
   CredentialChain chain() { return CredentialChain(default_sources(context()), clock_); }
@@ -134,7 +135,8 @@ TEST_F(CredentialsFrom, AProfileThatCannotBeUsedAreAnErrorRatherThanAnotherIdent
   const std::string keys = "aws_access_key_id=K\naws_secret_access_key=k-secret\n";
   for (const auto& [settings, named] : std::map<std::string, std::string>{
            {"role_arn=r\nsource_profile=base\n", "source_profile"},
-           {keys + "role_arn=r\nsource_profile=default\n", "source_profile"},
+           {keys + "role_arn=r\nsource_profile=default\nmfa_serial=m\n", "mfa_serial"},
+           {"role_arn=r\nsource_profile=a\ncredential_source=Environment\n", "source_profile and"},
            {keys + "role_arn=r\n", "role_arn"},
            {"role_arn=r\ncredential_source=Ec2InstanceMetadata\n", "credential_source"},
            {"credential_process=/bin/vault k-secret\n", "credential_process"},
@@ -279,6 +281,65 @@ TEST_F(WebIdentity, AsksTheLocalRegionWithinTheBucketsPartition) {
 TEST_F(WebIdentity, NamesATokenFileThatIsNotThere) {
   variables_["AWS_WEB_IDENTITY_TOKEN_FILE"] = "/none";
   EXPECT_THAT(error().message, HasSubstr("/none"));
+}
+
+// Signatures are checked by a real STS in tests/s3/test_follow.py.
+class AssumedRole : public CredentialsFrom {
+ protected:
+  AssumedRole() { variables_["AWS_ENDPOINT_URL_STS"] = sts_.url(); }
+
+  std::atomic<int> issued_{0};
+  TestServer sts_{[this](const Request&, Connection& connection) {
+    std::string xml =
+        assumed_role("ROLE" + std::to_string(++issued_), clock_.wall_ns() + 60 * kMinuteNs);
+    constexpr std::string_view kSuffix = "WithWebIdentity";
+    while (xml.find(kSuffix) != std::string::npos) xml.erase(xml.find(kSuffix), kSuffix.size());
+    connection.answer(200, xml);
+    return true;
+  }};
+};
+
+TEST_F(AssumedRole, FollowsAChainOfProfiles) {
+  set_files("[base]\naws_access_key_id=K\naws_secret_access_key=k\n",
+            "[default]\nrole_arn=b\nsource_profile=hub\nexternal_id=x+y\nduration_seconds=900\n"
+            "[profile hub]\nrole_arn=a\nsource_profile=base\n");
+  EXPECT_EQ(get().access_key_id, "ROLE2");
+  EXPECT_THAT(sts_.requests().at(0).header("authorization"),
+              HasSubstr("=K/20231114/eu-west-1/sts/"));
+  const Request last = sts_.requests().at(1);
+  EXPECT_THAT(last.header("authorization"), HasSubstr("=ROLE1/"));
+  EXPECT_EQ(last.header("x-amz-security-token"), "st");
+  EXPECT_EQ(last.body,
+            "Action=AssumeRole&DurationSeconds=900&ExternalId=x%2By&RoleArn=b&RoleSessionName="
+            "lynxdb&Version=2011-06-15");
+}
+
+TEST_F(AssumedRole, MayBeItsOwnSourceOnlyWithKeys) {
+  const char* config = "[default]\nrole_arn=r\nsource_profile=default\n";
+  set_files("", config);
+  EXPECT_THAT(error().message, HasSubstr("a loop"));
+  set_files("[default]\naws_access_key_id=K\naws_secret_access_key=k\n", config);
+  EXPECT_EQ(get().access_key_id, "ROLE1");
+}
+
+TEST_F(AssumedRole, OfANamedProfileTakesItsKeysFromTheEnvironment) {
+  set_keys();
+  set_files("", "[profile logs]\nrole_arn=r\ncredential_source=Environment\n");
+  variables_["AWS_PROFILE"] = "logs";
+  EXPECT_EQ(get().access_key_id, "ROLE1");
+  EXPECT_THAT(sts_.requests().at(0).header("authorization"), HasSubstr("=ENV/"));
+}
+
+TEST_F(AssumedRole, IsRenewedBeforeItExpires) {
+  set_keys();
+  std::vector<std::unique_ptr<CredentialSource>> sources;
+  sources.push_back(role_source(context(), {.arn = "r"}));
+  CredentialChain roles(std::move(sources), clock_);
+  EXPECT_EQ(roles.get()->access_key_id, "ROLE1");
+  clock_.advance(std::chrono::minutes(54));
+  EXPECT_EQ(roles.get()->access_key_id, "ROLE1");
+  clock_.advance(std::chrono::minutes(2));
+  EXPECT_EQ(roles.get()->access_key_id, "ROLE2");
 }
 
 // --- Metadata services ---------------------------------------------------------------------------

@@ -35,13 +35,15 @@ struct SourceContext {
   io::FileSystem* file_system = nullptr;
   HttpClient* http = nullptr;
   std::string region;  // The bucket's; STS is asked there unless AWS_REGION is set.
+  const base::Clock* clock = &base::real_clock();
 };
 
 // AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN.
 std::unique_ptr<CredentialSource> environment_source(SourceContext context);
 
 // The profile of AWS_PROFILE ("default") in AWS_SHARED_CREDENTIALS_FILE and AWS_CONFIG_FILE
-// (~/.aws/credentials, ~/.aws/config): keys, or a role by web identity.
+// (~/.aws/credentials, ~/.aws/config): keys, or a role with web_identity_token_file, source_profile
+// or credential_source.
 std::unique_ptr<CredentialSource> profile_source(SourceContext context);
 
 // AWS_ROLE_ARN by the token in AWS_WEB_IDENTITY_TOKEN_FILE, from STS (AWS_ENDPOINT_URL_STS): what
@@ -63,5 +65,18 @@ struct WebIdentity {
   std::string session_name;
 };
 Result<Credentials> assume_role(const SourceContext& context, const WebIdentity& identity);
+
+// Asks STS for a role that trusts `caller`. Only `arn` is required.
+struct Role {
+  std::string arn;
+  std::string external_id{};
+  std::string session_name{};
+  std::string duration_seconds{};
+};
+Result<Credentials> assume_role(const SourceContext& context, const Role& role,
+                                const Credentials& caller);
+
+// `role`, assumed with the credentials of the default sources.
+std::unique_ptr<CredentialSource> role_source(SourceContext context, Role role);
 
 }  // namespace lynxdb::s3

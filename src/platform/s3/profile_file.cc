@@ -69,9 +69,14 @@ std::optional<Profile> parse_profile(std::string_view text, std::string_view sec
   return profile;
 }
 
-Result<FoundProfile> read_profile(io::FileSystem& file_system, const Environment& environment) {
+std::string FoundProfile::value(const std::string& setting) const {
+  return settings && settings->contains(setting) ? settings->at(setting) : std::string();
+}
+
+Result<FoundProfile> read_profile(io::FileSystem& file_system, const Environment& environment,
+                                  const std::optional<std::string>& name) {
   FoundProfile found;
-  const auto asked_for = environment("AWS_PROFILE");
+  const auto asked_for = name ? name : environment("AWS_PROFILE");
   found.asked_for = asked_for.has_value();
   found.name = asked_for.value_or("default");
   const std::string config =
@@ -86,6 +91,14 @@ Result<FoundProfile> read_profile(io::FileSystem& file_system, const Environment
     found.settings = std::move(secret);
   }
   return found;
+}
+
+Result<std::string> default_region(io::FileSystem& file_system, const Environment& environment) {
+  for (const char* variable : {"AWS_REGION", "AWS_DEFAULT_REGION"}) {
+    if (auto region = environment(variable)) return *region;
+  }
+  const std::string region = TRY(read_profile(file_system, environment)).value("region");
+  return region.empty() ? std::string("us-east-1") : region;
 }
 
 Result<std::string> read_small_file(io::FileSystem& file_system, const std::string& path) {

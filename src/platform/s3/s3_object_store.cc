@@ -25,20 +25,6 @@ constexpr std::size_t kErrorBytesMax = 64U << 10U;
 // 1,000 keys of 1,024 bytes, each as %XX, and what is said about them.
 constexpr std::size_t kListBytesMax = 8U << 20U;
 
-// storage.s3_region, AWS_REGION, AWS_DEFAULT_REGION, the profile's, us-east-1.
-Result<std::string> find_region(const S3Options& options, const S3ObjectStore::Machine& machine) {
-  if (!options.region.empty()) return options.region;
-  for (const char* variable : {"AWS_REGION", "AWS_DEFAULT_REGION"}) {
-    if (auto region = machine.environment(variable)) return *region;
-  }
-  const FoundProfile found = TRY(read_profile(*machine.file_system, machine.environment));
-  if (found.settings) {
-    const auto region = found.settings->find("region");
-    if (region != found.settings->end() && !region->second.empty()) return region->second;
-  }
-  return std::string("us-east-1");
-}
-
 std::unique_ptr<HttpClient> make_http(const S3ObjectStore::Machine& machine,
                                       std::size_t connections_max) {
   return std::make_unique<CurlClient>(
@@ -79,7 +65,8 @@ Error shorter_than_asked(io::ByteRange range) {
 
 Result<std::unique_ptr<S3ObjectStore>> S3ObjectStore::open(const S3Options& options,
                                                            Machine machine) {
-  std::string region = TRY(find_region(options, machine));
+  std::string region = options.region;
+  if (region.empty()) region = TRY(default_region(*machine.file_system, machine.environment));
   Address address = TRY(Address::of(options, region));
   return std::unique_ptr<S3ObjectStore>(
       new S3ObjectStore(options, std::move(machine), std::move(region), std::move(address)));
@@ -94,7 +81,8 @@ S3ObjectStore::S3ObjectStore(const S3Options& options, Machine machine, std::str
       credentials_(default_sources({.environment = machine_.environment,
                                     .file_system = machine_.file_system,
                                     .http = credential_http_.get(),
-                                    .region = std::move(region)}),
+                                    .region = std::move(region),
+                                    .clock = machine_.clock}),
                    *machine_.clock),
       client_(options, std::move(address), *http_, credentials_, *machine_.clock) {}
 

@@ -196,7 +196,8 @@ ServiceError parse_service_error(std::string_view xml) {
 
 ServiceError parse_sts_error(std::string_view xml) {
   pugi::xml_document document;
-  return service_error(root_of(document, xml, "ErrorResponse").child("Error"));
+  const pugi::xml_node root = root_of(document, xml, "ErrorResponse");
+  return root ? service_error(root.child("Error")) : parse_service_error(xml);  // Ceph's form.
 }
 
 Result<ObjectList> parse_object_list(std::string_view xml) {
@@ -209,6 +210,7 @@ Result<ObjectList> parse_object_list(std::string_view xml) {
   page.next_token = root.child_value("NextContinuationToken");
   for (const pugi::xml_node& contents : root.children("Contents")) {
     page.objects.push_back(TRY(object_of(contents, encoded)));
+    page.etags.emplace_back(unquoted_etag(contents.child_value("ETag")));
   }
   return page;
 }
@@ -242,10 +244,13 @@ Result<std::vector<KeyError>> parse_delete_result(std::string_view xml) {
 }
 
 Result<Credentials> parse_assumed_role(std::string_view xml) {
-  constexpr const char* kRoot = "AssumeRoleWithWebIdentityResponse";
+  constexpr const char* kRoot = "AssumeRoleResponse";
   pugi::xml_document document;
-  const pugi::xml_node found =
-      root_of(document, xml, kRoot).child("AssumeRoleWithWebIdentityResult").child("Credentials");
+  pugi::xml_node result = root_of(document, xml, kRoot).child("AssumeRoleResult");
+  if (!result)
+    result = root_of(document, xml, "AssumeRoleWithWebIdentityResponse")
+                 .child("AssumeRoleWithWebIdentityResult");
+  const pugi::xml_node found = result.child("Credentials");
   Credentials credentials;
   credentials.access_key_id = found.child_value("AccessKeyId");
   credentials.secret_access_key = found.child_value("SecretAccessKey");

@@ -29,7 +29,8 @@ ServiceError parse_service_error(std::string_view xml);
 struct ObjectList {
   std::vector<io::ObjectInfo> objects;
   bool more = false;
-  std::string next_token;  // Opaque; empty if the service sent none.
+  std::string next_token;            // Opaque; empty if the service sent none.
+  std::vector<std::string> etags{};  // One for each object, without quotes.
 };
 
 // Of ListObjectsV2 with encoding-type=url. Keys are as sent: with the bucket's prefix, unchecked.
@@ -52,7 +53,7 @@ struct KeyError {
 // Of DeleteObjects: the keys that it could not delete. kParse.
 Result<std::vector<KeyError>> parse_delete_result(std::string_view xml);
 
-// Of STS AssumeRoleWithWebIdentity. kParse.
+// Of STS AssumeRole or AssumeRoleWithWebIdentity. kParse.
 Result<Credentials> parse_assumed_role(std::string_view xml);
 
 // STS puts <Error> into <ErrorResponse>.
