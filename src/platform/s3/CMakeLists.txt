@@ -1,6 +1,6 @@
 # S3 stands apart from io, so that only what talks to S3 links OpenSSL.
 lynxdb_module(s3
-  SOURCES address.cc aws_domain.cc backoff.cc bulk_delete.cc checksum.cc client.cc credential_chain.cc
+  SOURCES address.cc aws_domain.cc backoff.cc bucket_reader.cc bulk_delete.cc checksum.cc client.cc credential_chain.cc
           credential_json.cc curl_client.cc digest.cc environment.cc file_credentials.cc iso_time.cc listing.cc
           metadata_credentials.cc multipart_upload.cc profile_file.cc s3_object_store.cc service_errors.cc sigv4.cc
           sts.cc uri.cc xml.cc
