@@ -40,6 +40,7 @@ lynxdb_module(cli
           query/remote_explain.cc query/remote_fields.cc query/remote_query.cc query/remote_range.cc
           query/run_query.cc
           remote/server_call.cc remote/server_failure.cc remote/server_target.cc
+          resume/resumable_reader.cc resume/resume_job.cc
           shell/command_syntax.cc shell/completion.cc shell/history_file.cc shell/known_fields.cc
           shell/line_editor.cc shell/query_reader.cc
           status/attention.cc status/node_table.cc status/overview.cc status/readable.cc
@@ -80,3 +81,4 @@ lynxdb_compile_apart(cluster/cluster_rebuild.cc commands/health.cc commands/jobs
   demo/history.cc demo/sender.cc arguments/file_words.cc terminal/json_rows.cc terminal/local_times.cc terminal/screen.cc shell/history_file.cc)
 lynxdb_compile_apart(commands/saved.cc commands/shell.cc import/document_lines.cc query/last_query.cc
   terminal/progress_line.cc query/remote_fields.cc)
+lynxdb_compile_apart(resume/resumable_reader.cc resume/resume_job.cc)

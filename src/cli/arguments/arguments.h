@@ -58,6 +58,10 @@ struct Arguments {
   std::optional<std::string> delimiter;
   std::optional<std::string> transform;
   std::optional<std::string> state_directory;
+  std::optional<std::string> unconfirmed;
+  std::optional<std::string> match;
+  std::optional<std::string> tenant;
+  std::optional<std::string> ca_file;
   std::vector<std::string> excluded_files;
 
   // Keys, logins and profiles.

@@ -1,0 +1,72 @@
+#include "cli/resume/resume_job.h"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <cstdlib>
+#include <utility>
+
+#include "cli/remote/server_call.h"
+#include "cli/remote/server_target.h"
+#include "platform/base/hash.h"
+#include "platform/base/units.h"
+
+namespace lynxdb::cli {
+namespace {
+
+Result<std::string> jobs_directory(const Session& session, std::string_view kind) {
+  if (!session.arguments.state_directory.value_or("").empty())
+    return *session.arguments.state_directory;
+  for (const auto& [name, below] : {std::pair("XDG_STATE_HOME", ""), {"HOME", "/.local/state"}})
+    if (const char* value = std::getenv(name); value != nullptr && *value != '\0')
+      return fmt::format("{}{}/lynxdb/{}", value, below, kind);
+  return Error{ErrorCode::kInvalidArgument, "there is no home directory to save progress in",
+               "pass --state-dir"};
+}
+
+// Older servers do not report it, and not every key may ask.
+std::optional<std::chrono::nanoseconds> ask_dedup_window(const client::HttpClient::Options& to) {
+  const auto status =
+      client::HttpClient(to).send({.path = "/api/v1/status", .total_max = std::chrono::seconds(5)});
+  if (!status.has_value()) return std::nullopt;
+  const auto retention = json_member(json_member(status->body, "data").value_or(""), "retention");
+  const auto window =
+      base::parse_duration_setting(json_string_member(retention.value_or(""), "dedup_window"));
+  if (!window.has_value()) return std::nullopt;
+  return *window;
+}
+
+}  // namespace
+
+void declare_unconfirmed_flag(FlagSet& flags, Arguments& arguments) {
+  flags.value("--unconfirmed", "ACTION", arguments.unconfirmed,
+              "resend or skip an interrupted batch that is too old to retry safely");
+}
+
+Result<ResumeJob> open_resume_job(const Session& session, std::string_view kind,
+                                  std::string_view identity) {
+  ResumableReader::Options options;
+  if (const std::optional<std::string>& action = session.arguments.unconfirmed) {
+    if (action != "resend" && action != "skip")
+      return Error{ErrorCode::kInvalidArgument,
+                   "--unconfirmed must be resend or skip, not '" + *action + "'"};
+    options.unconfirmed = action == "skip" ? Unconfirmed::kSkip : Unconfirmed::kResend;
+  }
+  const client::HttpClient::Options server = TRY(client_options(session));
+  options.dedup_window = [server,
+                          known = std::chrono::nanoseconds(std::chrono::hours(24))]() mutable {
+    return known = ask_dedup_window(server).value_or(known);
+  };
+  // Both hashes stay the same across releases.
+  options.directory = TRY(jobs_directory(session, kind)) +
+                      fmt::format("/{:08x}{:08x}", base::fnv32a(identity), base::crc32c(identity));
+  ::umask(S_IRWXG | S_IRWXO);  // The progress holds log lines.
+  TRY(io::posix().create_directories(options.directory));
+  Result<io::DirectoryLock> lock = io::DirectoryLock::acquire(options.directory);
+  if (lock.has_value()) return ResumeJob{*std::move(lock), std::move(options)};
+  if (lock.error().code == ErrorCode::kConflict)
+    lock.error().suggestion = "the same command is already running; wait for it, or stop it";
+  return std::move(lock).error();
+}
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,25 @@
+// Sets up a ResumableReader from the command line: where its progress is kept, and its lock.
+#pragma once
+
+#include <string_view>
+
+#include "cli/resume/resumable_reader.h"
+#include "cli/session.h"
+#include "platform/io/directory_lock.h"
+
+namespace lynxdb::cli {
+
+struct ResumeJob {
+  io::DirectoryLock lock;
+  ResumableReader::Options options;  // The caller adds `attempt` and `await_retry`.
+};
+
+// --unconfirmed.
+void declare_unconfirmed_flag(FlagSet& flags, Arguments& arguments);
+
+// Locks a private directory that is named by a hash of `identity`, below --state-dir or
+// ~/.local/state/lynxdb/KIND. Errors: kConflict if the job is running, kInvalidArgument, kIo.
+Result<ResumeJob> open_resume_job(const Session& session, std::string_view kind,
+                                  std::string_view identity);
+
+}  // namespace lynxdb::cli
