@@ -37,9 +37,11 @@ constexpr std::array<ClientKey, 6> kClientKeys = {{{"server", "server"},
 
 constexpr std::string_view kVariablePrefix = "LYNXDB_";
 // Variables that stand for no key of the file.
-constexpr std::array<std::string_view, 6> kOtherVariables = {
-    "LYNXDB_CONFIG",  "LYNXDB_SERVER",          "LYNXDB_TOKEN",
-    "LYNXDB_PROFILE", "LYNXDB_TLS_SKIP_VERIFY", base::kCheckInvariantsVariable};
+constexpr std::array<std::string_view, 8> kOtherVariables = {
+    "LYNXDB_CONFIG",          "LYNXDB_SERVER",
+    "LYNXDB_TOKEN",           "LYNXDB_PROFILE",
+    "LYNXDB_TLS_SKIP_VERIFY", "LYNXDB_S3_ROLE_ARN",
+    "LYNXDB_S3_EXTERNAL_ID",  base::kCheckInvariantsVariable};
 
 // Also true after an I/O error, which reading then reports. A directory that this user may not
 // search holds somebody else's settings.

@@ -4,7 +4,7 @@ lynxdb_module(s3
           credential_json.cc curl_client.cc digest.cc environment.cc file_credentials.cc iso_time.cc listing.cc
           metadata_credentials.cc multipart_upload.cc profile_file.cc s3_object_store.cc service_errors.cc sigv4.cc
           sts.cc uri.cc xml.cc
-  TESTS   credential_chain_test.cc s3_object_store_test.cc sigv4_test.cc uri_test.cc xml_test.cc
+  TESTS   bucket_reader_test.cc credential_chain_test.cc s3_object_store_test.cc sigv4_test.cc uri_test.cc xml_test.cc
           testing/test_server.cc
   DEPS    base io curl
   LIBS    OpenSSL::Crypto pugixml::pugixml simdjson::simdjson)
