@@ -35,6 +35,11 @@ pkg_check_modules(DEFLATE REQUIRED IMPORTED_TARGET libdeflate)
 pkg_check_modules(SNAPPY REQUIRED IMPORTED_TARGET snappy)
 pkg_check_modules(UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
 pkg_check_modules(MAXMINDDB REQUIRED IMPORTED_TARGET libmaxminddb)
+# Always static: only its tar and zip readers are linked, while the shared one loads libxml2 and ICU.
+find_library(LYNXDB_LIBARCHIVE libarchive.a REQUIRED)
+add_library(libarchive STATIC IMPORTED)
+set_target_properties(libarchive PROPERTIES IMPORTED_LOCATION "${LYNXDB_LIBARCHIVE}"
+  INTERFACE_LINK_LIBRARIES "ZLIB::ZLIB;BZip2::BZip2;LibLZMA::LibLZMA;PkgConfig::ZSTD")
 # Headers only, and without a package file.
 find_path(PROTOZERO_INCLUDE_DIR protozero/pbf_reader.hpp REQUIRED)
 add_library(protozero INTERFACE IMPORTED)

@@ -8,7 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "query/files/line_source.h"
+#include "platform/s3/bucket_reader.h"
+#include "query/files/listing.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -38,6 +39,7 @@ Error no_such_file(const std::string& word) {
 }  // namespace
 
 bool looks_like_path(const std::string& word) {
+  if (s3::is_bucket_url(word)) return true;
   return word.find_first_of("./") != std::string::npos &&
          word.find_first_of(" =<>|\"'(") == std::string::npos;
 }
@@ -47,7 +49,7 @@ bool names_file(const std::string& word) {
   std::error_code unreadable;
   if (std::filesystem::exists(word, unreadable)) return true;
   return word.find_first_of("*?[") != std::string::npos && looks_like_path(word) &&
-         query::expand_inputs({word}).has_value();
+         query::list_places({word}).has_value();
 }
 
 void take_lone_files(Arguments& arguments, std::size_t words_max) {
@@ -83,7 +85,7 @@ Result<> take_files(Arguments& arguments, std::size_t words_max, bool needs_word
   const bool query_first = arguments.files.empty();
   for (const std::string& word : words) {
     const bool is_query = query_first && others.size() < words_max;
-    (!is_query && names_file(word) ? files : others).push_back(word);
+    (!is_query && (names_file(word) || s3::is_bucket_url(word)) ? files : others).push_back(word);
   }
   if (others.empty())
     return Error{ErrorCode::kInvalidArgument, "no query given, only files",

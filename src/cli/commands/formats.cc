@@ -1,5 +1,4 @@
 // lynxdb formats: what files are taken for, each with its first event.
-#include <array>
 #include <map>
 #include <memory>
 #include <span>
@@ -11,6 +10,7 @@
 #include "cli/query/pipe_input.h"
 #include "cli/remote/server_failure.h"
 #include "platform/base/clock.h"
+#include "query/files/members.h"
 #include "query/files/shaped_stream.h"
 
 namespace lynxdb::cli {
@@ -21,12 +21,8 @@ void declare_formats_flags(FlagSet& flags, Arguments& arguments) {
               "input format (json, syslog, clf, raw) or a label for the events");
 }
 
-std::string_view packing_of(const query::InputFile& file) {
-  std::array<char, query::kMagicBytes> start{};
-  if (!file.seekable()) return "";
-  const Result<std::size_t> size = file.read_at(0, start);
-  if (!size.has_value()) return "";
-  switch (query::guess_compression(std::span(start).first(*size)).compression) {
+std::string_view packing_of(query::Compression compression) {
+  switch (compression) {
     case query::Compression::kNone:
       return "";
     case query::Compression::kGzip:
@@ -72,16 +68,14 @@ std::string sourcetypes_in(const event::EventBatch& batch) {
   return text;
 }
 
-Result<std::string> description(const std::string& path, event::ParserOptions parser) {
+Result<std::string> description(query::Member& file, event::ParserOptions parser) {
   constexpr std::size_t kExampleBytesMax = 300;
-  const query::Cancellation never;
-  const std::shared_ptr<query::InputFile> file = TRY(query::InputFile::open(path));
-  std::string text = file->name() + "\n  form         " + std::string(packing_of(*file));
+  std::string text = file.name + "\n  form         " + std::string(packing_of(file.compression));
   std::string trouble;
   query::ShapeOptions options{.kinds = query::kinds_of(parser.format),
-                              .name = file->name(),
+                              .name = file.name,
                               .tell = [&trouble](std::string what) { trouble = std::move(what); }};
-  std::unique_ptr<query::ByteStream> input = TRY(query::open_stream(file, never));
+  std::unique_ptr<query::ByteStream> input = file.take_bytes();
   query::Beginning beginning = TRY(query::read_beginning(*input, options));
   text += input::description(beginning.shape) + "\n";
   input = query::convert_lines(std::move(beginning), std::move(input), std::move(options));
@@ -91,7 +85,7 @@ Result<std::string> description(const std::string& path, event::ParserOptions pa
   const query::TextChunk chunk =
       query::in_utf8({.owner = lines, .lines = std::string_view(*lines).substr(0, size)});
   const event::InputTraits traits =
-      event::TimeProbe(parser).traits_of(chunk.lines, file->written_ns(), file->name());
+      event::TimeProbe(parser).traits_of(chunk.lines, file.written_ns, file.name);
   const event::ParsedChunk parsed =
       event::EventParser(std::move(parser)).parse(chunk.lines, chunk.owner, {.traits = &traits});
   if (!trouble.empty()) text += "  trouble      " + trouble + "\n";
@@ -114,13 +108,19 @@ int run_formats_command(const Session& given) {
   const Result<PipeInput> input = resolve_input(session, base::real_clock().wall_ns());
   if (!input.has_value()) return report_failure(session.console, input.error());
   int code = kExitOk;
-  for (const std::string& path : input->paths) {
-    const Result<std::string> text = description(path, input->parser);
+  const query::Cancellation never;
+  const auto members = query::Members::of(input->listing, never);
+  while (true) {
+    Result<std::optional<query::Member>> member = members->next();
+    if (member.has_value() && !*member) break;
+    const Result<std::string> text =
+        member.has_value() ? description(**member, input->parser) : member.error();
     if (!text.has_value())
       code = report_failure(session.console, text.error());
     else if (!print_data(session.console, *text))
       return kExitFailure;
   }
+  if (members->skipped().count() > 0) session.console.hint(members->skipped().text());
   return code;
 }
 

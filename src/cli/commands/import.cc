@@ -19,6 +19,7 @@
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "platform/config/values.h"
+#include "query/files/members.h"
 #include "query/files/shaped_stream.h"
 #include "query/output/number_text.h"
 
@@ -167,16 +168,14 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
       .lines = std::move(input), .has_sources = format == "esbulk", .is_text = is_text};
 }
 
-Result<> show(const Session& session, const std::string& path) {
+Result<> show(const Session& session, query::Member& file) {
   constexpr std::uint64_t kShownMax = 5;
-  const query::Cancellation never;
+  const std::string& path = file.name;
   const auto refuse = [&](std::uint64_t line, const std::string& why) {
     session.console.error(path + ":" + std::to_string(line) + ": " + why);
   };
-  const std::shared_ptr<query::InputFile> file = TRY(query::InputFile::open(path));
-  const ConvertedInput input =
-      TRY(convert(session, {path, base::real_clock().wall_ns(), refuse, file->written_ns()},
-                  TRY(query::open_stream(file, never))));
+  const ConvertedInput input = TRY(convert(
+      session, {path, base::real_clock().wall_ns(), refuse, file.written_ns}, file.take_bytes()));
   const bool is_log = input.is_text && !session.arguments.transform;
   LineBatches batches(*input.lines, -1,
                       {.reads_arrays = !is_log, .joins_lines = !session.arguments.lines});
@@ -197,6 +196,15 @@ Result<> show(const Session& session, const std::string& path) {
   return {};
 }
 
+Result<> show_all(const Session& session, const std::vector<std::string>& places) {
+  const query::Cancellation never;
+  const auto members =
+      query::Members::of(std::make_shared<query::Listing>(TRY(query::list_places(places))), never);
+  while (std::optional<query::Member> member = TRY(members->next())) TRY(show(session, *member));
+  if (members->skipped().count() > 0) session.console.hint(members->skipped().text());
+  return {};
+}
+
 int run_import_command(const Session& given) {
   const auto paths = paths_to_send(given);
   if (!paths.has_value()) return wrong_arguments(given, kImportCommand, paths.error().message);
@@ -210,9 +218,8 @@ int run_import_command(const Session& given) {
     return send_files(session, *paths, [&session](const Conversion& conversion, Stream input) {
       return convert(session, conversion, std::move(input));
     });
-  for (const std::string& path : *paths)
-    if (const Result<> shown = show(session, path); !shown.has_value())
-      return report_failure(session.console, shown.error());
+  if (const Result<> shown = show_all(session, *paths); !shown.has_value())
+    return report_failure(session.console, shown.error());
   return kExitOk;
 }
 

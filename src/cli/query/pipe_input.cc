@@ -17,7 +17,7 @@
 #include "platform/base/suggest.h"
 #include "platform/config/setting_keys.h"
 #include "platform/config/values.h"
-#include "query/files/input_file.h"
+#include "platform/s3/bucket_reader.h"
 #include "query/files/line_source.h"
 #include "query/output/byte_sink.h"
 
@@ -167,13 +167,7 @@ bool PipeInput::reads_standard_input() const {
 }
 
 bool PipeInput::is_small() const {
-  std::uint64_t bytes = 0;
-  for (const std::string& path : paths) {
-    const std::optional<std::uint64_t> size = query::InputFile::size_of(path);
-    if (!size) return false;
-    bytes += *size;
-  }
-  return bytes <= kSmallBytes;
+  return listing->size_bytes && *listing->size_bytes <= kSmallBytes;
 }
 
 Result<PipeInput> resolve_input(const Session& session, std::int64_t now_ns) {
@@ -189,21 +183,22 @@ Result<PipeInput> resolve_input(const Session& session, std::int64_t now_ns) {
       input.paths = {"-"};
       break;
     case Mode::kFiles:
-      input.paths = TRY(query::expand_inputs(arguments.files));
+      input.paths = arguments.files;
       break;
   }
   if (std::count(input.paths.begin(), input.paths.end(), "-") > 1)
     return Error{ErrorCode::kInvalidArgument, "standard input can be read only once"};
+  input.listing = std::make_shared<query::Listing>(TRY(query::list_places(input.paths)));
   input.parser = TRY(parser_options(session, now_ns));
   return input;
 }
 
 Result<> make_rereadable(const PipeInput& input, const std::string& directory,
                          std::uint64_t bytes_max) {
-  for (const std::string& path : input.paths) {
+  for (const auto& [path, is_named] : input.listing->files) {
     if (path == "-") {
       if (!standard_input_is_rereadable()) TRY(spool_standard_input(directory, bytes_max));
-    } else if (!is_regular_file(path)) {
+    } else if (!s3::is_bucket_url(path) && !is_regular_file(path)) {
       return Error{ErrorCode::kIo, path + " can be read only once, but the query reads it again",
                    "pipe it into lynxdb, or put it into a file"};
     }
@@ -217,7 +212,11 @@ query::OpenSource open_pipe_input(PipeInput input) {
                                     query::Execution& execution) -> Result<query::SourcePtr> {
     if (!wants_input(names, execution.hints))
       return query::SourcePtr(std::make_shared<EmptySource>());
-    return query::open_lines({.paths = input.paths, .parser = input.parser}, request, execution);
+    return query::open_lines({.paths = input.paths,
+                              .parser = input.parser,
+                              .listing = input.listing,
+                              .files_read = input.files_read},
+                             request, execution);
   };
 }
 

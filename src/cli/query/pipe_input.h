@@ -1,7 +1,9 @@
 // What a command reads: which files, or standard input, and how their lines become events.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -9,6 +11,7 @@
 #include "data/event/parse/event_parser.h"
 #include "platform/base/result.h"
 #include "query/engine/engine.h"
+#include "query/files/listing.h"
 #include "query/spl2/ast.h"
 
 namespace lynxdb::cli {
@@ -23,7 +26,10 @@ Mode choose_mode(const Session& session);
 Result<event::TimeZone> default_zone(const Session& session);
 
 struct PipeInput {
-  std::vector<std::string> paths;  // "-" = standard input.
+  std::vector<std::string> paths;  // The places as given; "-" = standard input.
+  std::shared_ptr<const query::Listing> listing;
+  std::shared_ptr<std::atomic<std::size_t>> files_read =
+      std::make_shared<std::atomic<std::size_t>>();
   event::ParserOptions parser;
 
   bool reads_standard_input() const;
@@ -31,7 +37,7 @@ struct PipeInput {
   bool is_small() const;
 };
 
-// Expands globs and checks that everything can be read. Not for server mode. Errors:
+// Lists the places and checks that they exist. Not for server mode. Errors:
 // kNotFound and kIo (files), kInvalidArgument (--server with --file, a bad setting).
 Result<PipeInput> resolve_input(const Session& session, std::int64_t now_ns);
 

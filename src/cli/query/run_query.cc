@@ -217,7 +217,7 @@ void QueryRun::report_statistics(const PipeInput& input) const {
   }
   const std::string inputs = input.reads_standard_input() && input.paths.size() == 1
                                  ? "stdin"
-                                 : output::counted(input.paths.size(), "file");
+                                 : output::counted(input.files_read->load(), "file");
   console_.note(results + " | " + events + " scanned | " + inputs + " | " + time);
 }
 

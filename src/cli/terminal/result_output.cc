@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "cli/query/pipe_input.h"
-#include "query/files/line_source.h"
+#include "query/files/listing.h"
 #include "query/output/formula_guard.h"
 #include "query/output/terminal_sink.h"
 #include "query/spl2/syntax/ascii_case.h"
@@ -80,8 +80,9 @@ bool is_input(const Session& session, const std::string& path) {
            input.st_dev == output.st_dev && input.st_ino == output.st_ino;
   };
   if (choose_mode(session) == Mode::kStandardInput) return is_output("-");
-  const auto inputs = query::expand_inputs(session.arguments.files);
-  return inputs.has_value() && std::ranges::any_of(*inputs, is_output);
+  const auto inputs = query::list_places(session.arguments.files);
+  return inputs.has_value() &&
+         std::ranges::any_of(inputs->files, is_output, &query::ListedFile::path);
 }
 
 Result<std::unique_ptr<output::ByteSink>> open_destination(const Session& session,

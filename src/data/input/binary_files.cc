@@ -1,7 +1,11 @@
 #include "data/input/binary_files.h"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
+
+#include "data/input/encoding.h"
+#include "data/input/journal_export.h"
 
 namespace lynxdb::input {
 namespace {
@@ -48,25 +52,58 @@ constexpr std::array kSignatures = {
               "\x7f"
               "ELF"sv,
               {"a program", "specify a text file"}},
-    Signature{257, "ustar"sv, {"a tar archive", "pipe its files in: tar -xOf FILE | lynxdb ..."}},
+    Signature{
+        0, "\x1f\x8b\x08"sv, {"compressed with gzip", "unpack it, or send it with lynxdb ingest"}},
+    Signature{0, "\0\5\26\7"sv, {"macOS file metadata", "specify a text file"}},
 };
 
 constexpr std::string_view kZip = "PK\x03\x04";
 
 // The first files of a workbook are its list of types and its relations.
 bool is_workbook(std::string_view start) {
-  return start.find("xl/") != std::string_view::npos ||
-         start.substr(0, 64).find("[Content_Types].xml") != std::string_view::npos;
+  const std::string_view first = start.substr(0, 64);
+  return start.starts_with(kZip) &&
+         std::ranges::any_of(
+             std::array{"[Content_Types].xml"sv, "_rels/.rels"sv, "docProps/"sv, "xl/work"sv,
+                        "\0xl/"sv},
+             [&](std::string_view name) { return first.find(name) != std::string_view::npos; });
+}
+
+bool is_tar(std::string_view start) {
+  constexpr std::size_t kMagicOffset = 257;
+  const std::string_view magic = start.substr(std::min(kMagicOffset, start.size()));
+  return magic.starts_with("ustar\0"sv) || magic.starts_with("ustar  \0"sv);
 }
 
 }  // namespace
 
-std::optional<BinaryFile> binary_file(std::string_view start) {
-  if (start.starts_with(kZip)) {
-    if (is_workbook(start))
-      return BinaryFile{"an Excel workbook (.xlsx)", "save its sheet as CSV UTF-8 there"};
-    return BinaryFile{"a zip archive", "pipe its files in: unzip -p FILE | lynxdb ..."};
+bool is_archive(std::string_view start) {
+  constexpr std::string_view kEmptyZip = "PK\x05\x06";
+  return is_tar(start) || start.starts_with(kEmptyZip) ||
+         (start.starts_with(kZip) && !is_workbook(start));
+}
+
+// Random bytes have 7% of these characters. Logs have colours, a few runs of NULs after a crash,
+// and 0x01 or 0x1c to 0x1f as separators.
+bool looks_binary(std::string_view start) {
+  start = start.substr(0, 1024);
+  std::size_t odd = 0;
+  for (std::size_t i = 1; i < start.size(); ++i) {
+    const auto byte = static_cast<unsigned char>(start[i]);
+    if (byte >= 0x1b) continue;
+    odd += byte >= 0x0e || (byte >= 2 && byte <= 6) || (byte == 0 && start[i - 1] != 0) ? 1 : 0;
   }
+  const auto text_bytes = [&] { return start.size() - std::size_t(std::ranges::count(start, 0)); };
+  return odd > 2 && odd * 25 > text_bytes() && guess_encoding(start) == Encoding::kUtf8 &&
+         !JournalExport::begins(start);
+}
+
+std::optional<BinaryFile> binary_file(std::string_view start) {
+  if (is_workbook(start))
+    return BinaryFile{"an Excel workbook (.xlsx)", "save its sheet as CSV UTF-8 there"};
+  if (is_archive(start))
+    return BinaryFile{is_tar(start) ? "a tar archive" : "a zip archive",
+                      "unpack it, or send it with lynxdb ingest"};
   for (const Signature& signature : kSignatures)
     if (start.size() >= signature.offset &&
         start.substr(signature.offset).starts_with(signature.bytes))

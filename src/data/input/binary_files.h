@@ -14,4 +14,10 @@ struct BinaryFile {
 // By the first bytes (512 or more, unless there are fewer).
 std::optional<BinaryFile> binary_file(std::string_view start);
 
+// Whether it is a tar or zip archive of files, which a workbook is not.
+bool is_archive(std::string_view start);
+
+// A guess from its control characters, for files that were found rather than named.
+bool looks_binary(std::string_view start);
+
 }  // namespace lynxdb::input

@@ -5,10 +5,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "query/files/decompressor.h"
 
@@ -33,33 +31,53 @@ constexpr unsigned char kZstdSkippableMask = 0xf0;
 // Memory that a zstd frame may ask for: 2^27 = 128 MB, what `zstd` itself accepts without a flag.
 constexpr int kZstdWindowLogMax = 27;
 
-// The input as it is, with the bytes that were read to look at its magic given back first.
 class PlainStream : public ByteStream {
  public:
-  PlainStream(std::shared_ptr<InputFile> input, std::vector<char> start,
-              const Cancellation& cancellation)
-      : input_(std::move(input)), start_(std::move(start)), cancellation_(cancellation) {}
+  PlainStream(std::shared_ptr<InputFile> input, const Cancellation& cancellation)
+      : input_(std::move(input)), cancellation_(cancellation) {}
 
   Result<std::size_t> read(std::span<char> out) override {
-    std::size_t n = std::min(out.size(), start_.size() - start_used_);
-    if (n > 0) {
-      std::memcpy(out.data(), start_.data() + start_used_, n);
-      start_used_ += n;
-    } else {
-      n = TRY(input_->read(out, cancellation_));
-    }
+    TRY(cancellation_.check());
+    if (std::exchange(saw_end_, false)) return std::size_t{0};
+    const bool by_offset = input_->seekable();
+    const std::size_t n =
+        TRY(by_offset ? input_->read_at(bytes_, out) : input_->read(out, cancellation_));
+    saw_end_ = by_offset && n > 0 && n < out.size();
     bytes_ += n;
     return n;
   }
-  bool ready() const override { return start_used_ < start_.size() || input_->ready(); }
+  bool ready() const override { return input_->seekable() || input_->ready(); }
   std::uint64_t input_bytes() const override { return bytes_; }
 
  private:
   std::shared_ptr<InputFile> input_;
-  std::vector<char> start_;
-  std::size_t start_used_ = 0;
   std::uint64_t bytes_ = 0;
+  bool saw_end_ = false;  // Saves a system call for each file.
   const Cancellation& cancellation_;
+};
+
+class PrefixedStream : public ByteStream {
+ public:
+  PrefixedStream(std::string start, std::unique_ptr<ByteStream> rest)
+      : start_(std::move(start)), rest_(std::move(rest)) {}
+
+  Result<std::size_t> read(std::span<char> out) override {
+    if (used_ == start_.size() && rest_ != nullptr) return rest_->read(out);
+    const std::size_t n = start_.copy(out.data(), out.size(), used_);
+    used_ += n;
+    return n;
+  }
+  bool ready() const override {
+    return used_ < start_.size() || rest_ == nullptr || rest_->ready();
+  }
+  std::uint64_t input_bytes() const override {
+    return rest_ == nullptr ? used_ : rest_->input_bytes();
+  }
+
+ private:
+  std::string start_;
+  std::size_t used_ = 0;
+  std::unique_ptr<ByteStream> rest_;
 };
 
 class GzipStream : public Decompressor {
@@ -171,37 +189,47 @@ CompressionGuess guess_compression(std::span<const char> bytes) {
   return {};
 }
 
+std::unique_ptr<ByteStream> stored_bytes(std::shared_ptr<InputFile> input,
+                                         const Cancellation& cancellation) {
+  return std::make_unique<PlainStream>(std::move(input), cancellation);
+}
+
+std::unique_ptr<ByteStream> prefixed_stream(std::string start, std::unique_ptr<ByteStream> rest) {
+  return std::make_unique<PrefixedStream>(std::move(start), std::move(rest));
+}
+
+std::unique_ptr<ByteStream> open_compressed(Compression compression,
+                                            std::unique_ptr<ByteStream> input, std::string name) {
+  switch (compression) {
+    case Compression::kNone:
+      break;
+    case Compression::kGzip:
+      return std::make_unique<GzipStream>(std::move(input), std::move(name));
+    case Compression::kZstd:
+      return std::make_unique<ZstdStream>(std::move(input), std::move(name));
+    case Compression::kBzip2:
+      return open_bzip2(std::move(input), std::move(name));
+    case Compression::kXz:
+      return open_xz(std::move(input), std::move(name));
+  }
+  return input;
+}
+
 Result<std::unique_ptr<ByteStream>> open_stream(std::shared_ptr<InputFile> input,
                                                 const Cancellation& cancellation) {
+  std::string name = input->name();
+  std::unique_ptr<ByteStream> bytes = stored_bytes(std::move(input), cancellation);
   std::array<char, kMagicBytes> start{};
   std::size_t size = 0;
   CompressionGuess guess{.more_could_tell = true};
   while (guess.more_could_tell && size < start.size()) {
-    const std::size_t n = TRY(input->read(std::span(start).subspan(size), cancellation));
+    const std::size_t n = TRY(bytes->read(std::span(start).subspan(size)));
     if (n == 0) break;
     size += n;
     guess = guess_compression(std::span(start).first(size));
   }
-  std::string name = input->name();
-  std::unique_ptr<ByteStream> plain = std::make_unique<PlainStream>(
-      std::move(input),
-      std::vector<char>(start.begin(), start.begin() + static_cast<std::ptrdiff_t>(size)),
-      cancellation);
-  switch (guess.compression) {
-    case Compression::kNone:
-      break;
-    case Compression::kGzip:
-      return std::unique_ptr<ByteStream>(
-          std::make_unique<GzipStream>(std::move(plain), std::move(name)));
-    case Compression::kZstd:
-      return std::unique_ptr<ByteStream>(
-          std::make_unique<ZstdStream>(std::move(plain), std::move(name)));
-    case Compression::kBzip2:
-      return open_bzip2(std::move(plain), std::move(name));
-    case Compression::kXz:
-      return open_xz(std::move(plain), std::move(name));
-  }
-  return plain;
+  return open_compressed(guess.compression, prefixed_stream({start.data(), size}, std::move(bytes)),
+                         std::move(name));
 }
 
 }  // namespace lynxdb::query

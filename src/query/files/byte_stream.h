@@ -39,6 +39,15 @@ struct CompressionGuess {
 };
 CompressionGuess guess_compression(std::span<const char> start);
 
+// The input's bytes as they are. A seekable file is read by offset, so it can have several readers.
+std::unique_ptr<ByteStream> stored_bytes(std::shared_ptr<InputFile> input,
+                                         const Cancellation& cancellation);
+// `start`, which was read from `rest`, and then `rest`, which may be null.
+std::unique_ptr<ByteStream> prefixed_stream(std::string start, std::unique_ptr<ByteStream> rest);
+// Undoes one layer. `name` is for errors.
+std::unique_ptr<ByteStream> open_compressed(Compression compression,
+                                            std::unique_ptr<ByteStream> input, std::string name);
+
 // The input's bytes, decompressed when they are compressed. Waits for as many bytes as it takes
 // to tell (one, for text). Both must outlive the stream.
 Result<std::unique_ptr<ByteStream>> open_stream(std::shared_ptr<InputFile> input,

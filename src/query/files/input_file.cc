@@ -80,11 +80,13 @@ Result<std::shared_ptr<InputFile>> InputFile::open(const std::string& path) {
   if (::fstat(fd, &status) != 0) return file->failure("cannot read");
   if (S_ISDIR(status.st_mode)) return directory_failure(file->name());
   if (S_ISFIFO(status.st_mode)) (void)::fcntl(fd, F_SETPIPE_SZ, kPipeBytes);
-  if (S_ISREG(status.st_mode))
+  if (S_ISREG(status.st_mode)) {
+    file->identity_ = std::to_string(status.st_dev) + ":" + std::to_string(status.st_ino);
     file->written_ns_ =
         std::int64_t{status.st_mtim.tv_sec} * 1'000'000'000 + status.st_mtim.tv_nsec;
+  }
   // Standard input redirected from a file starts where the shell left it.
-  const bool at_start = ::lseek(fd, 0, SEEK_CUR) == 0;
+  const bool at_start = !standard_input || ::lseek(fd, 0, SEEK_CUR) == 0;
   file->seekable_ = S_ISREG(status.st_mode) && status.st_size > 0 && at_start;
   if (file->seekable_) {
     file->size_bytes_ = static_cast<std::uint64_t>(status.st_size);

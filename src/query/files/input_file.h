@@ -37,6 +37,9 @@ class InputFile {
   std::uint64_t size_bytes() const { return size_bytes_; }  // When opened; 0 unless seekable.
   // When a regular file was last written.
   std::optional<std::int64_t> written_ns() const { return written_ns_; }
+  // Device and inode of a regular file, else empty.
+  const std::string& identity() const { return identity_; }
+  int descriptor() const { return fd_; }
 
   // Its bytes as the page cache holds them; seekable only. Thread-safe.
   MappedFile& mapped() const { return *mapped_; }
@@ -61,6 +64,7 @@ class InputFile {
 
   const int fd_;
   const std::string name_;
+  std::string identity_;
   bool seekable_ = false;
   std::uint64_t size_bytes_ = 0;
   std::optional<std::int64_t> written_ns_;

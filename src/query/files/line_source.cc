@@ -10,12 +10,14 @@
 
 #include "data/event/attached_fields.h"
 #include "data/event/label_fields.h"
+#include "data/event/parse/label_column.h"
 #include "query/files/byte_stream.h"
 #include "query/files/chunk_buffer.h"
 #include "query/files/event_cuts.h"
 #include "query/files/field_sample.h"
 #include "query/files/file_source.h"
 #include "query/files/input_file.h"
+#include "query/files/members.h"
 #include "query/files/shaped_stream.h"
 #include "query/files/stream_source.h"
 
@@ -63,10 +65,27 @@ bool is_ascii(std::string_view text) {
   return std::ranges::none_of(text, [](char c) { return static_cast<unsigned char>(c) >= 0x80; });
 }
 
+// Parsers give this source to events that name none, so that one parser serves many small files.
+constexpr std::string_view kSourceOfFile = "\x01";
+
+void set_file_source(event::EventBatch& batch, const std::string& source) {
+  const event::ColumnPtr* const found = batch.find(event::kSource);
+  if (found == nullptr) return;
+  if ((*found)->kind() == event::Kind::kDictionary && (*found)->dictionary()->size() == 1 &&
+      (*found)->dictionary()->string_values()[0] == kSourceOfFile)
+    return batch.set(event::kSource,
+                     event::Column::constant(event::Value::string(source), batch.rows()));
+  const event::ColumnPtr given = event::flatten(*found);
+  if (given->kind() != event::Kind::kString) return;
+  event::LabelColumn sources;
+  for (const std::string_view value : given->string_values())
+    sources.append(value == kSourceOfFile ? source : value);
+  if (sources.size() > 0) batch.set(event::kSource, sources.finish());
+}
+
 class LineSource : public Source {
  public:
   LineSource(LineInput input, const ScanRequest& request, Execution& execution);
-  Result<> measure_inputs();
 
   Result<std::optional<event::EventBatch>> next() override;
   void stop() override { cancellation_.cancel(); }
@@ -78,7 +97,9 @@ class LineSource : public Source {
   // Lines for one worker: read already, or a range that the worker reads itself.
   struct Task {
     std::uint64_t sequence = 0;  // Of the batch that comes next from it.
-    std::size_t path = 0;
+    std::size_t member = 0;      // Its number.
+    std::string source{};
+    std::optional<Member> whole{};  // A small member, whose format the worker detects.
     std::shared_ptr<InputFile> file{};
     FileRange range{};
     TextChunk chunk{};
@@ -87,34 +108,41 @@ class LineSource : public Source {
     std::optional<std::int64_t> time_before_ns{};
   };
 
+  // What a worker needs for one task.
+  struct Tools {
+    event::EventParser parser;
+    std::optional<EventCuts> cuts{};
+  };
+
+  ShapeOptions shape_options(std::string name) const;
   Result<std::optional<Task>> next_task() EXCLUDES(mutex_);
   std::optional<Task> take_rest() EXCLUDES(rests_mutex_);
   void keep_rest(Task task, std::string_view lines) EXCLUDES(rests_mutex_);
-  Result<> open_next_input() REQUIRES(mutex_);
+  Result<std::optional<Task>> cut_task() REQUIRES(mutex_);
+  Result<std::optional<Task>> open_next_member() REQUIRES(mutex_);
+  void note_progress() REQUIRES(mutex_);
   Result<std::optional<Task>> cut_range() REQUIRES(mutex_);
   Result<std::optional<Task>> read_stream() REQUIRES(mutex_);
   Result<> find_dates() REQUIRES(mutex_);
   std::size_t next_chunk_bytes() REQUIRES(mutex_);
 
-  Result<event::EventBatch> parse(Task task);
-  std::unique_ptr<event::EventParser> take_parser(std::size_t path) EXCLUDES(parsers_mutex_);
-  void give_back(std::size_t path, std::unique_ptr<event::EventParser> parser)
-      EXCLUDES(parsers_mutex_);
-  std::size_t parser_key(std::size_t path) const { return wants_source_ ? path : 0; }
+  Result<> prepare_whole(Task& task, Tools& tools) const;
+  Result<event::EventBatch> parse(Task task, event::EventParser& parser);
+  std::unique_ptr<Tools> take_tools() EXCLUDES(tools_mutex_);
+  void give_back(std::unique_ptr<Tools> tools) EXCLUDES(tools_mutex_);
 
   void complain(const event::ParsedChunk& chunk) EXCLUDES(complaints_mutex_);
   // The last one out, when the input has ended and every task is done, tells about the lines.
   void release_token();
   void add_hints() EXCLUDES(complaints_mutex_);
 
-  const std::vector<std::string> paths_;
+  const std::shared_ptr<std::atomic<std::size_t>> files_read_;
   event::ParserOptions parser_options_;
   Execution& execution_;
   Cancellation cancellation_;  // The query's, and stop(): ends a read that waits for input.
-  const bool wants_source_;
   const bool wants_text_;      // More than the number of lines.
   const bool searches_ascii_;  // Only lines with some text that is the same in other encodings.
-  std::uint64_t bytes_total_ = 0;
+  std::atomic<std::uint64_t> bytes_total_;
   std::size_t chunk_bytes_max_ = kChunkBytes;
   ChunkBufferPool pool_;
   ReadMethodTrial read_method_;
@@ -128,15 +156,16 @@ class LineSource : public Source {
   // to deliver what it has may wait for it.
   base::Mutex mutex_;
   std::uint64_t sequence_ GUARDED_BY(mutex_) = 0;
-  std::size_t next_path_ GUARDED_BY(mutex_) = 0;
+  std::unique_ptr<Members> members_ GUARDED_BY(mutex_);
+  std::size_t members_opened_ GUARDED_BY(mutex_) = 0;
+  Member member_ GUARDED_BY(mutex_);  // The large one being read.
   std::size_t chunk_bytes_ GUARDED_BY(mutex_);
   std::shared_ptr<InputFile> file_ GUARDED_BY(mutex_);  // The plain file being cut, else null.
   std::uint64_t offset_ GUARDED_BY(mutex_) = 0;         // Where its next range begins.
   std::unique_ptr<LineStream> stream_ GUARDED_BY(mutex_);
-  std::uint64_t stream_bytes_ GUARDED_BY(mutex_) = 0;  // Of it, counted in bytes_ already.
-  std::optional<std::int64_t> stream_written_ns_ GUARDED_BY(mutex_);
   EventCuts cuts_ GUARDED_BY(mutex_);
   bool ended_ GUARDED_BY(mutex_) = false;
+  std::optional<Error> failure_ GUARDED_BY(mutex_);  // No worker may read on after it.
 
   // What batches that ended early left, by sequence: the first of them must be next, for others may
   // wait for it. Not under mutex_, which is held while a stream is read.
@@ -144,12 +173,8 @@ class LineSource : public Source {
   std::map<std::uint64_t, Task> rests_ GUARDED_BY(rests_mutex_);
   std::atomic<bool> wide_{false};  // There was one: smaller chunks from now on.
 
-  struct IdleParser {
-    std::size_t key = 0;
-    std::unique_ptr<event::EventParser> parser;
-  };
-  base::Mutex parsers_mutex_;
-  std::vector<IdleParser> parsers_ GUARDED_BY(parsers_mutex_);
+  base::Mutex tools_mutex_;
+  std::vector<std::unique_ptr<Tools>> tools_ GUARDED_BY(tools_mutex_);
 
   base::Mutex complaints_mutex_;
   Complaints complaints_ GUARDED_BY(complaints_mutex_);
@@ -176,35 +201,30 @@ event::ParserOptions options_for(event::ParserOptions options, const ScanRequest
 }
 
 LineSource::LineSource(LineInput input, const ScanRequest& request, Execution& execution)
-    : paths_(std::move(input.paths)),
+    : files_read_(std::move(input.files_read)),
       parser_options_(options_for(std::move(input.parser), request)),
       execution_(execution),
       cancellation_(&execution.cancellation),
-      wants_source_(projection_of(request).wants(event::kSource)),
       wants_text_(request.all_fields || !request.fields.empty() || !request.raw_contains.empty()),
       searches_ascii_(!request.raw_contains.empty() &&
                       std::ranges::all_of(request.raw_contains, is_ascii)),
+      bytes_total_(input.listing->size_bytes.value_or(0)),
       pool_(kChunkBytes + (8U << 10U), 2 * execution.threads + 2),
+      members_(Members::of(input.listing, cancellation_)),
       chunk_bytes_(request.rows_wanted > 0 ? kFirstChunkBytes : kChunkBytes),
-      cuts_(parser_options_) {}
-
-// Total size where all inputs have one; small inputs are cut finer so that every worker gets a
-// part.
-Result<> LineSource::measure_inputs() {
-  bool known = true;
-  for (const std::string& path : paths_) {
-    TRY(InputFile::probe(path));
-    const std::optional<std::uint64_t> size = InputFile::size_of(path);
-    known = known && size.has_value();
-    bytes_total_ += size.value_or(0);
-  }
-  if (!known) bytes_total_ = 0;
+      cuts_(parser_options_) {
+  // Small inputs are cut finer, so that every worker gets a part.
   if (bytes_total_ > 0) {
     const std::size_t workers = std::max<std::size_t>(execution_.threads, 1);
     chunk_bytes_max_ = std::clamp<std::size_t>(bytes_total_ / (workers * kChunksPerWorker),
                                                kChunkBytesMin, kChunkBytes);
   }
-  return {};
+}
+
+ShapeOptions LineSource::shape_options(std::string name) const {
+  return {.kinds = kinds_of(parser_options_.format),
+          .name = std::move(name),
+          .tell = [this](std::string what) { execution_.hints.add(std::move(what)); }};
 }
 
 std::size_t LineSource::next_chunk_bytes() {
@@ -218,25 +238,44 @@ std::size_t LineSource::next_chunk_bytes() {
 
 // A file of lines is cut anywhere and read by all workers at once; what is made into lines must be
 // read from its beginning.
-Result<> LineSource::open_next_input() {
-  const std::string& path = paths_[next_path_++];
-  const auto tell = [this](std::string what) { execution_.hints.add(std::move(what)); };
-  std::shared_ptr<InputFile> file = TRY(InputFile::open(path));
-  stream_written_ns_ = file->written_ns();
-  LineBytes input = TRY(open_line_bytes(std::move(file),
-                                        {.kinds = kinds_of(parser_options_.format),
-                                         .name = path == "-" ? "stdin" : path,
-                                         .tell = tell},
-                                        cancellation_));
-  if (input.file != nullptr) {
-    file_ = std::move(input.file);
-    offset_ = 0;
-    return cuts_.begin(*file_, cancellation_);
+Result<std::optional<LineSource::Task>> LineSource::open_next_member() {
+  offset_ = 0;
+  std::optional<Member> member = TRY(members_->next());
+  if (!member) {
+    if (members_->skipped().count() > 0) execution_.hints.add(members_->skipped().text());
+    ended_ = true;
+    note_progress();
+    release_token();
+    return std::optional<Task>();
+  }
+  ++members_opened_;
+  if (files_read_ != nullptr) *files_read_ = members_opened_;
+  if (member->rest == nullptr) {
+    member->file = nullptr;
+    if (member->start.empty()) return std::optional<Task>();
+    return std::optional(Task{.whole = std::move(member)});
+  }
+  member_ = *std::move(member);
+  ShapeOptions options = shape_options(member_.name);
+  if (member_.file != nullptr && member_.is_stored && member_.compression == Compression::kNone &&
+      TRY(shape_of(member_.start, false, options)).is_plain()) {
+    file_ = member_.file;
+    TRY(cuts_.begin(*file_, cancellation_));
+    return cut_range();
   }
   stream_ =
-      std::make_unique<LineStream>(std::move(input.stream), parser_options_.line_bytes_max, pool_);
-  stream_bytes_ = 0;
-  return {};
+      std::make_unique<LineStream>(TRY(open_lines_of(member_.take_bytes(), std::move(options))),
+                                   parser_options_.line_bytes_max, pool_);
+  cuts_.begin(TRY(stream_->look(EventCuts::kSampleBytes)), member_.written_ns, member_.name);
+  stream_->set_event_starts(cuts_.traits()->starts);
+  if (cuts_.needs_dates()) TRY(find_dates());
+  return read_stream();
+}
+
+// Of a file that is cut into ranges, `members_` has read only the start.
+void LineSource::note_progress() {
+  bytes_ = members_->bytes_read() + offset_ - (offset_ > 0 ? member_.start.size() : 0);
+  if (!ended_) bytes_total_ = members_->bytes_total();
 }
 
 Result<std::optional<LineSource::Task>> LineSource::cut_range() {
@@ -249,31 +288,21 @@ Result<std::optional<LineSource::Task>> LineSource::cut_range() {
   return std::optional<Task>(std::move(task));
 }
 
-// Of a compressed log without any, which is read twice. Standard input can be read only once.
+// Of a compressed log without any, which is read twice. A pipe can be read only once.
 Result<> LineSource::find_dates() {
-  const std::string& path = paths_[next_path_ - 1];
-  if (path == "-") {
+  if (!member_.is_stored) {
     cuts_.find_dates(TRY(stream_->look(kChunkBytes)));
     return {};
   }
-  const std::unique_ptr<ByteStream> again =
-      TRY(open_lines_of(TRY(open_stream(TRY(InputFile::open(path)), cancellation_)),
-                        {.kinds = kinds_of(parser_options_.format),
-                         .name = path,
-                         .tell = [](const std::string& /*known*/) {}}));
+  const std::unique_ptr<ByteStream> again = TRY(
+      open_lines_of(TRY(members_->read_again()), {.kinds = kinds_of(parser_options_.format),
+                                                  .name = member_.name,
+                                                  .tell = [](const std::string& /*known*/) {}}));
   return cuts_.find_dates(*again);
 }
 
 Result<std::optional<LineSource::Task>> LineSource::read_stream() {
-  if (stream_bytes_ == 0) {
-    cuts_.begin(TRY(stream_->look(EventCuts::kSampleBytes)), stream_written_ns_,
-                paths_[next_path_ - 1]);
-    stream_->set_event_starts(cuts_.traits()->starts);
-    if (cuts_.needs_dates()) TRY(find_dates());
-  }
   std::optional<TextChunk> chunk = TRY(stream_->next(next_chunk_bytes()));
-  bytes_ += stream_->input_bytes() - stream_bytes_;
-  stream_bytes_ = stream_->input_bytes();
   if (!chunk) {
     stream_ = nullptr;
     return std::optional<Task>();
@@ -307,19 +336,22 @@ Result<std::optional<LineSource::Task>> LineSource::next_task() {
     return rest;
   }
   base::MutexLock lock(mutex_);
+  if (failure_) return *failure_;
+  Result<std::optional<Task>> task = cut_task();
+  if (!task.has_value()) failure_ = task.error();
+  return task;
+}
+
+Result<std::optional<LineSource::Task>> LineSource::cut_task() {
   while (!ended_) {
     TRY(cancellation_.check());
-    if (file_ == nullptr && stream_ == nullptr) {
-      if (next_path_ == paths_.size()) {
-        ended_ = true;
-        release_token();
-        break;
-      }
-      TRY(open_next_input());
-    }
-    std::optional<Task> task = file_ != nullptr ? TRY(cut_range()) : TRY(read_stream());
+    std::optional<Task> task = TRY(file_ != nullptr     ? cut_range()
+                                   : stream_ != nullptr ? read_stream()
+                                                        : open_next_member());
     if (!task) continue;
-    task->path = next_path_ - 1;
+    note_progress();
+    task->member = members_opened_ - 1;
+    task->source = task->whole ? std::move(task->whole->source) : member_.source;
     task->sequence = sequence_++ << kPartBits;
     ++tokens_;
     return task;
@@ -330,37 +362,42 @@ Result<std::optional<LineSource::Task>> LineSource::next_task() {
 // --- Parsing: each worker for itself
 // ----------------------------------------------------------------
 
-std::unique_ptr<event::EventParser> LineSource::take_parser(std::size_t path) {
+std::unique_ptr<LineSource::Tools> LineSource::take_tools() {
   {
-    base::MutexLock lock(parsers_mutex_);
-    // Those of earlier inputs will not be needed again (but by a task that is late).
-    std::erase_if(parsers_, [&](const IdleParser& idle) { return idle.key < parser_key(path); });
-    for (IdleParser& idle : parsers_) {
-      if (idle.key != parser_key(path)) continue;
-      std::swap(idle, parsers_.back());
-      std::unique_ptr<event::EventParser> parser = std::move(parsers_.back().parser);
-      parsers_.pop_back();
-      return parser;
+    const base::MutexLock lock(tools_mutex_);
+    if (!tools_.empty()) {
+      std::unique_ptr<Tools> tools = std::move(tools_.back());
+      tools_.pop_back();
+      return tools;
     }
   }
   event::ParserOptions options = parser_options_;
-  options.default_source = paths_[path] == "-" ? "stdin" : paths_[path];
-  return std::make_unique<event::EventParser>(std::move(options));
+  options.default_source = kSourceOfFile;
+  return std::make_unique<Tools>(event::EventParser(std::move(options)));
 }
 
-void LineSource::give_back(std::size_t path, std::unique_ptr<event::EventParser> parser) {
-  base::MutexLock lock(parsers_mutex_);
-  parsers_.push_back({.key = parser_key(path), .parser = std::move(parser)});
+void LineSource::give_back(std::unique_ptr<Tools> tools) {
+  const base::MutexLock lock(tools_mutex_);
+  tools_.push_back(std::move(tools));
 }
 
-Result<event::EventBatch> LineSource::parse(Task task) {
+Result<> LineSource::prepare_whole(Task& task, Tools& tools) const {
+  Member member = *std::exchange(task.whole, std::nullopt);
+  task.chunk = TRY(lines_of_text(std::move(member.start), shape_options(member.name)));
+  EventCuts& cuts = tools.cuts ? *tools.cuts : tools.cuts.emplace(parser_options_);
+  cuts.begin(task.chunk.lines, member.written_ns, member.name);
+  task.traits = cuts.traits();
+  task.time_before_ns = cuts.time_before();
+  return {};
+}
+
+Result<event::EventBatch> LineSource::parse(Task task, event::EventParser& parser) {
   const bool reads_range = task.file != nullptr && !task.is_rest;
   const ReadMethod method = reads_range ? read_method_.choose() : ReadMethod::kCopied;
   const auto began = std::chrono::steady_clock::now();
   if (reads_range) {
     task.chunk =
         TRY(read_lines(*task.file, task.range, method, parser_options_.line_bytes_max, pool_));
-    bytes_ += task.range.end - task.range.begin;
   }
   const bool may_need_utf8 = wants_text_ && !task.is_rest;
   if (may_need_utf8 && !searches_ascii_) task.chunk = in_utf8(std::move(task.chunk));
@@ -369,24 +406,23 @@ Result<event::EventBatch> LineSource::parse(Task task) {
   std::uint64_t next_sequence = ((task.sequence >> kPartBits) + 1) << kPartBits;
   std::string_view rest;
   if (!task.chunk.lines.empty()) {
-    if (wants_text_) sample_.take(task.path, task.sequence, task.chunk.lines, task.traits);
-    std::unique_ptr<event::EventParser> parser = take_parser(task.path);
+    if (wants_text_) sample_.take(task.member, task.sequence, task.chunk.lines, task.traits);
     // Whoever reads the input has seen to what only its beginning may hold.
     const event::ChunkPlace place{
         .is_rest = true, .traits = task.traits.get(), .time_before_ns = task.time_before_ns};
-    event::ParsedChunk parsed = parser->parse(task.chunk.lines, task.chunk.owner, place);
+    event::ParsedChunk parsed = parser.parse(task.chunk.lines, task.chunk.owner, place);
     if (may_need_utf8 && searches_ascii_ && parsed.batch.rows() > 0) {
       // In other encodings ASCII is the same: only what was found needs to be read right.
       const char* const before = task.chunk.lines.data();
       task.chunk = in_utf8(std::move(task.chunk));
       if (task.chunk.lines.data() != before)
-        parsed = parser->parse(task.chunk.lines, task.chunk.owner, place);
+        parsed = parser.parse(task.chunk.lines, task.chunk.owner, place);
     }
     task.time_before_ns = parsed.last_time_ns;
-    give_back(task.path, std::move(parser));
     events_ += parsed.counts.events;
     complain(parsed);
     batch = std::move(parsed.batch);
+    set_file_source(batch, task.source);
     rest = parsed.rest;
   }
   if (reads_range) {
@@ -406,7 +442,10 @@ Result<event::EventBatch> LineSource::parse(Task task) {
 Result<std::optional<event::EventBatch>> LineSource::next() {
   std::optional<Task> task = TRY(next_task());
   if (!task) return std::optional<event::EventBatch>();
-  event::EventBatch batch = TRY(parse(std::move(*task)));
+  std::unique_ptr<Tools> tools = take_tools();
+  if (task->whole) TRY(prepare_whole(*task, *tools));
+  event::EventBatch batch = TRY(parse(std::move(*task), tools->parser));
+  give_back(std::move(tools));
   release_token();
   return batch;
 }
@@ -492,9 +531,9 @@ void LineSource::add_hints() {
 }  // namespace
 
 Result<SourcePtr> open_lines(LineInput input, const ScanRequest& request, Execution& execution) {
-  auto source = std::make_shared<LineSource>(std::move(input), request, execution);
-  TRY(source->measure_inputs());
-  return SourcePtr(std::move(source));
+  if (input.listing == nullptr)
+    input.listing = std::make_shared<Listing>(TRY(list_places(input.paths)));
+  return SourcePtr(std::make_shared<LineSource>(std::move(input), request, execution));
 }
 
 }  // namespace lynxdb::query

@@ -1,6 +1,7 @@
-// Sources of pipe mode: files, globs and standard input, parsed on the workers that pull.
+// Sources of pipe mode: the members of places, parsed on the workers that pull.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -11,19 +12,19 @@
 #include "query/execution/execution.h"
 #include "query/execution/operator.h"
 #include "query/execution/scan_request.h"
+#include "query/files/listing.h"
 
 namespace lynxdb::query {
 
-// What to read: paths in order ("-" = standard input), each in any form (files/shaped_stream.h).
+// What to read: places in order ("-" = standard input), each in any form (files/shaped_stream.h).
 struct LineInput {
   std::vector<std::string> paths;
   event::ParserOptions
       parser;  // Labels, formats, limits; projection and raw_contains are set from the request.
+  std::shared_ptr<const Listing> listing{};  // Of `paths`, if the caller has listed them.
+  // If set, it receives the number of members that were opened.
+  std::shared_ptr<std::atomic<std::size_t>> files_read{};
 };
-
-// Expands globs and checks that every input can be read, before any output. Sorted within a glob;
-// "-" stays. Errors: kNotFound (a glob or path without a match), kIo (directory, not readable).
-Result<std::vector<std::string>> expand_inputs(const std::vector<std::string>& patterns);
 
 // Opens the input. Files are cut into chunks at line ends, and every worker reads and parses chunks
 // of its own; what cannot be cut (stdin, compressed files) is read by one worker at a time. Reading

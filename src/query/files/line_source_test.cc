@@ -264,26 +264,5 @@ TEST_F(LineSources, ShowTheLinesOfAPipeBeforeItEnds) {
   ::unlink(path.c_str());
 }
 
-TEST(ExpandInputs, SortsTheMatchesOfAGlobAndKeepsOtherPathsInOrder) {
-  std::string directory = "/tmp/lynxdb_test_XXXXXX";
-  ASSERT_NE(::mkdtemp(directory.data()), nullptr);
-  const std::vector<std::string> names = {"b.log", "a.log", "c.txt", "B.log"};
-  for (const std::string& name : names)
-    ::close(::open((directory + "/" + name).c_str(), O_CREAT | O_WRONLY, 0600));
-  ASSERT_EQ(::mkdir((directory + "/d.log").c_str(), 0700), 0);
-
-  const auto paths = expand_inputs({directory + "/c.txt", directory + "/*.log", "-"});
-  ASSERT_TRUE(paths);
-  EXPECT_THAT(*paths, ElementsAre(directory + "/c.txt", directory + "/B.log", directory + "/a.log",
-                                  directory + "/b.log", "-"));
-  EXPECT_EQ(expand_inputs({directory + "/*.none"}).error().code, ErrorCode::kNotFound);
-  EXPECT_EQ(expand_inputs({directory + "/none"}).error().code, ErrorCode::kNotFound);
-  EXPECT_EQ(expand_inputs({directory}).error().code, ErrorCode::kIo);
-
-  for (const std::string& name : names) ::unlink((directory + "/" + name).c_str());
-  ::rmdir((directory + "/d.log").c_str());
-  ::rmdir(directory.c_str());
-}
-
 }  // namespace
 }  // namespace lynxdb::query

@@ -4,9 +4,9 @@
 #include <optional>
 #include <span>
 #include <utility>
-#include <vector>
 
 #include "data/input/nul_runs.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::query {
 namespace {
@@ -46,6 +46,12 @@ class ShapedStream final : public ByteStream {
   bool ready() const override { return given_ < made_.size() || has_ended_ || input_->ready(); }
   std::uint64_t input_bytes() const override { return input_->input_bytes(); }
 
+  // Instead of read(), if the beginning is all of the input.
+  Result<std::string> take_all() {
+    TRY(tell_trouble());
+    return std::move(made_);
+  }
+
  private:
   Result<> make_more() {
     constexpr std::size_t kPieceBytes = std::size_t{256} << 10U;
@@ -80,18 +86,6 @@ class ShapedStream final : public ByteStream {
   bool has_ended_;
 };
 
-Result<input::Shape> look_at(std::string_view start, bool is_all, const ShapeOptions& options) {
-  Result<input::Shape> shape =
-      input::look_at({.text = start,
-                      .is_all = is_all,
-                      .is_named_table = options.expects_table || input::names_table(options.name),
-                      .kinds = options.kinds});
-  if (shape.has_value()) return shape;
-  Error error = std::move(shape.error()).in(options.name);
-  error.code = ErrorCode::kIo;
-  return error;
-}
-
 TextChunk chunk_with_padding(std::string lines) {
   const std::size_t size = lines.size();
   lines.append(event::EventParser::kPaddingBytes, '\0');
@@ -117,7 +111,7 @@ Result<Beginning> read_beginning(ByteStream& input, const ShapeOptions& options)
     // What is there counts as a whole, however its writer cut it.
     if (!beginning.is_all && size < text.size() && input.ready()) continue;
     beginning.shape =
-        TRY(look_at(std::string_view(text).substr(0, size), beginning.is_all, options));
+        TRY(shape_of(std::string_view(text).substr(0, size), beginning.is_all, options));
     if (!beginning.shape.more_could_tell) break;
   } while (!beginning.is_all);
   text.resize(size);
@@ -135,23 +129,26 @@ Result<std::unique_ptr<ByteStream>> open_lines_of(std::unique_ptr<ByteStream> in
   return convert_lines(std::move(beginning), std::move(input), std::move(options));
 }
 
-Result<LineBytes> open_line_bytes(std::shared_ptr<InputFile> file, ShapeOptions options,
-                                  const Cancellation& cancellation) {
-  if (file->seekable()) {
-    std::vector<char> start(std::min<std::uint64_t>(input::kBeginningBytes, file->size_bytes()));
-    start.resize(TRY(file->read_at(0, start)));
-    const auto magic = std::span<const char>(start).first(std::min(start.size(), kMagicBytes));
-    if (guess_compression(magic).compression == Compression::kNone) {
-      const bool is_all = start.size() == file->size_bytes();
-      const input::Shape shape = TRY(look_at({start.data(), start.size()}, is_all, options));
-      if (shape.is_plain()) return LineBytes{.file = std::move(file)};
-      return LineBytes{.stream = convert_lines({.shape = shape},
-                                               TRY(open_stream(std::move(file), cancellation)),
-                                               std::move(options))};
-    }
+Result<input::Shape> shape_of(std::string_view start, bool is_all, const ShapeOptions& options) {
+  Result<input::Shape> shape =
+      input::look_at({.text = start,
+                      .is_all = is_all,
+                      .is_named_table = options.expects_table || input::names_table(options.name),
+                      .kinds = options.kinds});
+  if (shape.has_value()) return shape;
+  Error error = std::move(shape.error()).in(options.name);
+  error.code = ErrorCode::kIo;
+  return error;
+}
+
+Result<TextChunk> lines_of_text(std::string text, ShapeOptions options) {
+  input::Shape shape = TRY(shape_of(text, true, options));
+  if (!shape.is_plain()) {
+    ShapedStream converted({std::move(text), true, std::move(shape)}, nullptr, std::move(options));
+    text = TRY(converted.take_all());
   }
-  return LineBytes{.stream = TRY(open_lines_of(TRY(open_stream(std::move(file), cancellation)),
-                                               std::move(options)))};
+  if (text.starts_with(base::kByteOrderMark)) text.erase(0, base::kByteOrderMark.size());
+  return chunk_with_padding(std::move(text));
 }
 
 TextChunk in_utf8(TextChunk chunk) {

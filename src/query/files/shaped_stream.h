@@ -44,12 +44,11 @@ std::unique_ptr<ByteStream> convert_lines(Beginning beginning, std::unique_ptr<B
 Result<std::unique_ptr<ByteStream>> open_lines_of(std::unique_ptr<ByteStream> input,
                                                   ShapeOptions options);
 
-struct LineBytes {
-  std::shared_ptr<InputFile> file{};     // Its bytes are lines, wherever it is cut; or
-  std::unique_ptr<ByteStream> stream{};  // lines that come one after the other.
-};
-Result<LineBytes> open_line_bytes(std::shared_ptr<InputFile> file, ShapeOptions options,
-                                  const Cancellation& cancellation);
+// Of an input that begins with `start`. Errors: as above.
+Result<input::Shape> shape_of(std::string_view start, bool is_all, const ShapeOptions& options);
+
+// The lines of an input that is in memory as a whole.
+Result<TextChunk> lines_of_text(std::string text, ShapeOptions options);
 
 // Lines of Windows-1252 among them in UTF-8, and without runs of NULs (data/input/nul_runs.h).
 TextChunk in_utf8(TextChunk chunk);

@@ -35,15 +35,13 @@ Result<std::string> read_all(ByteStream& stream) {
 Result<std::string> lines_in(std::string_view bytes, std::function<void(std::string)> tell = {}) {
   const Cancellation never;
   const TemporaryFile file{std::string(bytes)};
-  LineBytes lines = TRY(open_line_bytes(TRY(InputFile::open(file.path())),
-                                        {.name = "x", .tell = std::move(tell)}, never));
-  if (lines.stream == nullptr) return std::string("plain");
-  return read_all(*lines.stream);
+  return read_all(*TRY(open_lines_of(TRY(open_stream(TRY(InputFile::open(file.path())), never)),
+                                     {.name = "x", .tell = std::move(tell)})));
 }
 
 TEST(ShapedStreams, LeavePlainFilesAsTheyAre) {
-  EXPECT_EQ(*lines_in("a log\n"), "plain");
-  EXPECT_EQ(*lines_in("{\"a\":1}\n{\"a\":2}\n"), "plain");
+  EXPECT_TRUE(shape_of("a log\n", true, {})->is_plain());
+  EXPECT_TRUE(shape_of("{\"a\":1}\n{\"a\":2}\n", true, {})->is_plain());
 }
 
 TEST(ShapedStreams, UnpackBzip2AndXz) {

@@ -1,0 +1,169 @@
+#include "query/files/unpacker.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "data/input/binary_files.h"
+#include "data/input/shape.h"
+#include "platform/base/hash.h"
+#include "platform/base/utf8.h"
+
+namespace lynxdb::query {
+namespace {
+
+CompressionGuess compression_of(std::string_view start) {
+  return guess_compression(start.substr(0, kMagicBytes));
+}
+
+// A live pipe must not wait for more than a line. A tar header has no line end before its magic.
+bool tells_packing(std::string_view start) {
+  constexpr std::size_t kTarHeaderBytes = 512;
+  const CompressionGuess guess = compression_of(start);
+  return !guess.more_could_tell &&
+         (guess.compression != Compression::kNone || start.size() >= kTarHeaderBytes ||
+          start.find('\n') != std::string_view::npos || start.ends_with('}'));
+}
+
+// Cutting off the end would give all files of a deep folder one source.
+std::string source_of(std::string_view name) {
+  constexpr std::size_t kLabelBytesMax = 256;
+  std::string source = printable_name(name);
+  if (source.size() <= kLabelBytesMax) return source;
+  std::size_t begin = 96;
+  std::size_t end = source.size() - 146;
+  while (base::is_continuation(source[begin])) --begin;
+  while (base::is_continuation(source[end])) ++end;
+  return source.replace(begin, end - begin, fmt::format("...{:08x}...", base::xxh3(name) >> 32U));
+}
+
+}  // namespace
+
+// Counts the bytes of one layer.
+class Unpacker::Metered final : public ByteStream {
+ public:
+  Metered(Unpacker& owner, std::unique_ptr<ByteStream> input, std::size_t depth)
+      : owner_(owner), input_(std::move(input)), depth_(depth) {}
+
+  Result<std::size_t> read(std::span<char> out) override {
+    TRY(owner_.cancellation_.check());
+    const std::size_t n = TRY(input_->read(out));
+    owner_.layer_bytes_[depth_] += n;
+    if (depth_ > 1 || !owner_.archives_.empty())
+      TRY(owner_.check_expansion(owner_.layer_bytes_[depth_]));
+    return n;
+  }
+  bool ready() const override { return input_->ready(); }
+  std::uint64_t input_bytes() const override { return input_->input_bytes(); }
+
+ private:
+  Unpacker& owner_;
+  const std::unique_ptr<ByteStream> input_;
+  const std::size_t depth_;
+};
+
+Unpacker::Unpacker(Outermost file, const UnpackLimits& limits, SkippedFiles& skipped,
+                   const Cancellation& cancellation)
+    : name_(file.member.name),
+      identity_(file.member.identity),
+      file_(std::move(file)),
+      limits_(limits),
+      skipped_(skipped),
+      cancellation_(cancellation),
+      layer_bytes_(limits.depth_max + 1) {}
+
+std::uint64_t Unpacker::bytes_read() const {
+  return std::max(layer_bytes_[0], archives_.empty() ? 0 : archives_[0].reader->file_offset());
+}
+
+Error Unpacker::beyond_limit(const std::string& what) const {
+  return {ErrorCode::kOutOfBudget, name_ + " " + what,
+          "if you trust it, unpack it and name the folder"};
+}
+
+Result<> Unpacker::check_expansion(std::uint64_t bytes) const {
+  const std::uint64_t stored = std::max(file_.size_bytes, layer_bytes_[0]);
+  if (bytes <= limits_.free_bytes || bytes / limits_.expansion_max <= stored) return {};
+  return beyond_limit(fmt::format("expands to more than {} times its size", limits_.expansion_max));
+}
+
+Result<> Unpacker::read_start(Member& member, std::size_t depth) {
+  if (depth > limits_.depth_max)
+    return beyond_limit(
+        fmt::format("has more than {} layers of archives and compression", limits_.depth_max));
+  member.rest = std::make_unique<Metered>(*this, std::move(member.rest), depth);
+  std::array<char, input::kBeginningBytes> buffer;
+  std::size_t size = 0;
+  while (member.rest != nullptr && size < buffer.size() &&
+         (member.rest->ready() || !tells_packing({buffer.data(), size}))) {
+    const std::size_t n = TRY(member.rest->read(std::span(buffer).subspan(size)));
+    size += n;
+    if (n == 0) member.rest = nullptr;
+  }
+  member.start.reserve(size + 64);  // Parsers append their padding.
+  member.start.assign(buffer.data(), size);
+  return {};
+}
+
+Result<std::optional<Member>> Unpacker::open(Member member, std::size_t depth) {
+  for (;; ++depth) {
+    TRY(read_start(member, depth));
+    const Compression compression = compression_of(member.start).compression;
+    if (compression == Compression::kNone) break;
+    if (member.compression == Compression::kNone) member.compression = compression;
+    member.rest = open_compressed(compression, member.take_bytes(), member.name);
+  }
+  if (input::is_archive(member.start)) {
+    const bool seeks = depth == 0 && member.file != nullptr && member.file->seekable() &&
+                       member.start.starts_with("PK");
+    archives_.push_back({std::make_unique<ArchiveReader>(member.name, member.take_bytes(),
+                                                         seeks ? member.file : nullptr),
+                         depth + 1});
+    return std::optional<Member>();
+  }
+  if (!file_.is_named || !archives_.empty()) {
+    const std::optional<input::BinaryFile> known = input::binary_file(member.start);
+    if (known || input::looks_binary(member.start)) {
+      skipped_.add(member.name, known ? known->what : "binary data");
+      return std::optional<Member>();
+    }
+  }
+  member.source = source_of(member.name);
+  return std::optional(std::move(member));
+}
+
+Result<std::optional<Member>> Unpacker::open_entry(const ArchiveReader::Entry& entry) {
+  using Type = ArchiveReader::Entry::Type;
+  if (++entries_ > limits_.members_max)
+    return beyond_limit(fmt::format("has more than {} members", limits_.members_max));
+  ArchiveReader& archive = *archives_.back().reader;
+  std::string name = archive.name() + "/" + entry.path;
+  if (entry.type == Type::kLink) skipped_.add(name, "a link");
+  if (entry.type == Type::kSpecial) skipped_.add(name, "not a regular file");
+  if (entry.type == Type::kEncrypted) skipped_.add_unreadable(name, "encrypted");
+  if (entry.type != Type::kFile) return std::optional<Member>();
+  if (file_.size_bytes > 0) TRY(check_expansion(entry.size_bytes));
+  return open({.name = std::move(name),
+               .written_ns = entry.written_ns,
+               .identity = identity_.empty() ? "" : fmt::format("{}/{}", identity_, entries_),
+               .rest = archive.open_entry(),
+               .is_stored = file_.size_bytes > 0},
+              archives_.back().depth);
+}
+
+Result<std::optional<Member>> Unpacker::next() {
+  std::optional<Member> member;
+  if (file_.member.rest != nullptr) member = TRY(open(std::exchange(file_.member, {}), 0));
+  while (!member && !archives_.empty()) {
+    TRY(cancellation_.check());
+    if (const std::optional<ArchiveReader::Entry> entry = TRY(archives_.back().reader->next()))
+      member = TRY(open_entry(*entry));
+    else
+      archives_.pop_back();
+  }
+  return member;
+}
+
+}  // namespace lynxdb::query
