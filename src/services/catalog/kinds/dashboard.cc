@@ -17,6 +17,7 @@
 #include "query/spl2/expansion/expansion.h"
 #include "query/spl2/traits.h"
 #include "services/catalog/kinds/macros.h"
+#include "services/catalog/switches.h"
 #include "services/dashboards/filters.h"
 
 namespace lynxdb::catalog {
@@ -126,13 +127,6 @@ Result<> read_panel_type(const Node& node, Panel& panel) {
       "remove `type`");
 }
 
-Result<bool> read_panel_switch(const Node& parent, std::string_view key) {
-  const Node* const node = parent.find(key);
-  if (node == nullptr || node->text == "false") return false;
-  if (node->text == "true") return true;
-  return node->error(fmt::format("invalid {} '{}'", key, node->text), "use true or false");
-}
-
 Result<std::optional<double>> read_panel_threshold(const Node& parent, std::string_view key) {
   const Node* const node = parent.find(key);
   if (node == nullptr) return std::optional<double>();
@@ -150,7 +144,7 @@ Result<dashboards::Thresholds> read_panel_thresholds(const Node& node) {
   TRY(node.allow_keys({"warn", "critical", "below"}));
   const auto warn = TRY(read_panel_threshold(node, "warn"));
   const auto critical = TRY(read_panel_threshold(node, "critical"));
-  const bool below = TRY(read_panel_switch(node, "below"));
+  const bool below = TRY(read_switch(node, "below"));
   if (warn && critical && (below ? *critical > *warn : *critical < *warn))
     return node.error("the critical threshold is reached before the warning",
                       below ? "swap them" : "swap them, or set `below: true` if lower is worse");
@@ -160,8 +154,8 @@ Result<dashboards::Thresholds> read_panel_thresholds(const Node& node) {
 Result<> read_panel_signals(const Node& node, Panel& panel) {
   if (const Node* const thresholds = node.find("thresholds"))
     panel.thresholds = TRY(read_panel_thresholds(*thresholds));
-  panel.sparkline = TRY(read_panel_switch(node, "sparkline"));
-  panel.compare = TRY(read_panel_switch(node, "compare"));
+  panel.sparkline = TRY(read_switch(node, "sparkline"));
+  panel.compare = TRY(read_switch(node, "compare"));
   if ((panel.sparkline || panel.compare) && !panel.type.empty() && panel.type != "stat")
     return node.error("`sparkline` and `compare` are for stat panels",
                       "remove them, or use type: stat");
@@ -269,6 +263,7 @@ Result<> check_dashboard(const Node& document, std::vector<std::string>& warning
 
 // Older nodes could not read a dashboard in LogQL, or one with signals.
 Result<Effects> preview_dashboards(const Proposal& proposal) {
+  TRY(check_switch_spellings(proposal, kDashboardKind, {"below", "sparkline", "compare"}));
   if (proposal.state.feature_level >= base::FeatureLevel::kLevel9) return Effects{};
   for (const metadata::RecordPtr& record : proposal.after.list(kDashboardKind.name)) {
     const Result<Dashboard> dashboard = read_dashboard(record->body);

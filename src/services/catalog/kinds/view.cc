@@ -18,6 +18,7 @@
 #include "query/views/matching.h"
 #include "services/catalog/kinds/index.h"
 #include "services/catalog/kinds/retired_views.h"
+#include "services/catalog/switches.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -27,13 +28,6 @@ constexpr std::size_t kViewNameBytesMax = 64;
 constexpr std::size_t kViewQueryBytesMax = std::size_t{8} << 10U;
 constexpr std::size_t kViewDepthMax = 4;
 constexpr std::uint64_t kViewGroupsMax = 1'000'000;
-
-Result<bool> read_view_switch(const Node& document, std::string_view key) {
-  const Node* const node = document.find(key);
-  if (node == nullptr || node->text == "false") return false;
-  if (node->text == "true") return true;
-  return node->error(fmt::format("{} must be true or false", key));
-}
 
 Result<std::int64_t> view_retention_ns(const std::string& text) {
   if (text.empty()) return 0;
@@ -275,6 +269,7 @@ Result<Effects> preview_views(const Proposal& proposal) {
   if (proposal.after.list(kViewKind.name).size() > kViewsMax)
     return Error{ErrorCode::kConflict, fmt::format("there can be at most {} views", kViewsMax),
                  "combine views that have the same filter"};
+  TRY(check_switch_spellings(proposal, kViewKind, {"paused", "shared", "drop_history"}));
   Effects effects;
   RetiredViews retired(proposal, effects);
   for (const metadata::RecordPtr& record : proposal.after.list(kViewKind.name)) {
@@ -321,9 +316,9 @@ Result<ViewDefinition> read_view_definition(const Node& document) {
         view.groups_max == 0 || view.groups_max > kViewGroupsMax)
       return groups->error(fmt::format("max_groups must be a number from 1 to {}", kViewGroupsMax));
   }
-  view.is_paused = TRY(read_view_switch(document, "paused"));
-  view.is_shared = TRY(read_view_switch(document, "shared"));
-  view.may_drop_history = TRY(read_view_switch(document, "drop_history"));
+  view.is_paused = TRY(read_switch(document, "paused"));
+  view.is_shared = TRY(read_switch(document, "shared"));
+  view.may_drop_history = TRY(read_switch(document, "drop_history"));
   return view;
 }
 

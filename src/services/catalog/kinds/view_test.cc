@@ -8,6 +8,7 @@
 #include "platform/config/server_config.h"
 #include "platform/io/fault_file.h"
 #include "services/catalog/edit.h"
+#include "services/catalog/kinds/dashboard.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -40,6 +41,22 @@ TEST_F(ViewKind, NeedsLevel9) {
   EXPECT_TRUE(stored().empty());
   upgrade();
   EXPECT_EQ(refusal({.puts = {view("mv_a")}}), "");
+}
+
+TEST_F(ViewKind, TakesOtherSpellingsOfBooleansFromLevel10AsDashboardsDo) {
+  const Definition shared = view("mv_a", "stats count\nshared: True\npaused: NO");
+  const std::string text = "dashboard: d\npanels:\n- query: stats count\n  sparkline: on";
+  const Definition board{&kDashboardKind, "d", text};
+  upgrade();
+  for (const Definition& definition : {shared, board})
+    EXPECT_THAT(refusal({.puts = {definition}}), ::testing::HasSubstr("needs feature level 10"));
+  upgrade(base::FeatureLevel::kLevel10);
+  ASSERT_EQ(refusal({.puts = {shared, board}}), "");
+  EXPECT_TRUE(stored().at(0).is_shared);
+  EXPECT_EQ(stored().at(0).paused_ns, 0);
+  EXPECT_TRUE(read_dashboard(text).value().panels.at(0).sparkline);
+  EXPECT_THAT(refusal({.puts = {view("mv_a", "stats count\nshared: maybe")}}),
+              ::testing::HasSubstr("invalid shared 'maybe'"));
 }
 
 TEST_F(ViewKind, AllowsAHundredViews) {
