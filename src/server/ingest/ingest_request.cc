@@ -1,5 +1,6 @@
 #include "server/ingest/ingest_request.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -24,6 +25,14 @@ std::string_view label(const Request& request, std::string_view header,
   return value.empty() ? request.query.get(parameter) : value;
 }
 
+constexpr int kCompressionLayersMax = 3;
+
+// Recognises a compressed file, whether it is the body itself or inside a Content-Encoding.
+ContentCoding coding_by_magic(std::string_view bytes) {
+  if (bytes.starts_with("\x1f\x8b\x08")) return ContentCoding::kGzip;
+  return bytes.starts_with("\x28\xb5\x2f\xfd") ? ContentCoding::kZstd : ContentCoding::kIdentity;
+}
+
 }  // namespace
 
 ingest::ReserveMemory memory_of(Exchange& exchange) {
@@ -42,19 +51,24 @@ std::variant<ingest::Body, ApiError> unpacked(Exchange& exchange, std::size_t by
   Result<ContentCoding> coding =
       content_coding(base::equal_ignoring_case(encoding, own_encoding) ? "" : encoding);
   if (!coding.has_value()) return refusal(415, "UNSUPPORTED_MEDIA_TYPE", coding.error());
-  // A file that somebody sends as it is.
-  constexpr std::string_view kGzipMagic = "\x1f\x8b\x08";
-  if (*coding == ContentCoding::kIdentity && request.body_view().starts_with(kGzipMagic))
-    coding = ContentCoding::kGzip;
   ingest::Body body{request.body, request.body_bytes};
-  if (*coding != ContentCoding::kIdentity) {
+  if (*coding == ContentCoding::kIdentity) coding = coding_by_magic(body.view());
+  for (int layers = 0; *coding != ContentCoding::kIdentity; ++layers) {
+    if (layers == kCompressionLayersMax)
+      return ApiError{
+          .message = "the body is compressed more than " + std::to_string(layers) + " times",
+          .suggestion = "decompress it before sending it"};
+    const std::size_t held_bytes = request.body_bytes + (layers > 0 ? body.size : 0);
+    // Capped at what one layer can need, so that an idle server always has room.
     const auto has_room = [&](std::size_t more) {
-      return exchange.body_memory().grow(request.body_bytes + more, 0);
+      return exchange.body_memory().grow(
+          std::min(held_bytes, std::max(bytes_max, request.body_bytes)) + more, 0);
     };
-    auto bytes = unpack(request.body_view(), *coding, bytes_max, kBodyPaddingBytes, has_room);
+    auto bytes = unpack(body.view(), *coding, bytes_max, kBodyPaddingBytes, has_room);
     if (!bytes.has_value()) return unpack_failure(bytes.error());
     body.size = bytes->size() - kBodyPaddingBytes;
     body.bytes = std::make_shared<std::string>(std::move(*bytes));
+    coding = coding_by_magic(body.view());
   }
   counters.bytes += body.size;
   return body;
