@@ -37,7 +37,7 @@ lynxdb_module(cli
           keys/profiles.cc keys/root_key_output.cc keys/saved_logins.cc
           query/explain_query.cc query/field_name_match.cc query/field_rows.cc query/last_query.cc
           query/other_indexes.cc query/pipe_input.cc query/query_setup.cc query/query_watch.cc
-          query/remote_explain.cc query/remote_fields.cc query/remote_query.cc query/remote_range.cc
+          query/remote_explain.cc query/remote_fields.cc query/remote_query.cc query/remote_range.cc query/remote_times.cc
           query/run_query.cc
           remote/server_call.cc remote/server_failure.cc remote/server_target.cc
           resume/resumable_reader.cc resume/resume_job.cc

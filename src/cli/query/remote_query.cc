@@ -16,6 +16,7 @@
 #include "cli/query/query_setup.h"
 #include "cli/query/query_watch.h"
 #include "cli/query/remote_range.h"
+#include "cli/query/remote_times.h"
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
@@ -70,6 +71,7 @@ struct Shape {
   bool reads_table = false;  // It starts with inputlookup, or manages views.
   bool names_no_index = false;
   bool groups_by_origin = false;
+  std::set<std::string> timestamps{std::string(event::kTime)};
 };
 
 Shape shape_of(const std::string& text, const spl2::ParseOptions& parsing,
@@ -88,6 +90,7 @@ Shape shape_of(const std::string& text, const spl2::ParseOptions& parsing,
                        std::holds_alternative<spl2::InputLookupCommand>(commands.front().node));
   shape.names_no_index = !shape.reads_table && names_no_index(*query);
   shape.groups_by_origin = groups_by_origin(*query);
+  shape.timestamps = timestamp_columns(*query->main);
   const std::vector<query::PipelineDescription> plan = query::describe(*query, options);
   if (plan.empty()) return shape;
   shape.aggregate = plan.back().result_type != query::ResultType::kEvents || asks_for_table(*query);
@@ -108,6 +111,18 @@ bool counts_nothing(std::string_view row, const std::vector<std::string>& column
 bool takes_lines(const output::WriterOptions& options) {
   const bool lines = options.format == OutputFormat::kAuto || options.format == OutputFormat::kJson;
   return options.format == OutputFormat::kNdjson || (lines && !options.terminal);
+}
+
+// Only tables follow --tz: scripts read the other formats, and expect a server's times in UTC.
+std::optional<event::TimeZone> table_zone(const Arguments& arguments,
+                                          const output::WriterOptions& options) {
+  const bool is_table =
+      options.format == OutputFormat::kTable ||
+      (options.format == OutputFormat::kAuto && options.terminal && options.aggregate_result);
+  if (!is_table || !arguments.zone) return std::nullopt;
+  // The server may know a zone that this machine lacks.
+  const Result<event::TimeZone> zone = event::TimeZone::named(*arguments.zone);
+  return zone ? std::optional(*zone) : std::nullopt;
 }
 
 class RemoteQuery {
@@ -234,8 +249,10 @@ Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
   buffer_ = std::make_unique<output::OutputBuffer>(*sink_);
   if (!takes_lines(writer_options_)) {
     writer_ = output::make_writer(writer_options_, *buffer_, spill_);
-    rows_ = std::make_unique<JsonRows>(
-        [this](const event::EventBatch& batch) { return writer_->write(batch); });
+    const std::optional<event::TimeZone> zone = table_zone(session_.arguments, writer_options_);
+    rows_ = std::make_unique<JsonRows>([this, zone](const event::EventBatch& batch) {
+      return writer_->write(zone ? localise_columns(batch, shape_.timestamps, *zone) : batch);
+    });
   }
   client::RowStream stream([this](std::string_view line) { return take_row(line); });
   client::Request request;

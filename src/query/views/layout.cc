@@ -46,7 +46,7 @@ std::string misaligned_chart_hint(const Buckets& stored, const spl2::TimechartCo
                        stored.span.text);
   return fmt::format(
       "the chart is shifted, because the view's buckets of {} follow another time zone; add "
-      "tz=\"{}\" to timechart",
+      "tz=\"{}\" to timechart or bin",
       stored.span.text, stored.zone_name.empty() ? "UTC" : stored.zone_name);
 }
 

@@ -11,6 +11,7 @@
 #include "query/execution/error_place.h"
 #include "query/groups/aggregates/stored_states.h"
 #include "query/spl2/printer.h"
+#include "query/spl2/syntax/duration.h"
 
 namespace lynxdb::query {
 namespace {
@@ -32,6 +33,31 @@ void fit_to_view_buckets(const ViewSchema& view, spl2::TimechartCommand& chart, 
   if (!chart.span) chart.span_min_ns = std::max(chart.span_min_ns, view.bucket_ns);
   if (!view.chart_hint) return;
   if (std::string hint = view.chart_hint(chart); !hint.empty()) hints.add(std::move(hint));
+}
+
+// `bin` and time_bucket() can split the view's buckets just as a chart can.
+void hint_at_split_buckets(const ViewSchema& view, const spl2::Command& command, Hints& hints) {
+  const auto check = [&](const std::string& field, const std::optional<spl2::TimeSpan>& span,
+                         const std::string& zone) {
+    if (!span || (field != event::kTime && field != view.bucket_column)) return;
+    spl2::TimechartCommand chart;
+    chart.span = span;
+    chart.zone = zone;
+    fit_to_view_buckets(view, chart, hints);
+  };
+  const auto check_call = [&](const spl2::Expr& call) {
+    if (call.kind != spl2::ExprKind::kCall || call.name != "time_bucket") return;
+    const auto* span = std::get_if<std::string>(&call.args[1]->literal);
+    const auto* zone = std::get_if<std::string>(&call.args.back()->literal);
+    if (span != nullptr && zone != nullptr)
+      check(call.args[0]->name, spl2::parse_time_span(*span), call.args.size() > 2 ? *zone : "");
+  };
+  if (const auto* bin = std::get_if<spl2::BinCommand>(&command.node))
+    check(bin->field, bin->time_span, bin->zone);
+  if (const auto* eval = std::get_if<spl2::EvalCommand>(&command.node))
+    for (const auto& assignment : eval->assignments) check_call(*assignment.expr);
+  if (const auto* stats = std::get_if<spl2::StatsCommand>(&command.node))
+    for (const spl2::ByKey& key : stats->by) check_call(*key.expr);
 }
 
 // A state is not a field that `fields` and `table` could name.
@@ -113,6 +139,8 @@ bool preserves_fields(const FieldSet& fields, const spl2::Command& command) {
 Result<> bind_view_states(const ViewSchema& view, spl2::Pipeline& pipeline, Hints& hints) {
   const auto first = std::ranges::find_if(pipeline.commands, is_aggregating);
   if (first == pipeline.commands.end()) return {};
+  for (const spl2::Command& command : std::span(pipeline.commands.begin(), first + 1))
+    hint_at_split_buckets(view, command, hints);
   if (std::holds_alternative<spl2::TopCommand>(first->node)) hint_at_counted_rows(view, hints);
   if (auto* chart = std::get_if<spl2::TimechartCommand>(&first->node))
     fit_to_view_buckets(view, *chart, hints);

@@ -6,11 +6,13 @@
 #include <set>
 #include <utility>
 
+#include "data/event/time/time_expression.h"
 #include "data/event/time/time_format.h"
 #include "query/spl2/expressions/expression_nodes.h"
 #include "query/spl2/expressions/expression_parser.h"
 #include "query/spl2/expressions/splunk_variants.h"
 #include "query/spl2/functions.h"
+#include "query/spl2/syntax/time_bound.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -125,6 +127,7 @@ class CallRewriter {
     if (name == "mvsort") return mvsort_as_text();
     if (name == "typeof") return splunk_typeof();
     if (name == "strptime") return strptime_of_prefix();
+    if (name == "relative_time") return relative_time_in_zone();
     if (name == "tostring" && args_.size() == 2) return lenient_tostring();
     return std::nullopt;
   }
@@ -162,6 +165,25 @@ class CallRewriter {
                   ? out_.value(missing + *format + "%*")
                   : out_.node(ExprKind::kArithmetic, {args[1], out_.value("%*")}, Op::kConcat);
     return out_.call("strptime", std::move(args));
+  }
+
+  // Splunk snaps in the user's zone. Writing it into the time expression carries it to cache keys
+  // and to older nodes, which already read that form.
+  std::optional<ExprPtr> relative_time_in_zone() const {
+    const std::string* text = literal_string(args_[1]);
+    if (context_.options.zone.empty()) return std::nullopt;
+    if (text != nullptr && (text->find('@') == std::string::npos || names_zone(*text) ||
+                            !event::try_time_expression(*text, 0)))
+      return std::nullopt;
+    context_.needs = std::max(context_.needs, base::FeatureLevel::kKeys);
+    const std::string suffix = " in " + context_.options.zone;
+    if (text != nullptr) return out_.call(call_.name, {args_[0], out_.value(*text + suffix)});
+    // A computed expression that names a zone keeps it.
+    const ExprPtr both =
+        out_.node(ExprKind::kArithmetic, {args_[1], out_.value(suffix)}, Op::kConcat);
+    const ExprPtr first =
+        out_.call("replace", {both, out_.value("( in .+) in .+"), out_.value("\\1")});
+    return out_.call(call_.name, {args_[0], first});
   }
 
   std::optional<ExprPtr> lenient_tostring() const {
