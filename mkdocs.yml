@@ -65,6 +65,7 @@ nav:
           - guide/shippers/rsyslog.md
           - guide/shippers/splunk.md
           - guide/shippers/datadog.md
+          - guide/shippers/firehose.md
       - guide/load-files.md
       - guide/follow.md
       - guide/pipelines.md

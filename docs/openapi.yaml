@@ -52,7 +52,7 @@ tags:
   - name: Loki queries
     description: Loki's query API, for Grafana and logcli. Requires the `query` scope. A POST may send the parameters as a form.
   - name: Shipper protocols
-    description: OTLP, Loki, Splunk HEC, Datadog and the systemd journal. Sending events requires the `ingest` scope.
+    description: OTLP, Loki, Splunk HEC, Datadog, Firehose and the systemd journal. Sending events requires the `ingest` scope.
   - name: Elasticsearch
     description: A subset of the Elasticsearch API, also served under `/api/v1/es` and `/api/v1/ingest`. Stubs
       satisfy the setup requests of clients and store nothing.
@@ -3257,6 +3257,18 @@ paths:
   /v1/logs: {$ref: "#/components/pathItems/OtlpLogs"}
   /otlp/v1/logs: {$ref: "#/components/pathItems/OtlpLogs"}
   /api/v1/otlp/v1/logs: {$ref: "#/components/pathItems/OtlpLogs"}
+  /api/v1/ingest/firehose:
+    post:
+      tags: [Shipper protocols]
+      summary: Amazon Data Firehose HTTP endpoint delivery
+      description: >-
+        Takes the API key from `X-Amz-Firehose-Access-Key`, the batch id from `X-Amz-Firehose-Request-Id`, and fields from
+        `X-Amz-Firehose-Common-Attributes`. Every reply has `requestId` and `timestamp`, and errors add `errorMessage`.
+        A request that is too large gets 400, because Firehose discards a batch after a 413.
+      requestBody:
+        content:
+          application/json: {}
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
   /api/v2/logs: {$ref: "#/components/pathItems/DatadogLogs"}
   /v1/input: {$ref: "#/components/pathItems/DatadogLogs"}
   /services/collector: {$ref: "#/components/pathItems/HecEvents"}

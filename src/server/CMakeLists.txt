@@ -11,7 +11,7 @@ lynxdb_module(server
           deletes/delete_api.cc deletes/delete_json.cc deletes/delete_request.cc deletes/delete_views.cc
           doors/datadog_routes.cc doors/grpc_acceptor.cc doors/hec_routes.cc doors/http_door.cc
           doors/journal_route.cc doors/loki_routes.cc doors/otlp_grpc.cc doors/otlp_grpc_call.cc
-          doors/otlp_routes.cc
+          doors/otlp_routes.cc doors/firehose.cc
           es/es_ingest.cc es/es_response.cc es/es_search.cc es/filter_path.cc es/probes.cc
           exact/exact_export.cc exact/exact_import.cc
           http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/connection.cc
@@ -81,7 +81,7 @@ lynxdb_compile_apart(loki/tail_route.cc loki/tail_messages.cc http/websocket_mes
 lynxdb_compile_apart(http/message.cc routes/cluster_admin_routes.cc routes/explain_route.cc
   routes/histogram_route.cc routes/metrics_route.cc routes/source_routes.cc sockets/stream_port.cc)
 lynxdb_compile_apart(loki/rule_routes.cc loki/rule_states.cc)
-lynxdb_compile_apart(routes/ingest_routes.cc)
+lynxdb_compile_apart(doors/firehose.cc routes/ingest_routes.cc)
 lynxdb_compile_apart(loki/parameters.cc loki/streams_json.cc
   loki/field_lists.cc loki/line_patterns.cc loki/loki_query.cc loki/pattern_counts.cc
   loki/range_queries.cc loki/read_routes.cc loki/stream_lists.cc loki/volumes.cc)

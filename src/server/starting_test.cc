@@ -62,6 +62,14 @@ TEST_F(Starting, ClientsThatTakeAnyAnswerForASuccessGetNone) {
   EXPECT_EQ(ask_early(testing::post("/api/v1/es/web/_doc", "{}")).status, 0);
 }
 
+TEST_F(Starting, FirehoseIsToldInItsOwnFormat) {
+  const auto refused = ask_early(
+      testing::post("/api/v1/ingest/firehose", "{}", "X-Amz-Firehose-Request-Id: r-1\r\n"));
+  EXPECT_EQ(refused.status, 503);
+  EXPECT_THAT(refused.body, HasSubstr(R"({"requestId":"r-1","timestamp":)"));
+  EXPECT_THAT(refused.body, HasSubstr(R"("errorMessage":"the server is starting)"));
+}
+
 TEST_F(Starting, ThenItServesAtTheSamePort) {
   testing::RawClient early(port_);
   EXPECT_EQ(early.ask(testing::get("/health")).status, 503);

@@ -1,5 +1,6 @@
 """Senders for every protocol, and other helpers for the tests of pipelines and quotas."""
 
+import base64
 import http.client
 import json
 import socket
@@ -74,6 +75,10 @@ def http_requests(text, extra):
         "hec": ("/services/collector/event", json.dumps({"event": text, "fields": {extra: extra}}), CHANNEL),
         "hec_raw": ("/services/collector/raw", text, CHANNEL),
         "datadog": ("/api/v2/logs", json.dumps([{"message": text, "ddtags": "extra:" + extra}]), as_json),
+        "firehose": ("/api/v1/ingest/firehose",
+                     json.dumps({"records": [{"data": base64.b64encode(text.encode()).decode()}]}),
+                     {"X-Amz-Firehose-Request-Id": f"firehose-{ns}",
+                      "X-Amz-Firehose-Common-Attributes": json.dumps({"commonAttributes": {"extra": extra}})}),
         "journal": ("/upload", f"__CURSOR={extra}-{ns}\n__REALTIME_TIMESTAMP={ns // 1000}\nMESSAGE={text}\n"
                                f"EXTRA={extra}\n\n", {"Content-Type": "application/vnd.fdo.journal"}),
     }

@@ -69,6 +69,7 @@ RULES = [
     (f"(GET|POST) {LOKI}/(status/buildinfo|drilldown-limits)", "read"),
     (f"POST ({V1}/ingest(/raw|/bulk)?|/loki/api/v1/push|/upload|(/api/v1)?(/otlp)?/v1/logs|/api/v2/logs|/v1/input)",
      "ingest"),
+    (f"POST {V1}/ingest/firehose", "ingest"),
     (r"(GET|POST) .*/(collector|hec)(/(event|raw|ack))?(/1\.0)?|GET /api/v1/validate", "ingest"),
     (f"(PUT|POST) {ES}((/{{index}})?/_(bulk|refresh)|/{{index}}(/_(doc|create)(/{{id}})?)?)", "ingest"),
     (f"PUT {ES}/_((index_|component_)?template|ilm/policy|ingest/pipeline|data_stream)/{{name}}", "ingest"),

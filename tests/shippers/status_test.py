@@ -52,6 +52,8 @@ def http_requests(times):
                  {"streams": [{"stream": {"job": "a"}, "values": [[str(t * 10**9), "x"] for t in times]}]}),
         "otlp-http": ("/v1/logs", {"resourceLogs": [{"scopeLogs": [{"logRecords": records}]}]}),
         "datadog": ("/api/v2/logs", [{"timestamp": t * 1000, "message": "x"} for t in times]),
+        "firehose": ("/api/v1/ingest/firehose",
+                     {"requestId": str(times), "records": [{"data": {"timestamp": t}} for t in times]}),
         "journald": ("/upload", "".join(f"__REALTIME_TIMESTAMP={t * 10**6}\nMESSAGE=x\n\n" for t in times)),
     }
 
@@ -70,7 +72,7 @@ def check_http_protocols(db):
         db.request("POST", path, body, {**bearer("hunter2"), "User-Agent": "bad"})
         bad = row(db, protocol=protocol, agent="bad", key=None, events=0, refused_requests=1, last_accepted=None)
         assert causes(bad) == {"authentication": 0}, bad
-    assert db.count("FROM apps") == 6 * 7
+    assert db.count("FROM apps") == 6 * 8
     row(db, protocol="elasticsearch", agent="good", events_per_second=0.1, sources=["web"])
 
 

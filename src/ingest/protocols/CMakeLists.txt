@@ -22,6 +22,7 @@ add_subdirectory(fluent)
 add_subdirectory(datadog)
 add_subdirectory(hec)
 add_subdirectory(journal)
+add_subdirectory(firehose)
 
 lynxdb_compile_apart(gelf/messages.cc loki/stream_writer.cc)
 lynxdb_compile_apart(gelf/gelf_test.cc loki/push_test.cc)

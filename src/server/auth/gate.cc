@@ -18,10 +18,9 @@ namespace {
 
 // Our own header comes first: Authorization may be meant for a proxy on the way.
 auth::Credentials credentials_of(const Request& head) {
-  const std::string_view own = head.headers.get("X-LynxDB-Token");
-  if (!own.empty()) return {.token = std::string(own)};
-  if (const std::string_view datadog = head.headers.get("DD-API-KEY"); !datadog.empty())
-    return {.token = std::string(datadog)};
+  for (const std::string_view name : {"X-LynxDB-Token", "DD-API-KEY", "X-Amz-Firehose-Access-Key"})
+    if (const std::string_view key = head.headers.get(name); !key.empty())
+      return {.token = std::string(key)};
   return auth::read_authorization(head.headers.get("Authorization"));
 }
 

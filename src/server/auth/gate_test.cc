@@ -29,7 +29,8 @@ class GateTest : public testing::KeysTest {
 
   // Protocols of others. Their own tests have the bodies that they want; here it is who gets in.
   static bool is_door(const Route& route) {
-    return has(route, "/(collector|hec)(/|$)|/v[12]/(logs|input|validate|push)$|^/upload$");
+    return has(route,
+               "/(collector|hec|firehose)(/|$)|/v[12]/(logs|input|validate|push)$|^/upload$");
   }
   static bool is_ruler(const Route& route) {
     return has(route, "^/(loki/api/v1|api/prom)/rules|^/prometheus/");

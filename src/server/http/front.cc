@@ -4,6 +4,7 @@
 #include <random>
 
 #include "platform/base/text.h"
+#include "server/doors/firehose.h"
 #include "server/http/compression.h"
 #include "server/http/errors.h"
 #include "server/http/known_parameters.h"
@@ -68,6 +69,7 @@ Front::Plan Front::plan(Request& head) const {
   const std::string_view sent_id = head.headers.get("X-Request-ID");
   head.id = is_request_id(sent_id) ? std::string(sent_id) : make_request_id();
   remove_prefix(path_prefix_, head.path);
+  reroute_firehose(head);
   if (!is_open_.load()) return closed_(head);
   if (std::optional<Response> file = files_ ? files_(head) : std::nullopt)
     return {.route = nullptr, .answer = std::move(file), .hangs_up = false};
@@ -123,6 +125,7 @@ void Front::track_refusal(const std::string& peer, const ApiError& why) const {
 
 void Front::finish(const Request& request, Response& response) const {
   if (request.delivery != nullptr) tracker_.end(request, response);
+  const bool is_for_firehose = convert_for_firehose(request, response);
   if (!request.id.empty()) response.headers.add("X-Request-ID", request.id);
   if (response.status >= 400) response.body = auth::redacted(std::move(response.body));
   if (request.caller != nullptr) {
@@ -131,7 +134,7 @@ void Front::finish(const Request& request, Response& response) const {
     guard_.audit(request, response);
   }
   add_cors(request, response);
-  if (response.stream == nullptr) compress(request, response);
+  if (response.stream == nullptr && !is_for_firehose) compress(request, response);
 }
 
 bool Front::allows_origin(std::string_view origin) const {

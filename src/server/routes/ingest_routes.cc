@@ -1,11 +1,13 @@
-// POST /ingest, /ingest/raw.
+// POST /ingest, /ingest/raw, /ingest/firehose.
 #include <algorithm>
 #include <variant>
 
 #include "data/event/json_writer.h"
 #include "ingest/core/lines.h"
 #include "ingest/core/store_once.h"
+#include "ingest/protocols/firehose/request.h"
 #include "platform/base/text.h"
+#include "server/doors/firehose.h"
 #include "server/exact/exact_import.h"
 #include "server/ingest/ingest_request.h"
 #include "server/routes/routes.h"
@@ -97,6 +99,10 @@ void store(ingest::Ingester& ingester, const ExchangePtr& exchange, bool lines_o
   auto body = unpacked(*exchange, ingester.limits().body_bytes_max, ingester.counters());
   if (const auto* refusal = std::get_if<ApiError>(&body))
     return exchange->respond(error_response(*refusal));
+  if (!lines_only && protocols::firehose::looks_like_request(std::get<ingest::Body>(body).view()))
+    return exchange->respond(validation_error(
+        "the body is a Firehose delivery, but the header X-Amz-Firehose-Request-Id is missing",
+        "send it to " + std::string(kFirehosePath) + ", which decodes its Base64 records"));
   auto attempt = [&ingester, &request, exchange, lines_only,
                   bytes = std::get<ingest::Body>(std::move(body))](ingest::Origin origin,
                                                                    ingest::LinesDone done) {
@@ -143,6 +149,7 @@ void add_ingest_routes(Router& router, Api& api) {
   };
   add("/api/v1/ingest", false);
   add("/api/v1/ingest/raw", true);
+  router.add(firehose_route(api.ingest));
 }
 
 }  // namespace lynxdb::server

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "data/event/json_object.h"
+#include "server/doors/firehose.h"
 #include "server/http/errors.h"
 #include "services/auth/caller.h"
 
@@ -175,6 +176,7 @@ std::string_view protocol_of(const Route& route) {
       {"/v1/logs", "otlp-http"}, {"/loki/", "loki"},      {"/services/collector", "splunk-hec"},
       {"/hec", "splunk-hec"},    {"/upload", "journald"}, {"/api/v2/logs", "datadog"},
       {"/v1/input", "datadog"},  {"/validate", "datadog"}};
+  if (route.pattern == kFirehosePath) return "firehose";
   const bool is_ingest = route.needs == auth::Permission::kIngest;
   if (route.refusal == nullptr) return is_ingest ? "http" : "";
   // With a bad key, Elasticsearch clients never get past their opening requests.
