@@ -5443,6 +5443,7 @@ components:
             policy: {type: string}
             configured: {type: string, description: All limits once the grace periods end.}
             enforced: {type: string, description: All limits that apply now.}
+            dedup_window: {type: string, description: How long batch ids are remembered.}
             paused: {type: boolean}
             grace_until: {type: string, format: date-time}
             trusted_time: {type: string, format: date-time, description: "What expiry goes by. Only while a clock jump is pending, like the next two."}

@@ -69,7 +69,7 @@ storage::StoreOptions storage_options(const config::ServerConfig& config) {
     auto fields = catalog::index_group_by(records, index);
     return fields ? storage::Grouping{!fields->empty(), *std::move(fields)} : storage::Grouping();
   };
-  options.dedup = {.window = duration_cast<std::chrono::hours>(config.ingest.dedup_window),
+  options.dedup = {.window = duration_cast<std::chrono::seconds>(config.ingest.dedup_window),
                    .batches_max = config.ingest.dedup_max_batches};
   options.compaction.interval = in_ms(from.compaction_interval);
   options.compaction.workers = from.compaction_workers;
