@@ -52,6 +52,7 @@ nav:
       - guide/from-splunk.md
       - guide/from-elasticsearch.md
       - guide/from-loki.md
+      - guide/import-history.md
   - Collect logs:
       - Shippers:
           - guide/shippers/README.md

@@ -50,6 +50,10 @@ lynxdb_fuzz(input MODULES files)
 lynxdb_fuzz(journal MODULES protocols)
 lynxdb_fuzz(json MODULES event)
 lynxdb_fuzz(key_index MODULES segment)
+# Linking the module cli would build the whole program for fuzzing.
+lynxdb_fuzz(log_store MODULES client input)
+target_sources(log_store_fuzz PRIVATE ../src/cli/import/elastic_store.cc ../src/cli/import/loki_store.cc
+  ../src/cli/import/store_answers.cc)
 lynxdb_fuzz(live MODULES client mcp server)
 lynxdb_fuzz(json_spacing MODULES event)
 lynxdb_fuzz(logql_stages MODULES logql_stages)

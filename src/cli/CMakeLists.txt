@@ -41,6 +41,8 @@ lynxdb_module(cli
           query/run_query.cc
           remote/server_call.cc remote/server_failure.cc remote/server_target.cc
           resume/resumable_reader.cc resume/resume_job.cc
+          import/elastic_store.cc import/import_history.cc import/import_plan.cc import/import_target.cc
+          import/loki_store.cc import/store_answers.cc import/store_connection.cc
           shell/command_syntax.cc shell/completion.cc shell/history_file.cc shell/known_fields.cc
           shell/line_editor.cc shell/query_reader.cc
           status/attention.cc status/node_table.cc status/overview.cc status/readable.cc
@@ -50,13 +52,14 @@ lynxdb_module(cli
   TESTS   arguments/flags_test.cc
           demo/picture_test.cc
           diff/compared_rows_test.cc
+          import/log_store_test.cc resume/resumable_reader_test.cc
           crash_report_test.cc doctor/doctor_test.cc
           ingest/line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
           terminal/json_rows_test.cc
   DEPS    base config client io event input s3 metadata storage backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog queries server node
           deletes
-          pipelines
+          pipelines retention
   LIBS    PkgConfig::EDIT absl::symbolize)
 add_dependencies(lynxdb_cli lynxdb_build_info)
 
@@ -82,3 +85,5 @@ lynxdb_compile_apart(cluster/cluster_rebuild.cc commands/health.cc commands/jobs
 lynxdb_compile_apart(commands/saved.cc commands/shell.cc import/document_lines.cc query/last_query.cc
   terminal/progress_line.cc query/remote_fields.cc)
 lynxdb_compile_apart(resume/resumable_reader.cc resume/resume_job.cc)
+lynxdb_compile_apart(import/elastic_store.cc import/import_history.cc import/import_plan.cc import/import_target.cc
+  import/loki_store.cc import/store_answers.cc import/store_connection.cc)

@@ -8,6 +8,8 @@
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/import/document_lines.h"
+#include "cli/import/import_history.h"
+#include "cli/import/import_plan.h"
 #include "cli/import/transformed_lines.h"
 #include "cli/ingest/line_batches.h"
 #include "cli/ingest/send_files.h"
@@ -40,6 +42,7 @@ void declare_import_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--exact", arguments.exact,
                "require the output of query --exact, which is otherwise detected");
   flags.toggle("--dry-run", arguments.dry_run, "preview and count the events without sending them");
+  declare_history_flags(flags, arguments);
 }
 
 bool has_extension(std::string_view name, std::initializer_list<std::string_view> extensions) {
@@ -206,6 +209,7 @@ Result<> show_all(const Session& session, const std::vector<std::string>& places
 }
 
 int run_import_command(const Session& given) {
+  if (asks_for_history(given.arguments)) return import_history(given);
   const auto paths = paths_to_send(given);
   if (!paths.has_value()) return wrong_arguments(given, kImportCommand, paths.error().message);
   Session session = given;
@@ -227,8 +231,8 @@ int run_import_command(const Session& given) {
 
 const Command kImportCommand = {"import",
                                 "",
-                                "[FILE...]",
-                                "import CSV, NDJSON or Elasticsearch dumps into a server",
+                                "[FILE... | URL]",
+                                "import CSV, NDJSON, or history from Loki or Elasticsearch",
                                 declare_import_flags,
                                 run_import_command,
                                 true};

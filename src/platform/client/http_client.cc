@@ -108,7 +108,8 @@ void set_request(curl::Easy& easy, const Request& request) {
   easy.set(CURLOPT_LOW_SPEED_LIMIT, 1L);
   easy.set(CURLOPT_LOW_SPEED_TIME, static_cast<long>(request.silence_max.count()));
   if (request.compressed_answer) easy.set(CURLOPT_ACCEPT_ENCODING, "gzip, deflate");
-  if (request.method == "POST" || request.method == "PUT" || request.method == "PATCH") {
+  if (request.method == "POST" || request.method == "PUT" || request.method == "PATCH" ||
+      (request.method == "DELETE" && !request.body.empty())) {
     if (request.may_complete) {  // The body comes from Transfer::give_body().
       easy.set(CURLOPT_POST, 1L);
       easy.set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));

@@ -37,11 +37,12 @@ constexpr std::array<ClientKey, 6> kClientKeys = {{{"server", "server"},
 
 constexpr std::string_view kVariablePrefix = "LYNXDB_";
 // Variables that stand for no key of the file.
-constexpr std::array<std::string_view, 8> kOtherVariables = {
+constexpr std::array<std::string_view, 9> kOtherVariables = {
     "LYNXDB_CONFIG",          "LYNXDB_SERVER",
     "LYNXDB_TOKEN",           "LYNXDB_PROFILE",
     "LYNXDB_TLS_SKIP_VERIFY", "LYNXDB_S3_ROLE_ARN",
-    "LYNXDB_S3_EXTERNAL_ID",  base::kCheckInvariantsVariable};
+    "LYNXDB_S3_EXTERNAL_ID",  base::kCheckInvariantsVariable,
+    "LYNXDB_IMPORT_AUTH"};
 
 // Also true after an I/O error, which reading then reports. A directory that this user may not
 // search holds somebody else's settings.

@@ -1,0 +1,323 @@
+// A slice is downloaded whole into a spool file before any of it is sent. A partial answer then
+// stores nothing, and resuming does not depend on the order in which the store returns events.
+#include "cli/import/import_history.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstring>
+#include <thread>
+#include <utility>
+
+#include "cli/import/import_plan.h"
+#include "cli/import/import_target.h"
+#include "cli/import/store_answers.h"
+#include "cli/remote/server_failure.h"
+#include "cli/resume/resume_job.h"
+#include "cli/terminal/progress_line.h"
+#include "platform/base/random_id.h"
+#include "platform/retention/period.h"
+#include "query/output/number_text.h"
+
+namespace lynxdb::cli {
+namespace {
+
+using answers::iso_time;
+using ImportClock = std::chrono::steady_clock;
+
+constexpr std::uint64_t kImportBatchBytes = 1'000'000;  // Within nginx's default limit.
+
+// Saved as it is: docs/formats/resume-progress.md.
+struct ImportCursor {
+  Period range{};
+  Period slice{};  // In the spool. Everything before it has been sent.
+  std::uint64_t spool_bytes = 0;
+  std::uint64_t sent_bytes = 0;
+  std::uint64_t slice_events = 0;  // Sent so far.
+  std::uint64_t events = 0;
+
+  bool has_spooled() const { return sent_bytes < spool_bytes; }
+  std::int64_t reached_ns() const { return has_spooled() ? slice.from_ns : slice.to_ns; }
+  std::string encode() const { return {reinterpret_cast<const char*>(this), sizeof *this}; }
+  static ImportCursor decode(std::string_view bytes) {
+    ImportCursor cursor;
+    std::memcpy(&cursor, bytes.data(), std::min(bytes.size(), sizeof cursor));
+    return cursor;
+  }
+};
+
+std::string range_flags(Period period) {
+  return "--from " + iso_time(period.from_ns) + " --to " + iso_time(period.to_ns);
+}
+
+class HistoryImport {
+ public:
+  HistoryImport(const Session& session, ImportPlan plan)
+      : session_(session),
+        plan_(std::move(plan)),
+        store_(*plan_.from.store),
+        target_({plan_.server, plan_.index, plan_.sourcetype,
+                 [this](const std::string& text) { note("warning: " + text); }}) {
+    if (session.streams.error_is_terminal && !session.arguments.quiet)
+      progress_.show([this](std::string_view time) { return status_ + " | " + std::string(time); });
+  }
+  ~HistoryImport() { progress_.stop(); }
+
+  Result<> run() {
+    retention_ = TRY(target_.retention());
+    if (session_.arguments.dry_run) return preview();
+    ResumeJob job = TRY(open_resume_job(session_, "import", plan_.identity));
+    job.options.attempt = [this](const auto& batch) { return target_.attempt(store_, batch); };
+    job.options.await_retry = std::bind_front(&HistoryImport::await_server, this);
+    job.options.reconcile = std::bind_front(&HistoryImport::reconcile, this);
+    ResumableReader reader(job.options);
+    TRY(reader.resume());
+    TRY(begin(reader));
+    note(fmt::format("Events get _sourcetype={}; progress is kept in {}", plan_.sourcetype,
+                     job.options.directory));
+    TRY(copy(reader, job.options.directory + "/spool"));
+    return compare();
+  }
+
+ private:
+  void note(const std::string& text) {
+    progress_.clear();
+    session_.console.note(text);
+  }
+
+  void show(std::string_view verb, std::uint64_t events, std::int64_t reached_ns) {
+    const auto [from_ns, to_ns] = cursor_.range;
+    status_ = fmt::format("{} {} up to {} ({}%)", verb, output::counted(events, "event"),
+                          iso_time(reached_ns - reached_ns % 1'000'000'000),
+                          (reached_ns - from_ns) / ((to_ns - from_ns) / 100));
+    progress_.draw();
+    if (session_.streams.error_is_terminal ||
+        ImportClock::now() < noted_ + std::chrono::seconds(10))
+      return;
+    noted_ = ImportClock::now();
+    note(status_);
+  }
+
+  // Waits for the next attempt, unless that is pointless or --timeout has passed.
+  Result<> await_retry(Error error, std::optional<std::chrono::milliseconds> asked = {}) {
+    if (error.code != ErrorCode::kUnavailable && error.code != ErrorCode::kTimeout &&
+        error.code != ErrorCode::kIo)
+      return error;
+    if (!failing_since_) {
+      failing_since_ = ImportClock::now();
+      backoff_.reset();
+      note("warning: " + error.message + "; retrying");
+    }
+    const std::chrono::milliseconds pause = backoff_.next(asked);
+    if (ImportClock::now() + pause > *failing_since_ + plan_.retry_max) {
+      error.suggestion += error.suggestion.empty() ? "" : "; ";
+      error.suggestion += "run the same command again to resume";
+      return error;
+    }
+    std::this_thread::sleep_for(pause);
+    return {};
+  }
+
+  Result<> await_server(const FollowDelivery::Failure& failure) {
+    return await_retry({answers::code_of(failure.status), "cannot send events: " + failure.reason},
+                       failure.retry_after);
+  }
+
+  auto retrying(std::string_view place, const auto& attempt) -> decltype(attempt()) {
+    const auto outer = std::exchange(failing_since_, std::nullopt);
+    auto result = attempt();
+    for (; !result.has_value(); result = attempt())
+      TRY(await_retry(std::move(result).error().in(place)));
+    failing_since_ = outer;
+    return result;
+  }
+
+  Result<std::uint64_t> theirs(Period period) {
+    return retrying(plan_.from.product, [&] { return store_.count(period); });
+  }
+  Result<std::uint64_t> ours(Period period) {
+    return retrying("LynxDB", [&] { return target_.count_imported(period); });
+  }
+
+  Result<Unconfirmed> reconcile(const std::string& before, const std::string& after) {
+    const ImportCursor next = ImportCursor::decode(after);
+    const std::uint64_t stored = TRY(ours(next.slice));
+    if (stored == ImportCursor::decode(before).slice_events) return Unconfirmed::kResend;
+    return stored == next.slice_events ? Unconfirmed::kSkip : Unconfirmed::kStop;
+  }
+
+  Result<> check_retention(std::int64_t from_ns) const {
+    const std::int64_t age_s = (base::real_clock().wall_ns() - from_ns) / 1'000'000'000;
+    if (retention_.count() == 0 || age_s < retention_.count()) return {};
+    return Error{ErrorCode::kConflict,
+                 fmt::format("the index {} keeps events for {}, so those from {} have expired",
+                             plan_.index, retention::period_text(retention_), iso_time(from_ns)),
+                 fmt::format("import a later range, or run: lynxdb indexes set {} --retention {}d",
+                             plan_.index, age_s / 86'400 + 7)};
+  }
+
+  Result<> begin(ResumableReader& reader) {
+    const std::string what = fmt::format("{} at {} into the index {}: ", plan_.from.product,
+                                         plan_.from.url, plan_.index);
+    if (!reader.cursor().empty()) {
+      cursor_ = ImportCursor::decode(reader.cursor());
+      const bool is_copied = cursor_.reached_ns() == cursor_.range.to_ns;
+      // A finished import whose events are gone starts over.
+      if (!is_copied || TRY(ours(cursor_.range)) > 0) {
+        note((is_copied ? "Already imported from " : "Resuming the import from ") + what +
+             range_flags(cursor_.range));
+        return check_retention(cursor_.reached_ns());
+      }
+    }
+    const Period range = plan_.range;
+    TRY(check_retention(range.from_ns));
+    if (const std::uint64_t known = TRY(ours(range)); known > 0)
+      return Error{ErrorCode::kConflict,
+                   "an earlier import has already stored " + output::counted(known, "event") +
+                       " in this range",
+                   "resume it with its original flags, choose another range, or run: " +
+                       delete_command(range)};
+    if (const std::uint64_t others = TRY(target_.count_all(range)); others > 0)
+      note("warning: the index already has " + output::counted(others, "event") +
+           " in this range; logs that were shipped to both stores will appear twice");
+    note("Importing from " + what + range_flags(range));
+    cursor_ = {.range = range, .slice = {range.from_ns, range.from_ns}};
+    return reader.advance(cursor_.encode());
+  }
+
+  std::string delete_command(Period period) const {
+    return fmt::format("lynxdb delete --index {} {} _sourcetype={}", plan_.index,
+                       range_flags(period), plan_.sourcetype);
+  }
+
+  Result<> copy(ResumableReader& reader, const std::string& path) {
+    const bool exists = cursor_.has_spooled() || io::posix().status(path).has_value();
+    const auto spool =
+        TRY(io::posix().open(path, exists ? io::OpenMode::kReadWrite : io::OpenMode::kCreate));
+    while (cursor_.reached_ns() < cursor_.range.to_ns) {
+      if (cursor_.has_spooled()) {
+        TRY(send_batch(reader, *spool));
+      } else {
+        TRY(retrying(plan_.from.product, [&] { return download(*spool); }));
+        if (cursor_.has_spooled()) {
+          TRY(spool->sync());
+          TRY(reader.advance(cursor_.encode()));
+        }
+      }
+      show("copied", cursor_.events, cursor_.reached_ns());
+    }
+    TRY(reader.advance(cursor_.encode()));
+    return io::posix().remove(path);
+  }
+
+  Result<> download(io::File& spool) {
+    TRY(spool.truncate(0));
+    const std::int64_t from_ns = cursor_.slice.to_ns;
+    const std::int64_t to_ns = TRY(store_.read(
+        {from_ns, cursor_.range.to_ns}, [&](std::string_view text) { return spool.append(text); }));
+    if (to_ns > from_ns)
+      cursor_ = {.range = cursor_.range,
+                 .slice = {from_ns, to_ns},
+                 .spool_bytes = TRY(spool.size()),
+                 .events = cursor_.events};
+    return {};
+  }
+
+  Result<> send_batch(ResumableReader& reader, io::File& spool) {
+    std::string text;
+    for (std::uint64_t size = kImportBatchBytes; text.find('\n') == std::string::npos; size *= 2) {
+      const std::size_t known = text.size();
+      text.resize(std::min(size, cursor_.spool_bytes - cursor_.sent_bytes));
+      text.resize(TRY(spool.read_at(cursor_.sent_bytes, std::as_writable_bytes(std::span(text)))));
+      if (text.size() <= known)
+        return Error{ErrorCode::kCorruption, "the spool file is incomplete",
+                     "remove the progress directory and import again"};
+    }
+    text.resize(text.rfind('\n') + 1);
+    std::size_t end = 0;
+    std::size_t events = 0;
+    for (; end < text.size() && events < plan_.batch_events; ++events)
+      end = text.find('\n', end) + 1;
+    text.resize(end);
+    cursor_.sent_bytes += end;
+    cursor_.slice_events += events;
+    cursor_.events += events;
+    failing_since_.reset();
+    return reader.send({.source = plan_.from.url, .labels = plan_.labels, .text = std::move(text)},
+                       cursor_.encode());
+  }
+
+  // Hours, or up to a day so that a long range has about 1,000 of them.
+  std::vector<Period> windows() const {
+    const auto [from_ns, to_ns] = cursor_.range;
+    const std::int64_t width_ns =
+        std::min(((to_ns - from_ns) / kHourInNs / 1000 + 1) * kHourInNs, kDayInNs);
+    std::vector<Period> all;
+    for (std::int64_t at = from_ns; at < to_ns; at = all.back().to_ns)
+      all.push_back({at, std::min(at - at % width_ns + width_ns, to_ns)});
+    return all;
+  }
+
+  Result<> preview() {
+    TRY(check_retention(plan_.range.from_ns));
+    cursor_.range = plan_.range;
+    std::uint64_t events = 0;
+    for (const Period window : windows())
+      show("counted", events += TRY(theirs(window)), window.to_ns);
+    note(plan_.from.product + " has " + output::counted(events, "event") + ", nothing was sent");
+    return {};
+  }
+
+  Result<> compare() {
+    const std::vector<Period> all = windows();
+    std::vector<Period> different;
+    std::uint64_t events = 0;
+    for (const Period window : all) {
+      const std::uint64_t there = TRY(theirs(window));
+      const std::uint64_t here = TRY(ours(window));
+      show("compared", events += here, window.to_ns);
+      if (here == there) continue;
+      different.push_back(window);
+      progress_.clear();
+      session_.console.error(fmt::format(
+          "{} to {}: {} has {}, LynxDB has {}{}", iso_time(window.from_ns), iso_time(window.to_ns),
+          plan_.from.product, there, here,
+          check_retention(window.from_ns).has_value() ? "" : " (past the index's retention)"));
+    }
+    const std::string of = output::counted(all.size(), "window");
+    if (!different.empty())
+      return Error{ErrorCode::kConflict,
+                   fmt::format("the counts differ in {} of {}", different.size(), of),
+                   "events arrived late, expired, or were rejected or dropped. To copy a window "
+                   "again, delete it and import its range: " +
+                       delete_command(different.front())};
+    note("Imported " + output::counted(events, "event") + " | the counts agree in " + of);
+    if (events == 0) session_.console.hint("nothing was found; check the range and --match");
+    return {};
+  }
+
+  const Session& session_;
+  const ImportPlan plan_;
+  LogStore& store_;
+  ImportTarget target_;
+  std::chrono::seconds retention_{};
+  ImportCursor cursor_;
+  client::Backoff backoff_{base::random_number()};
+  std::optional<ImportClock::time_point> failing_since_;
+  ProgressLine progress_;
+  std::string status_;
+  ImportClock::time_point noted_ = ImportClock::now();
+};
+
+}  // namespace
+
+int import_history(const Session& session) {
+  Result<ImportPlan> plan = plan_import(session);
+  const Result<> done =
+      plan.has_value() ? HistoryImport(session, *std::move(plan)).run() : plan.error();
+  if (done.has_value()) return kExitOk;
+  const ExitCode code = report_failure(session.console, done.error());
+  return done.error().code == ErrorCode::kForbidden ? kExitAccess : code;
+}
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,65 @@
+// Documents pass through as written, and a partial answer never counts as a slice.
+#include "cli/import/log_store.h"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+namespace lynxdb::cli {
+namespace {
+
+const std::string kAllShards = R"({"_shards":{"total":2,"successful":2,"failed":0},)";
+const std::string kOneCounted = kAllShards + R"("count":1})";
+const std::string kOneHit =
+    R"("hits":{"total":{"value":1},"hits":[{"_index":".ds-logs-web-2026.01.15-000003","_source":{)"
+    "\n"
+    R"("@timestamp":5,"n":1.10,"big":123456789012345678901},"fields":{"@timestamp":["T"]}}]}})";
+
+Result<std::string> ingest_body(decltype(loki_store) make, const std::vector<std::string>& bodies) {
+  std::size_t next = 0;
+  const auto fetch = [&](const client::Request&) {
+    return client::Response{.status = 200, .body = bodies.at(next++)};
+  };
+  const auto store = make({.fetch = fetch, .match = "x"});
+  std::string records;
+  TRY(store->read({0, kMillisecondNs}, [&](std::string_view more) {
+    records += more;
+    return Result<>();
+  }));
+  std::string body;
+  return std::string(store->ingest_request(records, body).body);
+}
+
+TEST(LogStore, KeepsADocumentsNumbersAndNamesItsDataStream) {
+  EXPECT_EQ(ingest_body(elastic_store, {kOneCounted, kOneCounted, kAllShards + kOneHit}).value(),
+            R"({"index":{"_index":"logs-web"}})"
+            "\n"
+            R"({"indexed_timestamp":"T", "@timestamp":5,"n":1.10,"big":123456789012345678901})"
+            "\n");
+}
+
+TEST(LogStore, TreatsPartialAnswersAsOutages) {
+  for (const std::string& page : {kAllShards + R"("timed_out":true,)" + kOneHit,
+                                  kAllShards + R"("_clusters":{"skipped":1},)" + kOneHit,
+                                  R"({"_shards":{"total":2,"successful":1,"failed":1},)" + kOneHit,
+                                  R"({"_shards":{"total":2,"successful":1,"failed":0},)" + kOneHit,
+                                  kAllShards + R"("hits":{"total":{"value":1},"hits":[]}})"})
+    EXPECT_EQ(ingest_body(elastic_store, {kOneCounted, kOneCounted, page}).error().code,
+              ErrorCode::kUnavailable);
+  EXPECT_EQ(ingest_body(loki_store, {R"({"warnings":["partial results"],"data":{"result":[]}})"})
+                .error()
+                .code,
+            ErrorCode::kUnavailable);
+}
+
+TEST(LogStore, TakesOnlyWholeAnswersAndEntriesWithinTheSlice) {
+  const std::string answer =
+      R"({"data":{"result":[{"stream":{"a":"b"},"values":[["1","in"],["1000000","out"]]}]}})";
+  EXPECT_EQ(ingest_body(loki_store, {answer}).value(),
+            R"({"streams":[{"stream":{"a":"b"},"values":[["1","in"]]}]})");
+  for (std::size_t size = 0; size < answer.size(); ++size)
+    EXPECT_FALSE(ingest_body(loki_store, {answer.substr(0, size)}).has_value()) << size;
+}
+
+}  // namespace
+}  // namespace lynxdb::cli
