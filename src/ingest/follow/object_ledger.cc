@@ -1,0 +1,246 @@
+#include "ingest/follow/object_ledger.h"
+
+#include <algorithm>
+#include <limits>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "platform/base/bytes.h"
+#include "platform/base/hash.h"
+#include "platform/io/whole_file.h"
+#include "platform/s3/digest.h"
+#include "platform/s3/sigv4.h"
+
+namespace lynxdb::follow {
+namespace {
+
+constexpr std::string_view kLedgerMagic = "LXBUCKT";
+constexpr char kLedgerVersion = 1;
+constexpr std::size_t kProgressBytes = 45;
+constexpr std::int64_t kHourNs = 3'600'000'000'000;
+constexpr std::int64_t kDayNs = 24 * kHourNs;
+
+std::uint64_t stable_hash(std::string_view text) {
+  return base::ByteReader(s3::as_text(s3::sha256(text))).fixed<std::uint64_t>();
+}
+
+bool is_older(const s3::BucketObject& a, const s3::BucketObject& b) {
+  return std::tie(a.modified_ns, a.key) < std::tie(b.modified_ns, b.key);
+}
+
+std::string date_of(std::int64_t day) {
+  return s3::amz_time(day * kDayNs).substr(0, 8).insert(6, "-").insert(4, "-");
+}
+
+}  // namespace
+
+struct ObjectLedger::Listing {
+  Scan scan;  // `due` is a heap with the newest object on top.
+  DayCounts forgotten;
+  std::int64_t began_ns = 0;
+  std::int64_t newest_ns = 0;
+  std::int64_t oldest_new_ns = std::numeric_limits<std::int64_t>::max();
+};
+
+std::string ObjectLedger::Progress::encode() const {
+  std::string bytes;
+  for (const std::uint64_t number :
+       {id.first, id.second, static_cast<std::uint64_t>(modified_ns), member, line})
+    base::put_fixed(number, bytes);
+  bytes += static_cast<char>(is_done);
+  base::put_fixed(base::crc32c(bytes), bytes);
+  return bytes;
+}
+
+std::optional<ObjectLedger::Progress> ObjectLedger::Progress::decode(std::string_view bytes) {
+  base::ByteReader in(bytes);
+  const auto number = [&] { return in.fixed<std::uint64_t>(); };
+  const Progress progress{
+      {number(), number()}, in.fixed<std::int64_t>(), number(), number(), in.fixed<char>() != 0};
+  return progress.encode() == bytes ? std::optional(progress) : std::nullopt;
+}
+
+Result<ObjectLedger> ObjectLedger::open(Options options, io::FileSystem& files,
+                                        const base::Clock& clock) {
+  ObjectLedger ledger(std::move(options), files, clock);
+  const Result<std::string> bytes = io::read_file(files, ledger.options_.path, 1U << 30U);
+  if (!bytes && bytes.error().code != ErrorCode::kNotFound) return bytes.error();
+  if (!bytes) return ledger;  // Saved by the first scan, so a failed start does not fix `since_ns`.
+  TRY(ledger.load(*bytes));
+  TRY(ledger.rewrite());
+  return ledger;
+}
+
+Result<> ObjectLedger::load(std::string_view bytes) {
+  const auto damaged = [&] {
+    return Error{ErrorCode::kCorruption, options_.path + " is damaged",
+                 "start with a new --state-dir, and pass --since to skip what is already stored"};
+  };
+  base::ByteReader in(bytes);
+  if (in.take(kLedgerMagic.size()) != kLedgerMagic) return damaged();
+  if (in.fixed<std::uint8_t>() > kLedgerVersion) return base::too_new(options_.path);
+  const std::string_view head = in.string();
+  if (in.fixed<std::uint32_t>() != base::crc32c(head) || in.failed()) return damaged();
+  base::ByteReader fields(head);
+  horizon_ns_ = fields.fixed<std::int64_t>();
+  const std::uint64_t count = fields.varint();
+  while (fields.remaining() > 0) {
+    const auto day = fields.fixed<std::int64_t>();
+    forgotten_[day] = fields.varint();
+  }
+  if (fields.failed()) return damaged();
+  for (std::uint64_t i = 0; i < count || in.remaining() > 0; ++i) {
+    if (const auto progress = Progress::decode(in.take(kProgressBytes)))
+      entries_[progress->id].progress = *progress;
+    else if (i < count || in.remaining() > 0)  // A crash can tear only the last append.
+      return damaged();
+  }
+  return {};
+}
+
+Result<> ObjectLedger::rewrite() {
+  std::string head;
+  base::put_fixed(horizon_ns_, head);
+  base::put_varint(entries_.size(), head);
+  for (const auto& [day, count] : forgotten_) {
+    base::put_fixed(day, head);
+    base::put_varint(count, head);
+  }
+  std::string bytes = std::string(kLedgerMagic) + kLedgerVersion;
+  base::put_string(head, bytes);
+  base::put_fixed(base::crc32c(head), bytes);
+  unfinished_ = 0;
+  for (const auto& [id, entry] : entries_) {
+    bytes += entry.progress.encode();
+    if (!entry.progress.is_done) ++unfinished_;
+  }
+  TRY(io::replace_file(*files_, options_.path, bytes));
+  file_ = TRY(files_->open(options_.path, io::OpenMode::kReadWrite));
+  return {};
+}
+
+ObjectLedger::Progress ObjectLedger::progress_of(const s3::BucketObject& object) const {
+  const std::pair id(stable_hash(object.key),
+                     stable_hash(fmt::format("{} {}", object.size_bytes, object.etag)));
+  const auto found = entries_.find(id);
+  return found == entries_.end() ? Progress{id, object.modified_ns} : found->second.progress;
+}
+
+bool ObjectLedger::is_overwritten(const Progress& progress) const {
+  const auto found = entries_.lower_bound({progress.id.first, 0});
+  return found != entries_.end() && found->first.first == progress.id.first &&
+         !entries_.contains(progress.id);
+}
+
+Result<> ObjectLedger::record(const Progress& progress) {
+  if (!file_) TRY(rewrite());
+  const auto [entry, is_new] = entries_.try_emplace(progress.id);
+  Progress& known = entry->second.progress;
+  const auto rank = [](const Progress& p) { return std::tuple(p.is_done, p.member, p.line); };
+  if (!is_new && (known.is_done || rank(progress) <= rank(known))) return {};
+  if (is_new) ++unfinished_;
+  if (progress.is_done) --unfinished_;
+  known = progress;
+  TRY(file_->append(progress.encode()));
+  return file_->sync();
+}
+
+Result<> ObjectLedger::postpone(const Progress& progress) {
+  TRY(record(progress));
+  Entry& entry = entries_.at(progress.id);
+  if (entry.failures < 12) ++entry.failures;
+  entry.retry_at = clock_->monotonic() + std::chrono::seconds(std::min(3600, 1 << entry.failures));
+  return {};
+}
+
+Result<ObjectLedger::Scan> ObjectLedger::scan(s3::BucketReader& bucket) {
+  for (auto& [id, entry] : entries_) entry.is_listed = false;
+  Listing listing;
+  std::string token;
+  do {
+    s3::BucketPage page = TRY(bucket.list(token));
+    if (listing.scan.pages++ == 0) listing.began_ns = page.listed_ns.value_or(clock_->wall_ns());
+    for (s3::BucketObject& object : page.objects)
+      if (object.size_bytes > 0 && options_.wants(object.key)) observe(std::move(object), listing);
+    token = std::move(page.next);
+  } while (!token.empty());
+  TRY(settle(listing));
+  std::ranges::sort_heap(listing.scan.due, is_older);
+  return std::move(listing.scan);
+}
+
+void ObjectLedger::observe(s3::BucketObject object, Listing& listing) {
+  listing.newest_ns = std::max(listing.newest_ns, object.modified_ns);
+  if (const auto found = entries_.find(progress_of(object).id); found != entries_.end()) {
+    Entry& entry = found->second;
+    entry.is_listed = true;
+    entry.progress.modified_ns = object.modified_ns;  // The same bytes may be uploaded again.
+    if (entry.progress.is_done || clock_->monotonic() < entry.retry_at) return;
+  } else if (object.modified_ns < horizon_ns_) {
+    ++listing.forgotten[object.modified_ns / kDayNs];
+    return;
+  } else {
+    listing.oldest_new_ns = std::min(listing.oldest_new_ns, object.modified_ns);
+  }
+  std::vector<s3::BucketObject>& due = listing.scan.due;
+  due.push_back(std::move(object));
+  std::ranges::push_heap(due, is_older);
+  if (due.size() <= options_.due_max) return;
+  std::ranges::pop_heap(due, is_older);
+  due.pop_back();
+  listing.scan.has_more = true;
+}
+
+std::int64_t ObjectLedger::next_horizon(const Listing& listing) const {
+  // Either time alone could be far ahead by mistake.
+  const std::int64_t now_ns = std::min(listing.began_ns, listing.newest_ns);
+  const std::int64_t limit_ns = now_ns - options_.lateness_max.count();
+  std::int64_t next_ns = limit_ns / kHourNs * kHourNs;  // Each step rewrites the file.
+  if (entries_.size() > options_.remembered_max) {
+    std::vector<std::int64_t> times;
+    for (const auto& [id, entry] : entries_) times.push_back(entry.progress.modified_ns);
+    std::ranges::sort(times, std::greater());
+    next_ns = std::max(next_ns, std::min(times[options_.remembered_max * 3 / 4], now_ns));
+  }
+  next_ns = std::min(next_ns, listing.oldest_new_ns);
+  if (next_ns > std::max(limit_ns, horizon_ns_))
+    options_.warn(
+        fmt::format("there are more than {} recent objects, so new ones may be only {} minutes "
+                    "late; split the prefix between several followers",
+                    options_.remembered_max, (now_ns - next_ns) / (kHourNs / 60)));
+  return std::max(next_ns, horizon_ns_);
+}
+
+Result<> ObjectLedger::settle(Listing& listing) {
+  for (const auto& [day, count] : listing.forgotten) {
+    const std::uint64_t known = forgotten_.contains(day) ? forgotten_.at(day) : 0;
+    if (file_ && count > known)
+      options_.warn(
+          fmt::format("objects that appeared too late to be loaded: {}, last modified on {} (UTC); "
+                      "load them without --follow",
+                      count - known, date_of(day)));
+  }
+  const std::int64_t before_ns = std::exchange(horizon_ns_, next_horizon(listing));
+  std::size_t vanished = 0;
+  const std::size_t dropped = std::erase_if(entries_, [&](const auto& item) {
+    const Entry& entry = item.second;
+    if (!entry.progress.is_done) {
+      if (!entry.is_listed) ++vanished;
+      return !entry.is_listed;
+    }
+    if (entry.progress.modified_ns >= horizon_ns_) return false;
+    if (entry.is_listed) ++listing.forgotten[entry.progress.modified_ns / kDayNs];
+    return true;
+  });
+  if (vanished > 0)
+    options_.warn(fmt::format(
+        "objects that were deleted, overwritten or excluded before they were fully loaded: {}",
+        vanished));
+  if (file_ && dropped == 0 && horizon_ns_ == before_ns && listing.forgotten == forgotten_)
+    return {};
+  forgotten_ = std::move(listing.forgotten);
+  return rewrite();
+}
+
+}  // namespace lynxdb::follow

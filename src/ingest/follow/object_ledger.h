@@ -1,0 +1,101 @@
+// Decides which objects of a bucket are new (docs/formats/bucket-ledger.md).
+//
+// Keys say nothing about the order of arrival, so every scan lists the whole prefix. Objects dated
+// before the horizon count as done, and later ones are remembered individually. The horizon trails
+// the newest object by `lateness_max`, and never passes one that has not been attempted.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "platform/base/clock.h"
+#include "platform/io/file.h"
+#include "platform/s3/bucket_reader.h"
+
+namespace lynxdb::follow {
+
+// Belongs to one thread. After kIo it must be opened again.
+class ObjectLedger {
+ public:
+  struct Options {
+    std::string path;
+    std::int64_t since_ns = 0;  // The horizon of a new ledger.
+    std::function<bool(const std::string& key)> wants;
+    std::function<void(const std::string&)> warn;
+    std::chrono::nanoseconds lateness_max = std::chrono::hours(24);
+    std::size_t remembered_max = 500'000;  // Beyond it, the horizon advances early.
+    std::size_t due_max = 50'000;
+  };
+  // How much of one version of an object is stored.
+  struct Progress {
+    std::pair<std::uint64_t, std::uint64_t> id{};  // Hashes of the key and of the version.
+    std::int64_t modified_ns = 0;
+    std::uint64_t member = 0;  // Earlier members of an archive are complete.
+    std::uint64_t line = 0;    // The last stored line of that member.
+    bool is_done = false;
+
+    std::string encode() const;
+    static std::optional<Progress> decode(std::string_view bytes);
+  };
+  struct Scan {
+    std::vector<s3::BucketObject> due;  // The oldest `due_max`, oldest first.
+    bool has_more = false;
+    std::size_t pages = 0;
+  };
+
+  // Errors: kIo, kCorruption, kTooNew.
+  static Result<ObjectLedger> open(Options options, io::FileSystem& files,
+                                   const base::Clock& clock);
+
+  // Errors: those of the listing, which can be repeated, and kIo.
+  Result<Scan> scan(s3::BucketReader& bucket);
+  Progress progress_of(const s3::BucketObject& object) const;
+  // Whether another version of the object is remembered.
+  bool is_overwritten(const Progress& progress) const;
+  // Durable, and never moves an object backwards. An unfinished object stays due whatever its age.
+  Result<> record(const Progress& progress);
+  // Also leaves the object out of scans for a pause, which doubles each time up to an hour.
+  Result<> postpone(const Progress& progress);
+  std::size_t unfinished() const { return unfinished_; }
+  std::size_t remembered() const { return entries_.size(); }
+
+ private:
+  struct Entry {
+    Progress progress;
+    base::Clock::Monotonic retry_at{};
+    std::uint8_t failures = 0;
+    bool is_listed = false;
+  };
+  using DayCounts = std::map<std::int64_t, std::uint64_t>;
+  struct Listing;
+
+  ObjectLedger(Options options, io::FileSystem& files, const base::Clock& clock)
+      : options_(std::move(options)),
+        files_(&files),
+        clock_(&clock),
+        horizon_ns_(options_.since_ns) {}
+  Result<> load(std::string_view bytes);
+  Result<> rewrite();
+  void observe(s3::BucketObject object, Listing& listing);
+  std::int64_t next_horizon(const Listing& listing) const;
+  Result<> settle(Listing& listing);
+
+  Options options_;
+  io::FileSystem* files_;
+  const base::Clock* clock_;
+  std::unique_ptr<io::File> file_;  // Null until the first scan of a new ledger.
+  std::int64_t horizon_ns_;
+  DayCounts forgotten_;  // Objects before the horizon. A count that grows reveals a late one.
+  std::map<std::pair<std::uint64_t, std::uint64_t>, Entry> entries_;
+  std::size_t unfinished_ = 0;
+};
+
+}  // namespace lynxdb::follow
