@@ -69,6 +69,7 @@ nav:
           - guide/shippers/firehose.md
       - guide/load-files.md
       - guide/follow.md
+      - guide/buckets.md
       - guide/pipelines.md
       - guide/usage.md
   - Search and explore:

@@ -30,7 +30,7 @@ lynxdb_module(cli
           demo/history.cc demo/memory_server.cc demo/picture.cc demo/question.cc demo/sender.cc
           diff/compared_rows.cc diff/written_range.cc
           doctor/bundle.cc doctor/local_node.cc doctor/report.cc doctor/server_repair.cc
-          follow/delivery.cc follow/follow_files.cc
+          follow/delivery.cc follow/follow_bucket.cc follow/follow_files.cc follow/follow_run.cc
           import/converted_stream.cc import/document_lines.cc import/transformed_lines.cc
           ingest/batch_pipeline.cc ingest/batch_sender.cc ingest/ingest_journal.cc ingest/line_batches.cc
           ingest/send_files.cc
@@ -79,7 +79,8 @@ if(LYNXDB_JEMALLOC AND NOT LYNXDB_SANITIZE)
   target_link_libraries(lynxdb PRIVATE "${LYNXDB_JEMALLOC}")
 endif()
 
-lynxdb_compile_apart(follow/delivery.cc follow/follow_files.cc status/attention.cc status/readable.cc status/node_table.cc status/overview.cc)
+lynxdb_compile_apart(follow/delivery.cc follow/follow_bucket.cc follow/follow_files.cc follow/follow_run.cc
+  status/attention.cc status/readable.cc status/node_table.cc status/overview.cc)
 lynxdb_compile_apart(cluster/cluster_rebuild.cc commands/health.cc commands/jobs.cc commands/keys.cc demo/logs.cc
   demo/history.cc demo/sender.cc arguments/file_words.cc terminal/json_rows.cc terminal/local_times.cc terminal/screen.cc shell/history_file.cc)
 lynxdb_compile_apart(commands/saved.cc commands/shell.cc import/document_lines.cc query/last_query.cc

@@ -16,4 +16,8 @@ if(LYNXDB_SANITIZE MATCHES thread)
   set_tests_properties(s3_service PROPERTIES DISABLED TRUE)
 endif()
 
+if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
+  lynxdb_pytest(s3_follow test_follow.py LABELS s3)
+endif()
+
 lynxdb_compile_apart(conformance_test.cc)

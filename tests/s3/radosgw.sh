@@ -70,6 +70,8 @@ rgw data = $dir/rgw
 rgw crypt require ssl = false
 rgw crypt s3 kms backend = testing
 rgw crypt s3 kms encryption keys = test-key=$(openssl rand -base64 32)
+rgw s3 auth use sts = true
+rgw sts key = $(openssl rand -hex 8)
 rgw enable usage log = false
 rgw enable gc threads = true
 # Else what was deleted stays in the OSD's memory for two hours.
@@ -130,7 +132,7 @@ start_in() {
   daemon "$dir" osd ceph-osd -f -i 0
   daemon "$dir" rgw radosgw -f -n client.rgw
   wait_for gateway gateway_answers
-  timeout 30 radosgw-admin -n client.rgw user create --uid=lynxdb --display-name=LynxDB \
+  timeout 30 radosgw-admin -n client.rgw user create --uid=lynxdb --display-name=LynxDB --caps='roles=*' \
     --access-key="$access_key" --secret="$secret_key" >"$dir/user.json" 2>"$dir/admin.out"
   make_bucket
   cat >"$dir/env" <<END

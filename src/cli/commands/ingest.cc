@@ -1,7 +1,11 @@
 // lynxdb ingest: lines of files or of standard input to a server, as they are.
+#include <algorithm>
+
 #include "cli/command.h"
 #include "cli/follow/follow_files.h"
 #include "cli/ingest/send_files.h"
+#include "cli/resume/resume_job.h"
+#include "platform/s3/bucket_reader.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -12,17 +16,29 @@ void declare_ingest_flags(FlagSet& flags, Arguments& arguments) {
               "input format (json, syslog, clf, raw) or a label for the events");
   flags.toggle("--lines", arguments.lines,
                "treat each line as one event; do not join stack traces");
-  flags.toggle("--follow", arguments.follow,
-               "keep sending as the files grow and rotate; quote globs to pick up new files");
+  flags.toggle(
+      "--follow", arguments.follow,
+      "keep sending new lines of files (quote globs), or new objects of s3://BUCKET/PREFIX");
   flags.list("--exclude", "GLOB", arguments.excluded_files, "with --follow: skip these files");
   flags.value("--state-dir", "DIR", arguments.state_directory,
               "with --follow: where to save positions (default ~/.local/state/lynxdb/follow)");
+  flags.value("--since", "TIME", arguments.since,
+              "with --follow s3://: on the first run, skip older objects (2d or a date)");
+  declare_unconfirmed_flag(flags, arguments);
 }
 
 int run_ingest_command(const Session& session) {
   const Arguments& arguments = session.arguments;
   if (arguments.follow && arguments.positionals.empty())
-    return wrong_arguments(session, kIngestCommand, "--follow needs files or globs");
+    return wrong_arguments(session, kIngestCommand, "--follow needs files, globs or a bucket");
+  const std::vector<std::string>& places = arguments.positionals;
+  const bool follows_bucket = arguments.follow && std::ranges::any_of(places, s3::is_bucket_url);
+  if (follows_bucket && (places.size() > 1 || places[0].find('*') != std::string::npos))
+    return wrong_arguments(session, kIngestCommand,
+                           "--follow takes one s3:// prefix, without * or other inputs");
+  if (!follows_bucket && (arguments.since || arguments.unconfirmed))
+    return wrong_arguments(session, kIngestCommand,
+                           "--since and --unconfirmed need --follow s3://...");
   if (arguments.follow) return follow_files(session);
   if (arguments.state_directory || !arguments.excluded_files.empty())
     return wrong_arguments(session, kIngestCommand, "--state-dir and --exclude need --follow");

@@ -89,8 +89,9 @@ void FollowDelivery::count(const follow::Batch& batch, const BatchSender::Outcom
   const auto now = std::chrono::steady_clock::now();
   if (outcome.refused == 0 || now < next_warning_) return;
   next_warning_ = now + kRejectionWarningInterval;
-  options_.warn(fmt::format("{}, bytes {} to {}: the server rejected {} ({} so far): {}",
-                            batch.source, batch.begin, batch.end,
+  const std::string range =
+      batch.end == 0 ? "" : fmt::format(", bytes {} to {}", batch.begin, batch.end);
+  options_.warn(fmt::format("{}{}: the server rejected {} ({} so far): {}", batch.source, range,
                             output::counted(outcome.refused, "event"), rejected_,
                             outcome.lines.empty() ? "no reason given" : outcome.lines[0].message));
 }
