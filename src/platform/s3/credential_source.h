@@ -32,7 +32,7 @@ class CredentialSource {
 // What sources look at. All outlive them.
 struct SourceContext {
   Environment environment;
-  io::FileSystem* file_system = nullptr;
+  io::FileSystem* file_system = &io::posix();
   HttpClient* http = nullptr;
   std::string region;  // The bucket's; STS is asked there unless AWS_REGION is set.
   const base::Clock* clock = &base::real_clock();
