@@ -70,7 +70,8 @@ rgw data = $dir/rgw
 rgw crypt require ssl = false
 rgw crypt s3 kms backend = testing
 rgw crypt s3 kms encryption keys = test-key=$(openssl rand -base64 32)
-rgw s3 auth use sts = true
+# Only on request, because it turns every authentication error into AccessDenied.
+rgw s3 auth use sts = ${RADOSGW_STS:-false}
 rgw sts key = $(openssl rand -hex 8)
 rgw enable usage log = false
 rgw enable gc threads = true

@@ -15,6 +15,7 @@ import zipfile
 
 import pytest
 from testbed import await_true, server_environment
+from testbed.s3 import s3_service
 
 
 class Relay(http.server.BaseHTTPRequestHandler):
@@ -96,6 +97,12 @@ class Site:
     def iam(self, **parameters):
         form = urllib.parse.urlencode({"RoleName": self.name, **parameters}, quote_via=urllib.parse.quote)
         self.s3.request("POST", "/", form.encode(), "iam", {"content-type": "application/x-www-form-urlencoded"})
+
+
+@pytest.fixture(scope="module")
+def s3():
+    with s3_service(sts=True) as service:
+        yield service
 
 
 @pytest.fixture

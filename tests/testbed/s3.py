@@ -49,13 +49,14 @@ class S3:
 
 
 @contextlib.contextmanager
-def s3_service():
+def s3_service(sts=False):
     """The service that the environment names, or else a new one. Skips the test without Ceph."""
-    if VARIABLES[0] in os.environ:
+    if VARIABLES[0] in os.environ and not sts:
         yield S3(*(os.environ[name] for name in VARIABLES))
         return
     # The service lives until `cat` reaches the end of its input, so it ends even if this process is killed.
-    command = [LAUNCHER, "run", "sh", "-c", f"echo ${' $'.join(VARIABLES)}; exec cat"]
+    command = ["env", f"RADOSGW_STS={str(sts).lower()}",
+               LAUNCHER, "run", "sh", "-c", f"echo ${' $'.join(VARIABLES)}; exec cat"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as launcher:
         values = launcher.stdout.readline().split()
         if not values and launcher.wait() == SKIPPED:
