@@ -139,8 +139,9 @@ run query -f app.json -f missing.log '*'
 expect_code 1; expect_out ''; expect_err_has 'missing.log'
 run query -f 'none/*.log' '*'
 expect_code 1; expect_err_has 'none/*.log'
-run query -f logs '*'
-expect_code 1; expect_err_has 'directory'
+mkdir bare
+run query -f bare '*'
+expect_code 1; expect_err_has 'no files in bare'
 if [ "$(id -u)" != 0 ]; then
   cp app.json secret.json && chmod 000 secret.json
   run query -f secret.json '*'

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <cstdint>
 
 #include "data/input/encoding.h"
 #include "data/input/journal_export.h"
@@ -87,15 +88,17 @@ bool is_archive(std::string_view start) {
 // and 0x01 or 0x1c to 0x1f as separators.
 bool looks_binary(std::string_view start) {
   start = start.substr(0, 1024);
-  std::size_t odd = 0;
-  for (std::size_t i = 1; i < start.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(start[i]);
-    if (byte >= 0x1b) continue;
-    odd += byte >= 0x0e || (byte >= 2 && byte <= 6) || (byte == 0 && start[i - 1] != 0) ? 1 : 0;
-  }
+  std::uint16_t odd = 0;
+  // Without branches, so that it vectorises.
+  const auto is_in = [](char c, int low, int high) {
+    return static_cast<std::uint16_t>(static_cast<std::uint8_t>(c - low) <= high - low);
+  };
+  for (std::size_t i = 1; i < start.size(); ++i)
+    odd += is_in(start[i], 2, 6) | is_in(start[i], 0x0e, 0x1a) |
+           (is_in(start[i], 0, 0) & is_in(start[i - 1], 1, 0xff));
   const auto text_bytes = [&] { return start.size() - std::size_t(std::ranges::count(start, 0)); };
-  return odd > 2 && odd * 25 > text_bytes() && guess_encoding(start) == Encoding::kUtf8 &&
-         !JournalExport::begins(start);
+  return odd > 2 && std::size_t{odd} * 25 > text_bytes() &&
+         guess_encoding(start) == Encoding::kUtf8 && !JournalExport::begins(start);
 }
 
 std::optional<BinaryFile> binary_file(std::string_view start) {

@@ -239,6 +239,7 @@ TableGuess guess_table(std::string_view start, const TableHints& hints) {
   bool more_could_tell = false;
   for (const char delimiter : kDelimiters) {
     if (hints.delimiter && *hints.delimiter != delimiter) continue;
+    if (start.find(delimiter) == kNone) continue;
     const Candidate candidate = try_delimiter(start, delimiter, hints);
     more_could_tell = more_could_tell || candidate.is_table == IsTable::kMoreCouldTell;
     if (candidate.is_table == IsTable::kYes && candidate.columns > best.columns) best = candidate;

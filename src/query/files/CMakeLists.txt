@@ -7,6 +7,7 @@ lynxdb_module(files
           bzip2_stream.cc decompressor.cc shaped_stream.cc xz_stream.cc event_cuts.cc clock_dates.cc
           field_sample.cc ${places}
   TESTS   event_cuts_test.cc file_source_test.cc line_source_test.cc stream_source_test.cc shaped_stream_test.cc
+          members_test.cc
   DEPS    base io s3 event input execution
   LIBS    PkgConfig::ZSTD ZLIB::ZLIB BZip2::BZip2 LibLZMA::LibLZMA)
 target_link_libraries(lynxdb_files PRIVATE libarchive)

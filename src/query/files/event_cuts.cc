@@ -47,6 +47,15 @@ void EventCuts::begin(std::string_view sample, std::optional<std::int64_t> writt
   time_before_ = traits_->first_time_ns;
 }
 
+void EventCuts::begin_whole(std::string_view lines, std::optional<std::int64_t> written_ns,
+                            std::string_view name) {
+  // The dates in lines of JSON matter only for `_time`, and finding them costs more than parsing.
+  if (wants_time_ || !lines.starts_with("{\"") || event::EventStarts::learn(lines).joins())
+    return begin(lines, written_ns, name);
+  time_before_.reset();
+  traits_ = std::make_shared<event::InputTraits>(event::InputTraits{.written_ns = written_ns});
+}
+
 Result<> EventCuts::begin(const InputFile& file, const Cancellation& cancellation) {
   std::string_view sample = TRY(text_at(file, 0, kSampleBytes));
   const std::size_t end = sample.rfind('\n');

@@ -30,6 +30,9 @@ class EventCuts {
   // Begins another input: `sample` are its first lines.
   void begin(std::string_view sample, std::optional<std::int64_t> written_ns,
              std::string_view name);
+  // Of an input that is not cut, of which `lines` are all.
+  void begin_whole(std::string_view lines, std::optional<std::int64_t> written_ns,
+                   std::string_view name);
   Result<> begin(const InputFile& file, const Cancellation& cancellation = Cancellation());
 
   // A stream that begins with times of day alone has its dates only when find_dates() has read all

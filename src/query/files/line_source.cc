@@ -385,7 +385,7 @@ Result<> LineSource::prepare_whole(Task& task, Tools& tools) const {
   Member member = *std::exchange(task.whole, std::nullopt);
   task.chunk = TRY(lines_of_text(std::move(member.start), shape_options(member.name)));
   EventCuts& cuts = tools.cuts ? *tools.cuts : tools.cuts.emplace(parser_options_);
-  cuts.begin(task.chunk.lines, member.written_ns, member.name);
+  cuts.begin_whole(task.chunk.lines, member.written_ns, member.name);
   task.traits = cuts.traits();
   task.time_before_ns = cuts.time_before();
   return {};

@@ -1,6 +1,7 @@
 #include "query/files/shaped_stream.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <span>
 #include <utility>
@@ -86,6 +87,16 @@ class ShapedStream final : public ByteStream {
   bool has_ended_;
 };
 
+// To try each delimiter on a few of them would take longer than to parse them.
+bool are_json_objects(std::string_view lines) {
+  while (lines.starts_with("{\"")) {
+    const std::string_view line = lines.substr(0, lines.find('\n'));
+    if (!line.ends_with('}')) return false;
+    lines.remove_prefix(std::min(line.size() + 1, lines.size()));
+  }
+  return lines.empty();
+}
+
 TextChunk chunk_with_padding(std::string lines) {
   const std::size_t size = lines.size();
   lines.append(event::EventParser::kPaddingBytes, '\0');
@@ -101,8 +112,8 @@ input::Kinds kinds_of(event::Format format) {
 }
 
 Result<Beginning> read_beginning(ByteStream& input, const ShapeOptions& options) {
-  Beginning beginning{.text = std::string(input::kBeginningBytes, '\0')};
-  std::string& text = beginning.text;
+  Beginning beginning;
+  std::array<char, input::kBeginningBytes> text;
   std::size_t size = 0;
   do {
     const std::size_t n = TRY(input.read(std::span(text).subspan(size)));
@@ -110,11 +121,10 @@ Result<Beginning> read_beginning(ByteStream& input, const ShapeOptions& options)
     beginning.is_all = n == 0;
     // What is there counts as a whole, however its writer cut it.
     if (!beginning.is_all && size < text.size() && input.ready()) continue;
-    beginning.shape =
-        TRY(shape_of(std::string_view(text).substr(0, size), beginning.is_all, options));
+    beginning.shape = TRY(shape_of({text.data(), size}, beginning.is_all, options));
     if (!beginning.shape.more_could_tell) break;
   } while (!beginning.is_all);
-  text.resize(size);
+  beginning.text.assign(text.data(), size);
   return beginning;
 }
 
@@ -130,11 +140,12 @@ Result<std::unique_ptr<ByteStream>> open_lines_of(std::unique_ptr<ByteStream> in
 }
 
 Result<input::Shape> shape_of(std::string_view start, bool is_all, const ShapeOptions& options) {
+  const bool is_json = is_all && options.kinds == input::Kinds::kAll && are_json_objects(start);
   Result<input::Shape> shape =
       input::look_at({.text = start,
                       .is_all = is_all,
                       .is_named_table = options.expects_table || input::names_table(options.name),
-                      .kinds = options.kinds});
+                      .kinds = is_json ? input::Kinds::kJson : options.kinds});
   if (shape.has_value()) return shape;
   Error error = std::move(shape.error()).in(options.name);
   error.code = ErrorCode::kIo;
