@@ -33,6 +33,8 @@ lynxdb_module(cli
           follow/delivery.cc follow/follow_bucket.cc follow/follow_files.cc follow/follow_run.cc
           import/converted_stream.cc import/document_lines.cc import/transformed_lines.cc
           ingest/batch_pipeline.cc ingest/batch_sender.cc ingest/ingest_journal.cc ingest/line_batches.cc
+          ingest/bundle_journal.cc
+          ingest/file_bundles.cc
           ingest/send_files.cc
           keys/profiles.cc keys/root_key_output.cc keys/saved_logins.cc
           query/explain_query.cc query/field_name_match.cc query/field_rows.cc query/last_query.cc

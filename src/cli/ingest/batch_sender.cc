@@ -42,6 +42,9 @@ std::vector<BatchSender::RefusedLine> refused_lines(element list, const LineBatc
     if (error["code"].get(code) != simdjson::SUCCESS) code = "";
     if (error["message"].get(message) != simdjson::SUCCESS) message = "refused";
     lines.push_back({batch.numbers[batch.line_of(index)], std::string(code), std::string(message)});
+    const auto file =
+        std::ranges::upper_bound(batch.files, batch.line_of(index), {}, &LineBatch::File::end_line);
+    if (file != batch.files.end()) lines.back().file = file->name;
   }
   return lines;
 }
@@ -79,7 +82,26 @@ LineBatch part_of(const LineBatch& batch, std::size_t first_line, std::size_t en
                       batch.numbers.begin() + static_cast<std::ptrdiff_t>(end_line));
   for (const std::size_t line : batch.events)
     if (line >= first_line && line < end_line) part.events.push_back(line - first_line);
+  for (const LineBatch::File& file : batch.files) {
+    if (file.end_line <= first_line) continue;
+    part.files.push_back(file);
+    part.files.back().end_line = std::min(file.end_line, end_line) - first_line;
+    part.files.back().end_byte = std::min(file.end_byte, end) - begin;
+    if (file.end_line >= end_line) break;
+  }
+  if (!batch.id.empty()) part.id = batch.id + (first_line == 0 ? "a" : "b");
   return part;
+}
+
+std::string bundle_body(const LineBatch& batch) {
+  std::string body;
+  std::size_t begin = 0;
+  for (const LineBatch::File& file : batch.files) {
+    body += fmt::format("{} {} {}\n", file.end_byte - begin, file.written_ns, file.source);
+    body.append(batch.body, begin, file.end_byte - begin);
+    begin = file.end_byte;
+  }
+  return body;
 }
 
 }  // namespace
@@ -107,8 +129,10 @@ bool BatchSender::wait(milliseconds time) {
 }
 
 // Borrows its body from one of the two.
-client::Request BatchSender::request_for(const LineBatch& batch, std::string& compressed) const {
-  if (compress_) compressed = client::gzip(batch.body);
+client::Request BatchSender::request_for(const LineBatch& batch, std::string& encoded) const {
+  const bool is_bundle = !batch.files.empty();
+  if (is_bundle) encoded = bundle_body(batch);
+  if (compress_) encoded = client::gzip(is_bundle ? encoded : batch.body);
   client::Request request;
   request.method = "POST";
   request.path = "/api/v1/ingest/raw";
@@ -122,17 +146,20 @@ client::Request BatchSender::request_for(const LineBatch& batch, std::string& co
   }
   // Its first line begins no file, whatever it looks like.
   request.headers.emplace_back("X-LynxDB-Part", "lines");
-  request.headers.emplace_back("X-LynxDB-Batch-Id", batch_id_ ? batch_id_(batch) : new_batch_id());
+  request.headers.emplace_back("X-LynxDB-Batch-Id", !batch.id.empty() ? batch.id
+                                                    : batch_id_       ? batch_id_(batch)
+                                                                      : new_batch_id());
+  if (is_bundle) request.headers.emplace_back("X-Format", "files");
   if (compress_) request.headers.emplace_back("Content-Encoding", "gzip");
-  request.body = compress_ ? std::string_view(compressed) : std::string_view(batch.body);
+  request.body = compress_ || is_bundle ? std::string_view(encoded) : std::string_view(batch.body);
   return request;
 }
 
 BatchSender::Attempt BatchSender::attempt(const LineBatch& batch,
                                           std::function<bool()> may_complete,
                                           milliseconds wait_max) {
-  std::string compressed;
-  client::Request request = request_for(batch, compressed);
+  std::string encoded;
+  client::Request request = request_for(batch, encoded);
   request.may_complete = std::move(may_complete);
   request.total_max = std::max(options_.retry_max, kLeastTime) + wait_max;
   const Clock::time_point began = Clock::now();
@@ -145,8 +172,8 @@ Result<client::Response> BatchSender::deliver(const LineBatch& batch,
                                               std::optional<Attempt> first) {
   if (first && first->is_committed) return std::move(first->response);
   if (!wait(milliseconds(0))) return Error{ErrorCode::kCancelled, "interrupted"};
-  std::string compressed;
-  client::Request request = request_for(batch, compressed);
+  std::string encoded;
+  client::Request request = request_for(batch, encoded);
   constexpr std::chrono::seconds kQuietRetries{3};
   const Clock::time_point began = first ? first->began : Clock::now();
   const Clock::time_point deadline = began + options_.retry_max;
@@ -180,6 +207,11 @@ Result<BatchSender::Outcome> BatchSender::send(const LineBatch& batch,
   if (response.ok())
     return Error{ErrorCode::kCorruption, "the server's response to a batch cannot be read"};
   if (response.status == 413 && batch.lines() > 1) return send_halves(batch);
+  if (batch.has_lost_files && client::read_server_error(response).code == "BATCH_ID_CONFLICT") {
+    Outcome stored_before;
+    stored_before.accepted = batch.event_count();
+    return stored_before;
+  }
   refusal_ = client::read_server_error(response);
   return Error{ErrorCode::kInvalidArgument, refusal_->message, refusal_->suggestion};
 }
@@ -187,6 +219,7 @@ Result<BatchSender::Outcome> BatchSender::send(const LineBatch& batch,
 Result<BatchSender::Outcome> BatchSender::send_halves(const LineBatch& batch) {
   std::size_t half = batch.lines() / 2;
   if (batch.events.size() > 1) half = batch.events[batch.events.size() / 2];
+  if (batch.files.size() > 1) half = batch.files[batch.files.size() / 2 - 1].end_line;
   std::size_t cut = 0;
   for (std::size_t line = 0; line < half; ++line) cut = batch.body.find('\n', cut) + 1;
   Outcome outcome = TRY(send(part_of(batch, 0, half, 0, cut)));

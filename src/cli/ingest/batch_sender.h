@@ -30,6 +30,7 @@ class BatchSender {
     std::uint64_t number = 0;
     std::string code;
     std::string message;
+    std::string file{};  // Within a bundle.
   };
   struct Outcome {
     std::uint64_t accepted = 0;
@@ -69,7 +70,7 @@ class BatchSender {
   void stop() EXCLUDES(mutex_);
 
  private:
-  client::Request request_for(const LineBatch& batch, std::string& compressed) const;
+  client::Request request_for(const LineBatch& batch, std::string& encoded) const;
   Result<client::Response> deliver(const LineBatch& batch, std::optional<Attempt> first);
   Result<Outcome> send_halves(const LineBatch& batch);
   bool wait(std::chrono::milliseconds time) EXCLUDES(mutex_);

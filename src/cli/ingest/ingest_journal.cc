@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,7 +15,6 @@
 #include <utility>
 
 #include "platform/base/bytes.h"
-#include "platform/base/clock.h"
 #include "platform/base/hash.h"
 #include "platform/base/random_id.h"
 
@@ -40,19 +38,24 @@ std::string journal_directory() {
 }
 
 // What is left of runs that nobody went on with.
-void remove_old(const std::string& directory) {
+std::string without_old(std::string directory) {
   std::error_code failed;
   for (const fs::directory_entry& entry : fs::directory_iterator(directory, failed)) {
     const auto written = entry.last_write_time(failed);
     if (!failed && fs::file_time_type::clock::now() - written > kRemembered)
       fs::remove(entry.path(), failed);
   }
+  return directory;
+}
+
+std::string journal_path(std::uint64_t key) {
+  return fmt::format("{}/{:016x}", IngestJournal::directory(), key);
 }
 
 }  // namespace
 
-IngestJournal::IngestJournal()
-    : run_(fmt::format("{:016x}{}", base::real_clock().wall_ns(), base::random_id().substr(16))) {}
+IngestJournal::IngestJournal(std::int64_t begun_ns)
+    : run_(fmt::format("{:016x}{}", begun_ns, base::random_id().substr(16))) {}
 
 std::int64_t IngestJournal::begun_ns() const {
   std::int64_t ns = 0;
@@ -67,21 +70,34 @@ IngestJournal::IngestJournal(IngestJournal&& other) noexcept
       resumes_(other.resumes_),
       ends_(std::move(other.ends_)) {}
 
-IngestJournal::~IngestJournal() { release(); }
+IngestJournal::~IngestJournal() {
+  if (descriptor_ >= 0) ::close(descriptor_);
+}
 
-IngestJournal IngestJournal::open(int descriptor, std::string_view how) {
-  IngestJournal journal;
-  struct stat file{};
-  const std::string directory = journal_directory();
-  if (::fstat(descriptor, &file) != 0 || !S_ISREG(file.st_mode) || directory.empty())
-    return journal;
+const std::string& IngestJournal::directory() {
+  static const std::string path = without_old(journal_directory());
+  return path;
+}
+
+std::uint64_t IngestJournal::key_of(std::string_view identity, std::string_view how) {
+  return identity.empty() ? 0 : base::xxh3(fmt::format("{}:{}", identity, how));
+}
+
+std::set<std::uint64_t> IngestJournal::existing_keys() {
+  std::set<std::uint64_t> keys;
+  std::error_code missing;
+  for (const fs::directory_entry& entry : fs::directory_iterator(directory(), missing))
+    keys.insert(std::strtoull(entry.path().filename().c_str(), nullptr, 16));
+  return keys;
+}
+
+IngestJournal IngestJournal::open(std::uint64_t key, std::int64_t begun_ns) {
+  IngestJournal journal(begun_ns);
+  if (key == 0 || directory().empty()) return journal;
   std::error_code failed;
-  fs::create_directories(directory, failed);
+  fs::create_directories(directory(), failed);
   if (failed) return journal;
-  remove_old(directory);
-  // Not by its path: a log that is renamed meanwhile is the same file.
-  const std::string what = fmt::format("{}:{}:{}", file.st_dev, file.st_ino, how);
-  journal.path_ = fmt::format("{}/{:016x}", directory, base::xxh3(what));
+  journal.path_ = journal_path(key);
   journal.descriptor_ = ::open(journal.path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (journal.descriptor_ < 0 || ::flock(journal.descriptor_, LOCK_EX | LOCK_NB) != 0 ||
       !journal.read_or_write())
@@ -125,14 +141,6 @@ std::string IngestJournal::batch_id(std::uint64_t line, std::string_view body) c
   return fmt::format("cli-{}-{}-{:016x}", run_, line, base::xxh3(body));
 }
 
-void IngestJournal::release() {
-  if (descriptor_ >= 0) ::close(std::exchange(descriptor_, -1));
-}
-
-void IngestJournal::complete() {
-  std::error_code ignored;
-  if (!path_.empty()) fs::remove(path_, ignored);
-  path_.clear();
-}
+void IngestJournal::complete(std::uint64_t key) { ::unlink(journal_path(key).c_str()); }
 
 }  // namespace lynxdb::cli

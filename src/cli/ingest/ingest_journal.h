@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,9 +16,15 @@ namespace lynxdb::cli {
 // sends the same file), the run has a name that nobody else has, and nothing more.
 class IngestJournal {
  public:
-  // Of the file behind `descriptor`. `how`: what else makes up the requests (server, labels, batch
-  // size); a run that differs in it is another one.
-  static IngestJournal open(int descriptor, std::string_view how);
+  // Where journals are kept; "" when there is no home. The first call removes the expired ones.
+  static const std::string& directory();
+  // `identity`: of query::Member. `how`: what else makes up the requests (server, labels, batch
+  // size); a run that differs in it is another one. 0 for a pipe.
+  static std::uint64_t key_of(std::string_view identity, std::string_view how);
+  // Of the journals that exist now.
+  static std::set<std::uint64_t> existing_keys();
+  // `begun_ns` counts unless it resumes.
+  static IngestJournal open(std::uint64_t key, std::int64_t begun_ns);
   IngestJournal(IngestJournal&& other) noexcept;
   IngestJournal& operator=(IngestJournal&&) = delete;
   ~IngestJournal();
@@ -32,13 +39,13 @@ class IngestJournal {
   const std::vector<std::uint64_t>& ends() const { return ends_; }
   // To be said before such a batch is sent.
   void add_end(std::uint64_t line);
-  // All lines of the file are answered; other files may follow. Keeps nothing open.
-  void release();
-  // All that the process was to send is answered.
-  void complete();
+  // False if nothing is remembered.
+  bool is_kept() const { return !path_.empty(); }
+  // Of a kept journal, once all that the process was to send is answered.
+  static void complete(std::uint64_t key);
 
  private:
-  IngestJournal();
+  explicit IngestJournal(std::int64_t begun_ns);
   // False: it cannot be written.
   bool read_or_write();
   void read_ends();

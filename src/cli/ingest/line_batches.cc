@@ -12,6 +12,7 @@
 namespace lynxdb::cli {
 namespace {
 
+constexpr std::size_t kTraitsBytes = std::size_t{64} << 10U;
 constexpr std::size_t kReadBytes = std::size_t{256} << 10U;
 
 }  // namespace
@@ -42,24 +43,37 @@ event::ParserOptions LineBatches::parser_options(const Options& options) {
   return parser;
 }
 
+bool LineBatches::is_one_batch() const {
+  return at_end_ && buffer_.size() < kTraitsBytes &&
+         (buffer_.size() < options_.lines_max ||
+          static_cast<std::size_t>(std::ranges::count(buffer_, '\n')) < options_.lines_max);
+}
+
 Result<> LineBatches::learn_traits() {
-  constexpr std::size_t kSampleBytes = std::size_t{64} << 10U;
-  while (!at_end_ && buffer_.size() < kSampleBytes && (buffer_.empty() || comes_soon()))
+  while (!at_end_ && buffer_.size() < kTraitsBytes && (buffer_.empty() || comes_soon()))
     TRY(append_text());
   searched_ = 0;  // Nobody has taken a line yet.
-  const std::string_view sample = std::string_view(buffer_).substr(0, kSampleBytes);
-  const std::size_t end = sample.size() < kSampleBytes ? sample.size() : sample.rfind('\n') + 1;
-  traits_ = probe_.traits_of(sample.substr(0, end), options_.written_ns, options_.name);
+  // Times only decide where to cut, and a probe for them costs more than a small file.
+  if (is_one_batch() && !event::has_clocks_alone(buffer_)) {
+    traits_.emplace();
+    if (options_.joins_lines && !options_.reads_arrays)
+      traits_->starts = event::EventStarts::learn(buffer_);
+    return {};
+  }
+  probe_.emplace(parser_options(options_));
+  const std::string_view sample = std::string_view(buffer_).substr(0, kTraitsBytes);
+  const std::size_t end = sample.size() < kTraitsBytes ? sample.size() : sample.rfind('\n') + 1;
+  traits_ = probe_->traits_of(sample.substr(0, end), options_.written_ns, options_.name);
   return traits_->has_clocks ? find_dates() : Result<>();
 }
 
 // Of times of day alone: by the last line, of a pipe by the last that is there.
 Result<> LineBatches::find_dates() {
   constexpr std::size_t kPipeBytes = std::size_t{512} << 10U;
-  if (options_.open_again) return query::find_dates(*TRY(options_.open_again()), probe_, *traits_);
+  if (options_.open_again) return query::find_dates(*TRY(options_.open_again()), *probe_, *traits_);
   while (!at_end_ && buffer_.size() < kPipeBytes && comes_soon()) TRY(append_text());
   searched_ = 0;
-  probe_.set_last_clock(*traits_, *probe_.last_time(buffer_, *traits_, traits_->first_time_ns));
+  probe_->set_last_clock(*traits_, *probe_->last_time(buffer_, *traits_, traits_->first_time_ns));
   return {};
 }
 
@@ -69,7 +83,7 @@ LineBatch LineBatches::dated(LineBatch batch) {
   constexpr std::int64_t kMoment = 1'000'000'000;
   if (!traits_->has_clocks) return batch;
   clock_ns_ =
-      probe_.last_time(batch.body, *traits_, clock_ns_ ? clock_ns_ : traits_->first_time_ns);
+      probe_->last_time(batch.body, *traits_, clock_ns_ ? clock_ns_ : traits_->first_time_ns);
   batch.written_ns = *clock_ns_ + kMoment;
   return batch;
 }
@@ -83,7 +97,7 @@ bool LineBatches::begins_event(const LineBatch& batch, std::string_view line) co
 // The server reads a batch by itself: it begins with an event, which has a time if others have.
 bool LineBatches::may_begin_batch(const LineBatch& batch, std::string_view line) {
   if (traits_->starts.joins()) return begins_event(batch, line);
-  return !traits_->first_time_ns || probe_.begins_with_time(line, *traits_);
+  return !traits_->first_time_ns || probe_->begins_with_time(line, *traits_);
 }
 
 // Moves the next line of the buffer into the batch; kNoLine when there is no whole one.
@@ -137,9 +151,10 @@ Result<> LineBatches::read_more() {
 
 Result<> LineBatches::append_text() {
   const std::size_t kept = buffer_.size();
-  buffer_.resize(kept + kReadBytes);
+  buffer_.resize(kept + read_bytes_);
   const std::size_t n = TRY(input_.read(std::span(buffer_).subspan(kept)));
   buffer_.resize(kept + n);
+  if (n == read_bytes_) read_bytes_ = std::min(4 * read_bytes_, kReadBytes);
   at_end_ = n == 0;
   if (options_.reads_arrays && !array_.is_over()) replace_arrays(kept);
   return {};

@@ -30,7 +30,20 @@ struct LineBatch {
   std::optional<std::int64_t> written_ns{};
   bool is_last = false;  // For want of more lines it has no more; others may follow later.
 
+  // The rest is for bundles (file_bundles.h).
+  struct File {
+    std::string name;
+    std::string source;           // Empty: the events name their own.
+    std::int64_t written_ns = 0;  // 0 if unknown.
+    std::size_t end_line = 0;     // Within the batch.
+    std::size_t end_byte = 0;
+  };
+  std::vector<File> files{};
+  std::string id{};
+  bool has_lost_files = false;  // An earlier attempt with this id had more.
+
   std::size_t lines() const { return numbers.size(); }
+  std::size_t event_count() const { return events.empty() ? lines() : events.size(); }
   // The line where an event begins.
   std::size_t line_of(std::size_t event) const {
     return events.empty() ? event : events[std::min(event, events.size() - 1)];
@@ -60,10 +73,7 @@ class LineBatches {
 
   // `input` must outlive this; `descriptor` is what it reads.
   LineBatches(query::ByteStream& input, int descriptor, Options options)
-      : input_(input),
-        descriptor_(descriptor),
-        options_(std::move(options)),
-        probe_(parser_options(options_)) {}
+      : input_(input), descriptor_(descriptor), options_(std::move(options)) {}
 
   // The next batch, nullopt at the end. When nothing comes for a moment (a followed log), what is
   // there is a batch. Errors: those of `input`.
@@ -74,6 +84,7 @@ class LineBatches {
 
  private:
   static event::ParserOptions parser_options(const Options& options);
+  bool is_one_batch() const;
   Result<> learn_traits();
   Result<> find_dates();
   bool may_begin_batch(const LineBatch& batch, std::string_view line);
@@ -91,13 +102,14 @@ class LineBatches {
   query::ByteStream& input_;
   const int descriptor_;
   const Options options_;
-  event::TimeProbe probe_;
+  std::optional<event::TimeProbe> probe_;  // Made when it is needed.
   std::optional<event::InputTraits> traits_;
   std::optional<std::int64_t> clock_ns_;  // Of the last batch, if its times have no dates.
   event::ArrayLines array_;
   std::string buffer_;
-  std::size_t position_ = 0;  // Where the next line begins.
-  std::size_t searched_ = 0;  // No line end before this.
+  std::size_t position_ = 0;       // Where the next line begins.
+  std::size_t searched_ = 0;       // No line end before this.
+  std::size_t read_bytes_ = 4096;  // Grows, so that small files need little memory.
   bool at_end_ = false;
   bool passing_over_ = false;   // Within a line that is too long.
   std::size_t last_bytes_ = 0;  // Of the batch before: the next one is about as large.

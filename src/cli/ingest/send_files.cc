@@ -1,29 +1,28 @@
 #include "cli/ingest/send_files.h"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <atomic>
-#include <cerrno>
 #include <charconv>
-#include <cstring>
 #include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "cli/exit_code.h"
 #include "cli/ingest/batch_pipeline.h"
+#include "cli/ingest/file_bundles.h"
 #include "cli/ingest/ingest_journal.h"
 #include "cli/query/query_watch.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
 #include "cli/terminal/progress_line.h"
+#include "platform/base/clock.h"
+#include "platform/base/hash.h"
 #include "platform/base/units.h"
+#include "query/files/members.h"
 #include "query/files/shaped_stream.h"
 #include "query/output/number_text.h"
 
@@ -31,6 +30,7 @@ namespace lynxdb::cli {
 namespace {
 
 constexpr std::size_t kLinesMax = 5000;
+constexpr std::int64_t kSecondNs = 1'000'000'000;
 
 Result<std::size_t> batch_lines(const Session& session) {
   if (!session.arguments.batch_size) return kLinesMax;
@@ -81,42 +81,19 @@ Result<client::Headers> labels_of(const Session& session, const std::string& pat
   return labels;
 }
 
-class InputFile {
- public:
-  static Result<InputFile> open(const std::string& path) {
-    if (path == "-") return InputFile(STDIN_FILENO);
-    const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-    if (descriptor < 0)
-      return Error{ErrorCode::kIo, "cannot read " + path + ": " + std::strerror(errno)};
-    InputFile file(descriptor);
-    struct stat status{};
-    if (::fstat(descriptor, &status) == 0 && S_ISDIR(status.st_mode))
-      return Error{ErrorCode::kIo, "cannot read " + path + ": it is a directory"};
-    if (S_ISREG(status.st_mode)) {
-      file.size_ = static_cast<std::uint64_t>(status.st_size);
-      file.written_s_ = status.st_mtim.tv_sec;
-    }
-    return file;
+// A file that two places hold is sent once.
+Result<query::Listing> files_to_send(const std::vector<std::string>& places) {
+  Result<query::Listing> listing = query::list_places(places);
+  if (!listing.has_value()) {
+    constexpr std::string_view kCannotOpen = "cannot open";
+    std::string& message = listing.error().message;
+    if (message.starts_with(kCannotOpen)) message.replace(0, kCannotOpen.size(), "cannot read");
+  } else if (places.size() > 1) {
+    std::set<std::string> seen;
+    std::erase_if(listing->files, [&](const auto& file) { return !seen.insert(file.path).second; });
   }
-  InputFile(InputFile&& other) noexcept
-      : descriptor_(std::exchange(other.descriptor_, STDIN_FILENO)),
-        size_(other.size_),
-        written_s_(other.written_s_) {}
-  InputFile& operator=(InputFile&&) = delete;
-  ~InputFile() {
-    if (descriptor_ != STDIN_FILENO) ::close(descriptor_);
-  }
-
-  int descriptor() const { return descriptor_; }
-  std::uint64_t size() const { return size_; }           // 0 when it is not known.
-  std::int64_t written_s() const { return written_s_; }  // Since 1970; the same.
-
- private:
-  explicit InputFile(int descriptor) : descriptor_(descriptor) {}
-  int descriptor_;
-  std::uint64_t size_ = 0;
-  std::int64_t written_s_ = 0;
-};
+  return listing;
+}
 
 // One run of the command.
 class Ingest {
@@ -126,15 +103,51 @@ class Ingest {
       : session_(session),
         console_(session.console),
         pipeline_(client, reporting_delays(sender)),
+        bundles_(client, bundle_journal_, lines_max, std::bind_front(&Ingest::send_bundle, this)),
         lines_max_(lines_max),
         convert_(convert) {}
 
-  int run(const std::vector<std::string>& paths);
+  int run(query::Listing listing);
 
  private:
+  // The member being sent.
+  struct Input {
+    query::Member member;
+    std::string name{};  // For messages.
+    std::uint64_t key = 0;
+    const BundleJournal::Record* bundled = nullptr;  // By an interrupted run.
+    std::int64_t begun_ns = 0;
+    ConvertedInput content{};
+
+    // Its next batch may take hours.
+    bool is_live() const { return member.file != nullptr && !member.is_stored; }
+    std::int64_t written_s() const {
+      const bool is_stdin = name == "standard input";
+      return is_stdin ? 0 : std::max<std::int64_t>(member.written_ns.value_or(0) / kSecondNs, 0);
+    }
+  };
+  struct SentBatch {
+    std::string file;  // Where it ends.
+    std::uint64_t last_line = 0;
+    std::vector<std::uint64_t> too_long{};  // Lines that were left out of it.
+    std::uint64_t bundle = 0;
+  };
+
   BatchSender::Options reporting_delays(BatchSender::Options sender);
   QueryWatch::Options watch_options();
-  Result<> send_file(const std::string& path);
+  Result<> send_all();
+  Result<> send_member(query::Member member);
+  void recall(Input& input);
+  Result<std::unique_ptr<query::ByteStream>> lines_of(const Input& input,
+                                                      std::unique_ptr<query::ByteStream> bytes,
+                                                      bool tells) const;
+  Result<ConvertedInput> content_of(Input& input);
+  LineBatches::Options batch_options(const Input& input);
+  Result<bool> bundle(const Input& input, LineBatch& batch);
+  Result<> send_bundle(client::Headers labels, LineBatch batch, std::uint64_t bundle);
+  Result<> send_alone(const Input& input, std::optional<LineBatch> batch, LineBatches& batches);
+  Result<> push(LineBatch batch, SentBatch sent);
+  Result<> await_all();
   Result<> await_oldest();
   std::string run_key(const std::string& path) const;
   void count(const BatchSender::Outcome& outcome, const std::string& path);
@@ -147,17 +160,22 @@ class Ingest {
 
   const Session& session_;
   const Console& console_;
+  std::optional<IngestJournal> journal_;  // Of the member, unless it is bundled. Used by pipeline_.
   BatchPipeline pipeline_;
-  struct SentBatch {
-    std::uint64_t last_line = 0;
-    std::uint64_t bytes = 0;              // Of all inputs, up to its end.
-    std::vector<std::uint64_t> too_long;  // Lines that were left out of it.
-  };
+  BundleJournal bundle_journal_{IngestJournal::directory()};
+  FileBundles bundles_;
+  std::optional<client::Headers> bundle_labels_;  // While pipeline_ carries bundles.
+  bool has_failed_ = false;                       // A batch has: no other may follow.
   std::deque<SentBatch> under_way_;
   const std::size_t lines_max_;
   const ConvertInput& convert_;
   query::Cancellation cancellation_;
-  std::deque<IngestJournal> journals_;  // Of the files so far.
+  std::unique_ptr<query::Members> members_;
+  const std::int64_t begun_ns_ = base::real_clock().wall_ns();
+  const std::set<std::uint64_t> earlier_journals_ = IngestJournal::existing_keys();
+  std::vector<std::uint64_t> journals_;  // Of the files so far.
+  std::size_t resumed_ = 0;
+  std::atomic<std::uint64_t> files_{0};
   ProgressLine progress_;
   std::string path_;                  // Being sent...
   std::uint64_t committed_line_ = 0;  // ...of which this is the last line that is committed.
@@ -173,7 +191,9 @@ class Ingest {
   std::map<std::string, Hint> hints_;
 };
 
-int Ingest::run(const std::vector<std::string>& paths) {
+int Ingest::run(query::Listing listing) {
+  members_ =
+      query::Members::of(std::make_shared<query::Listing>(std::move(listing)), cancellation_);
   std::optional<QueryWatch> watch(std::in_place, watch_options());
   // The batch under way gets its answer, so that we can say what is committed.
   watch->attach([this] {
@@ -182,19 +202,27 @@ int Ingest::run(const std::vector<std::string>& paths) {
   });
   if (session_.streams.error_is_terminal && !session_.arguments.quiet)
     progress_.show([this](std::string_view time) { return progress_text(time); });
-  Result<> sent;
-  for (const std::string& path : paths) {
-    sent = send_file(path);
-    if (!sent.has_value()) break;
+  Result<> sent = send_all();
+  // What was read before a damaged file is still sent.
+  if (!sent.has_value() && !has_failed_) {
+    Result<> rest = cancellation_.cancelled() ? Result<>() : bundles_.flush();
+    if (rest.has_value()) rest = await_all();
+    if (!rest.has_value()) sent = std::move(rest);
   }
   progress_.stop();
   watch->detach();
   const bool interrupted = watch->interrupted();
   watch.reset();
+  const query::SkippedFiles& skipped = members_->skipped();
+  if (skipped.unreadable() > 0 && sent.has_value())
+    sent = Error{ErrorCode::kIo, skipped.text(), "all other files were sent"};
+  else if (skipped.count() > 0)
+    console_.hint(skipped.text());
   if (!sent.has_value()) return failure(sent.error(), interrupted);
   // Not before all are sent: whoever repeats the command names all of them again.
-  for (IngestJournal& journal : journals_) journal.complete();
-  report_summary(paths.size());
+  std::ranges::for_each(journals_, IngestJournal::complete);
+  bundle_journal_.complete();
+  report_summary(files_);
   return refused_ == 0 ? kExitOk : kExitFailure;
 }
 
@@ -220,92 +248,180 @@ QueryWatch::Options Ingest::watch_options() {
   return options;
 }
 
-Result<> Ingest::send_file(const std::string& path) {
-  path_ = path == "-" ? "standard input" : path;
-  committed_line_ = 0;
-  const InputFile file = TRY(InputFile::open(path));
-  bytes_total_.fetch_add(file.size());
-  IngestJournal& journal =
-      journals_.emplace_back(IngestJournal::open(file.descriptor(), run_key(path)));
-  if (journal.resumes())
+Result<> Ingest::send_all() {
+  while (std::optional<query::Member> member = TRY(members_->next())) {
+    TRY(send_member(*std::move(member)));
+    ++files_;
+  }
+  TRY(bundles_.flush());
+  TRY(bundles_.finish());
+  return await_all();
+}
+
+Result<> Ingest::send_member(query::Member member) {
+  Input input{.member = std::move(member)};
+  input.name = input.member.name == "stdin" ? "standard input" : input.member.name;
+  if (path_.empty()) path_ = input.name;
+  recall(input);
+  input.content = TRY(content_of(input));
+  LineBatches batches(*input.content.lines, input.is_live() ? input.member.file->descriptor() : -1,
+                      batch_options(input));
+  std::optional<LineBatch> batch = TRY(batches.next());
+  if (batch && TRY(bundle(input, *batch))) batch = TRY(batches.next());
+  if (batch) TRY(send_alone(input, std::move(batch), batches));
+  count_too_long(batches.take_too_long(), input.name);
+  if (journal_ && journal_->is_kept()) journals_.push_back(input.key);
+  journal_.reset();
+  return {};
+}
+
+// Finds what an interrupted run has sent of it.
+void Ingest::recall(Input& input) {
+  constexpr std::size_t kNamedMax = 3;
+  input.key = IngestJournal::key_of(input.member.identity, run_key(input.member.source));
+  input.bundled = bundle_journal_.take_earlier(input.key);
+  input.begun_ns = input.bundled != nullptr ? input.bundled->begun_ns : begun_ns_;
+  if (earlier_journals_.contains(input.key))
+    input.begun_ns = journal_.emplace(IngestJournal::open(input.key, input.begun_ns)).begun_ns();
+  if ((input.bundled != nullptr || (journal_ && journal_->resumes())) && ++resumed_ <= kNamedMax)
     console_.hint(
-        path_ + " is from an interrupted run: lines that are stored already are not stored again");
-  const std::uint64_t bytes_before = bytes_.load();
-  const bool is_json = convert_ || session_.arguments.sourcetype == "json";
-  const std::shared_ptr<query::InputFile> opened = TRY(query::InputFile::open(path));
-  std::unique_ptr<query::ByteStream> input = TRY(query::open_stream(opened, cancellation_));
-  const auto lines_of = [&](std::unique_ptr<query::ByteStream> bytes,
-                            std::function<void(std::string)> tell) {
-    const std::optional<event::Format> format =
-        event::format_named(session_.arguments.sourcetype.value_or("auto"));
-    return query::open_lines_of(std::move(bytes),
-                                {.kinds = query::kinds_of(format.value_or(event::Format::kAuto)),
-                                 .name = path_,
-                                 .tell = std::move(tell)});
+        input.name +
+        " is from an interrupted run: lines that are stored already are not stored again");
+}
+
+Result<std::unique_ptr<query::ByteStream>> Ingest::lines_of(
+    const Input& input, std::unique_ptr<query::ByteStream> bytes, bool tells) const {
+  const std::optional<event::Format> format =
+      event::format_named(session_.arguments.sourcetype.value_or("auto"));
+  return query::open_lines_of(std::move(bytes),
+                              {.kinds = query::kinds_of(format.value_or(event::Format::kAuto)),
+                               .name = input.name,
+                               .tell = [this, tells](const std::string& what) {
+                                 if (tells) console_.hint(what);
+                               }});
+}
+
+Result<ConvertedInput> Ingest::content_of(Input& input) {
+  query::Member& member = input.member;
+  if (!convert_) return ConvertedInput{.lines = TRY(lines_of(input, member.take_bytes(), true))};
+  const auto refuse = [this, &member](std::uint64_t line, const std::string& why) {
+    show_refused(line, member.name, why);
   };
-  std::function<Result<std::unique_ptr<query::ByteStream>>()> open_again;
-  bool has_sources = false;
-  bool is_text = false;
-  bool is_exact = false;
-  if (!convert_) {
-    input =
-        TRY(lines_of(std::move(input), [this](const std::string& what) { console_.hint(what); }));
-    if (path != "-")
-      open_again = [&]() -> Result<std::unique_ptr<query::ByteStream>> {
-        return lines_of(TRY(query::open_stream(TRY(query::InputFile::open(path)), cancellation_)),
-                        [](const std::string& /*known*/) {});
-      };
-  } else {
-    const auto refuse = [&](std::uint64_t line, const std::string& why) {
-      show_refused(line, path, why);
+  return convert_({member.source, input.begun_ns, refuse, member.written_ns}, member.take_bytes());
+}
+
+LineBatches::Options Ingest::batch_options(const Input& input) {
+  const bool is_json = convert_ || session_.arguments.sourcetype == "json";
+  LineBatches::Options options{.lines_max = lines_max_,
+                               .reads_arrays = is_json && !input.content.is_text,
+                               .joins_lines = !session_.arguments.lines,
+                               .written_ns = input.member.written_ns,
+                               .name = input.member.name};
+  if (journal_) options.ends = journal_->ends();
+  if (input.bundled != nullptr) options.ends.push_back(input.bundled->last_line);
+  std::ranges::sort(options.ends);
+  if (!convert_ && input.member.is_stored)
+    options.open_again = [this, &input]() -> Result<std::unique_ptr<query::ByteStream>> {
+      return lines_of(input, TRY(members_->read_again()), false);
     };
-    ConvertedInput converted =
-        TRY(convert_({path, journal.begun_ns(), refuse, opened->written_ns()}, std::move(input)));
-    input = std::move(converted.lines);
-    has_sources = converted.has_sources;
-    is_text = converted.is_text;
-    is_exact = converted.is_exact;
+  return options;
+}
+
+// Takes a member's first batch if it belongs into a bundle. It goes the way that it went before.
+Result<bool> Ingest::bundle(const Input& input, LineBatch& batch) {
+  BundleJournal::Record record{.key = input.key,
+                               .lines_hash = base::xxh3(batch.body),
+                               .last_line = batch.numbers.back(),
+                               .begun_ns = input.begun_ns};
+  if (input.bundled != nullptr) {
+    if (input.bundled->lines_hash != record.lines_hash) return false;
+    record = *input.bundled;
+  } else if (journal_ || !batch.is_last || input.is_live() || input.content.is_exact ||
+             !bundles_.takes_next()) {
+    return false;
   }
-  client::Headers labels = TRY(labels_of(session_, path, has_sources, is_text || is_exact));
-  if (is_exact) labels.emplace_back("X-Format", "exact");
-  if (file.written_s() > 0) labels.emplace_back("X-Time", std::to_string(file.written_s()));
-  pipeline_.begin_input(std::move(labels), [&journal](const LineBatch& batch) {
-    return journal.batch_id(batch.numbers.front(), batch.body);
+  const std::string& source = input.member.source;
+  const bool is_by_file = !input.content.has_sources && source_label(session_, source) == source;
+  client::Headers labels = TRY(
+      labels_of(session_, source, is_by_file || input.content.has_sources, input.content.is_text));
+  batch.files = {{.name = input.name,
+                  .source = is_by_file ? source : "",
+                  .written_ns = std::max<std::int64_t>(
+                      batch.written_ns.value_or(input.written_s() * kSecondNs), 0)}};
+  TRY(bundles_.add({std::move(batch), std::move(labels), record}));
+  return true;
+}
+
+Result<> Ingest::send_bundle(client::Headers labels, LineBatch batch, std::uint64_t bundle) {
+  if (batch.has_lost_files && bundle_journal_.was_committed(bundle)) {
+    accepted_ += batch.event_count();
+    return {};
+  }
+  if (bundle_labels_ != labels) {
+    TRY(await_all());
+    pipeline_.begin_input(bundle_labels_.emplace(std::move(labels)), {});
+  }
+  if (batch.has_lost_files)
+    console_.hint(
+        "some files of an unconfirmed request have changed or gone; check the counts of the "
+        "others, from " +
+        batch.files.front().name + " to " + batch.files.back().name);
+  SentBatch sent{
+      .file = batch.files.back().name, .last_line = batch.numbers.back(), .bundle = bundle};
+  return push(std::move(batch), std::move(sent));
+}
+
+Result<> Ingest::send_alone(const Input& input, std::optional<LineBatch> batch,
+                            LineBatches& batches) {
+  TRY(bundles_.flush());
+  TRY(await_all());
+  bundle_labels_.reset();
+  path_ = input.name;
+  committed_line_ = 0;
+  if (!journal_) journal_.emplace(IngestJournal::open(input.key, input.begun_ns));
+  const ConvertedInput& content = input.content;
+  client::Headers labels = TRY(labels_of(session_, input.member.source, content.has_sources,
+                                         content.is_text || content.is_exact));
+  if (content.is_exact) labels.emplace_back("X-Format", "exact");
+  if (input.written_s() > 0) labels.emplace_back("X-Time", std::to_string(input.written_s()));
+  pipeline_.begin_input(std::move(labels), [this](const LineBatch& lines) {
+    return journal_->batch_id(lines.numbers.front(), lines.body);
   });
-  LineBatches batches(*input, file.descriptor(),
-                      {.lines_max = lines_max_,
-                       .reads_arrays = is_json && !is_text,
-                       .joins_lines = !session_.arguments.lines,
-                       .ends = journal.ends(),
-                       .open_again = std::move(open_again),
-                       .written_ns = opened->written_ns(),
-                       .name = path});
-  // The next batch of a pipe may take hours, and a converter tells of its lines as it reads them.
-  const bool reads_ahead = file.size() > 0 && !convert_;
-  Result<std::optional<LineBatch>> next = batches.next();
-  for (; next.has_value() && *next; next = batches.next()) {
-    LineBatch& batch = **next;
-    while (pipeline_.is_full()) TRY(await_oldest());
-    if (batch.is_last) journal.add_end(batch.numbers.back());
-    under_way_.push_back({.last_line = batch.numbers.back(),
-                          .bytes = bytes_before + input->input_bytes(),
-                          .too_long = batches.take_too_long()});
-    pipeline_.push(std::move(batch));
-    if (!reads_ahead) TRY(await_oldest());
+  while (batch) {
+    if (batch->is_last) journal_->add_end(batch->numbers.back());
+    SentBatch sent{input.name, batch->numbers.back(), batches.take_too_long()};
+    TRY(push(*std::move(batch), std::move(sent)));
+    // A converter tells of its lines as it reads them.
+    if (input.is_live() || convert_) TRY(await_oldest());
+    batch = TRY(batches.next());
   }
+  return await_all();
+}
+
+Result<> Ingest::push(LineBatch batch, SentBatch sent) {
+  while (pipeline_.is_full()) TRY(await_oldest());
+  bytes_ = members_->bytes_read();
+  bytes_total_ = members_->bytes_total();
+  under_way_.push_back(std::move(sent));
+  pipeline_.push(std::move(batch));
+  return {};
+}
+
+Result<> Ingest::await_all() {
   while (!under_way_.empty()) TRY(await_oldest());
-  if (!next.has_value()) return std::move(next).error();
-  count_too_long(batches.take_too_long(), path_);
-  journal.release();
   return {};
 }
 
 Result<> Ingest::await_oldest() {
-  count(TRY(pipeline_.pop()), path_);
+  const Result<BatchSender::Outcome> outcome = pipeline_.pop();
+  has_failed_ = !outcome.has_value();
+  if (has_failed_) return outcome.error();
   const SentBatch& batch = under_way_.front();
-  count_too_long(batch.too_long, path_);
+  if (batch.bundle != 0) bundle_journal_.commit(batch.bundle);
+  path_ = batch.file;
   committed_line_ = batch.last_line;
-  bytes_.store(batch.bytes);
+  count(*outcome, path_);
+  count_too_long(batch.too_long, path_);
   under_way_.pop_front();
   return {};
 }
@@ -337,7 +453,7 @@ void Ingest::count(const BatchSender::Outcome& outcome, const std::string& path)
     console_.hint(hint);
   }
   for (const BatchSender::RefusedLine& line : outcome.lines)
-    show_refused(line.number, path, line.message);
+    show_refused(line.number, line.file.empty() ? path : line.file, line.message);
   refused_ += outcome.refused - std::min<std::uint64_t>(outcome.refused, outcome.lines.size());
 }
 
@@ -372,7 +488,7 @@ void Ingest::report_position() const {
   const std::string line = std::to_string(committed_line_);
   console_.print(committed_line_ == 0 ? "no line of " + path_ + " is known to be committed"
                                       : "last committed line: " + line + " of " + path_);
-  if (path_ != "standard input")
+  if (path_ != "standard input" && !path_.starts_with("stdin/"))
     console_.hint(
         "to resume, run the same command again within a day: lines that are stored already are not "
         "stored again");
@@ -399,6 +515,7 @@ void Ingest::report_summary(std::size_t files) const {
 
 std::string Ingest::progress_text(std::string_view time) const {
   std::string text = "ingested " + output::counted(accepted_.load(), "event");
+  if (files_ > 1) text += " | " + output::counted(files_.load(), "file");
   const std::uint64_t total = bytes_total_.load();
   constexpr std::uint64_t kWidth = 20;
   if (total > 0) {
@@ -457,11 +574,10 @@ int send_files(const Session& session, const std::vector<std::string>& paths,
     sender.retry_max = TRY(retry_limit(session));
     const std::size_t lines = TRY(batch_lines(session));
     // All files are there and all labels fit before the first line goes out.
-    for (const std::string& path : paths) {
-      TRY(labels_of(session, path, false));
-      TRY(InputFile::open(path));
-    }
-    return Ingest(session, TRY(client_options(session)), sender, lines, convert).run(paths);
+    for (const std::string& path : paths) TRY(labels_of(session, path, false));
+    query::Listing listing = TRY(files_to_send(paths));
+    return Ingest(session, TRY(client_options(session)), sender, lines, convert)
+        .run(std::move(listing));
   };
   const Result<int> code = start();
   return code.has_value() ? *code : report_failure(session.console, code.error());

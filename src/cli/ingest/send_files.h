@@ -1,4 +1,4 @@
-// Lines of files or of standard input to a server: what `ingest` and `import` share.
+// Lines of places (query/files/listing.h) to a server: what `ingest` and `import` share.
 #pragma once
 
 #include <chrono>

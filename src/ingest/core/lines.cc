@@ -1,19 +1,23 @@
 #include "ingest/core/lines.h"
 
+#include <fmt/format.h>
+
 #include <memory>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "data/event/parse/event_parser.h"
+#include "data/input/nul_runs.h"
 #include "ingest/core/body_lines.h"
+#include "ingest/core/bundle_parser.h"
 #include "ingest/core/control.h"
-#include "ingest/core/corrections.h"
 #include "ingest/core/event_ids.h"
 #include "ingest/core/expiry.h"
 #include "ingest/core/line_report.h"
 #include "ingest/core/observer.h"
 #include "ingest/core/parts.h"
+#include "platform/base/hash.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -24,22 +28,11 @@ struct Reading {
   std::string batch_id{};
   std::uint32_t content_crc = 0;
   bool declared_json = false;
-  std::optional<std::int64_t> written_ns{};
+  std::vector<BundledFile> files{};
   std::vector<std::string> hints{};
   Origin origin{};
   Rules rules{};
 };
-
-// The beginning tells how to read all of it.
-event::InputTraits traits_of(const Reading& reading, std::string_view body) {
-  constexpr std::size_t kSampleBytes = std::size_t{64} << 10U;
-  event::TimeProbe probe(reading.options);
-  event::InputTraits traits = probe.traits_of(body.substr(0, kSampleBytes), reading.written_ns);
-  traits.is_request = !reading.written_ns;
-  if (traits.has_clocks && body.size() > kSampleBytes)
-    probe.set_last_clock(traits, *probe.last_time(body, traits, traits.first_time_ns));
-  return traits;
-}
 
 // A request whose body becomes batches, one after the other: mostly one. The next one is parsed
 // when the one before is stored, so that a body with very many different fields takes little
@@ -48,17 +41,14 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
  public:
   LineStore(Ingester& ingester, Body body, Reading reading, LinesDone done)
       : ingester_(ingester),
-        body_(std::move(body)),
         reading_(std::move(reading)),
-        parser_(reading_.options),
-        traits_(traits_of(reading_, body_.view())),
-        rest_(body_.view()),
+        parser_(std::move(body), reading_.files, reading_.options),
         done_(std::move(done)) {}
 
   void append_next() {
     IngestBatch batch = next_batch();
     while (batch.batch.rows() == 0) {
-      if (rest_.empty()) return done_(outcome());
+      if (!parser_.has_more()) return done_(outcome());
       batch = next_batch();
     }
     if (reading_.origin.observer != nullptr) reading_.origin.observer->on_parsed(batch.batch);
@@ -68,7 +58,10 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
       return done_({.refusal = ingester_.refusal(allowed.error())});
     }
     give_ids(batch, ingester_.clock().wall_ns());
-    if (corrections_ != nullptr) correct_fields(batch, std::move(*corrections_), "");
+    if (corrected_) {
+      corrected_->set(event::kId, *batch.batch.find(event::kId));
+      batch.received = std::exchange(batch.batch, *std::move(corrected_));
+    }
     Prepared prepared =
         prepare_batch(ingester_, batch, reading_.origin, reading_.options.receipt_ns);
     if (prepared.refusal) return done_({.refusal = std::move(prepared.refusal)});
@@ -76,7 +69,7 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
     fresh_rows_ = batch.batch.rows() - expired_.size();
     // Told on a thread of the store: made before.
     LinesOutcome outcome;
-    if (rest_.empty()) outcome = this->outcome();
+    if (!parser_.has_more()) outcome = this->outcome();
     ingester_.append(std::move(batch),
                      [self = shared_from_this(), outcome = std::move(outcome)](
                          const Result<Ingested>& stored) mutable { self->go_on(stored, outcome); });
@@ -85,13 +78,8 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
  private:
   // A retry has the same parts, whatever expired since.
   IngestBatch next_batch() {
-    event::ParsedChunk chunk = parser_.parse(
-        rest_, body_.bytes,
-        {.is_rest = parts_ > 0, .traits = &traits_, .time_before_ns = time_before_ns_});
-    time_before_ns_ = chunk.last_time_ns;
-    let_go_of_body(chunk.batch, rest_.size() - chunk.rest.size());
-    rest_ = chunk.rest;
-    corrections_ = chunk.corrections;
+    auto [chunk, corrected] = parser_.next();
+    corrected_ = std::move(corrected);
     ingester_.counters(reading_.rules).failed_events += chunk.counts.errors;
     report_.add(chunk);
     IngestBatch batch{.batch = std::move(chunk.batch),
@@ -115,10 +103,10 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
     if (!expired_.empty() || stored->stored != fresh_rows_)
       return ingester_.run_soon([self = shared_from_this(), stored = *stored] {
         self->report(stored);
-        if (!self->rest_.empty()) return self->append_next();
+        if (self->parser_.has_more()) return self->append_next();
         self->done_(self->outcome());
       });
-    if (!rest_.empty())
+    if (parser_.has_more())
       return ingester_.run_soon([self = shared_from_this()] { self->append_next(); });
     outcome.is_retry = all_retries_;
     if (outcome.refused_lines.empty()) return done_(outcome);
@@ -143,26 +131,57 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
   }
 
   Ingester& ingester_;
-  const Body body_;
   const Reading reading_;
-  event::EventParser parser_;
-  const event::InputTraits traits_;  // Of the body.
-  std::optional<std::int64_t> time_before_ns_;
-  std::string_view rest_;    // Of the body.
+  BundleParser parser_;
   std::size_t parts_ = 0;    // Parsed so far.
   bool has_stored_ = false;  // Some of them, now or at the first try.
   bool all_retries_ = true;
-  std::vector<ExpiredRow> expired_;                       // Of the last part...
-  std::size_t fresh_rows_ = 0;                            // ...and how many others it has.
-  std::shared_ptr<event::FieldCorrections> corrections_;  // Of the last part.
+  std::vector<ExpiredRow> expired_;             // Of the last part...
+  std::size_t fresh_rows_ = 0;                  // ...and how many others it has.
+  std::optional<event::EventBatch> corrected_;  // Of the last part.
   LineReport report_;
   const LinesDone done_;
 };
+
+Result<> read_bundle(Lines& lines, Reading& reading) {
+  reading.files = TRY(split_bundle(lines.body.view()));
+  if (reading.files.empty()) reading.hints.emplace_back("the body has no files");
+  reading.options.format =
+      event::format_named(lines.origin.sourcetype).value_or(event::Format::kAuto);
+  // Without the times, like X-Time: a file may be touched between two attempts.
+  reading.content_crc = content_crc(lines.origin, "");
+  for (const BundledFile& file : reading.files)
+    reading.content_crc = base::crc32c(file.lines, base::crc32c(file.source, reading.content_crc));
+  if (!input::repaired_lines(lines.body.view())) return {};
+  std::string repaired;
+  for (const BundledFile& file : reading.files) {
+    std::string text = input::repaired_lines(file.lines).value_or(std::string(file.lines));
+    if (!text.ends_with('\n')) text += '\n';
+    repaired +=
+        fmt::format("{} {} {}\n{}", text.size(), file.written_ns.value_or(0), file.source, text);
+  }
+  lines.body = make_body(std::move(repaired));
+  reading.files = TRY(split_bundle(lines.body.view()));
+  return {};
+}
 
 Result<Reading> read_origin(const Ingester& ingester, Lines& lines) {
   const IngestLimits limits = ingester.limits();
   const std::int64_t receipt_ns = limits.receipt_ns(ingester.clock().wall_ns());
   Reading reading{.options = TRY(parser_options(lines.origin, limits, receipt_ns))};
+  reading.options.cells_max = kBatchCellsMax;
+  reading.batch_id = lines.origin.batch_id;
+  reading.rules = lines.origin.rules;
+  reading.origin = lines.origin;
+  // An empty bundle asks whether every node that a retry may reach knows the format. This node may
+  // learn of level 10 a moment after the one that was asked.
+  if (lines.hints.format == kBundleFormat && !reading.rules.is_probe()) {
+    if (!reading.rules.corrects())
+      return Error{lines.body.size == 0 ? ErrorCode::kInvalidArgument : ErrorCode::kUnavailable,
+                   "the format 'files' needs feature level 10", "send each file on its own"};
+    TRY(read_bundle(lines, reading));
+    return reading;
+  }
   lines.hints.sourcetype = lines.origin.sourcetype;
   // Of the body as it came: a retry brings the same.
   reading.content_crc = content_crc(lines.origin, lines.body.view());
@@ -170,13 +189,9 @@ Result<Reading> read_origin(const Ingester& ingester, Lines& lines) {
                                  ingester.limits().body_bytes_max, reading.hints));
   const BodyPlan plan = TRY(plan_body(lines.hints, lines.body.view()));
   reading.options.format = plan.format;
-  reading.options.cells_max = kBatchCellsMax;
-  reading.batch_id = lines.origin.batch_id;
-  reading.rules = lines.origin.rules;
-  reading.origin = lines.origin;
   reading.declared_json = plan.declared_json;
-  reading.written_ns = TRY(written_time(lines.origin, reading.options));
   if (plan.is_one_document) lines.body = make_body(compact_document(lines.body.view()));
+  reading.files = {{"", TRY(written_time(lines.origin, reading.options)), lines.body.view()}};
   return reading;
 }
 

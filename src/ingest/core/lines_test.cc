@@ -70,6 +70,43 @@ TEST_F(LinesTest, AreRefusedOneByOneForEver) {
   EXPECT_EQ(ingester_.counters().failed_events, 3U);
 }
 
+TEST_F(LinesTest, OfSeveralFilesKeepTheirSourcesAndAreStoredOnce) {
+  const Origin origin{.batch_id = "b"};
+  EXPECT_EQ(store("8 0 a b\none\ntwo\n5 0 c\ncaf\xe9\n", origin, {.format = "files"}).stored, 3U);
+  const std::string touched =
+      "8 " + std::to_string(testing::kNow) + " a b\none\ntwo\n5 0 c\ncaf\xe9\n";
+  EXPECT_TRUE(store(touched, origin, {.format = "files"}).is_retry);
+  EXPECT_THAT(sink_.values("_source"), ElementsAre("a b", "a b", "c"));
+  EXPECT_THAT(sink_.values("_raw"), ElementsAre("one", "two", "café"));
+  for (const char* body : {"x\n", "9 0 a\nx\n", "1 0 a\nx\n", "2 -1 a\nx\n", "2 0 \xff\nx\n"})
+    EXPECT_TRUE(store(body, {}, {.format = "files"}).refusal) << body;
+}
+
+TEST_F(LinesTest, OfSeveralFilesWaitForLevel10) {
+  const Origin early{.rules = {.has_level_10 = false}};
+  EXPECT_FALSE(is_for_now(store("", early, {.format = "files"}).refusal.value().reason));
+  EXPECT_TRUE(is_for_now(store("2 0 a\nx\n", early, {.format = "files"}).refusal.value().reason));
+}
+
+TEST_F(LinesTest, OfSeveralFilesNeedAccessToEachSource) {
+  const auto check = [](std::string_view /*index*/, std::string_view source) {
+    return source == "a" ? Result<>() : Error{ErrorCode::kForbidden, "no"};
+  };
+  EXPECT_TRUE(store("2 0 a\nx\n2 0 b\ny\n", {.check_write = check}, {.format = "files"}).refusal);
+  EXPECT_EQ(store("2 0 a\nx\n", {.check_write = check}, {.format = "files"}).stored, 1U);
+}
+
+TEST_F(LinesTest, OfFilesWithDifferentFieldsAreStoredInParts) {
+  std::string body;
+  for (int file = 100; file < 400; ++file) {
+    body += "330 0 a\n";
+    for (int line = 0; line < 30; ++line) body += "{\"f" + std::to_string(file) + "\":1}\n";
+  }
+  EXPECT_EQ(store(body, {.batch_id = "b"}, {.format = "files"}).stored, 9000U);
+  EXPECT_TRUE(store(body, {.batch_id = "b"}, {.format = "files"}).is_retry);
+  EXPECT_EQ(sink_.values("_raw").size(), 9000U);
+}
+
 TEST_F(LinesTest, AreStoredOnceForEachBatchId) {
   const Origin origin{.batch_id = "b-1"};
   EXPECT_FALSE(store("one\ntwo\n", origin).is_retry);

@@ -1,0 +1,171 @@
+#include "ingest/core/bundle_parser.h"
+
+#include <algorithm>
+#include <charconv>
+#include <string>
+#include <unordered_set>
+#include <utility>
+
+#include "data/event/attached_fields.h"
+#include "data/event/parse/field_corrections.h"
+#include "data/event/parse/label_column.h"
+#include "platform/base/utf8.h"
+
+namespace lynxdb::ingest {
+namespace {
+
+// With the space behind it.
+std::optional<std::uint64_t> take_header_number(std::string_view& header) {
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(header.data(), header.data() + header.size(), number);
+  header.remove_prefix(static_cast<std::size_t>(end - header.data()));
+  if (error != std::errc() || !header.starts_with(' ')) return std::nullopt;
+  header.remove_prefix(1);
+  return number;
+}
+
+// The beginning tells how to read all of it.
+event::InputTraits traits_of(event::TimeProbe& probe, const BundledFile& file) {
+  constexpr std::size_t kSampleBytes = std::size_t{64} << 10U;
+  event::InputTraits traits = probe.traits_of(file.lines.substr(0, kSampleBytes), file.written_ns);
+  traits.is_request = !file.written_ns;
+  if (traits.has_clocks && file.lines.size() > kSampleBytes)
+    probe.set_last_clock(traits, *probe.last_time(file.lines, traits, traits.first_time_ns));
+  return traits;
+}
+
+// concat() spells out dictionaries, which would log a file's path with each of its events.
+event::EventBatch concat_with_labels(const std::vector<event::EventBatch>& batches) {
+  event::EventBatch all = event::concat(batches);
+  for (const std::string_view name :
+       {event::kSource, event::kSourcetype, event::kIndex, event::kHost, event::kAttachedNames}) {
+    const event::ColumnPtr* const column = all.find(name);
+    if (column == nullptr || (*column)->kind() != event::Kind::kString) continue;
+    event::LabelColumn labels;
+    for (std::size_t row = 0; row < all.rows(); ++row)
+      (*column)->is_null(row) ? labels.append_null()
+                              : labels.append((*column)->string_values()[row]);
+    if (event::ColumnPtr made = labels.finish()) all.set(name, std::move(made));
+  }
+  return all;
+}
+
+// Corrections do not move the cuts, so the columns that they add need a limit of their own.
+void limit_added_columns(event::EventBatch& batch, std::unordered_set<std::string>& names,
+                         std::size_t names_max) {
+  const std::size_t fields = batch.field_count();
+  for (std::size_t i = fields; i-- > 0;) {
+    const std::string name = batch.fields()[i].name;
+    if (names.size() < names_max) names.insert(name);
+    if (!names.contains(name)) batch.remove(name);
+  }
+  if (batch.field_count() < fields)
+    batch.set(event::kTruncatedField,
+              event::Column::constant(event::Value::boolean(true), batch.rows()));
+}
+
+BundleParser::Part join_parts(std::vector<BundleParser::Part> parts) {
+  BundleParser::Part all;
+  const bool corrects =
+      std::ranges::any_of(parts, [](const auto& part) { return part.corrected.has_value(); });
+  std::vector<event::EventBatch> received;
+  std::vector<event::EventBatch> corrected;
+  for (BundleParser::Part& part : parts) {
+    for (event::LineError& error : part.chunk.errors) {
+      error.line += all.chunk.counts.events + all.chunk.counts.errors;
+      all.chunk.errors.push_back(std::move(error));
+    }
+    all.chunk.counts += part.chunk.counts;
+    if (part.chunk.batch.rows() == 0) continue;
+    if (corrects) corrected.push_back(std::move(part.corrected).value_or(part.chunk.batch));
+    received.push_back(std::move(part.chunk.batch));
+  }
+  all.chunk.batch = concat_with_labels(received);
+  if (corrects) all.corrected = concat_with_labels(corrected);
+  return all;
+}
+
+}  // namespace
+
+Result<std::vector<BundledFile>> split_bundle(std::string_view body) {
+  constexpr std::size_t kFilesMax = 1000;
+  constexpr std::size_t kSourceBytesMax = 256;
+  constexpr std::uint64_t kLastNs = 9'000'000'000'000'000'000U;
+  std::vector<BundledFile> files;
+  while (!body.empty()) {
+    if (files.size() == kFilesMax)
+      return Error{ErrorCode::kInvalidArgument, "the body has more than 1000 files",
+                   "send them in several requests"};
+    std::string_view header = body.substr(0, body.find('\n'));
+    body.remove_prefix(std::min(header.size() + 1, body.size()));
+    const std::optional<std::uint64_t> bytes = take_header_number(header);
+    const std::optional<std::uint64_t> time = take_header_number(header);
+    if (!bytes || !time || *bytes > body.size() || !body.substr(0, *bytes).ends_with('\n') ||
+        *time > kLastNs || header.size() > kSourceBytesMax || !base::is_utf8(header))
+      return Error{ErrorCode::kInvalidArgument,
+                   "file " + std::to_string(files.size() + 1) + " of the body is malformed",
+                   "send a line 'BYTES TIME SOURCE', and then that many bytes of whole lines"};
+    files.push_back({header, std::nullopt, body.substr(0, *bytes)});
+    if (*time > 0) files.back().written_ns = static_cast<std::int64_t>(*time);
+    body.remove_prefix(*bytes);
+  }
+  return files;
+}
+
+BundleParser::BundleParser(Body body, std::vector<BundledFile> files,
+                           const event::ParserOptions& options)
+    : body_(std::move(body)),
+      files_(std::move(files)),
+      cells_max_(options.cells_max),
+      has_source_(options.source.has_value()),
+      parser_(options),
+      probe_(options) {}
+
+BundleParser::Part BundleParser::parse_next() {
+  if (held_) return *std::exchange(held_, std::nullopt);
+  BundledFile& file = files_[next_file_];
+  const bool is_rest = traits_.has_value();
+  if (!is_rest) traits_ = traits_of(probe_, file);
+  Part part{parser_.parse(file.lines, body_.bytes,
+                          {.is_rest = is_rest,
+                           .traits = &*traits_,
+                           .time_before_ns = is_rest ? time_before_ns_ : std::nullopt})};
+  event::ParsedChunk& chunk = part.chunk;
+  time_before_ns_ = chunk.last_time_ns;
+  let_go_of_body(chunk.batch, file.lines.size() - chunk.rest.size());
+  if (!has_source_ && !file.source.empty())
+    chunk.batch.set(
+        event::kSource,
+        event::Column::strings(std::vector(chunk.batch.rows(), file.source), {body_.bytes}));
+  if (chunk.corrections != nullptr && !chunk.corrections->empty())
+    std::move(*chunk.corrections).apply(part.corrected.emplace(chunk.batch));
+  file.lines = chunk.rest;
+  if (file.lines.empty()) {
+    ++next_file_;
+    traits_.reset();
+  }
+  return part;
+}
+
+BundleParser::Part BundleParser::next() {
+  if (files_.size() == 1 && files_[0].source.empty()) return parse_next();
+  std::vector<Part> parts;
+  std::unordered_set<std::string> names;
+  std::size_t rows = 0;
+  while (has_more()) {
+    Part part = parse_next();
+    rows += part.chunk.batch.rows();
+    for (const event::Field& field : part.chunk.batch.fields()) names.insert(field.name);
+    if (!parts.empty() && rows * names.size() > cells_max_) {
+      held_ = std::move(part);
+      break;
+    }
+    parts.push_back(std::move(part));
+  }
+  const std::size_t names_max = names.size() + std::max<std::size_t>(cells_max_ / (rows + 1), 16);
+  for (Part& part : parts)
+    if (part.corrected) limit_added_columns(*part.corrected, names, names_max);
+  return join_parts(std::move(parts));
+}
+
+}  // namespace lynxdb::ingest
