@@ -4073,7 +4073,7 @@ components:
       name: format
       in: query
       description: Input format. Overrides `Content-Type`.
-      schema: {type: string, enum: [auto, json, syslog, clf, raw, exact]}
+      schema: {type: string, enum: [auto, json, syslog, clf, raw, exact, files]}
     ingest_time:
       name: time
       in: query
@@ -4093,7 +4093,7 @@ components:
       name: X-Format
       in: header
       description: Input format. Overrides `Content-Type`.
-      schema: {type: string, enum: [auto, json, syslog, clf, raw, exact]}
+      schema: {type: string, enum: [auto, json, syslog, clf, raw, exact, files]}
     X-Time:
       name: X-Time
       in: header
