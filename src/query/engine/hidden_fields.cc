@@ -6,6 +6,7 @@
 #include "data/event/attached_fields.h"
 #include "data/event/json_writer.h"
 #include "data/event/label_fields.h"
+#include "data/event/parse/export_names.h"
 #include "data/event/parse/field_corrections.h"
 #include "data/event/parse/held_lines.h"
 #include "data/event/parse/label_column.h"
@@ -64,7 +65,9 @@ bool may_be_json_text(event::ValueView value) {
 
 bool holds_lines(std::string_view field) {
   while (field.starts_with(event::kLinePrefix)) field.remove_prefix(event::kLinePrefix.size());
-  return std::ranges::find(event::kLineHolders, field) != event::kLineHolders.end();
+  // A hit's line has two names, such as `message` and `_source.message`.
+  return std::ranges::count(event::kLineHolders, field) > 0 ||
+         std::ranges::count(event::kExportedLines, event::name_in_hit(field)) > 0;
 }
 
 RowMask without_hidden(const event::Field& field, const HiddenFields& hidden, RowMask rows,
@@ -196,6 +199,8 @@ HiddenFields::HiddenFields(std::span<const std::string> patterns) {
   for (const std::string& pattern : patterns) {
     patterns_.push_back(pattern);
     if (const auto target = event::alias_target(pattern)) patterns_.emplace_back(*target);
+    // The members of an Elasticsearch hit are fields under both names.
+    if (pattern.starts_with("_source.")) patterns_.emplace_back(event::name_in_hit(pattern));
     if (std::string path = without_subscripts(pattern); path != pattern)
       patterns_.push_back(std::move(path));
   }
@@ -212,6 +217,8 @@ HiddenFields::Effect HiddenFields::effect_on(std::string_view field) const {
     return Effect::kNone;
   Effect effect =
       std::max(effect_by_name(field), holds_lines(field) ? Effect::kLinesOnly : Effect::kNone);
+  if (field.starts_with("_source."))
+    effect = std::max(effect, effect_by_name(event::name_in_hit(field)));
   while (field.starts_with(event::kLinePrefix)) {
     field.remove_prefix(event::kLinePrefix.size());
     effect = std::max(effect, effect_by_name(field));
@@ -230,7 +237,8 @@ bool HiddenFields::may_hide_spelling(std::string_view request) const {
            event::is_spelled_as(std::string(event::kLinePrefix).append(name), request);
   };
   return std::ranges::any_of(patterns_, may_hide) ||
-         std::ranges::any_of(event::kLineHolders, is_requested) || is_requested(event::kRaw) ||
+         std::ranges::any_of(event::kLineHolders, is_requested) ||
+         std::ranges::any_of(event::kExportedLines, is_requested) || is_requested(event::kRaw) ||
          is_requested(event::kAttachedValues) || is_requested(event::kLabelNames);
 }
 

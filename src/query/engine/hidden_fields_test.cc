@@ -14,11 +14,13 @@ namespace {
 TEST(HiddenColumns, AreThoseOfTheNameBelowItAndJsonTextAboveIt) {
   using enum HiddenFields::Effect;
   const HiddenFields hidden(std::vector<std::string>{"user", "items[0].pin", "tok*"});
-  for (const char* field : {"user", "user.email", "items.pin", "token", "_raw"})
+  for (const char* field : {"user", "user.email", "items.pin", "token", "_raw", "_source.user"})
     EXPECT_EQ(hidden.effect_on(field), kAll) << field;
   for (const char* field : {"User", "username", "items.name", "item", "_time"})
     EXPECT_EQ(hidden.effect_on(field), kNone) << field;
   EXPECT_EQ(hidden.effect_on("items"), kJsonOnly);
+  EXPECT_EQ(hidden.effect_on("@message"), kLinesOnly);
+  EXPECT_EQ(HiddenFields(std::vector<std::string>{"_source.pin"}).effect_on("pin"), kAll);
   EXPECT_EQ(HiddenFields(std::vector<std::string>()).effect_on("_raw"), kNone);
 }
 

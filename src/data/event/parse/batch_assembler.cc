@@ -63,6 +63,7 @@ struct InitialNames {
   std::vector<std::string> time_fields;
   bool legacy_routing = false;
   ShippedLine shipped_line = ShippedLine::kNone;
+  bool reads_exports = false;
   std::vector<std::pair<std::string, NameRole>> roles{};
 };
 
@@ -75,12 +76,13 @@ InitialNames& initial_names(const ParserOptions& options) {
     if (set.projection.all == options.projection.all &&
         set.projection.fields == options.projection.fields &&
         set.time_fields == options.time_fields && set.legacy_routing == options.legacy_routing &&
-        set.shipped_line == options.shipped_line)
+        set.shipped_line == options.shipped_line && set.reads_exports == reads_exports(options))
       return set;
   }
   if (sets.size() == kSetsMax) sets.erase(sets.begin());
   return sets.emplace_back(InitialNames{options.projection, options.time_fields,
-                                        options.legacy_routing, options.shipped_line});
+                                        options.legacy_routing, options.shipped_line,
+                                        reads_exports(options)});
 }
 
 }  // namespace
@@ -150,11 +152,18 @@ NameRole BatchAssembler::role_of(std::string_view name) const {
   }
   role.holder = holder_of(name);
   if (wants_time_) role.time = time_name(name, options_.time_fields);
+  if (wants_time_ && reads_exports(options_)) role.time = exported_time_name(name, role.time);
   if (options_.oldest_guess_ns == kNoGuesses && is_vague(role.time)) role.time = {};
   if (wants_host_) role.host_rank = host_rank_of(name);
   if (wants_host_ && role.host_rank == 0 && !options_.legacy_routing)
     role.host_rank = node_rank_of(name);
   if (shipped_line() != ShippedLine::kNone) add_shipper_role(name, shipped_line(), role);
+  if (shipped_line() == ShippedLine::kNone) role.signs = export_signs_of(name);
+  role.holds_export = !options_.projection.all && may_hold_export(name);
+  if (reads_exports(options_)) {
+    if (wants_host_ && is_exported_host_name(name)) role.host_rank = kOtherHostRank;
+    if (std::ranges::count(kOtherMessages, name) > 0) role.holder = NameRole::Holder::kOtherMessage;
+  }
   role.is_field = role.special == Special::kNone && options_.projection.wants(name);
   role.wants_below = wants_below(name);
   // Whether a document has a level must not depend on the projection.
@@ -163,6 +172,16 @@ NameRole BatchAssembler::role_of(std::string_view name) const {
     role.wants_below =
         options_.projection.wants("level") || options_.projection.wants("error_severity");
   return role;
+}
+
+bool BatchAssembler::has_exported_time_or_host() const {
+  return std::ranges::any_of(std::span(slots_).subspan(kFixedSlots), [this](
+                                                                         const SlotState& state) {
+    const TimeName known = state.role.time;
+    // A further name of a time matters only to events that have none.
+    return is_exported_host_name(state.name) || ((known.rank != 0 || times_.has_gaps()) &&
+                                                 exported_time_name(state.name, known) != known);
+  });
 }
 
 Slot BatchAssembler::add_slot(std::string_view name, const NameRole& role) {

@@ -35,6 +35,7 @@
 #include "data/event/kubernetes_names.h"
 #include "data/event/parse/event_parser.h"
 #include "data/event/parse/event_times.h"
+#include "data/event/parse/export_names.h"
 #include "data/event/parse/field_corrections.h"
 #include "data/event/parse/host_names.h"
 #include "data/event/parse/label_column.h"
@@ -86,12 +87,13 @@ struct NameRole {
     kJournalTime,
     kVectorMark,
     kMsg,
+    kOtherMessage,
     kLevel  // The document states its level, so its message is not searched for one.
   };
-  static constexpr std::size_t kHolders = 9;
+  static constexpr std::size_t kHolders = 10;
   // The first of these that a document has is its message.
-  static constexpr std::array<Holder, 4> kMessages = {Holder::kMessage, Holder::kMsg, Holder::kLog,
-                                                      Holder::kJournalMessage};
+  static constexpr std::array<Holder, 5> kMessages = {
+      Holder::kMessage, Holder::kMsg, Holder::kLog, Holder::kJournalMessage, Holder::kOtherMessage};
 
   Special special = Special::kNone;  // Not an ordinary field.
   Holder holder = Holder::kNone;
@@ -100,6 +102,8 @@ struct NameRole {
   bool is_field = false;       // An ordinary field that the projection wants.
   bool wants_below = false;    // Some name below it (`name.x`) means something.
   bool is_level = false;       // Only known with ParserOptions::shipped_line.
+  bool holds_export = false;   // See may_hold_export().
+  ExportSigns signs = 0;
 
   bool may_hold_event() const {
     return holder == Holder::kLog || holder == Holder::kMessage ||
@@ -154,6 +158,9 @@ class BatchAssembler {
   bool wants_fields() const { return wants_fields_; }  // Any field that is not built in.
   ShippedLine shipped_line() const { return options_.shipped_line; }
   std::int64_t oldest_ns() const { return options_.oldest_ns; }
+
+  // Whether reads_exports() could give a row of the chunk another time or host.
+  bool has_exported_time_or_host() const;
 
   // --- One row
   void begin_row();
@@ -249,6 +256,7 @@ class BatchAssembler {
   // For a value of the line that is not set, because the row has() one.
   void pass_over(Slot slot, ValueView value);
   void correct_host(std::string_view host, std::string_view of_line);
+  void correct_to_absent(Slot slot);
   // Role filters must tell a field that was cut off from one that was never sent.
   void mark_cut_off();
   // Of all rows since begin_chunk.

@@ -15,6 +15,7 @@ ParserOptions only_times(ParserOptions options) {
   options.projection = {.all = false, .fields = {std::string(kTime)}};
   options.raw_contains.clear();
   options.attached = AttachedColumn::kNone;
+  if (options.corrections == Corrections::kListed) options.corrections = Corrections::kNone;
   options.cells_max = 0;
   options.cut_long_lines = true;
   return options;

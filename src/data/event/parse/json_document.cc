@@ -36,6 +36,8 @@ std::string_view JsonDocument::repaired(std::string_view text) {
 
 JsonDocument::Outcome JsonDocument::read_strictly(std::string_view text) {
   row_.begin();
+  text_ = text;
+  signs_ = 0;
   holders_.fill(nullptr);
   end_ = text.data() + text.size();
   counts_ = assembler_.counts_unwanted(text.size());
@@ -57,6 +59,7 @@ JsonDocument::Outcome JsonDocument::read_strictly(std::string_view text) {
 }
 
 bool JsonDocument::add_object(std::string_view text) {
+  signs_ = 0;
   holders_.fill(nullptr);
   end_ = text.data() + text.size();
   counts_ = assembler_.counts_unwanted(text.size());
@@ -103,17 +106,17 @@ bool JsonDocument::walk_member(JsonReader& in, std::size_t level, Shape* shape) 
   }
   const Slot slot = assembler_.slot_after(previous_, full_name);
   if (slot != BatchAssembler::kNoSlot) previous_ = slot;
-  if (slot != BatchAssembler::kNoSlot) {
+  if (slot != BatchAssembler::kNoSlot && in.peek() != '{') {
     const Holder holder = assembler_.role(slot).holder;
-    if (holder != Holder::kNone && in.peek() != '{' &&
-        (holder != Holder::kLevel || in.peek() != 'n'))
+    signs_ |= assembler_.role(slot).signs;
+    if (holder != Holder::kNone && (holder != Holder::kLevel || in.peek() != 'n'))
       value_of(holder) = in.position();
   }
   const bool goes_down = in.peek() == '{' && level < kLevelsMax;
   if (counts_ && !goes_down) count_value(in, slot);
   const bool is_idle = slot != BatchAssembler::kNoSlot && assembler_.role(slot).is_idle();
   if (is_attaching_ && (is_idle || !goes_down)) assembler_.attach(slot);
-  if (is_idle && !(counts_ && goes_down)) {
+  if (is_idle && !(goes_down && (counts_ || assembler_.role(slot).holds_export))) {
     path_.resize(path_size);
     return in.skip_value();
   }
@@ -168,7 +171,7 @@ bool JsonDocument::walk_value(JsonReader& in, Slot slot) {
 bool JsonDocument::add_string(JsonReader& in, Slot slot) {
   JsonString string;
   if (!in.read_string(string)) return false;
-  if (slot == BatchAssembler::kNoSlot) return true;
+  if (!is_read(slot)) return true;
   row_.add(slot, ValueView::string(unescaped(string)));
   return true;
 }

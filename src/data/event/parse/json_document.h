@@ -48,6 +48,10 @@ class JsonDocument {
   // is none when read strictly is repaired where it can be.
   Outcome read(std::string_view text);
   bool was_repaired() const { return was_repaired_; }
+  // Of the last read(), as strict JSON.
+  std::string_view text() const { return text_; }
+  // Of the last object.
+  ExportSigns signs() const { return signs_; }
   // What is nearly a JSON object as a strict one, kept by the arena. Empty when it is none.
   std::string_view repaired(std::string_view text);
   const JsonEnvelope& envelope() const { return envelope_; }
@@ -117,6 +121,8 @@ class JsonDocument {
   std::vector<ValueView> elements_;
   std::array<const char*, NameRole::kHolders> holders_{};
   const char* end_ = nullptr;  // Of the document.
+  std::string_view text_;
+  ExportSigns signs_ = 0;
   JsonEnvelope envelope_;
   JsonRepair repair_;
   bool was_repaired_ = false;

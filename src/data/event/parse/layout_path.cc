@@ -59,7 +59,7 @@ bool append_short_decimal(std::string_view text, ColumnBuilder& column) {
 
 bool LayoutPath::is_read(const NameRole& role) const {
   using Special = NameRole::Special;
-  if (role.is_idle()) return false;
+  if (!role.is_field && !role.has_meaning()) return false;
   if (role.special == Special::kSource) return assembler_.wants_source();
   if (role.special == Special::kRaw) return assembler_.wants_raw();
   return true;
@@ -71,16 +71,21 @@ const LayoutPath::Bindings& LayoutPath::bindings(std::size_t layout) {
   bindings.emplace();
   const std::vector<std::string>& names = layouts_.layout(layout).names();
   bool has_stream = false;
+  ExportSigns signs = 0;
   auto best_message = NameRole::kMessages.end();
   for (std::size_t i = 0; i < names.size(); ++i) {
     const Slot slot = assembler_.slot(names[i]);
     const NameRole role = slot == BatchAssembler::kNoSlot ? NameRole() : assembler_.role(slot);
     if (role.holder == NameRole::Holder::kLog) bindings->log = i;
     if (role.holder == NameRole::Holder::kMessage) bindings->message = i;
+    signs |= role.signs;
     has_stream = has_stream || role.holder == NameRole::Holder::kStream;
     if (role.holder == NameRole::Holder::kLevel) bindings->levels.push_back(i);
     const auto message = std::find(NameRole::kMessages.begin(), best_message, role.holder);
-    if (message != best_message && parser_.reads_message_levels()) {
+    // Of several such names the last counts, as in the full parser.
+    const bool is_later = role.holder == NameRole::Holder::kOtherMessage &&
+                          message != NameRole::kMessages.end() && *message == role.holder;
+    if ((message != best_message || is_later) && parser_.reads_message_levels()) {
       best_message = message;
       bindings->level_source = i;
     }
@@ -89,6 +94,7 @@ const LayoutPath::Bindings& LayoutPath::bindings(std::size_t layout) {
     bindings->values.push_back(
         {.value = i, .slot = slot, .only_field = role.is_field && !role.has_meaning()});
   }
+  bindings->is_export = is_export(signs);
   if (has_stream) bindings->container_log = bindings->log;
   return *bindings;
 }
@@ -250,6 +256,7 @@ const char* LayoutPath::append_by_layout(const char* line) {
   const std::optional<std::string_view> raw = raw_of(line, match->line_end);
   if (!raw) return nullptr;
   const Bindings& known = bindings(match->layout);
+  if (known.is_export && parser_.meet_export()) return nullptr;
   const JsonSlice* const log = known.container_log ? &match->values[*known.container_log] : nullptr;
   if (log == nullptr && holds_event(known, match->values)) return nullptr;
   if (options_.shipped_line == ShippedLine::kLogOrMessage && log == nullptr) {
@@ -282,7 +289,8 @@ void LayoutPath::bind(std::uint32_t number) {
   members_[number] = {.binding = {.slot = slot, .only_field = role.is_field && !role.has_meaning()},
                       .is_bound = true,
                       .is_read = slot == BatchAssembler::kNoSlot || is_read(role),
-                      .holder = role.holder};
+                      .holder = role.holder,
+                      .signs = role.signs};
 }
 
 const char* LayoutPath::append_by_route(const char* line) {
@@ -296,10 +304,13 @@ const char* LayoutPath::append_by_route(const char* line) {
   const auto holder = [&](Holder which) -> auto& {
     return holders[static_cast<std::size_t>(which)];
   };
+  ExportSigns signs = 0;
   for (const auto& [slice, number] : match->values) {
     if (!members_[number].is_bound) bind(number);
     holder(members_[number].holder) = &slice;
+    signs |= members_[number].signs;
   }
+  if (is_export(signs) && parser_.meet_export()) return nullptr;
   // As JsonDocument::event_inside.
   const JsonSlice* const log = holder(Holder::kStream) != nullptr ? holder(Holder::kLog) : nullptr;
   if (log == nullptr) {

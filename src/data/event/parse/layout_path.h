@@ -62,6 +62,7 @@ class LayoutPath {
     // Searched for a level unless one of `levels` has a value.
     std::optional<std::size_t> level_source;
     std::vector<std::size_t> levels;
+    bool is_export;  // A default here would keep std::optional from constructing it.
   };
 
   // The same of a member of the routes.
@@ -70,6 +71,7 @@ class LayoutPath {
     bool is_bound = false;
     bool is_read = false;
     NameRole::Holder holder = NameRole::Holder::kNone;
+    ExportSigns signs = 0;
   };
 
   const char* append_by_layout(const char* line);

@@ -302,8 +302,13 @@ bool LineParser::parse_json(std::string_view text, std::string_view raw, std::ui
           (inside.is_container_line || (inside.is_shipped_line && !inside.text.starts_with('{')) ||
            (!inside.is_journal_entry && inside.text.data() == nullptr));
       RowHead head = row_.head(raw);
-      add_level_of_message(message_for_level(inside));
-      add_event_inside(inside, head, 0);
+      if (is_export(document_.signs()) && meet_export()) {
+        was_document_ = false;
+        add_export(inside, head);
+      } else {
+        add_level_of_message(message_for_level(inside));
+        add_event_inside(inside, head, 0);
+      }
       end_row(head, is_cut, report);
       return true;
     }

@@ -82,6 +82,14 @@ class LineParser {
   bool reads_message_levels() const { return reads_message_levels_; }
   void add_level_of_message(const JsonString& message);
 
+  // For a document that is_export(). True: only parse_line() can read it.
+  bool meet_export() {
+    has_met_export_ = true;
+    return reads_exports(options_);
+  }
+  // Since the last call.
+  bool take_met_export() { return std::exchange(has_met_export_, false); }
+
  private:
   using Speaker = BatchAssembler::Speaker;
 
@@ -99,6 +107,9 @@ class LineParser {
   void add_object_inside(std::string_view object, RowHead& head, int level);
   RowHead add_wrapped(const Wrapper& wrapper, int level);
   void add_event_inside(const JsonDocument::EventInside& inside, RowHead& head, int level);
+  // For the document that was just read, instead of add_event_inside().
+  void add_export(JsonDocument::EventInside inside, RowHead& head);
+  JsonDocument::EventInside add_stored_document(std::string_view object, RowHead& head);
 
   bool parse_as(Format format, std::string_view line, bool is_cut, ChunkReport& report);
   std::string_view shown(std::string_view text) {
@@ -121,6 +132,7 @@ class LineParser {
   SyslogReader syslog_;
   const bool reads_message_levels_;
   bool was_document_ = false;
+  bool has_met_export_ = false;
 };
 
 }  // namespace lynxdb::event

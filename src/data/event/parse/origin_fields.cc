@@ -89,6 +89,10 @@ void BatchAssembler::correct_host(std::string_view host, std::string_view of_lin
   corrections_.set(rows_, kHost, ValueView::string(label(host)));
 }
 
+void BatchAssembler::correct_to_absent(Slot slot) {
+  if (options_.corrections != Corrections::kNone) corrections_.set(rows_, name(slot), {});
+}
+
 Value BatchAssembler::list_of(std::span<const ValueView> elements) {
   std::vector<Value> values;
   values.reserve(elements.size());

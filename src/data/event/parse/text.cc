@@ -104,6 +104,12 @@ class UrlFields {
     return false;
   }
 
+  // Whoever requests a URL must not choose the level of its log line.
+  void remove_levels(BatchAssembler& assembler) const {
+    for (std::size_t i = 0; i < size_; ++i)
+      if (is_exported_level_name(assembler.name(slots_[i]))) assembler.correct_to_absent(slots_[i]);
+  }
+
  private:
   std::array<Slot, 32> slots_{};
   std::size_t size_ = 0;
@@ -162,6 +168,7 @@ TextMeta add_key_values(BatchAssembler& assembler, std::string_view text,
     else
       assembler.pass_over(slot, value);
   }
+  url_fields.remove_levels(assembler);
   if (times.is_empty()) return meta;
   const bool guesses = defaults.oldest_guess_ns != kNoGuesses;
   meta.time = times.find(defaults, guesses ? assembler.oldest_ns() : kNoGuesses);

@@ -34,6 +34,18 @@ TimestampDefaults in_zone(TimestampDefaults defaults, const TimeZone& zone) {
   return defaults;
 }
 
+std::optional<std::int64_t> timestamp_as_named(TimePart part, ValueView value,
+                                               const TimestampDefaults& defaults) {
+  if (part == TimePart::kUtc) return timestamp_of(value, in_zone(defaults, TimeZone()));
+  const double least = part == TimePart::kEpochMs ? 1e11 : part == TimePart::kEpochUs ? 1e14 : 1e17;
+  const ValueView number =
+      value.type() == Type::kString ? parse_number(value.as_string()).value_or(value) : value;
+  if ((number.type() == Type::kInt && static_cast<double>(number.as_int()) < least) ||
+      (number.type() == Type::kFloat && number.as_float() < least))
+    return std::nullopt;
+  return timestamp_of(value, defaults);
+}
+
 // The others say more about a time.
 bool may_stand_alone(TimeName name) {
   return name.part != TimePart::kNanoseconds && name.part != TimePart::kZone;
@@ -98,6 +110,8 @@ std::optional<TimeZone> TimeFields::zone_of(TimeName time) const {
 std::optional<std::int64_t> TimeFields::time_of(const Entry& entry,
                                                 const TimestampDefaults& defaults) const {
   if (!may_stand_alone(entry.name)) return std::nullopt;
+  if (entry.name.part >= TimePart::kUtc) [[unlikely]]
+    return timestamp_as_named(entry.name.part, entry.value, defaults);
   if (entry.name.part == TimePart::kDate) {
     if (const auto ns = day_and_time(entry.value, defaults)) return ns;
   }

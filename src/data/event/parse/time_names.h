@@ -15,6 +15,11 @@ enum class TimePart : std::uint8_t {
   kSeconds,  // Whole ones; their nanoseconds have a name of the same rank.
   kNanoseconds,
   kZone,  // That of a time without one, whose name has the same rank.
+  kUtc,   // A whole time, in UTC unless it has a zone.
+  // Whole times in these units. A number that is too small for one is a duration.
+  kEpochMs,
+  kEpochUs,
+  kEpochNs,
 };
 
 struct TimeName {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 #include "query/expression/nodes/columns.h"
 
 namespace lynxdb::query {
@@ -31,6 +32,13 @@ enum class Numbers : std::uint8_t {
   kSyslog,         // 0 emergency to 7 debug.
   kWindows,        // 1 critical to 5 verbose; 0 is logged always, as audits are.
   kOpenTelemetry,  // 1 to 24, four for each level.
+  kInsights,       // 0 verbose to 4 critical, in Azure.
+  kGoogle,         // 100 debug to 800 emergency.
+  // Security findings: low is info, medium warn, high error and critical fatal.
+  kUpTo10,
+  kUpTo100,
+  kOcsf,
+  kWazuh,
 };
 
 struct LevelSource {
@@ -43,6 +51,13 @@ struct LevelSource {
 // In this order, for each event the first that says a level.
 constexpr std::array kSources = {
     LevelSource{"level", Numbers::kPino},
+    // Severities that rise come before syslog's, which falls.
+    LevelSource{"severity", Numbers::kUpTo10, "service.serviceName"},  // GuardDuty
+    LevelSource{"Severity", Numbers::kUpTo10, "Service.ServiceName"},
+    LevelSource{"severity", Numbers::kUpTo10, "device_vendor"},  // CEF
+    LevelSource{"severity", Numbers::kUpTo10, "credibility"},    // QRadar
+    LevelSource{"severity_id", Numbers::kOcsf, "class_uid"},
+    LevelSource{"SeverityName", Numbers::kUpTo10},  // CrowdStrike
     LevelSource{"severity", Numbers::kSyslog},
     LevelSource{"levelname"},
     LevelSource{"log.level", Numbers::kPino},
@@ -84,6 +99,25 @@ constexpr std::array kSources = {
     LevelSource{"level", Numbers::kSyslog, "short_message"},  // GELF
     LevelSource{"label", Numbers::kNone, "err_code"},         // MySQL
     LevelSource{"s", Numbers::kNone, "t.$date"},              // MongoDB
+    LevelSource{"Event.System.Level", Numbers::kWindows},
+    LevelSource{"System.Level", Numbers::kWindows},
+    LevelSource{"EventLevelName"},  // Azure
+    LevelSource{"SeverityLevel", Numbers::kInsights},
+    LevelSource{"severityLevel", Numbers::kInsights},
+    LevelSource{"AlertSeverity", Numbers::kUpTo10},
+    LevelSource{"LogSeverity", Numbers::kUpTo10},
+    LevelSource{"severity", Numbers::kGoogle, "logName"},
+    LevelSource{"jsonPayload.level", Numbers::kPino},
+    LevelSource{"labels.level"},  // Loki
+    LevelSource{"labels.detected_level"},
+    LevelSource{"level", Numbers::kSyslog, "gl2_source_input"},  // Graylog
+    LevelSource{"message.level", Numbers::kSyslog},
+    LevelSource{"Severity.Label", Numbers::kUpTo100},  // Security Hub
+    LevelSource{"Severity.Normalized", Numbers::kUpTo100},
+    LevelSource{"severity.description", Numbers::kUpTo10},  // Macie
+    LevelSource{"detail.severity", Numbers::kUpTo10},       // EventBridge
+    LevelSource{"finding.severity", Numbers::kUpTo10},      // Security Command Center
+    LevelSource{"rule.level", Numbers::kWazuh},
 };
 
 // Serilog leaves `@l` out of what is information.
@@ -100,7 +134,24 @@ Level level_of_number(double number, Numbers numbers) {
   const auto within = [number](double low, double high) { return number >= low && number <= high; };
   constexpr std::array kSyslog = {Level::kFatal, Level::kFatal, Level::kFatal, Level::kError,
                                   Level::kWarn,  Level::kInfo,  Level::kInfo,  Level::kDebug};
+  const auto rising = [&](double warn, double error, double fatal, double most) {
+    if (!within(0, most)) return Level::kNone;
+    if (number >= error) return number >= fatal ? Level::kFatal : Level::kError;
+    return number >= warn ? Level::kWarn : Level::kInfo;
+  };
   switch (numbers) {
+    case Numbers::kInsights:
+      return number == 0 ? Level::kTrace : rising(2, 3, 4, 4);
+    case Numbers::kGoogle:
+      return within(100, 199) ? Level::kDebug : rising(400, 500, 600, 800);
+    case Numbers::kUpTo10:
+      return rising(4, 7, 9, 10);
+    case Numbers::kUpTo100:
+      return rising(40, 70, 90, 100);
+    case Numbers::kOcsf:
+      return number == 0 ? Level::kNone : rising(3, 4, 5, 6);
+    case Numbers::kWazuh:
+      return rising(7, 12, 15, 16);
     case Numbers::kPino:
       if (within(10, 69)) return level_of_step(number, 10, 10, Level::kTrace);
       return within(100, 600) ? level_of_step(number, 100, 100, Level::kDebug) : Level::kNone;
@@ -144,7 +195,13 @@ Level level_of_text(std::string_view text, Numbers numbers) {
     return Level::kNone;
   }
   const std::optional<std::size_t> place = spl2::level_place(without_frame(text));
-  return place ? static_cast<Level>(*place) : level_with_distance(text);
+  if (place) return static_cast<Level>(*place);
+  if (numbers == Numbers::kSyslog || numbers >= Numbers::kUpTo10) {
+    if (base::equal_ignoring_case(text, "low")) return Level::kInfo;
+    if (base::equal_ignoring_case(text, "medium")) return Level::kWarn;
+    if (base::equal_ignoring_case(text, "high")) return Level::kError;
+  }
+  return level_with_distance(text);
 }
 
 Level level_of(ValueView value, Numbers numbers) {

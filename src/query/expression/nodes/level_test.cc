@@ -56,6 +56,18 @@ TEST(Level, KnowsTheLoggersOfGo) {
   EXPECT_EQ(level_of_event({{"L", warn}}), "");
 }
 
+TEST(Level, RisesWithTheSeverityOfAFinding) {
+  for (const auto& [severity, level] :
+       std::map<int, std::string>{{2, "info"}, {5, "warn"}, {8, "error"}, {9, "fatal"}}) {
+    EXPECT_EQ(level_of_event({{"severity", Value::integer(severity)},
+                              {"service.serviceName", Value::string("guardduty")}}),
+              level);
+    EXPECT_EQ(level_of_number("Severity.Normalized", std::int64_t{10} * severity), level);
+  }
+  EXPECT_EQ(level_of_event({{"severity", Value::string("High")}}), "error");
+  EXPECT_EQ(level_of_word("high"), "");
+}
+
 TEST(Level, ReadsNumbersByTheirField) {
   EXPECT_EQ(level_of_number("level", 10), "trace");
   EXPECT_EQ(level_of_number("level", 40), "warn");

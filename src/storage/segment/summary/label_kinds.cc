@@ -13,7 +13,12 @@ namespace {
 constexpr std::string_view kLevelLabels =
     " level severity levelname log_level lvl loglevel _l severity_text levelno priority"
     " severity_number level_name leveldisplayname severitytext severitynumber entrytype"
-    " error_severity record_level_name _level l label s detected_level _index _truncated ";
+    " error_severity record_level_name _level l label s detected_level _index _truncated"
+    " service_servicename device_vendor credibility severity_id class_uid severityname logname"
+    " event_system_level system_level eventlevelname severitylevel alertseverity logseverity"
+    " jsonpayload_level labels_level labels_detected_level gl2_source_input message_level"
+    " severity_label severity_normalized severity_description detail_severity finding_severity"
+    " rule_level ";
 constexpr std::string_view kServiceLabels =
     " _source source _sourcetype sourcetype index tenant stream service service_name app app_name"
     " application appname program syslog_identifier container container_name namespace"
