@@ -64,6 +64,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   check_lines(text, {.text = text, .is_all = true});
   check_lines(text, {.text = text, .is_all = true, .is_named_table = true});
+  check_lines(text, {.text = text, .is_all = true, .is_frozen = true});
   check_lines(text, {.text = text.substr(0, size / 2)});
   (void)convert(input::table_shape(text, std::nullopt), text, 1000);
   // They take much memory to begin with.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "data/event/parse/json_reader.h"
+#include "data/input/json_responses.h"
 #include "data/input/loki_streams.h"
 #include "data/input/otlp_records.h"
 #include "data/input/table_record.h"
@@ -112,6 +113,9 @@ std::size_t JsonDocuments::take_records(std::string_view text, bool is_end, std:
     at += bytes;
   }
   if (is_end) end_wrapper(out);
+  if (is_end && std::exchange(awaits_final_, false) && trouble_.places++ == 0)
+    trouble_.first =
+        "preview rows were skipped, but no final results follow; export the finished search";
   constexpr std::size_t kArenaBytesMax = std::size_t{1} << 20U;
   if (arena_.memory_bytes() > kArenaBytesMax) arena_ = event::Arena();
   return at;
@@ -129,20 +133,45 @@ std::size_t JsonDocuments::take_next(std::string_view text, bool is_end, std::st
   return 1;
 }
 
+JsonRecords JsonDocuments::records_of(std::string_view text, bool is_no_more) const {
+  return is_frozen_ ? find_records(text, is_no_more) : find_events(text, is_no_more, columns_);
+}
+
 std::size_t JsonDocuments::take_top(std::string_view text, bool is_end, std::string& out) {
+  if (open_lists_ > 0 && text.front() == ',') return 1;
+  if (open_lists_ > 0 && text.front() == ']') {
+    --open_lists_;
+    place_ = Place::kWrapper;
+    form_ = Form::kWrappers;
+    open_objects_ = 1;
+    return 1;
+  }
   const bool may_wait = !is_end && text.size() <= kRecordBytesMax;
   if (text.front() == '[') {
     const std::size_t next = text.find_first_not_of(kBetweenDocuments, 1);
     if (next == kNone && may_wait) return kNone;
+    if (!is_frozen_ && next != kNone && text[next] == '[') {
+      constexpr std::size_t kTellingBytes = 512;
+      if (text.size() < kTellingBytes && may_wait) return kNone;
+      if (has_rows_of_pairs(text.substr(0, kTellingBytes))) {
+        place_ = Place::kArray;
+        return 1;
+      }
+    }
     if (next == kNone || (text[next] != '{' && text[next] != ']'))
       return take_line(text, is_end, out);
     place_ = Place::kArray;
     return 1;
   }
   if (text.front() != '{' || unclosed_ == kUnclosedMax) return take_line(text, is_end, out);
-  JsonRecords records = find_records(text, !may_wait);
+  JsonRecords records = records_of(text, !may_wait);
   if (records.found == JsonRecords::Found::kMoreCouldTell && may_wait) return kNone;
   if (records.found != JsonRecords::Found::kYes) return take_element(text, is_end, out);
+  awaits_final_ = records.form == Form::kDraft;
+  if (records.form == Form::kWrappers) ++open_lists_;
+  out += records.lines;
+  if (records.form >= Form::kWrappers) return records.begin;
+  columns_ = std::move(records.columns);
   place_ = Place::kRecords;
   open_objects_ = records.open_objects;
   form_ = records.form;
@@ -168,10 +197,15 @@ std::size_t JsonDocuments::take_element(std::string_view text, bool is_end, std:
   if (place_ == Place::kRecords) {
     add_record(text.substr(0, read));
     if (records_.size() > kHeldRecordBytesMax) give_records(out);
+  } else if (!is_frozen_ && text.front() == '[' &&
+             has_rows_of_pairs('[' + std::string(text.substr(0, read)))) {
+    append_row(event::compacted(text.substr(0, read), arena_), {}, out);
   } else {
     const std::string_view document = event::compacted(text.substr(0, read), arena_);
     const std::string_view result =
-        is_search_result(document) ? value_of(document, "result") : std::string_view();
+        (is_frozen_ || place_ == Place::kArray) && is_search_result(document)
+            ? value_of(document, "result")
+            : std::string_view();
     out += result.starts_with('{') ? result : document;
     out += '\n';
   }
@@ -195,9 +229,8 @@ std::size_t JsonDocuments::take_nearly_json(std::string_view text, bool may_wait
   if (place_ == Place::kRecords) {
     add_record(strict);
     if (records_.size() > kHeldRecordBytesMax) give_records(out);
-  } else if (place_ == Place::kTop &&
-             find_records(strict, true).found == JsonRecords::Found::kYes) {
-    JsonDocuments records;
+  } else if (place_ == Place::kTop && records_of(strict, true).found == JsonRecords::Found::kYes) {
+    JsonDocuments records(is_frozen_);
     records.take(strict, out);
     records.end(out);
   } else {
@@ -274,6 +307,8 @@ void JsonDocuments::add_record(std::string_view element) {
   bool have_labels = true;
   if (form_ == Form::kHits && element.starts_with('{')) {
     add_hit(element);
+  } else if (form_ == Form::kRows && element.starts_with('[')) {
+    append_row(event::compacted(element, arena_), columns_, records_);
   } else if (form_ == Form::kStreams) {
     have_labels = append_entries(event::compacted(element, arena_), kLabelledBytesMax, records_);
   } else if (form_ == Form::kOtlp) {

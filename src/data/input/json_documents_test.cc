@@ -80,8 +80,7 @@ TEST(JsonDocuments, GiveTheResultsOfSplunk) {
   EXPECT_EQ(lines_of(R"({"preview":false,"offset":0,"result":{"_time":"2026-01-05","_raw":"a b"}}
 {"preview":false,"offset":1,"lastrow":true,"result":{"_raw":"c"}}
 {"preview":false,"lastrow":true})"),
-            "{\"_time\":\"2026-01-05\",\"_raw\":\"a b\"}\n{\"_raw\":\"c\"}\n"
-            "{\"preview\":false,\"lastrow\":true}\n");
+            "{\"_time\":\"2026-01-05\",\"_raw\":\"a b\"}\n{\"_raw\":\"c\"}\n");
 }
 
 TEST(JsonDocuments, KeepWhatALineOfLokiSaysItself) {
@@ -112,7 +111,7 @@ TEST(JsonDocuments, KeepEventsThatHaveLists) {
        {R"({"order":5,"items":[{"sku":1},{"sku":2}]})",
         R"({"data":[{"time":"2026-01-15T10:00:00Z"}],"level":"info"})",
         R"({"time":"2026-01-15T10:00:00Z","events":[{"time":"2026-01-15T10:00:00Z"}]})",
-        R"({"items":["a","b"]})", R"({"Records":[]})"})
+        R"({"items":["a","b"]})"})
     EXPECT_EQ(lines_of(std::string(event) + "\n"), std::string(event) + "\n");
 }
 

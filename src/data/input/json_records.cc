@@ -45,11 +45,6 @@ bool may_name_time(std::string_view name) {
          });
 }
 
-bool is_json_time(std::string_view value) {
-  if (value.starts_with('"')) value = value.substr(1, value.size() - 2);
-  return event::parse_timestamp(value, {}).has_value();
-}
-
 struct Member {
   JsonString name;
   std::string_view value;
@@ -213,9 +208,7 @@ JsonRecords Search::look_in_object(Form promised) {
     if (first == '[') continue;
     is_event_ = is_event_ || is_one_of(name.raw, kEventNames) ||
                 (is_one_of(name.raw, kTimeNames) && is_json_time(member->value));
-    const bool is_of_page = std::ranges::any_of(
-        kPageWords, [&](std::string_view word) { return name.raw.starts_with(word); });
-    if (!is_of_page) ++others_;
+    if (!is_page_word(name.raw)) ++others_;
     if (first != '{' && first != 'n')
       labels_.push_back({'"' + std::string(name.raw) + '"', std::string(member->value)});
   }
@@ -223,6 +216,25 @@ JsonRecords Search::look_in_object(Form promised) {
 }
 
 }  // namespace
+
+bool is_list_name(std::string_view name) {
+  return is_one_of(name, kWrapperNames) || is_one_of(name, kOtlpNames) ||
+         is_one_of(name, kGeneralNames);
+}
+
+bool is_page_word(std::string_view name) {
+  return std::ranges::any_of(kPageWords,
+                             [&](std::string_view word) { return name.starts_with(word); });
+}
+
+bool is_json_time(std::string_view value) {
+  if (value.starts_with('"')) value = value.substr(1, value.size() - 2);
+  return event::parse_timestamp(value, {}).has_value();
+}
+
+bool has_json_time(std::string_view text) {
+  return text.starts_with('{') && has_time(JsonReader(text));
+}
 
 bool is_cut_at(const char* position, const char* end) {
   constexpr std::ptrdiff_t kTokenBytes = 6;  // `false`, or an escape.

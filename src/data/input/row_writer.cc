@@ -6,8 +6,10 @@
 #include <unordered_set>
 #include <utility>
 
+#include "data/event/time/timestamp.h"
 #include "data/event/value.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::input {
 namespace {
@@ -84,11 +86,28 @@ void RowWriter::set_names(std::vector<std::string> names) {
   }
   time_ = {};
   rows_searched_ = 0;
+  is_kibana_ =
+      options_.reads_exports && (taken.contains("_index") || taken.contains("_score") ||
+                                 (taken.contains("@timestamp") && !taken.contains("@message")));
 }
 
 // Decided by the first row that has a time.
 void RowWriter::find_time(const std::vector<TableCell>& cells) {
   ++rows_searched_;
+  if (options_.reads_exports) {
+    std::vector<std::string> names = names_;
+    std::vector<std::string> zones;
+    for (std::string& name : names) zones.push_back(take_zone(name));
+    time_ = find_time_columns(names, cells);
+    const bool has_clock = time_.kind == TimeColumns::Kind::kDateAndClock;
+    named_zone_ = zones[has_clock && zones[time_.date].empty() ? time_.clock : time_.date];
+    // `Mar 15, 2026 @ 10:00:01.000`
+    is_kibana_ = is_kibana_ || std::ranges::any_of(cells, [](const TableCell& cell) {
+                   return cell.text.find(" @ ") != kNone &&
+                          event::parse_timestamp(cell.text, {}).has_value();
+                 });
+    return;
+  }
   if (options_.time_name.empty()) {
     time_ = find_time_columns(names_, cells);
     return;
@@ -111,11 +130,24 @@ std::string RowWriter::time_of(const std::vector<TableCell>& cells) const {
   return time += options_.zone;
 }
 
+// A time that has a zone of its own keeps it.
+void RowWriter::add_named_zone(std::string& time) const {
+  if (named_zone_.empty()) return;
+  for (const std::string_view between : {" ", " 00:00:00 "}) {
+    const std::string start = time + std::string(between);
+    const auto in_utc = event::parse_timestamp(start + "UTC", {});
+    if (!in_utc || in_utc != event::parse_timestamp(time, {})) continue;
+    time = start + named_zone_;
+    return;
+  }
+}
+
 void RowWriter::append(const std::vector<TableCell>& cells, std::string& out) {
   if (time_.kind == TimeColumns::Kind::kNone && rows_searched_ < kRowsSearched) find_time(cells);
   char before = '{';
   if (time_.kind > TimeColumns::Kind::kNamed) {
-    if (const std::string time = time_of(cells); !time.empty()) {
+    if (std::string time = time_of(cells); !time.empty()) {
+      add_named_zone(time);
       out += std::exchange(before, ',');
       out += "\"_time\":";
       event::append_json_string(time, out);
@@ -125,12 +157,13 @@ void RowWriter::append(const std::vector<TableCell>& cells, std::string& out) {
     const TableCell& cell = cells[column];
     const bool is_text = cell.is_quoted && !options_.quotes_all;
     if (!is_text && (cell.text.empty() || cell.text == options_.absent)) continue;
+    if (is_kibana_ && (cell.text == "-" || cell.text == "'-")) continue;
     out += std::exchange(before, ',');
     if (column < keys_.size())
       out += keys_[column];
     else
       out += "\"column" + std::to_string(column + 1) + "\":";
-    append_value(cell, out);
+    if (!append_spaced_number(cell.text, column, out)) append_value(cell, out);
   }
   if (before == '{') out += '{';
   out += "}\n";
@@ -141,6 +174,24 @@ void RowWriter::append_value(const TableCell& cell, std::string& out) const {
   if (cell.is_quoted && !(options_.quotes_all && is_json_number(cell.text)))
     return event::append_json_string(cell_text(cell), out);
   append_plain_value(cell.text, out);
+}
+
+// `1 204`. An ordinary space groups digits only in a table with decimal commas.
+bool RowWriter::append_spaced_number(std::string_view text, std::size_t column,
+                                     std::string& out) const {
+  constexpr std::size_t kGroup = 3;
+  if (!options_.reads_exports || text.size() <= kGroup + 1) return false;
+  const char gap = text[text.size() - kGroup - 1];
+  if (!(gap == ' ' && options_.has_decimal_commas) && gap != '\xa0' && gap != '\xaf') return false;
+  if (!is_digit(text.back()) || std::ranges::count_if(text, is_digit) > kDigitsMax) return false;
+  const std::string name = column < names_.size() ? base::lower_case(names_[column]) : "";
+  if (name.starts_with("tel") || name.starts_with("mobil") || name.find("phone") != kNone)
+    return false;
+  // With a fraction, groups are read already.
+  const std::string decimal = std::string(text) + (options_.has_decimal_commas ? ",1" : ".1");
+  if (!append_local_number(decimal, out) && !append_with_minus_sign(decimal, out)) return false;
+  out.resize(out.size() - 2);
+  return true;
 }
 
 // Spreadsheets of Scandinavia, and tables of the web, have U+2212 for a minus.

@@ -23,6 +23,8 @@ class RowWriter {
     std::string_view absent = {};     // How a cell says that it has no value.
     std::string_view zone = {};       // Of the times that are made of two columns.
     std::string_view time_name = {};  // Of the column with the time, if it is known.
+    // Zones in names, Kibana's dash, and whole numbers with spaces.
+    bool reads_exports = false;
   };
 
   RowWriter() = default;
@@ -37,6 +39,8 @@ class RowWriter {
  private:
   void find_time(const std::vector<TableCell>& cells);
   std::string time_of(const std::vector<TableCell>& cells) const;
+  void add_named_zone(std::string& time) const;
+  bool append_spaced_number(std::string_view text, std::size_t column, std::string& out) const;
   void append_value(const TableCell& cell, std::string& out) const;
   bool append_with_minus_sign(std::string_view text, std::string& out) const;
 
@@ -44,6 +48,8 @@ class RowWriter {
   std::vector<std::string> names_;
   std::vector<std::string> keys_;  // The names as JSON, with their colons.
   TimeColumns time_;
+  std::string named_zone_;  // In the names of those columns.
+  bool is_kibana_ = false;
   std::size_t rows_searched_ = 0;  // For it.
 };
 

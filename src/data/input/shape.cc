@@ -7,11 +7,13 @@
 #include "data/event/parse/json_reader.h"
 #include "data/input/binary_files.h"
 #include "data/input/container_pieces.h"
+#include "data/input/event_text.h"
 #include "data/input/event_xml.h"
 #include "data/input/flow_log.h"
 #include "data/input/journal_export.h"
 #include "data/input/json_documents.h"
 #include "data/input/json_records.h"
+#include "data/input/json_responses.h"
 #include "data/input/nul_runs.h"
 #include "data/input/table_lines.h"
 #include "data/input/table_record.h"
@@ -21,6 +23,8 @@
 
 namespace lynxdb::input {
 namespace {
+
+using Found = JsonRecords::Found;
 
 constexpr std::string_view kSpaces = " \t\r\n";
 constexpr char kRecordSeparator = '\x1e';
@@ -48,14 +52,24 @@ KindGuess look_at_array(std::string_view text) {
   return {.kind = mark != kNone && text[mark] == '=' ? Kind::kLines : Kind::kArray};
 }
 
+bool begins_with_wrapper(std::string_view text, bool is_frozen) {
+  if (is_frozen) return find_records(text, false).found == Found::kYes || is_search_result(text);
+  for (bool is_first = true; !text.empty(); is_first = false) {
+    const JsonRecords records = find_events(text, false);
+    if (records.found == Found::kMoreCouldTell) return !is_first || begins_with_wrapper(text, true);
+    if (records.form != JsonRecords::Form::kEmpty)
+      return records.found == Found::kYes || is_search_result(text);
+    text.remove_prefix(std::min(text.find_first_not_of(kSpaces, records.begin), text.size()));
+  }
+  return true;
+}
+
 // `text` begins with `{`.
-KindGuess look_at_object(std::string_view text) {
+KindGuess look_at_object(std::string_view text, bool is_frozen) {
   const std::size_t next = text.find_first_not_of(kSpaces, 1);
   if (next == kNone) return {.more_could_tell = true};
   if (text[next] != '"' && text[next] != '}') return {};
-  const JsonRecords records = find_records(text, false);
-  if (records.found == JsonRecords::Found::kYes || is_search_result(text))
-    return {.kind = Kind::kDocuments};
+  if (begins_with_wrapper(text, is_frozen)) return {.kind = Kind::kDocuments};
 
   const std::size_t line_end = text.find('\n');
   event::JsonReader reader(text);
@@ -75,12 +89,13 @@ KindGuess look_at_object(std::string_view text) {
   return {.kind = behind != kNone && text[behind] == '{' ? Kind::kDocuments : Kind::kLines};
 }
 
-KindGuess look_at_json(std::string_view text) {
+KindGuess look_at_json(std::string_view text, bool is_frozen) {
   text = text.substr(std::min(text.find_first_not_of(kSpaces), text.size()));
   if (text.empty()) return {.more_could_tell = true};
+  if (!is_frozen && has_rows_of_pairs(text)) return {.kind = Kind::kDocuments};
   if (text.front() == '[') return look_at_array(text);
   if (text.front() == kRecordSeparator) return {.kind = Kind::kDocuments};
-  return text.front() == '{' ? look_at_object(text) : KindGuess{};
+  return text.front() == '{' ? look_at_object(text, is_frozen) : KindGuess{};
 }
 
 // Lines that each look like a JSON object, more than may stand above a table's rows. To try every
@@ -191,7 +206,9 @@ Result<Shape> look_at(const Beginning& beginning) {
   if (const std::optional<BinaryFile> binary = binary_file(text))
     return Error{ErrorCode::kInvalidArgument, "this is " + std::string(binary->what) + ", not text",
                  std::string(binary->advice)};
-  Shape shape{.encoding = guess_encoding(text), .before_level_9 = beginning.before_level_9};
+  Shape shape{.encoding = guess_encoding(text),
+              .before_level_9 = beginning.before_level_9,
+              .is_frozen = beginning.is_frozen || beginning.before_level_9};
   std::string decoded;
   if (shape.encoding != Encoding::kUtf8) text = decoded = in_utf8(text, shape.encoding);
   if (text.starts_with(base::kByteOrderMark)) text.remove_prefix(base::kByteOrderMark.size());
@@ -217,14 +234,16 @@ Result<Shape> look_at(const Beginning& beginning) {
   shape.has_pieces = ContainerPieces::begins(text);
   if (shape.has_pieces) return shape;
 
-  KindGuess found = look_at_json(text);
+  KindGuess found = look_at_json(text, shape.is_frozen);
   if (beginning.kinds == Kinds::kAll && found.kind == Kind::kLines && !found.more_could_tell) {
     found = look_at_start(text);
+    if (!shape.is_frozen && EventText::begins(text)) found = {.kind = Kind::kEventText};
     const bool may_be_table = beginning.is_named_table || !begins_with_objects(text);
     if (found.kind == Kind::kLines && !found.more_could_tell && may_be_table) {
       const TableGuess guess = guess_table(text, {.is_all = is_all,
                                                   .is_expected = beginning.is_named_table,
-                                                  .before_level_9 = shape.before_level_9});
+                                                  .before_level_9 = shape.before_level_9,
+                                                  .is_frozen = shape.is_frozen});
       shape.table = guess.dialect;
       found.kind = guess.is_table == IsTable::kYes ? Kind::kTable : Kind::kLines;
       found.more_could_tell = guess.is_table == IsTable::kMoreCouldTell;
@@ -264,6 +283,8 @@ std::string description(const Shape& shape) {
       return text + "a systemd journal export";
     case Kind::kEventXml:
       return text + "Windows event XML";
+    case Kind::kEventText:
+      return text + "Windows events as text";
     case Kind::kTable:
       break;
   }
@@ -289,10 +310,10 @@ std::unique_ptr<Converter> make_converter(const Shape& shape) {
       lines = std::make_unique<Elements>();
       break;
     case Kind::kDocuments:
-      lines = std::make_unique<JsonDocuments>();
+      lines = std::make_unique<JsonDocuments>(shape.is_frozen);
       break;
     case Kind::kTable:
-      lines = std::make_unique<TableLines>(shape.table);
+      lines = std::make_unique<TableLines>(shape.table, shape.is_frozen);
       break;
     case Kind::kW3c:
       lines = std::make_unique<W3cLines>();
@@ -302,6 +323,9 @@ std::unique_ptr<Converter> make_converter(const Shape& shape) {
       break;
     case Kind::kEventXml:
       lines = std::make_unique<EventXml>();
+      break;
+    case Kind::kEventText:
+      lines = std::make_unique<EventText>();
       break;
     case Kind::kJournal:
       break;

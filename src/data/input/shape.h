@@ -25,6 +25,7 @@ enum class Kind : std::uint8_t {
   kFlowLog,    // Of a network in AWS.
   kJournal,    // What `journalctl -o export` writes.
   kEventXml,   // Events of Windows.
+  kEventText,  // The same as text.
 };
 
 struct Shape {
@@ -36,6 +37,7 @@ struct Shape {
   bool more_could_tell = false;  // The beginning is too short to be sure.
   bool has_nul_runs = false;     // In its beginning (nul_runs.h).
   bool before_level_9 = false;   // As in Beginning.
+  bool is_frozen = false;        // Likewise.
 
   // Whether its bytes are the lines.
   bool is_plain() const {
@@ -57,6 +59,9 @@ struct Beginning {
   bool is_named_table = false;  // Its name says so, as `a.csv` does.
   Kinds kinds = Kinds::kAll;
   bool before_level_9 = false;  // As in event::ParserOptions.
+  // Makes exactly the lines that feature level 9 did, for input that an older release may have
+  // stored under the same batch id (docs/decisions/049-retry-identity.md).
+  bool is_frozen = false;
 };
 
 // More does not help.

@@ -80,9 +80,18 @@ bool repeats_head(const std::vector<Record>& records, std::size_t header, const 
   });
 }
 
+bool begins_next_table(const std::vector<Record>& records, std::size_t header, std::size_t at) {
+  HeaderChange change(records[header].cells);
+  if (at > header + 1) change.note_row(records[header + 1].cells);
+  const HeaderChange::Verdict verdict = change.judge(records[at].cells);
+  return verdict == HeaderChange::Verdict::kHeader ||
+         (verdict == HeaderChange::Verdict::kNextRowTells && at + 1 < records.size() &&
+          HeaderChange::confirms(records[at].cells.size(), records[at + 1].cells));
+}
+
 // Where a table is expected rows may be shorter, and a few longer: texts with commas, without
 // quotes.
-Rows look_at_rows(const std::vector<Record>& records, std::size_t header, bool is_expected) {
+Rows look_at_rows(const std::vector<Record>& records, std::size_t header, const TableHints& hints) {
   const std::vector<TableCell>& names = records[header].cells;
   Rows rows;
   std::vector<std::size_t> values(names.size());
@@ -94,7 +103,12 @@ Rows look_at_rows(const std::vector<Record>& records, std::size_t header, bool i
   for (std::size_t i = header + 1; i < records.size(); ++i) {
     if (repeats_head(records, header, records[i])) continue;
     const std::vector<TableCell>& cells = records[i].cells;
-    if (cells.size() != cells_wanted && !is_expected) {
+    if (!hints.is_frozen && begins_next_table(records, header, i)) {
+      if (rows.count == 0) return look_at_rows(records, i, hints);
+      ++rows.count;  // It says as much for a table as a row does.
+      break;
+    }
+    if (cells.size() != cells_wanted && !hints.is_expected) {
       rows.have_other_sizes = true;
       return rows;
     }
@@ -157,9 +171,15 @@ struct Candidate {
 
 IsTable judge(const std::vector<Record>& records, std::size_t at, const RecordSyntax& syntax,
               const TableHints& hints) {
-  const TableHeader header = look_at_header(records[at].cells, syntax, hints.is_expected);
+  std::vector<TableCell> names = records[at].cells;
+  for (TableCell& name : names)
+    if (!hints.is_frozen && name.text.starts_with('@')) name.text.remove_prefix(1);
+  TableHeader header = look_at_header(names, syntax, hints.is_expected);
+  // `@message` and `message` are two names.
+  if (header.is_likely && !header.has_all_names)
+    header = look_at_header(records[at].cells, syntax, hints.is_expected);
   if (!header.is_likely) return IsTable::kNo;
-  const Rows rows = look_at_rows(records, at, hints.is_expected);
+  const Rows rows = look_at_rows(records, at, hints);
   if (rows.have_other_sizes || rows.repeat_names) return IsTable::kNo;
   // People write a space behind a comma, too.
   const std::size_t rows_needed = hints.is_all && !syntax.is_padded ? 1 : 2;

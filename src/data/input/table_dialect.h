@@ -33,6 +33,7 @@ struct TableHints {
   bool is_expected = false;  // The name of its file says that it is one.
   std::optional<char> delimiter{};
   bool before_level_9 = false;
+  bool is_frozen = false;  // As in Beginning.
 };
 
 // Strict, so that no log is taken for a table: the header has unique names that are no values, the

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 
+#include "data/event/parse/time_names.h"
 #include "data/event/time/timestamp.h"
 #include "data/input/row_writer.h"
 #include "data/input/time_columns.h"
@@ -86,6 +87,52 @@ TableHeader look_at_header(const std::vector<TableCell>& cells, const RecordSynt
   header.is_likely = names.size() > 1;
   header.has_all_names = names.size() == given && given + 1 >= cells.size();
   return header;
+}
+
+HeaderChange::HeaderChange(const std::vector<TableCell>& header) : columns_(header.size()) {
+  for (std::size_t i = 0; i < header.size(); ++i) places_.emplace(header[i].text, i);
+}
+
+void HeaderChange::note_row(const std::vector<TableCell>& cells) {
+  if (!holds_values_.empty()) return;
+  for (const TableCell& cell : cells) holds_values_.push_back(is_value(cell.text));
+  holds_values_.resize(columns_);
+}
+
+HeaderChange::Verdict HeaderChange::judge(const std::vector<TableCell>& cells) const {
+  const auto is_no_name = [this](const TableCell& cell) {
+    return cell.text.empty() ? !places_.contains("") : base::is_digit(cell.text.front());
+  };
+  if (cells.size() < 2 || std::ranges::any_of(cells, is_no_name)) return Verdict::kRow;
+  const bool is_typed =
+      std::find(holds_values_.begin(), holds_values_.end(), true) != holds_values_.end();
+  const bool is_resized = cells.size() != columns_;
+  std::size_t shared = 0;
+  bool names_values = false;  // A row would have a number or a time instead of that name.
+  for (const TableCell& cell : cells) {
+    if (cell.text.empty()) continue;
+    const auto known = places_.find(cell.text);
+    if (known != places_.end()) ++shared;
+    if (is_typed && (known != places_.end()
+                         ? holds_values_[known->second]
+                         : cell.text.size() > 1 && event::time_name(cell.text, {}).rank != 0 &&
+                               !event::is_vague(event::time_name(cell.text, {}))))
+      names_values = true;
+  }
+  const bool is_similar = shared > 2 || (shared == 2 && (names_values || is_resized));
+  const bool is_unlike_rows = names_values || (is_typed && is_resized);
+  if (!is_similar && !is_unlike_rows) return Verdict::kRow;
+  const TableHeader header = look_at_header(cells, {}, true);
+  if (!header.is_likely || !header.has_all_names) return Verdict::kRow;
+  if (is_similar) return Verdict::kHeader;
+  // A sentence with a comma has more cells, too, and a footer fewer.
+  const bool is_plain = std::ranges::all_of(
+      cells, [](const TableCell& cell) { return !cell.text.empty() && is_plain_name(cell.text); });
+  return names_values || (is_plain && cells.size() > 2) ? Verdict::kNextRowTells : Verdict::kRow;
+}
+
+bool HeaderChange::confirms(std::size_t names, const std::vector<TableCell>& next_row) {
+  return next_row.size() == names && std::ranges::any_of(next_row, is_value, &TableCell::text);
 }
 
 bool is_value(std::string_view text) {

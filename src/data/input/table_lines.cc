@@ -18,13 +18,15 @@ std::vector<std::string> texts_of(const std::vector<TableCell>& cells) {
 
 }  // namespace
 
-TableLines::TableLines(const TableDialect& dialect)
-    : syntax_{.delimiter = dialect.delimiter,
+TableLines::TableLines(const TableDialect& dialect, bool is_frozen)
+    : is_frozen_(is_frozen),
+      syntax_{.delimiter = dialect.delimiter,
               .is_padded = dialect.is_padded,
               .has_spaced_quotes = dialect.has_spaced_quotes},
       rows_({.has_decimal_commas = dialect.has_decimal_commas,
              .has_grouping_dots = dialect.has_grouping_dots,
-             .quotes_all = dialect.quotes_all}),
+             .quotes_all = dialect.quotes_all,
+             .reads_exports = !is_frozen}),
       lines_above_(dialect.lines_above) {}
 
 std::size_t TableLines::take_records(std::string_view text, bool is_end, std::string& out) {
@@ -44,7 +46,8 @@ std::size_t TableLines::take_records(std::string_view text, bool is_end, std::st
     }
     const std::size_t bytes = read_next(rest, is_end);
     if (bytes == kNone) return at;
-    take_record(out);
+    if (cells_.size() == 1 && !is_frozen_) follow_delimiter(rest.substr(0, bytes));
+    if (!take_record(rest.substr(bytes), is_end || rest.size() > kRecordBytesMax, out)) return at;
     line_ += static_cast<std::uint64_t>(std::ranges::count(rest.substr(0, bytes), '\n'));
     at += bytes;
   }
@@ -75,12 +78,47 @@ bool TableLines::repeats_head() const {
   });
 }
 
-void TableLines::take_record(std::string& out) {
-  if (is_blank(cells_)) return;
-  if (rows_.has_names()) {
-    if (!repeats_head()) rows_.append(cells_, out);
+bool TableLines::take_record(std::string_view behind, bool is_end, std::string& out) {
+  using Verdict = HeaderChange::Verdict;
+  if (is_blank(cells_) || (rows_.has_names() && repeats_head())) return true;
+  Verdict verdict = !rows_.has_names() ? Verdict::kHeader
+                    : is_frozen_       ? Verdict::kRow
+                                       : change_.judge(cells_);
+  if (verdict == Verdict::kNextRowTells) {
+    std::vector<TableCell> next;
+    const bool has_next = !behind.empty() && read_record(behind, syntax_, is_end, next) != kNone;
+    if (!has_next && !is_end) return false;
+    if (has_next && HeaderChange::confirms(cells_.size(), next)) verdict = Verdict::kHeader;
+  }
+  if (verdict == Verdict::kHeader) {
+    take_header();
+  } else {
+    change_.note_row(cells_);
+    rows_.append(cells_, out);
+  }
+  return true;
+}
+
+void TableLines::follow_delimiter(std::string_view line) {
+  std::vector<TableCell> cells;
+  RecordSyntax syntax = syntax_;
+  for (const char delimiter : {',', ';', '\t', '|'}) {
+    syntax.delimiter = delimiter;
+    if (line.find(delimiter) == kNone || read_record(line, syntax, true, cells) == kNone ||
+        change_.judge(cells) != HeaderChange::Verdict::kHeader)
+      continue;
+    syntax_ = syntax;
+    cells_ = std::move(cells);
+    rows_ = RowWriter({.has_decimal_commas = delimiter == ';', .reads_exports = true});
+    head_.clear();
     return;
   }
+}
+
+void TableLines::take_header() {
+  // The previous header would change the columns back.
+  if (rows_.has_names() && !head_.empty()) head_.pop_back();
+  change_ = HeaderChange(cells_);
   // A single name may be a value, too.
   if (cells_.size() > 1) head_.push_back(texts_of(cells_));
   std::vector<std::string> names;

@@ -8,15 +8,17 @@
 #include "data/input/converter.h"
 #include "data/input/row_writer.h"
 #include "data/input/table_dialect.h"
+#include "data/input/table_header.h"
 #include "data/input/table_record.h"
 
 namespace lynxdb::input {
 
 // A quote that is never closed is an ordinary character, and trouble. The header and the lines
 // above it are no rows when they come again, as they do in files that stand one behind the other.
+// A different header changes the columns, unless it `is_frozen` (shape.h).
 class TableLines final : public RecordConverter {
  public:
-  explicit TableLines(const TableDialect& dialect);
+  explicit TableLines(const TableDialect& dialect, bool is_frozen = false);
 
   Trouble trouble() const override { return trouble_; }
 
@@ -24,10 +26,16 @@ class TableLines final : public RecordConverter {
   std::size_t take_records(std::string_view text, bool is_end, std::string& out) override;
   // Bytes of the record at the start of `text`, whose cells are then in `cells_`; npos for more.
   std::size_t read_next(std::string_view text, bool is_end);
-  void take_record(std::string& out);
+  // `behind` follows the record. False: it takes more text to tell what the record is.
+  bool take_record(std::string_view behind, bool is_end, std::string& out);
+  void take_header();
+  // If `line` is a similar header with another delimiter, that applies from here on.
+  void follow_delimiter(std::string_view line);
   void keep_title(std::string_view line);
   bool repeats_head() const;
 
+  const bool is_frozen_;
+  HeaderChange change_;
   RecordSyntax syntax_;
   RowWriter rows_;
   std::size_t lines_above_;

@@ -8,6 +8,7 @@
 #include "data/input/row_writer.h"
 #include "data/input/time_names.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::input {
 namespace {
@@ -145,6 +146,26 @@ class TimeSearch {
 TimeColumns find_time_columns(const std::vector<std::string>& names,
                               const std::vector<TableCell>& cells) {
   return TimeSearch(names, cells).run();
+}
+
+std::string take_zone(std::string& name) {
+  std::string zone;
+  const std::string lower = base::lower_case(name);
+  // The space that is left keeps the name from being one that the parser would find by itself.
+  if (const std::size_t open = name.find_last_of("(["); open != kNone) {
+    zone = name.substr(open + 1, name.find_first_of(")]", open) - open - 1);
+    if (base::equal_ignoring_case(zone, "utc")) zone = "UTC";
+    if (zone.size() < 2 || !is_time("2026-01-15 13:00:00 " + zone)) return {};
+    name.replace(open, kNone, " ");
+  } else if (const std::size_t at = std::min(name.find("UTC"), name.find("GMT"));
+             at != kNone && is_time("2026-01-15 13:00:00 " + name.substr(at))) {
+    zone = name.substr(at);
+    name.replace(at, kNone, " ");
+  } else if (lower.ends_with("utc") || lower.ends_with("gmt") || lower.starts_with("utc")) {
+    zone = "UTC";
+    name.replace(lower.starts_with("utc") ? 0 : name.size() - zone.size(), zone.size(), " ");
+  }
+  return zone;
 }
 
 std::string_view day_of(std::string_view text) {

@@ -30,6 +30,10 @@ struct TimeColumns {
 TimeColumns find_time_columns(const std::vector<std::string>& names,
                               const std::vector<TableCell>& cells);
 
+// Removes the zone from a name such as `Time [UTC]`, `time_utc` or `Date (GMT+2)`, and returns it
+// as a timestamp would spell it. Empty if there is none.
+std::string take_zone(std::string& name);
+
 // A day without the midnight that databases write behind it: `2026-01-05 00:00:00`.
 std::string_view day_of(std::string_view text);
 

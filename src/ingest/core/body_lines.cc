@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "data/input/encoding.h"
+#include "data/input/event_text.h"
 #include "data/input/nul_runs.h"
 #include "data/input/shape.h"
 
@@ -39,16 +40,44 @@ Body in_utf8(Body body, const Rules& rules) {
   return converted ? make_body(std::move(*converted)) : std::move(body);
 }
 
+// Judges by the beginning only.
+bool is_read_otherwise_now(input::Beginning beginning, const input::Shape& frozen) {
+  if (beginning.kinds == input::Kinds::kLines) return false;
+  beginning.is_frozen = false;
+  // Trying every delimiter again would cost a small request as much as parsing it.
+  if (frozen.kind == input::Kind::kLines && !beginning.text.starts_with('@') &&
+      !input::EventText::begins(beginning.text))
+    beginning.kinds = input::Kinds::kJson;
+  const Result<input::Shape> now = input::look_at(beginning);
+  if (!now.has_value() || now->kind != frozen.kind) return true;
+  if (frozen.kind != input::Kind::kDocuments && frozen.kind != input::Kind::kTable) return false;
+  const auto lines_of = [&](const input::Shape& shape) {
+    const std::unique_ptr<input::Converter> converter = input::make_converter(shape);
+    std::string lines;
+    converter->take(beginning.text, lines);
+    converter->end(lines);
+    return lines;
+  };
+  return lines_of(*now) != lines_of(frozen);
+}
+
 }  // namespace
 
-Result<Body> body_in_lines(Body body, const BodyHints& says, const Rules& rules,
+Result<Body> body_in_lines(Body body, const BodyHints& says, const Rules& rules, bool has_batch_id,
                            std::size_t bytes_max, std::vector<std::string>& hints) {
   if (says.is_part) return in_utf8(std::move(body), rules);
   const std::string_view text = body.view();
-  input::Shape shape = TRY(input::look_at({.text = text.substr(0, input::kBeginningBytes),
-                                           .is_all = text.size() <= input::kBeginningBytes,
-                                           .kinds = kinds_of(says),
-                                           .before_level_9 = rules.is_before_level_9()}));
+  const input::Beginning beginning{.text = text.substr(0, input::kBeginningBytes),
+                                   .is_all = text.size() <= input::kBeginningBytes,
+                                   .kinds = kinds_of(says),
+                                   .before_level_9 = rules.is_before_level_9(),
+                                   .is_frozen = has_batch_id};
+  input::Shape shape = TRY(input::look_at(beginning));
+  if (has_batch_id && is_read_otherwise_now(beginning, shape))
+    hints.emplace_back(
+        "a body with a batch id is split into events as in release 0.10, which misreads this one; "
+        "send it with lynxdb ingest, without the id, or as application/x-ndjson if it is JSON "
+        "lines");
   if (shape.kind == input::Kind::kArray && parser_reads_arrays(says, text))
     shape.kind = input::Kind::kLines;
   if (shape.is_plain()) return in_utf8(std::move(body), rules);

@@ -15,7 +15,8 @@ namespace lynxdb::ingest {
 // Makes lines in UTF-8 of tables, JSON documents and other encodings, unless the sender says that
 // these are lines. `hints` gets what people should know. More than `bytes_max` of lines are not
 // made: the body then stays as it is. Errors: kInvalidArgument, for bodies without text.
-Result<Body> body_in_lines(Body body, const BodyHints& says, const Rules& rules,
+// With `has_batch_id` it makes the lines that an earlier release may have stored under that id.
+Result<Body> body_in_lines(Body body, const BodyHints& says, const Rules& rules, bool has_batch_id,
                            std::size_t bytes_max, std::vector<std::string>& hints);
 
 }  // namespace lynxdb::ingest

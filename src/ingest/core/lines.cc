@@ -186,7 +186,8 @@ Result<Reading> read_origin(const Ingester& ingester, Lines& lines) {
   // Of the body as it came: a retry brings the same.
   reading.content_crc = content_crc(lines.origin, lines.body.view());
   lines.body = TRY(body_in_lines(std::move(lines.body), lines.hints, lines.origin.rules,
-                                 ingester.limits().body_bytes_max, reading.hints));
+                                 !lines.origin.batch_id.empty(), ingester.limits().body_bytes_max,
+                                 reading.hints));
   const BodyPlan plan = TRY(plan_body(lines.hints, lines.body.view()));
   reading.options.format = plan.format;
   reading.declared_json = plan.declared_json;

@@ -214,7 +214,8 @@ Layout layout_of(std::string_view start, std::string_view path, input::Kinds kin
   Result<input::Shape> shape = input::look_at({.text = start,
                                                .is_all = !layout.is_final,
                                                .is_named_table = input::names_table(path),
-                                               .kinds = kinds});
+                                               .kinds = kinds,
+                                               .is_frozen = true});
   if (!shape.has_value()) return layout;
   // A new table may have only its header so far.
   if (shape->kind == Kind::kLines && kinds == input::Kinds::kAll && input::names_table(path) &&
@@ -222,6 +223,8 @@ Layout layout_of(std::string_view start, std::string_view path, input::Kinds kin
     shape = input::table_shape(start, std::nullopt);
   layout.shape = *shape;
   layout.shape.has_cr_lines = false;
+  // A batch may be sent again after an upgrade, and each is converted under the first header.
+  layout.shape.is_frozen = true;
   if (shape->has_pieces) layout.first_time_ns = first_container_time_ns(start);
   if (!has_header(shape->kind)) return layout;
   const std::string text = decoded(start, shape->encoding);
