@@ -74,6 +74,11 @@ struct Scheduler::Fiber {
 Scheduler::Scheduler(std::uint64_t seed) : random_(seed), product_random_(random_.next()) {
   LYNXDB_CHECK(base::simulated_runtime == nullptr);
   base::simulated_runtime = this;
+  base::SharedThreads::of_simulated_process = []() -> base::SharedThreads& {
+    Process& process = static_cast<Scheduler*>(base::simulated_runtime)->current_process();
+    if (process.threads == nullptr) process.threads = new base::SharedThreads;
+    return *process.threads;
+  };
 }
 
 Scheduler::~Scheduler() {

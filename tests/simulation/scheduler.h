@@ -17,6 +17,7 @@
 
 #include "platform/base/random.h"
 #include "platform/base/runtime.h"
+#include "platform/base/shared_threads.h"
 
 namespace lynxdb::simulation {
 
@@ -51,6 +52,8 @@ class Scheduler final : public base::Runtime {
     bool is_dead = false;
     std::function<void()> on_death{};  // Must not block.
     std::vector<Fiber*> held{};        // Ready to run, once the pause ends.
+    // Never freed, like the rest of a process's memory.
+    base::SharedThreads* threads = nullptr;
   };
 
   struct Options {

@@ -31,7 +31,6 @@ constexpr milliseconds kReadPause{20};
 // Larger answers are not copied while the lock is held.
 constexpr std::size_t kInlineAnswerBytes = std::size_t{128} << 10U;
 constexpr std::size_t kExchangeBytes = std::size_t{4} << 20U;
-constexpr int kProposingThreads = 4;
 
 Error no_leader(metadata::PartitionId partition, Admission admission) {
   std::string why;
@@ -70,9 +69,7 @@ void ReplicaHost::open(storage::ReplicatedLog& log,
     const base::MutexLock lock(mutex_);
     for (const auto& [partition, found] : restored) core_.restore(partition, found);
   }
-  threads_.emplace_back([this] { run_clock(); });
-  threads_.emplace_back([this] { run_answers(); });
-  for (int i = 0; i < kProposingThreads; ++i) threads_.emplace_back([this] { run_proposals(); });
+  clock_ = base::Thread([this] { run_clock(); });
 }
 
 void ReplicaHost::stop() {
@@ -80,11 +77,10 @@ void ReplicaHost::stop() {
     const base::MutexLock lock(mutex_);
     stopping_ = true;
     changed_.notify_all();
-    answers_changed_.notify_all();
-    proposals_changed_.notify_all();
   }
-  for (base::Thread& thread : threads_) thread.join();
-  threads_.clear();
+  clock_.join();
+  answering_.stop();
+  proposing_.stop();
 }
 
 // --- Input ---------------------------------------------------------------------------------------
@@ -338,7 +334,7 @@ bool ReplicaHost::complete(replication::SendAnswer& sent) {
   core_.answer_delayed(partition, sent.to);
   const auto position = log_->position(partition, sent.records.begin);
   answers_.push(std::move(sent), position);
-  answers_changed_.notify_one();
+  answering_.try_submit([this] { run_answers(); });
   return false;
 }
 
@@ -378,7 +374,7 @@ void ReplicaHost::queue(replication::Proposal proposal) {
   if (const auto replaced = proposals_.push(std::move(proposal)))
     core_.proposal_done(replaced->command.partition, replaced->id,
                         replication::ProposalOutcome::kNotSent);
-  proposals_changed_.notify_one();
+  proposing_.try_submit([this] { run_proposals(); });
 }
 
 // --- Threads -------------------------------------------------------------------------------------
@@ -410,8 +406,7 @@ void ReplicaHost::run_clock() {
 
 std::optional<replication::SendAnswer> ReplicaHost::next_answer() {
   const base::MutexLock lock(mutex_);
-  while (answers_.size() == 0 && !stopping_) answers_changed_.wait(mutex_);
-  if (stopping_) return std::nullopt;
+  if (stopping_ || answers_.size() == 0) return std::nullopt;
   return answers_.take();
 }
 
@@ -446,11 +441,8 @@ void ReplicaHost::read_and_send(replication::SendAnswer answer) {
 
 std::optional<replication::Proposal> ReplicaHost::next_proposal() {
   const base::MutexLock lock(mutex_);
-  while (!stopping_) {
-    if (auto proposal = proposals_.take()) return proposal;
-    proposals_changed_.wait(mutex_);
-  }
-  return std::nullopt;
+  if (stopping_) return std::nullopt;
+  return proposals_.take();
 }
 
 void ReplicaHost::run_proposals() {

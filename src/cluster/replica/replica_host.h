@@ -23,6 +23,7 @@
 #include "consensus/replication/replication.h"
 #include "platform/base/mutex.h"
 #include "platform/base/thread.h"
+#include "platform/base/thread_pool.h"
 #include "storage/store/replicated_log.h"
 
 namespace lynxdb::cluster {
@@ -137,12 +138,13 @@ class ReplicaHost final : public storage::Replicator {
   std::map<PartitionId, std::uint64_t> removals_ GUARDED_BY(mutex_);
   std::int64_t ticked_ms_ GUARDED_BY(mutex_) = 0;
   AnswerQueue answers_ GUARDED_BY(mutex_);
-  base::CondVar answers_changed_;
   replication::ProposalQueue proposals_ GUARDED_BY(mutex_);
-  base::CondVar proposals_changed_;
   bool stopping_ GUARDED_BY(mutex_) = false;
 
-  std::vector<base::Thread> threads_;
+  // A task drains its queue, so nothing is lost when a pool that has tasks waiting refuses one.
+  base::ThreadPool answering_{1, 1};
+  base::ThreadPool proposing_{4, 4};
+  base::Thread clock_;
 };
 
 }  // namespace lynxdb::cluster

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/storage_options.h"
+#include "platform/base/shared_threads.h"
 #include "platform/base/thread.h"
 
 namespace lynxdb::node {
@@ -36,14 +37,14 @@ std::vector<messages::NodeReply<std::string>> send_to_nodes(const ClusterApi::No
                              return is_owner(entry.second.name);
                            });
   std::vector<base::Future<NodeReply>> asked;
-  std::vector<base::Thread> threads;
   std::vector<NodeReply> replies;
   for (const auto& [id, other] : state->nodes) {
     if (other.name == node.config.cluster.node_id) continue;
     if (knows_owner ? is_owner(other.name) : !other.fenced)
-      threads.emplace_back([&, reply = asked.emplace_back(), at = id, name = other.name] {
-        reply.set_value({name, node.copies.calls().inquire(at, bytes, deadline)});
-      });
+      base::SharedThreads::of_process().run(
+          [&, reply = asked.emplace_back(), at = id, name = other.name] {
+            reply.set_value({name, node.copies.calls().inquire(at, bytes, deadline)});
+          });
     else if (!is_owner)
       replies.push_back({other.name, Error{ErrorCode::kUnavailable, "it is fenced"}});
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/base/shared_threads.h"
+
 namespace lynxdb::base {
 
 FairPool::FairPool(std::size_t threads, std::size_t queue_max)
@@ -13,16 +15,14 @@ bool FairPool::try_submit(std::string_view tenant, std::function<void()> task) {
   if (stopping_ || !waiting_.admits(tenant)) return false;
   waiting_.take(tenant);
   queue_.push(tenant, std::move(task));
-  wake_or_add_thread();
+  add_worker_if_needed();
   return true;
 }
 
 void FairPool::stop() {
-  std::vector<Thread> ending;  // Joined without the lock.
   const MutexLock lock(mutex_);
   stopping_ = true;
-  ending.swap(threads_);
-  ready_.notify_all();
+  while (workers_ > 0) idle_.wait(mutex_);
 }
 
 const std::string* FairPool::next_tenant() const {
@@ -31,10 +31,10 @@ const std::string* FairPool::next_tenant() const {
 }
 
 // One thread at a time: whoever starts a task calls this again.
-void FairPool::wake_or_add_thread() {
-  if (next_tenant() == nullptr) return;
-  if (!stopping_ && threads_.size() <= running_.total()) threads_.emplace_back([this] { work(); });
-  ready_.notify_one();
+void FairPool::add_worker_if_needed() {
+  if (next_tenant() == nullptr || workers_ > running_.total()) return;
+  ++workers_;
+  SharedThreads::of_process().run([this] { work(); });
 }
 
 void FairPool::work() {
@@ -43,15 +43,17 @@ void FairPool::work() {
     std::function<void()> task;
     {
       const MutexLock lock(mutex_);
-      while (next_tenant() == nullptr && !stopping_) ready_.wait(mutex_);
       // Tasks that still wait are left to the threads that are running.
       const std::string* const next = next_tenant();
-      if (next == nullptr) return;
+      if (next == nullptr) {
+        if (--workers_ == 0) idle_.notify_all();
+        return;
+      }
       tenant = *next;
       task = queue_.pop(tenant);
       waiting_.give_back(tenant);
       running_.take(tenant);
-      wake_or_add_thread();
+      add_worker_if_needed();
     }
     std::exchange(task, nullptr)();
     const MutexLock lock(mutex_);

@@ -13,8 +13,7 @@
 
 namespace lynxdb::base {
 
-// Thread-safe. With one tenant it behaves like a ThreadPool. Threads start when they
-// are first needed. Tasks must not throw.
+// Thread-safe. With one tenant it behaves like a ThreadPool. Tasks must not throw.
 class FairPool {
  public:
   FairPool(std::size_t threads, std::size_t queue_max);
@@ -24,21 +23,21 @@ class FairPool {
 
   // False, and the task is dropped, if the queue has no room for this tenant or after stop().
   bool try_submit(std::string_view tenant, std::function<void()> task) EXCLUDES(mutex_);
-  // Finishes what was accepted, and ends the threads. Idempotent; for one thread at a time.
+  // Finishes what was accepted. Idempotent.
   void stop() EXCLUDES(mutex_);
 
  private:
   void work() EXCLUDES(mutex_);
   const std::string* next_tenant() const REQUIRES(mutex_);
-  void wake_or_add_thread() REQUIRES(mutex_);
+  void add_worker_if_needed() REQUIRES(mutex_);
 
   Mutex mutex_;
-  CondVar ready_;
+  CondVar idle_;
   FairShare running_ GUARDED_BY(mutex_);
   FairShare waiting_ GUARDED_BY(mutex_);
   FairQueue<std::function<void()>> queue_ GUARDED_BY(mutex_);
   bool stopping_ GUARDED_BY(mutex_) = false;
-  std::vector<Thread> threads_ GUARDED_BY(mutex_);
+  std::size_t workers_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace lynxdb::base

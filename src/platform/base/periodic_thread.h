@@ -1,11 +1,14 @@
-// A thread that does the same small thing again and again, until it is stopped.
+// Repeats a step until it is stopped. A step has a thread to itself and may block; between steps,
+// the thread goes back to the process (shared_threads.h).
 #pragma once
 
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <utility>
 
 #include "platform/base/mutex.h"
+#include "platform/base/shared_threads.h"
 #include "platform/base/thread.h"
 
 namespace lynxdb::base {
@@ -18,37 +21,20 @@ class PeriodicThread {
   PeriodicThread(const PeriodicThread&) = delete;
   PeriodicThread& operator=(const PeriodicThread&) = delete;
 
-  // `step` returns how long to wait until the next one. Once.
-  void start(std::function<std::chrono::milliseconds()> step) {
-    thread_ = Thread([this, step = std::move(step)] {
-      do {
-      } while (wait(step()));
-    });
-  }
-
+  // `step` returns how long to wait until the next one. The first step always runs. Once.
+  void start(std::function<std::chrono::milliseconds()> step) EXCLUDES(mutex_);
   // Lets the step under way end. Idempotent.
-  void stop() EXCLUDES(mutex_) {
-    {
-      const MutexLock lock(mutex_);
-      stopping_ = true;
-      changed_.notify_all();
-    }
-    if (thread_.joinable()) thread_.join();
-  }
+  void stop() EXCLUDES(mutex_);
 
  private:
-  bool wait(std::chrono::milliseconds time) EXCLUDES(mutex_) {
-    const auto until = steady_now() + time;
-    const MutexLock lock(mutex_);
-    while (!stopping_ && changed_.wait_until(mutex_, until)) {
-    }
-    return !stopping_;
-  }
+  void run_step() EXCLUDES(mutex_);
 
+  std::function<std::chrono::milliseconds()> step_;
   Mutex mutex_;
-  CondVar changed_;
+  CondVar ended_;
+  std::optional<SharedThreads::TimerId> timer_ GUARDED_BY(mutex_);
+  bool is_active_ GUARDED_BY(mutex_) = false;
   bool stopping_ GUARDED_BY(mutex_) = false;
-  Thread thread_;
 };
 
 }  // namespace lynxdb::base

@@ -1,25 +1,20 @@
 #include "platform/base/thread_pool.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "platform/base/check.h"
+#include "platform/base/shared_threads.h"
 
 namespace lynxdb::base {
 
-ThreadPool::ThreadPool(std::size_t threads, std::size_t queue_max) : queue_max_(queue_max) {
-  const std::size_t count = std::max<std::size_t>(threads, 1);
-  threads_.reserve(count);
-  for (std::size_t i = 0; i < count; ++i) threads_.emplace_back([this] { work(); });
-}
+ThreadPool::ThreadPool(std::size_t threads, std::size_t queue_max)
+    : threads_max_(std::max<std::size_t>(threads, 1)), queue_max_(queue_max) {}
 
 void ThreadPool::stop() {
-  {
-    const MutexLock lock(mutex_);
-    stopping_ = true;
-  }
-  ready_.notify_all();
-  for (Thread& thread : threads_) thread.join();
-  threads_.clear();
+  const MutexLock lock(mutex_);
+  stopping_ = true;
+  while (threads_ > 0) idle_.wait(mutex_);
 }
 
 void ThreadPool::submit(std::function<void()> task) {
@@ -27,16 +22,25 @@ void ThreadPool::submit(std::function<void()> task) {
     const MutexLock lock(mutex_);
     LYNXDB_CHECK(!stopping_);
     while (queue_.size() >= queue_max_) room_.wait(mutex_);
-    queue_.push_back(std::move(task));
+    if (!enqueue(std::move(task))) return;
   }
-  ready_.notify_one();
+  SharedThreads::of_process().run([this] { work(); });
 }
 
 bool ThreadPool::try_submit(std::function<void()> task) {
-  const MutexLock lock(mutex_);
-  if (stopping_ || queue_.size() >= queue_max_) return false;
+  {
+    const MutexLock lock(mutex_);
+    if (stopping_ || queue_.size() >= queue_max_) return false;
+    if (!enqueue(std::move(task))) return true;
+  }
+  SharedThreads::of_process().run([this] { work(); });
+  return true;
+}
+
+bool ThreadPool::enqueue(std::function<void()> task) {
   queue_.push_back(std::move(task));
-  ready_.notify_one();  // Under the lock: once the task has run, the pool may be destroyed.
+  if (threads_ == threads_max_) return false;
+  ++threads_;
   return true;
 }
 
@@ -50,8 +54,10 @@ void ThreadPool::work() {
     std::function<void()> task;
     {
       const MutexLock lock(mutex_);
-      while (queue_.empty() && !stopping_) ready_.wait(mutex_);
-      if (queue_.empty()) return;
+      if (queue_.empty()) {
+        if (--threads_ == 0) idle_.notify_all();
+        return;
+      }
       task = std::move(queue_.front());
       queue_.pop_front();
     }

@@ -1,4 +1,5 @@
-// A fixed set of worker threads with a bounded queue.
+// Runs a limited number of tasks at a time, from a bounded queue. An idle pool holds no thread
+// (shared_threads.h).
 #pragma once
 
 #include <cstddef>
@@ -26,21 +27,23 @@ class ThreadPool {
   bool try_submit(std::function<void()> task) EXCLUDES(mutex_);
   // Tasks that have not started.
   std::size_t waiting() EXCLUDES(mutex_);
-  // Finishes what was accepted, and ends the threads. Idempotent; for one thread at a time.
+  // Finishes what was accepted. Idempotent.
   // submit() must not be called afterwards.
   void stop() EXCLUDES(mutex_);
-  std::size_t size() const { return threads_.size(); }
 
  private:
+  // True if the caller must start another worker.
+  bool enqueue(std::function<void()> task) REQUIRES(mutex_);
   void work() EXCLUDES(mutex_);
 
+  const std::size_t threads_max_;
   const std::size_t queue_max_;
   Mutex mutex_;
-  CondVar ready_;
+  CondVar idle_;
   CondVar room_;
   std::deque<std::function<void()>> queue_ GUARDED_BY(mutex_);
   bool stopping_ GUARDED_BY(mutex_) = false;
-  std::vector<Thread> threads_;
+  std::size_t threads_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace lynxdb::base

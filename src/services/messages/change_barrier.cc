@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "platform/base/thread.h"
+#include "platform/base/shared_threads.h"
 #include "services/messages/fixed_frame.h"
 
 namespace lynxdb::messages {
@@ -37,12 +37,10 @@ std::vector<std::string> ChangeBarrier::await_replies(const std::string& follow_
   if (!options_.peers) return {};
   const std::vector<LivePeer> peers = options_.peers();
   std::vector<Result<>> outcomes(peers.size());
-  std::vector<base::Thread> threads(peers.size());
-  for (std::size_t i = 0; i < peers.size(); ++i)
-    threads[i] = base::Thread([&, i] { outcomes[i] = await_peer(peers[i], follow_up); });
+  base::SharedThreads::of_process().run_all(
+      peers.size(), [&](std::size_t i) { outcomes[i] = await_peer(peers[i], follow_up); });
   std::vector<std::string> warnings;
   for (std::size_t i = 0; i < peers.size(); ++i) {
-    threads[i].join();
     if (outcomes[i]) continue;
     warnings.push_back("node " + peers[i].name + " has not confirmed the change (" +
                        outcomes[i].error().message +

@@ -190,6 +190,8 @@ bool GrpcListener::start(const std::string& address) {
   grpc::ResourceQuota quota;
   quota.SetMaxThreads(kServerThreadsMax);
   builder.SetResourceQuota(quota);
+  // With the default of 2, calls that overlap start a thread each, which ends right after them.
+  builder.SetSyncServerOption(grpc::ServerBuilder::MAX_POLLERS, 4);
   builder.SetMaxReceiveMessageSize(kRpcMessageBytesMax);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 0);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kStreamWindowBytes);
