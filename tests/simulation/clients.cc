@@ -78,12 +78,16 @@ Result<> World::send(Machine& machine, const Batch& batch, Time timeout) {
   const auto handle = [this, batch, request](Node& node) -> Result<bool> {
     if (node.parts->sink.upgrade_status().version == ingest::Rules::Version::kLevel7)
       journal_.fail("a node takes events before the cluster has its feature level");
-    const Time began_at = scheduler_.time();
     const base::Future<Result<bool>> answer;
-    node.parts->sink.append(request, [=, this](const Result<ingest::Ingested>& stored) {
-      if (stored) acknowledge(batch, began_at);
-      answer.set_value(stored ? Result<bool>(true) : Result<bool>(stored.error()));
-    });
+    ingest::Linger::Task append = [=, this, &node] {
+      const Time began_at = scheduler_.time();
+      node.parts->sink.append(request, [=, this](const Result<ingest::Ingested>& stored) {
+        if (stored) acknowledge(batch, began_at);
+        answer.set_value(stored ? Result<bool>(true) : Result<bool>(stored.error()));
+      });
+    };
+    // A third of the requests have no known sender, and so overtake those that wait.
+    if (!node.linger->try_hold({.sender = batch.events.front() % 3}, append)) append();
     return answer.get();
   };
   TRY(machine.request<bool>(timeout, handle));

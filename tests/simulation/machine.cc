@@ -12,6 +12,15 @@ using namespace std::chrono_literals;
 
 constexpr Time kStopTimeout = 90s;  // As systemd's.
 
+// There are only a few writers, so they must count as a crowd.
+ingest::LingerOptions small_crowd_linger() {
+  ingest::LingerOptions options = ingest::LingerOptions::standard();
+  options.sender_pause_min = {};
+  options.crowd_size = 2;
+  options.group_requests_max = 8;
+  return options;
+}
+
 std::string_view severity_prefix(base::Severity severity) {
   if (severity == base::Severity::kInfo) return "";
   return severity == base::Severity::kWarning ? "warning: " : "error: ";
@@ -97,6 +106,8 @@ Result<> Machine::start_services(Node& node) {
   expects_log_damage_ = false;
   const services::ServiceParts& parts = node.parts.emplace(node.core->api().service_parts({}));
   node.api.emplace(node.core->api().server_parts(start.version));
+  node.linger.emplace(base::real_clock(), small_crowd_linger(),
+                      std::bind_front(&ingest::EventSink::append_together, &parts.sink));
   node.deletes.emplace(
       deletes::DeleteService::Parts{.metadata = parts.metadata,
                                     .messenger = node.messenger.emplace(parts.transport),
@@ -140,6 +151,7 @@ void Machine::run(Node& node) {
     node.is_serving = false;
     for (const Time end = scheduler_.time() + 30s; node.requests > 0 && scheduler_.time() < end;)
       scheduler_.sleep(50ms);
+    node.linger->stop();
     node.deletes->stop();
     if (node.maintainer) node.maintainer->stop();
   });

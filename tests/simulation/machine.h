@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "ingest/core/linger.h"
 #include "node/cluster/cluster_node.h"
 #include "services/deletes/delete_service.h"
 #include "services/materializer/maintainer.h"
@@ -37,6 +38,7 @@ struct Node {
   std::optional<messages::Messenger> messenger{};
   std::optional<deletes::DeleteService> deletes{};
   std::optional<materializer::Maintainer> maintainer{};
+  std::optional<ingest::Linger> linger{};
   std::shared_ptr<server::StartProgress> progress = std::make_shared<server::StartProgress>();
   bool is_serving = false;
   bool must_stop = false;

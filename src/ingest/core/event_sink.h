@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "data/event/event_batch.h"
@@ -96,6 +97,13 @@ class EventSink {
   //   kOverloaded   too much is waiting, or the disk is filling: retry after retry_after()
   //   kUnavailable  nothing can be stored now. If the append had begun, the outcome is unknown
   virtual void append(IngestBatch batch, IngestDone done) = 0;
+  // Whether requests should wait for each other, to be passed to append_together().
+  virtual bool gains_from_groups() const { return false; }
+  // Runs tasks that call append(), and lets those appends share messages and writes. The tasks must
+  // not wait for their outcomes.
+  virtual void append_together(std::vector<std::function<void()>> tasks) {
+    for (auto& task : tasks) std::exchange(task, nullptr)();
+  }
   virtual UpgradeStatus upgrade_status() const { return {}; }
   virtual std::chrono::seconds retry_after() const { return std::chrono::seconds(1); }
 };

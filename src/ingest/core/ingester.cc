@@ -31,7 +31,16 @@ void acknowledge_dropped(std::uint64_t fresh_rows, Ingested& stored) {
 
 Ingester::Ingester(EventSink& sink, const base::Clock& clock, IngestLimits limits,
                    std::size_t threads)
-    : sink_(sink), clock_(clock), limits_(std::move(limits)), workers_(threads, kWaitingMax) {}
+    : sink_(sink),
+      clock_(clock),
+      limits_(std::move(limits)),
+      workers_(threads, kWaitingMax),
+      linger_(clock, LingerOptions::standard(), std::bind_front(&Ingester::submit_group, this)) {}
+
+void Ingester::stop() {
+  linger_.stop();
+  workers_.stop();
+}
 
 void Ingester::set_limits(IngestLimits limits) {
   const base::MutexLock lock(mutex_);
@@ -69,7 +78,8 @@ RulesInForce Ingester::rules() const {
           .probes_level_8 = is_remembered(status.left_level_8_ns)};
 }
 
-std::optional<Refusal> Ingester::submit(std::string_view client, std::function<void()> task) {
+std::optional<Refusal> Ingester::submit(std::string_view client, std::function<void()> task,
+                                        const Arrival& arrival) {
   ++counters_.requests;
   const std::uint64_t rate = limits().requests_per_second;
   if (rate > 0 && !rates_.allow(client, rate, clock_.monotonic())) {
@@ -79,6 +89,8 @@ std::optional<Refusal> Ingester::submit(std::string_view client, std::function<v
                              "more than " + std::to_string(rate) + " requests a second",
                              "send more events in each request"}};
   }
+  // A request that waits on purpose is no reason for queries to give way, so it has no ticket yet.
+  if (sink_.gains_from_groups() && linger_.try_hold(arrival, task)) return std::nullopt;
   auto tracked = [task = std::move(task), ticket = base::PendingWrites::of_process().begin()] {
     task();
   };
@@ -86,6 +98,15 @@ std::optional<Refusal> Ingester::submit(std::string_view client, std::function<v
   ++counters_.refused;
   return Refusal{.reason = Reason::kBusy,
                  .error = {ErrorCode::kOverloaded, "too many requests are waiting"}};
+}
+
+void Ingester::submit_group(std::vector<Linger::Task> tasks) {
+  ++counters_.groups;
+  counters_.grouped_requests += tasks.size();
+  workers_.submit([this, tasks = std::move(tasks),
+                   ticket = base::PendingWrites::of_process().begin()]() mutable {
+    sink_.append_together(std::move(tasks));
+  });
 }
 
 void Ingester::run_soon(const std::function<void()>& task) {

@@ -14,6 +14,7 @@
 #include "ingest/core/event_rate.h"
 #include "ingest/core/event_sink.h"
 #include "ingest/core/limits.h"
+#include "ingest/core/linger.h"
 #include "ingest/core/rate_limiter.h"
 #include "ingest/core/refusal.h"
 #include "platform/base/clock.h"
@@ -32,6 +33,8 @@ struct IngestCounters {
   std::atomic<std::uint64_t> bytes{0};  // Of bodies, unpacked: counted by who unpacks them.
   std::atomic<std::uint64_t> retries{0};
   std::atomic<std::uint64_t> refused{0};  // Requests, for now.
+  std::atomic<std::uint64_t> groups{0};   // Of requests that waited for each other (linger.h).
+  std::atomic<std::uint64_t> grouped_requests{0};
   EventRate rate;
 };
 
@@ -54,14 +57,16 @@ class Ingester {
   Control* control() const { return control_; }
 
   // Runs `task` on a worker. Or says why not, when this client (an address) sends too many
-  // requests, or all clients do.
-  std::optional<Refusal> submit(std::string_view client, std::function<void()> task);
+  // requests, or all clients do. With an `arrival`, it may first wait for others (linger.h), and
+  // `task` must not wait for its own append.
+  std::optional<Refusal> submit(std::string_view client, std::function<void()> task,
+                                const Arrival& arrival = {});
   // Runs `task` on a worker (on the caller's thread when they are all busy): for what a thread of
   // the store must not be kept with.
   void run_soon(const std::function<void()>& task);
 
   // Finishes the submitted tasks, and refuses further ones. Idempotent.
-  void stop() { workers_.stop(); }
+  void stop();
 
   // Appends rows that have their ids; counts them when they are stored. A success is told on a
   // thread of the store: `done` must be quick.
@@ -70,6 +75,7 @@ class Ingester {
   Refusal refusal(const Error& error);
 
  private:
+  void submit_group(std::vector<Linger::Task> tasks);
   void count(const Ingested& stored, std::size_t rows, std::int64_t now_ns);
 
   EventSink& sink_;
@@ -80,7 +86,8 @@ class Ingester {
   RateLimiter rates_;
   mutable base::Mutex mutex_;
   IngestLimits limits_ GUARDED_BY(mutex_);
-  base::ThreadPool workers_;  // Last: its tasks use all of the above.
+  base::ThreadPool workers_;  // Its tasks use all of the above.
+  Linger linger_;             // Last: it submits to the workers.
 };
 
 }  // namespace lynxdb::ingest

@@ -22,6 +22,7 @@
 #include "platform/base/random_id.h"
 #include "storage/store/append_check.h"
 #include "storage/store/dedup_window.h"
+#include "storage/store/write_scope.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -361,6 +362,11 @@ void StoreSink::append(IngestBatch batch, IngestDone done) {
     batch.limit_hits->note("indexes", batch.index_owner ? batch.index_owner->tenant : "",
                            IndexLimit::refusal(*refused.begin()).message);
   store_others(batch, refused, std::move(done));
+}
+
+void StoreSink::append_together(std::vector<std::function<void()>> tasks) {
+  const storage::WriteScope scope;
+  EventSink::append_together(std::move(tasks));
 }
 
 IndexLimit::Names StoreSink::admit(const IngestBatch& batch) {

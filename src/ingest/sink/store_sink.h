@@ -39,6 +39,8 @@ class StoreSink final : public EventSink {
                  std::chrono::minutes(cluster_ ? 10 : 0)) {}
 
   void append(IngestBatch batch, IngestDone done) override;
+  bool gains_from_groups() const override { return cluster_ != nullptr; }
+  void append_together(std::vector<std::function<void()>> tasks) override;
   std::chrono::seconds retry_after() const override { return store_.retry_after(); }
   UpgradeStatus upgrade_status() const override;
 

@@ -194,7 +194,7 @@ Handler hec_handler(ingest::Ingester& ingester, std::shared_ptr<hec::Acks> acks,
     if (const auto* fault = std::get_if<hec::Answer>(&channel))
       return exchange->respond(hec_response(*fault));
     const HecCall call(ingester, acks, exchange, std::get<std::string>(std::move(channel)));
-    const auto refusal = ingester.submit(exchange->request().client, [=, &ingester] {
+    const auto refusal = submit_request(ingester, exchange->request(), [=, &ingester] {
       const auto body =
           unpacked(*exchange, hec_body_bytes_max(ingester, work), ingester.counters());
       if (const auto* error = std::get_if<ApiError>(&body)) return call.refuse(*error);

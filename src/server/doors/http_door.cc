@@ -68,7 +68,7 @@ std::string_view without_byte_order_mark(std::string_view body) {
 
 Route door_route(std::string pattern, const HttpDoor& door, ingest::Ingester& ingester) {
   const auto handle = [door, &ingester](const ExchangePtr& exchange) {
-    const auto refusal = ingester.submit(exchange->request().client, [door, &ingester, exchange] {
+    const auto refusal = submit_request(ingester, exchange->request(), [door, &ingester, exchange] {
       take_at_door(door, ingester, exchange);
     });
     if (refusal) refuse_at_door(door, *exchange, door_error(*refusal));

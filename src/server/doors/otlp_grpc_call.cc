@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "ingest/protocols/otlp/answers.h"
+#include "platform/base/hash.h"
 #include "platform/base/percent_encoding.h"
 #include "server/doors/otlp_grpc.h"
 #include "server/http/client_address.h"
@@ -42,6 +43,7 @@ Request head_of_call(const grpc::CallbackServerContext& context, const GrpcCalls
     if (std::ranges::find(kOfHttp, name) == kOfHttp.end())
       head.headers.add(name, {value.data(), value.size()});
   }
+  head.connection = base::xxh3(context.peer());
   head.client =
       client_address(address_of_peer(context.peer()), head.headers, calls.trusted_proxies);
   return head;

@@ -182,7 +182,7 @@ void store(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange
 }
 
 void ingest_items(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange) {
-  const auto refusal = ingester.submit(exchange->request().client, [&ingester, &route, exchange] {
+  const auto refusal = submit_request(ingester, exchange->request(), [&ingester, &route, exchange] {
     store(ingester, route, exchange);
   });
   if (!refusal) return;

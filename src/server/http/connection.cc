@@ -105,7 +105,7 @@ class Connection final : public ConnectionBase,
         signal_(std::make_shared<Waker::Signal>(*thread.context)) {
     thread_.connections.insert(this);
     set_idle(true);
-    ++counters().connections_total;
+    number_ = ++counters().connections_total;
   }
   ~Connection() override {
     set_idle(false);
@@ -213,6 +213,7 @@ class Connection final : public ConnectionBase,
     request.method_text = parser.get().method_string();
     for (const auto& field : parser.get()) request.headers.add(field.name_string(), field.value());
     request.peer = client_;
+    request.connection = number_;
     request.client = client_address(client_, request.headers, server_.options.trusted_proxies);
     Framing framing;
     std::optional<Response> refusal =
@@ -672,6 +673,7 @@ class Connection final : public ConnectionBase,
   IoThread& thread_;
   Stream stream_;
   const std::string client_;
+  std::uint64_t number_ = 0;
   beast::flat_buffer buffer_;
   asio::steady_timer patience_;
   std::uint64_t patience_turn_ = 0;

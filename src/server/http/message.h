@@ -62,9 +62,10 @@ struct Request {
   std::string path;  // As sent (segments are decoded by the router), without query string.
   Parameters query;
   Headers headers;
-  std::string client;  // IP address.
-  std::string peer;    // That of the connection's other end, which may be a proxy.
-  std::string id;      // X-Request-ID: the client's, or made here.
+  std::string client;            // IP address.
+  std::string peer;              // That of the connection's other end, which may be a proxy.
+  std::string id;                // X-Request-ID: the client's, or made here.
+  std::uint64_t connection = 0;  // Equal for the requests of one connection. 0: unknown.
   Parameters path_parameters;
   std::shared_ptr<auth::Caller> caller;  // Null: keys are off, or its route is open to all.
   // Never null; kBodyPaddingBytes zero bytes follow the body itself, whose size is body_bytes.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "data/event/parse/event_parser.h"
+#include "platform/base/hash.h"
 #include "platform/base/text.h"
 #include "platform/config/values.h"
 #include "server/http/compression.h"
@@ -72,6 +73,15 @@ std::variant<ingest::Body, ApiError> unpacked(Exchange& exchange, std::size_t by
   }
   counters.bytes += body.size;
   return body;
+}
+
+std::optional<ingest::Refusal> submit_request(ingest::Ingester& ingester, const Request& request,
+                                              std::function<void()> task) {
+  // A proxy shares its connections among senders. The header affects only timing, so it needs no
+  // trust.
+  const std::string_view forwarded = request.headers.get("X-Forwarded-For");
+  const std::uint64_t sender = forwarded.empty() ? request.connection : base::xxh3(forwarded);
+  return ingester.submit(request.client, std::move(task), {sender, request.body_bytes});
 }
 
 ingest::Origin origin_of(const Request& request) {

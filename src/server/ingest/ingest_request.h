@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
+#include <optional>
 #include <string_view>
 #include <variant>
 
@@ -22,6 +24,10 @@ namespace lynxdb::server {
 std::variant<ingest::Body, ApiError> unpacked(Exchange& exchange, std::size_t bytes_max,
                                               ingest::IngestCounters& counters,
                                               std::string_view own_encoding = {});
+
+// Ingester::submit() for a whole request, which may wait for others to be written with it.
+std::optional<ingest::Refusal> submit_request(ingest::Ingester& ingester, const Request& request,
+                                              std::function<void()> task);
 
 // Labels and batch id, from headers and parameters.
 ingest::Origin origin_of(const Request& request);

@@ -133,8 +133,8 @@ void add_ingest_routes(Router& router, Api& api) {
         return import_exact_events(api, exchange, [exchange](const LinesOutcome& outcome) {
           exchange->respond(response_to(outcome));
         });
-      const auto refusal = ingester.submit(
-          exchange->request().client,
+      const auto refusal = submit_request(
+          ingester, exchange->request(),
           [&ingester, exchange, lines_only] { store(ingester, exchange, lines_only); });
       if (refusal) exchange->respond(error_response(api_error(*refusal)));
     };

@@ -33,6 +33,9 @@ void write_http(metrics::MetricsText& out, const HttpCounters& http) {
 
 void write_ingest(metrics::MetricsText& out, const ingest::IngestCounters& ingest) {
   out.counter("ingest_requests_total", "Ingest requests.", ingest.requests.load());
+  out.counter("ingest_grouped_requests_total", "Requests that waited to be written with others.",
+              ingest.grouped_requests.load());
+  out.counter("ingest_groups_total", "Groups that those requests formed.", ingest.groups.load());
   out.counter("ingest_events_total", "Events stored.", ingest.events.load());
   out.counter("ingest_errors_total", "Events that could not be stored.",
               ingest.failed_events.load());
