@@ -92,6 +92,15 @@ Result<ClusterPlan> ClusterAdmin::carry_out(const ClusterWish& wish) {
     return error;
   }
   const metadata::StatePtr state = *std::move(read);
+  // The nodes that hold salvage update its records too.
+  const auto decide = [&](SalvageRecord::Decision decision) -> Result<ClusterPlan> {
+    for (metadata::StatePtr seen = state;;) {
+      auto plan = decide_salvage(metadata_, *seen, decision, wish.dry_run);
+      if (plan || plan.error().code != ErrorCode::kConflict || base::steady_now() >= deadline)
+        return plan;
+      seen = TRY(metadata_.read_state(deadline));
+    }
+  };
   switch (wish.kind) {
     case ClusterWish::Kind::kRebalance:
       return rebalance(*state, wish.dry_run);
@@ -107,9 +116,9 @@ Result<ClusterPlan> ClusterAdmin::carry_out(const ClusterWish& wish) {
     case ClusterWish::Kind::kListSalvage:
       return decide_salvage(metadata_, *state, SalvageRecord::Decision::kNone, true);
     case ClusterWish::Kind::kRestoreSalvage:
-      return decide_salvage(metadata_, *state, SalvageRecord::Decision::kRestore, wish.dry_run);
+      return decide(SalvageRecord::Decision::kRestore);
     case ClusterWish::Kind::kDiscardSalvage:
-      return decide_salvage(metadata_, *state, SalvageRecord::Decision::kDiscard, wish.dry_run);
+      return decide(SalvageRecord::Decision::kDiscard);
   }
   return ClusterPlan{};
 }

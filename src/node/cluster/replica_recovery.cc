@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "platform/base/stop_scope.h"
 #include "platform/base/thread.h"
 
 namespace lynxdb::node {
@@ -31,11 +32,12 @@ cluster::AppendOutcomes append_each(cluster::WriteRouter& router,
   cluster::AppendOutcomes outcomes;
   for (auto& outcome : pending) {
     // A stopped router answers what is under way only when the store stops, which is after this.
-    while (!is_stopping && !outcome.wait_until(base::steady_now() + kSalvageInterval)) {
+    while (!is_stopping && !base::must_stop() &&
+           !outcome.wait_until(base::steady_now() + kSalvageInterval)) {
     }
     outcomes.push_back(outcome.wait_until(base::steady_now())
                            ? outcome.get()
-                           : cluster::retriable("this node is stopping"));
+                           : cluster::retriable("the leader has not answered"));
   }
   return outcomes;
 }

@@ -6,6 +6,8 @@
 
 #include "consensus/metadata/deletes.h"
 #include "platform/base/rare_path.h"
+#include "platform/base/runtime.h"
+#include "platform/base/stop_scope.h"
 
 namespace lynxdb::node {
 namespace {
@@ -64,6 +66,7 @@ Result<> Salvage::save_quarantined() {
 Result<> Salvage::follow_decisions() {
   const metadata::StatePtr state = parts_.metadata.state();
   std::vector<storage::SalvageFile> unlisted = TRY(count_files());
+  std::vector<SalvageRecord> undecided;
   Result<> done;
   for (const SalvageRecord& record : TRY(salvage_records(*state))) {
     if (record.node != parts_.node_name) continue;
@@ -72,29 +75,52 @@ Result<> Salvage::follow_decisions() {
     } else if (record.decision != SalvageRecord::Decision::kNone) {
       if (Result<> one = carry_out(record, *state); done) done = std::move(one);
     } else {
-      note_resent(record, *state);
+      undecided.push_back(record);
     }
   }
   for (const storage::SalvageFile& file : unlisted)
     TRY(change_records(parts_.metadata, {put_salvage({parts_.node_name, file})}));
+  compare_with_partitions(std::move(undecided), *state);
   return done;
 }
 
 // By the time an operator restores the file, the partition may have forgotten the ids of retries.
-// A failure is retried in the next step; its cause, such as a missing leader, has its own report.
-void Salvage::note_resent(SalvageRecord record, const metadata::State& state) {
+// A failure's cause, such as an unreachable leader, has its own report. It must not delay the
+// next step, for which a quarantined replica may be waiting.
+void Salvage::compare_with_partitions(std::vector<SalvageRecord> records,
+                                      const metadata::State& state) {
+  constexpr int kStepsAfterFailure = 15;
+  if (records.empty() || (paused_comparisons_ > 0 && --paused_comparisons_ > 0)) return;
+  std::ranges::sort(records, {}, [this](const SalvageRecord& record) {
+    return comparisons_[record.file.name()].failures;
+  });
+  for (const SalvageRecord& record : records) {
+    const auto is_late = [end = base::steady_now() + std::chrono::seconds(3)] {
+      return base::steady_now() > end;
+    };
+    const base::StopScope scope(is_late);
+    if (note_resent(record, state)) continue;
+    ++comparisons_[record.file.name()].failures;
+    paused_comparisons_ = kStepsAfterFailure;
+    return;
+  }
+}
+
+Result<> Salvage::note_resent(SalvageRecord record, const metadata::State& state) {
   const auto partition = state.partitions.find(record.file.partition);
-  if (partition == state.partitions.end() || !partition->second.copies.leader) return;
+  if (partition == state.partitions.end() || !partition->second.copies.leader) return {};
   const metadata::Offset flushed = partition->second.flushed_offset;
-  metadata::Offset& compared_at = compared_at_[record.file.name()];
-  if (flushed == compared_at) return;
+  Comparison& comparison = comparisons_[record.file.name()];
+  if (flushed == comparison.flushed) return {};
+  if (!comparison.questions) comparison.questions = TRY(salvage_questions(files_, record.file));
   const std::size_t known = record.resent.size();
-  const Result<> found = find_resent(files_, record, flushed, parts_.append);
+  Result<> found = find_resent(*comparison.questions, record, flushed, parts_.append);
   if (record.resent.size() > known) {
     base::reached<"salvage: a batch was sent again">();
-    if (!store(record)) return;
+    TRY(store(record));
   }
-  if (found || found.error().code == ErrorCode::kCorruption) compared_at = flushed;
+  if (found) comparison.flushed = flushed;
+  return found;
 }
 
 Result<> Salvage::carry_out(SalvageRecord record, const metadata::State& state) {
@@ -109,7 +135,7 @@ Result<> Salvage::carry_out(SalvageRecord record, const metadata::State& state) 
     TRY(restore_salvage(files_, record, state, {parts_.append, save_progress}));
   }
   TRY(files_.remove(record.file));
-  compared_at_.erase(record.file.name());
+  comparisons_.erase(record.file.name());
   TRY(count_files());
   parts_.log(
       base::Severity::kWarning,

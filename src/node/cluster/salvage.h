@@ -46,18 +46,25 @@ class Salvage {
   Result<> check_empty() const;
 
  private:
+  struct Comparison {
+    std::optional<SalvageQuestions> questions;
+    metadata::Offset flushed = 0;  // The partition's, when it last answered them all.
+    std::uint64_t failures = 0;
+  };
+
   Result<> save_quarantined();
   Result<std::vector<storage::SalvageFile>> count_files() EXCLUDES(mutex_);
   Result<> follow_decisions();
-  void note_resent(SalvageRecord record, const metadata::State& state);
+  void compare_with_partitions(std::vector<SalvageRecord> records, const metadata::State& state);
+  Result<> note_resent(SalvageRecord record, const metadata::State& state);
   Result<> carry_out(SalvageRecord record, const metadata::State& state);
   Result<> store(SalvageRecord& record);
 
   const Parts parts_;
   storage::SalvageFiles files_;
   bool is_tidy_ = false;
-  // For each file, the partition's flushed offset when note_resent() last succeeded.
-  std::map<std::string, metadata::Offset> compared_at_;
+  std::map<std::string, Comparison> comparisons_;  // By the name of the file.
+  int paused_comparisons_ = 0;                     // Steps to skip after a failure.
   mutable base::Mutex mutex_;
   std::uint64_t events_ GUARDED_BY(mutex_) = 0;
   std::optional<Error> failure_ GUARDED_BY(mutex_);

@@ -1,6 +1,5 @@
 #include "node/cluster/salvage_restore.h"
 
-#include <map>
 #include <string>
 #include <utility>
 
@@ -104,15 +103,23 @@ class SalvageRestore {
 
 }  // namespace
 
-Result<> find_resent(const storage::SalvageFiles& files, SalvageRecord& record,
-                     metadata::Offset flushed, const decltype(SalvageTarget::append)& append) {
+Result<SalvageQuestions> salvage_questions(const storage::SalvageFiles& files,
+                                           const storage::SalvageFile& file) {
   constexpr std::size_t kQuestionsMax = 1024;
-  std::map<metadata::Offset, storage::AppendRequest> open;
-  TRY(files.read(record.file, [&](const storage::WalBatch& batch, const auto& /*bytes*/) {
-    if (!batch.batch_id.empty()) open.emplace(batch.base_offset, request_without_events(batch));
-    if (open.size() > kQuestionsMax) open.erase(open.begin());
-    return Result<>();
-  }));
+  SalvageQuestions questions;
+  const Result<> read =
+      files.read(file, [&](const storage::WalBatch& batch, const auto& /*bytes*/) {
+        if (!batch.batch_id.empty())
+          questions.emplace(batch.base_offset, request_without_events(batch));
+        if (questions.size() > kQuestionsMax) questions.erase(questions.begin());
+        return Result<>();
+      });
+  if (!read && read.error().code != ErrorCode::kCorruption) return read.error();
+  return questions;
+}
+
+Result<> find_resent(SalvageQuestions open, SalvageRecord& record, metadata::Offset flushed,
+                     const decltype(SalvageTarget::append)& append) {
   for (const metadata::Offset known : record.resent) open.erase(known);
   for (auto next = open.begin(); next != open.end();) {
     std::vector<storage::AppendRequest> questions;

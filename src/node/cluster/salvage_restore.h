@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <vector>
 
 #include "consensus/metadata/state.h"
@@ -19,10 +20,15 @@ struct SalvageTarget {
   std::function<Result<>(metadata::Offset)> save_progress;
 };
 
-// Adds to `record.resent` the batches whose ids the partition knows at offsets below `flushed`. It
-// asks about the newest 1,024, since clients send again only what was not acknowledged.
-Result<> find_resent(const storage::SalvageFiles& files, SalvageRecord& record,
-                     metadata::Offset flushed, const decltype(SalvageTarget::append)& append);
+// Appends without events, which ask whether a batch is stored, by the batch's first offset.
+using SalvageQuestions = std::map<metadata::Offset, storage::AppendRequest>;
+
+// For the newest 1,024 batches that can be read: clients send again only what was not acknowledged.
+Result<SalvageQuestions> salvage_questions(const storage::SalvageFiles& files,
+                                           const storage::SalvageFile& file);
+// Adds to `record.resent` the batches that the partition has at offsets below `flushed`.
+Result<> find_resent(SalvageQuestions open, SalvageRecord& record, metadata::Offset flushed,
+                     const decltype(SalvageTarget::append)& append);
 
 // Skips the batches that `record` lists as restored or resent. A batch keeps its client's id, so
 // one that the client has sent since is not stored twice within the deduplication window. Events

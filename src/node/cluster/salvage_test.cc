@@ -168,7 +168,7 @@ TEST_F(Salvaging, AFlushedRetryIsNotRestoredAlthoughItsIdIsForgottenLater) {
   room_ = 0;
   salvage_->step();
   room_ = 1000;
-  salvage_->step();
+  for (int i = 0; i < 20; ++i) salvage_->step();
   // All logs are lost, and with them the ids and the unflushed retry of b69.
   known_ids_.clear();
   salvage_ = start();
