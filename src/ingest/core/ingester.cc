@@ -11,6 +11,8 @@ namespace lynxdb::ingest {
 namespace {
 
 constexpr std::size_t kWaitingMax = 256;
+// A group takes one place in the queue, however many requests it has.
+constexpr std::size_t kWaitingGroupsMax = 8;
 
 void leave_out_dropped(IngestBatch& batch) {
   if (batch.dropped.empty()) return;
@@ -90,7 +92,9 @@ std::optional<Refusal> Ingester::submit(std::string_view client, std::function<v
                              "send more events in each request"}};
   }
   // A request that waits on purpose is no reason for queries to give way, so it has no ticket yet.
-  if (sink_.gains_from_groups() && linger_.try_hold(arrival, task)) return std::nullopt;
+  if (sink_.gains_from_groups() && workers_.waiting() < kWaitingGroupsMax &&
+      linger_.try_hold(arrival, task))
+    return std::nullopt;
   auto tracked = [task = std::move(task), ticket = base::PendingWrites::of_process().begin()] {
     task();
   };

@@ -20,6 +20,7 @@
 #include "platform/base/limit_hits.h"
 #include "platform/base/mutex.h"
 #include "platform/base/random_id.h"
+#include "platform/base/runtime.h"
 #include "storage/store/append_check.h"
 #include "storage/store/dedup_window.h"
 #include "storage/store/write_scope.h"
@@ -365,8 +366,15 @@ void StoreSink::append(IngestBatch batch, IngestDone done) {
 }
 
 void StoreSink::append_together(std::vector<std::function<void()>> tasks) {
-  const storage::WriteScope scope;
-  EventSink::append_together(std::move(tasks));
+  // Requests that are slow to parse must not hold back the writes before them for long.
+  constexpr std::chrono::milliseconds kScopeMax{20};
+  for (auto task = tasks.begin(); task != tasks.end();) {
+    const storage::WriteScope scope;
+    const base::SteadyTime end = base::steady_now() + kScopeMax;
+    do {
+      std::exchange(*task, nullptr)();
+    } while (++task != tasks.end() && base::steady_now() < end);
+  }
 }
 
 IndexLimit::Names StoreSink::admit(const IngestBatch& batch) {

@@ -81,7 +81,11 @@ std::optional<ingest::Refusal> submit_request(ingest::Ingester& ingester, const 
   // trust.
   const std::string_view forwarded = request.headers.get("X-Forwarded-For");
   const std::uint64_t sender = forwarded.empty() ? request.connection : base::xxh3(forwarded);
-  return ingester.submit(request.client, std::move(task), {sender, request.body_bytes});
+  constexpr std::size_t kUsualExpansion = 8;
+  const bool is_compressed = !request.headers.get("Content-Encoding").empty() ||
+                             request.body_view().starts_with("\x1f\x8b");
+  return ingester.submit(request.client, std::move(task),
+                         {sender, request.body_bytes * (is_compressed ? kUsualExpansion : 1)});
 }
 
 ingest::Origin origin_of(const Request& request) {
