@@ -106,6 +106,16 @@ void World::follow_recovery_guide() {
       accept_loss(*machine);
     if (has("salvaged_events"))
       (void)administer(*machine, {.kind = Kind::kRestoreSalvage, .node = ""});
+    // A restore names the delete whose undo period it waits for. The operator's undo had failed.
+    for (const metadata::Delete& entry : metadata::pending_deletes(*state_)) {
+      const auto names_it = [&](const server::ClusterProblem& problem) {
+        return problem.message.find(entry.id + " can still be undone") != std::string::npos;
+      };
+      const std::size_t number = std::stoul(entry.requested_by);
+      if (running_steps_ == 0 && !model_.deletions()[number].is_immediate &&
+          std::ranges::any_of(*problems, names_it))
+        undo_delete(*machine, number, entry.id);
+    }
     if (has("clock_jump") && plan_.has_clock_jumps()) accept_clock(*machine);
     if (has("damaged_segments") && !lost_objects_.empty()) (void)find_bad_objects(*machine);
     return;

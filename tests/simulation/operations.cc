@@ -122,9 +122,15 @@ void World::delete_events(bool undoes, base::Random& random) {
                  id ? *id : id.error().message);
   if (!id || !undoes) return;
   last(random, 30s);
-  model_.deletions()[number].undo_requested_at = scheduler_.time();
-  const auto undone = any_member(random).request<bool>(1min, [=, this](Node& node) -> Result<bool> {
-    const auto change = node.deletes->undo(*id);
+  undo_delete(any_member(random), number, *id);
+}
+
+void World::undo_delete(Machine& machine, std::size_t number, const std::string& id) {
+  const Deletion deletion = model_.deletions()[number];
+  model_.deletions()[number].undo_requested_at =
+      std::min(deletion.undo_requested_at, scheduler_.time());
+  const auto undone = machine.request<bool>(1min, [=, this](Node& node) -> Result<bool> {
+    const auto change = node.deletes->undo(id);
     const bool is_too_late =
         !change && change.error().message.find("erasure has begun") != std::string::npos;
     if (is_too_late && scheduler_.time() < deletion.requested_at + 30min)

@@ -109,6 +109,7 @@ class World {
   void update_seeds();
   void change_replication(base::Random& random);
   void set_everywhere(const std::string& key, const std::string& value, base::Random& random);
+  void undo_delete(Machine& machine, std::size_t number, const std::string& id);
   void delete_events(bool undoes, base::Random& random);
   void take_backup(bool is_slow, base::Random& random);
   Time prolong_backup(const std::string& id, Time pinned_at, base::Random& random);
