@@ -221,6 +221,16 @@ void ReplicatedReplay::join_epochs(const DedupSnapshot& snapshot, PartitionLog& 
   log.recover_epochs(std::move(joined));
 }
 
+std::vector<PartitionId> ReplicatedReplay::lost_removals() const {
+  std::vector<PartitionId> found;
+  for (const auto& [partition, log] : logs_) {
+    const bool lacks_beginning = log.log_start() > 0 && !reset_.contains(partition);
+    if (lacks_beginning && !snapshots_.empty() && !snapshots_.contains(partition))
+      found.push_back(partition);
+  }
+  return found;
+}
+
 Result<PartitionLogs> ReplicatedReplay::finish() {
   for (const auto& [partition, snapshot] : snapshots_) {
     if (!removed_.contains(partition)) TRY(find(partition));

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "consensus/metadata/state.h"
 #include "platform/base/result.h"
@@ -57,6 +58,9 @@ class ReplicatedReplay {
   Result<> visit(const WalRecord& record);
   // What was read so far is older than the snapshots, and not whole.
   void begin_anew();
+  // Replicas that lack their beginning and that the last trim did not know. They had been removed,
+  // and the record of that is lost.
+  std::vector<PartitionId> lost_removals() const;
   // Errors: kCorruption, something is missing in front.
   Result<PartitionLogs> finish();
   std::uint64_t events() const { return events_; }

@@ -79,6 +79,23 @@ Result<std::uint64_t> replay_alone(const StoreOptions& options, io::FileSystem& 
   return replay.events();
 }
 
+// Otherwise their remains would cost the whole log, which may have other partitions' only copy.
+Result<> repeat_lost_removals(const StoreOptions& options, ReplicatedReplay& replay, Wal& wal) {
+  for (const PartitionId partition : replay.lost_removals()) {
+    base::reached<"log: a lost removal is repeated">();
+    options.log(Severity::kWarning,
+                fmt::format("dropping what is left of the removed replica of partition {}",
+                            partition.value()));
+    std::string bytes;
+    encode(WalRemoved{partition}, bytes);
+    const WalWrite write{kRemovedRecord, partition, {}, bytes};
+    TRY(wal.append(std::span(&write, 1)));
+    TRY(wal.sync());
+    TRY(replay.visit(WalRemoved{partition}));
+  }
+  return {};
+}
+
 Result<std::uint64_t> replay_replicated(const StoreOptions& options, io::FileSystem& files,
                                         const metadata::StatePtr& state, Recovered& recovered) {
   auto snapshots = TRY(read_dedup_snapshot(files, wal_directory(options)));
@@ -91,6 +108,7 @@ Result<std::uint64_t> replay_replicated(const StoreOptions& options, io::FileSys
   };
   recovered.wal = TRY(open_wal(
       options, files, {[&](const WalRecord& record) { return replay.visit(record); }, begin_anew}));
+  if (options.accept_log_damage) TRY(repeat_lost_removals(options, replay, *recovered.wal));
   recovered.partitions = TRY(replay.finish());
   return replay.events();
 }

@@ -686,6 +686,33 @@ TEST(ReplicatedTrim, OfARemovedReplicaSurvivesAPowerCut) {
   EXPECT_FALSE(node.log().restored().contains(kOnly));
 }
 
+TEST(ReplicatedTrim, KeepsOtherReplicasWhenTheRecordOfARemovalIsDamaged) {
+  const PartitionId removed(1);
+  ClusterNode node;
+  node.options.wal.file_bytes_max = 1;
+  node.restart();
+  node.change_and_wait({removed, 1, ResetLog{5, {}, nullptr}});
+  node.lead(2);
+  node.append_and_commit({"a"});
+  node.change_and_wait({removed, 1, EpochBegan{1, 5}});
+  node.log().remove(removed);
+  node.restart();
+  node.replicator->trimmable_now = {{kOnly, 0}};
+  ASSERT_TRUE(node.store->flush_now());
+  ASSERT_FALSE(node.disk.contents("data/wal/dedup").empty()) << "the reset was not trimmed";
+  node.close();
+  const std::string last = "data/wal/" + std::ranges::max(*node.disk.list("data/wal"));
+  node.disk.flip_bit(last, std::uint64_t{8} * 22);
+  for (const bool accepts : {true, false}) {
+    node.options.accept_log_damage = accepts;
+    ASSERT_NO_FATAL_FAILURE(node.open());
+    EXPECT_FALSE(node.log().restored().contains(removed));
+    ASSERT_TRUE(node.log().restored().contains(kOnly));
+    EXPECT_EQ(node.restored().log_end, 1U);
+    node.close();
+  }
+}
+
 TEST(ReplicatedLag, BelowWhatIsFlushedIsNoDamage) {
   ClusterNode leader;
   const LeaderEpoch epoch = leader.row().leader_epoch;
