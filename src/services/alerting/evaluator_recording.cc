@@ -122,8 +122,8 @@ void Evaluator::record(const Job& job) {
     if (attempt.skipped_samples > 0 && !slot.skips_samples)
       step.history.push_back(
           {.event = "gap",
-           .detail = "skipped rows that have no number or repeat a series, or lines with __error__ "
-                     "or too long for a regular expression"});
+           .detail = "some results are missing: a row has no number or repeats a series, or a line "
+                     "has __error__ or is too long for a regular expression"});
     slot.skips_samples = attempt.skipped_samples > 0;
     counters_.evaluation_time += attempt.query_time;
     slot.failed_tick_ns = 0;

@@ -130,8 +130,8 @@ void Evaluator::apply(RuleSlot& slot, std::int64_t tick_ns, TickResult result) {
   if (result.rows.skipped_lines && !slot.skips_samples)
     step.history.push_back(
         {.event = "gap",
-         .detail = "skipped lines with __error__, or that are too long for a regular expression; "
-                   "`lynxdb alerts test` says why"});
+         .detail = "some lines were not counted because they have __error__ or are too long for a "
+                   "regular expression; `lynxdb alerts test` gives the details"});
   slot.skips_samples = result.rows.skipped_lines;
   if (!step.rule.is_event_rule()) note_late_events(step, tick_ns, result.late_times);
   state.late_events += result.too_late;
