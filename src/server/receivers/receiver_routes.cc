@@ -107,7 +107,7 @@ std::optional<std::string> receiver_test_warning(Api& api) {
       dispatcher.status().empty() || !is_upgraded_store(*api.sink) ||
       std::ranges::none_of(authority.keys().list(), is_concerned))
     return std::nullopt;
-  return "bound keys can send test messages to every receiver that has no teams: set "
+  return "restricted keys can send test messages to every receiver that has no teams: set "
          "alerts.receiver_tests to own, or to any";
 }
 

@@ -141,7 +141,7 @@ Result<> Caller::check_read(std::string_view index) const {
                   true);
   if (index == kUsageIndex && is_bound())
     return refuse({ErrorCode::kForbidden, "a restricted key cannot read the index '_usage'",
-                   "use a key that is not bound to indexes or sources"},
+                   "use an unrestricted key"},
                   true);
   if (rights_.uses_roles())
     return rights_.reads(index) ? Result<>() : refuse_by_roles("read", index);

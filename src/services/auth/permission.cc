@@ -89,7 +89,7 @@ Result<> check_permission(const metadata::ApiKey& key, Permission permission) {
   if (!includes_scope(key.scope, rule.scope))
     return refusal(fmt::format("its scope is {}", to_string(key.scope)),
                    fmt::format("use a key with the scope {}", to_string(rule.scope)));
-  return refusal("it is bound to indexes or sources", "use a key that is not bound");
+  return refusal("it is restricted to some indexes or sources", "use an unrestricted key");
 }
 
 std::string_view to_string(KeyScope scope) {
