@@ -10,6 +10,7 @@
 #include "consensus/metadata/deletes.h"
 #include "node/feature_levels.h"
 #include "platform/base/clock.h"
+#include "platform/base/thread_shortage.h"
 #include "platform/retention/period.h"
 #include "storage/backup/integrity.h"
 #include "storage/store/erasure/erasure.h"
@@ -192,6 +193,7 @@ std::string StoreMonitor::damage() const {
 void StoreMonitor::check(std::vector<base::Problem>& out) const {
   const storage::StoreStats stats = store_.stats();
   if (auto problem = object_store_problem(stats)) out.push_back(*std::move(problem));
+  if (auto problem = base::thread_shortage()) out.push_back(*std::move(problem));
   if (const storage::DiskHealth disk = store_.disk_health(); disk.is_slow)
     out.push_back(
         {.cause = storage::kSlowDisk,

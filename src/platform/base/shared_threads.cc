@@ -11,6 +11,7 @@
 #include "platform/base/mutex.h"
 #include "platform/base/signal_stack.h"
 #include "platform/base/thread.h"
+#include "platform/base/thread_shortage.h"
 
 namespace lynxdb::base {
 
@@ -58,6 +59,7 @@ struct SharedThreads::State : std::enable_shared_from_this<State> {
       --searching;
       --threads;
       LYNXDB_CHECK(threads > 0);
+      note_thread_shortage();
     }
   }
 

@@ -2,12 +2,14 @@
 #include "platform/base/shared_threads.h"
 
 #include <gtest/gtest.h>
+#include <pthread.h>
 
 #include <atomic>
 #include <latch>
 #include <vector>
 
 #include "platform/base/thread.h"
+#include "platform/base/thread_shortage.h"
 
 namespace lynxdb::base {
 namespace {
@@ -72,6 +74,32 @@ TEST(SharedThreads, EitherCancelsATimerOrRunsIt) {
     }
   });
   EXPECT_EQ(outcomes, 2000);
+}
+
+TEST(SharedThreads, ReportsThatNoThreadCanBeStartedAndStillRunsEveryTask) {
+  SharedThreads threads;
+  const Future<bool> started;
+  threads.run([started] { started.set_value(true); });
+  started.get();
+
+  pthread_attr_t usual;
+  pthread_attr_t too_large;
+  ASSERT_EQ(::pthread_getattr_default_np(&usual), 0);
+  ASSERT_EQ(::pthread_attr_init(&too_large), 0);
+  ASSERT_EQ(::pthread_attr_setstacksize(&too_large, std::size_t{1} << 60U), 0);
+  ASSERT_EQ(::pthread_setattr_default_np(&too_large), 0);
+  std::atomic<int> runs{0};
+  threads.run_all(10, [&runs](std::size_t /*task*/) {
+    const SteadyTime end = steady_now() + 10s;
+    while (!thread_shortage() && steady_now() < end) sleep_for(1ms);
+    ++runs;
+  });
+  ::pthread_setattr_default_np(&usual);
+  ::pthread_attr_destroy(&too_large);
+  ::pthread_attr_destroy(&usual);
+
+  EXPECT_EQ(runs, 10);
+  EXPECT_EQ(thread_shortage().value_or(Problem()).cause, "thread_limit");
 }
 
 }  // namespace
