@@ -6,6 +6,7 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
+#include "platform/base/wildcard.h"
 #include "platform/client/address.h"
 #include "services/auth/permission.h"
 
@@ -87,7 +88,7 @@ int list_alert_rules(const Session& session, AlertOperands operands) {
   std::erase_if(rules, [&](const std::string& rule) {
     return (group && json_string_member(rule, "group") != *group) ||
            (!operands.empty() &&
-            !auth::matches_pattern(operands[0], json_string_member(rule, "name")));
+            !base::matches_wildcards(operands[0], json_string_member(rule, "name")));
   });
   if (rules.empty() && (group || !operands.empty())) {
     session.console.error("no alert rule matches", "lynxdb alerts lists them all");

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "data/event/json_writer.h"
+#include "platform/base/wildcard.h"
 #include "query/elastic/query/query_dsl.h"
 
 namespace lynxdb::elastic {
@@ -25,8 +26,8 @@ std::vector<std::string_view> comma_separated(std::string_view text) {
 bool is_listed(const std::vector<std::string_view>& patterns, std::string_view name) {
   bool is_included = false;
   for (const std::string_view pattern : patterns) {
-    if (pattern.starts_with('-') && fits_pattern(pattern.substr(1), name)) return false;
-    is_included = is_included || pattern == "_all" || fits_pattern(pattern, name);
+    if (pattern.starts_with('-') && base::matches_wildcards(pattern.substr(1), name)) return false;
+    is_included = is_included || pattern == "_all" || base::matches_wildcards(pattern, name);
   }
   return is_included && !name.empty() && !names_audit_log(name);
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "data/event/time/timestamp.h"
+#include "platform/base/wildcard.h"
 #include "query/elastic/answers/document.h"
 #include "query/spl2/expressions/level_scale.h"
 
@@ -56,7 +57,7 @@ bool is_text_field(std::string_view name) {
 bool fits_any(std::string_view patterns, std::string_view name) {
   while (!patterns.empty()) {
     const std::size_t end = std::min(patterns.find(','), patterns.size());
-    if (fits_pattern(patterns.substr(0, end), name)) return true;
+    if (base::matches_wildcards(patterns.substr(0, end), name)) return true;
     patterns.remove_prefix(std::min(end + 1, patterns.size()));
   }
   return false;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/bytes.h"
+#include "platform/base/wildcard.h"
 #include "query/execution/budget_error.h"
 #include "query/execution/interrupted.h"
 #include "query/expression/functions/unicode_case.h"
@@ -81,20 +82,6 @@ std::optional<FixedPart> append_pattern(MatchMode mode, std::string_view cell, s
   }
   append_fixed_part(part, cell, key);
   return part;
-}
-
-bool matches_wildcards(std::string_view pattern, std::string_view text) {
-  std::size_t star = pattern.find('*');
-  if (star == std::string_view::npos) return text == pattern;
-  for (bool is_first = true; star != std::string_view::npos; star = pattern.find('*')) {
-    const std::string_view piece = pattern.substr(0, star);
-    if (std::exchange(is_first, false) && !text.starts_with(piece)) return false;
-    const std::size_t at = text.find(piece);
-    if (at == std::string_view::npos) return false;
-    text.remove_prefix(at + star);
-    pattern.remove_prefix(star + 1);
-  }
-  return text.ends_with(pattern);
 }
 
 // An IPv4 network's place among IPv6 prefixes is that of its mapped form, ::ffff:a.b.c.d.
@@ -190,7 +177,8 @@ class RowProbe {
       if (!is_pattern(matcher_.modes[i]) || (is_cidr && i == driver_)) continue;
       const std::string_view cell = query::text_of(matcher_.patterns[i]->view(row), cell_text_);
       const std::string_view text = query::text_of(values_[i], value_text_);
-      if (!(is_cidr ? matches_network(cell, text, maps_ipv4_) : matches_wildcards(cell, text)))
+      if (!(is_cidr ? matches_network(cell, text, maps_ipv4_)
+                    : base::matches_wildcards(cell, text)))
         return false;
     }
     return true;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "services/auth/permission.h"
+#include "platform/base/wildcard.h"
 
 namespace lynxdb::server {
 namespace {
@@ -24,7 +24,7 @@ bool filter_covers(std::string_view pattern, std::string_view path) {
     std::uint32_t next = is_any_depth ? depths : 0;
     std::string_view rest = path;
     for (std::uint32_t bit = 1; !rest.empty(); bit <<= 1U) {
-      const bool matches = auth::matches_pattern(wanted, take_filter_part(rest, '.'));
+      const bool matches = base::matches_wildcards(wanted, take_filter_part(rest, '.'));
       if (matches && ((is_any_depth ? next : depths) & bit) != 0) next |= bit << 1U;
     }
     depths = next;

@@ -9,6 +9,7 @@
 
 #include "data/event/json_writer.h"
 #include "data/event/time/time_expression.h"
+#include "platform/base/wildcard.h"
 #include "platform/config/values.h"
 #include "server/query/internal_query.h"
 #include "server/routes/route_queue.h"
@@ -91,7 +92,7 @@ std::map<usage::Series, usage::Counts> grouped_usage(const metering::ClusterUsag
     for (const usage::Row& row : node.rows) {
       const auto is_wanted = [&](const usage::Dimension& dimension) {
         const std::string_view pattern = request.query.get(dimension.name);
-        return pattern.empty() || auth::matches_pattern(pattern, row.series.*dimension.member);
+        return pattern.empty() || base::matches_wildcards(pattern, row.series.*dimension.member);
       };
       if (!std::ranges::all_of(usage::kDimensions, is_wanted)) continue;
       usage::Series group;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "platform/base/wildcard.h"
 #include "services/alerts/codec.h"
 #include "services/auth/permission.h"
 
@@ -20,8 +21,8 @@ static void fields(auto& io, RecordOf<Silence> auto& silence) {
 bool Silence::covers(std::string_view rule_audience, const Rule& candidate) const {
   return (audience.empty() || audience == rule_audience) &&
          (group.empty() || group == candidate.group) &&
-         (auth::matches_pattern(rule, candidate.name) ||
-          auth::matches_pattern(rule, candidate.alertname()));
+         (base::matches_wildcards(rule, candidate.name) ||
+          base::matches_wildcards(rule, candidate.alertname()));
 }
 
 bool Silence::matches(const Labels& alert_labels) const {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "platform/base/wildcard.h"
 #include "services/auth/person.h"
 
 namespace lynxdb::auth {
@@ -104,22 +105,9 @@ Result<KeyScope> scope_named(std::string_view name) {
                "use ingest, query, alerts, admin or full"};
 }
 
-bool matches_pattern(std::string_view pattern, std::string_view name) {
-  std::size_t star = pattern.find('*');
-  if (star == std::string_view::npos) return name == pattern;
-  if (!name.starts_with(pattern.substr(0, star))) return false;
-  for (std::size_t at = 0; at != std::string_view::npos; at = name.find(pattern.substr(0, star))) {
-    name.remove_prefix(at + star);
-    pattern.remove_prefix(star + 1);
-    star = pattern.find('*');
-    if (star == std::string_view::npos) return name.ends_with(pattern);
-  }
-  return false;
-}
-
 bool covers(std::span<const std::string> patterns, std::string_view name) {
   return patterns.empty() || std::ranges::any_of(patterns, [name](const std::string& pattern) {
-           return matches_pattern(pattern, name);
+           return base::matches_wildcards(pattern, name);
          });
 }
 

@@ -47,8 +47,6 @@ std::string_view to_string(metadata::KeyScope scope);
 // Errors: kInvalidArgument.
 Result<metadata::KeyScope> scope_named(std::string_view name);
 
-// Whether all of `name` fits: * stands for any text, and case counts.
-bool matches_pattern(std::string_view pattern, std::string_view name);
 // Of a key's indexes or sources: no pattern means all names.
 bool covers(std::span<const std::string> patterns, std::string_view name);
 

@@ -9,6 +9,7 @@
 
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
+#include "platform/base/wildcard.h"
 #include "services/auth/permission.h"
 #include "services/auth/token.h"
 
@@ -28,15 +29,15 @@ bool is_fit_as_name(std::string_view text) {
 // folded, so that no look-alike letter matches.
 bool matches_user(std::string_view pattern, std::string_view name) {
   if (pattern.find('@') != std::string::npos)
-    return matches_pattern(base::lower_case(pattern), base::lower_case(name));
-  return matches_pattern(pattern, name);
+    return base::matches_wildcards(base::lower_case(pattern), base::lower_case(name));
+  return base::matches_wildcards(pattern, name);
 }
 
 bool fits(const config::GroupRule& rule, std::string_view name,
           std::span<const std::string> groups) {
   if (rule.is_person) return matches_user(rule.pattern, std::string(name));
   return rule.pattern == "*" || std::ranges::any_of(groups, [&](const std::string& group) {
-           return matches_pattern(rule.pattern, group);
+           return base::matches_wildcards(rule.pattern, group);
          });
 }
 

@@ -9,6 +9,7 @@
 #include "data/event/json_writer.h"
 #include "platform/base/hash.h"
 #include "platform/base/random_id.h"
+#include "platform/base/wildcard.h"
 #include "services/auth/caller.h"
 #include "services/auth/permission.h"
 #include "services/auth/tenant.h"
@@ -102,7 +103,7 @@ bool Activity::may_show_deleted() const {
   const base::MutexLock lock(mutex_);
   for (const std::string& index : deleted_from_)
     for (const std::string& pattern : read_patterns_)
-      if (auth::matches_pattern(pattern, index)) return true;
+      if (base::matches_wildcards(pattern, index)) return true;
   return false;
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "data/event/time/timestamp.h"
+#include "platform/base/wildcard.h"
 
 namespace lynxdb::elastic {
 namespace {
@@ -30,7 +31,7 @@ Result<std::vector<std::string>> read_patterns(const Json* list) {
 // The name of an object stands for all that is in it.
 bool is_covered(std::span<const std::string> patterns, std::string_view name) {
   return std::ranges::any_of(patterns, [&](const std::string& pattern) {
-    return fits_pattern(pattern, name) || fits_pattern(pattern + ".*", name);
+    return base::matches_wildcards(pattern, name) || base::matches_wildcards(pattern + ".*", name);
   });
 }
 
@@ -105,7 +106,7 @@ Result<> HitShape::read_highlight(const Json& highlight, Clauses& clauses) {
   for (const Mark& mark : clauses.marks()) {
     const std::string field(mark.field == event::kRaw ? kMessageField : mark.field);
     if (highlights_.size() < kHighlightsMax && std::ranges::any_of(wanted, [&](const Json& each) {
-          return fits_pattern(each.name, field);
+          return base::matches_wildcards(each.name, field);
         }))
       if (const Result<query::RegexPtr> regex = query::Regex::compile(mark.regex))
         highlights_.push_back({field, *regex});
@@ -160,7 +161,7 @@ void HitShape::write_fields(event::JsonWriter& out, const Document& document,
     if (!stored.is_null()) found[wanted.pattern] = {stored, &wanted};
     if (wanted.is_event_time) continue;
     for (const auto& [name, value] : document)
-      if (fits_pattern(wanted.pattern, name)) found[name] = {value, &wanted};
+      if (base::matches_wildcards(wanted.pattern, name)) found[name] = {value, &wanted};
   }
   out.name("fields").begin_object();
   for (const auto& [name, entry] : found)

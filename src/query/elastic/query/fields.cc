@@ -72,19 +72,4 @@ std::string own_column(std::string_view name) { return std::string(kOwnColumns).
 
 std::string own_name(std::string_view name) { return "`" + own_column(name) + "`"; }
 
-bool fits_pattern(std::string_view pattern, std::string_view name) {
-  std::size_t star = pattern.find('*');
-  if (star == std::string_view::npos) return pattern == name;
-  if (!name.starts_with(pattern.substr(0, star))) return false;
-  name.remove_prefix(star);
-  for (;;) {
-    pattern.remove_prefix(star + 1);
-    star = pattern.find('*');
-    if (star == std::string_view::npos) return name.ends_with(pattern);
-    const std::size_t place = name.find(pattern.substr(0, star));
-    if (place == std::string_view::npos) return false;
-    name.remove_prefix(place + star);
-  }
-}
-
 }  // namespace lynxdb::elastic

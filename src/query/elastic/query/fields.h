@@ -49,7 +49,4 @@ bool is_name_of_event_time(std::string_view name);
 std::string own_column(std::string_view name);
 std::string own_name(std::string_view name);
 
-// `*` in the pattern stands for any text.
-bool fits_pattern(std::string_view pattern, std::string_view name);
-
 }  // namespace lynxdb::elastic

@@ -1,26 +1,15 @@
 #include "query/spl2/syntax/globs.h"
 
+#include "platform/base/wildcard.h"
+
 namespace lynxdb::spl2 {
 
 std::optional<std::vector<std::string>> match_glob(std::string_view pattern,
                                                    std::string_view name) {
   if (name.starts_with('_') && !pattern.starts_with('_')) return std::nullopt;
   std::vector<std::string> segments;
-  std::size_t star = pattern.find('*');
-  if (star == std::string_view::npos)
-    return pattern == name ? std::optional(segments) : std::nullopt;
-  if (!name.starts_with(pattern.substr(0, star))) return std::nullopt;
-  name.remove_prefix(star);
-  pattern.remove_prefix(star + 1);
-  while ((star = pattern.find('*')) != std::string_view::npos) {
-    const std::size_t found = name.find(pattern.substr(0, star));
-    if (found == std::string_view::npos) return std::nullopt;
-    segments.emplace_back(name.substr(0, found));
-    name.remove_prefix(found + star);
-    pattern.remove_prefix(star + 1);
-  }
-  if (!name.ends_with(pattern)) return std::nullopt;
-  segments.emplace_back(name.substr(0, name.size() - pattern.size()));
+  const auto keep = [&](std::string_view run) { segments.emplace_back(run); };
+  if (!base::matches_wildcards(pattern, name, keep)) return std::nullopt;
   return segments;
 }
 

@@ -5,6 +5,8 @@
 #include <numeric>
 #include <thread>
 
+#include "platform/base/wildcard.h"
+
 namespace lynxdb::queries::testing {
 namespace {
 
@@ -13,15 +15,6 @@ using ingest::testing::index_of;
 
 std::int64_t time_of(const EventBatch& batch, std::size_t row) {
   return (*batch.find(event::kTime))->view(row).as_int();
-}
-
-bool glob_matches(std::string_view pattern, std::string_view text) {
-  if (pattern.empty()) return text.empty();
-  if (pattern.front() == '*')
-    return glob_matches(pattern.substr(1), text) ||
-           (!text.empty() && glob_matches(pattern, text.substr(1)));
-  return !text.empty() && pattern.front() == text.front() &&
-         glob_matches(pattern.substr(1), text.substr(1));
 }
 
 // Batches newest first.
@@ -77,7 +70,7 @@ class MemoryView final : public QueryView {
       const EventBatch& batch = batches_[i];
       const std::string index = index_of(batch, 0);
       const bool matches = std::ranges::any_of(names, [&](const spl2::SourceName& name) {
-        return name.glob ? glob_matches(name.name, index) : name.name == index;
+        return name.glob ? base::matches_wildcards(name.name, index) : name.name == index;
       });
       std::vector<std::uint32_t> rows;
       for (std::uint32_t row = 0; matches && row < batch.rows(); ++row)
