@@ -1,38 +1,23 @@
 #include "platform/base/units.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <limits>
 
 #include "platform/base/ascii.h"
+#include "platform/base/duration_units.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::base {
 namespace {
 
-template <typename T>
-struct Unit {
+struct SizeUnit {
   std::string_view name;
-  T factor;
+  std::uint64_t factor;
 };
 
-constexpr std::int64_t kSecondNs = 1'000'000'000;
-constexpr std::int64_t kMinuteNs = 60 * kSecondNs;
-constexpr std::int64_t kHourNs = 60 * kMinuteNs;
-constexpr std::int64_t kDayNs = 24 * kHourNs;
-constexpr std::int64_t kWeekNs = 7 * kDayNs;
-
-// Largest first; the first name of each is the one that is written.
-constexpr std::array kDurationUnits = std::to_array<Unit<std::int64_t>>({
-    {"w", kWeekNs},         {"week", kWeekNs},   {"weeks", kWeekNs},    {"d", kDayNs},
-    {"day", kDayNs},        {"days", kDayNs},    {"h", kHourNs},        {"hr", kHourNs},
-    {"hrs", kHourNs},       {"hour", kHourNs},   {"hours", kHourNs},    {"m", kMinuteNs},
-    {"min", kMinuteNs},     {"mins", kMinuteNs}, {"minute", kMinuteNs}, {"minutes", kMinuteNs},
-    {"s", kSecondNs},       {"sec", kSecondNs},  {"secs", kSecondNs},   {"second", kSecondNs},
-    {"seconds", kSecondNs}, {"ms", 1'000'000},   {"us", 1'000},         {"ns", 1},
-});
-
-constexpr std::array kSizeUnits = std::to_array<Unit<std::uint64_t>>({
+constexpr std::array kSizeUnits = std::to_array<SizeUnit>({
     {"tb", 1ULL << 40U},
     {"tib", 1ULL << 40U},
     {"gb", 1ULL << 30U},
@@ -44,14 +29,6 @@ constexpr std::array kSizeUnits = std::to_array<Unit<std::uint64_t>>({
     {"b", 1},
     {"", 1},
 });
-
-template <typename T, std::size_t N>
-std::optional<T> factor_of(const std::array<Unit<T>, N>& units, std::string_view name) {
-  for (const Unit<T>& unit : units) {
-    if (unit.name == name) return unit.factor;
-  }
-  return std::nullopt;
-}
 
 // The whole number in front of `text` and the spaces after it. No sign.
 template <typename T>
@@ -88,23 +65,22 @@ std::optional<std::int64_t> parse_duration_ns(std::string_view text) {
   while (!text.empty()) {
     const auto number = take_number<std::int64_t>(text);
     if (!number) return std::nullopt;
-    const auto factor = factor_of(kDurationUnits, take_unit_name(text));
-    if (!factor || *factor >= last_factor) return std::nullopt;
+    const DurationUnit* unit = duration_unit(take_unit_name(text), DurationSyntax::kPlain);
+    if (unit == nullptr || unit->ns >= last_factor) return std::nullopt;
     std::int64_t part = 0;
-    if (__builtin_mul_overflow(*number, *factor, &part)) return std::nullopt;
+    if (__builtin_mul_overflow(*number, unit->ns, &part)) return std::nullopt;
     if (__builtin_add_overflow(total, part, &total)) return std::nullopt;
-    last_factor = *factor;
+    last_factor = unit->ns;
   }
   return total;
 }
 
 std::string duration_text(std::int64_t ns) {
   std::string text;
-  for (const auto& unit : kDurationUnits) {
-    if (ns < unit.factor) continue;
-    text += std::to_string(ns / unit.factor);
-    text += unit.name;
-    ns %= unit.factor;
+  for (const char* name : {"w", "d", "h", "m", "s", "ms", "us", "ns"}) {
+    const std::int64_t unit_ns = duration_unit(name, DurationSyntax::kPlain)->ns;
+    if (ns >= unit_ns) text += std::to_string(ns / unit_ns) + name;
+    ns %= unit_ns;
   }
   return text.empty() ? "0s" : text;
 }
@@ -121,10 +97,10 @@ Result<std::uint64_t> parse_size_bytes(std::string_view text) {
   const std::string lower = lower_case(trim(text, " "));
   std::string_view rest = lower;
   const auto number = take_number<std::uint64_t>(rest);
-  const auto factor = factor_of(kSizeUnits, rest);
-  if (!number || !factor) return not_a("size", text, kExamples);
+  const auto* unit = std::ranges::find(kSizeUnits, rest, &SizeUnit::name);
+  if (!number || unit == kSizeUnits.end()) return not_a("size", text, kExamples);
   std::uint64_t bytes = 0;
-  if (__builtin_mul_overflow(*number, *factor, &bytes)) return not_a("size", text, kExamples);
+  if (__builtin_mul_overflow(*number, unit->factor, &bytes)) return not_a("size", text, kExamples);
   return bytes;
 }
 

@@ -1,38 +1,35 @@
 #include "platform/retention/period.h"
 
-#include <algorithm>
 #include <charconv>
-#include <initializer_list>
 #include <optional>
 
+#include "platform/base/duration_units.h"
+#include "platform/base/text.h"
 #include "platform/base/units.h"
 
 namespace lynxdb::retention {
 namespace {
 
-void skip_spaces(std::string_view& text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-}
-
-// Consumes a number with one of `units`, or nothing.
-std::optional<std::int64_t> take_count(std::string_view& text,
-                                       std::initializer_list<std::string_view> units) {
-  std::string_view rest = text;
-  skip_spaces(rest);
+// Consumes a number with a unit that `is_wanted`, or nothing.
+template <typename IsWanted>
+std::optional<std::int64_t> take_count(std::string_view& text, IsWanted is_wanted) {
+  std::string_view rest = base::trim_start(text, " ");
   std::uint32_t count = 0;
   const auto [end, error] = std::from_chars(rest.data(), rest.data() + rest.size(), count);
   if (error != std::errc{}) return std::nullopt;
-  rest.remove_prefix(static_cast<std::size_t>(end - rest.data()));
-  skip_spaces(rest);
+  rest = base::trim_start(rest.substr(static_cast<std::size_t>(end - rest.data())), " ");
   const std::string_view unit = rest.substr(0, rest.find_first_of("0123456789 "));
-  if (std::ranges::find(units, unit) == units.end()) return std::nullopt;
-  text = rest.substr(unit.size());
-  skip_spaces(text);
+  if (!is_wanted(unit)) return std::nullopt;
+  text = base::trim_start(rest.substr(unit.size()), " ");
   return count;
 }
 
-std::optional<std::int64_t> take_years(std::string_view& text) {
-  return take_count(text, {"y", "yr", "yrs", "year", "years"});
+// The same for a unit of that many months.
+std::optional<std::int64_t> take_calendar_count(std::string_view& text, std::int32_t months) {
+  return take_count(text, [months](std::string_view name) {
+    const base::DurationUnit* unit = base::duration_unit(name, base::DurationSyntax::kPeriod);
+    return unit != nullptr && unit->months == months;
+  });
 }
 
 }  // namespace
@@ -42,8 +39,8 @@ Result<std::chrono::seconds> parse_period(std::string_view text) {
   const Error invalid{ErrorCode::kInvalidArgument,
                       "invalid retention period '" + std::string(text) + "'",
                       "use, for example, 12h, 30d, 6mon or 1y, or 0 to keep events forever"};
-  const auto years = take_years(text);
-  const auto months = take_count(text, {"mo", "mon", "month", "months"});
+  const auto years = take_calendar_count(text, 12);
+  const auto months = take_calendar_count(text, 1);
   seconds period((years.value_or(0) * 365 + months.value_or(0) * 31) * 86'400);
   if (!text.empty() || (!years && !months)) {
     const auto rest = base::parse_duration_setting(text);
@@ -63,8 +60,9 @@ std::string period_text(std::chrono::seconds period) {
 }
 
 std::string period_warning(std::string_view text) {
-  take_years(text);
-  const std::int64_t minutes = take_count(text, {"m"}).value_or(0);
+  take_calendar_count(text, 12);
+  const std::int64_t minutes =
+      take_count(text, [](std::string_view unit) { return unit == "m"; }).value_or(0);
   if (minutes == 0 || !text.empty()) return {};
   const std::string count = std::to_string(minutes);
   return count + "m means " + count + (minutes == 1 ? " minute" : " minutes") + "; write " + count +

@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cmath>
 
 #include "data/event/time/timestamp.h"
 #include "platform/base/ascii.h"
+#include "platform/base/duration_units.h"
 #include "query/elastic/json.h"
 #include "query/expression/buckets/time_bucket.h"
 
@@ -17,24 +17,8 @@ namespace {
 
 constexpr std::int64_t kMsPerDay = 86'400'000;
 
-struct DateUnit {
-  std::string_view name;
-  std::int64_t ms = 0;
-  std::int32_t months = 0;
-};
-constexpr auto kDateUnits = std::to_array<DateUnit>({{"ms", 1},
-                                                     {"s", 1000},
-                                                     {"m", 60'000},
-                                                     {"h", 3'600'000},
-                                                     {"H", 3'600'000},
-                                                     {"d", kMsPerDay},
-                                                     {"w", 7 * kMsPerDay},
-                                                     {"M", 0, 1},
-                                                     {"y", 0, 12}});
-
-const DateUnit* date_unit(std::string_view name) {
-  const auto* unit = std::ranges::find(kDateUnits, name, &DateUnit::name);
-  return unit == kDateUnits.end() ? nullptr : unit;
+const base::DurationUnit* date_unit(std::string_view name) {
+  return base::duration_unit(name, base::DurationSyntax::kElastic);
 }
 
 std::int64_t clamped_ns(std::int64_t ms) {
@@ -51,9 +35,10 @@ std::optional<std::uint32_t> take_number(std::string_view& text) {
 }
 
 // Days and more keep the time that clocks show.
-std::int64_t moved(std::int64_t ns, std::int64_t count, const DateUnit& unit,
+std::int64_t moved(std::int64_t ns, std::int64_t count, const base::DurationUnit& unit,
                    const event::TimeZone& zone) {
-  if (unit.months == 0 && unit.ms < kMsPerDay) return clamped_ns(ns / kNsPerMs + count * unit.ms);
+  const std::int64_t unit_ms = unit.ns / kNsPerMs;
+  if (unit.months == 0 && unit_ms < kMsPerDay) return clamped_ns(ns / kNsPerMs + count * unit_ms);
   std::int64_t local_ms = ns / kNsPerMs + std::int64_t{zone.offset_at(ns)} * 1000;
   if (unit.months > 0) {
     const event::CivilTime date = event::civil_of(local_ms * kNsPerMs);
@@ -64,12 +49,13 @@ std::int64_t moved(std::int64_t ns, std::int64_t count, const DateUnit& unit,
     local_ms += kMsPerDay * (event::days_from_civil(months / 12, month, day) -
                              event::days_from_civil(date.year, date.month, date.day));
   }
-  local_ms = clamped_ns(local_ms + count * unit.ms) / kNsPerMs;
+  local_ms = clamped_ns(local_ms + count * unit_ms) / kNsPerMs;
   return clamped_ns(zone.utc_of_local(local_ms / 1000) * 1000 + local_ms % 1000);
 }
 
-TimeRange unit_around(std::int64_t ns, const DateUnit& unit, const event::TimeZone& zone) {
-  const spl2::TimeSpan span{unit.ms * kNsPerMs, unit.months, ""};
+TimeRange unit_around(std::int64_t ns, const base::DurationUnit& unit,
+                      const event::TimeZone& zone) {
+  const spl2::TimeSpan span{unit.ns, unit.months, ""};
   const std::int64_t start = query::floor_time(ns, span, zone);
   return {std::max<std::int64_t>(start, 0),
           query::next_bucket(start, span, zone).value_or(TimeRange::kNoEnd)};
@@ -83,7 +69,7 @@ std::optional<TimeRange> calculated(std::int64_t ns, std::string_view steps,
     const char sign = steps.front();
     steps.remove_prefix(1);
     const std::int64_t count = sign == '/' ? 1 : take_number(steps).value_or(1);
-    const DateUnit* unit = date_unit(steps.substr(0, 1));
+    const base::DurationUnit* unit = date_unit(steps.substr(0, 1));
     if (unit == nullptr || (sign != '/' && sign != '+' && sign != '-')) return std::nullopt;
     steps.remove_prefix(1);
     if (sign == '/') {
@@ -197,11 +183,11 @@ Result<std::int64_t> read_duration_ms(std::string_view text) {
   constexpr std::int64_t kLongestMs = 50 * 366 * kMsPerDay;
   std::string_view rest = text.substr(text.starts_with('+') || text.starts_with('-') ? 1 : 0);
   const std::optional<std::uint32_t> count = take_number(rest);
-  const DateUnit* unit = date_unit(rest.empty() ? "ms" : rest);
-  if (!count || unit == nullptr || unit->months > 0 || *count * unit->ms > kLongestMs)
+  const base::DurationUnit* unit = date_unit(rest.empty() ? "ms" : rest);
+  if (!count || unit == nullptr || unit->months > 0 || *count * (unit->ns / kNsPerMs) > kLongestMs)
     return invalid(fmt::format("[{}] is not a valid duration", text),
                    "write 500ms, 30s, 5m, 1h or 7d");
-  return (text.starts_with('-') ? -unit->ms : unit->ms) * *count;
+  return (text.starts_with('-') ? -unit->ns : unit->ns) / kNsPerMs * *count;
 }
 
 }  // namespace lynxdb::elastic

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <array>
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
@@ -13,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "platform/base/duration_units.h"
 #include "platform/base/utf8.h"
 #include "query/logql/syntax/names.h"
 #include "query/logql/syntax/quantities.h"
@@ -38,14 +38,10 @@ std::string literal_text(double value) {
 
 // In the largest unit that divides it.
 std::string duration_text(std::int64_t ns) {
-  constexpr std::array<std::pair<std::string_view, std::int64_t>, 5> kUnits = {
-      {{"h", 3'600'000'000'000},
-       {"m", 60'000'000'000},
-       {"s", 1'000'000'000},
-       {"ms", 1'000'000},
-       {"us", 1000}}};
-  for (const auto& [unit, unit_ns] : kUnits)
+  for (const char* unit : {"h", "m", "s", "ms", "us"}) {
+    const std::int64_t unit_ns = base::duration_unit(unit, base::DurationSyntax::kGo)->ns;
     if (ns % unit_ns == 0) return fmt::format("{}{}", ns / unit_ns, unit);
+  }
   return fmt::format("{}ns", ns);
 }
 

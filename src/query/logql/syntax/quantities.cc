@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "platform/base/ascii.h"
+#include "platform/base/duration_units.h"
 #include "platform/base/hex.h"
 #include "platform/base/text.h"
 
@@ -66,22 +67,6 @@ std::optional<double> read_unsigned_number(std::string_view text) {
   return value;
 }
 
-// Zero if there is no such unit.
-std::uint64_t duration_unit_ns(std::string_view unit, bool has_days) {
-  constexpr std::uint64_t kSecond = 1'000'000'000;
-  constexpr std::uint64_t kDay = 86'400 * kSecond;
-  if (unit == "ms") return 1'000'000;
-  if (unit == "s") return kSecond;
-  if (unit == "m") return 60 * kSecond;
-  if (unit == "h") return 3600 * kSecond;
-  if (unit == "us" || unit == "\u00b5s" || unit == "\u03bcs") return 1000;
-  if (unit == "ns") return 1;
-  if (!has_days) return 0;
-  if (unit == "d") return kDay;
-  if (unit == "w") return 7 * kDay;
-  return unit == "y" ? 365 * kDay : 0;
-}
-
 constexpr std::uint64_t kMagnitudeMax = std::uint64_t{1} << 63U;
 
 // Rounds as Go does, in floating point.
@@ -107,8 +92,10 @@ std::optional<std::uint64_t> take_duration_part(std::string_view& text, bool has
   }
   const std::string_view unit = text.substr(0, text.find_first_of(".0123456789"));
   text.remove_prefix(unit.size());
-  const std::uint64_t unit_ns = duration_unit_ns(unit, has_days);
-  if (unit_ns == 0 || (whole.empty() && fraction.empty())) return std::nullopt;
+  const base::DurationUnit* known = base::duration_unit(
+      unit, has_days ? base::DurationSyntax::kPrometheus : base::DurationSyntax::kGo);
+  if (known == nullptr || (whole.empty() && fraction.empty())) return std::nullopt;
+  const auto unit_ns = static_cast<std::uint64_t>(known->ns);
   std::uint64_t count = 0;
   if (!whole.empty() &&
       std::from_chars(whole.data(), whole.data() + whole.size(), count).ec != std::errc{})

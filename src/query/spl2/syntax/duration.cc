@@ -3,35 +3,35 @@
 #include <charconv>
 
 #include "platform/base/ascii.h"
+#include "platform/base/duration_units.h"
+#include "platform/base/text.h"
 #include "platform/base/units.h"
 #include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::spl2 {
 namespace {
 
-// "3mon", "1 month"; nullopt for everything else.
-std::optional<std::int32_t> parse_months(std::string_view text) {
+std::optional<TimeSpan> parse_span_in(std::string_view text, base::DurationSyntax syntax) {
+  if (const std::optional<std::int64_t> ns = base::parse_duration_ns(text)) {
+    if (*ns == 0) return std::nullopt;
+    return TimeSpan{.ns = *ns, .months = 0, .text = base::duration_text(*ns)};
+  }
   // Ten thousand years: more would only overflow calendars.
   constexpr std::int32_t kMonthsMax = 120'000;
   std::int32_t count = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-  if (error != std::errc{} || count <= 0 || count > kMonthsMax) return std::nullopt;
-  std::string_view unit = text.substr(static_cast<std::size_t>(end - text.data()));
-  while (unit.starts_with(' ')) unit.remove_prefix(1);
-  if (unit != "mon" && unit != "month" && unit != "months") return std::nullopt;
-  return count;
+  if (error != std::errc{} || count <= 0) return std::nullopt;
+  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+  const base::DurationUnit* unit = base::duration_unit(base::trim_start(text, " "), syntax);
+  if (unit == nullptr || count > kMonthsMax / unit->months) return std::nullopt;
+  const std::int32_t months = count * unit->months;
+  return TimeSpan{.ns = 0, .months = months, .text = std::to_string(months) + "mon"};
 }
 
 }  // namespace
 
 std::optional<TimeSpan> parse_time_span(std::string_view text) {
-  if (const std::optional<std::int64_t> ns = base::parse_duration_ns(text)) {
-    if (*ns == 0) return std::nullopt;
-    return TimeSpan{.ns = *ns, .months = 0, .text = base::duration_text(*ns)};
-  }
-  const std::optional<std::int32_t> months = parse_months(text);
-  if (!months) return std::nullopt;
-  return TimeSpan{.ns = 0, .months = *months, .text = std::to_string(*months) + "mon"};
+  return parse_span_in(text, base::DurationSyntax::kSpan);
 }
 
 std::optional<TimeSpan> parse_written_span(std::string_view text) {
@@ -41,14 +41,9 @@ std::optional<TimeSpan> parse_written_span(std::string_view text) {
   for (const std::string_view snap : {"m@m", "h@h", "d@d", "mon@mon", "y@y", "w@w1"})
     if (plain.ends_with(snap)) plain.resize(plain.find('@'));
   if (!plain.empty() && base::is_alpha(plain.front())) plain.insert(0, "1");
-  const std::size_t digits = plain.find_first_not_of("0123456789");
-  if (digits == std::string::npos || digits == 0) return std::nullopt;
-  const std::string unit = plain.substr(digits);
-  const bool is_quarter = unit == "q" || unit == "qtr" || unit == "quarter";
-  if (!is_quarter && unit != "y" && unit != "yr" && unit != "year") return parse_time_span(plain);
-  const std::optional<std::int32_t> count = parse_months(plain.substr(0, digits) + "mon");
-  if (!count) return std::nullopt;
-  return parse_time_span(std::to_string(*count * (is_quarter ? 3 : 12)) + "mon");
+  if (plain.empty() || !base::is_digit(plain.front())) return std::nullopt;
+  if (plain.find(' ') != std::string::npos) return parse_time_span(plain);
+  return parse_span_in(plain, base::DurationSyntax::kWrittenSpan);
 }
 
 }  // namespace lynxdb::spl2
