@@ -17,15 +17,8 @@ void ResidentSpans::touch(const std::shared_ptr<const MappedRegion>& region, std
   const std::uint64_t last = (offset + size - 1) / kSpanBytes;
   for (std::uint64_t number = offset / kSpanBytes; number <= last; ++number) {
     const Id id{region.get(), number};
-    const auto known = by_id_.find(id);
-    if (known != by_id_.end()) {
-      recent_.splice(recent_.begin(), recent_, known->second);
-      if (!recent_.front().region.expired()) continue;
-      recent_.front().region = region;
-    } else {
-      recent_.push_front({.id = id, .region = region});
-      by_id_.emplace(id, recent_.begin());
-    }
+    if (const auto* known = recent_.use(id); known != nullptr && !known->expired()) continue;
+    recent_.add(id, region);
     const std::uint64_t begin = number * kSpanBytes;
     const std::uint64_t from = std::max(begin, offset);
     region->expect(from, std::min(begin + kSpanBytes, offset + size) - from);
@@ -34,13 +27,12 @@ void ResidentSpans::touch(const std::shared_ptr<const MappedRegion>& region, std
 }
 
 void ResidentSpans::drop_oldest() {
-  const Span& oldest = recent_.back();
-  if (const auto region = oldest.region.lock()) {
-    const std::uint64_t begin = oldest.id.number * kSpanBytes;
+  const auto oldest = recent_.oldest();
+  if (const auto region = oldest->value.lock()) {
+    const std::uint64_t begin = oldest->key.number * kSpanBytes;
     region->let_go(begin, std::min<std::uint64_t>(kSpanBytes, region->bytes().size() - begin));
   }
-  by_id_.erase(oldest.id);
-  recent_.pop_back();
+  recent_.erase(oldest);
 }
 
 std::size_t ResidentSpans::spans() const {

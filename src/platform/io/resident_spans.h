@@ -4,10 +4,9 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <list>
 #include <memory>
-#include <unordered_map>
 
+#include "platform/base/lru.h"
 #include "platform/base/mutex.h"
 #include "platform/io/mapped_region.h"
 
@@ -37,18 +36,13 @@ class ResidentSpans {
   struct HashId {
     std::size_t operator()(const Id& id) const;
   };
-  struct Span {
-    Id id;
-    // The region may be gone, and another one at its place.
-    std::weak_ptr<const MappedRegion> region;
-  };
 
   void drop_oldest() REQUIRES(mutex_);
 
   const std::uint64_t spans_max_;
   mutable base::Mutex mutex_;
-  std::list<Span> recent_ GUARDED_BY(mutex_);  // The one read last first.
-  std::unordered_map<Id, std::list<Span>::iterator, HashId> by_id_ GUARDED_BY(mutex_);
+  // The region may be gone, and another one at its place.
+  base::Lru<Id, std::weak_ptr<const MappedRegion>, HashId> recent_ GUARDED_BY(mutex_);
 };
 
 }  // namespace lynxdb::io

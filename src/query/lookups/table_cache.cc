@@ -12,33 +12,21 @@ TableCache& TableCache::of_process() {
 void TableCache::set_capacity(std::size_t bytes) {
   const base::MutexLock lock(mutex_);
   capacity_bytes_ = bytes;
-  evict();
+  entries_.trim(capacity_bytes_);
 }
 
 std::shared_ptr<const void> TableCache::find_any(const std::string& key) {
   const base::MutexLock lock(mutex_);
-  const auto found = by_key_.find(key);
-  if (found == by_key_.end()) return nullptr;
-  entries_.splice(entries_.begin(), entries_, found->second);
-  return found->second->value;
+  const auto* value = entries_.use(key);
+  return value == nullptr ? nullptr : *value;
 }
 
 void TableCache::add(const std::string& key, std::shared_ptr<const void> value, std::size_t bytes) {
-  bytes += 2 * (key.size() + sizeof(Entry));
+  bytes += 2 * (key.size() + sizeof(Entries::Entry));
   const base::MutexLock lock(mutex_);
-  if (bytes > capacity_bytes_ || by_key_.contains(key)) return;
-  entries_.push_front({key, std::move(value), bytes});
-  by_key_[key] = entries_.begin();
-  used_bytes_ += bytes;
-  evict();
-}
-
-void TableCache::evict() {
-  while (used_bytes_ > capacity_bytes_) {
-    used_bytes_ -= entries_.back().bytes;
-    by_key_.erase(entries_.back().key);
-    entries_.pop_back();
-  }
+  if (bytes > capacity_bytes_ || entries_.contains(key)) return;
+  entries_.add(key, std::move(value), bytes);
+  entries_.trim(capacity_bytes_);
 }
 
 }  // namespace lynxdb::lookups

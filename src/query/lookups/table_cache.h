@@ -3,11 +3,10 @@
 #pragma once
 
 #include <cstddef>
-#include <list>
-#include <map>
 #include <memory>
 #include <string>
 
+#include "platform/base/lru.h"
 #include "platform/base/mutex.h"
 
 namespace lynxdb::lookups {
@@ -28,20 +27,13 @@ class TableCache {
       EXCLUDES(mutex_);
 
  private:
-  struct Entry {
-    std::string key;
-    std::shared_ptr<const void> value;
-    std::size_t bytes = 0;
-  };
+  using Entries = base::Lru<std::string, std::shared_ptr<const void>>;
 
   std::shared_ptr<const void> find_any(const std::string& key) EXCLUDES(mutex_);
-  void evict() REQUIRES(mutex_);
 
   base::Mutex mutex_;
   std::size_t capacity_bytes_ GUARDED_BY(mutex_) = 0;
-  std::size_t used_bytes_ GUARDED_BY(mutex_) = 0;
-  std::list<Entry> entries_ GUARDED_BY(mutex_);  // The most recently used first.
-  std::map<std::string, std::list<Entry>::iterator> by_key_ GUARDED_BY(mutex_);
+  Entries entries_ GUARDED_BY(mutex_);
 };
 
 }  // namespace lynxdb::lookups

@@ -41,13 +41,13 @@ bool loads_all(const segment::SegmentHead& head, std::size_t wanted, bool is_loc
 
 HeadPtr SegmentOpener::known(const metadata::SegmentEntry& entry) {
   base::MutexLock lock(mutex_);
-  const auto found = by_id_.find(entry.id);
-  if (found == by_id_.end() || found->second->object_key != entry.object_key) return nullptr;
+  const auto found = recent_.find(entry.id);
+  if (found == recent_.end() || found->value.object_key != entry.object_key) return nullptr;
   // Its disk failed it: perhaps it was for a moment.
-  if (!found->second->head->source()->check()) return nullptr;
-  recent_.splice(recent_.begin(), recent_, found->second);
-  found->second->was_opened = true;
-  return found->second->head;
+  if (!found->value.head->source()->check()) return nullptr;
+  recent_.touch(found);
+  found->value.was_opened = true;
+  return found->value.head;
 }
 
 Result<HeadPtr> SegmentOpener::open_anew(const metadata::SegmentEntry& entry) {
@@ -77,19 +77,18 @@ Result<HeadPtr> SegmentOpener::head(const metadata::SegmentEntry& entry) {
     return opened;
   }
   if (unopened_.erase(entry.object_key) > 0) damaged_.erase(entry.object_key);
-  if (const auto old = by_id_.find(entry.id); old != by_id_.end()) drop(old->second);
-  recent_.push_front({.id = entry.id, .object_key = entry.object_key, .head = *opened});
-  by_id_[entry.id] = recent_.begin();
-  head_bytes_ += (*opened)->memory_bytes();
+  if (const auto old = recent_.find(entry.id); old != recent_.end()) drop(old);
+  recent_.add(entry.id, {.object_key = entry.object_key, .head = *opened},
+              (*opened)->memory_bytes());
   trim();
   return opened;
 }
 
 std::vector<ReaderPtr> SegmentOpener::readers_of(metadata::SegmentId id, const HeadPtr& head) {
   const base::MutexLock lock(mutex_);
-  const auto found = by_id_.find(id);
-  if (found == by_id_.end() || found->second->head != head) return {};
-  return found->second->readers;
+  const auto found = recent_.find(id);
+  if (found == recent_.end() || found->value.head != head) return {};
+  return found->value.readers;
 }
 
 Result<ReaderPtr> SegmentOpener::open(const metadata::SegmentEntry& entry, const HeadPtr& head,
@@ -102,15 +101,15 @@ Result<ReaderPtr> SegmentOpener::open(const metadata::SegmentEntry& entry, const
   Result<ReaderPtr> reader = is_whole ? segment::SegmentReader::open(head)
                                       : segment::SegmentReader::open(head, row_groups);
   const base::MutexLock lock(mutex_);
-  const auto found = by_id_.find(entry.id);
-  if (found == by_id_.end() || found->second->head != head) return reader;
+  const auto found = recent_.find(entry.id);
+  if (found == recent_.end() || found->value.head != head) return reader;
   if (reader) {
-    drop_readers(*found->second, is_whole ? 0 : kReadersPerSegmentMax - 1);
-    found->second->readers.push_back(*reader);
+    drop_readers(found->value, is_whole ? 0 : kReadersPerSegmentMax - 1);
+    found->value.readers.push_back(*reader);
     reader_bytes_ += (*reader)->memory_bytes();
     trim();
   } else if (reader.error().code == ErrorCode::kCorruption) {
-    drop(found->second);  // The head may hold a copy of the damaged page.
+    drop(found);  // The head may hold a copy of the damaged page.
   }
   return reader;
 }
@@ -124,12 +123,12 @@ Result<ReaderPtr> SegmentOpener::open(const metadata::SegmentEntry& entry) {
 
 std::size_t SegmentOpener::cached_bytes() const {
   const base::MutexLock lock(mutex_);
-  return head_bytes_ + reader_bytes_;
+  return recent_.cost() + reader_bytes_;
 }
 
 bool SegmentOpener::is_open(const metadata::SegmentEntry& entry) const {
   const base::MutexLock lock(mutex_);
-  return by_id_.contains(entry.id);
+  return recent_.contains(entry.id);
 }
 
 void SegmentOpener::close_all() {
@@ -142,14 +141,15 @@ void SegmentOpener::release_unlisted(const metadata::Segments& listed) {
   {
     const base::MutexLock lock(mutex_);
     for (auto next = recent_.begin(); next != recent_.end();) {
-      const auto open = next++;
+      const auto entry = next++;
+      Open& open = entry->value;
       const auto is_shared = [](const ReaderPtr& reader) { return reader.use_count() > 1; };
-      const bool is_used = std::exchange(open->was_opened, false) ||
-                           open->head.use_count() > 1 + std::ssize(open->readers) ||
-                           std::ranges::any_of(open->readers, is_shared);
-      if (is_used || listed.contains(open->id)) continue;
-      released.push_back(*open);
-      drop(open);
+      const bool is_used = std::exchange(open.was_opened, false) ||
+                           open.head.use_count() > 1 + std::ssize(open.readers) ||
+                           std::ranges::any_of(open.readers, is_shared);
+      if (is_used || listed.contains(entry->key)) continue;
+      released.push_back(open);
+      drop(entry);
     }
   }
   if (!forget_bytes_) return;
@@ -161,14 +161,14 @@ void SegmentOpener::trim() {
   constexpr std::size_t kRoomForHeadsMin = std::size_t{8} << 20U;
   const std::size_t readers_max = reader_bytes_max(remote_);
   const std::size_t bytes_max = std::max(kRoomForHeadsMin, readers_max);
-  for (auto open = recent_.rbegin(); open != recent_.rend(); ++open) {
-    const bool fits = reader_bytes_ <= readers_max && head_bytes_ + reader_bytes_ <= bytes_max;
+  for (auto open = recent_.end(); open != recent_.begin();) {
+    const bool fits = reader_bytes_ <= readers_max && recent_.cost() + reader_bytes_ <= bytes_max;
     if (fits || reader_bytes_ <= readers_max / 4) break;
-    drop_readers(*open, 0);
+    drop_readers((--open)->value, 0);
   }
   const std::size_t count_max = remote_ == nullptr ? kLocalSegmentsMax : kRemoteSegmentsMax;
-  while (recent_.size() > count_max || head_bytes_ + reader_bytes_ > bytes_max)
-    drop(std::prev(recent_.end()));
+  while (recent_.size() > count_max || recent_.cost() + reader_bytes_ > bytes_max)
+    drop(recent_.oldest());
 }
 
 void SegmentOpener::drop_readers(Open& open, std::size_t kept) {
@@ -178,10 +178,8 @@ void SegmentOpener::drop_readers(Open& open, std::size_t kept) {
   }
 }
 
-void SegmentOpener::drop(std::list<Open>::iterator open) {
-  drop_readers(*open, 0);
-  head_bytes_ -= open->head->memory_bytes();
-  by_id_.erase(open->id);
+void SegmentOpener::drop(Recent::iterator open) {
+  drop_readers(open->value, 0);
   recent_.erase(open);
 }
 
@@ -228,7 +226,9 @@ void SegmentOpener::note_damage(const std::string& object_key) {
 void SegmentOpener::forget_damage(const std::string& object_key) {
   if (forget_bytes_) forget_bytes_(object_key);
   const base::MutexLock lock(mutex_);
-  const auto open = std::ranges::find(recent_, object_key, &Open::object_key);
+  const auto open = std::find_if(recent_.begin(), recent_.end(), [&](const Recent::Entry& entry) {
+    return entry.value.object_key == object_key;
+  });
   if (open != recent_.end()) drop(open);
   damaged_.erase(object_key);
   unopened_.erase(object_key);

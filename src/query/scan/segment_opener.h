@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <functional>
-#include <list>
 #include <map>
 #include <memory>
 #include <set>
@@ -14,6 +13,7 @@
 
 #include "consensus/metadata/state.h"
 #include "platform/base/clock.h"
+#include "platform/base/lru.h"
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
 #include "query/engine/cache/result_cache.h"
@@ -85,12 +85,12 @@ class SegmentOpener {
 
  private:
   struct Open {
-    metadata::SegmentId id;
     std::string object_key;
     HeadPtr head;
     std::vector<ReaderPtr> readers{};  // The newest last.
     bool was_opened = true;            // Since the last release_unlisted().
   };
+  using Recent = base::Lru<metadata::SegmentId, Open>;  // Each costs the bytes of its head.
 
   Result<HeadPtr> open_anew(const metadata::SegmentEntry& entry);
   HeadPtr known(const metadata::SegmentEntry& entry) EXCLUDES(mutex_);
@@ -98,7 +98,7 @@ class SegmentOpener {
 
   void trim() REQUIRES(mutex_);
   void drop_readers(Open& open, std::size_t kept) REQUIRES(mutex_);
-  void drop(std::list<Open>::iterator open) REQUIRES(mutex_);
+  void drop(Recent::iterator open) REQUIRES(mutex_);
   bool is_fetched_anew(std::string_view object_key) REQUIRES(mutex_);
 
   const OpenBytes open_bytes_;
@@ -110,9 +110,7 @@ class SegmentOpener {
   std::map<std::string, std::string> damaged_ GUARDED_BY(mutex_);
   std::set<std::string, std::less<>> unopened_ GUARDED_BY(mutex_);  // Of those: nothing was read.
   std::map<std::string, base::Clock::Monotonic, std::less<>> forgotten_ GUARDED_BY(mutex_);
-  std::list<Open> recent_ GUARDED_BY(mutex_);  // The one used last first.
-  std::map<metadata::SegmentId, std::list<Open>::iterator> by_id_ GUARDED_BY(mutex_);
-  std::size_t head_bytes_ GUARDED_BY(mutex_) = 0;
+  Recent recent_ GUARDED_BY(mutex_);
   std::size_t reader_bytes_ GUARDED_BY(mutex_) = 0;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <utility>
+#include <vector>
 
 #include "services/auth/token.h"
 
@@ -94,17 +95,19 @@ void Registry::add_warning(const Identity& shipper, std::string_view message) {
 // `events` is added here because the total decides which list holds the entry.
 Registry::Entry& Registry::touch(const Identity& shipper, std::uint64_t events,
                                  std::int64_t now_ns) {
-  const auto [found, is_new] = by_identity_.try_emplace(shipper);
-  if (is_new) {
-    others_.emplace_front().summary = {.identity = shipper, .first_seen_ns = now_ns};
-    found->second = others_.begin();
+  std::unique_ptr<Entry>* found = delivering_.use(shipper);
+  if (found == nullptr) found = others_.use(shipper);
+  if (found == nullptr) {
+    found = &others_.add(shipper, std::make_unique<Entry>());
+    (*found)->summary = {.identity = shipper, .first_seen_ns = now_ns};
   }
-  Entry& entry = *found->second;
-  Entries& from = entry.summary.events > 0 ? delivering_ : others_;
+  Entry& entry = **found;
+  if (entry.summary.events == 0 && events > 0) {
+    delivering_.add(shipper, std::move(*found));
+    others_.erase(others_.find(shipper));
+  }
   entry.summary.events += events;
   entry.summary.last_seen_ns = now_ns;
-  Entries& to = entry.summary.events > 0 ? delivering_ : others_;
-  to.splice(to.begin(), from, found->second);
   trim(delivering_, kDeliveringMax, now_ns);
   trim(others_, kOthersMax, now_ns);
   return entry;
@@ -112,13 +115,11 @@ Registry::Entry& Registry::touch(const Identity& shipper, std::uint64_t events,
 
 void Registry::trim(Entries& entries, std::size_t size_max, std::int64_t now_ns) {
   while (!entries.empty()) {
-    const Summary& oldest = entries.back().summary;
-    if (!is_stale(oldest.last_seen_ns, now_ns)) {
+    if (!is_stale(entries.oldest()->value->summary.last_seen_ns, now_ns)) {
       if (entries.size() <= size_max) return;
       ++evicted_;
     }
-    by_identity_.erase(oldest.identity);
-    entries.pop_back();
+    entries.erase(entries.oldest());
   }
 }
 
@@ -126,8 +127,14 @@ NodeReport Registry::report(const auth::Viewer& viewer) const {
   const std::int64_t now_ns = clock_.wall_ns();
   const base::MutexLock lock(mutex_);
   NodeReport report{.node = node_, .evicted = evicted_};
-  for (const auto& [identity, entry] : by_identity_) {
-    const bool is_own = !viewer.key_id.empty() && identity.key_id == viewer.key_id;
+  std::vector<const Entry*> all;
+  for (const auto& one : delivering_) all.push_back(one.value.get());
+  for (const auto& one : others_) all.push_back(one.value.get());
+  std::ranges::sort(all, [](const Entry* a, const Entry* b) {
+    return a->summary.identity < b->summary.identity;
+  });
+  for (const Entry* entry : all) {
+    const bool is_own = !viewer.key_id.empty() && entry->summary.identity.key_id == viewer.key_id;
     if ((!viewer.sees_all && !is_own) || is_stale(entry->summary.last_seen_ns, now_ns)) continue;
     Summary& summary = report.shippers.emplace_back(entry->summary);
     std::erase_if(summary.refusals,

@@ -5,8 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <list>
-#include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -14,6 +13,7 @@
 #include "ingest/core/event_rate.h"
 #include "platform/base/clock.h"
 #include "platform/base/log.h"
+#include "platform/base/lru.h"
 #include "platform/base/mutex.h"
 #include "services/auth/audience.h"
 #include "services/shippers/cause.h"
@@ -68,7 +68,7 @@ class Registry {
     Summary summary;
     ingest::EventRate rate;
   };
-  using Entries = std::list<Entry>;  // Most recently seen first.
+  using Entries = base::Lru<Identity, std::unique_ptr<Entry>>;
 
   Entry& touch(const Identity& shipper, std::uint64_t events, std::int64_t now_ns) REQUIRES(mutex_);
   void trim(Entries& entries, std::size_t size_max, std::int64_t now_ns) REQUIRES(mutex_);
@@ -80,7 +80,6 @@ class Registry {
   mutable base::Mutex mutex_;
   Entries delivering_ GUARDED_BY(mutex_);
   Entries others_ GUARDED_BY(mutex_);
-  std::map<Identity, Entries::iterator> by_identity_ GUARDED_BY(mutex_);
   std::uint64_t evicted_ GUARDED_BY(mutex_) = 0;
   base::Clock::Monotonic next_warning_ GUARDED_BY(mutex_){};
 };

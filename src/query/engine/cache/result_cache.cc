@@ -32,15 +32,15 @@ ResultCache::Lookup ResultCache::find(const std::string& query,
                                       const std::vector<std::string>& segments) {
   const std::string key = cached_query_key(query);
   const base::MutexLock lock(mutex_);
-  const Item* const known = touch(key);
+  const Item* const known = items_.use(key);
   Lookup lookup{.is_repeated = known != nullptr, .results = {}};
   for (const std::string& segment : segments) {
-    const Item* item = known ? touch(cached_result_key(known->query_id, segment)) : nullptr;
+    const Item* item = known ? items_.use(cached_result_key(known->query_id, segment)) : nullptr;
     lookup.results.push_back(item != nullptr ? item->result : nullptr);
     ++(item != nullptr && !item->result->is_too_large ? stats_.hits : stats_.misses);
   }
   // A query must outlive its results, which cannot be found without it.
-  if (touch(key) == nullptr) insert({.key = key, .query_id = ++last_query_id_});
+  if (items_.use(key) == nullptr) insert(key, {.query_id = ++last_query_id_});
   evict();
   return lookup;
 }
@@ -49,20 +49,19 @@ void ResultCache::store(const std::string& query, std::string_view segment,
                         SegmentResultPtr result) {
   const std::string key = cached_query_key(query);
   const base::MutexLock lock(mutex_);
-  const Item* const known = touch(key);
+  const Item* const known = items_.use(key);
   if (known == nullptr) return;
   std::string result_key = cached_result_key(known->query_id, segment);
-  if (touch(result_key) == nullptr)
-    insert({.key = std::move(result_key), .result = std::move(result)});
-  touch(key);
+  if (items_.use(result_key) == nullptr)
+    insert(std::move(result_key), {.result = std::move(result)});
+  items_.use(key);
   evict();
 }
 
 ResultCache::Stats ResultCache::clear() {
   const base::MutexLock lock(mutex_);
   const Stats before = stats_;
-  by_key_.clear();
-  items_.clear();
+  items_.trim(0);
   stats_.bytes = stats_.entries = 0;
   return before;
 }
@@ -72,35 +71,24 @@ ResultCache::Stats ResultCache::stats() const {
   return stats_;
 }
 
-const ResultCache::Item* ResultCache::touch(const std::string& key) {
-  const auto found = by_key_.find(key);
-  if (found == by_key_.end()) return nullptr;
-  items_.splice(items_.begin(), items_, found->second);
-  return &items_.front();
-}
-
-void ResultCache::insert(Item item) {
+void ResultCache::insert(std::string key, Item item) {
   constexpr std::size_t kNodeBytes = 128;  // In the list and the table, and the shared pointer's.
-  item.bytes = sizeof(Item) + kNodeBytes + item.key.capacity() +
-               (item.result ? heap_bytes_of(*item.result) : 0);
-  if (item.bytes > stats_.capacity_bytes) return;
-  stats_.bytes += item.bytes;
+  const std::size_t bytes = sizeof(Items::Entry) + kNodeBytes + key.capacity() +
+                            (item.result ? heap_bytes_of(*item.result) : 0);
+  if (bytes > stats_.capacity_bytes) return;
   if (item.result) ++stats_.entries;
-  items_.push_front(std::move(item));
-  by_key_.emplace(items_.front().key, items_.begin());
+  items_.add(std::move(key), std::move(item), bytes);
 }
 
 void ResultCache::evict() {
-  while (stats_.bytes > stats_.capacity_bytes) {
-    const Item& oldest = items_.back();
-    stats_.bytes -= oldest.bytes;
-    if (oldest.result) {
+  while (items_.cost() > stats_.capacity_bytes) {
+    if (items_.oldest()->value.result) {
       --stats_.entries;
       ++stats_.evictions;
     }
-    by_key_.erase(oldest.key);
-    items_.pop_back();
+    items_.erase(items_.oldest());
   }
+  stats_.bytes = items_.cost();
 }
 
 }  // namespace lynxdb::query

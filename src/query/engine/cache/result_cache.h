@@ -4,13 +4,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <list>
 #include <memory>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
+#include "platform/base/lru.h"
 #include "platform/base/mutex.h"
 
 namespace lynxdb::query {
@@ -55,21 +54,16 @@ class ResultCache {
  private:
   // A query, whose long text is stored once, or the result of a query's id and a segment.
   struct Item {
-    std::string key;
     std::uint64_t query_id = 0;
     SegmentResultPtr result{};
-    std::size_t bytes = 0;
   };
-  using Items = std::list<Item>;
+  using Items = base::Lru<std::string, Item, std::hash<std::string>>;
 
-  // Marks it as used.
-  const Item* touch(const std::string& key) REQUIRES(mutex_);
-  void insert(Item item) REQUIRES(mutex_);
+  void insert(std::string key, Item item) REQUIRES(mutex_);
   void evict() REQUIRES(mutex_);
 
   mutable base::Mutex mutex_;
-  Items items_ GUARDED_BY(mutex_);  // The most recently used first.
-  std::unordered_map<std::string_view, Items::iterator> by_key_ GUARDED_BY(mutex_);
+  Items items_ GUARDED_BY(mutex_);
   std::uint64_t last_query_id_ GUARDED_BY(mutex_) = 0;
   Stats stats_ GUARDED_BY(mutex_);
 };

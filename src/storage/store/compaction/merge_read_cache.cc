@@ -1,12 +1,13 @@
 #include "storage/store/compaction/merge_read_cache.h"
 
 #include <algorithm>
+#include <compare>
 #include <cstddef>
-#include <list>
 #include <map>
 #include <optional>
 #include <utility>
 
+#include "platform/base/lru.h"
 #include "platform/base/mutex.h"
 #include "platform/io/byte_ranges.h"
 
@@ -24,43 +25,40 @@ class MergeReadCache::Ranges {
   std::optional<segment::SharedBytes> find(std::size_t source, std::uint64_t offset,
                                            std::uint64_t size) EXCLUDES(mutex_) {
     const base::MutexLock lock(mutex_);
-    const auto found = std::ranges::find_if(entries_, [&](const Entry& entry) {
-      return entry.source == source && entry.offset <= offset &&
-             offset + size <= entry.offset + entry.bytes.view.size();
-    });
-    if (found == entries_.end()) return std::nullopt;
-    entries_.splice(entries_.begin(), entries_, found);
-    return segment::SharedBytes{found->bytes.view.substr(offset - found->offset, size),
-                                found->bytes.owner};
+    for (auto entry = entries_.begin(); entry != entries_.end(); ++entry) {
+      const Place& held = entry->key;
+      if (held.source != source || held.offset > offset || offset + size > held.end) continue;
+      entries_.touch(entry);
+      return segment::SharedBytes{entry->value.view.substr(offset - held.offset, size),
+                                  entry->value.owner};
+    }
+    return std::nullopt;
   }
 
   void add(std::size_t source, std::uint64_t offset, const segment::SharedBytes& bytes)
       EXCLUDES(mutex_) {
     if (bytes.view.size() > limit_bytes_) return;
     const base::MutexLock lock(mutex_);
-    entries_.push_front({source, offset, bytes});
-    used_bytes_ += bytes.view.size();
-    while (used_bytes_ > limit_bytes_ || entries_.size() > kEntriesMax) {
-      used_bytes_ -= entries_.back().bytes.view.size();
-      entries_.pop_back();
-    }
+    entries_.add({source, offset, offset + bytes.view.size()}, bytes, bytes.view.size());
+    entries_.trim(limit_bytes_);
+    if (entries_.size() > kEntriesMax) entries_.erase(entries_.oldest());
   }
 
  private:
   // Lookups are linear. It is enough for a stripe of each input.
   static constexpr std::size_t kEntriesMax = 1024;
 
-  struct Entry {
-    std::size_t source = 0;
-    std::uint64_t offset = 0;
-    segment::SharedBytes bytes;
+  struct Place {
+    std::size_t source;
+    std::uint64_t offset;
+    std::uint64_t end;
+    friend std::strong_ordering operator<=>(const Place&, const Place&) = default;
   };
 
   const std::uint64_t limit_bytes_;
   base::Mutex mutex_;
   std::size_t sources_ GUARDED_BY(mutex_) = 0;
-  std::list<Entry> entries_ GUARDED_BY(mutex_);  // Most recently used first.
-  std::uint64_t used_bytes_ GUARDED_BY(mutex_) = 0;
+  base::Lru<Place, segment::SharedBytes> entries_ GUARDED_BY(mutex_);
 };
 
 class MergeReadCache::Source final : public PlannedSource {
