@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "platform/base/ip_address.h"
 #include "platform/base/result.h"
 #include "platform/config/alerts_config.h"
-#include "platform/config/network.h"
 #include "platform/config/settings.h"
 #include "platform/config/values.h"
 #include "platform/retention/rules.h"
@@ -54,7 +54,7 @@ struct SignInConfig {
   struct Proxy {
     std::string user_header;  // Empty: off.
     std::string groups_header;
-    std::vector<Network> networks;
+    std::vector<base::IpNetwork> networks;
   };
 
   Oidc oidc;
@@ -156,7 +156,7 @@ struct IngestConfig {
   std::uint64_t max_fields_per_event = 0;
   Duration dedup_window{};
   std::uint64_t dedup_max_batches = 0;
-  std::vector<Network> allowed_networks;  // Empty: all.
+  std::vector<base::IpNetwork> allowed_networks;  // Empty: all.
 };
 
 struct HttpConfig {
@@ -164,7 +164,7 @@ struct HttpConfig {
   Duration shutdown_timeout{};
   Duration read_header_timeout{};
   std::uint64_t rate_limit = 0;  // Requests per second and client, 0 = none.
-  std::vector<Network> trusted_proxies;
+  std::vector<base::IpNetwork> trusted_proxies;
   std::uint64_t max_connections = 0;
   std::vector<std::string> cors_origins;
   std::vector<std::string> allowed_hosts;

@@ -57,7 +57,7 @@ Result<> check_networks(const Settings& settings) {
   for (const std::string_view key :
        {"http.trusted_proxies", "ingest.allowed_networks", "auth.proxy.networks"})
     for (const std::string& network : split_list(settings.effective(key)))
-      if (!parse_network(network))
+      if (!base::parse_ip_network(network))
         return contradiction(
             settings, {key},
             "'" + network + "' in " + std::string(key) + " is not a valid IP address or network",

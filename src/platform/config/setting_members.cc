@@ -55,10 +55,11 @@ void store_setting(const SettingKey& key, const std::string& text, std::vector<A
     if (const auto address = parse_address(item, default_port(key))) member.push_back(*address);
 }
 
-void store_setting(const SettingKey& key, const std::string& text, std::vector<Network>& member) {
+void store_setting(const SettingKey& key, const std::string& text,
+                   std::vector<base::IpNetwork>& member) {
   LYNXDB_CHECK(key.type == KeyType::kList);
   for (const std::string& item : split_list(text))
-    if (const auto network = parse_network(item)) member.push_back(*network);
+    if (const auto network = base::parse_ip_network(item)) member.push_back(*network);
 }
 
 std::size_t choice_index(const SettingKey& key, const std::string& text) {

@@ -11,7 +11,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "platform/config/network.h"
+#include "platform/base/ip_address.h"
 #include "platform/config/setting_keys.h"
 #include "platform/config/values.h"
 
@@ -34,7 +34,8 @@ void store_setting(const SettingKey& key, const std::string& text,
                    std::vector<std::string>& member);
 // These two skip invalid items, which check_consistent() then reports.
 void store_setting(const SettingKey& key, const std::string& text, std::vector<Address>& member);
-void store_setting(const SettingKey& key, const std::string& text, std::vector<Network>& member);
+void store_setting(const SettingKey& key, const std::string& text,
+                   std::vector<base::IpNetwork>& member);
 
 // The position of `text` among the key's choices.
 std::size_t choice_index(const SettingKey& key, const std::string& text);

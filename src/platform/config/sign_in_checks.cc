@@ -53,11 +53,7 @@ Result<> check_proxy(const SignInConfig::Proxy& proxy, const Settings& settings)
   if (proxy.networks.empty())
     return wrong_key(settings, "auth.proxy.user_header", "needs auth.proxy.networks",
                      "list the addresses of the proxies there");
-  const auto is_everybody = [](const Network& network) {
-    return network.bits <= parse_network("0.0.0.0/0")->bits &&
-           network.has(*parse_ip("255.255.255.255"));
-  };
-  if (std::ranges::any_of(proxy.networks, is_everybody))
+  if (std::ranges::any_of(proxy.networks, &base::IpNetwork::admits_all_ipv4))
     return wrong_key(settings, "auth.proxy.networks", "would let anybody claim any name",
                      "list only the addresses of the proxies");
   return {};

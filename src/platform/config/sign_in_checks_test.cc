@@ -15,7 +15,9 @@ class SignInChecks : public testing::Test {
     oidc_.client_id = "logs";
     oidc_.redirect_url = "https://example.com/logs/ui/";
     oidc_.user_claim = "email";
-    proxy_ = {"Remote-User", "", {*parse_network("10.0.0.0/8"), *parse_network("fd00::/8")}};
+    proxy_ = {"Remote-User",
+              "",
+              {*base::parse_ip_network("10.0.0.0/8"), *base::parse_ip_network("fd00::/8")}};
     auth_.sign_in.groups = {"ops=admin"};
   }
 
@@ -44,7 +46,8 @@ TEST_F(SignInChecks, NameWhatIsMissingOrWrong) {
   EXPECT_THAT(fault(proxy_.user_header, "Remote-User:"), HasSubstr("name of a header"));
   EXPECT_THAT(fault(proxy_.networks, {}), HasSubstr("needs auth.proxy.networks"));
   for (const char* all : {"0.0.0.0/0", "::/0"})
-    EXPECT_THAT(fault(proxy_.networks, {*parse_network(all)}), HasSubstr("anybody")) << all;
+    EXPECT_THAT(fault(proxy_.networks, {*base::parse_ip_network(all)}), HasSubstr("anybody"))
+        << all;
   EXPECT_EQ(fault(auth_.sign_in.groups, {}), fault(auth_.sign_in.groups, {"ops=query"}));  // Roles.
   for (const std::string rule : {"ops", "ops=", "=admin", "user:=admin", "ops=root",
                                  "ops=admin:web", "ops=query:", "ops=query:a b", "ops=:"})

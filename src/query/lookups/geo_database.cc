@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "platform/base/clock.h"
+#include "platform/base/ip_address.h"
 #include "platform/base/mutex.h"
 #include "query/execution/interrupted.h"
 #include "query/expression/nodes/field.h"
-#include "query/lookups/address.h"
 #include "query/lookups/file_snapshot.h"
 #include "query/lookups/matches.h"
 
@@ -149,15 +149,16 @@ class MaxMindDatabase final : public GeoDatabase {
 
   Result<std::optional<MMDB_entry_s>> find(event::ValueView value) const {
     const std::optional<MMDB_entry_s> none;
-    const std::optional<IpAddress> address =
-        value.type() == event::Type::kString ? parse_ip_address(value.as_string()) : std::nullopt;
+    const std::optional<base::IpAddress> address = value.type() == event::Type::kString
+                                                       ? base::parse_ip_address(value.as_string())
+                                                       : std::nullopt;
     if (!address) return none;
     sockaddr_in ipv4{};
     sockaddr_in6 ipv6{};
     ipv4.sin_family = AF_INET;
     ipv6.sin6_family = AF_INET6;
-    std::memcpy(&ipv4.sin_addr, address->bytes.data(), sizeof ipv4.sin_addr);
-    std::memcpy(&ipv6.sin6_addr, address->bytes.data(), sizeof ipv6.sin6_addr);
+    std::memcpy(&ipv4.sin_addr, address->bytes().data(), sizeof ipv4.sin_addr);
+    std::memcpy(&ipv6.sin6_addr, address->bytes().data(), sizeof ipv6.sin6_addr);
     int status = MMDB_SUCCESS;
     const MMDB_lookup_result_s result =
         MMDB_lookup_sockaddr(&database_,

@@ -4,16 +4,18 @@
 #include <utility>
 
 #include "platform/base/bytes.h"
+#include "platform/base/ip_address.h"
 #include "platform/base/wildcard.h"
 #include "query/execution/budget_error.h"
 #include "query/execution/interrupted.h"
 #include "query/expression/functions/unicode_case.h"
 #include "query/expression/nodes/values.h"
-#include "query/lookups/address.h"
 
 namespace lynxdb::lookups {
 namespace {
 
+using base::IpAddress;
+using base::IpNetwork;
 using event::ColumnPtr;
 using event::ValueView;
 using PartKind = FixedPart::Kind;
@@ -57,20 +59,24 @@ void append_fixed_part(FixedPart part, std::string_view text, std::string& key) 
 }
 
 void append_fixed_part(FixedPart part, const IpAddress& address, std::string& key) {
-  const IpAddress masked = address.masked(part.length);
-  append_fixed_part(part, std::string_view(masked.bytes.data(), masked.bits / 8), key);
+  const auto bytes = address.masked(part.length).bytes();
+  append_fixed_part(part, std::string_view(bytes.data(), address.bits / 8), key);
 }
 
 PartKind family_of(const IpAddress& address) {
   return address.bits == 32 ? PartKind::kIpv4 : PartKind::kIpv6;
 }
 
+FixedPart part_of_network(const IpNetwork& network) {
+  return {family_of(network.address), static_cast<std::uint8_t>(network.prefix_bits)};
+}
+
 // Nullopt for a cell that is no network.
 std::optional<FixedPart> append_pattern(MatchMode mode, std::string_view cell, std::string& key) {
   if (mode == MatchMode::kCidr) {
-    const std::optional<IpNetwork> network = parse_ip_network(cell);
+    const std::optional<IpNetwork> network = base::parse_ip_network(cell);
     if (!network) return std::nullopt;
-    const FixedPart part{family_of(network->address), network->prefix_bits};
+    const FixedPart part = part_of_network(*network);
     append_fixed_part(part, network->address, key);
     return part;
   }
@@ -85,7 +91,7 @@ std::optional<FixedPart> append_pattern(MatchMode mode, std::string_view cell, s
 }
 
 // An IPv4 network's place among IPv6 prefixes is that of its mapped form, ::ffff:a.b.c.d.
-constexpr int kMappedBits = 96;
+constexpr int kMappedBits = IpAddress::kMappedPrefixBits;
 
 // The address as networks of that kind and length spell it, or nullopt if they cannot hold it. As
 // in cidrmatch(), plain IPv4 is not in ::ffff:0:0/96 or a wider network.
@@ -93,7 +99,8 @@ std::optional<IpAddress> spelled_for(FixedPart part, const IpAddress& address, b
   if (part.kind == family_of(address)) return address;
   if (!maps_ipv4 || (part.kind == PartKind::kIpv6 && part.length <= kMappedBits))
     return std::nullopt;
-  return address.in_other_family();
+  if (part.kind == PartKind::kIpv6) return address.mapped();
+  return address.is_mapped_ipv4() ? std::optional(address.unmapped()) : std::nullopt;
 }
 
 // The length of the prefix, counted in the address's own family.
@@ -103,11 +110,11 @@ int prefix_bits_for(FixedPart part, const IpAddress& address) {
 }
 
 bool matches_network(std::string_view cell, std::string_view text, bool maps_ipv4) {
-  const std::optional<IpNetwork> network = parse_ip_network(cell);
-  std::optional<IpAddress> address = parse_ip_address(text);
+  const std::optional<IpNetwork> network = base::parse_ip_network(cell);
+  std::optional<IpAddress> address = base::parse_ip_address(text);
   if (!network || !address) return false;
-  address = spelled_for({family_of(network->address), network->prefix_bits}, *address, maps_ipv4);
-  return address && address->masked(network->prefix_bits) == network->address;
+  address = spelled_for(part_of_network(*network), *address, maps_ipv4);
+  return address && network->contains(*address);
 }
 
 // Matches one event at a time, for patterns and lists.
@@ -149,7 +156,7 @@ class RowProbe {
     const std::size_t exact_bytes = key_.size();
     const std::string_view text = query::text_of(values_[driver_], driver_text_);
     const bool is_cidr = matcher_.modes[driver_] == MatchMode::kCidr;
-    const std::optional<IpAddress> address = is_cidr ? parse_ip_address(text) : std::nullopt;
+    const std::optional<IpAddress> address = is_cidr ? base::parse_ip_address(text) : std::nullopt;
     for (const FixedPart part : matcher_.parts) {
       const auto spelled = address ? spelled_for(part, *address, maps_ipv4_) : std::nullopt;
       if (is_cidr ? !spelled : part.length > text.size()) continue;

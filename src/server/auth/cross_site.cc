@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "platform/base/ip_address.h"
 #include "platform/base/text.h"
-#include "platform/config/network.h"
 #include "platform/config/values.h"
 
 namespace lynxdb::server {
@@ -78,7 +78,8 @@ Result<> check_host(const Headers& headers, std::span<const std::string> allowed
   const auto matches = [&](std::string_view allowed) {
     return base::equal_ignoring_case(bare_host_name(allowed), name);
   };
-  if (config::parse_ip(name) || matches("localhost") || std::ranges::any_of(allowed_hosts, matches))
+  if (base::parse_ip_address(name) || matches("localhost") ||
+      std::ranges::any_of(allowed_hosts, matches))
     return {};
   return Error{ErrorCode::kForbidden, "the host name '" + name + "' is not allowed",
                "add it to http.allowed_hosts"};

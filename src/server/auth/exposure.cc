@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <string_view>
 
-#include "platform/config/network.h"
+#include "platform/base/ip_address.h"
 
 namespace lynxdb::server {
 namespace {
 
 bool is_local_host(const std::string& host) {
-  const std::optional<config::IpAddress> ip = config::parse_ip(host);
+  const std::optional<base::IpAddress> ip = base::parse_ip_address(host);
   if (!ip) return host == "localhost";
-  return config::parse_network("127.0.0.0/8")->has(*ip) || ip == config::parse_ip("::1");
+  return base::parse_ip_network("127.0.0.0/8")->admits(*ip) || ip == base::parse_ip_address("::1");
 }
 
 bool is_local_url(std::string_view url) {
@@ -29,13 +29,8 @@ bool is_plain_beyond_here(std::string_view url) {
 
 // Syslog and GELF have no keys at all.
 void warn_of_doors(const config::ServerConfig& config, std::vector<std::string>& warnings) {
-  const auto is_everyone = [](const config::Network& network) {
-    constexpr config::IpAddress kAnyV4{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
-    constexpr unsigned kBitsBeforeV4 = 96;
-    return network.bits <= kBitsBeforeV4 && network.has(kAnyV4);
-  };
-  const std::vector<config::Network>& allowed = config.ingest.allowed_networks;
-  if (!allowed.empty() && std::ranges::none_of(allowed, is_everyone)) return;
+  const std::vector<base::IpNetwork>& allowed = config.ingest.allowed_networks;
+  if (!allowed.empty() && std::ranges::none_of(allowed, &base::IpNetwork::admits_all_ipv4)) return;
   const auto warn = [&](const std::string& setting, const std::optional<config::Address>& address,
                         const std::string& index, const std::string& other_remedy = "") {
     if (!address || is_local_host(address->host)) return;

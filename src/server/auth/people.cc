@@ -40,10 +40,10 @@ Result<> check_sent_once(const Headers& headers, const std::string& name) {
 
 std::string_view SignInSetup::named_by_proxy(const Request& head) const {
   if (config.proxy.user_header.empty()) return "";
-  const std::optional<config::IpAddress> peer = config::parse_ip(head.peer);
+  const std::optional<base::IpAddress> peer = base::parse_ip_address(head.peer);
   const bool is_trusted =
-      peer && std::ranges::any_of(config.proxy.networks, [&](const config::Network& network) {
-        return network.has(*peer);
+      peer && std::ranges::any_of(config.proxy.networks, [&](const base::IpNetwork& network) {
+        return network.admits(*peer);
       });
   return is_trusted ? head.headers.get(config.proxy.user_header) : "";
 }

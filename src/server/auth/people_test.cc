@@ -8,7 +8,7 @@ namespace {
 class PeopleTest : public testing::KeysTest {
  protected:
   PeopleTest() {
-    sign_in_.proxy = {"Remote-User", "Remote-Groups", {*config::parse_network("127.0.0.1")}};
+    sign_in_.proxy = {"Remote-User", "Remote-Groups", {*base::parse_ip_network("127.0.0.1")}};
     sign_in_.groups = {"ops=admin", "shop=query:web"};
     reload();
   }
@@ -49,7 +49,7 @@ TEST_F(PeopleTest, TheHeaderCountsOnlyFromATrustedPeerAndOnlyOnce) {
   EXPECT_EQ(status_of("Remote_User: bo\r\nRemote-Groups: ops\r\n"), 401);
   EXPECT_EQ(status_of("Remote-User:\r\nRemote-Groups: ops\r\n"), 401);
   config_.http.trusted_proxies = sign_in_.proxy.networks;
-  sign_in_.proxy.networks = {*config::parse_network("10.0.0.7")};
+  sign_in_.proxy.networks = {*base::parse_ip_network("10.0.0.7")};
   restart();
   EXPECT_EQ(status_of(bo_), 401);
   EXPECT_EQ(status_of(bo_ + "X-Forwarded-For: 10.0.0.7\r\n"), 401);

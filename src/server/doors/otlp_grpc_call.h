@@ -12,7 +12,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "platform/config/network.h"
+#include "platform/base/ip_address.h"
 #include "server/http/body_memory.h"
 #include "server/http/front.h"
 
@@ -22,7 +22,7 @@ namespace lynxdb::server {
 struct GrpcCalls {
   Front& front;
   BodyBudget& bodies;
-  std::vector<config::Network> trusted_proxies;
+  std::vector<base::IpNetwork> trusted_proxies;
   std::chrono::nanoseconds message_timeout;  // Until the request is there as a whole.
   std::size_t open_max = 0;
   std::size_t arriving_max = 0;

@@ -12,7 +12,7 @@ namespace {
 
 // Some proxies add the port: "10.0.0.7:50123", "[fd00::7]:50123".
 std::string without_port(const std::string& text) {
-  if (config::parse_ip(text)) return text;
+  if (base::parse_ip_address(text)) return text;
   const auto address = config::parse_address(text, 0);
   return address ? address->host : text;
 }
@@ -20,13 +20,13 @@ std::string without_port(const std::string& text) {
 }  // namespace
 
 std::string client_address(const std::string& peer, const Headers& headers,
-                           std::span<const config::Network> trusted_proxies) {
-  const auto is_trusted = [&](const config::IpAddress& address) {
+                           std::span<const base::IpNetwork> trusted_proxies) {
+  const auto is_trusted = [&](const base::IpAddress& address) {
     return std::ranges::any_of(
-        trusted_proxies, [&](const config::Network& network) { return network.has(address); });
+        trusted_proxies, [&](const base::IpNetwork& network) { return network.admits(address); });
   };
   std::string client = peer;
-  std::optional<config::IpAddress> address = config::parse_ip(peer);
+  std::optional<base::IpAddress> address = base::parse_ip_address(peer);
   if (!address || !is_trusted(*address)) return client;
   std::vector<std::string> forwarded;
   for (const auto& [name, value] : headers.all())
@@ -34,7 +34,7 @@ std::string client_address(const std::string& peer, const Headers& headers,
       std::ranges::move(config::split_list(value), std::back_inserter(forwarded));
   for (const std::string& text : forwarded | std::views::reverse) {
     const std::string next = without_port(text);
-    address = config::parse_ip(next);
+    address = base::parse_ip_address(next);
     if (!address) break;
     client = next;
     if (!is_trusted(*address)) break;

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "platform/config/network.h"
+#include "platform/base/ip_address.h"
 #include "server/http/message.h"
 
 namespace lynxdb::server {
@@ -13,6 +13,6 @@ namespace lynxdb::server {
 // address in X-Forwarded-For that is none: each proxy adds whom it was asked by, and what stands
 // before that may be the client's invention.
 std::string client_address(const std::string& peer, const Headers& headers,
-                           std::span<const config::Network> trusted_proxies);
+                           std::span<const base::IpNetwork> trusted_proxies);
 
 }  // namespace lynxdb::server

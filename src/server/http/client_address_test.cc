@@ -10,8 +10,8 @@ namespace lynxdb::server {
 namespace {
 
 std::string client(const std::string& peer, std::initializer_list<const char*> forwarded) {
-  const std::vector<config::Network> trusted = {*config::parse_network("10.0.0.0/8"),
-                                                *config::parse_network("::1")};
+  const std::vector<base::IpNetwork> trusted = {*base::parse_ip_network("10.0.0.0/8"),
+                                                *base::parse_ip_network("::1")};
   Headers headers;
   for (const char* value : forwarded) headers.add("x-forwarded-for", value);
   return client_address(peer, headers, trusted);

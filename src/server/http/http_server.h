@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "platform/base/ip_address.h"
 #include "platform/base/result.h"
-#include "platform/config/network.h"
 #include "platform/config/values.h"
 #include "server/http/front.h"
 #include "server/http/tls_context.h"
@@ -33,7 +33,7 @@ struct HttpOptions {
   // At this number, a new connection replaces an idle one, or is refused if none is idle.
   std::size_t connections_max = 10'000;
   ConnectionLimit* limit = nullptr;              // Is told when that is reached; null in tests.
-  std::vector<config::Network> trusted_proxies;  // See client_address.h.
+  std::vector<base::IpNetwork> trusted_proxies;  // See client_address.h.
   std::size_t header_bytes_max = 256U << 10U;    // Request line included.
   // Bodies of all requests that are read or answered at a time, and what is kept for one more.
   std::size_t body_pool_bytes = std::size_t{512} << 20U;

@@ -147,7 +147,7 @@ TEST_F(IngestTest, ReadsTheFormatThatIsAskedFor) {
 
 TEST_F(IngestTest, CountsTheClientsOfATrustedProxyApart) {
   config_.http.rate_limit = 1;
-  config_.http.trusted_proxies = {*config::parse_network("127.0.0.0/8")};
+  config_.http.trusted_proxies = {*base::parse_ip_network("127.0.0.0/8")};
   EXPECT_EQ(ingest("one", "X-Forwarded-For: 192.0.2.1\r\n").status, 200);
   EXPECT_EQ(ingest("two", "X-Forwarded-For: 192.0.2.1\r\n").status, 429);
   EXPECT_EQ(ingest("two", "X-Forwarded-For: 192.0.2.9, 192.0.2.1\r\n").status, 429);

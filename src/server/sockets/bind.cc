@@ -101,13 +101,12 @@ Peer peer_of(const sockaddr_storage& address) {
   std::array<char, INET6_ADDRSTRLEN> text{};
   if (address.ss_family == AF_INET) {
     const auto& v4 = reinterpret_cast<const sockaddr_in&>(address);
-    peer.ip[10] = peer.ip[11] = 0xff;
-    std::memcpy(&peer.ip[12], &v4.sin_addr, sizeof v4.sin_addr);
+    peer.ip = base::IpAddress::of_bytes(&v4.sin_addr, sizeof v4.sin_addr);
     peer.port = ntohs(v4.sin_port);
     ::inet_ntop(AF_INET, &v4.sin_addr, text.data(), text.size());
   } else {
     const auto& v6 = reinterpret_cast<const sockaddr_in6&>(address);
-    std::memcpy(peer.ip.data(), &v6.sin6_addr, sizeof v6.sin6_addr);
+    peer.ip = base::IpAddress::of_bytes(&v6.sin6_addr, sizeof v6.sin6_addr);
     peer.port = ntohs(v6.sin6_port);
     ::inet_ntop(AF_INET6, &v6.sin6_addr, text.data(), text.size());
   }

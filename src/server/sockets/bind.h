@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "platform/base/ip_address.h"
 #include "platform/base/result.h"
-#include "platform/config/network.h"
 #include "platform/config/values.h"
 #include "server/sockets/event_loop.h"
 
@@ -26,7 +26,7 @@ struct Bound {
 Result<Bound> bind_sockets(EventLoop& loop, const config::Address& address, Transport transport);
 
 struct Peer {
-  config::IpAddress ip{};
+  base::IpAddress ip{};
   std::string text{};
   std::uint16_t port = 0;
 };

@@ -41,7 +41,7 @@ void Port::keep_ticking() {
 }
 
 bool Port::admits(const Peer& peer) {
-  const auto has_peer = [&peer](const config::Network& network) { return network.has(peer.ip); };
+  const auto has_peer = [&peer](const base::IpNetwork& network) { return network.admits(peer.ip); };
   if (options_.allowed.empty() || std::ranges::any_of(options_.allowed, has_peer)) return true;
   report_.refuse_sender({peer.text}, shippers::Cause::kNetwork,
                         {ErrorCode::kForbidden, "it is not in ingest.allowed_networks"});

@@ -18,7 +18,7 @@ namespace lynxdb::server::sockets {
 struct PortOptions {
   std::string name;  // Of its setting: "syslog.tcp".
   config::Address address{"localhost", 0};
-  std::vector<config::Network> allowed{};  // Empty: all.
+  std::vector<base::IpNetwork> allowed{};  // Empty: all.
   BatchQueue::Options queue{};
   base::Log log = [](base::Severity, std::string_view) {};
   shippers::Registry* registry = nullptr;  // Null: senders are not tracked.

@@ -142,11 +142,11 @@ TEST_F(Ports, SyslogOfADeviceWhoseClockWasNeverSetIsKept) {
 }
 
 TEST_F(Ports, OnlyAllowedNetworksMaySend) {
-  options_.allowed = {config::parse_network("10.0.0.0/8").value()};
+  options_.allowed = {base::parse_ip_network("10.0.0.0/8").value()};
   EXPECT_EQ(Sender(tcp()).receive(), "");
   Sender(udp(make_syslog_reader()), SOCK_DGRAM).send("<13>a");
   EXPECT_TRUE(eventually([&] { return counters().senders_refused == 1; }));
-  options_.allowed.push_back(config::parse_network("127.0.0.1").value());
+  options_.allowed.push_back(base::parse_ip_network("127.0.0.1").value());
   Sender(tcp()).send("<13>b");
   ASSERT_TRUE(stores(1));
   EXPECT_THAT(sink_.values("message"), ElementsAre("b"));

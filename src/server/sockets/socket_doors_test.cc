@@ -103,9 +103,9 @@ TEST(DoorExposure, APortThatStrangersCanWriteToIsWarnedOf) {
   config.fluent.shared_key = "shared";
   EXPECT_THAT(exposure_warnings(config, {}), ::testing::IsEmpty());
   config.gelf.udp = {"", 12201};
-  config.ingest.allowed_networks = {config::parse_network("0.0.0.0/0").value()};
+  config.ingest.allowed_networks = {base::parse_ip_network("0.0.0.0/0").value()};
   EXPECT_THAT(exposure_warnings(config, {}), ::testing::SizeIs(1));
-  config.ingest.allowed_networks = {config::parse_network("10.0.0.0/8").value()};
+  config.ingest.allowed_networks = {base::parse_ip_network("10.0.0.0/8").value()};
   EXPECT_THAT(exposure_warnings(config, {}), ::testing::IsEmpty());
 }
 

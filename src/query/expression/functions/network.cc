@@ -1,12 +1,11 @@
 // cidrmatch, ipmask.
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
+#include "platform/base/ip_address.h"
 #include "platform/base/text_words.h"
 #include "query/execution/interrupted.h"
 #include "query/expression/functions/call.h"
@@ -23,96 +22,32 @@ namespace {
 
 using Arguments = std::span<const ValueView>;
 
-__extension__ using UInt128 = unsigned __int128;
-
 constexpr std::size_t kComparedNetworksMax = 4;
 
-struct Address {
-  UInt128 number = 0;  // Its first bit is the highest.
-  int bits = 0;        // 32 or 128; 0 = no address.
-};
-
-// As inet_pton(), which takes several times as long: four numbers without zeros in front.
-std::optional<std::uint32_t> parse_ipv4(std::string_view text) {
-  std::uint32_t address = 0;
-  const auto digit_at = [&](std::size_t i) {
-    return i < text.size() ? static_cast<unsigned char>(text[i]) - unsigned{'0'} : 10;
-  };
-  std::size_t at = 0;
-  for (int part = 0; part < 4; ++part) {
-    if (part > 0 && (at == text.size() || text[at++] != '.')) return std::nullopt;
-    unsigned number = digit_at(at++);
-    if (number > 9) return std::nullopt;
-    while (number != 0 && number <= 255 && digit_at(at) <= 9) number = number * 10 + digit_at(at++);
-    if (number > 255) return std::nullopt;
-    address = address << 8U | number;
-  }
-  return at == text.size() ? std::optional(address) : std::nullopt;
-}
-
-Address parse_address(std::string_view text) {
-  if (const std::optional<std::uint32_t> number = parse_ipv4(text))
-    return {UInt128{*number} << 96U, 32};
-  Address address;
-  std::array<char, INET6_ADDRSTRLEN> terminated{};
-  if (text.empty() || text.size() >= terminated.size()) return address;
-  std::copy(text.begin(), text.end(), terminated.begin());
-  if (text.find('\0') != std::string_view::npos) return address;
-  std::array<unsigned char, 16> bytes{};
-  if (::inet_pton(AF_INET6, terminated.data(), bytes.data()) != 1) return address;
-  for (const unsigned char byte : bytes) address.number = address.number << 8U | byte;
-  address.bits = 128;
-  return address;
-}
-
-// A dual-stack server sees the IPv4 client a.b.c.d as ::ffff:a.b.c.d.
-constexpr int kMappedPrefixBits = 96;
-constexpr UInt128 kMappedPrefix = 0xffff;
-
-bool is_mapped_ipv4(const Address& address) {
-  return address.bits == 128 && address.number >> 32U == kMappedPrefix;
-}
-
-Address unmapped(const Address& address) { return {address.number << 96U, 32}; }
-
-// 10.0.0.0/8, 2001:db8::/32; an address alone is a network of one.
-struct Network {
-  Address address;
-  int prefix_bits = 0;
+struct Network : base::IpNetwork {
   std::string leading{};  // What all of its addresses begin with: "10.1." of 10.1.16.0/20.
-
-  bool contains(const Address& other) const {
-    return other.bits == address.bits &&
-           (prefix_bits == 0 || (other.number ^ address.number) >> (128 - prefix_bits) == 0);
-  }
 };
 
 // 10.0.0.0/8 for ::ffff:10.0.0.0/104. All of ::ffff:0:0/96 is left alone: it asks whether an
 // address is mapped.
 std::optional<Network> as_ipv4_network(const Network& network) {
-  if (!is_mapped_ipv4(network.address) || network.prefix_bits <= kMappedPrefixBits)
-    return std::nullopt;
-  return Network{unmapped(network.address), network.prefix_bits - kMappedPrefixBits};
+  const int prefix_bits = network.prefix_bits - base::IpAddress::kMappedPrefixBits;
+  if (!network.address.is_mapped_ipv4() || prefix_bits <= 0) return std::nullopt;
+  return Network{{network.address.unmapped(), prefix_bits}, {}};
 }
 
 std::optional<Network> parse_network(std::string_view text) {
-  const std::size_t slash = text.find('/');
-  Network network{.address = parse_address(text.substr(0, slash))};
-  if (network.address.bits == 0) return std::nullopt;
-  network.prefix_bits = network.address.bits;
-  if (slash == std::string_view::npos) return network;
-  const std::string_view prefix = text.substr(slash + 1);
-  const char* end = prefix.data() + prefix.size();
-  const auto [stop, error] = std::from_chars(prefix.data(), end, network.prefix_bits);
-  if (error != std::errc{} || stop != end || network.prefix_bits < 0 ||
-      network.prefix_bits > network.address.bits)
-    return std::nullopt;
+  std::optional<base::IpNetwork> network = base::parse_ip_network(text);
+  // Only this function takes -0 for a length.
+  if (const std::size_t sign = network ? std::string_view::npos : text.find("/-0");
+      sign != std::string_view::npos && text.find_last_not_of('0') == sign + 1)
+    network = base::parse_ip_network(std::string(text.substr(0, sign)) + "/0");
+  if (!network) return std::nullopt;
   std::size_t leading = 0;
-  if (network.address.bits == 32)
-    for (int bits = 8; bits <= std::min(network.prefix_bits, 24); bits += 8)
+  if (network->address.bits == 32 && text.find('/') != std::string_view::npos)
+    for (int bits = 8; bits <= std::min(network->prefix_bits, 24); bits += 8)
       leading = text.find('.', leading) + 1;
-  network.leading = text.substr(0, leading);
-  return network;
+  return Network{*network, std::string(text.substr(0, leading))};
 }
 
 // f(text) for the value, or for each element of a list.
@@ -154,10 +89,11 @@ bool is_in_any(std::span<const Network> networks, std::string_view text, bool ma
   if (!may_be_mapped && networks.size() <= kComparedNetworksMax &&
       std::ranges::none_of(networks, may_contain))
     return false;
-  const Address address = parse_address(text);
-  const bool is_mapped = maps_ipv4 && is_mapped_ipv4(address);
+  const std::optional<base::IpAddress> address = base::parse_ip_address(text);
+  if (!address) return false;
+  const bool is_mapped = maps_ipv4 && address->is_mapped_ipv4();
   return std::ranges::any_of(networks, [&](const Network& each) {
-    return each.contains(address) || (is_mapped && each.contains(unmapped(address)));
+    return each.contains(*address) || (is_mapped && each.contains(address->unmapped()));
   });
 }
 
@@ -199,15 +135,16 @@ Result<ExpressionPtr> build_cidrmatch(FunctionArguments arguments, const Functio
 }
 
 Result<ExpressionPtr> build_ipmask(FunctionArguments arguments, const FunctionContext& context) {
-  if (const auto mask = constant_argument(arguments, 0); mask && !parse_ipv4(event::text(*mask)))
+  if (const auto mask = constant_argument(arguments, 0);
+      mask && !base::parse_ipv4(event::text(*mask)))
     return context.at_argument(0, {ErrorCode::kInvalidArgument, "ipmask(): invalid IPv4 mask",
                                    "ipmask(\"255.255.255.0\", client_ip)"});
   const auto row = [maps_ipv4 = !context.has_level_8_rules](Arguments values, ColumnBuilder& out) {
-    const std::optional<std::uint32_t> mask = parse_ipv4(event::text(values[0]));
-    Address address = parse_address(event::text(values[1]));
-    if (maps_ipv4 && is_mapped_ipv4(address)) address = unmapped(address);
-    if (!mask || address.bits != 32) return out.append_null();
-    const std::uint32_t bits = *mask & static_cast<std::uint32_t>(address.number >> 96U);
+    const std::optional<std::uint32_t> mask = base::parse_ipv4(event::text(values[0]));
+    std::optional<base::IpAddress> address = base::parse_ip_address(event::text(values[1]));
+    if (maps_ipv4 && address) address = address->unmapped();
+    if (!mask || !address || address->bits != 32) return out.append_null();
+    const std::uint32_t bits = *mask & static_cast<std::uint32_t>(address->number >> 96U);
     out.append_string(fmt::format("{}.{}.{}.{}", bits >> 24U, bits >> 16U & 255U, bits >> 8U & 255U,
                                   bits & 255U));
   };

@@ -6,4 +6,4 @@ lynxdb_module(logql_stages NO_TSAN
           logfmt_parser.cc pattern_parser.cc pipeline.cc regexp_parser.cc text_matchers.cc
           unpack_parser.cc
   TESTS   detected_fields_test.cc filters_test.cc formatting_test.cc parsers_test.cc pipeline_test.cc
-  DEPS    base event execution expression lookups logql_labels logql_syntax logql_templates)
+  DEPS    base event execution expression logql_labels logql_syntax logql_templates)

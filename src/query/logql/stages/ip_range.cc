@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstring>
 #include <optional>
 
 #include "platform/base/ascii.h"
@@ -13,18 +12,10 @@
 namespace lynxdb::logql::stages {
 namespace {
 
-using lookups::IpAddress;
+using base::IpAddress;
 
 bool is_in_order(const IpAddress& low, const IpAddress& high) {
-  return low.bits == high.bits &&
-         std::memcmp(low.bytes.data(), high.bytes.data(), low.bytes.size()) <= 0;
-}
-
-IpAddress last_address_of(const lookups::IpNetwork& network) {
-  IpAddress last = network.address;
-  for (std::size_t bit = network.prefix_bits; bit < last.bits; ++bit)
-    last.bytes[bit / 8] = static_cast<char>(last.bytes[bit / 8] | (0x80 >> (bit % 8)));
-  return last;
+  return low.bits == high.bits && low.number <= high.number;
 }
 
 bool is_ipv6_digit(char c) { return base::is_digit(c) || ((c | 0x20) >= 'a' && (c | 0x20) <= 'f'); }
@@ -56,11 +47,11 @@ std::string_view address_candidate(std::string_view text) {
 
 Result<IpRange> IpRange::parse(std::string_view text) {
   if (const std::size_t dash = text.find('-'); dash != std::string_view::npos) {
-    const std::optional<IpAddress> first = lookups::parse_ip_address(text.substr(0, dash));
-    const std::optional<IpAddress> last = lookups::parse_ip_address(text.substr(dash + 1));
+    const std::optional<IpAddress> first = base::parse_ip_address(text.substr(0, dash));
+    const std::optional<IpAddress> last = base::parse_ip_address(text.substr(dash + 1));
     if (first && last && is_in_order(*first, *last)) return IpRange(*first, *last);
-  } else if (const std::optional<lookups::IpNetwork> network = lookups::parse_ip_network(text)) {
-    return IpRange(network->address, last_address_of(*network));
+  } else if (const std::optional<base::IpNetwork> network = base::parse_ip_network(text)) {
+    return IpRange(network->address, network->last());
   }
   return stage_error(fmt::format("ip() does not accept '{}'", text),
                      "write an address, a range such as 10.0.0.1-10.0.0.9, or a network such as "
@@ -68,7 +59,7 @@ Result<IpRange> IpRange::parse(std::string_view text) {
 }
 
 bool IpRange::contains(std::string_view candidate) const {
-  const std::optional<IpAddress> address = lookups::parse_ip_address(candidate);
+  const std::optional<IpAddress> address = base::parse_ip_address(candidate);
   return address && is_in_order(first_, *address) && is_in_order(*address, last_);
 }
 

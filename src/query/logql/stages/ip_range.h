@@ -3,8 +3,8 @@
 
 #include <string_view>
 
+#include "platform/base/ip_address.h"
 #include "platform/base/result.h"
-#include "query/lookups/address.h"
 
 namespace lynxdb::logql::stages {
 
@@ -19,12 +19,11 @@ class IpRange {
   bool occurs_in(std::string_view text) const;
 
  private:
-  IpRange(const lookups::IpAddress& first, const lookups::IpAddress& last)
-      : first_(first), last_(last) {}
+  IpRange(const base::IpAddress& first, const base::IpAddress& last) : first_(first), last_(last) {}
   bool contains(std::string_view candidate) const;
 
-  lookups::IpAddress first_;
-  lookups::IpAddress last_;
+  base::IpAddress first_;
+  base::IpAddress last_;
 };
 
 }  // namespace lynxdb::logql::stages

@@ -1,13 +1,12 @@
 #include "query/spl2/hints/habit_hints.h"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "data/event/event_batch.h"
 #include "data/event/time/time_expression.h"
+#include "platform/base/ip_address.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/ascii_case.h"
 #include "query/spl2/syntax/time_bound.h"
@@ -113,10 +112,7 @@ bool looks_like_network(const std::string& text) {
   if (slash == std::string::npos || slash + 1 == text.size() ||
       text.find_first_not_of("0123456789", slash + 1) != std::string::npos)
     return false;
-  const std::string address = text.substr(0, slash);
-  std::array<unsigned char, 16> bytes{};
-  return ::inet_pton(AF_INET, address.c_str(), bytes.data()) == 1 ||
-         ::inet_pton(AF_INET6, address.c_str(), bytes.data()) == 1;
+  return base::parse_ip_address(text.substr(0, slash)).has_value();
 }
 
 bool looks_like_date(std::string_view text) {
