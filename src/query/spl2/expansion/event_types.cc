@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "platform/base/wildcard.h"
 #include "query/spl2/search/search_parser.h"
 #include "query/spl2/search/search_pattern.h"
 #include "query/spl2/search/search_terms.h"
@@ -19,17 +20,15 @@ constexpr std::string_view kFieldTagPrefix = "tag::";
 constexpr std::size_t kEventTypeDepthMax = 20;
 
 bool pattern_names(const SearchPattern& pattern, std::string_view name) {
-  const std::string text = to_lower(name);
-  const std::string first = to_lower(pattern.pieces.front());
-  if (!pattern.has_wildcard()) return text == first;
-  if (!text.starts_with(first)) return false;
-  std::size_t position = first.size();
-  for (std::size_t i = 1; i + 1 < pattern.pieces.size(); ++i) {
-    position = text.find(to_lower(pattern.pieces[i]), position);
-    if (position == std::string::npos) return false;
-    position += pattern.pieces[i].size();
-  }
-  return text.substr(position).ends_with(to_lower(pattern.pieces.back()));
+  // Folded text has no capitals, so one can stand for a literal star.
+  const auto folded = [](std::string_view text) {
+    std::string lower = to_lower(text);
+    std::ranges::replace(lower, '*', 'S');
+    return lower;
+  };
+  std::string joined;
+  for (const std::string& piece : pattern.pieces) joined += "*" + folded(piece);
+  return base::matches_wildcards(std::string_view(joined).substr(1), folded(name));
 }
 
 SearchPtr parse_definition(Context& context, const std::string& name, const std::string& text,
