@@ -25,6 +25,9 @@ class Relay(http.server.BaseHTTPRequestHandler):
         site = self.server.site
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         fate = site.fates.pop(0) if body and site.fates else "pass"
+        if callable(fate):
+            fate()
+            fate = "pass"
         if fate != "kill before":
             status, answer = site.server.request(self.command, self.path, body,
                                                  {**self.headers, "Accept-Encoding": "identity"})
@@ -122,6 +125,9 @@ def policy(*statements):
     return json.dumps({"Version": "2012-10-17", "Statement": statements})
 
 
+TRUST = policy({"Effect": "Allow", "Principal": {"AWS": ["arn:aws:iam:::user/lynxdb"]}, "Action": ["sts:AssumeRole"]})
+
+
 def test_a_bucket_arrives_exactly_once_through_five_kills(site):
     archive = io.BytesIO()
     with zipfile.ZipFile(archive, "w") as members:
@@ -180,8 +186,7 @@ def test_an_object_that_a_role_may_not_read_waits_for_the_permission(site, named
     else:
         site.environment.update(LYNXDB_S3_ROLE_ARN=role, LYNXDB_S3_EXTERNAL_ID="acme")
     assert f"cannot assume {role}" in site.refusal(site.url)
-    site.iam(Action="CreateRole", AssumeRolePolicyDocument=policy(
-        {"Effect": "Allow", "Principal": {"AWS": ["arn:aws:iam:::user/lynxdb"]}, "Action": ["sts:AssumeRole"]}))
+    site.iam(Action="CreateRole", AssumeRolePolicyDocument=TRUST)
     allow = {"Effect": "Allow", "Action": ["s3:ListBucket", "s3:GetObject"], "Resource": "arn:aws:s3:::*"}
     deny = {"Effect": "Deny", "Action": "s3:GetObject", "Resource": f"arn:aws:s3:::{site.url[5:]}denied"}
     site.iam(Action="PutRolePolicy", PolicyName="read", PolicyDocument=policy(allow, deny))
@@ -191,6 +196,24 @@ def test_an_object_that_a_role_may_not_read_waits_for_the_permission(site, named
     site.await_stored(missing=3)
     assert "need s3:GetObject" in site.log()
     site.iam(Action="PutRolePolicy", PolicyName="read", PolicyDocument=policy(allow))
+    site.finish()
+
+
+def test_losing_all_access_in_a_backlog_does_not_fail_each_object(site):
+    def grant(effect):
+        site.iam(Action="PutRolePolicy", PolicyName="read", PolicyDocument=policy(
+            {"Effect": effect, "Action": ["s3:ListBucket", "s3:GetObject"], "Resource": "arn:aws:s3:::*"}))
+
+    site.environment["LYNXDB_S3_ROLE_ARN"] = f"arn:aws:iam:::role/{site.name}"
+    site.iam(Action="CreateRole", AssumeRolePolicyDocument=TRUST)
+    grant("Allow")
+    for n in range(50):
+        site.add(f"{n:02}", 1)
+    site.fates = [lambda: grant("Deny")]
+    site.start()
+    await_true("a listing fails", lambda: "cannot list" in site.log())
+    assert site.log().count("cannot read") == 1
+    grant("Allow")
     site.finish()
 
 

@@ -119,11 +119,13 @@ struct BucketFollower {
       for (std::size_t i = 0; i < small.size(); ++i) {
         ObjectReads reads(bucket, std::move(small[i]));
         TRY(load(due[i], reads));
-        // In an outage, wait for a listing instead of failing every object.
-        if (const Result<> read = reads.status(); !read &&
-                                                  (read.error().code == ErrorCode::kUnavailable ||
-                                                   read.error().code == ErrorCode::kTimeout) &&
-                                                  !bucket.list(""))
+        const Result<> read = reads.status();
+        if (read) continue;
+        // In an outage, or with expired credentials, wait for a listing instead of failing every
+        // object. A refusal may also concern one object, so only one in a group costs a listing.
+        const ErrorCode code = read.error().code;
+        if ((i == 0 || code == ErrorCode::kUnavailable || code == ErrorCode::kTimeout) &&
+            !bucket.list(""))
           return {};
       }
       due = due.subspan(small.size());
@@ -151,7 +153,8 @@ struct BucketFollower {
     TRY(ledger.postpone(progress));
     if (ledger.unfinished() <= std::max(before, kUnreadableObjectsMax)) return {};
     return Error{ErrorCode::kOutOfBudget, "more than 10,000 objects cannot be read",
-                 "make them readable or skip them with --exclude, and run the command again"};
+                 "make them readable or skip them with --exclude, and run the command again; "
+                 "if the oldest objects are archived, start with --since and a new --state-dir"};
   }
 
   Result<> send_members(const s3::BucketObject& object, ObjectReads& reads,
