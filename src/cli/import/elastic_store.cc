@@ -15,7 +15,8 @@ namespace {
 constexpr std::uint64_t kSliceDocumentsMax = 50'000;
 // The pattern `-.*` could also exclude the backing indices of data streams.
 constexpr std::string_view kInternalIndices =
-    R"({"bool":{"filter":{"prefix":{"_index":"."}},"must_not":{"prefix":{"_index":".ds-"}}}})";
+    R"({"bool":{"filter":{"prefix":{"_index":"."}},"must_not":{"prefix":{"_index":".ds-"}}}},)"
+    R"({"prefix":{"_index":".ds-."}})";
 
 Result<> check_whole(std::string_view body) {
   const std::string_view shards = answers::at(body, {"_shards"});
@@ -30,8 +31,11 @@ Result<> check_whole(std::string_view body) {
                "check the health of the cluster"};
 }
 
-// Shippers write to NAME, and the documents are found in .ds-NAME[-2026.01.15]-000001.
+// Shippers write to NAME, and the documents are found in .ds-NAME[-2026.01.15]-000001. As that
+// index ages, a lifecycle policy puts shrink-ID-, restored- or partial- before its name.
 std::string_view written_name(std::string_view index) {
+  if (const std::size_t dash = index.find("-.ds-"); dash != std::string_view::npos)
+    index.remove_prefix(dash + 1);
   if (!index.starts_with(".ds-")) return index;
   index.remove_prefix(4);
   index = index.substr(0, index.rfind('-'));
@@ -92,7 +96,7 @@ class ElasticStore final : public LogStore {
     return {.method = "POST",
             .path = "/_bulk?filter_path=errors,items.*.error",
             .headers = {{"Content-Type", "application/x-ndjson"},
-                        {"X-Time-Field", "indexed_timestamp," + options_.time_field}},
+                        {"X-Time-Field", "lynxdb_timestamp," + options_.time_field}},
             .body = body};
   }
 
@@ -159,7 +163,7 @@ class ElasticStore final : public LogStore {
     if (!is_zoned_iso_time(answers::text(answers::at(document, {options_.time_field})))) {
       const auto times = answers::elements(answers::at(hit, {"fields", options_.time_field}));
       if (times.empty()) return answers::unexpected("a document has no time");
-      out += R"("indexed_timestamp":)";
+      out += R"("lynxdb_timestamp":)";
       answers::append_inline(times.front(), out);
       if (document.find('"') != std::string_view::npos) out += ',';
     }

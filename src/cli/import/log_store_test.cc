@@ -34,8 +34,19 @@ TEST(LogStore, KeepsADocumentsNumbersAndNamesItsDataStream) {
   EXPECT_EQ(ingest_body(elastic_store, {kOneCounted, kOneCounted, kAllShards + kOneHit}).value(),
             R"({"index":{"_index":"logs-web"}})"
             "\n"
-            R"({"indexed_timestamp":"T", "@timestamp":5,"n":1.10,"big":123456789012345678901})"
+            R"({"lynxdb_timestamp":"T", "@timestamp":5,"n":1.10,"big":123456789012345678901})"
             "\n");
+}
+
+TEST(LogStore, NamesTheDataStreamOfARenamedBackingIndex) {
+  for (const char* prefix : {"partial-", "restored-shrink-x1y2-"}) {
+    std::string page = kAllShards + kOneHit;
+    page.insert(page.find(".ds-"), prefix);
+    EXPECT_TRUE(ingest_body(elastic_store, {kOneCounted, kOneCounted, page})
+                    .value()
+                    .starts_with(R"({"index":{"_index":"logs-web"}})"))
+        << prefix;
+  }
 }
 
 TEST(LogStore, TreatsPartialAnswersAsOutages) {
