@@ -5,6 +5,7 @@
 #include <string>
 
 #include "data/input/shape_testing.h"
+#include "data/input/table_lines.h"
 
 namespace lynxdb::input {
 namespace {
@@ -13,6 +14,8 @@ TEST(Exports, AnEventWithAListStaysWhole) {
   for (const std::string line :
        {R"({"level":"info","records":[{"a":1}],"user":{"id":1}})",
         R"({"Records":[{"time":1767600000}],"@t":"2026-01-05T08:00:00Z","@mt":"got"})",
+        R"({"ts":1767600000,"records":[{"created":1767600000}],"user":{"id":1}})",
+        R"({"event":{"action":"order"},"items":[{"created":1767600000}]})",
         R"({"hits":{"hits":[{"_source":{}}]},"level":"info","msg":"searched"})",
         R"({"preview":true,"result":{"a":1},"level":"info"})", R"({"user":"amy","records":[]})"})
     EXPECT_EQ(lines_of(line + '\n'), line + '\n');
@@ -25,6 +28,9 @@ TEST(Exports, RowsGetTheNamesOfTheirColumns) {
        R"({"datarows":[[1,"x"],[2,null]],"schema":[{"name":"a"},{"name":"b"}],"total":2})",
        R"({"preview":false,"fields":["a","b"],"rows":[[1,"x"],[2,null]]})",
        R"({"fields":["a","b"],"columns":[[1,2],["x",null]]})",
+       R"({"schema":{"fields":[{"name":"a"},{"name":"b"}]},"rows":[{"f":[{"v":1},{"v":"x"}]},{"f":[{"v":2},{"v":null}]}]})",
+       R"({"ResultSet":{"Rows":[{"Data":[{"VarCharValue":"a"},{"VarCharValue":"b"}]},{"Data":[{"VarCharValue":1},{"VarCharValue":"x"}]},
+           {"Data":[{"VarCharValue":2},{}]}],"ResultSetMetadata":{"ColumnInfo":[{"Name":"a"},{"Name":"b"}]}}})",
        R"({"columns":["a","b"],"rows":[[1,"x"]],"cursor":"c"} {"rows":[[2,null]]})",
        R"({"tables":[{"columns":["a","b"],"rows":[[1,"x"]]},{"columns":["a"],"rows":[[2]]}],"n":1})",
        R"([[{"field":"a","value":1},{"field":"b","value":"x"}],[{"field":"a","value":2}]])",
@@ -45,12 +51,22 @@ TEST(Exports, ALongTableThatIsCutOffKeepsItsRows) {
 }
 
 TEST(Exports, RecordsAreFoundInAnyOrder) {
+  const std::string event = R"({"received_at":1767600000,"severity":"Info","message":"a"})";
+  EXPECT_EQ(lines_of("{\"events\":[" + event + "],\"tail\":{}}"), event + '\n');
   EXPECT_EQ(lines_of(R"({"messages":[{"text":"x"}],"events":[{"ts":1767600000}]})"),
             "{\"ts\":1767600000}\n");
   EXPECT_EQ(
       lines_of(
           R"({"data":{"result":[{"values":[["1","a"]],"stream":{}}],"resultType":"streams"}})"),
       "{\"time\":\"1\",\"fields\":{},\"event\":\"a\"}\n");
+}
+
+TEST(Exports, RecordsAreFoundDeepInAResponse) {
+  for (const std::string_view response :
+       {R"({"data":{"actor":{"account":{"nrql":{"results":[{"a":1},{"a":2}]}}}}})",
+        R"({"results":[{"events":[{"a":1},{"a":2}]}],"performanceStats":{"matchCount":2}})",
+        R"({"responseHeader":{"status":0},"response":{"numFound":2,"docs":[{"a":1},{"a":2}]}})"})
+    EXPECT_EQ(lines_of(response), "{\"a\":1}\n{\"a\":2}\n") << response;
 }
 
 TEST(Exports, EmptyWrappersAndDraftsHaveNoEvents) {
@@ -70,6 +86,9 @@ TEST(Exports, ANewHeaderChangesTheColumns) {
   EXPECT_EQ(lines_of("a,n\nx,1\nn,b,a\n2,y,z\na,n\nx,3\np,q,r\n4,5,6\n"),
             "{\"a\":\"x\",\"n\":1}\n{\"n\":2,\"b\":\"y\",\"a\":\"z\"}\n{\"a\":\"x\",\"n\":3}\n"
             "{\"p\":4,\"q\":5,\"r\":6}\n");
+  TableLines words({.delimiter = ','});
+  EXPECT_EQ(converted(words, "a,b\nx,y\nb,a\ny,x\n", 3),
+            "{\"a\":\"x\",\"b\":\"y\"}\n{\"b\":\"y\",\"a\":\"x\"}\n");
   std::string table = "user,role,n\n";
   for (int i = 0; i < 30; ++i) table += "amy,admin,1\n";
   EXPECT_TRUE(lines_of(table + "user;n\nbo;1,5\n").ends_with("{\"user\":\"bo\",\"n\":1.5}\n"));

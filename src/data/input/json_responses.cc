@@ -96,6 +96,13 @@ bool is_only_a_page(const Outline& object) {
   });
 }
 
+// Whether opening it as a wrapper would drop an object that does not describe a page.
+bool has_own_object(const Outline& object) {
+  return std::ranges::any_of(object.members, [](const auto& member) {
+    return member.second.starts_with('{') && !is_page_word(base::lower_case(member.first));
+  });
+}
+
 bool is_splunk_answer(const Outline& object) {
   return is_among(object.get({"preview"}), {"true", "false"}) && object.members.size() > 1 &&
          std::ranges::all_of(object.members, [](const auto& member) {
@@ -108,12 +115,13 @@ bool is_splunk_answer(const Outline& object) {
 
 // As JSON strings; empty unless every element is a name or has one.
 std::vector<std::string> column_names(const Outline& object) {
-  for (const std::string_view header : {"columns", "Columns", "fields", "schema", "meta"}) {
+  for (const std::string_view header :
+       {"columns", "Columns", "ColumnInfo", "fields", "schema", "meta"}) {
     std::vector<std::string> names;
     bool are_names = true;
     for_each_element(object.get({header}), [&](std::string_view column) {
       if (column.starts_with('{'))
-        column = Outline(column).get({"alias", "field", "name", "ColumnName", "text"});
+        column = Outline(column).get({"alias", "field", "name", "Name", "ColumnName", "text"});
       are_names = are_names && column.starts_with('"') && names.size() < kResponseMembersMax;
       if (are_names) names.emplace_back(column);
     });
@@ -146,6 +154,30 @@ std::string transposed(std::string_view list, std::span<const std::string> names
   return lines;
 }
 
+// Every row repeats the names.
+bool names_fit(std::string_view rows, std::span<const std::string> names) {
+  std::size_t longest = 0;
+  for (const std::string& each : names) longest = std::max(longest, each.size());
+  return static_cast<std::size_t>(std::ranges::count(rows, ',')) * longest <= kRepeatedNameBytesMax;
+}
+
+// Of rows such as `{"Data":[{"VarCharValue":"x"},{}]}`. Athena's first row may repeat the names.
+std::string unwrapped_rows(std::string_view rows, std::span<const std::string> names) {
+  event::Arena arena;
+  std::string header;
+  for (const std::string& name : names) header.append(header.empty() ? "[" : ",").append(name);
+  std::string lines;
+  for_each_element(event::compacted(rows, arena), [&](std::string_view row) {
+    std::string cells;
+    for_each_element(Outline(row).get({"Data", "f"}), [&](std::string_view cell) {
+      const std::string_view value = Outline(cell).get({"VarCharValue", "v"});
+      cells.append(cells.empty() ? "[" : ",").append(value.empty() ? "null" : value);
+    });
+    if (!cells.empty() && cells != header) append_row(cells + ']', names, lines);
+  });
+  return lines;
+}
+
 class ResponseSearch {
  public:
   using Form = JsonRecords::Form;
@@ -161,6 +193,8 @@ class ResponseSearch {
     const int traits = event_traits(object_);
     if (traits > 1) return {};
     if (traits == 0) {
+      if (auto records = wrapped_cells()) return *std::move(records);
+      if (auto records = deep_list()) return *std::move(records);
       for (const auto& [name, value] : object_.members) {
         if (auto records = rows_in(name, value)) return *std::move(records);
         if (auto records = nested_in(name, value)) return *std::move(records);
@@ -168,7 +202,9 @@ class ResponseSearch {
     }
     JsonRecords known = find_records(text_, true);
     const bool is_known = known.found == Found::kYes;
-    if (is_known && (known.form != Form::kEvents || has_timed_records(known))) return known;
+    if (is_known && known.form != Form::kEvents) return known;
+    if (traits > 0 && has_own_object(object_)) return {};
+    if (is_known && has_timed_records(known)) return known;
     if (traits > 0) return {};
     if (auto records = best_list(is_known)) return *std::move(records);
     return known;
@@ -226,17 +262,38 @@ class ResponseSearch {
     names = column_names(object_);
     const std::size_t cells = count_elements(first);
     if (names.empty() && cells == columns_.size()) names.assign(columns_.begin(), columns_.end());
-    if (names.empty()) return std::nullopt;
-    std::size_t longest = 0;
-    for (const std::string& each : names) longest = std::max(longest, each.size());
-    if (static_cast<std::size_t>(std::ranges::count(list, ',')) * longest > kRepeatedNameBytesMax)
-      return std::nullopt;
+    if (names.empty() || !names_fit(list, names)) return std::nullopt;
     if (name != "columns" && (cells == names.size() || is_empty_list(list))) return records;
     bool are_columns = !object_.whole.empty() && count_elements(list) == names.size();
     for_each_element(
         list, [&](std::string_view column) { are_columns &= count_elements(column) == cells; });
     return are_columns ? std::optional(replaced(Form::kLines, transposed(list, names)))
                        : std::nullopt;
+  }
+
+  // Athena and BigQuery wrap each row and each cell in an object.
+  std::optional<JsonRecords> wrapped_cells() const {
+    if (object_.whole.empty()) return std::nullopt;
+    const Outline set(object_.get({"ResultSet"}));
+    const Outline& table = set.members.empty() ? object_ : set;
+    const std::string_view rows = table.get({"Rows", "rows"});
+    if (!Outline(elements_of(rows)).get({"Data", "f"}).starts_with('[')) return std::nullopt;
+    const std::vector<std::string> names =
+        column_names(Outline(table.get({"ResultSetMetadata", "schema"})));
+    if (names.empty() || !names_fit(rows, names)) return std::nullopt;
+    return replaced(Form::kLines, unwrapped_rows(rows, names));
+  }
+
+  // New Relic's NerdGraph, and Solr.
+  std::optional<JsonRecords> deep_list() const {
+    const auto follow = [this](std::string_view first, Names rest) -> std::optional<JsonRecords> {
+      std::string_view value = object_.get({first});
+      for (const std::string_view name : rest) value = Outline(value).get({name});
+      if (!elements_of(value).starts_with('{')) return std::nullopt;
+      return at(value, Form::kEvents, rest.size() + 1);
+    };
+    return object_.has("responseHeader") ? follow("response", {"docs"})
+                                         : follow("data", {"actor", "account", "nrql", "results"});
   }
 
   std::optional<JsonRecords> nested_in(std::string_view name, std::string_view value) const {
@@ -255,8 +312,13 @@ class ResponseSearch {
     if (depth_ == kResponseDepthMax ||
         !is_among(name, {"tables", "Tables", "responses", "results", "series"}))
       return std::nullopt;
-    const Form form = ResponseSearch(elements_of(value), {}, depth_ + 1).run().form;
-    const bool are_wrappers = form == Form::kRows || form == Form::kHits || form == Form::kWrappers;
+    const ResponseSearch first(elements_of(value), {}, depth_ + 1);
+    const JsonRecords inner = first.run();
+    // New Relic's query API has `"results":[{"events":[...]}]`.
+    const bool has_only_events = inner.found == Found::kYes && first.object_.members.size() == 1 &&
+                                 first.object_.has("events");
+    const bool are_wrappers = inner.form == Form::kRows || inner.form == Form::kHits ||
+                              inner.form == Form::kWrappers || has_only_events;
     return are_wrappers ? std::optional(at(value, Form::kWrappers)) : std::nullopt;
   }
 
@@ -267,12 +329,16 @@ class ResponseSearch {
       return at(results, Form::kEvents);
     if (elements_of(object_.get({"Records", "records", "logEvents"})).starts_with('{'))
       return std::nullopt;
+    // Marks of an event that event_traits() does not count.
+    if (!object_.get({"trace_id", "event", "message", "msg", "level"}).empty()) return std::nullopt;
     bool has_empty = false;
     for (const auto& [name, value] : object_.members) {
       if (!is_list_name(name) &&
           !is_among(name, {"Findings", "findings", "Results", "Items", "matches", "streams"}))
         continue;
-      if (has_json_time(elements_of(value))) return at(value, Form::kEvents);
+      const std::string_view first = elements_of(value);
+      if (has_json_time(first) || event_traits(Outline(first)) == 3)
+        return at(value, Form::kEvents);
       has_empty = has_empty || is_empty_list(value);
     }
     if (!has_empty || has_other || object_.whole.empty()) return std::nullopt;

@@ -119,7 +119,8 @@ HeaderChange::Verdict HeaderChange::judge(const std::vector<TableCell>& cells) c
                                !event::is_vague(event::time_name(cell.text, {}))))
       names_values = true;
   }
-  const bool is_similar = shared > 2 || (shared == 2 && (names_values || is_resized));
+  const bool is_similar =
+      shared > 2 || (shared == 2 && (names_values || is_resized || columns_ == 2));
   const bool is_unlike_rows = names_values || (is_typed && is_resized);
   if (!is_similar && !is_unlike_rows) return Verdict::kRow;
   const TableHeader header = look_at_header(cells, {}, true);
