@@ -48,11 +48,13 @@ ExportSigns export_signs_of(std::string_view name) {
     const auto add = [&](ExportSign sign, std::initializer_list<std::string_view> names) {
       for (const std::string_view each : names) signs[each] = sign;
     };
-    add(kSignStore, {"@message",
+    add(kSignStore, {"CloudTrailEvent",
                      "logGroup",
                      "logStream",
                      "logStreamName",
                      "ingestionTime",  // AWS
+                     "resultDescription",
+                     "properties.log",
                      "TimeGenerated",
                      "TimeGenerated [UTC]",  // Azure
                      "textPayload",          // Google
@@ -66,14 +68,20 @@ ExportSigns export_signs_of(std::string_view name) {
                      "_messagetime",
                      "_messagetimems",     // Sumo Logic
                      "fields.@timestamp",  // Elasticsearch
+                     "newrelic.source",
+                     "ResourceSchemaUrl",    // OpenTelemetry's table in ClickHouse
+                     "display_received_at",  // Papertrail
+                     "logmsg",               // Loggly
                      "_msg",
                      "@rawstring",
                      "_line"});  // VictoriaLogs, LogScale, Mezmo
+    add(kSignInsights, {"@message"});
+    add(kSignHclog, {"@level"});
     add(kSignRaw, {"_raw"});
     add(kSignLine, {"line", "Line"});
     add(kSignSplunk, {"_time", "sourcetype"});
     add(kSignTime, {"timestamp", "tsNs"});
-    add(kSignMessage, {"message", "msg", "Message"});
+    add(kSignMessage, {"message", "msg", "Message", "event"});
     add(kSignOwn, {"_source", "_index"});
     add(kSignDate, {"date", "Date"});
     add(kSignService, {"service", "Service"});
@@ -86,16 +94,16 @@ ExportSigns export_signs_of(std::string_view name) {
 }
 
 bool may_hold_export(std::string_view name) {
-  static constexpr std::array<std::string_view, 9> kNames = {
-      "attributes",  "content", "message",      "fields", "map",
-      "jsonPayload", "Event",   "Event.System", "System"};
+  static constexpr std::array<std::string_view, 11> kNames = {
+      "attributes", "content",      "message", "fields",     "map",     "jsonPayload",
+      "Event",      "Event.System", "System",  "properties", "newrelic"};
   return std::ranges::count(kNames, name) > 0 || name.starts_with("_source.") ||
          name.starts_with("map._") || in_windows_system(name).starts_with("TimeCreated");
 }
 
 std::string_view name_in_hit(std::string_view name) {
   for (const std::string_view prefix :
-       {"_source.", "fields.", "message.", "map.", "attributes.", "content."})
+       {"_source.", "fields.", "message.", "map.", "attributes.", "content.", "properties."})
     if (name.starts_with(prefix)) return name.substr(prefix.size());
   return name;
 }

@@ -30,17 +30,20 @@ enum ExportSign : ExportSigns {
   kSignService = 1U << 7U,
   kSignOrigin = 1U << 8U,
   kSignSplunk = 1U << 9U,
+  kSignInsights = 1U << 10U,
+  kSignHclog = 1U << 11U,  // It names its message as Logs Insights names the line.
 };
 inline constexpr ExportSigns kSignsOfDatadog = kSignDate | kSignService | kSignOrigin;
 
 ExportSigns export_signs_of(std::string_view name);
 
 inline bool is_export(ExportSigns signs) {
-  if ((signs & (kSignStore | kSignRaw | kSignLine | kSignDate)) == 0) [[likely]]
+  if ((signs & (kSignStore | kSignRaw | kSignLine | kSignDate | kSignInsights)) == 0) [[likely]]
     return false;
   const auto has = [signs](unsigned all, unsigned none) { return (signs & (all | none)) == all; };
   return has(kSignStore, 0) || has(kSignRaw | kSignSplunk, kSignOwn) ||
-         has(kSignLine | kSignTime, kSignMessage) || has(kSignsOfDatadog, 0);
+         has(kSignLine | kSignTime, kSignMessage) || has(kSignsOfDatadog, 0) ||
+         has(kSignInsights, kSignHclog);
 }
 
 // Whether a name below this object may have a sign, or be an exported time or host.
@@ -50,10 +53,29 @@ bool may_hold_export(std::string_view name);
 std::string_view name_in_hit(std::string_view name);
 
 // Where an export has its log line, in order of preference.
-inline constexpr std::array<std::string_view, 18> kExportedLines = {
-    "_raw",       "@message", "@rawstring",    "textPayload", "_msg",    "_line",
-    "LogMessage", "LogEntry", "SyslogMessage", "RawData",     "Log_s",   "message",
-    "Message",    "line",     "Line",          "content",     "Content", "ResultDescription"};
+inline constexpr std::array<std::string_view, 23> kExportedLines = {"_raw",
+                                                                    "@message",
+                                                                    "@rawstring",
+                                                                    "textPayload",
+                                                                    "_msg",
+                                                                    "_line",
+                                                                    "LogMessage",
+                                                                    "LogEntry",
+                                                                    "SyslogMessage",
+                                                                    "RawData",
+                                                                    "Log_s",
+                                                                    "message",
+                                                                    "Message",
+                                                                    "line",
+                                                                    "Line",
+                                                                    "content",
+                                                                    "Content",
+                                                                    "ResultDescription",
+                                                                    "resultDescription",
+                                                                    "CloudTrailEvent",
+                                                                    "logmsg",
+                                                                    "Body",
+                                                                    "log"};
 
 // In any document, these can give a level as `message` does.
 inline constexpr std::array<std::string_view, 7> kOtherMessages = {

@@ -54,16 +54,16 @@ class ExportMembers {
 struct StoredDocument {
   std::string_view name;
   std::string_view member;  // That the document must have, if any.
-  bool has_line = false;
   bool has_status = false;  // Datadog's name for the level.
 };
 constexpr StoredDocument kStoredDocuments[] = {
-    {"_source", ""},                          // Elasticsearch
-    {"fields", "@timestamp"},                 // The same, without `_source`
-    {"message", "timestamp", true},           // Graylog
-    {"map", "", true},                        // Sumo Logic
-    {"attributes", "timestamp", true, true},  // Datadog
-    {"content", "timestamp", true, true}};
+    {"_source", ""},                    // Elasticsearch
+    {"fields", "@timestamp"},           // The same, without `_source`
+    {"message", "timestamp"},           // Graylog
+    {"map", ""},                        // Sumo Logic
+    {"properties", "log"},              // Containers, in Azure's diagnostic logs
+    {"attributes", "timestamp", true},  // Datadog
+    {"content", "timestamp", true}};
 
 }  // namespace
 
@@ -88,14 +88,15 @@ void LineParser::add_export(JsonDocument::EventInside inside, RowHead& head) {
     }
     inside = add_stored_document(object, head);
     members = ExportMembers(object);
-    has_line = stored.has_line || is_export(document_.signs());
+    has_line = true;
     has_status = stored.has_status;
     break;
   }
 
   Arena& arena = assembler_.arena();
-  // Google's `DEFAULT` means that nobody set a severity.
-  bool has_level = document_.has_level() && members["severity"] != "\"DEFAULT\"";
+  // Google's `DEFAULT` and ClickHouse's 0 mean that nobody set a severity.
+  bool has_level = document_.has_level() && members["severity"] != "\"DEFAULT\"" &&
+                   !(members["SeverityNumber"] == "0" && members["SeverityText"] == "\"\"");
   has_level = has_level || members.has("SeverityLevel");
   if (has_status && !has_level) {
     const std::string_view status = members.text(std::array{"status", "Status"}, arena);

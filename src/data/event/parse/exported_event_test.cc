@@ -20,10 +20,16 @@ constexpr std::string_view kExportSamples[] = {
     R"({"textPayload":"level=error ms=7","severity":"DEFAULT","timestamp":1767600000})",
     R"({"TimeGenerated":"2026-01-05T08:00:00Z","LogEntry":"level=error ms=7"})",
     R"({"_index":"i","_source":{"@timestamp":1767600000,"level":"error","ms":7,"host":{"name":"h"}}})",
+    R"({"_index":"i","_source":{"@timestamp":1767600000,"message":"level=error ms=7"}})",
     R"({"message":{"timestamp":"2026-01-05T08:00:00Z","message":"level=error ms=7"},"index":"g"})",
     R"({"map":{"_messagetime":"1767600000000","_raw":"level=error ms=7","_sourcehost":"h"}})",
     R"({"id":"x","attributes":{"timestamp":1767600000,"status":"error","message":"INFO ms=7"}})",
     R"({"_id":"x","date":"2026-01-05T08:00:00Z","service":"s","status":"error","message":"ms=7"})",
+    R"({"timestamp":1767600000000,"message":"level=error ms=7","newrelic.source":"api.logs"})",
+    R"({"Timestamp":"2026-01-05 08:00:00","SeverityText":"","SeverityNumber":0,"Body":"level=error ms=7","ResourceSchemaUrl":""})",
+    R"({"time":"2026-01-05T08:00:00Z","properties":{"log":"level=error ms=7\n","stream":"stderr"}})",
+    R"({"time":"2026-01-05T08:00:00Z","resultDescription":"level=error ms=7"})",
+    R"({"EventTime":"2026-01-05T08:00:00Z","CloudTrailEvent":"{\"level\":\"error\",\"ms\":7}"})",
     R"({"event_time_us":1767600000000000,"time_ns":1500000000,"level":"error","ms":7})",
     R"({"ts":1767600000,"content":"level=info","body":"level=error","ms":7})",
     R"({"System":{"TimeCreated":{"SystemTime":"2026-01-05T08:00:00Z"},"Computer":"h"},"level":"error","ms":7})"};
@@ -78,10 +84,24 @@ TEST(ExportedEvent, KeepsTheNamesOfItsHit) {
   EXPECT_EQ(testing::field_of(R"({"_source":{"a":{"b":1}}})", "a.b"), "1");
 }
 
+TEST(ExportedEvent, KeepsAllFieldsOfAWideHitOnAServer) {
+  std::string line = R"({"_source":{"z":7,"message":"ERROR failed")";
+  for (int i = 0; i < 400; ++i) line += ",\"a" + std::to_string(i) + "\":1";
+  ParserOptions options = testing::options_for();
+  options.corrections = Corrections::kListed;
+  ParsedChunk chunk = testing::parse(line + "}}\n", options);
+  ASSERT_NE(chunk.corrections, nullptr);
+  std::move(*chunk.corrections).apply(chunk.batch);
+  EXPECT_EQ(testing::field(chunk.batch, "z"), "7");
+  EXPECT_NE(testing::field(chunk.batch, "level"), "null");
+  EXPECT_EQ(testing::field(chunk.batch, kTruncatedField), "null");
+}
+
 TEST(ExportedEvent, IsNotAnApplicationsOwnEvent) {
   for (const std::string_view line :
        {R"({"timestamp":1767600000,"msg":"bad input","line":"ms=7"})",
         R"({"timestamp":1767600000,"message":"ms=7"})",
+        R"({"@timestamp":1767600000,"@level":"error","@message":"cannot set ms=7"})",
         R"({"timestamp":1767600000,"file":"a","line":"ms=7"})",
         R"({"_time":1767600000,"_raw":"ms=7","_source":"stdin"})",
         R"({"id":1,"message":"ms=7","attributes":{"timestamp":1767600000,"ms":7}})"})

@@ -118,14 +118,27 @@ void FieldCorrections::remove_contradicted(Cells rivals, std::string_view name, 
 
 void FieldCorrections::apply(EventBatch& batch) && {
   for (const Field& field : columns_) batch.set(field.name, field.column);
-  const std::size_t columns_max =
-      batch.field_count() +
-      std::clamp(kAddedCellsMax / (batch.rows() + 1), kAddedColumnsMin, kAddedColumnsMax);
+  std::size_t columns_max = batch.field_count() + std::clamp(kAddedCellsMax / (batch.rows() + 1),
+                                                             kAddedColumnsMin, kAddedColumnsMax);
   const auto fits = [&](std::string_view name) {
     return batch.field_count() < columns_max || batch.find(name) != nullptr;
   };
   Cells lost;
-  for (auto& [name, cells] : values_) {
+  std::vector<CellsByName::value_type*> order;
+  for (auto& entry : values_) order.push_back(&entry);
+  // If some must be left out, rare names go before those that most events have.
+  if (batch.field_count() + order.size() > columns_max)
+    std::ranges::sort(order, [](const auto* a, const auto* b) {
+      const std::size_t first = a->second.rows.size();
+      const std::size_t second = b->second.rows.size();
+      return first != second ? first > second : a->first < b->first;
+    });
+  for (auto* const entry : order) {
+    auto& [name, cells] = *entry;
+    // The second names of a hit's members at most double the batch.
+    const bool is_exempt =
+        name == kHost || name == "level" || batch.find("_source." + name) != nullptr;
+    if (is_exempt && batch.find(name) == nullptr) ++columns_max;
     if (fits(name))
       write(std::move(cells), name, batch);
     else

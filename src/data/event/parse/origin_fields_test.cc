@@ -90,6 +90,17 @@ TEST(OriginFields, AreListedForTheServerWithTheMarkOfLostFields) {
   EXPECT_EQ(testing::field(chunk.batch, "_truncated"), "true");
 }
 
+TEST(OriginFields, KeepTheirCommonNamesIfSomeDoNotFit) {
+  FieldCorrections all;
+  for (std::size_t row = 0; row < 300; ++row) {
+    all.set(row, std::to_string(100 + row), ValueView::integer(1));
+    all.set(row, "ms", ValueView::integer(7));
+  }
+  EventBatch batch(300);
+  std::move(all).apply(batch);
+  EXPECT_EQ(testing::field(batch, "ms", 299), "7");
+}
+
 TEST(OriginFields, AddABoundedNumberOfColumns) {
   FieldCorrections later;
   for (std::size_t row = 0; row < 300; ++row)
