@@ -210,6 +210,7 @@ Result<BatchSender::Outcome> BatchSender::send(const LineBatch& batch,
   if (batch.has_lost_files && client::read_server_error(response).code == "BATCH_ID_CONFLICT") {
     Outcome stored_before;
     stored_before.accepted = batch.event_count();
+    stored_before.is_conflict = true;
     return stored_before;
   }
   refusal_ = client::read_server_error(response);

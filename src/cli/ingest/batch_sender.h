@@ -37,6 +37,7 @@ class BatchSender {
     std::uint64_t refused = 0;
     std::vector<RefusedLine> lines;  // The first ones.
     std::vector<std::string> hints;
+    bool is_conflict = false;  // Of a bundle that has lost files: an earlier attempt was stored.
   };
 
   // The id of a batch: the same for the same batch, so that it may be sent again.

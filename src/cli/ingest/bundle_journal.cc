@@ -21,6 +21,10 @@ bool append_records(int descriptor, std::span<const BundleJournal::Record> recor
          static_cast<ssize_t>(records.size_bytes());
 }
 
+Error write_failure(const std::string& path) {
+  return {ErrorCode::kIo, "cannot write " + path, "free some space on its disk"};
+}
+
 }  // namespace
 
 BundleJournal::BundleJournal(std::string directory) : directory_(std::move(directory)) {
@@ -75,7 +79,7 @@ Result<> BundleJournal::add(std::span<const Record> files) {
     ::flock(own.descriptor, LOCK_EX);
   }
   if (own.descriptor < 0 || append_records(own.descriptor, files)) return {};
-  return Error{ErrorCode::kIo, "cannot write " + own.path, "free some space on its disk"};
+  return write_failure(own.path);
 }
 
 // If this is lost, the server recognises the bundle.
@@ -84,6 +88,19 @@ void BundleJournal::commit(std::uint64_t bundle) {
   const Record record{.type = Record::Type::kCommitted, .bundle = bundle};
   append_records(logs_[earlier == bundles_.end() ? 0 : earlier->second.log].descriptor,
                  {&record, 1});
+}
+
+Result<> BundleJournal::forget_missing(std::uint64_t bundle) {
+  std::vector<Record> missing;
+  std::erase_if(files_, [&](const auto& entry) {
+    const EarlierFile& file = entry.second;
+    if (file.is_taken || file.record.bundle != bundle) return false;
+    missing.emplace_back(file.record).type = Record::Type::kForgotten;
+    return true;
+  });
+  const Log& log = logs_[bundles_.at(bundle).log];
+  if (missing.empty() || append_records(log.descriptor, missing)) return {};
+  return write_failure(log.path);
 }
 
 void BundleJournal::complete() {

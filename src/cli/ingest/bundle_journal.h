@@ -42,6 +42,9 @@ class BundleJournal {
   // Before a new bundle is sent. Errors: kIo.
   Result<> add(std::span<const Record> files);
   void commit(std::uint64_t bundle);
+  // Before commit(), if the server has stored an earlier bundle without the files that this run has
+  // not found. A later run must send those as new ones. Errors: kIo.
+  Result<> forget_missing(std::uint64_t bundle);
   void complete();
 
  private:

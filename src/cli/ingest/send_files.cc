@@ -131,6 +131,7 @@ class Ingest {
     std::uint64_t last_line = 0;
     std::vector<std::uint64_t> too_long{};  // Lines that were left out of it.
     std::uint64_t bundle = 0;
+    bool has_lost_files = false;
   };
 
   BatchSender::Options reporting_delays(BatchSender::Options sender);
@@ -366,8 +367,10 @@ Result<> Ingest::send_bundle(client::Headers labels, LineBatch batch, std::uint6
         "some files of an unconfirmed request have changed or gone; check the counts of the "
         "others, from " +
         batch.files.front().name + " to " + batch.files.back().name);
-  SentBatch sent{
-      .file = batch.files.back().name, .last_line = batch.numbers.back(), .bundle = bundle};
+  SentBatch sent{.file = batch.files.back().name,
+                 .last_line = batch.numbers.back(),
+                 .bundle = bundle,
+                 .has_lost_files = batch.has_lost_files};
   return push(std::move(batch), std::move(sent));
 }
 
@@ -414,9 +417,12 @@ Result<> Ingest::await_all() {
 
 Result<> Ingest::await_oldest() {
   const Result<BatchSender::Outcome> outcome = pipeline_.pop();
-  has_failed_ = !outcome.has_value();
-  if (has_failed_) return outcome.error();
+  has_failed_ = true;
+  if (!outcome.has_value()) return outcome.error();
   const SentBatch& batch = under_way_.front();
+  if (batch.has_lost_files && !outcome->is_conflict)
+    TRY(bundle_journal_.forget_missing(batch.bundle));
+  has_failed_ = false;
   if (batch.bundle != 0) bundle_journal_.commit(batch.bundle);
   path_ = batch.file;
   committed_line_ = batch.last_line;
