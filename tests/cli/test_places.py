@@ -162,6 +162,19 @@ def test_damage_and_limits_are_errors(client):
         assert why in client.said
 
 
+def test_it_is_an_error_if_every_file_is_skipped(client):
+    client.write({"logs/a.pdf": b"%PDF-1.7", "a.tar": tar_of({"a.pdf": b"%PDF-1.7"})})
+    for place in ["logs", "logs/*.pdf", "a.tar"]:
+        for command in ["| stats count", "formats"]:
+            assert client.run(command, place, code=1) == []
+            assert client.said.count("a.pdf (a PDF document)") == 1
+
+
+def test_a_url_behind_local_files_is_a_search(client):
+    client.write({"a.log": b"put s3://b/k\n", "b.log": b"get s3://b/k\nother\n"})
+    assert len(client.run("-f", "a.log", "b.log", "s3://b/k")) == 2
+
+
 @KEEP_ALL
 def test_an_encrypted_member_fails_the_load_but_not_the_others(client, server):
     packed = bytearray(zip_of({"secret.log": b"hidden\n" * 9, "open.log": b"{}\n"}))
@@ -218,6 +231,20 @@ def test_small_files_arrive_once_through_kills_and_changes(client, db, enter):
     assert db.count("n=50") == 4, "a finished run is forgotten"
 
 
+@KEEP_ALL
+@pytest.mark.parametrize("was_stored", [False, True])
+def test_an_unconfirmed_bundle_can_be_resumed_in_parts(client, server, enter, was_stored):
+    proxy = enter(Proxy(server, client))
+    files = {f"logs/{folder}/{n}.log": b"{}\n" for folder in "ab" for n in range(6)}
+    client.write(files)
+    proxy.kill_at, proxy.stores_last = 4, was_stored
+    client.send(proxy.server_address, "logs", code=-9)
+    proxy.kill_at = None
+    client.send(proxy.server_address, "logs/a")
+    client.send(proxy.server_address, "logs/b")
+    assert counts(server.query(BY_SOURCE)) == dict.fromkeys(files, 1)
+
+
 @pytest.mark.parametrize("settings", [{"ingest.max_body_size": "2kb"}, {"cluster.feature_level_max": 9}])
 def test_a_server_may_refuse_bundles_and_single_lines(client, deploy, settings):
     server = deploy(1, settings={"retention": 0, **settings})
@@ -241,6 +268,7 @@ def test_a_bucket_is_a_place(client, s3, server):
     assert [row["n"] for row in client.run("| table n", url + "large")] == list(range(5000))
     assert len(client.run("failed", url + "app.log")) == 2
     assert client.run("| table user", url + "**/*.csv") == [{"user": "amy"}, {"user": "bob"}]
+    assert client.run("count", "-f", url + "large", url + "app.log") == [{"count": 5002}]
     client.run("*", url + "nothing", code=1)
     assert "no object matches" in client.said
     client.send(server.address(), url)

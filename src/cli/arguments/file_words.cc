@@ -23,7 +23,9 @@ bool is_sibling(const std::filesystem::path& file, const std::filesystem::path& 
 
 // `count -f *.log`: there is no query, and none is needed.
 bool are_all_files(std::span<const std::string> words, const std::vector<std::string>& files) {
-  if (files.empty() || !std::ranges::all_of(words, names_file)) return false;
+  if (files.empty()) return false;
+  if (s3::is_bucket_url(files.back()) && std::ranges::all_of(words, s3::is_bucket_url)) return true;
+  if (!std::ranges::all_of(words, names_file)) return false;
   return words.size() > 1 || (words.size() == 1 && is_sibling(files.back(), words[0]));
 }
 
@@ -49,7 +51,7 @@ bool names_file(const std::string& word) {
   std::error_code unreadable;
   if (std::filesystem::exists(word, unreadable)) return true;
   return word.find_first_of("*?[") != std::string::npos && looks_like_path(word) &&
-         query::list_places({word}).has_value();
+         !s3::is_bucket_url(word) && query::list_places({word}).has_value();
 }
 
 void take_lone_files(Arguments& arguments, std::size_t words_max) {
@@ -86,6 +88,12 @@ Result<> take_files(Arguments& arguments, std::size_t words_max, bool needs_word
   for (const std::string& word : words) {
     const bool is_query = query_first && others.size() < words_max;
     (!is_query && (names_file(word) || s3::is_bucket_url(word)) ? files : others).push_back(word);
+  }
+  // `-f *.log s3://bucket/key` searches for the URL.
+  if (others.empty() && !query_first && s3::is_bucket_url(files.back()) &&
+      !s3::is_bucket_url(arguments.files.back())) {
+    others.push_back(std::move(files.back()));
+    files.pop_back();
   }
   if (others.empty())
     return Error{ErrorCode::kInvalidArgument, "no query given, only files",

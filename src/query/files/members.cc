@@ -51,6 +51,7 @@ class ListedMembers final : public Members {
   const UnpackLimits limits_;
   SkippedFiles skipped_;
   std::size_t next_file_ = 0;
+  bool has_found_ = false;
   std::uint64_t bytes_before_ = 0;
   std::unique_ptr<ObjectFeed> feed_;
   // What is being unpacked: one of these two.
@@ -116,13 +117,21 @@ Result<std::optional<Member>> ListedMembers::next() {
   while (true) {
     if (current_) {
       Result<std::optional<Member>> member = current_->next();
-      if (member.has_value() && *member) return member;
+      if (member.has_value() && *member) {
+        has_found_ = true;
+        return member;
+      }
       close_current();
       if (!member.has_value()) return member;
     }
-    if (feed_ == nullptr && next_file_ == listing_->files.size()) return std::optional<Member>();
+    if (feed_ == nullptr && next_file_ == listing_->files.size()) break;
     TRY(feed_ != nullptr ? open_next_object() : open_next_file());
   }
+  // An empty result would pass for an answer. A single object of a followed bucket has no listing.
+  if (!has_found_ && skipped_.count() > 0 && !listing_->files.empty())
+    return Error{ErrorCode::kIo, "none of the files can be read as a log",
+                 std::exchange(skipped_, {}).text()};
+  return std::optional<Member>();
 }
 
 Result<std::unique_ptr<ByteStream>> ListedMembers::read_again() {

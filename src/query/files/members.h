@@ -53,6 +53,7 @@ class Members {
 
   // Nullopt at the end. Errors: those of reading, kCorruption, and kOutOfBudget beyond
   // the limits. Streams have the same ones. The next call goes on with the next outermost file.
+  // If all files of a listing were skipped, kIo comes before the end.
   virtual Result<std::optional<Member>> next() = 0;
   // The current member from its beginning, once, if it is_stored. All calls together read an
   // archive one more time.
