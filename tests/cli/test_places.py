@@ -11,6 +11,7 @@ import subprocess
 import tarfile
 import threading
 import zipfile
+import zlib
 
 import pytest
 
@@ -160,6 +161,26 @@ def test_damage_and_limits_are_errors(client):
         client.write({"bad": content})
         assert client.run("| stats count", "bad", code=1) == []
         assert why in client.said
+
+
+@KEEP_ALL
+def test_a_half_written_file_does_not_hide_the_others(client, server):
+    packer = zlib.compressobj(wbits=31)
+    half = packer.compress(b"two\n" * 20 + b"tw") + packer.flush(zlib.Z_SYNC_FLUSH)
+    files = {"a.log": b"one\n", "b.log.gz": half, "c.log": b"three\n" * 3}
+    client.write({"logs.tgz": gzip.compress(tar_of(files)), **{"logs/" + name: files[name] for name in files}})
+    for place in ["logs", "logs.tgz"]:
+        found = counts(client.run(BY_SOURCE, place))
+        assert found == {f"{place}/a.log": 1, f"{place}/b.log.gz": 20, f"{place}/c.log": 3}
+        assert f"{place}/b.log.gz (damaged" in client.said
+    assert client.run("| stats count", "logs/b.log.gz", code=1) == []
+    client.send(server.address(), "logs", code=1)
+    assert "b.log.gz (damaged" in client.said and server.count("*") == 24
+
+
+def test_a_zip_name_in_a_windows_code_page_keeps_its_folder(client):
+    client.write({"a.zip": zip_of({"Logs\\Mxller.log": LINE}).replace(b"Mxller", b"M\x81ller")})
+    assert client.run(BY_SOURCE, "a.zip") == [{"_source": "a.zip/Logs/M%81ller.log", "count": 1}]
 
 
 def test_it_is_an_error_if_every_file_is_skipped(client):

@@ -154,6 +154,10 @@ Result<std::optional<ArchiveReader::Entry>> ArchiveReader::next() {
   if (outcome == ARCHIVE_EOF) return std::optional<Entry>();
   if (outcome != ARCHIVE_OK && outcome != ARCHIVE_WARN) return failure();
   Entry entry = entry_of(header);
+  // libarchive converts Windows' separators only in names that it can decode.
+  if ((archive_format(archive_) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_ZIP &&
+      entry.path.find('/') == std::string::npos)
+    std::ranges::replace(entry.path, '\\', '/');
   entry_path_ = entry.path;
   return std::optional(std::move(entry));
 }

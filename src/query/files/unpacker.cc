@@ -49,8 +49,12 @@ class Unpacker::Metered final : public ByteStream {
 
   Result<std::size_t> read(std::span<char> out) override {
     TRY(owner_.cancellation_.check());
-    const std::size_t n = TRY(input_->read(out));
-    owner_.layer_bytes_[depth_] += n;
+    Result<std::size_t> n = input_->read(out);
+    if (!n.has_value()) {
+      owner_.has_failed_ = true;
+      return n;
+    }
+    owner_.layer_bytes_[depth_] += *n;
     if (depth_ > 1 || !owner_.archives_.empty())
       TRY(owner_.check_expansion(owner_.layer_bytes_[depth_]));
     return n;
@@ -62,6 +66,49 @@ class Unpacker::Metered final : public ByteStream {
   Unpacker& owner_;
   const std::unique_ptr<ByteStream> input_;
   const std::size_t depth_;
+};
+
+// Ends a damaged compressed file after its last complete line, so that one half-written file does
+// not hide all others.
+class Unpacker::ReadablePart final : public ByteStream {
+ public:
+  ReadablePart(Unpacker& owner, std::unique_ptr<ByteStream> input, std::string name)
+      : owner_(owner), input_(std::move(input)), name_(std::move(name)) {}
+
+  Result<std::size_t> read(std::span<char> out) override {
+    std::size_t size = open_line_.copy(out.data(), out.size());
+    open_line_.erase(0, size);
+    // A line that fills `out` is passed on unfinished, which bounds what is held back.
+    while (!has_ended_ && size < out.size()) {
+      const std::span<char> room = out.subspan(size);
+      const Result<std::size_t> n = input_->read(room);
+      if (!n.has_value()) return end_at(n.error());
+      has_ended_ = *n == 0;
+      const std::string_view added(room.data(), *n);
+      if (const std::size_t last = added.rfind('\n'); last != std::string_view::npos) {
+        open_line_ = added.substr(last + 1);
+        return size + last + 1;
+      }
+      size += *n;
+    }
+    return size;
+  }
+  bool ready() const override { return has_ended_ || input_->ready(); }
+  std::uint64_t input_bytes() const override { return input_->input_bytes(); }
+
+ private:
+  Result<std::size_t> end_at(const Error& error) {
+    if (error.code != ErrorCode::kCorruption || owner_.has_failed_) return error;
+    has_ended_ = true;
+    owner_.skipped_.add_unreadable(name_, "damaged or incomplete; only its beginning was read");
+    return std::size_t{0};
+  }
+
+  Unpacker& owner_;
+  const std::unique_ptr<ByteStream> input_;
+  const std::string name_;
+  std::string open_line_;
+  bool has_ended_ = false;
 };
 
 Unpacker::Unpacker(Outermost file, const UnpackLimits& limits, SkippedFiles& skipped,
@@ -108,12 +155,15 @@ Result<> Unpacker::read_start(Member& member, std::size_t depth) {
 }
 
 Result<std::optional<Member>> Unpacker::open(Member member, std::size_t depth) {
+  const bool may_skip = !file_.is_named || !archives_.empty();
   for (;; ++depth) {
     TRY(read_start(member, depth));
     const Compression compression = compression_of(member.start).compression;
     if (compression == Compression::kNone) break;
     if (member.compression == Compression::kNone) member.compression = compression;
     member.rest = open_compressed(compression, member.take_bytes(), member.name);
+    if (may_skip)
+      member.rest = std::make_unique<ReadablePart>(*this, std::move(member.rest), member.name);
   }
   if (input::is_archive(member.start)) {
     const bool seeks = depth == 0 && member.file != nullptr && member.file->seekable() &&
@@ -123,7 +173,7 @@ Result<std::optional<Member>> Unpacker::open(Member member, std::size_t depth) {
                          depth + 1});
     return std::optional<Member>();
   }
-  if (!file_.is_named || !archives_.empty()) {
+  if (may_skip) {
     const std::optional<input::BinaryFile> known = input::binary_file(member.start);
     if (known || input::looks_binary(member.start)) {
       skipped_.add(member.name, known ? known->what : "binary data");

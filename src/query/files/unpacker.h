@@ -32,6 +32,7 @@ class Unpacker {
 
  private:
   class Metered;
+  class ReadablePart;
   struct OpenArchive {
     std::unique_ptr<ArchiveReader> reader;
     std::size_t depth = 0;  // Of its entries.
@@ -53,6 +54,7 @@ class Unpacker {
   std::vector<OpenArchive> archives_;       // The innermost is last.
   std::vector<std::uint64_t> layer_bytes_;  // Read so far, by depth.
   std::size_t entries_ = 0;
+  bool has_failed_ = false;  // A layer's error is not the fault of the layers within it.
 };
 
 }  // namespace lynxdb::query
