@@ -1993,6 +1993,7 @@ paths:
                       total: {type: integer}
                       evicted: {type: integer}
                       scope: {type: string, enum: [all, own]}
+                      dedup_window: {type: string, description: How long batch ids are remembered.}
                       silent_nodes: {$ref: "#/components/schemas/SilentNodes"}
             application/x-ndjson: {schema: {type: string}}
         default: {$ref: "#/components/responses/Error"}
@@ -5443,7 +5444,6 @@ components:
             policy: {type: string}
             configured: {type: string, description: All limits once the grace periods end.}
             enforced: {type: string, description: All limits that apply now.}
-            dedup_window: {type: string, description: How long batch ids are remembered.}
             paused: {type: boolean}
             grace_until: {type: string, format: date-time}
             trusted_time: {type: string, format: date-time, description: "What expiry goes by. Only while a clock jump is pending, like the next two."}

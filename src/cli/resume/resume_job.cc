@@ -24,14 +24,14 @@ Result<std::string> jobs_directory(const Session& session, std::string_view kind
                "pass --state-dir"};
 }
 
-// Older servers do not report it, and not every key may ask.
+// Older servers do not report it.
 std::optional<std::chrono::nanoseconds> ask_dedup_window(const client::HttpClient::Options& to) {
-  const auto status =
-      client::HttpClient(to).send({.path = "/api/v1/status", .total_max = std::chrono::seconds(5)});
-  if (!status.has_value()) return std::nullopt;
-  const auto retention = json_member(json_member(status->body, "data").value_or(""), "retention");
+  const auto reply = client::HttpClient(to).send(
+      {.path = "/api/v1/shippers?limit=1", .total_max = std::chrono::seconds(10)});
+  if (!reply.has_value()) return std::nullopt;
+  const auto meta = json_member(reply->body, "meta");
   const auto window =
-      base::parse_duration_setting(json_string_member(retention.value_or(""), "dedup_window"));
+      base::parse_duration_setting(json_string_member(meta.value_or(""), "dedup_window"));
   if (!window.has_value()) return std::nullopt;
   return *window;
 }

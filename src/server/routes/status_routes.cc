@@ -5,7 +5,6 @@
 #include "consensus/metadata/metadata_store.h"
 #include "consensus/metadata/views.h"
 #include "data/event/json_writer.h"
-#include "platform/base/units.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/connection_limit.h"
@@ -235,7 +234,6 @@ void status(Api& api, const ExchangePtr& exchange) {
   out.name("tail").begin_object().member("active_sessions", api.tails.active()).end_object();
   out.name("retention").begin_object().member("policy", store.retention);
   write_retention(out, api, store);
-  out.member("dedup_window", base::duration_text(api.ingest.limits().dedup_window.count()));
   write_time(out, "oldest_event", time_range(store).first);
   out.end_object().end_object();
   exchange->respond(data_response(text));

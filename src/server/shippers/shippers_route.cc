@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "data/event/json_writer.h"
+#include "platform/base/units.h"
 #include "server/routes/list_response.h"
 #include "server/routes/route_queue.h"
 #include "services/auth/caller.h"
@@ -18,21 +19,24 @@ bool sees_own_client_only(const Request& request) {
   return key != nullptr && !request.caller->rights().check(auth::Permission::kQuery);
 }
 
-std::string list_meta(const shippers::ClusterReports& found, bool sees_all, std::size_t total) {
+std::string list_meta(const Api& api, const shippers::ClusterReports& found, bool sees_all,
+                      std::size_t total) {
   std::uint64_t evicted = 0;
   for (const shippers::NodeReport& report : found.reports) evicted += report.evicted;
   std::string meta;
   event::JsonWriter out(meta);
   out.begin_object().member("total", total).member("scope", sees_all ? "all" : "own");
   if (sees_all) out.member("evicted", evicted);
+  // Here because even a key that may only write must know for how long it can retry.
+  out.member("dedup_window", base::duration_text(api.ingest.limits().dedup_window.count()));
   out.name("silent_nodes").begin_array();
   for (const std::string& node : found.silent_nodes) out.string(node);
   out.end_array().end_object();
   return meta;
 }
 
-Response list_shippers(const shippers::Registry& registry, const messages::Messenger& messenger,
-                       const Request& request) {
+Response list_shippers(const Api& api, const shippers::Registry& registry,
+                       const messages::Messenger& messenger, const Request& request) {
   const Result<ListPage> page = read_list_page(request);
   if (!page) return error_response(page.error());
   const std::string_view refused = request.query.get("refused");
@@ -48,7 +52,7 @@ Response list_shippers(const shippers::Registry& registry, const messages::Messe
       items.push_back(shippers::summary_json(summary));
   }
   return list_response(*page, "shippers", items, "",
-                       list_meta(found, viewer.sees_all, items.size()));
+                       list_meta(api, found, viewer.sees_all, items.size()));
 }
 
 }  // namespace
@@ -57,8 +61,8 @@ void add_shippers_route(Router& router, Api& api, const shippers::Registry& regi
                         const messages::Messenger& messenger) {
   // Not on the query or ingest pools: the list matters most when those are full.
   auto handle = [&api, &registry, &messenger](const ExchangePtr& exchange) {
-    api.inquiries.submit(exchange, [&registry, &messenger, exchange] {
-      exchange->respond(list_shippers(registry, messenger, exchange->request()));
+    api.inquiries.submit(exchange, [&api, &registry, &messenger, exchange] {
+      exchange->respond(list_shippers(api, registry, messenger, exchange->request()));
     });
   };
   router.add({.method = Method::kGet,
