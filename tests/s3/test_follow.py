@@ -164,8 +164,9 @@ def test_bad_and_unwanted_objects_do_not_hold_up_the_others(site):
         assert sum(words in line for line in site.log().splitlines()) == 1
 
 
-@pytest.mark.deployment(settings={"ingest.dedup_window": "1s"})
+@pytest.mark.deployment(settings={"ingest.dedup_window": "1s"}, keys=True)
 def test_a_batch_that_the_server_has_forgotten_needs_a_decision(site):
+    site.environment["LYNXDB_TOKEN"] = site.server.create_key(name="follower", scope="ingest")
     site.add("a", 20)
     site.fates = ["kill after"]
     site.start("--batch-size", "10")
@@ -175,6 +176,15 @@ def test_a_batch_that_the_server_has_forgotten_needs_a_decision(site):
     assert "--unconfirmed skip" in site.refusal(site.url)
     site.start("--unconfirmed", "skip")
     site.finish()
+
+
+@pytest.mark.deployment(settings={"retention": "1s"})
+def test_a_new_follower_refuses_objects_whose_events_have_expired(site):
+    site.add("a")
+    added = time.time()
+    await_true("the object is too old", lambda: time.time() > added + 3)
+    assert "--since 1s" in site.refusal(site.url)
+    assert not list(site.home.rglob("objects"))  # So --since still applies to the next run.
 
 
 @pytest.mark.parametrize("named_in", ["profile", "variable"])

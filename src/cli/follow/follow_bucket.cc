@@ -9,10 +9,14 @@
 
 #include "cli/arguments/time_range.h"
 #include "cli/follow/follow_run.h"
+#include "cli/import/import_target.h"
 #include "cli/ingest/send_files.h"
+#include "cli/remote/server_target.h"
 #include "cli/resume/resume_job.h"
 #include "ingest/follow/object_ledger.h"
 #include "platform/base/parallel.h"
+#include "platform/base/units.h"
+#include "platform/retention/period.h"
 #include "query/files/members.h"
 #include "query/files/shaped_stream.h"
 #include "query/output/number_text.h"
@@ -38,6 +42,34 @@ bool wants_object(const std::string& key, const std::vector<std::string>& exclud
                pattern.find('/') == std::string::npos ? key.rfind('/') + 1 : 0;
            return ::fnmatch(pattern.c_str(), key.c_str() + begin, 0) == 0;
          });
+}
+
+// An object counts as loaded even if the server rejects its events as expired, so a longer
+// retention would come too late. Keys usually sort by date, and so the first page has the oldest
+// objects.
+Result<> check_first_run(const Session& session, s3::BucketReader& bucket,
+                         const ObjectLedger::Options& ledger, std::int64_t now_ns) {
+  const s3::BucketPage page = TRY(bucket.list(""));
+  if (page.objects.empty()) ledger.warn("there are no objects yet; check the prefix");
+  std::int64_t oldest_ns = now_ns;
+  for (const s3::BucketObject& object : page.objects)
+    if (object.size_bytes > 0 && object.modified_ns >= ledger.since_ns && ledger.wants(object.key))
+      oldest_ns = std::min(oldest_ns, object.modified_ns);
+  const std::int64_t age_s = (now_ns - oldest_ns) / 1'000'000'000;
+  if (age_s == 0) return {};
+  const std::string index = session.arguments.index.value_or("main");
+  // The server may be down, or the key may only write. Rejections are logged in any case.
+  const Result<std::chrono::seconds> kept =
+      ImportTarget({TRY(client_options(session)), index, "", ledger.warn}).retention();
+  if (!kept || kept->count() == 0 || age_s <= kept->count()) return {};
+  const std::string period = retention::period_text(*kept);
+  return Error{
+      ErrorCode::kConflict,
+      fmt::format("the index {} keeps events for {}, but the bucket has older objects", index,
+                  period),
+      fmt::format("skip them with --since {}, or run: lynxdb indexes set {} --retention {}d",
+                  base::duration_text(std::chrono::nanoseconds(*kept).count()), index,
+                  (age_s / 86'400) + 7)};
 }
 
 // The reads of one object. Remembers a failed one, which unlike bad content is worth a retry.
@@ -218,7 +250,8 @@ Result<> follow_bucket(const Session& session) {
   FollowDelivery delivery(TRY(run.delivery_options()));
   const std::size_t lines_max = TRY(send_batch_lines(session));
   TimeRange range;
-  if (arguments.since) range = TRY(time_range(session, base::real_clock().wall_ns()));
+  const std::int64_t now_ns = base::real_clock().wall_ns();
+  if (arguments.since) range = TRY(time_range(session, now_ns));
   const auto bucket = TRY(s3::BucketReader::open(arguments.positionals.front()));
   const std::string identity =
       bucket->url_of(bucket->prefix()) + '\n' + arguments.index.value_or("main");
@@ -238,6 +271,7 @@ Result<> follow_bucket(const Session& session) {
       .since_ns = range.from_ns.value_or(0),
       .wants = [&](const std::string& key) { return wants_object(key, arguments.excluded_files); },
       .warn = [&](const std::string& text) { run.warn(text); }};
+  if (!io::posix().status(options.path)) TRY(check_first_run(session, *bucket, options, now_ns));
   ObjectLedger ledger = TRY(ObjectLedger::open(options, io::posix(), base::real_clock()));
   run.inform("saving progress in " + job.options.directory);
   if (arguments.since && io::posix().status(options.path))
