@@ -22,8 +22,8 @@ bool is_store_url(std::string_view word) {
 // Empty if the arguments fit.
 std::string history_mistake(const Arguments& given) {
   if (std::ranges::none_of(given.positionals, is_store_url))
-    return "a time range, --match, --tenant, --ca-file, --state-dir and --unconfirmed need the "
-           "http:// or https:// URL of a log store";
+    return "a log store's URL must start with http:// or https://; files take no time range, "
+           "--match, --tenant, --ca-file, --state-dir or --unconfirmed";
   if (given.positionals.size() > 1 || given.time_fields.size() > 1 ||
       given.tenant.value_or("").find('|') != std::string::npos)
     return "import one URL, tenant and time field at a time";

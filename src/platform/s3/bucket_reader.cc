@@ -48,6 +48,8 @@ Error reader_error(const S3Client& client, const S3Response& response, bool is_l
             ? "the credentials need s3:ListBucket on the bucket; to assume a role in another "
               "account, set LYNXDB_S3_ROLE_ARN"
             : "the credentials need s3:GetObject, and kms:Decrypt if the object has a KMS key";
+  } else if (code.empty() && response.http.status / 100 == 4 && is_listing) {
+    error.suggestion = "this does not look like an S3 service; check AWS_ENDPOINT_URL";
   } else if (error.suggestion.find("storage.") != std::string::npos) {
     error.suggestion = "check the bucket's name, the credentials, AWS_REGION and AWS_ENDPOINT_URL";
   }
