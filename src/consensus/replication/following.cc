@@ -39,7 +39,8 @@ void PartitionReplica::ask(const Self& self, Ready& out) {
   fetch.log_end = log_end_;
   fetch.durable = durable_;
   fetch.last_epoch = history_.epoch_before(log_end_);
-  fetch.wants_reset = wants_reset_;
+  // Flushed records are of no use to a new replica, and may hold events that have been erased.
+  fetch.wants_reset = wants_reset_ || (log_end_ == 0 && flushed_ > 0);
   fetch.takes_pushes = takes_pushes_;
   out.fetches.push_back({*leader_, fetch});
 }

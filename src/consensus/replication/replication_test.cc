@@ -500,6 +500,21 @@ TEST_F(Following, ALogThatPartsBelowWhatIsFlushedStartsAnew) {
   EXPECT_EQ(lone.status().durable, 0U);  // Not synced: a crash brings the old log back.
 }
 
+TEST_F(Following, ANewReplicaDoesNotCopyWhatIsFlushed) {
+  EXPECT_FALSE(with({}).question().fetch.wants_reset);
+  cluster.flush(0, 6);
+  Lone lone = with({});
+  const SendFetch question = lone.question();
+  EXPECT_TRUE(question.fetch.wants_reset);
+  FetchAnswer anew;
+  anew.outcome = FetchOutcome::kReset;
+  anew.start = 6;
+  anew.epochs = {{2, 0}};
+  lone.answer(question, anew);
+  EXPECT_EQ(lone.question().fetch.log_end, 6U);
+  EXPECT_FALSE(lone.question().fetch.wants_reset);
+}
+
 TEST_F(Following, AReportOfBeforeACutSaysNothing) {
   Lone lone = with({.log_end = 10, .epochs = {{2, 0}}});
   lone.syncs = false;
