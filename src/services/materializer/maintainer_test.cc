@@ -373,6 +373,23 @@ TEST_F(Maintaining, ARebuildReplacesAMissingPartOnlyWhenForced) {
   EXPECT_EQ(read(), model);
 }
 
+TEST_F(Maintaining, ConsentToLongerBucketsDoesNotGiveUpAMissingPart) {
+  change([](auto& v) { v.current.queries = {"| timechart span=30m count by id"}; });
+  add(1, "a");
+  store_all();
+  lose_all_events();
+  node.objects->remove(std::vector{stored().current.parts.front().object_key}).value();
+  change([](auto& v) {
+    v.rebuild({"| timechart span=1h count by id"}, 0);
+    v.may_drop_history = true;
+  });
+  settle();
+  node.pass(61s);
+  settle();
+  EXPECT_THAT(stored().error, ::testing::HasSubstr("verify --repair"));
+  EXPECT_EQ(stored().current.number, 1U);
+}
+
 TEST_F(Maintaining, ExpiredBucketsAreHiddenAtOnceAndDeletedAfterTheGracePeriod) {
   add(1, "a");
   add(99, "a");

@@ -185,8 +185,12 @@ Result<Rows> VersionUpdate::with_history(const views::EventScan& scan, const Row
   const bool inherits = is_parent || views::can_inherit(*donor, layout());
   if (!inherits && view.may_drop_history) return rows;
 
+  // Consent to a change of the query does not cover a damaged part, which a backup may replace.
+  const bool gives_up_damage =
+      view.may_drop_history &&
+      (is_parent ? !view.next : version.queries == version.history_queries);
   // Hidden events that the donor counted are inherited, unless a damaged part is given up.
-  if (inherits && !view.may_drop_history)
+  if (inherits && !gives_up_damage)
     std::erase_if(skipped, [&](const metadata::SkippedEvents& hidden) {
       return std::ranges::none_of(version.history_skipped, std::bind_front(may_overlap, hidden));
     });
@@ -196,7 +200,7 @@ Result<Rows> VersionUpdate::with_history(const views::EventScan& scan, const Row
                         donor->buckets.ceil(scan.range.to_ns)};
   const views::EventScan recount = TRY(recount_scan(*donor, version.history_skipped, range));
   const views::PartEditor history{version.history, grouping, editor.segments, editor.objects, {}};
-  if (view.may_drop_history)
+  if (gives_up_damage)
     std::erase_if(version.history, [&](const metadata::ViewPart& part) {
       const Result<> read = views::read_parts(editor.segments, {&part, 1}, recount.range,
                                               [](const Rows&) { return Result<>(); });
