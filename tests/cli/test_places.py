@@ -235,7 +235,7 @@ def test_small_files_arrive_once_through_kills_and_changes(client, db, enter):
 
     send(2)
     send(6, stores_last=False)
-    send(8)
+    send(12)  # A bundle, however many of them the last run had prepared.
     # Files grow, appear and vanish, in committed bundles and in the unconfirmed one. Another job finishes.
     stored = sorted(counts(db.query(BY_SOURCE)))
     changes = {name: files[name] + b"{}\n" for name in (stored[10], stored[-2])}
