@@ -18,7 +18,7 @@ lynxdb_module(node
           cluster/cluster_clock_test.cc cluster/cluster_settings_test.cc cluster/cluster_view_test.cc cluster/contacts_test.cc cluster/shared_store_test.cc cluster/shutdown_mark_test.cc cluster/zone_problem_test.cc
           cluster/leader_elections_test.cc cluster/log_checkpoints_test.cc cluster/recovery_plan_test.cc cluster/salvage_test.cc
           cluster/slow_disk_routing_test.cc
-          cluster/clock_skew_test.cc
+          cluster/clock_skew_test.cc cluster/cluster_admin_test.cc
           repair/repair_test.cc
           trust/keyring_test.cc trust/peer_handshakes_test.cc trust/port_mode_test.cc
   DEPS    deletes lookups sink metrics messages queries host

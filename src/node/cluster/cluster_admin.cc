@@ -71,7 +71,80 @@ std::string missing_copies(const State& state) {
                      state.replication_factor);
 }
 
+struct Removal {
+  std::vector<metadata::Command> commands;
+  ClusterPlan plan;
+};
+
+Result<Removal> plan_removal(const State& state, const ClusterWish& wish) {
+  const NodeId node = TRY(find(state, wish.node));
+  if (!state.nodes.at(node).fenced)
+    return Error{ErrorCode::kConflict, fmt::format("node '{}' is running", wish.node),
+                 "stop it first; `lynxdb cluster drain` moves its replicas before that"};
+  const std::size_t forked = partitions_to_salvage(state, node);
+  const std::string stranded =
+      fmt::format("its disk may hold the only copy of events that {} partitions lost", forked);
+  if (forked > 0 && !wish.force)
+    return Error{
+        ErrorCode::kConflict, fmt::format("node '{}' is still needed: {}", wish.node, stranded),
+        "start it and run `lynxdb cluster salvage restore`; --force gives them up for good"};
+  if (copies_on(state, node) > 0 && !wish.force)
+    return Error{
+        ErrorCode::kConflict,
+        fmt::format("node '{}' has replicas of {} partitions", wish.node, copies_on(state, node)),
+        "retry once other nodes have taken them over, which starts after 10 seconds; if none can "
+        "and it never comes back, use --force"};
+  std::vector<metadata::Command> commands;
+  State after = state;
+  const auto take = [&](const metadata::Command& command) -> Result<> {
+    after = TRY(metadata::apply_command(after, command));
+    commands.push_back(command);
+    return {};
+  };
+  // A gone node keeps its place while nobody else can take it: this one shall not.
+  State leaving = state;
+  leaving.nodes.at(node).draining = true;
+  cluster::PlacementOptions options;
+  options.balances = false;
+  options.commands_max = 4 * state.partitions.size();
+  for (const metadata::Command& command : cluster::plan_placement(leaving, {node}, options))
+    if (!std::holds_alternative<metadata::RemoveNode>(command)) TRY(take(command));
+  if (const std::size_t left = copies_on(after, node); left > 0)
+    return Error{ErrorCode::kConflict,
+                 fmt::format("{} partitions would be left with too few complete replicas: what was "
+                             "acknowledged may be on node '{}' only",
+                             left, wish.node),
+                 "start it again; if it is lost, `lynxdb cluster recover-partition`"};
+  TRY(take(metadata::RemoveNode{node}));
+  ClusterPlan plan = plan_between(state, cluster::placed(after, {}));
+  plan.note = fmt::format("node '{}' was removed: it can rejoin with an empty data_dir{}",
+                          wish.node, missing_copies(after));
+  if (forked > 0) plan.note += "; " + stranded + ", and they cannot be salvaged after the removal";
+  return Removal{std::move(commands), std::move(plan)};
+}
+
+Result<> propose_all(cluster::ClusterMetadata& metadata,
+                     const std::vector<metadata::Command>& commands) {
+  for (const metadata::Command& command : commands) TRY(metadata.propose(command));
+  return {};
+}
+
 }  // namespace
+
+Result<ClusterPlan> remove_node(cluster::ClusterMetadata& metadata, const State& state,
+                                const ClusterWish& wish, cluster::Deadline deadline) {
+  Removal removal = TRY(plan_removal(state, wish));
+  while (!wish.dry_run) {
+    const Result<> done = propose_all(metadata, removal.commands);
+    if (done) break;
+    if (done.error().code != ErrorCode::kConflict || base::steady_now() >= deadline)
+      return done.error();
+    const metadata::StatePtr newer = TRY(metadata.read_state(deadline));
+    if (metadata::find_node(*newer, wish.node) == nullptr) break;
+    removal.commands = TRY(plan_removal(*newer, wish)).commands;
+  }
+  return std::move(removal.plan);
+}
 
 void ClusterAdmin::carry_out(ClusterWish wish, Done done) {
   pool_.submit([this, wish = std::move(wish), done = std::move(done)] { done(carry_out(wish)); });
@@ -108,7 +181,7 @@ Result<ClusterPlan> ClusterAdmin::carry_out(const ClusterWish& wish) {
     case ClusterWish::Kind::kKeep:
       return drain(*state, wish);
     case ClusterWish::Kind::kRemove:
-      return remove(*state, wish);
+      return remove_node(metadata_, *state, wish, deadline);
     case ClusterWish::Kind::kRecover:
       return recover(*state, wish);
     case ClusterWish::Kind::kReplication:
@@ -164,55 +237,6 @@ Result<ClusterPlan> ClusterAdmin::drain(const State& state, const ClusterWish& w
   return plan;
 }
 
-Result<ClusterPlan> ClusterAdmin::remove(const State& state, const ClusterWish& wish) {
-  const NodeId node = TRY(find(state, wish.node));
-  if (!state.nodes.at(node).fenced)
-    return Error{ErrorCode::kConflict, fmt::format("node '{}' is running", wish.node),
-                 "stop it first; `lynxdb cluster drain` moves its replicas before that"};
-  const std::size_t forked = partitions_to_salvage(state, node);
-  const std::string stranded =
-      fmt::format("its disk may hold the only copy of events that {} partitions lost", forked);
-  if (forked > 0 && !wish.force)
-    return Error{
-        ErrorCode::kConflict, fmt::format("node '{}' is still needed: {}", wish.node, stranded),
-        "start it and run `lynxdb cluster salvage restore`; --force gives them up for good"};
-  if (copies_on(state, node) > 0 && !wish.force)
-    return Error{
-        ErrorCode::kConflict,
-        fmt::format("node '{}' has replicas of {} partitions", wish.node, copies_on(state, node)),
-        "retry once other nodes have taken them over, which starts after 10 seconds; if none can "
-        "and it never comes back, use --force"};
-  std::vector<metadata::Command> commands;
-  State after = state;
-  const auto take = [&](const metadata::Command& command) -> Result<> {
-    after = TRY(metadata::apply_command(after, command));
-    commands.push_back(command);
-    return {};
-  };
-  // A gone node keeps its place while nobody else can take it: this one shall not.
-  State leaving = state;
-  leaving.nodes.at(node).draining = true;
-  cluster::PlacementOptions options;
-  options.balances = false;
-  options.commands_max = 4 * state.partitions.size();
-  for (const metadata::Command& command : cluster::plan_placement(leaving, {node}, options))
-    if (!std::holds_alternative<metadata::RemoveNode>(command)) TRY(take(command));
-  if (const std::size_t left = copies_on(after, node); left > 0)
-    return Error{ErrorCode::kConflict,
-                 fmt::format("{} partitions would be left with too few complete replicas: what was "
-                             "acknowledged may be on node '{}' only",
-                             left, wish.node),
-                 "start it again; if it is lost, `lynxdb cluster recover-partition`"};
-  TRY(take(metadata::RemoveNode{node}));
-  ClusterPlan plan = plan_between(state, cluster::placed(after, {}));
-  plan.note = fmt::format("node '{}' was removed: it can rejoin with an empty data_dir{}",
-                          wish.node, missing_copies(after));
-  if (forked > 0) plan.note += "; " + stranded + ", and they cannot be salvaged after the removal";
-  if (wish.dry_run) return plan;
-  for (const metadata::Command& command : commands) TRY(metadata_.propose(command));
-  return plan;
-}
-
 Result<ClusterPlan> ClusterAdmin::replicate(const State& state, const ClusterWish& wish) {
   const metadata::ReplicationPolicy policy = TRY(requested_policy(state, wish));
   const metadata::Command command =
@@ -242,8 +266,7 @@ Result<ClusterPlan> ClusterAdmin::recover(const State& state, const ClusterWish&
     after = TRY(metadata::apply_command(after, command));
   ClusterPlan plan = plan_between(state, after);
   plan.note = recovery->describe(wish.dry_run);
-  if (wish.dry_run) return plan;
-  for (const metadata::Command& command : recovery->commands) TRY(metadata_.propose(command));
+  if (!wish.dry_run) TRY(propose_all(metadata_, recovery->commands));
   return plan;
 }
 

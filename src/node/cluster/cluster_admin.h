@@ -13,6 +13,14 @@
 
 namespace lynxdb::node {
 
+// Takes the replicas from a stopped node and forgets it. Leaders and the placement loop change the
+// same partitions meanwhile, so after a conflict the rest is checked and planned again, until the
+// deadline.
+Result<server::ClusterPlan> remove_node(cluster::ClusterMetadata& metadata,
+                                        const metadata::State& state,
+                                        const server::ClusterWish& wish,
+                                        cluster::Deadline deadline);
+
 class ClusterAdmin final : public server::ClusterAdmin {
  public:
   // The arguments must outlive it. The destructor waits for what is under way.
@@ -26,7 +34,6 @@ class ClusterAdmin final : public server::ClusterAdmin {
   Result<server::ClusterPlan> carry_out(const server::ClusterWish& wish);
   Result<server::ClusterPlan> rebalance(const metadata::State& state, bool dry_run);
   Result<server::ClusterPlan> drain(const metadata::State& state, const server::ClusterWish& wish);
-  Result<server::ClusterPlan> remove(const metadata::State& state, const server::ClusterWish& wish);
   Result<server::ClusterPlan> replicate(const metadata::State& state,
                                         const server::ClusterWish& wish);
   Result<server::ClusterPlan> recover(const metadata::State& state,
