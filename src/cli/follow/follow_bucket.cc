@@ -58,9 +58,12 @@ Result<> check_first_run(const Session& session, s3::BucketReader& bucket,
   const std::int64_t age_s = (now_ns - oldest_ns) / 1'000'000'000;
   if (age_s == 0) return {};
   const std::string index = session.arguments.index.value_or("main");
-  // The server may be down, or the key may only write. Rejections are logged in any case.
   const Result<std::chrono::seconds> kept =
       ImportTarget({TRY(client_options(session)), index, "", ledger.warn}).retention();
+  // The server may be down, or the key may only write. Rejections are logged in any case.
+  if (!kept)
+    ledger.warn(fmt::format("cannot check that the index {} keeps events as old as the objects: {}",
+                            index, kept.error().message));
   if (!kept || kept->count() == 0 || age_s <= kept->count()) return {};
   const std::string period = retention::period_text(*kept);
   return Error{

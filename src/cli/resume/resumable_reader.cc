@@ -91,11 +91,17 @@ Result<> ResumableReader::send(follow::Batch batch, std::string next) {
 
 Result<> ResumableReader::deliver(follow::Batch& batch, std::string next, bool may_be_stored) {
   for (;; may_be_stored = true) {
-    // The margin covers the time that the request takes.
-    if (may_be_stored &&
-        clock_.wall_ns() - batch.created_ns >= options_.dedup_window().count() / 10 * 9) {
-      if (TRY(decide(batch, next)) == Unconfirmed::kSkip) break;
-      may_be_stored = false;
+    if (may_be_stored) {
+      const Result<std::chrono::nanoseconds> window = options_.dedup_window();
+      if (!window) {
+        TRY(options_.await_retry({.reason = window.error().message}));
+        continue;
+      }
+      // The margin covers the time that the request takes.
+      if (clock_.wall_ns() - batch.created_ns >= window->count() / 10 * 9) {
+        if (TRY(decide(batch, next)) == Unconfirmed::kSkip) break;
+        may_be_stored = false;
+      }
     }
     if (!may_be_stored) {
       batch.created_ns = clock_.wall_ns();

@@ -31,8 +31,9 @@ class ResumableReader {
     std::function<std::optional<FollowDelivery::Failure>(const follow::Batch&)> attempt{};
     // Called after each failed attempt: waits for the next one, or gives up with an error.
     std::function<Result<>(const FollowDelivery::Failure&)> await_retry{};
-    // How long the server remembers ids. Asked only before a batch is repeated.
-    std::function<std::chrono::nanoseconds()> dedup_window{};
+    // How long the server remembers ids. Asked only before a batch is repeated; an error counts as
+    // a failed attempt.
+    std::function<Result<std::chrono::nanoseconds>()> dedup_window{};
     Unconfirmed unconfirmed = Unconfirmed::kStop;  // Applies only to an earlier run's batch.
     // If set, it may find a better answer than kStop. Gets the cursors before and after the batch.
     std::function<Result<Unconfirmed>(const std::string&, const std::string&)> reconcile{};

@@ -23,7 +23,7 @@ struct ResumeWorld {
     ResumableReader reader({.directory = "/job",
                             .attempt = attempt,
                             .await_retry = [&](const auto&) { return wait(); },
-                            .dedup_window = [] { return std::chrono::hours(1); },
+                            .dedup_window = [&] { return dedup_window(); },
                             .unconfirmed = choice},
                            files, clock);
     TRY(reader.resume());
@@ -32,6 +32,11 @@ struct ResumeWorld {
       TRY(reader.send({.labels = {{"X-Index", "web"}}, .text = text}, reader.cursor() + text));
     }
     return {};
+  }
+
+  Result<std::chrono::nanoseconds> dedup_window() {
+    if (unanswered-- > 0) return Error{ErrorCode::kUnavailable, "no answer"};
+    return std::chrono::nanoseconds(std::chrono::hours(1));
   }
 
   Result<> wait() {
@@ -45,6 +50,7 @@ struct ResumeWorld {
   std::set<std::string> ids;
   std::string stored;
   bool loses_answers = false;
+  int unanswered = 0;  // Questions about the window.
 };
 
 TEST(ResumableReader, StoresEachItemOnceAfterAPowerCutAtAnyStep) {
@@ -71,6 +77,14 @@ TEST(ResumableReader, LeavesAForgottenBatchToTheUser) {
     ASSERT_TRUE(world.run(2, choice).has_value());
     EXPECT_EQ(world.stored, choice == Unconfirmed::kSkip ? "abcdefg" : "ababcdefg");
   }
+}
+
+TEST(ResumableReader, RepeatsNothingUntilItKnowsTheWindow) {
+  ResumeWorld world;
+  world.loses_answers = true;
+  world.unanswered = 3;
+  EXPECT_EQ(world.run(2).error().code, ErrorCode::kConflict);
+  EXPECT_EQ(world.stored, "ab");
 }
 
 TEST(ResumableReader, RefusesDamagedProgress) {

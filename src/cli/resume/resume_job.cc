@@ -24,16 +24,16 @@ Result<std::string> jobs_directory(const Session& session, std::string_view kind
                "pass --state-dir"};
 }
 
-// Older servers do not report it.
-std::optional<std::chrono::nanoseconds> ask_dedup_window(const client::HttpClient::Options& to) {
-  const auto reply = client::HttpClient(to).send(
-      {.path = "/api/v1/shippers?limit=1", .total_max = std::chrono::seconds(10)});
-  if (!reply.has_value()) return std::nullopt;
-  const auto meta = json_member(reply->body, "meta");
+Result<std::chrono::nanoseconds> ask_dedup_window(const client::HttpClient::Options& to) {
+  const client::Response reply = TRY(client::HttpClient(to).send(
+      {.path = "/api/v1/shippers?limit=1", .total_max = std::chrono::seconds(10)}));
+  if (reply.status == 429 || reply.status >= 500)
+    return Error{ErrorCode::kUnavailable, fmt::format("the server answered {}", reply.status)};
+  const auto meta = json_member(reply.body, "meta");
   const auto window =
       base::parse_duration_setting(json_string_member(meta.value_or(""), "dedup_window"));
-  if (!window.has_value()) return std::nullopt;
-  return *window;
+  // Older servers do not report it.
+  return window.has_value() ? std::chrono::nanoseconds(*window) : std::chrono::hours(24);
 }
 
 }  // namespace
@@ -53,10 +53,7 @@ Result<ResumeJob> open_resume_job(const Session& session, std::string_view kind,
     options.unconfirmed = action == "skip" ? Unconfirmed::kSkip : Unconfirmed::kResend;
   }
   const client::HttpClient::Options server = TRY(client_options(session));
-  options.dedup_window = [server,
-                          known = std::chrono::nanoseconds(std::chrono::hours(24))]() mutable {
-    return known = ask_dedup_window(server).value_or(known);
-  };
+  options.dedup_window = [server] { return ask_dedup_window(server); };
   // Both hashes stay the same across releases.
   options.directory = TRY(jobs_directory(session, kind)) +
                       fmt::format("/{:08x}{:08x}", base::fnv32a(identity), base::crc32c(identity));
