@@ -37,15 +37,18 @@ Result<> make_demo_history(std::int64_t end_ns, const SendDemoBatch& send) {
     const std::int64_t time_ns = end_ns - static_cast<std::int64_t>(ago * 1e9);
     const bool is_faulty = ago <= kIncidentStart && ago > kIncidentEnd;
     const bool deploys = std::exchange(was_faulty, is_faulty) != is_faulty;
-    const std::size_t source = deploys ? kDemoGateway : logs.next_source();
-    const std::string host = logs.host(source);
-    LineBatch& batch = batches[{source, host}];
-    batch.body += deploys ? logs.deploy(is_faulty, time_ns) : logs.line(source, time_ns);
-    batch.body += '\n';
-    batch.numbers.push_back(batch.numbers.size() + 1);
-    if (batch.lines() == kHistoryBatchLines)
-      TRY(send(kDemoSources[source], host, std::exchange(batch, {})));
-    ago -= static_cast<double>(random.below(2001)) / 1000 / history_rate(ago);
+    const std::vector<DemoLine> lines =
+        deploys ? std::vector<DemoLine>{{kDemoGateway, logs.deploy(is_faulty, time_ns)}}
+                : logs.next(time_ns);
+    for (const DemoLine& line : lines) {
+      const std::string host = logs.host(line.source);
+      LineBatch& batch = batches[{line.source, host}];
+      batch.body += line.text + '\n';
+      batch.numbers.push_back(batch.numbers.size() + 1);
+      if (batch.lines() == kHistoryBatchLines)
+        TRY(send(kDemoSources[line.source], host, std::exchange(batch, {})));
+      ago -= static_cast<double>(random.below(2001)) / 1000 / history_rate(ago);
+    }
   }
   for (const auto& [origin, batch] : batches)
     if (batch.lines() > 0) TRY(send(kDemoSources[origin.first], origin.second, batch));

@@ -71,9 +71,10 @@ Result<> DemoSender::run() {
 Result<> DemoSender::send(std::uint64_t count) {
   std::array<LineBatch, kDemoSources.size()> batches;
   for (std::uint64_t i = 0; i < count; ++i) {
-    const std::size_t source = logs_.next_source();
-    LineBatch& batch = batches[source];
-    batch.body += logs_.line(source, base::real_clock().wall_ns()) + "\n";
+    if (unsent_.empty()) unsent_ = logs_.next(base::real_clock().wall_ns());
+    LineBatch& batch = batches[unsent_.front().source];
+    batch.body += unsent_.front().text + "\n";
+    unsent_.erase(unsent_.begin());
     batch.numbers.push_back(batch.numbers.size() + 1);
   }
   for (std::size_t source = 0; source < batches.size(); ++source)

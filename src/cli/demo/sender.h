@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <vector>
 
 #include "cli/demo/logs.h"
 #include "cli/ingest/batch_sender.h"
@@ -44,6 +45,7 @@ class DemoSender {
   client::HttpClient client_;
   BatchSender sender_;
   DemoLogs logs_;
+  std::vector<DemoLine> unsent_;  // The rest of a request.
   const std::uint64_t rate_;
   const std::uint64_t events_max_;
   std::atomic<std::uint64_t> acknowledged_{0};
