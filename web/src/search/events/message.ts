@@ -1,21 +1,13 @@
 // What of an event stands in its line.
 
-import { cell, type Row, textOf } from "../../api/values";
+import { cell, cutFields, type Row, textOf, type Value } from "../../api/values";
 import { LEVELS } from "../../chart/series";
 import { escapeRegex } from "../../spl/pipeline";
+import { INNER_MESSAGE_FIELDS, MESSAGE_FIELDS, STATUS_FIELDS } from "./common_fields";
 import { withoutPrefix } from "./prefix";
 
-/** As the command `patterns` chooses. */
-export const MESSAGE_FIELDS = [
-  "message",
-  "msg",
-  "log",
-  "MESSAGE",
-  "Message",
-  "body",
-  "Body",
-  "_raw",
-];
+export { MESSAGE_FIELDS };
+
 /** Even a wrapped line stays a line. The opened event has the rest. */
 const OTHERS_LENGTH = 320;
 const SHOWN_ELSEWHERE = /^(_|(level|severity(_text|_number)?|lvl|time|timestamp|@timestamp|ts)$)/i;
@@ -26,13 +18,42 @@ const RESOURCE =
 export const messageField = (row: Row) =>
   MESSAGE_FIELDS.find((name) => cell(row, name) !== null) ?? "_raw";
 
+const isText = (value: Value): value is string =>
+  typeof value === "string" && value !== "" && !value.startsWith("{");
+
+function membersOf(json: string): Row {
+  try {
+    return JSON.parse(json) as Row;
+  } catch {
+    return {};
+  }
+}
+
+/** As `_message`. */
+export function messageOf(row: Row): string {
+  if (cell(row, "_message") !== null) return textOf(cell(row, "_message"));
+  const field = messageField(row);
+  const outer = textOf(cell(row, field));
+  if (field === "_raw" || !outer.startsWith("{")) return outer;
+  // What is cut cannot be parsed, but its members have been extracted.
+  const members = cutFields(row).includes(field) ? row : membersOf(outer);
+  return INNER_MESSAGE_FIELDS.map((name) => cell(members, name)).find(isText) ?? outer;
+}
+
 /** The events of a LogQL query have Loki's label instead. */
 export function levelOf(row: Row): string {
   const detected = textOf(cell(row, "detected_level")).replace("critical", "fatal");
   return textOf(cell(row, "_level")) || (LEVELS.includes(detected) ? detected : "");
 }
 
-export const isError = (row: Row) => ["error", "fatal"].includes(levelOf(row));
+export const hasErrorLevel = (row: Row) => /^(error|fatal)$/i.test(levelOf(row));
+
+/** As `_error`, for a row that has `_level`. */
+export function isError(row: Row): boolean {
+  if (cell(row, "_error") !== null) return /^true$/i.test(textOf(cell(row, "_error")));
+  const isServerError = (name: string) => /^5\d\d(\.\d+)?$/.test(textOf(cell(row, name)));
+  return hasErrorLevel(row) || STATUS_FIELDS.some(isServerError);
+}
 
 /** The message, and behind it the other fields, as far as a line can show them. */
 export function lineOf(
@@ -41,14 +62,18 @@ export function lineOf(
   length: number,
 ): { message: string; others: string } {
   const field = messageField(row);
-  const whole = textOf(cell(row, field));
+  const whole = messageOf(row);
   const message = withoutPrefix(whole, textOf(cell(row, "_time")), levelOf(row)).slice(0, length);
   let others = "";
   for (const name in row) {
     if (message.length + others.length >= length || others.length >= OTHERS_LENGTH) break;
     const value = cell(row, name);
     // A text line already shows the fields that were read from it.
-    const isShown = name === field || (field === "_raw" && whole.includes(textOf(value)));
+    const isShown =
+      name === field ||
+      (field === "_raw"
+        ? whole.includes(textOf(value))
+        : value === whole && MESSAGE_FIELDS.includes(name));
     if (
       value !== null &&
       !isShown &&

@@ -1,22 +1,12 @@
 // The fields that say where an event came from, under the names that shippers give them.
-import { cell, type Row } from "../../api/values";
+import { cell, type Row, textOf } from "../../api/values";
+import { SERVICE_FIELDS } from "./common_fields";
 
-export const SERVICE_FIELDS = [
-  "service",
-  "service.name",
-  "service_name",
-  "app",
-  "app_name",
-  "k8s.container.name",
-  "kubernetes.container_name",
-  "container_name",
-  "container",
-  "application",
-  "appname",
-  "program",
-  "SYSLOG_IDENTIFIER",
-  "_source",
-];
+export { SERVICE_FIELDS };
+
+/** As `_service`. */
+export const serviceOf = (row: Row) =>
+  ["_service", ...SERVICE_FIELDS].map((name) => textOf(cell(row, name))).find(Boolean) ?? "";
 
 /** The narrowest first: one host runs many pods. */
 const INSTANCE_FIELDS = [
