@@ -68,10 +68,11 @@ class Meter:
         self._traffic = ClusterTraffic(nodes)
         self._by_process: dict[int, dict[str, float]] = defaultdict(dict)
         self.metrics: list[dict[str, float]] = []  # Of the running nodes, at the last sample.
-        self.peak_uncached_mb = 0.0  # The most memory that a node used beside its cache of S3 blocks.
+        self.uncached_mb = 0.0  # The most memory that a node used beside its cache of S3 blocks, at the last sample.
+        self.peak_uncached_mb = 0.0  # At any sample.
 
     def sample(self) -> None:
-        self.metrics = []
+        self.metrics, self.uncached_mb = [], 0.0
         for node in self._nodes:
             if node.process.poll() is not None:
                 continue
@@ -80,7 +81,8 @@ class Meter:
                 {name: metrics[name] for name in COUNTERS if name in metrics},
                 cpu_seconds=node.cpu_seconds(), disk_bytes=disk_written_bytes(node))
             if BLOCK_CACHE in metrics:
-                self.peak_uncached_mb = max(self.peak_uncached_mb, node.own_memory_mb() - metrics[BLOCK_CACHE] / 2**20)
+                self.uncached_mb = max(self.uncached_mb, node.own_memory_mb() - metrics[BLOCK_CACHE] / 2**20)
+        self.peak_uncached_mb = max(self.peak_uncached_mb, self.uncached_mb)
         self._traffic.sample()
 
     def totals(self) -> dict[str, float]:
