@@ -15,7 +15,7 @@ lynxdb_module(expression NO_TSAN
           patterns/like_pattern.cc patterns/regex.cc patterns/regex_direct.cc patterns/regex_literal.cc
           patterns/match_automata.cc patterns/regex_landmark.cc patterns/regex_program.cc
           patterns/regex_stencil.cc patterns/regex_tree.cc
-          nodes/level.cc functions/formatting.cc
+          nodes/level.cc nodes/computed_fields.cc functions/formatting.cc
           functions/hashes.cc functions/json_splunk.cc functions/list_building.cc functions/numeric.cc
           functions/xml_path.cc
   TESTS   expression_differential_test.cc expression_test.cc

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "data/event/common_fields.h"
 #include "data/event/label_fields.h"
 #include "platform/base/shortcuts.h"
 #include "query/engine/plan/row_condition.h"
@@ -44,7 +45,8 @@ std::vector<std::string> split_at_any(std::string_view text, std::string_view se
 
 // A row may have such a field although its row group has no such column.
 bool is_unknown_to_keys(std::string_view field) {
-  return field == event::kIndex || field == query::kLevelField || field.starts_with("_attached") ||
+  return field == event::kIndex || field == query::kLevelField ||
+         field == event::kComputedMessage || field.starts_with("_attached") ||
          field.starts_with('\x01');
 }
 
@@ -58,7 +60,8 @@ KeyQuery keys_of_field(const std::string& name,
   if (name == event::kTime || std::ranges::any_of(columns, is_unknown_to_keys)) return {};
   return keys::any_of(key_queries(columns, [&](const std::string& column) {
     // The others may hold JSON text, into which the name is a path.
-    const bool has_the_value = is_spelled || column == name || event::alias_target(name) == column;
+    const bool has_the_value = is_spelled || name == event::kComputedService || column == name ||
+                               event::alias_target(name) == column;
     return has_the_value ? of_column(column) : keys::field_is_present(column);
   }));
 }

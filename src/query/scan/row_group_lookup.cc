@@ -4,6 +4,7 @@
 
 #include "data/event/label_fields.h"
 #include "query/engine/transforms/mask_kernels.h"
+#include "query/expression/nodes/computed_fields.h"
 #include "storage/segment/encoding/dictionary_search.h"
 #include "storage/segment/encoding/text_hits.h"
 #include "storage/segment/value_index.h"
@@ -22,7 +23,8 @@ constexpr std::uint8_t kSureBit = segment::kHolds ^ segment::kMayHold;
 
 // The chunk that the condition is about; null when it has none, or other fields may stand in.
 const segment::ColumnChunk* subject_of(const Unit& unit, const RowCondition& condition) {
-  if (event::is_spelling_request(condition.subject)) return nullptr;
+  if (event::is_spelling_request(condition.subject) || query::is_computed_field(condition.subject))
+    return nullptr;
   for (const std::string& field : condition.fields)
     if (field != condition.subject && (field == event::kIndex || chunk_of(unit, field) != nullptr))
       return nullptr;

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "data/event/attached_fields.h"
+#include "data/event/common_fields.h"
 #include "data/event/label_fields.h"
 #include "platform/base/shortcuts.h"
 #include "query/engine/logql/samples.h"
@@ -172,6 +173,7 @@ class WeightedWalk {
 // `read` leaves out LogQL's sampler, which asks by spelling for the values that it needs.
 void note_level_fields(FieldSet read, SummaryShard& summary) {
   read.erase(std::string(kLevelField));
+  read.erase(std::string(event::kComputedError));
   const std::set<std::string> others = stored_fields(read);
   for (const std::string& field : level_fields()) {
     if (!summary.fields.contains(field) || others.contains(field)) continue;

@@ -3,6 +3,7 @@
 #include <utility>
 #include <variant>
 
+#include "data/event/common_fields.h"
 #include "query/engine/engine.h"
 #include "query/engine/plan/attached_values.h"
 #include "query/engine/plan/plan.h"
@@ -61,6 +62,10 @@ Result<std::string> print_delete_filter(const spl2::Query& query, const std::str
   spl2::Pipeline pipeline;
   pipeline.commands = query.main->commands;
   std::string text = pipeline.commands.empty() ? "| search *" : spl2::to_text(pipeline);
+  if (const std::string field(event::computed_field_in(text));
+      level < base::FeatureLevel::kLevel10 && !field.empty())
+    return invalid_delete_filter(field + " in a delete needs feature level 10",
+                                 "name the stored fields until all nodes are upgraded");
   const Result<spl2::Query> again = read_shard_text(text, level);
   if (!again || (!pipeline.commands.empty() && spl2::to_text(*again->main) != text))
     return invalid_delete_filter("this filter cannot be stored", "write it in a simpler way");

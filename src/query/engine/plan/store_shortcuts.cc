@@ -11,6 +11,7 @@
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/execution.h"
 #include "query/expression/compile.h"
+#include "query/expression/nodes/computed_fields.h"
 #include "query/expression/nodes/field.h"
 #include "query/spl2/expressions/level_scale.h"
 
@@ -213,7 +214,8 @@ std::optional<ScanFilter> ends_of_groups(const Plan& plan) {
   std::vector<KeyEnd> ends;
   for (const spl2::Aggregate& call : stats->aggregates) {
     if ((call.function != "latest" && call.function != "earliest") ||
-        !is_named_field(call.argument) || call.argument->name == spl2::kLevelField)
+        !is_named_field(call.argument) || call.argument->name == spl2::kLevelField ||
+        is_computed_field(call.argument->name))
       return std::nullopt;
     arguments.add(call.argument->name);
     ends.push_back({call.argument->name, call.function == "earliest"});

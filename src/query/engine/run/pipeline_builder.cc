@@ -79,13 +79,12 @@ void request_time_for_range(ScanRequest& request, bool is_stored) {
   request.only_filtered_by.emplace_back(event::kTime);
 }
 
-// All nodes must make the same templates, and those below level 8 ignore exceptions.
+// All nodes must make the same templates, whatever their release.
 Result<StagePtr> stage_at_level(base::FeatureLevel level, const spl2::Command& command,
                                 const CompileContext& context) {
   const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
-  if (patterns == nullptr || level < base::FeatureLevel::kShipperEvents)
-    return compile_stage(command, context);
-  return make_patterns_stage(*patterns, context, true);
+  if (patterns == nullptr) return compile_stage(command, context);
+  return make_patterns_stage(*patterns, context, level);
 }
 
 // Files end where their events end, not now.
@@ -295,6 +294,14 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
     if (i < plan.scan.whole_filters)
       transform = unless_filtered(std::move(transform), i + 1 == plan.scan.whole_filters);
     shard.transforms.push_back(profiled(std::move(transform), step(command, "shard")));
+    if (command.name != "parse" && command.name != "rex" && !command.name.starts_with("unpack_"))
+      continue;
+    // Extracted values are not there yet for the watch at the start.
+    spl2::Pipeline readers;
+    for (std::size_t next = i + 1; next < plan.commands.size(); ++next)
+      if (!is_filter(readers.commands.emplace_back(plan.commands[next].command))) break;
+    if (TransformPtr values = watch_misread_values(readers, execution_.hints))
+      shard.transforms.push_back(std::move(values));
   }
   if (TransformPtr drop = searches_other_scans_ ? nullptr : drop_attached_values(plan))
     shard.transforms.push_back(std::move(drop));

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "data/event/common_fields.h"
 #include "platform/base/shortcuts.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/plan/scan_filters.h"
@@ -45,6 +46,7 @@ std::string text_of(const PlannedCommands& commands, std::size_t count, base::Fe
   spl2::Pipeline pipeline;
   for (std::size_t i = 0; i < count; ++i) pipeline.commands.push_back(commands[i].command);
   std::string text = spl2::to_text(pipeline);
+  if (level < base::FeatureLevel::kLevel10 && !event::computed_field_in(text).empty()) return {};
   const auto again = read_shard_text(text, base::kNewestFeatureLevel);
   if (!again || !again->ctes.empty() || !again->main->sources.empty()) return {};
   if (again->needs > level) return {};

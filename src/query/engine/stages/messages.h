@@ -4,6 +4,7 @@
 #include <span>
 
 #include "data/event/event_batch.h"
+#include "platform/base/feature_level.h"
 #include "query/engine/stages/stage.h"
 
 namespace lynxdb::query {
@@ -16,8 +17,9 @@ event::ColumnPtr templates_of(const event::ColumnPtr& messages);
 event::ColumnPtr with_root_exceptions(const event::ColumnPtr& templates,
                                       std::span<const event::ColumnPtr> columns);
 
-// The stage of patterns. `splits`: by root exception too, which make_stage() does not.
+// The stage of patterns. From level 8 on it splits by root exception, and from 10 on it reads
+// inner messages, as `_message` does. make_stage() does neither.
 Result<StagePtr> make_patterns_stage(const spl2::PatternsCommand& command,
-                                     const CompileContext& context, bool splits);
+                                     const CompileContext& context, base::FeatureLevel level);
 
 }  // namespace lynxdb::query

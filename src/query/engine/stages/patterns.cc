@@ -6,6 +6,7 @@
 #include "query/engine/rows/row_spool.h"
 #include "query/engine/stages/messages.h"
 #include "query/engine/stages/stage.h"
+#include "query/expression/nodes/computed_fields.h"
 #include "query/groups/compile_spec.h"
 
 namespace lynxdb::query {
@@ -20,11 +21,13 @@ const std::string kTemplateField = "template" + kMessageField;
 }  // namespace
 
 Result<StagePtr> make_stage(const spl2::PatternsCommand& command, const CompileContext& context) {
-  return make_patterns_stage(command, context, false);
+  return make_patterns_stage(command, context, base::FeatureLevel::kSavedSearches);
 }
 
 Result<StagePtr> make_patterns_stage(const spl2::PatternsCommand& command,
-                                     const CompileContext& context, bool splits) {
+                                     const CompileContext& context, base::FeatureLevel level) {
+  const bool splits = level >= base::FeatureLevel::kShipperEvents;
+  const bool reads_inner = level >= base::FeatureLevel::kLevel10 && command.field.empty();
   AggregationSpec spec;
   spec.command = "patterns";
   const std::vector<std::string> columns = command.columns();
@@ -41,8 +44,10 @@ Result<StagePtr> make_patterns_stage(const spl2::PatternsCommand& command,
                 TRY(field_call("min", "_time", "first_seen")),
                 TRY(field_call("max", "_time", "last_seen")),
                 TRY(field_call("newest", kMessageField, "sample"))};
-  spec.prepare = [fields = command.text_fields(), splits](EventBatch batch) {
-    const std::vector<event::ColumnPtr> texts = resolve_fields(batch, fields);
+  spec.prepare = [fields = command.text_fields(), splits, reads_inner](EventBatch batch) {
+    const std::vector<event::ColumnPtr> texts =
+        reads_inner ? std::vector{compute_field(batch, event::kComputedMessage)}
+                    : resolve_fields(batch, fields);
     const event::ColumnPtr messages = messages_of(texts);
     const event::ColumnPtr templates = templates_of(messages);
     batch.set(kMessageField, messages);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "query/expression/nodes/computed_fields.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/level.h"
 
@@ -24,11 +25,11 @@ std::optional<std::size_t> stored_index(const event::EventBatch& batch, std::str
 }
 
 void name_field(event::EventBatch& batch, std::string_view name) {
-  const bool may_be_made =
-      name.find_first_of(".[") != std::string_view::npos || name == kLevelField;
+  const bool may_be_made = name.find_first_of(".[") != std::string_view::npos ||
+                           name == kLevelField || is_computed_field(name);
   if (const std::optional<std::size_t> stored = stored_index(batch, name)) {
     const event::Field& field = batch.fields()[*stored];
-    // Rows without the field may have the path, or a level.
+    // Rows without the field may have the path, or a computed value.
     if (!may_be_made || !field.column->has_nulls()) {
       if (!field.named || field.unnamed_rows != nullptr)
         batch.set(std::string(field.name), field.column, true);

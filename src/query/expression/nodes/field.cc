@@ -6,6 +6,7 @@
 
 #include "data/event/label_fields.h"
 #include "query/expression/nodes/columns.h"
+#include "query/expression/nodes/computed_fields.h"
 #include "query/expression/nodes/json_path.h"
 #include "query/expression/nodes/level.h"
 
@@ -163,6 +164,18 @@ ColumnPtr resolve_level(const EventBatch& batch, const ColumnPtr* own) {
   return candidates.result();
 }
 
+// The same, but a null that `eval` or `rex` made stays too, as it did before these were computed.
+ColumnPtr resolve_computed(const EventBatch& batch, std::string_view name) {
+  const std::optional<std::size_t> place = batch.index_of(name);
+  if (!place) return compute_field(batch, name);
+  const event::Field& own = batch.fields()[*place];
+  if (batch.ordered() || (own.named && own.unnamed_rows == nullptr)) return own.column;
+  std::vector<std::uint8_t> choice(batch.rows());
+  for (std::size_t row = 0; row < choice.size(); ++row)
+    choice[row] = own.column->is_null(row) && !own.prints_null(row) ? 1 : 0;
+  return choose(std::vector{own.column, compute_field(batch, name)}, choice);
+}
+
 }  // namespace
 
 ColumnPtr resolve_field(const EventBatch& batch, std::string_view name) {
@@ -170,6 +183,7 @@ ColumnPtr resolve_field(const EventBatch& batch, std::string_view name) {
   const ColumnPtr* exact = batch.find(name);
   if (exact != nullptr && !(*exact)->has_nulls()) return *exact;
   if (name == kLevelField) return resolve_level(batch, exact);
+  if (is_computed_field(name)) return resolve_computed(batch, name);
   if (const std::string path = array_path_of(name); !path.empty()) {
     Candidates candidates(batch.rows());
     if (exact != nullptr) candidates.add(*exact);
@@ -199,6 +213,8 @@ std::vector<std::string> stored_fields_of(std::string_view name) {
   if (const auto target = event::alias_target(name)) fields.emplace_back(*target);
   if (name == kLevelField)
     fields.insert(fields.end(), level_fields().begin(), level_fields().end());
+  if (is_computed_field(name))
+    fields.insert(fields.end(), computed_from(name).begin(), computed_from(name).end());
   for (const Split& split : splits_of(name)) {
     fields.emplace_back(split.field);
     if (const auto target = event::alias_target(split.field)) fields.emplace_back(*target);

@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "data/event/common_fields.h"
 #include "data/event/json_spacing.h"
 #include "data/event/label_fields.h"
 #include "data/event/stream_marks.h"
@@ -257,7 +258,7 @@ class StoredEventLabels final : public EventLabels {
     // The parser of files takes exact names only.
     const bool wants_service = labels.contains(std::string(kServiceName));
     if (wants_service) fields.emplace(event::kSource);
-    if (wants_service) add(kServiceFields);
+    if (wants_service) add(event::kServiceFields);
     if (!options.wanted && options.only_stream_labels) add(kResourceLabels);
     if (options.identifies) {
       fields.emplace(event::kAllAttached);

@@ -6,6 +6,7 @@
 #include <array>
 #include <set>
 
+#include "data/event/common_fields.h"
 #include "data/event/kubernetes_names.h"
 #include "data/event/label_fields.h"
 #include "query/logql/labels/labels.h"
@@ -71,7 +72,7 @@ std::vector<std::string> spelling_requests(std::string_view label,
   if (label != kServiceName) return requests;
   for (const std::string_view other : kServiceLabels)
     requests.push_back(request_for_label(other, stream_labels));
-  for (const std::string_view field : kServiceFields)
+  for (const std::string_view field : event::kServiceFields)
     if (std::ranges::none_of(requests, [field](const std::string& request) {
           return event::is_spelled_as(field, request);
         }))

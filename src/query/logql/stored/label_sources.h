@@ -31,12 +31,6 @@ inline constexpr std::array<std::string_view, 13> kServiceLabels = {"service",
                                                                     "job",
                                                                     "k8s_job_name"};
 
-// Stored fields that name a service, in the order of the Services page (web/src/search/events).
-inline constexpr auto kServiceFields = std::to_array<std::string_view>(
-    {"service", "service.name", "service_name", "app", "app_name", "k8s.container.name",
-     "kubernetes.container_name", "container_name", "container", "application", "appname",
-     "program", "SYSLOG_IDENTIFIER"});
-
 // The OpenTelemetry resource attributes that Loki makes stream labels.
 inline constexpr auto kResourceLabels = std::to_array<std::string_view>(
     {"cloud.availability_zone", "cloud.region", "container.name", "deployment.environment",

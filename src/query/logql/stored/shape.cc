@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "data/event/common_fields.h"
 #include "data/event/stream_marks.h"
 #include "query/logql/labels/labels.h"
 #include "query/logql/stored/label_sources.h"
@@ -110,25 +111,24 @@ class ShapeBuilder {
 
   void add_service_fields() {
     if (!has_level_10_ || shape_.has_classes) return;
-    for (const std::string_view field : kServiceFields)
+    for (const std::string_view field : event::kServiceFields)
       add(std::string(kServiceName), field, &LabelPlace::stream);
   }
 
-  // What a shipper sent beside the line comes before the fields of the line.
+  // Outside Loki's streams, the fields of `_service` come before the labels that only Loki knows.
   void add_service_name() {
     LabelPlace& service = shape_.labels[std::string(kServiceName)];
     const auto append = [&service](const Columns& more) {
       service.stream.insert(service.stream.end(), more.begin(), more.end());
     };
     if (!shape_.has_classes) promote_metadata(service);
-    if (placed_.empty()) add_service_fields();
+    add_service_fields();
     for (const std::string_view label : kServiceLabels) {
       const auto other = shape_.labels.find(label);
       if (other == shape_.labels.end()) continue;
       append(other->second.stream);
       if (!shape_.has_classes) append(other->second.metadata);
     }
-    if (!placed_.empty()) add_service_fields();
     if (!shape_.has_classes) add(std::string(kServiceName), event::kSource, &LabelPlace::stream);
     service.stream_default = kUnknownService;
   }

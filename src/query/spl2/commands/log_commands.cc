@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "data/event/common_fields.h"
 #include "query/spl2/commands/command_parsers.h"
 #include "query/spl2/expressions/expression_parser.h"
 #include "query/spl2/syntax/field_list_parser.h"
@@ -110,8 +111,9 @@ bool parse_leads(Context& context, std::vector<Command>& commands) {
 
 std::vector<std::string> PatternsCommand::text_fields() const {
   if (!field.empty()) return {field};
-  std::vector<std::string> names = {"message", "msg", "log", "MESSAGE", "Message"};
-  if (reads_body) names.insert(names.end(), {"body", "Body"});
+  std::vector<std::string> names;
+  for (const std::string_view name : event::kMessageFields)
+    if (reads_body || (name != "body" && name != "Body")) names.emplace_back(name);
   names.emplace_back("_raw");
   return names;
 }
@@ -124,8 +126,8 @@ std::vector<std::string> PatternsCommand::columns() const {
 
 std::vector<std::string> FacetsCommand::columns() const {
   if (mode == SpotlightMode::kOnset && !condition)
-    return {"kind", "time",  "service", "field",   "value", "before", "after",
-            "unit", "count", "sample",  "details", "host",  "until"};
+    return {"kind",  "time",   "service", "field", "value", "before",   "after", "unit",
+            "count", "sample", "details", "host",  "until", "services", "onset", "weak"};
   if (mode == SpotlightMode::kOnset)
     return {"phase", "time",     "state", "sample",  "details", "host",
             "count", "previous", "hosts", "pattern", "field",   "onset"};

@@ -14,6 +14,7 @@
 #include "services/auth/access.h"
 #include "services/auth/audience.h"
 #include "services/auth/reads.h"
+#include "services/catalog/computed_names.h"
 #include "services/catalog/kinds/loki_groups.h"
 #include "services/catalog/kinds/role.h"
 
@@ -155,6 +156,7 @@ Result<> check_rule_level(const Proposal& proposal, const metadata::Record& grou
 // acknowledged afterwards. If the log cannot be reached now, the evaluator sets it later.
 Result<Effects> preview_alerts(const Proposal& proposal) {
   TRY(check_rule_count(proposal));
+  TRY(check_computed_names(proposal, kAlertsKind));
   TRY(check_expanded_rules(proposal));
   Effects effects;
   std::optional<Result<query::LogPosition>> log_end;

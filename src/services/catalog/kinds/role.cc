@@ -10,12 +10,14 @@
 #include <utility>
 #include <vector>
 
+#include "data/event/common_fields.h"
 #include "data/event/event_batch.h"
 #include "platform/base/index_name.h"
 #include "platform/config/yaml_mistakes.h"
 #include "query/engine/restricted_scan.h"
 #include "services/auth/access.h"
 #include "services/auth/rights.h"
+#include "services/catalog/computed_names.h"
 #include "services/catalog/role_changes.h"
 
 namespace lynxdb::catalog {
@@ -176,6 +178,11 @@ Result<> check_role_definition(const Node& document, std::vector<std::string>& w
         document.error("`where` and `hide` limit reading only; this role can send any event")
             .message);
   for (const std::string& name : role.hide) {
+    if (std::ranges::count(event::kComputedFields, name) > 0) {
+      const std::string text =
+          fmt::format("'{}' is still computed from other fields; hide those instead", name);
+      warnings.push_back(document.find("hide")->error(text).message);
+    }
     if (name.find(' ') == std::string::npos) continue;
     const std::string text = fmt::format(
         "'{}' hides one field with a space in its name; separate fields with commas", name);
@@ -209,6 +216,7 @@ Result<Effects> preview_roles(const Proposal& proposal) {
   if (proposal.state.feature_level < base::FeatureLevel::kLevel9)
     return Error{ErrorCode::kUnavailable, "roles need feature level 9",
                  "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+  TRY(check_computed_names(proposal, kRoleKind));
   if (proposal.editor != nullptr && !proposal.editor->manages_all_roles())
     TRY(check_no_new_members(proposal));
   Effects effects;

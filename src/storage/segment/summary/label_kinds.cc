@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/event/common_fields.h"
 #include "data/event/stream_marks.h"
 #include "platform/base/ascii.h"
 
@@ -40,9 +41,12 @@ LabelKind kind_of_label(std::string_view field, const NameSet& stream_labels) {
     return list.find(word) != std::string_view::npos;
   };
   if (is_in(kLevelLabels) || records_only_presence(field)) return LabelKind::kLevel;
-  if (is_in(kServiceLabels) || field == event::kAttachedNames) return LabelKind::kService;
+  if (is_in(kServiceLabels) || field == event::kAttachedNames ||
+      std::ranges::count(event::kServiceFields, field) > 0)
+    return LabelKind::kService;
   if (is_in(kInstanceLabels) || stream_labels.contains(field)) return LabelKind::kInstance;
-  return field == "status" ? LabelKind::kStatus : LabelKind::kOther;
+  return std::ranges::count(event::kStatusFields, field) > 0 ? LabelKind::kStatus
+                                                             : LabelKind::kOther;
 }
 
 bool records_only_presence(std::string_view field) {

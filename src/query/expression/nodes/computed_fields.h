@@ -1,0 +1,23 @@
+// The computed fields `_error`, `_service` and `_message`: one meaning of each for every query,
+// dashboard and page. resolve_field() (field.h) gives them, and lets an event's own field win.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data/event/common_fields.h"
+#include "data/event/event_batch.h"
+
+namespace lynxdb::query {
+
+// One of these three. `_level` is older and has its own rules (level.h).
+bool is_computed_field(std::string_view name);
+
+// From the other fields of the batch. `_error` is never null.
+event::ColumnPtr compute_field(const event::EventBatch& batch, std::string_view name);
+
+// The stored fields that compute_field() may read.
+const std::vector<std::string>& computed_from(std::string_view name);
+
+}  // namespace lynxdb::query
