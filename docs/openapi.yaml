@@ -384,6 +384,10 @@ paths:
           in: query
           description: A field to split by.
           schema: {type: string}
+        - name: split_5xx
+          in: query
+          description: With `by`, counts errors whose level is not error or fatal in the series `5xx`.
+          schema: {type: boolean, default: false}
         - name: limit
           in: query
           description: Number of series.
@@ -2572,6 +2576,8 @@ paths:
                     required: [mode]
                     properties:
                       mode: {type: string, enum: ["off", observe, enforce]}
+                      can_edit: {type: boolean, description: Whether the caller may change dashboards and saved searches.}
+                      can_edit_lookups: {type: boolean, description: Whether the caller may change lookup tables.}
                       person: {type: string}
                       key: {oneOf: [{$ref: "#/components/schemas/Key"}, {type: "null"}]}
         default: {$ref: "#/components/responses/Error"}
@@ -5167,6 +5173,10 @@ components:
         distinct:
           description: Counted up to 100.
           type: integer
+        conversion:
+          description: If most of its first 64 texts are durations or sizes, the function that makes numbers of them.
+          type: string
+          enum: [toseconds, tobytes]
         top_values: {type: array, items: {$ref: "#/components/schemas/FieldValue"}}
         min: {type: [number, string]}
         max: {type: [number, string]}
@@ -5322,7 +5332,7 @@ components:
         index: {type: string}
         reason: {type: string, enum: [retention, max_size, storage.max_size, drop]}
         events: {type: integer}
-        bytes: {type: integer}
+        bytes: {type: integer, description: The compressed size. Unflushed events have none yet.}
         exact: {type: boolean, description: False if events and bytes are upper bounds.}
         first_event: {type: string, format: date-time}
         last_event: {type: string, format: date-time}

@@ -89,7 +89,7 @@ void FieldSummary::add_scalar(OneField& field, event::ValueView value) {
   count_text(field, value);
   if (value.type() == Type::kString) {
     const std::optional<event::ValueView> number = event::parse_number(value.as_string());
-    if (!number) return;
+    if (!number) return field.measure.add(value.as_string());
     value = *number;
   }
   const bool number = value.type() == Type::kInt || value.type() == Type::kFloat;
@@ -207,6 +207,11 @@ std::vector<std::pair<std::string, std::uint64_t>> FieldSummary::frequent_values
 std::size_t FieldSummary::distinct(const std::string& name) const {
   const auto known = fields_.find(name);
   return known == fields_.end() ? 0 : known->second.hashes.size();
+}
+
+spl2::Measure FieldSummary::measure(const std::string& name) const {
+  const auto known = fields_.find(name);
+  return known == fields_.end() ? spl2::Measure::kNone : known->second.measure.result();
 }
 
 std::vector<std::string> FieldSummary::names() const {

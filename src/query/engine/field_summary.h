@@ -11,6 +11,7 @@
 
 #include "data/event/event_batch.h"
 #include "query/groups/aggregates/aggregate.h"
+#include "query/spl2/syntax/measures.h"
 
 namespace lynxdb::query {
 
@@ -42,6 +43,8 @@ class FieldSummary {
                                                                      std::size_t count) const;
   // How many different values a field has, up to kDistinctMax.
   std::size_t distinct(const std::string& name) const;
+  // Whether its texts are durations or sizes, judged by the first ones.
+  spl2::Measure measure(const std::string& name) const;
   // Fields whose frequent values are incomplete, and fields that were left out.
   std::vector<std::string> hints() const;
 
@@ -62,6 +65,7 @@ class FieldSummary {
     std::unique_ptr<AggregateStates> p99;
     std::unordered_map<std::string, std::uint64_t> values;
     bool values_incomplete = false;
+    spl2::MeasureVote measure;
     std::vector<std::uint64_t> hashes;  // Of its first distinct values, ascending.
   };
 

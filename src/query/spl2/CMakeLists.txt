@@ -27,14 +27,14 @@ lynxdb_module(spl2 NO_TSAN
           search/search_parser.cc search/search_pattern.cc search/search_terms.cc search/search_text.cc
           syntax/context.cc syntax/duration.cc syntax/field_list_parser.cc syntax/globs.cc syntax/index_source.cc
           syntax/lexer.cc syntax/loose_names.cc syntax/name_patterns.cc syntax/option_parser.cc
-          syntax/pipeline_parser.cc syntax/time_bound.cc
+          syntax/pipeline_parser.cc syntax/time_bound.cc syntax/measures.cc
   TESTS   parse_errors_test.cc robustness_test.cc
           commands/command_parser_test.cc
           expressions/expression_parser_test.cc expressions/level_conditions_test.cc
           hints/habit_hints_test.cc
           printing/printer_test.cc
           search/search_parser_test.cc
-          syntax/duration_test.cc syntax/pipeline_parser_test.cc
+          syntax/duration_test.cc syntax/pipeline_parser_test.cc syntax/measures_test.cc
   DEPS    base event formats)
 
 # A descriptor holds both its parser and its operator, so the engine defines registered_words().

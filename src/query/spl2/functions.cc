@@ -159,6 +159,11 @@ constexpr std::array kFunctionsOfLevel8{
     Signature{"json_extend", 3, kAny},
 };
 
+constexpr std::array kFunctionsOfLevel10{
+    Signature{"toseconds", 1, 1},
+    Signature{"tobytes", 1, 1},
+};
+
 constexpr std::array<std::string_view, 19> kAggregates{
     "count",          "sum",        "avg",    "mean",     "min",    "max", "dc",
     "distinct_count", "values",     "list",   "stdev",    "stdevp", "var", "varp",
@@ -235,15 +240,20 @@ std::optional<double> percentile_of(std::string_view name) {
 
 const Signature* find_function(std::string_view name) {
   name = without_variant_prefix(name);
-  const auto* const found = std::find_if(kFunctions.begin(), kFunctions.end(),
-                                         [&](const Signature& s) { return s.name == name; });
-  if (found != kFunctions.end()) return found;
-  const auto* const newer = std::ranges::find(kFunctionsOfLevel8, name, &Signature::name);
-  return newer == kFunctionsOfLevel8.end() ? nullptr : newer;
+  using Table = std::span<const Signature>;
+  for (const Table table :
+       {Table(kFunctions), Table(kFunctionsOfLevel8), Table(kFunctionsOfLevel10)})
+    if (const auto found = std::ranges::find(table, name, &Signature::name); found != table.end())
+      return &*found;
+  return nullptr;
 }
 
 bool is_function_of_level_8(std::string_view name) {
   return std::ranges::count(kFunctionsOfLevel8, name, &Signature::name) > 0;
+}
+
+bool is_function_of_level_10(std::string_view name) {
+  return std::ranges::count(kFunctionsOfLevel10, name, &Signature::name) > 0;
 }
 
 std::optional<NumberStyle> number_style(std::string_view name) {
@@ -286,6 +296,7 @@ std::vector<std::string_view> function_names() {
   std::vector<std::string_view> names;
   for (const Signature& signature : kFunctions) names.push_back(signature.name);
   for (const Signature& signature : kFunctionsOfLevel8) names.push_back(signature.name);
+  for (const Signature& signature : kFunctionsOfLevel10) names.push_back(signature.name);
   return names;
 }
 

@@ -120,6 +120,8 @@ std::string field_json(const event::EventBatch& rows, std::size_t row, double sc
       out.member(key, view(key));
   }
   out.member("distinct", summary.distinct(name));
+  if (const spl2::Measure measure = summary.measure(name); measure != spl2::Measure::kNone)
+    out.member("conversion", spl2::conversion_of(measure));
   out.name("top_values").begin_array();
   for (const auto& [value, count] : summary.frequent_values(name, top)) {
     out.begin_object().member("value", value);

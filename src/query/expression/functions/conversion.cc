@@ -1,4 +1,4 @@
-// tonumber, tostring, printf, urldecode, tobool, typeof and the type tests.
+// tonumber, toseconds, tobytes, tostring, printf, urldecode, tobool, typeof and the type tests.
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -13,6 +13,7 @@
 #include "query/expression/nodes/nodes.h"
 #include "query/expression/nodes/values.h"
 #include "query/spl2/functions.h"
+#include "query/spl2/syntax/measures.h"
 
 namespace lynxdb::query {
 
@@ -74,6 +75,21 @@ ColumnPtr tonumber_of_column(const Column& column) {
 Result<ExpressionPtr> build_tonumber(FunctionArguments arguments, const FunctionContext&) {
   const auto whole = arguments.size() == 1 ? tonumber_of_column : nullptr;
   return make_call(std::move(arguments), {.row = tonumber, .whole = whole});
+}
+
+// A bare number already has the unit. Sizes are ints where they fit.
+template <auto Read, bool IsWhole>
+Result<ExpressionPtr> build_measure(FunctionArguments arguments, const FunctionContext&) {
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    const ValueView value = values[0];
+    if (value.type() == Type::kBool || value.type() == Type::kTimestamp) return out.append_null();
+    const auto number = value.type() == Type::kString ? Read(value.as_string()) : std::nullopt;
+    if (!number) return out.append(event::to_number(value));
+    out.append(IsWhole && std::abs(*number) < 0x1p63
+                   ? ValueView::integer(static_cast<std::int64_t>(*number))
+                   : ValueView::floating(*number));
+  };
+  return make_call(std::move(arguments), {.row = row});
 }
 
 void tostring(Arguments arguments, ColumnBuilder& out) {
@@ -165,6 +181,8 @@ Result<ExpressionPtr> build_type_test(FunctionArguments arguments, const Functio
 
 constexpr std::array kConversionFunctions = {
     Function{"tonumber", 1, 2, build_tonumber},
+    Function{"toseconds", 1, 1, build_measure<spl2::read_seconds, false>},
+    Function{"tobytes", 1, 1, build_measure<spl2::read_size_bytes, true>},
     Function{"tostring", 1, 2, build_tostring},
     Function{"printf", 1, kManyArguments, build_printf},
     Function{"urldecode", 1, 1, build_urldecode},

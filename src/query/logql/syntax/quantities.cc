@@ -11,6 +11,7 @@
 #include "platform/base/ascii.h"
 #include "platform/base/duration_units.h"
 #include "platform/base/hex.h"
+#include "platform/base/size_units.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::logql {
@@ -118,17 +119,6 @@ std::optional<std::int64_t> read_any_duration(std::string_view text, bool has_da
   return static_cast<std::int64_t>(is_negative ? 0 - total : total);
 }
 
-std::optional<double> size_unit_bytes(std::string_view unit) {
-  if (!unit.empty() && base::to_lower(unit.back()) == 'b') unit.remove_suffix(1);
-  if (unit.empty()) return 1;
-  const std::size_t power = std::string_view("kmgtpe").find(base::to_lower(unit[0]));
-  const bool is_binary = unit.size() == 2 && base::to_lower(unit[1]) == 'i';
-  if (power == std::string_view::npos || (unit.size() > 1 && !is_binary)) return std::nullopt;
-  double bytes = 1;
-  for (std::size_t i = 0; i <= power; ++i) bytes *= is_binary ? 1024 : 1000;
-  return bytes;
-}
-
 }  // namespace
 
 std::optional<double> read_number(std::string_view text) {
@@ -156,7 +146,7 @@ std::optional<std::int64_t> read_query_duration_ns(std::string_view text) {
 
 std::optional<std::uint64_t> read_bytes(std::string_view text) {
   std::string digits(text.substr(0, text.find_first_not_of("0123456789.,")));
-  const auto unit = size_unit_bytes(base::trim(text.substr(digits.size())));
+  const auto unit = base::size_unit_bytes(base::trim(text.substr(digits.size())));
   std::erase(digits, ',');
   const auto count = read_unsigned_number(digits);
   if (!unit || !count || *count * *unit >= 0x1p64) return std::nullopt;

@@ -102,6 +102,8 @@ class Convert {
     if (function == "mktime") return epoch_of_text(std::move(time));
     if (function == "rmcomma") return number_in(field, ",", "");
     if (function == "rmunit") return number_in(field, R"(^\s*([-+]?[\d.]+).*)", "$1");
+    if (function == "dur2sec" && context_.options.level >= base::FeatureLevel::kLevel10)
+      return out_.call("coalesce", {seconds_in(field), out_.call("toseconds", {field})});
     if (function == "dur2sec" || function == "mstime") return seconds_in(field);
     if (function == "memk") return kilobytes_in(field);
     if (function != "num" && function != "auto") return nullptr;

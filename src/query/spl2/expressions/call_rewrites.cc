@@ -43,6 +43,8 @@ void note_call_level(Context& context, Expr& call) {
   choose_variant(context, call);
   if (is_call_of_level_8(call))
     context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
+  if (is_function_of_level_10(call.name))
+    context.needs = std::max(context.needs, base::FeatureLevel::kLevel10);
 }
 
 void collect_field_names(const Expr& expr, std::set<std::string>& names) {

@@ -59,6 +59,23 @@ TEST_F(ViewKind, TakesOtherSpellingsOfBooleansFromLevel10AsDashboardsDo) {
               ::testing::HasSubstr("invalid shared 'maybe'"));
 }
 
+TEST_F(ViewKind, TakesNoFunctionThatOlderNodesLack) {
+  const Definition seconds = view("mv_a", "stats avg(toseconds(took))");
+  upgrade();
+  EXPECT_EQ(refusal({.puts = {seconds}}), "the query of view 'mv_a' needs feature level 10");
+  upgrade(base::FeatureLevel::kLevel10);
+  EXPECT_EQ(refusal({.puts = {seconds}}), "");
+}
+
+TEST_F(ViewKind, TakesComputedFieldsFromLevel10) {
+  const Definition errors = view("mv_a", "_error=true | stats count");
+  upgrade();
+  EXPECT_EQ(refusal({.puts = {errors}}), "_error in 'mv_a' needs feature level 10");
+  EXPECT_EQ(refusal({.puts = {view("mv_b", "stats count by has_error, _errors")}}), "");
+  upgrade(base::FeatureLevel::kLevel10);
+  EXPECT_EQ(refusal({.puts = {errors}}), "");
+}
+
 TEST_F(ViewKind, AllowsAHundredViews) {
   upgrade();
   Edit hundred;
