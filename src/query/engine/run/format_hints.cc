@@ -78,6 +78,43 @@ FormatOffer offer_of(const formats::Format& format, const event::EventBatch& sam
   return offer;
 }
 
+// Whether `parse logfmt` of these texts is the way to the field. Where no line mentions it, pairs
+// are the best guess for JSON, whose messages are not searched for them as plain lines are.
+bool may_hold_pair(const event::EventBatch& sample, const event::Column& texts,
+                   const std::string& name) {
+  const Result<formats::Parser> parser = formats::make_parser("logfmt");
+  const formats::Selection all;
+  formats::Fields fields(all);
+  const event::ColumnPtr lines = resolve_field(sample, event::kRaw);
+  bool is_mentioned = false;
+  for (std::size_t row = 0; parser && row < texts.size(); ++row) {
+    const std::string text = event::text(texts.view(row));
+    const std::string line = event::text(lines->view(row));
+    for (const char* sign : {":", "=", " ="})
+      is_mentioned = is_mentioned || line.find(name + sign) != std::string::npos;
+    fields.clear();
+    if (text.find(name + "=") != std::string::npos && (*parser)(text, fields) &&
+        std::ranges::count(fields.all(), name, &formats::Field::name) > 0)
+      return true;
+  }
+  return !is_mentioned && event::text(lines->view(0)).starts_with('{');
+}
+
+void prefer_logfmt_to_rex(const event::EventBatch& sample, const std::set<std::string>& missing,
+                          std::vector<std::string>& hints) {
+  for (const std::string field : {"message", "msg", "log", "body"}) {
+    if (!has_value_in(sample, {&field, 1})) continue;
+    for (const std::string& name : missing)
+      for (std::string& hint : hints)
+        if (hint.starts_with(fmt::format("{} '{} =", kRexAdviceStart, name)) &&
+            may_hold_pair(sample, **sample.find(field), name))
+          hint = fmt::format(
+              "if {0} has pairs such as '{1}=42', this makes fields of them for the commands after "
+              "it: | parse logfmt({0})",
+              field, name);
+  }
+}
+
 }  // namespace
 
 void BlankResult::see(const event::EventBatch& batch) {
@@ -159,7 +196,7 @@ void FormatHints::add(const event::EventBatch& sample, std::vector<std::string>&
     FormatOffer offer = offer_of(format, sample, missing_);
     if (offer.rank() > best.rank()) best = std::move(offer);
   }
-  if (best.names.empty()) return;
+  if (best.names.empty()) return prefer_logfmt_to_rex(sample, missing_, hints);
   std::vector<std::string> names;
   for (const auto& [name, own] : best.names)
     names.push_back(own == name ? name : fmt::format("{} (as {})", name, own));

@@ -11,12 +11,14 @@
 #include "data/event/time/time_expression.h"
 #include "data/patterns/template.h"
 #include "platform/base/ascii.h"
+#include "platform/base/mutex.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/json_path.h"
 #include "query/groups/aggregates/stored_states.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/ascii_case.h"
+#include "query/spl2/syntax/measures.h"
 
 namespace lynxdb::query {
 namespace {
@@ -33,13 +35,23 @@ bool is_amount(std::string_view text) {
   return rest.empty() ? text.ends_with('-') : std::ranges::find(kSigns, rest) != std::end(kSigns);
 }
 
+// Also where it cannot be converted, as `1,500ms`.
+bool has_unit(std::string_view text) {
+  spl2::MeasureVote vote;
+  vote.add(text);
+  if (vote.result() != spl2::Measure::kNone) return true;
+  if (text.size() >= 32) return false;
+  const std::string kind = patterns::template_of(text);
+  return kind == "<duration>" || kind == "<size>" || kind == "<*>%";
+}
+
 class ValueWatch final : public Transform {
  public:
   explicit ValueWatch(Hints& hints) : hints_(hints) {}
 
   bool is_idle() const {
-    return numbers_.empty() && texts_.empty() && program_.empty() && source_.empty() &&
-           dotted_.empty();
+    return numbers_.empty() && sorted_.empty() && texts_.empty() && program_.empty() &&
+           source_.empty() && dotted_.empty();
   }
 
   void operator()(const auto&) {}
@@ -51,6 +63,10 @@ class ValueWatch final : public Transform {
   }
   void operator()(const spl2::StatsCommand& command) { collect(command.aggregates); }
   void operator()(const spl2::TimechartCommand& command) { collect(command.aggregates); }
+  void operator()(const spl2::SortCommand& command) {
+    for (const spl2::SortKey& key : command.keys)
+      if (!key.field.starts_with('_')) sorted_.insert(key.field);
+  }
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     constexpr std::size_t kRowsMax = 20'000;
@@ -62,6 +78,7 @@ class ValueWatch final : public Transform {
       look_for_units(field, *values);
       look_for_amounts(field, *values);
     }
+    for (const std::string& field : sorted_) look_for_units(field, *resolve_field(batch, field));
     for (const auto& [field, text] : texts_)
       look_for_case(field, text, *resolve_field(batch, field));
     for (const std::string& name : dotted_) look_for_concatenation(name, batch);
@@ -121,15 +138,33 @@ class ValueWatch final : public Transform {
   }
 
   void look_for_units(const std::string& field, const event::Column& values) const {
-    std::size_t row = 0;
-    while (row + 1 < values.size() && values.is_null(row)) ++row;
-    const std::string text = event::text(values.view(row));
-    const std::string kind = patterns::template_of(text);
-    if ((kind == "<duration>" || kind == "<size>" || kind == "<*>%") &&
-        !has_told_of_units_.exchange(true))
-      hints_.add(fmt::format(
-          R"({0} has units, as in '{1}', and so is text; this takes them off: eval {0} = tonumber(replace({0}, "[^0-9.-]", "")))",
-          spl2::expression_name(field), text));
+    if (values.kind() == event::Kind::kInt || values.kind() == event::Kind::kFloat) return;
+    spl2::MeasureVote vote;
+    std::string example;
+    for (std::size_t row = 0; row < values.size() && !vote.is_full(); ++row) {
+      const event::ValueView value = values.view(row);
+      if (value.type() != event::Type::kString || event::parse_number(value.as_string())) continue;
+      const std::string_view text = value.as_string();
+      vote.add(text);
+      if (example.empty() && has_unit(text)) example = text;
+    }
+    const spl2::Measure measure = vote.result();
+    // Among ids and words, some look like `3d`.
+    if (example.empty() ||
+        (measure == spl2::Measure::kNone && !example.ends_with('%') && !numbers_.contains(field)))
+      return;
+    const std::string name = spl2::expression_name(field);
+    std::string hint = fmt::format("{} has units, as in '{}', and so is text", name, example);
+    if (measure != spl2::Measure::kNone)
+      hint += fmt::format("; this makes {0} of it: | eval {1} = {2}({1})",
+                          measure == spl2::Measure::kSize ? "bytes" : "seconds", name,
+                          spl2::conversion_of(measure));
+    else if (example.ends_with('%'))
+      hint += fmt::format(R"(; this makes a number of it: | eval {0} = tonumber(rtrim({0}, "%")))",
+                          name);
+    has_told_of_units_ = true;
+    const base::MutexLock lock(mutex_);
+    if (told_.insert(field).second) hints_.add(std::move(hint));
   }
 
   void look_for_amounts(const std::string& field, const event::Column& values) const {
@@ -183,9 +218,12 @@ class ValueWatch final : public Transform {
   std::set<std::string> dotted_;
   std::string program_;
   std::set<std::string> numbers_;
+  std::set<std::string> sorted_;
   std::map<std::string, std::string> texts_;
   mutable std::atomic<std::size_t> rows_{0};
   mutable std::atomic<bool> has_told_of_units_{false};
+  mutable base::Mutex mutex_;
+  mutable std::set<std::string> told_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

@@ -179,7 +179,7 @@ std::string other_name_hint(const std::string& name, const std::vector<std::stri
 
 std::string rex_hint(const std::string& name) {
   return fmt::format(
-      R"re({1} '{0} = 42' or '{0}: 42', this makes a field of it: | rex "{0}\s*[=:]\s*(?<{0}>[^\s,;]+)")re",
+      R"re({1} '{0} = 42' or '{0}: 42', this makes a field of it: | rex "\b{0}\s*[=:]\s*\"?(?<{0}>[^\s,;\"]+)")re",
       name, kRexAdviceStart);
 }
 

@@ -10,6 +10,7 @@
 #include "query/spl2/expressions/expression_parser.h"
 #include "query/spl2/expressions/level_conditions.h"
 #include "query/spl2/hints/habit_hints.h"
+#include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::spl2 {
@@ -90,19 +91,27 @@ ExprPtr parse_is_null(Context& context, ExprPtr left, std::size_t start) {
   return finish(context, std::move(node), start);
 }
 
-std::string as_like_pattern(std::string pattern) {
-  std::replace(pattern.begin(), pattern.end(), '*', '%');
+std::string as_like_pattern(std::string_view text) {
+  std::string pattern;
+  for (const char c : text) {
+    if (c == '%' || c == '_' || c == '\\') pattern += '\\';
+    pattern += c == '*' ? '%' : c;
+  }
   return pattern;
 }
 
 // `f="*.com"` compares the star itself: right as it stands, but seldom what was meant.
-void hint_at_wildcard(Context& context, const Expr& left, const Expr& right) {
+void hint_at_wildcard(Context& context, const Expr& left, Op op, const Expr& right) {
   const auto* text = std::get_if<std::string>(&right.literal);
   if (left.kind != ExprKind::kField || right.kind != ExprKind::kLiteral || text == nullptr) return;
   if (text->size() < 2 || (text->front() != '*' && text->back() != '*')) return;
-  context.hint(right.span, fmt::format("'*' is matched literally here: for a wildcard, write {0} "
-                                       "LIKE \"{1}\", or search {0}=\"{2}\"",
-                                       left.name, as_like_pattern(*text), *text));
+  const bool is_negated = op == Op::kNe;
+  context.hint(
+      right.span,
+      fmt::format(
+          "'*' is matched literally here: for a wildcard, write {} {}LIKE {}, or search {}{}{}",
+          expression_name(left.name), is_negated ? "NOT " : "", in_quotes(as_like_pattern(*text)),
+          list_name(left.name), is_negated ? "!=" : "=", in_quotes(*text)));
 }
 
 ExprPtr parse_two_sided(Context& context, Expr node, ExprPtr left, std::size_t start) {
@@ -114,7 +123,7 @@ ExprPtr parse_two_sided(Context& context, Expr node, ExprPtr left, std::size_t s
   }
   if (node.kind == ExprKind::kCompare && (node.op == Op::kEq || node.op == Op::kNe))
     right = with_all_digits(context, std::move(right));
-  if (node.op == Op::kEq || node.op == Op::kNe) hint_at_wildcard(context, *left, *right);
+  if (node.op == Op::kEq || node.op == Op::kNe) hint_at_wildcard(context, *left, node.op, *right);
   node.args = {std::move(left), std::move(right)};
   if (node.kind == ExprKind::kCompare) {
     hint_at_habits(context, *node.args[0], node.op, *node.args[1]);

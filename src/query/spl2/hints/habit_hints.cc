@@ -9,6 +9,7 @@
 #include "platform/base/ip_address.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/ascii_case.h"
+#include "query/spl2/syntax/measures.h"
 #include "query/spl2/syntax/time_bound.h"
 
 namespace lynxdb::spl2 {
@@ -44,30 +45,35 @@ bool looks_like_lucene_term(std::string_view text) {
          std::ranges::all_of(text.substr(0, colon), is_name_start);
 }
 
-void hint_at_network(Context& context, const std::string& field, const std::string& text,
+void hint_at_network(Context& context, const std::string& field, Op op, const std::string& text,
                      Span span) {
   if (looks_like_network(text))
-    context.hint(span, fmt::format("{0} is compared as text; for the addresses in this network, "
-                                   "write | where cidrmatch(\"{0}\", {1})",
-                                   text, expression_name(field)));
+    context.hint(span, fmt::format("{0} is compared as text; for the addresses {1} this network, "
+                                   "write | where {2}cidrmatch(\"{0}\", {3})",
+                                   text, op == Op::kNe ? "outside" : "in",
+                                   op == Op::kNe ? "NOT " : "", expression_name(field)));
 }
 
 // `took>500ms`
 void hint_at_units(Context& context, const std::string& field, Op op, std::string_view text,
                    Span span) {
-  constexpr std::string_view kUnits = " ns us µs ms s sec m min h d b kb mb gb tb kib mib gib % ";
   const std::size_t digits = text.find_first_not_of("0123456789.");
   if (op == Op::kEq || op == Op::kNe || field == event::kTime || digits == 0 ||
-      digits == std::string_view::npos ||
-      kUnits.find(" " + to_lower(text.substr(digits)) + " ") == std::string_view::npos)
+      digits == std::string_view::npos)
     return;
+  MeasureVote vote;
+  vote.add(text);
+  const bool is_percent = text.substr(digits) == "%";
+  if (!is_percent && (vote.result() == Measure::kNone || text[digits] == ':')) return;
+  const std::string sign = fmt::format("{}{}", op == Op::kLt || op == Op::kLe ? '<' : '>',
+                                       op == Op::kLe || op == Op::kGe ? "=" : "");
+  const std::string name = expression_name(field);
   context.hint(
-      span,
-      fmt::format(
-          R"({0} is compared as text, in which 9 comes after 10; if all values are in {1}, write | where tonumber(replace({2}, "[^0-9.-]", "")) {3}{4} {5})",
-          text, text.substr(digits), expression_name(field),
-          op == Op::kLt || op == Op::kLe ? '<' : '>', op == Op::kLe || op == Op::kGe ? "=" : "",
-          text.substr(0, digits)));
+      span, fmt::format("{} is compared as text, in which 9 comes after 10; write | where {}", text,
+                        is_percent ? fmt::format(R"(tonumber(rtrim({}, "%")) {} {})", name, sign,
+                                                 text.substr(0, digits))
+                                   : fmt::format(R"({0}({1}) {2} {0}("{3}"))",
+                                                 conversion_of(vote.result()), name, sign, text)));
 }
 
 void hint_at_word(Context& context, const SearchPattern& word, Span span) {
@@ -89,16 +95,19 @@ void hint_at_word(Context& context, const SearchPattern& word, Span span) {
     context.hint(
         span,
         fmt::format(
-            "a search supports only the wildcard *; for a regular expression, write | regex \"{}\"",
-            text));
+            "a search supports only the wildcard *; for a regular expression, write | regex {}",
+            text.find('"') == std::string::npos && text.find(R"(\\)") == std::string::npos
+                ? '"' + text + '"'
+                : in_quotes(text)));
 }
 
 void hint_at_value(Context& context, const SearchExpr& term, const SearchPattern& value) {
-  hint_at_network(context, term.field, value.text, term.span);
+  hint_at_network(context, term.field, term.op, value.text, term.span);
   if (looks_like_list(value))
     context.hint(term.span,
-                 fmt::format("'{0}' is one value; for any of several, write {1} IN ({0})",
-                             value.text, list_name(term.field)));
+                 fmt::format("'{0}' is one value; for {1} of several, write {2} {3}IN ({0})",
+                             value.text, term.op == Op::kNe ? "none" : "any", list_name(term.field),
+                             term.op == Op::kNe ? "NOT " : ""));
   if (term.field == event::kTime && looks_like_date(value.text))
     context.hint(
         term.span,
@@ -160,7 +169,7 @@ void hint_at_habits(Context& context, const Expr& left, Op op, const Expr& right
     hint_at_units(context, left.name, op, *text, right.span);
   if ((op != Op::kEq && op != Op::kNe) || right.kind != ExprKind::kLiteral || right.sub) return;
   if (const auto* text = std::get_if<std::string>(&right.literal))
-    hint_at_network(context, left.name, *text, right.span);
+    hint_at_network(context, left.name, op, *text, right.span);
   if (std::holds_alternative<std::monostate>(right.literal))
     context.hint(right.span, fmt::format("a comparison with null is never true; write {} IS {}NULL",
                                          expression_name(left.name), op == Op::kNe ? "NOT " : ""));
