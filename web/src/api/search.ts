@@ -1,5 +1,5 @@
 // Queries, histograms, fields and single events.
-import { ApiError, request, send } from "./http";
+import { ApiError, type Reply, request, send } from "./http";
 import { askPatiently, type Watcher } from "./jobs";
 import { asSaved } from "./saved";
 import { linesOf } from "./streams";
@@ -73,13 +73,20 @@ export interface Histogram {
 }
 
 export function loadHistogram(
-  query: Query & { by: string; buckets: number },
+  query: Query & { by: string; buckets: number; split_5xx?: boolean },
   watcher: Watcher<Histogram>,
-) {
+): Promise<Reply<Histogram>> {
   const parameters = { ...query, limit: 8, partial_results: true };
   const ask = (options: object, signal?: AbortSignal) =>
     request("histogram", { parameters: { ...parameters, ...options }, signal, exact: true });
-  return askPatiently({ kind: "histogram", ask }, watcher);
+  return askPatiently({ kind: "histogram", ask }, watcher).catch((error) => {
+    // During an upgrade, an older node may answer.
+    if (
+      !(error instanceof ApiError && query.split_5xx && error.failure.message.includes("split_5xx"))
+    )
+      throw error;
+    return loadHistogram({ ...query, split_5xx: undefined }, watcher);
+  });
 }
 
 export interface Field {
@@ -88,6 +95,8 @@ export interface Field {
   /** The share of events that have it, from 0 to 1. */
   coverage: number;
   distinct: number;
+  /** The function that makes numbers of its durations or sizes. */
+  conversion?: string;
 }
 
 export interface Fields {

@@ -3,24 +3,25 @@
 import { useMemo, useState } from "preact/hooks";
 import { rounded } from "../format/number";
 import { ClippedName } from "../ui/clipped_name";
-import { withRepeats } from "./series";
+import { ownerOf, withRepeats } from "./series";
 import { Swatch, TimeChart, type TimeChartProps } from "./time_chart";
 
 /** `advice` stands at the end of the legend. */
 export function LegendChart({ data, advice, ...rest }: TimeChartProps & { advice?: string }) {
   const series = withRepeats(data.series);
-  const names = data.series.map(({ name }) => name);
+  const listed = series.filter(({ earlierOf }) => earlierOf === undefined);
+  const names = listed.map(({ name }) => name);
   // Events without the field often outnumber the rest, and would flatten every other series.
   const [unwanted, setUnwanted] = useState(["NULL"]);
   const hidden = names.every((name) => unwanted.includes(name)) ? [] : unwanted;
   const shown = useMemo(
-    () => ({ ...data, series: series.filter(({ name }) => !hidden.includes(name)) }),
+    () => ({ ...data, series: series.filter((each) => !hidden.includes(ownerOf(each))) }),
     [data, unwanted],
   );
   const toggle = (name: string) =>
     setUnwanted(hidden.includes(name) ? hidden.filter((each) => each !== name) : [...hidden, name]);
   const isolate = (name: string) => {
-    const isAlone = shown.series.length === 1 && !hidden.includes(name);
+    const isAlone = !hidden.includes(name) && shown.series.every((each) => ownerOf(each) === name);
     setUnwanted(isAlone ? [] : names.filter((each) => each !== name));
   };
   return (
@@ -34,7 +35,7 @@ export function LegendChart({ data, advice, ...rest }: TimeChartProps & { advice
         </p>
       ) : null}
       <div class="legend">
-        {series.map(({ name, colour, repeat }) => (
+        {listed.map(({ name, colour, repeat }) => (
           <button
             key={name}
             type="button"
@@ -46,6 +47,7 @@ export function LegendChart({ data, advice, ...rest }: TimeChartProps & { advice
             <ClippedName name={name} />
           </button>
         ))}
+        {data.earlier && <span class={`earlier ${rest.kind}-key`}>{data.earlier.name}</span>}
         {advice && <span class="faint advice">{advice}</span>}
       </div>
     </>

@@ -62,8 +62,12 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
   const grid = { stroke: styleOf("--line"), width: 1 };
   const bars = uPlot.paths.bars?.({ size: [0.86, Infinity], align: 1 });
   const stacks = isStacked(current(), kind);
-  const paints = current().series.map(({ colour }) => styleOf(colour));
+  const paints = current().series.map(
+    ({ colour, earlierOf }) =>
+      styleOf(colour) + (earlierOf === undefined ? "" : kind === "bars" ? "55" : "99"),
+  );
   const series = paints.map((paint, i): uPlot.Series => {
+    const isEarlier = current().series[i]?.earlierOf !== undefined;
     if (kind === "bars") {
       const paths = stacks ? bars : barsBeside(current, i);
       return { fill: paint, width: 0, paths, points: { show: false } };
@@ -73,8 +77,8 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
       dash: DASHES[(current().series[i]?.repeat ?? 0) % DASHES.length]?.map(
         (px) => px * devicePixelRatio,
       ),
-      width: stacks ? 0 : 1.75,
-      fill: kind === "lines" ? undefined : stacks ? paint : `${paint}2e`,
+      width: stacks ? 0 : isEarlier ? 1.25 : 1.75,
+      fill: kind === "lines" || isEarlier ? undefined : stacks ? paint : `${paint}2e`,
       points: { show: false, filter: lonePoints, fill: paint, size: 5 },
     };
   });

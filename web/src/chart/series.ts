@@ -8,7 +8,11 @@ export interface Series {
   values: (number | null)[];
   /** How many series before it have the same colour. Its line is then dashed or dotted. */
   repeat?: number;
+  /** It shows the series of that name at an earlier time, and has its colour. */
+  earlierOf?: string;
 }
+
+export const ownerOf = ({ name, earlierOf }: Series) => earlierOf ?? name;
 
 /** A threshold. */
 export interface Mark {
@@ -33,12 +37,30 @@ export interface TimeData {
   /** The axis steps in powers of two, as bytes do. */
   isBinary?: boolean;
   marks?: Mark[];
+  /** How far back the earlier series lie. */
+  earlier?: { name: string; ms: number };
 }
 
 export type ChartKind = "lines" | "areas" | "bars";
 
 /** Worst first: it lies at the bottom of a stack, where small changes show. */
 export const LEVELS = ["fatal", "error", "warn", "info", "debug", "trace"];
+/** Errors that only their HTTP status tells. */
+export const SERVER_ERRORS = "5xx";
+const STACKED = [...LEVELS.slice(0, 2), SERVER_ERRORS, ...LEVELS.slice(2)];
+const rankOf = (each: Series) =>
+  STACKED.indexOf(ownerOf(each).toLowerCase()) + 1 || STACKED.length + 1;
+
+/** Beside the level `error`, 5xx gets a red of its own. */
+export function worstFirst(series: Series[]): Series[] {
+  const hasLevel = series.some(({ name }) => name === "error");
+  return series
+    .map((each) =>
+      hasLevel && each.name === SERVER_ERRORS ? { ...each, colour: "--chart-error-pale" } : each,
+    )
+    .sort((a, b) => rankOf(a) - rankOf(b));
+}
+
 const PALETTE_SIZE = 10;
 
 const FAILURE =
@@ -76,7 +98,7 @@ export function colourOf(name: string, index: number): string {
  * the series that remain. `slots` maps names to their places in the palette, and is updated.
  */
 export function withLastingColours(series: Series[], slots: Map<string, number>): Series[] {
-  const names = series.map(({ name }) => name).filter((name) => !fixedColour(name));
+  const names = [...new Set(series.map(ownerOf))].filter((name) => !fixedColour(name));
   // Places beyond the palette repeat its colours, which few series need not do.
   if (names.length <= PALETTE_SIZE)
     for (const [name, slot] of slots) if (slot >= PALETTE_SIZE) slots.delete(name);
@@ -90,14 +112,22 @@ export function withLastingColours(series: Series[], slots: Map<string, number>)
   }
   return series.map((each) => ({
     ...each,
-    colour: colourOf(each.name, slots.get(each.name) ?? 0),
+    colour: colourOf(ownerOf(each), slots.get(ownerOf(each)) ?? 0),
   }));
 }
+
+const DASHED = 1;
 
 export const withRepeats = (series: Series[]) =>
   series.map((each, i) => ({
     ...each,
-    repeat: series.slice(0, i).filter(({ colour }) => colour === each.colour).length,
+    repeat:
+      each.earlierOf === undefined
+        ? series
+            .slice(0, i)
+            .filter(({ colour, earlierOf }) => colour === each.colour && earlierOf === undefined)
+            .length
+        : DASHED,
   }));
 
 const READINGS_MAX = 16;

@@ -29,6 +29,8 @@ export interface TimeChartProps {
   /** Drawn above the chart, on a scale of its own. */
   strip?: Series;
   marked?: Range | null;
+  /** Periods that a list beside the chart refers to, from 1 on. */
+  numbered?: Range[];
   /** A drag, or Enter. `withShift`: that key was held. */
   onRange?: (range: Range, withShift: boolean) => void;
   /** A click on a colour of a stack. */
@@ -198,6 +200,11 @@ export function TimeChart(props: TimeChartProps) {
             {kind !== "bars" && <span>partial</span>}
           </div>
         ))}
+      {props.numbered?.map((range, i) => (
+        <div key={range} class="band numbered" style={box(range)}>
+          <span>{i + 1}</span>
+        </div>
+      ))}
       {marked && <div class="band marked" style={box(marked)} />}
       {shown && <div class={isSpan ? "band marked" : "band"} style={box(rangeOf(shown))} />}
       {shown && (

@@ -13,7 +13,9 @@ export function usePlot(data: TimeData, kind: ChartKind) {
   const latest = useRef(data);
   latest.current = data;
   const [, setDrawn] = useState({});
-  const colours = data.series.map(({ colour, repeat }) => [colour, repeat]).join();
+  const colours = data.series
+    .map(({ colour, repeat, earlierOf }) => [colour, repeat, earlierOf !== undefined])
+    .join();
   const plotting = library.module.value;
   useLayoutEffect(() => {
     const element = frame.current;
@@ -35,7 +37,7 @@ export function usePlot(data: TimeData, kind: ChartKind) {
       observer.disconnect();
       made.destroy();
     };
-  }, [plotting, colours, kind, data.overlaid, data.isBinary, theme.value, utc.value]);
+  }, [plotting, colours, kind, data.overlaid, data.isBinary, !data.format, theme.value, utc.value]);
   useLayoutEffect(() => plotting && plot.current?.setData(plotting.plotData(data, kind)), [data]);
   return { frame, plot: plot.current };
 }

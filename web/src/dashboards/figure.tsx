@@ -5,9 +5,10 @@ import { now } from "../api/http";
 import { addressOf } from "../api/search";
 import { cell, numberOf, type Row, textOf } from "../api/values";
 import { LegendChart } from "../chart/legend_chart";
-import { LEVELS, overRange, withLastingColours } from "../chart/series";
+import { overRange, withLastingColours, worstFirst } from "../chart/series";
 import { Link, searchFor } from "../editing/link";
 import { iso, moment, type Range, stamp } from "../format/time";
+import { formatFor } from "../format/units";
 import { Bars } from "../search/answer/bars";
 import { Cell } from "../search/answer/cell";
 import { DataTable } from "../search/answer/data_table";
@@ -16,6 +17,7 @@ import { shapeOf, tableOf } from "../search/answer/shape";
 import { Level } from "../search/events/event_line";
 import { lineOf } from "../search/events/message";
 import { isOfView } from "../search/view_source";
+import { unitOf } from "../spl/grouping";
 import { LOGQL, withLogqlVariables } from "../spl/logql";
 import { endsInCounts } from "../spl/pipeline";
 import { go } from "../state/place";
@@ -25,21 +27,28 @@ import type { Answer, Results } from "./results";
 import { searchQueryOf } from "./search_query";
 import { marksOf, reachedMark } from "./signals";
 import { Change, Course } from "./stat_signals";
-import { formatFor } from "./units";
 
 const CHART_KINDS = { line: "lines", area: "areas", bar: "bars" } as const;
 const STATS_MAX = 8;
 
 /** The search for a part of an answer, within the time that the answer covers. */
-export function searchWithin({ from, to, dialect = "" }: Answer, { q, range }: Target) {
+export function searchWithin(
+  { from, to, dialect = "" }: Answer,
+  { q, range, earlierMs = 0 }: Target,
+) {
   const start = range ? Math.max(range.from, from ?? 0) : from;
   const end = range && range.from < to ? Math.min(range.to, to) : (range?.to ?? to);
-  return searchFor({ q, dialect, from: start === null ? "all" : iso(start), to: iso(end) });
+  return searchFor({
+    q,
+    dialect,
+    from: start === null ? "all" : iso(start - earlierMs),
+    to: iso(end - earlierMs),
+  });
 }
 
 /** `colours` lasts as long as the panel: see withLastingColours. */
 export function drawingOf(
-  { query = "", unit, thresholds }: PanelSpec,
+  { query = "", unit: ownUnit, thresholds }: PanelSpec,
   answer: Answer,
   colours: Map<string, number>,
 ) {
@@ -54,6 +63,7 @@ export function drawingOf(
     answer.drill && !isLogql && !isOfView(search, answer.dialect)
       ? drillOf(search, table, shape)
       : null;
+  const unit = ownUnit ?? (isLogql ? undefined : unitOf(search));
   const format = formatFor(unit);
   if (shape.kind === "time") {
     const covered = {
@@ -62,10 +72,7 @@ export function drawingOf(
     };
     const isZero = endsInCounts(search) && !answer.data.has_more;
     // Levels stack worst first, as in the histogram. A single area is filled lightly.
-    const rank = (name: string) => LEVELS.indexOf(name.toLowerCase()) + 1 || LEVELS.length + 1;
-    const series = withLastingColours(shape.data.series, colours).sort(
-      (a, b) => rank(a.name) - rank(b.name),
-    );
+    const series = worstFirst(withLastingColours(shape.data.series, colours));
     const overlaid = shape.data.overlaid || series.length === 1;
     const data = {
       ...shape.data,
@@ -173,7 +180,8 @@ interface FigureProps {
 export function Figure({ panel, results, drawing, asTable, onZoom }: FigureProps) {
   const { answer, table, shape, drill, format } = drawing;
   if (table.rows.length === 0) return <p class="panel-message">No events</p>;
-  const type = asTable ? "table" : (panel.type ?? answer.panel_type ?? "table");
+  const fitting = shape.kind === "time" && shape.data.earlier ? "line" : answer.panel_type;
+  const type = asTable ? "table" : (panel.type ?? fitting ?? "table");
   const label = panel.title || "Panel";
   const show = (target: Target) => go(searchWithin(answer, target));
   const onPick = drill ? (row: Row, column: string) => show(drill.cell(row, column)) : undefined;

@@ -3,13 +3,13 @@
 import { useEffect, useState } from "preact/hooks";
 import type { PanelSpec, PanelType, Scope } from "../api/dashboards";
 import { Button, describeWithoutLine, Fault, Field, useAction } from "../editing/controls";
+import { UNITS } from "../format/units";
 import { LOGQL } from "../spl/logql";
 import { Dialog } from "../ui/dialog";
 import { COLUMNS } from "./draft";
 import { Panel } from "./panel";
 import { SignalFields } from "./signal_fields";
 import { marksOf, mayBeStat, takesThresholds } from "./signals";
-import { UNITS } from "./units";
 import { useResults } from "./use_results";
 
 const TYPING_PAUSE_MS = 400;

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Spec } from "../api/dashboards";
+import { formatFor } from "../format/units";
 import { NOTHING_OPEN } from "../state/address";
 import { pauseAfter, scopeOf, withValues } from "./scope";
 import { searchQueryOf } from "./search_query";
-import { formatFor } from "./units";
 
 const SPEC: Spec = {
   dashboard: "shop",

@@ -3,13 +3,14 @@ import type { PanelSpec } from "../api/dashboards";
 import { now } from "../api/http";
 import { rowsOf } from "../api/search";
 import { cell, numberOf } from "../api/values";
+import { colourOf } from "../chart/series";
 import { Sparkline } from "../chart/sparkline";
 import { rangeName } from "../format/time";
+import { formatFor } from "../format/units";
 import { withoutTimeOptions } from "../spl/pipeline";
 import { utc } from "../state/settings";
 import type { Answer, Results } from "./results";
 import { changeText, sparklineQuery } from "./signals";
-import { formatFor } from "./units";
 
 interface SignalProps {
   panel: PanelSpec;
@@ -51,7 +52,7 @@ export function Course({
   panel,
   results,
   column,
-  colour = "--chart-0",
+  colour = colourOf(column, 0),
 }: SignalProps & { colour?: string }) {
   const query = sparklineQuery(panel);
   if (!query) return <Note text="A sparkline needs one stats without by" />;

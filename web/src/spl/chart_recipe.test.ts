@@ -9,9 +9,11 @@ test("a recipe is read back from its query, whatever the fields are called", () 
         const recipe = {
           aggregates: field ? "avg,p95" : "count",
           field,
+          conversion: field && split ? "toseconds" : "",
           split,
           overTime: span !== "",
           span,
+          shift: span && split ? "90m" : "",
         };
         const query = withRecipe("error | eval a=1 | top host", recipe);
         assert.match(query, /^error \| eval a=1 \| (stats|timechart) /);
@@ -28,6 +30,9 @@ test("a query that says more has no recipe", () => {
     "| stats avg(a), max(b)",
     "| stats count by a | head 3",
     "| timechart limit=3 count by a",
+    "| stats count | compare 1h",
+    "| timechart count | compare 1h by a",
+    "| stats avg(toseconds(a)), max(a)",
   ])
     assert.equal(recipeOf(query), null, query);
 });

@@ -1,5 +1,5 @@
 // The choices of the chart builder, as a query and back. The query is their only store.
-import { groupingOf } from "./grouping";
+import { comparisonOf, groupingOf } from "./grouping";
 import { eventsQuery, leadingStages, piped, stagesOf } from "./pipeline";
 import { quoteField } from "./quote";
 
@@ -8,30 +8,38 @@ export interface Recipe {
   aggregates: string;
   /** What they measure. Empty for a count of events. */
   field: string;
+  /** The function that makes numbers of it, if it has units. */
+  conversion: string;
   split: string;
   overTime: boolean;
   span: string;
+  /** How far back the earlier series lie. Empty for none. */
+  shift: string;
 }
 
 export const COUNT_OVER_TIME: Recipe = {
   aggregates: "count",
   field: "",
+  conversion: "",
   split: "",
   overTime: true,
   span: "",
+  shift: "",
 };
 
 /** In place of whatever the query computes from its events. */
-export function withRecipe(query: string, { aggregates, field, split, overTime, span }: Recipe) {
+export function withRecipe(query: string, recipe: Recipe) {
+  const { aggregates, field, conversion, split, overTime, span, shift } = recipe;
+  const value = conversion ? `${conversion}(${quoteField(field)})` : quoteField(field);
   const count = split === "count" ? "events" : "count";
   const calls = field
-    ? aggregates.split(",").map((name) => `${name}(${quoteField(field)})`)
+    ? aggregates.split(",").map((name) => `${name}(${value})`)
     : [count === "count" ? count : `count AS ${count}`];
   const measures = calls.join(", ") + (split && ` by ${quoteField(split)}`);
   return piped(
     eventsQuery(query),
     overTime
-      ? `timechart ${span && `span=${span} `}${split && "usenull=false "}${measures}`
+      ? `timechart ${span && `span=${span} `}${split && "usenull=false "}${measures}${shift && ` | compare ${shift}`}`
       : `stats ${measures}${split && ` | sort -${field ? calls[0] : count}`}`,
   );
 }
@@ -56,9 +64,11 @@ export function recipeOf(query: string): Recipe | null {
   const recipe = {
     aggregates: grouping.measures.map(({ aggregate }) => aggregate).join(),
     field: grouping.measures[0]?.field ?? "",
+    conversion: grouping.measures[0]?.conversion ?? "",
     split: (overTime ? grouping.pivot : grouping.keys[0])?.field ?? "",
     overTime,
     span: /^timechart span = (\w+)/.exec(first)?.[1] ?? "",
+    shift: (overTime && comparisonOf(query)?.shift) || "",
   };
   const written = computing(withRecipe(query, recipe));
   return typed.every((stage, i) => stage === written[i]) ? recipe : null;

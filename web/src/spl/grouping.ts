@@ -16,6 +16,8 @@ export interface Measure {
   aggregate: string;
   /** The only field that it reads. */
   field?: string;
+  /** `toseconds` or `tobytes`, around that field. */
+  conversion?: string;
   /** What a `count` counts. */
   condition?: string;
 }
@@ -83,7 +85,9 @@ function measureOf(query: string, item: Item): Measure {
   if (inner[0]?.text === "eval") inner = inner.slice(2, -1);
   const measure = { name: columnOf(item).replace(/^count\(\*?\)$/, "count"), aggregate };
   const source = sourceOf(query, inner);
-  if (/^([A-Za-z_][\w.]*|`[^`]+`)$/.test(source)) return { ...measure, field: unquote(source) };
+  const [, conversion, name = source] = /^(toseconds|tobytes)\((.*)\)$/.exec(source) ?? [];
+  if (/^([A-Za-z_][\w.]*|`[^`]+`)$/.test(name))
+    return { ...measure, field: unquote(name), ...(conversion && { conversion }) };
   const isCondition = aggregate === "count" && inner.some(({ kind }) => kind === "operator");
   // A call such as if(a=1, b, null()) compares, but is no condition.
   return isCondition && !/^(if|case)\b/i.test(source) ? { ...measure, condition: source } : measure;
@@ -138,6 +142,28 @@ export function groupingOf(query: string): Grouping | null {
     grouping.isPlain = false;
   }
   return grouping;
+}
+
+/** A query that ends in `compare`: what precedes it, and how far back it looks, as written. */
+export function comparisonOf(query: string): { compared: string; shift: string } | null {
+  const stages = stagesOf(query);
+  const last = stages.at(-1);
+  if (last?.command !== "compare") return null;
+  const [shift] = /(\d+[a-z]+)+/.exec(sourceOf(query, last.tokens)) ?? [];
+  return shift ? { compared: query.slice(0, endOf(stages.slice(0, -1))), shift } : null;
+}
+
+const KEEPS_UNIT = /^(avg|mean|median|min|max|sum|range|stdevp?|p(erc)?[\d.]+)$/;
+
+/** The unit of all its numbers, if conversions tell it. */
+export function unitOf(query: string): string | undefined {
+  const grouping = groupingOf(comparisonOf(query)?.compared ?? query);
+  const allAre = (wanted: string) =>
+    grouping?.isPlain &&
+    grouping.measures.every(
+      (each) => each.conversion === wanted && KEEPS_UNIT.test(each.aggregate),
+    );
+  return allAre("toseconds") ? "s" : allAre("tobytes") ? "bytes" : undefined;
 }
 
 /** Whether its series are parts of one whole. Averages, percentiles and different measures are not. */

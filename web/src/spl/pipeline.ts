@@ -97,12 +97,12 @@ export function withoutTimeOptions(query: string): string {
 
 export const LEVEL_FIELD = /level|severity|^lvl$|^priority$/i;
 
-/** Without a plain `level=error`, which leaves nothing to compare errors with. */
+/** Without a plain `level=error` or `_error=true`, which leaves nothing to compare errors with. */
 export const withoutLevel = (query: string) =>
   withoutTerms(
     query,
     (tokens, at) =>
-      LEVEL_FIELD.test(tokens[at]?.text ?? "") &&
+      (LEVEL_FIELD.test(tokens[at]?.text ?? "") || tokens[at]?.text === "_error") &&
       tokens[at]?.depth === 0 &&
       tokens[at - 1]?.text !== "NOT" &&
       !tokens.some(({ text, depth }) => depth === 0 && /^(AND|OR)$/.test(text)),
@@ -187,7 +187,9 @@ export function withFilter(
 
 /** It charts nothing but the number of all its events, which is 0 where there are none. */
 export function endsInCounts(query: string): boolean {
-  const [last, ...others] = stagesOf(query).slice(leadingStages(query).length);
+  const [last, ...others] = stagesOf(query)
+    .slice(leadingStages(query).length)
+    .filter(({ command }) => command !== "compare");
   const calls = last?.tokens
     .map(({ text }) => text)
     .join("")

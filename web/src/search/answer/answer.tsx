@@ -2,6 +2,7 @@
 import type { Row } from "../../api/values";
 import { iso, type Range } from "../../format/time";
 import { recipeOf } from "../../spl/chart_recipe";
+import { comparisonOf } from "../../spl/grouping";
 import { withSort } from "../../spl/pipeline";
 import { answer } from "../loads";
 import { NothingFound } from "../nothing_found";
@@ -11,16 +12,18 @@ import { ChartBuilder } from "./chart_builder";
 import { DataTable } from "./data_table";
 import { drawing } from "./drawing";
 import { drillOf, type Target } from "./drill";
+import { isMisaligned } from "./earlier";
+import { lacksPairs, NoPairs } from "./no_pairs";
 import { Numbers } from "./numbers";
 import { KindButtons, SeriesChart } from "./series_chart";
 import "./answer.css";
 
 /** A partial bucket counted only the events within the range. */
-function showEvents({ q, range: bucket }: Target) {
+function showEvents({ q, range: bucket, earlierMs = 0 }: Target) {
   const { from, to } = range.peek();
   const times = bucket && {
-    from: iso(Math.max(from, bucket.from)),
-    to: iso(bucket.from < to ? Math.min(to, bucket.to) : bucket.to),
+    from: iso(Math.max(from, bucket.from) - earlierMs),
+    to: iso((bucket.from < to ? Math.min(to, bucket.to) : bucket.to) - earlierMs),
   };
   narrow(q, { tab: "", live: false, ...times });
 }
@@ -32,8 +35,11 @@ function sortOnServer(name: string, sign: number) {
 
 function Drawn() {
   if (!drawing.value) return null;
-  const { query, table, shape, covered } = drawing.value;
+  const { query, table, shape, covered, format } = drawing.value;
   const drill = isLogql.value || readsView.value ? null : drillOf(query, table, shape);
+  const recipe = recipeOf(query);
+  if (recipe && tab.value !== "table" && !answer.busy.value && lacksPairs(recipe, table))
+    return <NoPairs recipe={recipe} />;
   if (table.rows.length === 0) return answer.busy.value ? null : <NothingFound />;
   const onPick = drill
     ? (row: Row, column: string) => showEvents(drill.cell(row, column))
@@ -41,12 +47,24 @@ function Drawn() {
   const onPoint = drill
     ? (bucket: Range, series?: string) => showEvents(drill.point(bucket, series))
     : undefined;
+  const shift = comparisonOf(query)?.shift;
   if (tab.value === "table" || shape.kind === "table")
-    return <DataTable table={table} onPick={onPick} onSort={sortOnServer} />;
+    return (
+      <>
+        {shift && isMisaligned(table, shift) && (
+          <p class="toolbar" role="status">
+            {shift} is not a multiple of the interval, so the buckets of the two periods do not
+            match.
+          </p>
+        )}
+        <DataTable table={table} onPick={onPick} onSort={sortOnServer} />
+      </>
+    );
   if (shape.kind === "time")
     return <SeriesChart data={shape.data} covered={covered} onPoint={onPoint} />;
-  if (shape.kind === "bars") return <Bars table={table} shape={shape} onPick={onPick} />;
-  return <Numbers table={table} onPick={onPick} />;
+  if (shape.kind === "bars")
+    return <Bars table={table} shape={shape} format={format} onPick={onPick} />;
+  return <Numbers table={table} format={format} onPick={onPick} />;
 }
 
 function Controls() {

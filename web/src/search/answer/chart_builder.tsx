@@ -1,9 +1,12 @@
-// Chooses a chart's measure, split and type by mouse. Each choice rewrites the query above it.
+// Chooses a chart's measure, split, comparison and type by mouse. Each choice rewrites the query above it.
 import type { Field } from "../../api/search";
+import { DAY_MS, spanMs } from "../../format/time";
 import { type Recipe, withRecipe } from "../../spl/chart_recipe";
 import type { Place } from "../../state/address";
 import { isMeasure, rankedFields } from "../fields/field_data";
-import { narrow, text } from "../question";
+import { isAllTime, narrow, range, text } from "../question";
+import { drawing } from "./drawing";
+import { shiftFor, shiftMs } from "./earlier";
 import { KindButtons } from "./series_chart";
 
 const OF_ANY_FIELD = Object.entries({ count: "Count", dc: "Distinct values" });
@@ -19,7 +22,13 @@ const OF_NUMBERS = Object.entries({
 });
 const SPANS = ["10s", "1m", "5m", "30m", "1h", "1d"];
 
-const isNumber = ({ type }: Field) => type === "integer" || type === "float";
+const DURATION_NAME =
+  /duration|latency|elapsed|took|(^|[._])([mun]s|secs?|seconds)$|(request|response)[._]?time/i;
+
+const isNumber = ({ type, conversion }: Field) =>
+  type === "integer" || type === "float" || conversion !== undefined;
+const isDuration = ({ name, conversion }: Field) =>
+  conversion === "toseconds" || DURATION_NAME.test(name);
 const namesOf = (fields: Field[]) => fields.map(({ name }) => [name]);
 
 interface ChoiceProps {
@@ -45,17 +54,43 @@ const Choice = ({ label, value, options, onChange }: ChoiceProps) => (
   </label>
 );
 
+/** Nothing lies before all time. */
+function shiftOptions(chosen: string): string[][] {
+  const shape = drawing.value?.shape;
+  const stepMs = shape?.kind === "time" ? shape.data.stepMs : 1000;
+  const { from, to } = range.value;
+  const previous = shiftFor(to - from, stepMs);
+  const names = new Map([["", "Nothing"]]);
+  if (!isAllTime.value) names.set(previous, "Previous period");
+  for (const shift of [shiftFor(DAY_MS, stepMs), shiftFor(7 * DAY_MS, stepMs), chosen])
+    if (!names.has(shift)) names.set(shift, `${shift} earlier`);
+  return [...names];
+}
+
 export function ChartBuilder({ recipe }: { recipe: Recipe }) {
   const all = rankedFields.value;
   const numbers = all.filter(isNumber);
   const fieldsFor = (aggregates: string) => (aggregates === "dc" ? all : numbers);
   const change = (changes: Partial<Recipe>, view: Partial<Place> = {}) =>
     narrow(withRecipe(text.peek(), { ...recipe, ...changes }), view);
+  const measuring = (aggregates: string, field?: Field) => ({
+    aggregates,
+    field: field?.name ?? "",
+    conversion: (aggregates !== "dc" && field?.conversion) || "",
+  });
   const measure = (aggregates: string) => {
     const fitting = aggregates === "count" ? [] : fieldsFor(aggregates);
     const field =
-      fitting.find(({ name }) => name === recipe.field) ?? fitting.find(isMeasure) ?? fitting[0];
-    change({ aggregates, field: field?.name ?? "" });
+      fitting.find(({ name }) => name === recipe.field) ??
+      (["sum", "dc"].includes(aggregates) ? undefined : fitting.find(isDuration)) ??
+      fitting.find((each) => isMeasure(each) || each.conversion) ??
+      fitting[0];
+    change(measuring(aggregates, field));
+  };
+  const chooseSpan = (span: string) => {
+    const stepMs = spanMs(span);
+    const ms = shiftMs(recipe.shift);
+    change({ span, shift: stepMs && ms ? shiftFor(ms, stepMs) : recipe.shift });
   };
   return (
     <div class="toolbar builder">
@@ -70,7 +105,14 @@ export function ChartBuilder({ recipe }: { recipe: Recipe }) {
           label="of"
           value={recipe.field}
           options={namesOf(fieldsFor(recipe.aggregates))}
-          onChange={(field) => change({ field })}
+          onChange={(chosen) =>
+            change(
+              measuring(
+                recipe.aggregates,
+                all.find(({ name }) => name === chosen),
+              ),
+            )
+          }
         />
       )}
       <Choice
@@ -84,7 +126,15 @@ export function ChartBuilder({ recipe }: { recipe: Recipe }) {
           label="Interval"
           value={recipe.span}
           options={[["", "Automatic"], ...SPANS.map((span) => [span])]}
-          onChange={(span) => change({ span })}
+          onChange={chooseSpan}
+        />
+      )}
+      {recipe.overTime && (
+        <Choice
+          label="Compare with"
+          value={recipe.shift}
+          options={shiftOptions(recipe.shift)}
+          onChange={(shift) => change({ shift })}
         />
       )}
       <span class="kinds">

@@ -1,5 +1,7 @@
 // The answer on screen, with the picture that fits it.
 import { computed } from "@preact/signals";
+import { formatFor } from "../../format/units";
+import { unitOf } from "../../spl/grouping";
 import { givesEvents } from "../../spl/pipeline";
 import { answer } from "../loads";
 import { coveredRange, isLogql, readsView, text } from "../question";
@@ -16,5 +18,8 @@ export const drawing = computed(() => {
   // Nothing in the query tells a view's keys from its measures.
   const isPlain = readsView.peek() && givesEvents(query);
   const shape: Shape = isPlain ? { kind: "table" } : shapeOf(result, table, query);
-  return { query, table, shape, covered };
+  const unit = unitOf(query);
+  const format = formatFor(unit);
+  if (shape.kind === "time") shape.data = { ...shape.data, format, isBinary: unit === "bytes" };
+  return { query, table, shape, covered, format };
 });

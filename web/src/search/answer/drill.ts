@@ -1,7 +1,14 @@
 // From a cell or a point of a result to the events behind it.
 import { cell, cutFields, type Row, textOf, type Value } from "../../api/values";
+import type { TimeData } from "../../chart/series";
 import { iso, type Range } from "../../format/time";
-import { type Grouping, groupingOf, type Key, type Measure } from "../../spl/grouping";
+import {
+  comparisonOf,
+  type Grouping,
+  groupingOf,
+  type Key,
+  type Measure,
+} from "../../spl/grouping";
 import {
   eventsQuery,
   type Filter,
@@ -11,12 +18,15 @@ import {
   withoutTimeOptions,
 } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
+import { periodsOf } from "./earlier";
 import type { Shape, Table } from "./shape";
 
 export interface Target {
   q: string;
   /** Replaces the time range. */
   range?: Range;
+  /** The events lie so much before `range`. */
+  earlierMs?: number;
 }
 
 export interface Drill {
@@ -117,8 +127,37 @@ function groupDrill(grouping: Grouping, table: Table, shape: Shape): Drill {
   };
 }
 
+/** A point of an earlier series leads to its own time. */
+function comparedDrill(drill: Drill, { series, earlier, stepMs }: TimeData): Drill {
+  const ms = earlier?.ms ?? 0;
+  return {
+    cell(row, column) {
+      const own = column.replace(/^previous_/, "");
+      if (own === column) return drill.cell(row, column);
+      const _time = iso(Date.parse(textOf(cell(row, "_time"))) - ms);
+      const from = Date.parse(_time) + ms;
+      return {
+        ...drill.cell({ ...row, _time }, own),
+        range: { from, to: from + stepMs },
+        earlierMs: ms,
+      };
+    },
+    point(range, name) {
+      const owner = series.find((each) => each.name === name)?.earlierOf;
+      if (owner === undefined) return drill.point(range, name);
+      const target = drill.point({ from: range.from - ms, to: range.to - ms }, owner);
+      return { ...target, range, earlierMs: ms };
+    },
+  };
+}
+
 /** Null if the query does not say which events a row stands for. */
 export function drillOf(query: string, table: Table, shape: Shape): Drill | null {
+  const compared = comparisonOf(query)?.compared;
+  if (compared && shape.kind === "time") {
+    const drill = drillOf(compared, periodsOf(table)?.[0] ?? table, shape);
+    return drill && comparedDrill(drill, shape.data);
+  }
   const grouping = groupingOf(query);
   if (grouping) {
     const lacksKey = grouping.keys.some(({ name }) => !table.columns.includes(name));

@@ -6,15 +6,16 @@ import "./answer.css";
 
 interface NumbersProps {
   table: Table;
+  format?: (value: number) => string;
   onPick?: (row: Row, column: string) => void;
 }
 
-export function Numbers({ table: { columns, rows }, onPick }: NumbersProps) {
+export function Numbers({ table: { columns, rows }, format, onPick }: NumbersProps) {
   const [row = {}] = rows;
   return (
     <dl class="numbers">
       {columns.map((name) => {
-        const number = <Cell name={name} value={cell(row, name)} isMeasure />;
+        const number = <Cell name={name} value={cell(row, name)} format={format} isMeasure />;
         return (
           <div key={name}>
             <dt>{name}</dt>

@@ -3,7 +3,8 @@ import { type Result, rowsOf } from "../../api/search";
 import { cell, numberOf, type Row, textOf, type Value } from "../../api/values";
 import { colourOf, type TimeData } from "../../chart/series";
 import { spanMs } from "../../format/time";
-import { addsUp, type Grouping, groupingOf } from "../../spl/grouping";
+import { addsUp, comparisonOf, type Grouping, groupingOf } from "../../spl/grouping";
+import { isMisaligned, periodsOf, shiftMs, withEarlier } from "./earlier";
 
 const SERIES_MAX = 30;
 const BAR_KEYS_MAX = 3;
@@ -113,10 +114,22 @@ function keysOf(table: Table, grouping: Grouping | null): string[] {
   return columns.slice(0, count || (columns[1] === "count" || rows.length > 1 ? 1 : 0));
 }
 
+function comparedShape(result: Result, table: Table, compared: string, shift: string): Shape {
+  const [now, before] = periodsOf(table)?.map((each) => shapeOf(result, each, compared)) ?? [];
+  return now?.kind === "time" &&
+    before?.kind === "time" &&
+    shiftMs(shift) &&
+    !isMisaligned(table, shift)
+    ? { kind: "time", data: withEarlier(now.data, before.data, shift) }
+    : { kind: "table" };
+}
+
 /** Without its `query`, keys are guessed from the values and nothing is stacked. */
 export function shapeOf(result: Result, table: Table, query = ""): Shape {
   const [first] = table.columns;
   if (first === undefined || table.rows.length === 0) return { kind: "table" };
+  const comparison = comparisonOf(query);
+  if (comparison) return comparedShape(result, table, comparison.compared, comparison.shift);
   const grouping = groupingOf(query);
   const keys = keysOf(table, grouping);
   const values = table.columns.filter((name) => !keys.includes(name));

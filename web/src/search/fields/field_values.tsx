@@ -61,7 +61,9 @@ function Actions({ field }: { field: Field }) {
         type="button"
         onClick={() =>
           show(
-            isMeasure(field) ? { aggregates: "avg,p95", field: field.name } : { split: field.name },
+            isMeasure(field) || field.conversion
+              ? { aggregates: "avg,p95", field: field.name, conversion: field.conversion ?? "" }
+              : { split: field.name },
           )
         }
       >

@@ -1,5 +1,5 @@
-// Values with a panel's `unit`.
-import { bytes, compact, duration, rounded } from "../format/number";
+// Values with a unit, such as a panel's.
+import { bytes, compact, duration, rounded } from "./number";
 
 const MS_PER = new Map([
   ["ns", 1e-6],
