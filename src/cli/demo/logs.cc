@@ -98,8 +98,9 @@ std::vector<DemoLine> DemoLogs::next(std::int64_t time_ns) {
 }
 
 std::string DemoLogs::host(std::size_t source) {
-  constexpr std::array<std::string_view, kDemoSources.size()> kHosts = {"web", "gw", "db", "cache"};
+  constexpr std::array<std::string_view, kDemoSources.size()> kHosts = {"web", "", "db", "cache"};
   constexpr std::uint64_t kMachines = 4;
+  if (source == kDemoGateway) return "";
   return fmt::format("{}-{}", kHosts[source], 1 + below(kMachines));
 }
 
@@ -115,7 +116,7 @@ bool DemoLogs::order_fails() { return is_faulty_ && below(10) < 9; }
 
 std::string DemoLogs::deploy(bool is_faulty, std::int64_t time_ns) {
   is_faulty_ = is_faulty;
-  return service_line(time_ns, "info", "orders", R"("host":"gw-1",)",
+  return service_line(time_ns, "info", "orders", R"("host":"orders-1",)",
                       is_faulty
                           ? "deployed orders 2.14.0: connection pool size changed from 50 to 5"
                           : "rolled back orders to 2.13.2");
@@ -189,7 +190,7 @@ std::vector<DemoLine> DemoLogs::request(std::int64_t end_ns) {
                                   postgres_stamp(time_ns), step.duration_ms, step.message, trace)});
       continue;
     }
-    std::string fields = fmt::format(R"("host":"gw-{}",)", machine);
+    std::string fields = fmt::format(R"("host":"{}-{}",)", step.service, machine);
     if (step.status != 0)
       fields += fmt::format(R"("status":{},"duration_ms":{},)", step.status, step.duration_ms);
     fields += fmt::format(R"("user_id":"u{}","trace_id":"{}",)", user, trace);

@@ -27,7 +27,7 @@ class DemoLogs {
   // One line, or the lines of one request, oldest first. A request crosses the gateway and some
   // services under one trace id, and ends at `time_ns`.
   std::vector<DemoLine> next(std::int64_t time_ns);
-  // One of a source's machines.
+  // One of a source's machines. Empty if its lines name their own.
   std::string host(std::size_t source);
   // Begins or ends the incident, in which most orders fail. Gives the gateway's line about it.
   std::string deploy(bool is_faulty, std::int64_t time_ns);

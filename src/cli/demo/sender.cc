@@ -17,6 +17,11 @@ using Clock = std::chrono::steady_clock;
 constexpr milliseconds kTick{200};
 constexpr std::uint64_t kAtOnceMax = 20'000;  // After a stall the rest is made up for in pieces.
 
+void label_batches(BatchSender& sender, std::string_view source, const std::string& host) {
+  if (host.empty()) return sender.set_labels({{"X-Source", std::string(source)}});
+  sender.set_labels({{"X-Source", std::string(source)}, {"X-Host", host}});
+}
+
 }  // namespace
 
 DemoSender::DemoSender(client::HttpClient::Options client, std::uint64_t rate,
@@ -45,7 +50,7 @@ Result<std::uint64_t> DemoSender::send_history() {
   std::uint64_t stored = 0;
   const auto deliver = [&](std::string_view source, const std::string& host,
                            const LineBatch& batch) -> Result<> {
-    sender_.set_labels({{"X-Source", std::string(source)}, {"X-Host", host}});
+    label_batches(sender_, source, host);
     stored += TRY(sender_.send(batch)).accepted;
     return {};
   };
@@ -88,8 +93,7 @@ Result<> DemoSender::send_batch(std::size_t source, const LineBatch& batch) {
     while (is_asking_ && !stopped_) changed_.wait(mutex_);
     is_sending_ = true;
   }
-  sender_.set_labels(
-      {{"X-Source", std::string(kDemoSources[source])}, {"X-Host", logs_.host(source)}});
+  label_batches(sender_, kDemoSources[source], logs_.host(source));
   const auto outcome = sender_.send(batch);
   if (outcome.has_value()) acknowledged_.fetch_add(batch.lines());
   retries_.store(sender_.retries());
