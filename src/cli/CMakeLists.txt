@@ -6,8 +6,17 @@ add_custom_target(lynxdb_build_info
   BYPRODUCTS "${LYNXDB_BUILD_INFO}")
 set_source_files_properties("${LYNXDB_BUILD_INFO}" PROPERTIES GENERATED ON)
 
+set(LYNXDB_FUNCTION_ROWS "${CMAKE_CURRENT_BINARY_DIR}/function_rows.cc")
+set(guide "${CMAKE_SOURCE_DIR}/docs/guide")
+add_custom_command(OUTPUT "${LYNXDB_FUNCTION_ROWS}"
+  COMMAND ${CMAKE_COMMAND} "-DGUIDE=${guide}" "-DOUTPUT=${LYNXDB_FUNCTION_ROWS}"
+    -P "${CMAKE_CURRENT_SOURCE_DIR}/write_function_rows.cmake"
+  DEPENDS write_function_rows.cmake "${guide}/functions.md" "${guide}/aggregates.md")
+set_source_files_properties("${LYNXDB_FUNCTION_ROWS}" PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
+
 lynxdb_module(cli
-  SOURCES "${LYNXDB_BUILD_INFO}" app.cc command_table.cc crash_report.cc exit_code.cc user_files.cc
+  SOURCES "${LYNXDB_BUILD_INFO}" "${LYNXDB_FUNCTION_ROWS}"
+          app.cc command_table.cc crash_report.cc exit_code.cc user_files.cc
           alerts/alert_output.cc alerts/offline_events.cc alerts/receiver_actions.cc alerts/rule_states.cc
           alerts/silence_actions.cc alerts/test_rules.cc
           arguments/arguments.cc arguments/file_words.cc arguments/flags.cc arguments/man_page.cc
@@ -40,17 +49,18 @@ lynxdb_module(cli
           query/explain_query.cc query/field_name_match.cc query/field_rows.cc query/last_query.cc
           query/other_indexes.cc query/pipe_input.cc query/query_setup.cc query/query_watch.cc
           query/remote_explain.cc query/remote_fields.cc query/remote_query.cc query/remote_range.cc query/remote_times.cc
-          query/run_query.cc
+          query/index_flag.cc query/reading_writer.cc query/run_query.cc
           remote/server_call.cc remote/server_failure.cc remote/server_target.cc
           resume/resumable_reader.cc resume/resume_job.cc
           import/elastic_store.cc import/import_history.cc import/import_plan.cc import/import_target.cc
           import/loki_store.cc import/store_answers.cc import/store_connection.cc
           shell/command_syntax.cc shell/completion.cc shell/history_file.cc shell/known_fields.cc
-          shell/line_editor.cc shell/query_reader.cc
+          shell/function_help.cc shell/line_editor.cc shell/query_reader.cc
           status/attention.cc status/node_table.cc status/overview.cc status/readable.cc
           terminal/console.cc terminal/json_rows.cc terminal/json_text.cc terminal/local_times.cc
           terminal/log_line_writer.cc terminal/progress_line.cc terminal/result_output.cc terminal/screen.cc
           terminal/server_log.cc terminal/terminal.cc
+          terminal/event_lines.cc terminal/lead_lines.cc terminal/line_prefix.cc terminal/styled_line.cc
   TESTS   arguments/flags_test.cc
           demo/picture_test.cc
           diff/compared_rows_test.cc
@@ -58,7 +68,7 @@ lynxdb_module(cli
           crash_report_test.cc doctor/doctor_test.cc
           ingest/line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
-          terminal/json_rows_test.cc
+          shell/function_help_test.cc terminal/json_rows_test.cc terminal/line_prefix_test.cc
   DEPS    base config client io event input s3 metadata storage backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog queries server node
           deletes
           pipelines retention

@@ -59,6 +59,17 @@ std::optional<Error> misspelt_flag(std::span<const std::string> before_command) 
   return flags.unknown_flag(before_command);
 }
 
+bool has_index_flag(std::span<const std::string> arguments) {
+  return std::ranges::any_of(arguments, [](const std::string& argument) {
+    return argument == "--index" || argument.starts_with("--index=");
+  });
+}
+
+// One that a search of files or a pipe does not take.
+bool has_flag_of_command(std::span<const std::string> arguments) {
+  return misspelt_flag(arguments) || has_index_flag(arguments);
+}
+
 bool has_flag(std::span<const std::string> arguments, std::string_view name,
               std::string_view short_name) {
   return std::ranges::any_of(arguments, [&](const std::string& argument) {
@@ -105,7 +116,7 @@ bool searches_for_ingest_word(const StandardStreams& streams,
   const bool is_pipelines = arguments[position] == kPipelinesCommand.name;
   if ((!is_pipelines && arguments[position] != kUsageCommand.name) || has_server_flag(arguments) ||
       has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
-      misspelt_flag(arguments))  // A flag that queries do not take.
+      has_flag_of_command(arguments))
     return false;
   const auto rest = arguments.subspan(position + 1);
   const std::optional<std::size_t> next = command_position(rest);
@@ -125,7 +136,8 @@ bool reads_as_query(std::span<const std::string> arguments, std::size_t position
   const auto names_tables = [](const std::string& flag) {
     return flag.starts_with("--lookup-dir");
   };
-  return has_server_flag(arguments) || std::ranges::any_of(arguments, names_tables) ||
+  return has_server_flag(arguments) || has_index_flag(arguments) ||
+         std::ranges::any_of(arguments, names_tables) ||
          command_position(arguments.subspan(position + 1)).has_value();
 }
 
@@ -152,7 +164,7 @@ bool searches_for_alerts_or_mv(const StandardStreams& streams,
   const bool is_mv = arguments[position] == kMvCommand.name;
   if ((!is_mv && arguments[position] != kAlertsCommand.name) || has_server_flag(arguments) ||
       has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
-      misspelt_flag(arguments))  // A flag that queries do not take.
+      has_flag_of_command(arguments))
     return false;
   const auto rest = arguments.subspan(position + 1);
   const std::optional<std::size_t> next = command_position(rest);
@@ -184,7 +196,7 @@ bool is_delete_word(std::string_view word) {
 bool searches_for_delete_word(const StandardStreams& streams,
                               std::span<const std::string> arguments, std::size_t position) {
   if (!is_delete_word(arguments[position]) || has_flag(arguments, "--help", "-h") ||
-      misspelt_flag(arguments))  // A flag that queries do not take.
+      has_flag_of_command(arguments))
     return false;
   if (arguments[position] == kDeleteCommand.name)
     return has_input(streams, arguments) || has_file_behind(arguments, position);
@@ -204,7 +216,7 @@ bool searches_for_backup_word(const StandardStreams& streams,
   const std::string& word = arguments[position];
   if (!is_backup_word(word) || has_server_flag(arguments) ||
       has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
-      misspelt_flag(arguments))  // A flag that queries do not take.
+      has_flag_of_command(arguments))
     return false;
   const auto rest = arguments.subspan(position + 1);
   const std::optional<std::size_t> next = command_position(rest);
@@ -277,7 +289,9 @@ Error unknown_command(std::string_view word) {
                  "see lynxdb help for those that are"};
   Error error{ErrorCode::kInvalidArgument, "unknown command '" + std::string(word) + "'"};
   const std::vector<std::string_view> names = all_command_names();
-  if (const auto nearest = base::suggest(word, names))
+  if (word == "export")
+    error.suggestion = "to write results to a file: lynxdb query 'QUERY' -o FILE.csv";
+  else if (const auto nearest = base::suggest(word, names))
     error.suggestion = "did you mean " + *nearest + "?";
   else
     error.suggestion = "see lynxdb help; to search files, use lynxdb 'QUERY' FILE";
@@ -331,6 +345,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
            std::ranges::find(unbuilt, name) != unbuilt.end();
   });
   std::erase(names, kMcpCommand.name);  // "tcp" and "scp" are not typos.
+  if (word == "export") names.clear();  // Nor is this one.
   const auto nearest = base::suggest(word, names);
   // `lynxdb ingst app.log` is no search for "ingst".
   const bool is_query = has_input(streams, arguments) ||

@@ -169,7 +169,10 @@ std::string overview_help() {
     }
   }
   return text + flag_section("Global flags", flag_help(declare_global_flags)) +
-         "\nRun `lynxdb help COMMAND` for details, or `lynxdb examples` for example queries.\n";
+         "\nRun `lynxdb help COMMAND` for details, or `lynxdb examples` for example queries.\n"
+         "`lynxdb help commands` lists the commands of queries, such as spotlight, which finds "
+         "what\n"
+         "changed: lynxdb query --since 1h '| spotlight'\n";
 }
 
 int wrong_arguments(const Session& session, const Command& command, std::string_view message) {

@@ -1,5 +1,6 @@
 // lynxdb count: how many events there are, or pass a filter.
 #include "cli/command.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/run_query.h"
 
 namespace lynxdb::cli {
@@ -9,6 +10,7 @@ void declare_count_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "set _source on every event");
   declare_run_flags(flags, arguments);
+  declare_index_flag(flags, arguments);
 }
 
 int run_count_command(const Session& session) {

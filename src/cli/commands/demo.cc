@@ -287,10 +287,12 @@ int Demo::run() {
                                                : static_cast<int>(kExitOk);
 }
 
-bool answers(const client::HttpClient::Options& options) {
+// Errors: kUnavailable if nothing listens there.
+Result<> reach_server(const client::HttpClient::Options& options) {
   client::HttpClient client(options);
   const auto health = client.send({.path = "/health", .total_max = std::chrono::seconds(5)});
-  return health.has_value() || health.error().code != ErrorCode::kUnavailable;
+  if (health.has_value() || health.error().code != ErrorCode::kUnavailable) return {};
+  return health.error();
 }
 
 Result<int> run_with_cluster(const Session& session, const Plan& plan,
@@ -333,10 +335,14 @@ Result<int> start(const Session& session) {
     return run_with_cluster(session, plan, std::move(options));
   }
   std::unique_ptr<DemoServers> own;
-  if (!is_named && !answers(options)) {
+  if (const Result<> reached = reach_server(options); !reached) {
+    if (is_named) return reached.error();
     own = TRY(start_memory_server(session));
     options.servers = own->urls();
     plan.owns_servers = true;
+    session.console.note("no server is running, so the demo started one at " +
+                         options.servers.front() +
+                         "; its data is in memory and is gone when the demo ends");
   }
   return Demo(session, std::move(options), plan, nullptr).run();
 }

@@ -11,6 +11,7 @@
 #include "cli/diff/compared_rows.h"
 #include "cli/diff/written_range.h"
 #include "cli/exit_code.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/query_setup.h"
 #include "cli/query/run_query.h"
 #include "cli/remote/server_call.h"
@@ -29,6 +30,7 @@ void declare_diff_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "set _source on every event");
   declare_run_flags(flags, arguments);
+  declare_index_flag(flags, arguments);
 }
 
 struct Ranges {

@@ -26,6 +26,9 @@ Over time
   lynxdb query -f access.log '| timechart span=5m count by status'
   lynxdb query -f app.log --since 1h 'level=error | timechart span=1m count'
 
+Find what changed, and when
+  lynxdb query -f app.log '| spotlight'
+
 Compute
   lynxdb query -f access.log '| eval kb = round(bytes / 1024, 1) | sort -kb | head 10 | table uri, kb'
   lynxdb query -f access.log '| stats count(eval(status>=500)) AS errors, count AS total by host

@@ -3,7 +3,9 @@
 
 #include "cli/command.h"
 #include "cli/query/explain_query.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/pipe_input.h"
+#include "cli/query/query_setup.h"
 #include "cli/query/remote_query.h"
 #include "cli/query/run_query.h"
 
@@ -19,6 +21,7 @@ void declare_explain_flags(FlagSet& flags, Arguments& arguments) {
               "memory limit before spilling to disk (default 1gb)");
   declare_zone_flag(flags, arguments);
   declare_language_flags(flags, arguments);
+  declare_index_flag(flags, arguments);
   flags.choice("--analyze", {"basic", "full", "trace"}, arguments.analyze,
                "also run the query and show statistics for each step");
 }
@@ -34,9 +37,11 @@ int run_explain_command(const Session& session) {
     return wrong_arguments(session, kExplainCommand, "explain takes one query, in quotes");
   if (words.front().find_first_not_of(" \t\r\n") == std::string::npos)
     return wrong_arguments(session, kExplainCommand, "the query is empty");
+  const Result<std::string> scoped = in_chosen_index(session, words.front());
+  if (!scoped.has_value()) return usage_error(session, scoped.error());
   if (choose_mode(session) == Mode::kServer)
     return explain_remote_query(
-        session, words.front(),
+        session, *scoped,
         session.arguments.analyze ? ExplainTo::kAnalysisOutput : ExplainTo::kOutput);
   const int explained = explain_query(session, words.front());
   if (explained != 0 || !session.arguments.analyze) return explained;

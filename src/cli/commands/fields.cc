@@ -22,6 +22,7 @@ void declare_fields_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--prefix", "TEXT", arguments.prefix,
               "only fields whose names start with this prefix");
   declare_run_flags(flags, arguments);
+  flags.value("--index", "NAME", arguments.index, "only this index of a server");
 }
 
 // Quoted for SPL2.

@@ -1,8 +1,12 @@
-// lynxdb help: all commands, or one.
+// lynxdb help: all commands, or one command or function of the program or of queries.
 #include "cli/arguments/man_page.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "cli/shell/command_syntax.h"
+#include "cli/shell/function_help.h"
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -11,20 +15,33 @@ void declare_help_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--man", arguments.man, "print the manual page in roff format");
 }
 
+// `| top` is the query command, also where the program has one of that name.
+std::string help_on_language(std::string_view topic) {
+  const std::string word(base::trim(topic, "| ()"));
+  return help_on_command("help " + word).value_or("") + help_on_function(word);
+}
+
+int no_such_topic(const Session& session, const std::string& word) {
+  std::vector<std::string_view> names;
+  for (const Command* known : commands()) names.push_back(known->name);
+  auto nearest = base::suggest(word, names);
+  if (!nearest) nearest = base::suggest(word, spl2::command_names());
+  if (!nearest) nearest = base::suggest(word, spl2::function_names());
+  session.console.error("no command '" + word + "'",
+                        nearest ? "did you mean " + *nearest + "?" : "see lynxdb help");
+  return kExitUsage;
+}
+
 int run_help_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   std::string text = session.arguments.man ? man_page() : overview_help();
   if (!words.empty() && !session.arguments.man) {
     const Command* command = find_command(words.front());
-    if (command == nullptr) {
-      std::vector<std::string_view> names;
-      for (const Command* known : commands()) names.push_back(known->name);
-      const auto nearest = base::suggest(words.front(), names);
-      session.console.error("no command '" + words.front() + "'",
-                            nearest ? "did you mean " + *nearest + "?" : "see lynxdb help");
-      return kExitUsage;
-    }
-    text = command_help(*command);
+    const std::string of_language = help_on_language(words.front());
+    if (command == nullptr && of_language.empty()) return no_such_topic(session, words.front());
+    text = command != nullptr ? command_help(*command) : of_language;
+    if (command != nullptr && !of_language.empty())
+      text += "\nQueries have this word too: lynxdb help '| " + words.front() + "'\n";
   }
   return print_data(session.console, text) ? kExitOk : kExitFailure;
 }
@@ -34,7 +51,7 @@ int run_help_command(const Session& session) {
 const Command kHelpCommand = {"help",
                               "",
                               "[COMMAND]",
-                              "list the commands, or show help for one",
+                              "list the commands, or explain a command or function",
                               declare_help_flags,
                               run_help_command,
                               false};

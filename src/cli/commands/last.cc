@@ -3,6 +3,7 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/last_query.h"
 #include "cli/query/run_query.h"
 
@@ -15,6 +16,7 @@ void declare_last_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "only events before this time");
   declare_run_flags(flags, arguments);
+  declare_index_flag(flags, arguments);
 }
 
 int run_last_command(const Session& given) {
@@ -39,6 +41,7 @@ int run_last_command(const Session& given) {
     arguments.lines = last->lines;
   }
   if (!arguments.zone) arguments.zone = last->zone;
+  if (!arguments.index) arguments.index = last->index;
   if (!arguments.dialect) arguments.dialect = last->dialect;
   if (!arguments.since && !arguments.from && !arguments.to) {
     arguments.since = last->since;

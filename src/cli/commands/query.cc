@@ -3,6 +3,7 @@
 #include <string>
 
 #include "cli/command.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/last_query.h"
 #include "cli/query/pipe_input.h"
 #include "cli/query/run_query.h"
@@ -12,6 +13,7 @@ namespace {
 
 void declare_query_command_flags(FlagSet& flags, Arguments& arguments) {
   declare_query_flags(flags, arguments);
+  declare_index_flag(flags, arguments);
   flags.toggle("--exact", arguments.exact,
                "export whole events from a server, so that import restores them unchanged");
   flags.unbuilt("--copy");

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "cli/command.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/pipe_input.h"
 #include "cli/query/run_query.h"
 
@@ -16,6 +17,7 @@ void declare_sample_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "set _source on every event");
   declare_run_flags(flags, arguments);
+  declare_index_flag(flags, arguments);
 }
 
 // What `head` takes.

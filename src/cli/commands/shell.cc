@@ -9,6 +9,7 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/last_query.h"
 #include "cli/query/run_query.h"
 #include "cli/shell/command_syntax.h"
@@ -30,6 +31,11 @@ constexpr std::string_view kHelp =
     "  exit        quit (or Ctrl-D)\n\n"
     "To search for the word help or exit, put it in quotes: \"exit\".\n"
     "`lynxdb examples` shows example queries.\n";
+
+void declare_shell_flags(FlagSet& flags, Arguments& arguments) {
+  declare_repeated_query_flags(flags, arguments);
+  declare_index_flag(flags, arguments);
+}
 
 // As SQL shells have it at the end of a query.
 std::string without_semicolon(const std::string& query) {
@@ -128,12 +134,8 @@ int run_shell_command(const Session& given) {
 
 }  // namespace
 
-const Command kShellCommand = {"shell",
-                               "",
-                               "[FILE...]",
-                               "start an interactive query shell",
-                               declare_repeated_query_flags,
-                               run_shell_command,
-                               true};
+const Command kShellCommand = {
+    "shell",           "",  "[FILE...]", "start an interactive query shell", declare_shell_flags,
+    run_shell_command, true};
 
 }  // namespace lynxdb::cli

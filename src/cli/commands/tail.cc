@@ -5,7 +5,9 @@
 
 #include "cli/arguments/file_words.h"
 #include "cli/command.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/query_setup.h"
+#include "cli/query/reading_writer.h"
 #include "cli/query/remote_range.h"
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
@@ -33,6 +35,7 @@ void declare_tail_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--tz", "ZONE", arguments.zone,
               "time zone for the query and the output (default UTC)");
   declare_dialect_flag(flags, arguments);
+  declare_index_flag(flags, arguments);
   flags.toggle("--follow,-f", arguments.follow, "ignored: tail always follows");
 }
 
@@ -41,12 +44,14 @@ Result<std::unique_ptr<output::Writer>> tail_writer(const Session& session, cons
                                                     output::OutputBuffer& out,
                                                     query::SpillSpace& spill) {
   output::WriterOptions options = TRY(writer_options(session));
+  const auto parsed = query::parse_query(text, remote_parse_options(session));
+  const auto* query = std::get_if<spl2::Query>(&parsed);
+  const ShownQuery shown{.text = text, .parsed = query, .is_live = true};
+  if (auto lines = make_reading_writer(session, shown, options, out)) return lines;
   if (options.format == OutputFormat::kTable ||
       (options.format == OutputFormat::kAuto && options.terminal))
     return make_log_line_writer(TRY(event::TimeZone::named(session.arguments.zone.value_or("UTC"))),
                                 options.color, out);
-  const auto parsed = query::parse_query(text, remote_parse_options(session));
-  const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query != nullptr) options.columns = query::describe(*query, {}).back().columns;
   if (query != nullptr && !options.columns &&
       (options.format == OutputFormat::kCsv || options.format == OutputFormat::kTsv))
@@ -153,7 +158,9 @@ class Follower {
   bool is_away_ = false;
 };
 
-Result<int> follow(const Session& session, const std::string& text) {
+Result<int> follow(Session session, const std::string& written) {
+  session.streams.input = InputKind::kNone;
+  const std::string text = TRY(in_chosen_index(session, written));
   auto parameters = TRY(remote_range(session));
   parameters.emplace_back("q", text);
   if (session.arguments.events) parameters.emplace_back("count", *session.arguments.events);

@@ -11,6 +11,7 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/query_setup.h"
 #include "cli/query/query_watch.h"
 #include "cli/query/run_query.h"
@@ -26,6 +27,7 @@ using std::chrono::milliseconds;
 void declare_watch_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--every,-n", "DURATION", arguments.every, "refresh interval (default 5s)");
   declare_repeated_query_flags(flags, arguments);
+  declare_index_flag(flags, arguments);
 }
 
 std::string title_of(const std::string& query, milliseconds every) {

@@ -44,6 +44,7 @@ std::string to_json(const std::string& text, const Arguments& arguments) {
   add_member(json, "profile", arguments.profile);
   add_member(json, "tz", arguments.zone);
   add_member(json, "dialect", arguments.dialect);
+  add_member(json, "index", arguments.index);
   add_member(json, "source", arguments.source);
   add_member(json, "sourcetype", arguments.sourcetype);
   if (!arguments.time_fields.empty())
@@ -93,6 +94,7 @@ Result<LastQuery> remembered_query() {
   last.to = member(root, "to");
   last.zone = member(root, "tz");
   last.dialect = member(root, "dialect");
+  last.index = member(root, "index");
   last.source = member(root, "source");
   last.sourcetype = member(root, "sourcetype");
   if (const auto names = member(root, "time_fields")) last.time_fields = {*names};

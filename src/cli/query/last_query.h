@@ -20,6 +20,7 @@ struct LastQuery {
   std::optional<std::string> profile{};
   std::optional<std::string> zone{};
   std::optional<std::string> dialect{};
+  std::optional<std::string> index{};
   // How the files were read.
   std::optional<std::string> source{};
   std::optional<std::string> sourcetype{};

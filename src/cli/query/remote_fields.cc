@@ -70,6 +70,7 @@ Result<Parameters> parameters(const Session& session) {
   for (auto& [name, time] : all)
     if (session.arguments.zone && !spl2::names_zone(time)) time += " in " + *session.arguments.zone;
   if (session.arguments.source) all.emplace_back("source", *session.arguments.source);
+  if (session.arguments.index) all.emplace_back("index", *session.arguments.index);
   return all;
 }
 

@@ -15,6 +15,7 @@
 #include "cli/query/other_indexes.h"
 #include "cli/query/query_setup.h"
 #include "cli/query/query_watch.h"
+#include "cli/query/reading_writer.h"
 #include "cli/query/remote_range.h"
 #include "cli/query/remote_times.h"
 #include "cli/remote/server_call.h"
@@ -65,6 +66,7 @@ std::string request_body(const std::string& query,
 // What this program knows of the result before it comes: its columns and its type. The server has
 // the last word on what is a query, so a text that does not parse here is no mistake yet.
 struct Shape {
+  std::optional<spl2::Query> query;
   bool aggregate = false;
   std::optional<std::vector<std::string>> columns;
   std::vector<std::string> hints;
@@ -82,6 +84,7 @@ Shape shape_of(const std::string& text, const spl2::ParseOptions& parsing,
   const bool is_splunk = parsing.dialect == spl2::Dialect::kSplunk;
   // Only the server knows its macros and event types.
   if (query == nullptr || (is_splunk && spl2::calls_undefined(text, parsing))) return shape;
+  shape.query = *query;
   for (const spl2::Hint& hint : query->hints)
     if (!is_splunk) shape.hints.push_back(hint.message);
   const std::vector<spl2::Command>& commands = query->main->commands;
@@ -248,7 +251,9 @@ Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
   writer_options_.columns = shape_.columns;
   buffer_ = std::make_unique<output::OutputBuffer>(*sink_);
   if (!takes_lines(writer_options_)) {
-    writer_ = output::make_writer(writer_options_, *buffer_, spill_);
+    writer_ = make_reading_writer(session_, {text_, shape_.query ? &*shape_.query : nullptr},
+                                  writer_options_, *buffer_);
+    if (writer_ == nullptr) writer_ = output::make_writer(writer_options_, *buffer_, spill_);
     const std::optional<event::TimeZone> zone = table_zone(session_.arguments, writer_options_);
     rows_ = std::make_unique<JsonRows>([this, zone](const event::EventBatch& batch) {
       return writer_->write(zone ? localise_columns(batch, shape_.timestamps, *zone) : batch);

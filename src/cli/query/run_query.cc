@@ -9,9 +9,11 @@
 
 #include "cli/exit_code.h"
 #include "cli/query/explain_query.h"
+#include "cli/query/index_flag.h"
 #include "cli/query/pipe_input.h"
 #include "cli/query/query_setup.h"
 #include "cli/query/query_watch.h"
+#include "cli/query/reading_writer.h"
 #include "cli/query/remote_query.h"
 #include "cli/terminal/local_times.h"
 #include "cli/terminal/progress_line.h"
@@ -50,7 +52,7 @@ class QueryRun {
  private:
   QueryWatch::Options watch_options();
   Result<> start(std::shared_ptr<const spl2::Query> query, const PipeInput& input);
-  Result<> pump();
+  Result<> pump(const ShownQuery& query);
   Result<> write_rows(output::Writer& writer, output::OutputBuffer& buffer);
   bool reader_gone() const { return sink_ != nullptr && sink_->reader_gone(); }
 
@@ -88,7 +90,7 @@ int QueryRun::run(const std::shared_ptr<const spl2::Query>& query) {
     watch->attach([this] { running_->cancel(); });
     if (session_.streams.error_is_terminal && !session_.arguments.quiet)
       progress_.show([this](std::string_view time) { return progress_text(time); });
-    done = pump();
+    done = pump({text_, query.get(), input->listing->files.size() > 1});
     progress_.stop();
     watch->detach();
   }
@@ -120,7 +122,7 @@ Result<> QueryRun::start(std::shared_ptr<const spl2::Query> query, const PipeInp
   return {};
 }
 
-Result<> QueryRun::pump() {
+Result<> QueryRun::pump(const ShownQuery& query) {
   if (running_->result_type() != query::ResultType::kEvents)
     writer_options_.aggregate_result = true;
   writer_options_.columns = running_->columns();
@@ -128,7 +130,10 @@ Result<> QueryRun::pump() {
   writer_options_.buffer_bytes_max =
       std::min(writer_options_.buffer_bytes_max, options_.memory_limit_bytes / 4);
   output::OutputBuffer buffer(*sink_);
-  const std::unique_ptr<output::Writer> writer = run_options_.make(writer_options_, buffer, spill_);
+  std::unique_ptr<output::Writer> writer =
+      run_options_.make ? run_options_.make(writer_options_, buffer, spill_)
+                        : make_reading_writer(session_, query, writer_options_, buffer);
+  if (writer == nullptr) writer = output::make_writer(writer_options_, buffer, spill_);
   TRY(write_rows(*writer, buffer));
   TRY(writer->finish());
   if (const std::optional<std::uint64_t> rows = writer->rows_written()) results_ = *rows;
@@ -247,9 +252,11 @@ void QueryRun::report_analysis(const spl2::Query& query) const {
 }  // namespace
 
 int run_query(const Session& session, const std::string& text, const RunOptions& run) {
+  const Result<std::string> scoped = in_chosen_index(session, text);
+  if (!scoped.has_value()) return usage_error(session, scoped.error());
   if (choose_mode(session) == Mode::kServer)
-    return session.arguments.explain ? explain_remote_query(session, text, ExplainTo::kOutput)
-                                     : run_remote_query(session, text, run);
+    return session.arguments.explain ? explain_remote_query(session, *scoped, ExplainTo::kOutput)
+                                     : run_remote_query(session, *scoped, run);
   if (session.arguments.explain) return explain_query(session, text);
   Result<query::QueryOptions> options = query_options(session);
   if (!options.has_value()) return usage_error(session, options.error());

@@ -10,7 +10,7 @@
 namespace lynxdb::cli {
 
 struct RunOptions {
-  MakeWriter make = output::make_writer;
+  MakeWriter make{};              // Without one, the rows are printed.
   bool analysis_is_data = false;  // --analyze goes to standard output, not standard error.
   // The writer says itself why there are no rows.
   bool explains_no_rows = false;

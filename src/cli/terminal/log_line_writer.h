@@ -1,4 +1,4 @@
-// Events as lines of a log, for people who watch them go by.
+// The lines of `tail -F table`, which scripts may read. The default is in event_lines.h.
 #pragma once
 
 #include <memory>
