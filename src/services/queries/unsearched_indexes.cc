@@ -130,8 +130,9 @@ std::vector<std::string> unsearched_index_hints(QueryService& service, QueryCont
   const std::string index = found ? found->value_or("") : "";
   if (std::ranges::count(others, index) == 0)
     return {fmt::format("{}; other indexes may match too: begin with index=*", kOnlyMainHint)};
-  return {fmt::format("{0}; there are matching events in {1}: begin with index={1} or index=*",
-                      kOnlyMainHint, index)};
+  // The probe stops at its first match, which need not be in the index with the most.
+  return {fmt::format("{0}; there are matching events {2}in {1}: begin with index={1} or index=*",
+                      kOnlyMainHint, index, others.size() > 1 ? "at least " : "")};
 }
 
 }  // namespace lynxdb::queries

@@ -42,7 +42,7 @@ class UnsearchedIndexesTest : public testing::ServiceTest {
 };
 
 TEST_F(UnsearchedIndexesTest, NamesAnIndexThatMatches) {
-  EXPECT_THAT(hint("app=cart | stats count"), ::testing::HasSubstr("events in web:"));
+  EXPECT_THAT(hint("app=cart | stats count"), ::testing::HasSubstr("events at least in web:"));
   EXPECT_THAT(hint("| eval m=n*2 | where m=6 | table m"), ::testing::HasSubstr("in billing:"));
   for (const char* text :
        {"n=1", "FROM main", "index=main cart", "| makeresults", "cart | append [FROM web]"})
@@ -68,7 +68,7 @@ TEST_F(UnsearchedIndexesTest, AuditsNoRefusalInObserveMode) {
   request.key = std::make_shared<const metadata::ApiKey>(key);
   request.only_observes = true;
   caller_ = std::make_shared<const auth::Caller>(request, audit_);
-  EXPECT_THAT(hint("app=pay"), ::testing::HasSubstr("events in billing:"));
+  EXPECT_THAT(hint("app=pay"), ::testing::HasSubstr("events at least in billing:"));
   audit_->flush();
   EXPECT_THAT(run(service_, activities_, "FROM _audit"),
               ::testing::Not(::testing::HasSubstr("may not read")));
