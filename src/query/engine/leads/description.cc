@@ -14,13 +14,12 @@ namespace {
 
 constexpr double kCommonShare = 0.7;
 
-// The first row of the group that has at least this share of the rows, which is over a half.
-template <typename GroupOf>
-std::optional<Id> typical_row(RowSpan rows, double share, GroupOf group_of) {
+// The first row of the message that most of the rows have.
+std::optional<Id> typical_row(const Timeline& timeline, RowSpan rows) {
   std::unordered_map<Id, double> sizes;
-  for (const Id row : rows) ++sizes[group_of(row)];
+  for (const Id row : rows) ++sizes[timeline.events[row].stream];
   for (const Id row : rows)
-    if (sizes[group_of(row)] >= share * size_of(rows)) return row;
+    if (sizes[timeline.events[row].stream] >= kCommonShare * size_of(rows)) return row;
   return std::nullopt;
 }
 
@@ -50,11 +49,10 @@ std::map<std::string_view, std::string> common_values(const Timeline& timeline, 
 
 void describe(const Timeline& timeline, Lead& lead) {
   constexpr std::size_t kDetailsBytesMax = 400;
-  const auto source_of = [&](Id row) { return timeline.stream_of(row).source; };
-  const auto stream_of = [&](Id row) { return timeline.events[row].stream; };
-  if (const auto row = typical_row(lead.rows, 1, source_of))
-    lead.source = timeline.sources[source_of(*row)].name;
-  if (const auto row = typical_row(lead.rows, kCommonShare, stream_of))
+  const MainSource main = main_source_of(timeline, lead.rows);
+  lead.source = main.name;
+  lead.sources = main.of;
+  if (const auto row = typical_row(timeline, lead.rows))
     lead.sample = timeline.events[*row].message;
   for (const auto& [name, text] : common_values(timeline, lead)) {
     if (name == event::kHost)

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "query/engine/leads/edges.h"
 #include "query/engine/leads/outliers.h"
 #include "query/engine/leads/rate_change.h"
 #include "query/engine/leads/vocabulary.h"
@@ -18,6 +19,14 @@ namespace {
 constexpr double kOnsetEvidenceMin = 40;
 constexpr std::size_t kSymptomRowsMin = 20;
 
+bool is_graver(const Symptom& a, const Symptom& b) {
+  const auto order = [](const Symptom& each) {
+    return std::tuple(-each.score, each.source.empty(), each.source, each.field, each.period.from,
+                      event::text(each.value), each.rows.front());
+  };
+  return order(a) < order(b);
+}
+
 class SymptomSearch {
  public:
   SymptomSearch(const Timeline& timeline, double since)
@@ -26,7 +35,9 @@ class SymptomSearch {
   }
 
   void check_source(const Timeline::Source& source) {
-    check({.signal = Signal::kErrors, .source = source.name, .rows = errors_in(source.rows)});
+    check({.signal = Signal::kErrors,
+           .source = source.name,
+           .rows = timeline_.errors_in(source.rows)});
     check({.signal = Signal::kVolume, .source = source.name, .rows = source.rows});
     check({.signal = Signal::kSilence, .source = source.name, .rows = source.rows});
   }
@@ -35,13 +46,23 @@ class SymptomSearch {
   void check_stream(const Timeline::Stream& stream) {
     constexpr std::array kSignals = {Signal::kVolume, Signal::kWarnings, Signal::kErrors};
     const Timeline::Source& source = timeline_.sources[stream.source];
-    if (stream.severity == Severity::kNormal) {
-      if (10 * stream.rows.size() < source.rows.size()) return;
-      check({.signal = Signal::kSilence, .source = source.name, .rows = stream.rows});
+    const Signal signal = kSignals.at(static_cast<std::size_t>(stream.severity));
+    const std::size_t known = found_.size();
+    if (signal != Signal::kVolume || 10 * stream.rows.size() >= source.rows.size()) {
+      check({.signal = signal, .source = source.name, .rows = stream.rows});
+      if (signal == Signal::kVolume)
+        check({.signal = Signal::kSilence, .source = source.name, .rows = stream.rows});
     }
-    check({.signal = kSignals.at(static_cast<std::size_t>(stream.severity)),
+    const bool is_error = signal == Signal::kErrors;
+    const auto edge = (is_error ? beginning_of : end_of)(timeline_, stream, since_);
+    if (!edge || found_.size() > known) return;
+    // Work that is done also stops, so that takes twice the evidence.
+    const double evidence = (is_error ? 2 : 1) * edge->surprise;
+    if (evidence >= kOnsetEvidenceMin)
+      add({.signal = is_error ? signal : Signal::kSilence,
            .source = source.name,
-           .rows = stream.rows});
+           .rows = stream.rows},
+          {edge->time, timeline_.length}, evidence);
   }
 
   void check_field(const Timeline::Field& field) {
@@ -52,29 +73,19 @@ class SymptomSearch {
       check({.signal = Signal::kLatency, .source = source, .field = field.name, .rows = slow.rows},
             slow.among);
     }
-    if (!names_machine(field.name)) return check_surges(field);
+    if (!field.is_machine) return check_surges(field);
     if (is_replaced(field)) return;
     for (const auto& [term, rows] : field.frequent)
       check({Signal::kSilence, source, field.name, timeline_.terms[term].value, rows}, field.rows);
   }
 
   std::vector<Symptom> finish() && {
-    check({.signal = Signal::kErrors, .rows = errors_in(all_)});
-    const auto order = [](const Symptom& each) {
-      return std::tuple(-each.score, each.source.empty(), each.source, each.field, each.period.from,
-                        event::text(each.value));
-    };
-    std::ranges::sort(found_, {}, order);
+    check({.signal = Signal::kErrors, .rows = timeline_.errors_in(all_)});
+    std::ranges::sort(found_, is_graver);
     return std::move(found_);
   }
 
  private:
-  Rows errors_in(Rows rows) const {
-    std::erase_if(rows,
-                  [&](Id row) { return timeline_.stream_of(row).severity != Severity::kError; });
-    return rows;
-  }
-
   // One client can flood a service whose total stays within its daily range.
   void check_surges(const Timeline::Field& field) {
     for (const auto& [term, rows] : field.frequent) {
@@ -110,34 +121,47 @@ class SymptomSearch {
   bool is_trouble(const Symptom& symptom, const RateChange& change) const {
     const Period before{0, change.period.from};
     const RowSpan during = timeline_.within(symptom.rows, change.period);
+    // Except for errors, a moment that has passed is no trouble.
+    if (symptom.signal != Signal::kErrors && change.period.to < timeline_.length &&
+        change.period.length() < std::min(60.0, timeline_.length / 20))
+      return false;
     if (symptom.signal == Signal::kSilence) return change.factor >= 3 && change.is_abrupt;
     if (during.size() < kSymptomRowsMin) return false;
     if (symptom.signal == Signal::kLatency) return change.factor >= 2;
     // What follows the traffic through the day is no news.
-    const double traffic =
-        timeline_.per_minute(all_, change.period) / timeline_.per_minute(all_, before);
-    if (!change.is_abrupt && change.factor < 1.5 * traffic) return false;
+    if (!change.is_abrupt && change.factor * timeline_.per_minute(all_, before) <
+                                 1.5 * timeline_.per_minute(all_, change.period))
+      return false;
     if (symptom.signal != Signal::kVolume) return change.factor >= 2;
     const bool is_noticeable = 20 * during.size() >= timeline_.within(all_, change.period).size();
-    return change.factor >= 1.5 && is_noticeable &&
+    return change.factor >= 1.5 && is_noticeable && !change.has_twin &&
            change.period.length() >= std::min(120.0, 2 * timeline_.slot_length());
   }
 
-  void check(Symptom symptom, RowSpan among = {}) {
-    constexpr std::array kGravity = {1.0, 0.85, 0.7, 0.5, 0.5};  // By Signal.
+  void check(const Symptom& symptom, RowSpan among = {}) {
     if (symptom.rows.size() < kSymptomRowsMin) return;
     const Direction direction =
         symptom.signal == Signal::kSilence ? Direction::kDown : Direction::kUp;
-    const auto change = find_rate_change(timeline_, symptom.rows, among, direction, since_);
-    if (!change || change->evidence < kOnsetEvidenceMin || !is_trouble(symptom, *change)) return;
-    symptom.period = change->period;
+    // A large burst must not hide a smaller one at another time.
+    const std::size_t periods_max = symptom.signal <= Signal::kLatency ? 3 : 1;
+    for (std::vector<Period> known; known.size() < periods_max;) {
+      const auto change =
+          find_rate_change(timeline_, symptom.rows, among, direction, since_, known);
+      if (!change || change->evidence < kOnsetEvidenceMin || !is_trouble(symptom, *change)) return;
+      add(symptom, change->period, change->evidence);
+      known.push_back(change->period);
+    }
+  }
+
+  void add(Symptom symptom, Period period, double evidence) {
+    constexpr std::array kGravity = {1.0, 0.85, 0.7, 0.5, 0.5};  // By Signal.
+    symptom.period = period;
     // A burst that is over matters less than trouble that lasts.
-    const double lasting =
-        change->period.to >= timeline_.length
-            ? 1.1
-            : std::min(1.0, 0.3 + 10 * change->period.length() / timeline_.length);
-    symptom.score = kGravity.at(static_cast<std::size_t>(symptom.signal)) * lasting *
-                    std::log(change->evidence);
+    const double lasting = period.to >= timeline_.length
+                               ? 1.1
+                               : std::min(1.0, 0.3 + 10 * period.length() / timeline_.length);
+    symptom.score =
+        kGravity.at(static_cast<std::size_t>(symptom.signal)) * lasting * std::log(evidence);
     found_.push_back(std::move(symptom));
   }
 
@@ -147,15 +171,34 @@ class SymptomSearch {
   std::vector<Symptom> found_;
 };
 
+// Adds it to the incident of the same time, drops it as a mere phase of one, or begins another.
+void assign(const Timeline& timeline, const Symptom& symptom, std::vector<Incident>& incidents) {
+  const Period own = symptom.period;
+  for (Incident& each : incidents)
+    if (3 * own.overlap(each.period) >= std::max(own.length(), each.period.length()))
+      return each.symptoms.push_back(symptom);
+  const double margin = 2 * timeline.slot_length();
+  const auto has_phase = [&](const Incident& each) {
+    const bool touches = each.period.overlap({own.from - margin, own.to + margin}) > 0;
+    // What is still going on must not vanish behind something that is over.
+    if (!touches || (timeline.is_current(own) && !timeline.is_current(each.period)))
+      return touches && symptom.source.empty();
+    return symptom.source.empty() || each.affects(symptom.source) ||
+           std::abs(own.from - each.period.from) <= margin;
+  };
+  if (std::ranges::none_of(incidents, has_phase)) incidents.push_back({own, {symptom}});
+}
+
 }  // namespace
 
 bool Incident::affects(std::string_view source) const {
   return std::ranges::any_of(symptoms, [&](const Symptom& each) { return each.source == source; });
 }
 
-Result<std::optional<Incident>> find_incident(const Timeline& timeline, double since,
-                                              const Cancellation& cancellation) {
-  if (timeline.length <= 0 || since >= timeline.length) return std::optional<Incident>();
+Result<std::vector<Incident>> find_incidents(const Timeline& timeline, double since,
+                                             const Cancellation& cancellation) {
+  std::vector<Incident> incidents;
+  if (timeline.length <= 0 || since >= timeline.length) return incidents;
   SymptomSearch search(timeline, std::max(since, 0.0));
   for (const Timeline::Source& source : timeline.sources) search.check_source(source);
   for (const Timeline::Stream& stream : timeline.streams) search.check_stream(stream);
@@ -163,15 +206,25 @@ Result<std::optional<Incident>> find_incident(const Timeline& timeline, double s
     TRY(cancellation.check());
     search.check_field(field);
   }
-  Incident incident{.period = {since, timeline.length}, .symptoms = std::move(search).finish()};
-  if (!incident.symptoms.empty()) incident.period = incident.symptoms.front().period;
-  if (incident.period.from <= 0) return std::optional<Incident>();
-  incident.lookback = std::min(std::max(1800.0, timeline.length / 12), 0.75 * incident.period.from);
-  std::erase_if(incident.symptoms, [&](const Symptom& each) {
-    return 3 * each.period.overlap(incident.period) <
-           std::max(each.period.length(), incident.period.length());
+  const std::vector<Symptom> symptoms = std::move(search).finish();
+  // The errors of all services together come last, because they can span several incidents.
+  for (const bool is_of_all : {false, true})
+    for (const Symptom& symptom : symptoms)
+      if (symptom.source.empty() == is_of_all) assign(timeline, symptom, incidents);
+  for (Incident& each : incidents) {
+    std::ranges::sort(each.symptoms, is_graver);
+    each.period = each.symptoms.front().period;
+  }
+  std::ranges::sort(incidents, [&](const Incident& a, const Incident& b) {
+    if (timeline.is_current(a.period) != timeline.is_current(b.period))
+      return timeline.is_current(a.period);
+    return is_graver(a.symptoms.front(), b.symptoms.front());
   });
-  return std::optional(std::move(incident));
+  if (incidents.empty()) incidents.push_back({{since, timeline.length}, {}});
+  std::erase_if(incidents, [](const Incident& each) { return each.period.from <= 0; });
+  for (Incident& each : incidents)
+    each.lookback = std::min(std::max(1800.0, timeline.length / 12), 0.75 * each.period.from);
+  return incidents;
 }
 
 }  // namespace lynxdb::query::leads

@@ -1,8 +1,7 @@
 // Whether something went wrong, and when: a rise in errors, warnings, latency or volume, or a
-// service or machine that fell silent.
+// service, message or machine that fell silent.
 #pragma once
 
-#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -33,9 +32,10 @@ struct Incident {
   bool affects(std::string_view source) const;
 };
 
-// The gravest incident that begins at `since` or later. Without one, it is the time from `since` on
-// if that divides the timeline, and otherwise nullopt. Errors: those of the cancellation.
-Result<std::optional<Incident>> find_incident(const Timeline& timeline, double since,
-                                              const Cancellation& cancellation);
+// The distinct incidents that begin at `since` or later: current ones first, then the gravest.
+// Without any, it is the time from `since` on if that divides the timeline. Errors: those of the
+// cancellation.
+Result<std::vector<Incident>> find_incidents(const Timeline& timeline, double since,
+                                             const Cancellation& cancellation);
 
 }  // namespace lynxdb::query::leads

@@ -1,6 +1,7 @@
 #include "query/engine/leads/ranking.h"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <map>
 #include <tuple>
@@ -12,11 +13,15 @@ namespace {
 constexpr double kScoreMin = 4;
 constexpr std::size_t kCandidatesMax = 200;
 constexpr std::size_t kLeadsMax = 20;
+constexpr std::size_t kLaterLeadsMax = 5;  // For each incident but the first.
+constexpr std::size_t kWeakLeadsMax = 10;
+constexpr std::size_t kRareLeadsMax = 3;
 
 bool is_better(const Lead& a, const Lead& b) {
   if (a.score != b.score) return a.score > b.score;
   const auto order = [](const Lead& lead) {
-    return std::tuple(!lead.is_message, lead.field, event::text(lead.value), lead.time, lead.kind);
+    return std::tuple(!lead.is_message, lead.field, lead.time, event::text(lead.value), lead.kind,
+                      lead.rows.front());
   };
   return order(a) < order(b);
 }
@@ -44,7 +49,28 @@ Leads joined_across_sources(Leads leads) {
 }
 
 bool has_same_value(const Lead& a, const Lead& b) {
-  return a.field == b.field && event::text(a.value) == event::text(b.value);
+  return (a.source.empty() || b.source.empty() || a.source == b.source) && a.field == b.field &&
+         event::text(a.value) == event::text(b.value);
+}
+
+bool are_messages_of_one_source(const Timeline& timeline, const Lead& a, const Lead& b) {
+  return a.is_message && b.is_message &&
+         timeline.stream_of(a.rows[0]).source == timeline.stream_of(b.rows[0]).source;
+}
+
+// Lines that are always written together, as those of a stack trace are, tell one thing.
+bool is_written_with(const Timeline& timeline, const Lead& lead, const Lead& better) {
+  constexpr double kMoment = 0.05;
+  if (lead.kind != better.kind || !are_messages_of_one_source(timeline, lead, better)) return false;
+  // A little later, only a busy message is as close by chance.
+  const auto share_near = [&](double shift) {
+    const auto is_near = [&](Id row) {
+      const double time = timeline.seconds[row] + shift;
+      return !timeline.within(better.rows, {time - kMoment, time + kMoment}).empty();
+    };
+    return static_cast<double>(std::ranges::count_if(lead.rows, is_near)) / size_of(lead.rows);
+  };
+  return share_near(0) >= 0.7 && share_near(0.47 * timeline.slot_length()) < 0.5;
 }
 
 bool repeats(const Lead& lead, const Lead& better) {
@@ -74,21 +100,34 @@ double likeness(const Lead& a, const Lead& b) {
   return a.value.is_null() ? 2.5 : 1.2;
 }
 
-Leads best_of(const Timeline& timeline, Leads candidates) {
+Leads best_of(const Timeline& timeline, Leads candidates, std::size_t count_max) {
+  std::erase_if(candidates, [&](const Lead& each) {
+    return each.is_message && is_stack_frame(timeline.events[each.rows[0]].message);
+  });
   Leads best;
-  while (!candidates.empty() && best.size() < kLeadsMax) {
+  for (std::size_t weak = 0; best.size() < count_max;) {
+    std::erase_if(candidates, [&](const Lead& each) {
+      return each.is_weak ? weak == kWeakLeadsMax : !each.is_plain && each.score < kScoreMin;
+    });
+    if (candidates.empty()) break;
     const auto next = std::min_element(candidates.begin(), candidates.end(), is_better);
-    if (next->score < kScoreMin) break;
     Lead& lead = best.emplace_back(std::move(*next));
     candidates.erase(next);
-    describe(timeline, lead);
+    weak += lead.is_weak ? 1 : 0;
     // A value can be the focus of both errors and latency, and then stands for all those events.
     Lead whole = lead;
+    describe(timeline, lead);
     for (const Lead& other : candidates)
       if (other.kind == LeadKind::kFocus && has_same_value(other, lead))
         whole.rows = united(whole.rows, other.rows);
-    std::erase_if(candidates, [&](const Lead& other) { return repeats(other, whole); });
-    for (Lead& other : candidates) other.score -= likeness(other, lead);
+    std::erase_if(candidates, [&](const Lead& other) {
+      return repeats(other, whole) || is_written_with(timeline, other, lead);
+    });
+    for (Lead& other : candidates)
+      other.score -=
+          likeness(other, lead) +
+          (lead.kind != LeadKind::kRare && are_messages_of_one_source(timeline, other, lead) ? 1
+                                                                                             : 0);
   }
   return best;
 }
@@ -98,6 +137,7 @@ WordSet clues_of(const Incident& incident, const Leads& leads) {
   WordSet clues;
   for (const Symptom& symptom : incident.symptoms) add_words(symptom.source, clues);
   for (const Lead& lead : std::span(leads).first(std::min(leads.size(), kLeadsRead))) {
+    if (lead.is_weak) continue;
     add_words(event::text(lead.value) + " " + lead.host + " " + lead.details, clues);
     if (lead.is_message) add_words(lead.sample, clues);
     if (lead.value.is_null()) add_words(lead.field, clues);
@@ -105,29 +145,126 @@ WordSet clues_of(const Incident& incident, const Leads& leads) {
   return clues;
 }
 
-}  // namespace
+// A change that was found in both ways counts once, with the higher score.
+void add_plain_changes(Leads plain, Leads& candidates) {
+  const auto known = std::ssize(candidates);
+  std::sort(plain.begin(), plain.end(), is_better);
+  plain.resize(std::min(plain.size(), kCandidatesMax));
+  for (Lead& change : plain) {
+    const auto end = candidates.begin() + known;
+    const auto same = std::find_if(candidates.begin(), end, [&](const Lead& each) {
+      return each.is_fall() == change.is_fall() && has_same_value(each, change);
+    });
+    if (same == end)
+      candidates.push_back(std::move(change));
+    else
+      same->score = std::max(same->score, change.score);
+  }
+}
 
-Result<Leads> ranked_leads(const Timeline& timeline, const Incident& incident,
-                           const Cancellation& cancellation) {
-  Leads candidates = joined_across_sources(TRY(find_shifts(timeline, incident, cancellation)));
-  std::ranges::move(find_focus(timeline, incident), std::back_inserter(candidates));
-  TRY(cancellation.check());
-  Leads leads = best_of(timeline, std::move(candidates));
-  Leads rare = TRY(find_rare_events(timeline, incident, clues_of(incident, leads), cancellation));
+void add_rare_events(const Timeline& timeline, Leads rare, Leads& leads) {
   std::erase_if(rare, [&](const Lead& each) {
-    return std::ranges::any_of(leads, [&](const Lead& other) { return repeats(each, other); });
+    const auto same =
+        std::ranges::find_if(leads, [&](const Lead& other) { return repeats(each, other); });
+    if (same != leads.end() && same->is_plain && each.score > same->score) {
+      same->score = each.score;
+      same->is_weak = false;
+    }
+    return same != leads.end();
   });
-  rare = best_of(timeline, std::move(rare));
+  std::sort(leads.begin(), leads.end(), is_better);
+  rare = best_of(timeline, std::move(rare), kRareLeadsMax);
   // Beside a convincing line, doubtful ones are noise.
   while (!rare.empty() && rare.back().score < rare.front().score - 3) rare.pop_back();
-  // One line never has the statistical weight of its many effects, so the best gets third place at
-  // worst.
+  // One line never has the statistical weight of its many effects, so the best gets third place.
   if (!rare.empty() && leads.size() > 2)
     rare[0].score = std::max(rare[0].score, leads[2].score + 0.01);
-  std::ranges::move(rare, std::back_inserter(leads));
+  // But a new error is a fact, and a rare line only a suspect.
+  double ceiling = HUGE_VAL;
+  for (const Lead& lead : std::span(leads).first(std::min<std::size_t>(leads.size(), 3)))
+    if (lead.kind == LeadKind::kNew && lead.is_message && !lead.is_weak &&
+        timeline.stream_of(lead.rows[0]).severity == Severity::kError)
+      ceiling = lead.score;
+  for (Lead& each : rare) {
+    ceiling = each.score = std::min(each.score, ceiling - 1e-6);
+    leads.push_back(std::move(each));
+  }
   std::sort(leads.begin(), leads.end(), is_better);
-  leads.resize(std::min(leads.size(), kLeadsMax));
+}
+
+Result<Leads> leads_of(const Timeline& timeline, const Incident& incident, Leads plain,
+                       const RareEvents& rare, KnownChanges& known, std::size_t count_max,
+                       const Cancellation& cancellation) {
+  Leads candidates =
+      joined_across_sources(TRY(find_shifts(timeline, incident, known, cancellation)));
+  add_plain_changes(std::move(plain), candidates);
+  std::ranges::move(find_focus(timeline, incident), std::back_inserter(candidates));
+  TRY(cancellation.check());
+  Leads leads = best_of(timeline, std::move(candidates), count_max);
+  add_rare_events(timeline, find_rare_events(timeline, incident, rare, clues_of(incident, leads)),
+                  leads);
+  leads.resize(std::min(leads.size(), count_max));
   return leads;
+}
+
+bool goes_with(const Timeline& timeline, const Lead& change, const Incident& incident) {
+  if (incident.symptoms.empty()) return true;
+  const double margin = timeline.length / 12;
+  const double last = change.is_fall() ? timeline.length : timeline.seconds[change.rows.back()];
+  return std::abs(change.time - incident.period.from) <= margin &&
+         last <= incident.period.to + margin;
+}
+
+// The row of the onset says that already.
+bool restates(const Lead& change, const Incident& incident) {
+  if (change.is_message || incident.symptoms.empty()) return false;
+  const Symptom& main = incident.symptoms.front();
+  return main.signal == Signal::kErrors && (main.source.empty() || main.source == change.source) &&
+         main.period.overlap({change.time, HUGE_VAL}) > 0;
+}
+
+}  // namespace
+
+Result<std::vector<Leads>> ranked_leads(const Timeline& timeline,
+                                        std::span<const Incident> incidents, double since,
+                                        const Cancellation& cancellation) {
+  std::vector<Leads> lists(std::max<std::size_t>(1, incidents.size()));
+  for (Lead& change : find_plain_changes(timeline, since)) {
+    if (std::ranges::any_of(incidents,
+                            [&](const Incident& each) { return restates(change, each); }))
+      continue;
+    const auto own = std::ranges::find_if(
+        incidents, [&](const Incident& each) { return goes_with(timeline, change, each); });
+    change.is_weak = own == incidents.end();
+    // What stopped at another time matters less, and more errors with an incident are its effect.
+    if (!incidents.empty() && (change.is_weak ? change.is_fall() : !change.is_message))
+      change.score -= 1;
+    lists[change.is_weak ? 0 : own - incidents.begin()].push_back(std::move(change));
+  }
+  if (incidents.empty()) {
+    Leads candidates;
+    add_plain_changes(std::move(lists[0]), candidates);
+    lists[0] = best_of(timeline, std::move(candidates), kLeadsMax);
+    return lists;
+  }
+  const RareEvents rare = TRY(collect_rare_events(timeline, cancellation));
+  KnownChanges known;
+  for (std::size_t i = 0; i < incidents.size(); ++i) {
+    lists[i] = TRY(leads_of(timeline, incidents[i], std::move(lists[i]), rare, known,
+                            i == 0 ? kLeadsMax : kLaterLeadsMax, cancellation));
+    // A lead of two incidents is listed once, and not as weak.
+    for (const Lead& lead : lists[i])
+      if (i > 0)
+        std::erase_if(lists[0],
+                      [&](const Lead& each) { return each.is_weak && has_same_value(each, lead); });
+    for (Leads& earlier : std::span(lists).first(i))
+      std::erase_if(lists[i], [&](const Lead& lead) {
+        return std::ranges::any_of(earlier, [&](const Lead& each) {
+          return each.time == lead.time && has_same_value(each, lead);
+        });
+      });
+  }
+  return lists;
 }
 
 }  // namespace lynxdb::query::leads

@@ -5,9 +5,12 @@
 
 namespace lynxdb::query::leads {
 
-// Described, and the best first. Leaves out weak leads and those that repeat a better one, so it
+// A list for each incident, or a single one if there are none. Its leads are described, and the
+// best comes first. The first list also has the plain changes from `since` on that go with no
+// incident, marked as weak. Leaves out doubtful leads and those that repeat a better one, so a list
 // may be empty. Errors: those of the cancellation.
-Result<Leads> ranked_leads(const Timeline& timeline, const Incident& incident,
-                           const Cancellation& cancellation);
+Result<std::vector<Leads>> ranked_leads(const Timeline& timeline,
+                                        std::span<const Incident> incidents, double since,
+                                        const Cancellation& cancellation);
 
 }  // namespace lynxdb::query::leads

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <utility>
 #include <vector>
 
 namespace lynxdb::query::leads {
@@ -17,11 +18,14 @@ struct SlotRange {
 
 class SlotCounts {
  public:
-  SlotCounts(const Timeline& timeline, RowSpan rows, RowSpan among) {
-    for (std::size_t slot = 1; slot <= kSlots; ++slot) {
-      const Period so_far{0, static_cast<double>(slot) * timeline.slot_length()};
-      sums_[slot] = {size_of(timeline.within(rows, so_far)),
-                     among.empty() ? so_far.to : size_of(timeline.within(among, so_far))};
+  SlotCounts(const Timeline& timeline, RowSpan rows, RowSpan among, std::span<const Period> known) {
+    const double width = timeline.slot_length();
+    for (std::size_t slot = 0; slot < kSlots; ++slot) {
+      const Period own{static_cast<double>(slot) * width, static_cast<double>(slot + 1) * width};
+      Rate& sum = sums_[slot + 1] = sums_[slot];
+      if (std::ranges::any_of(known, [&](Period each) { return each.overlap(own) > 0; })) continue;
+      sum.events += size_of(timeline.within(rows, own));
+      sum.exposure += among.empty() ? width : size_of(timeline.within(among, own));
     }
   }
 
@@ -46,8 +50,16 @@ std::optional<SlotRange> most_different(const SlotCounts& counts, Direction dire
   constexpr double kCostOfEnd = 8;  // A lull in the last minutes is not yet a recovery.
   std::optional<SlotRange> best;
   double most = 10;
-  for (std::size_t begin = first; begin < kSlots; ++begin) {
-    for (std::size_t end = begin + 1; end <= kSlots; ++end) {
+  // A rise neither begins nor ends with an empty slot.
+  std::vector<std::size_t> edges;
+  for (std::size_t slot = first; slot < kSlots; ++slot)
+    if (direction == Direction::kDown || slot + 1 == kSlots ||
+        counts.in({slot, slot + 1}).events > 0)
+      edges.push_back(slot);
+  for (std::size_t i = 0; i < edges.size(); ++i) {
+    for (const std::size_t last : std::span(edges).subspan(i)) {
+      const std::size_t begin = edges[i];
+      const std::size_t end = last + 1;
       const Rate inside = counts.in({begin, end});
       const Rate outside = counts.outside({begin, end});
       if (factor_of(outside, inside, direction) < 1.3) continue;
@@ -129,6 +141,32 @@ bool is_habit(const SlotCounts& counts, SlotRange range) {
   return times >= 2;
 }
 
+// The number of similar bursts, before, within and after the range. It is 0 if they began only
+// after a calm much longer than their pauses, as in a crash loop.
+std::size_t count_runs(const SlotCounts& counts, SlotRange range) {
+  constexpr double kRunEvidenceMin = 30;
+  const Rate usual = counts.outside(range);
+  const double step = counts.in(range).value() - usual.value();
+  const auto is_changed = [&](std::size_t slot) {
+    const Rate rate = counts.in({slot, slot + 1});
+    return rate.exposure > 0 && (rate.value() - usual.value()) / step > 0.5;
+  };
+  std::vector<std::pair<SlotRange, double>> runs;
+  double largest = 0;
+  for (SlotRange run; run.begin < kSlots; run.begin = ++run.end) {
+    while (run.end < kSlots && is_changed(run.end)) ++run.end;
+    const Rate rate = counts.in(run);
+    if (evidence_of(rate, usual) < kRunEvidenceMin) continue;
+    runs.emplace_back(run, std::abs(rate.events - usual.value() * rate.exposure));
+    largest = std::max(largest, runs.back().second);
+  }
+  std::erase_if(runs, [&](const auto& run) { return run.second < 0.4 * largest; });
+  std::size_t pause = 0;
+  for (std::size_t i = 1; i < runs.size(); ++i)
+    pause = std::max(pause, runs[i].first.begin - runs[i - 1].first.end);
+  return !runs.empty() && runs.front().first.begin <= 2 * pause ? runs.size() : 0;
+}
+
 // The likeliest event to be the first of a rise, or the last before a fall, near the slot's start.
 double moment_of_step(const Timeline& timeline, RowSpan rows, std::size_t slot, Period around,
                       Direction direction) {
@@ -162,13 +200,16 @@ double evidence_of(Rate a, Rate b) {
 }
 
 std::optional<RateChange> find_rate_change(const Timeline& timeline, RowSpan rows, RowSpan among,
-                                           Direction direction, double since) {
+                                           Direction direction, double since,
+                                           std::span<const Period> known) {
   if (rows.size() < kFrequentRowsMin || since >= timeline.length) return std::nullopt;
   const double width = timeline.slot_length();
-  const SlotCounts counts(timeline, rows, among);
+  const SlotCounts counts(timeline, rows, among, known);
   const std::size_t first = std::max(kBaselineSlotsMin, static_cast<std::size_t>(since / width));
   const std::optional<SlotRange> peak = most_different(counts, direction, first);
   if (!peak || is_habit(counts, *peak)) return std::nullopt;
+  const std::size_t runs = count_runs(counts, *peak);
+  if (runs > 2) return std::nullopt;
   const double early_dispersion = dispersion_of(counts, {peak->begin / 2, kSlots});
   const std::size_t begin = foot_of(counts, peak->begin, direction, first, early_dispersion);
   const SlotRange range{begin, peak->end};
@@ -180,7 +221,9 @@ std::optional<RateChange> find_rate_change(const Timeline& timeline, RowSpan row
     const Direction back = direction == Direction::kUp ? Direction::kDown : Direction::kUp;
     change.period.to = moment_of_step(timeline, rows, range.end, change.period, back);
   }
-  const double clump_size = direction == Direction::kDown ? clump_size_of(counts) : 1;
+  const bool may_be_clumps = direction == Direction::kDown || 6 * begin < range.end - begin;
+  const double clump_size = may_be_clumps ? clump_size_of(counts) : 1;
+  change.has_twin = runs == 2;
   change.evidence = evidence_of(counts.in(*peak), counts.outside(range)) /
                     std::max(clump_size, dispersion_of(counts, range));
   change.factor = factor_of(counts.in({0, begin}), counts.in(*peak), direction);

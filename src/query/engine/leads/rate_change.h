@@ -25,12 +25,14 @@ struct RateChange {
   double evidence = 0;  // As above, divided by how much more than chance the rate usually varies.
   double factor = 0;    // The higher of the rates before and in the period, over the lower.
   bool is_abrupt = false;  // Unlike the course of a day.
+  bool has_twin = false;   // One more such burst came before or after it.
 };
 
 // The period from `since` on that differs most from the rest, if any does noticeably. The rate is
 // the share that `rows` have of `among`, or per second if that is empty. Needs a timeline with a
-// length. Takes time linear in the rows and quadratic in kSlots.
+// length. `known` periods are left out. Takes time linear in the rows and quadratic in kSlots.
 std::optional<RateChange> find_rate_change(const Timeline& timeline, RowSpan rows, RowSpan among,
-                                           Direction direction, double since = 0);
+                                           Direction direction, double since = 0,
+                                           std::span<const Period> known = {});
 
 }  // namespace lynxdb::query::leads

@@ -15,8 +15,8 @@ constexpr double kShiftEvidenceMin = 22;
 
 class ShiftSearch {
  public:
-  ShiftSearch(const Timeline& timeline, const Incident& incident)
-      : timeline_(timeline), incident_(incident) {}
+  ShiftSearch(const Timeline& timeline, const Incident& incident, KnownChanges& known)
+      : timeline_(timeline), incident_(incident), known_(known) {}
 
   void check_stream(const Timeline::Stream& stream) {
     check_rate({.field = stream.message_field,
@@ -45,7 +45,8 @@ class ShiftSearch {
     // The number may have begun to move well before the symptoms.
     const Period early{0, incident_.period.from / 2};
     const Outliers outliers = outliers_of(timeline_, field, early.to, direction);
-    const auto change = coinciding_change(outliers.rows, outliers.among, Direction::kUp);
+    const auto change =
+        if_coinciding(find_rate_change(timeline_, outliers.rows, outliers.among, Direction::kUp));
     if (!change || change->factor < 2) return;
     const RowSpan rows = timeline_.within(outliers.rows, change->period);
     const bool is_symptom = std::ranges::any_of(
@@ -81,9 +82,7 @@ class ShiftSearch {
   }
 
   // A difference between before and after may have come about at quite another time.
-  std::optional<RateChange> coinciding_change(RowSpan rows, RowSpan among,
-                                              Direction direction) const {
-    const auto change = find_rate_change(timeline_, rows, among, direction);
+  std::optional<RateChange> if_coinciding(const std::optional<RateChange>& change) const {
     if (!change || change->evidence < kShiftEvidenceMin) return std::nullopt;
     const double gap = std::abs(change->period.from - incident_.period.from);
     const double overlap = change->period.overlap(incident_.period);
@@ -102,7 +101,10 @@ class ShiftSearch {
     const bool rose = after.value() > before.value();
     // The events of a sparse field are too few to tell when it happened.
     if (!among.empty()) among = timeline_.sources[timeline_.stream_of(rows[0]).source].rows;
-    const auto change = coinciding_change(rows, among, rose ? Direction::kUp : Direction::kDown);
+    const Direction direction = rose ? Direction::kUp : Direction::kDown;
+    const auto [known, is_first] = known_.try_emplace({rows.data(), direction});
+    if (is_first) known->second = find_rate_change(timeline_, rows, among, direction);
+    const auto change = if_coinciding(known->second);
     if (!change || change->factor < 1.5) return;
     const Period earlier{0, change->period.from};
     lead.before = timeline_.per_minute(rows, earlier);
@@ -148,14 +150,15 @@ class ShiftSearch {
 
   const Timeline& timeline_;
   const Incident& incident_;
+  KnownChanges& known_;
   Leads found_;
 };
 
 }  // namespace
 
-Result<Leads> find_shifts(const Timeline& timeline, const Incident& incident,
+Result<Leads> find_shifts(const Timeline& timeline, const Incident& incident, KnownChanges& known,
                           const Cancellation& cancellation) {
-  ShiftSearch search(timeline, incident);
+  ShiftSearch search(timeline, incident, known);
   for (const Timeline::Stream& stream : timeline.streams) search.check_stream(stream);
   for (const Timeline::Field& field : timeline.fields) {
     TRY(cancellation.check());

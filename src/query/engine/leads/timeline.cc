@@ -23,6 +23,11 @@ RowSpan Timeline::within(RowSpan rows, Period period) const {
   return {first, std::lower_bound(first, rows.end(), period.to, is_before)};
 }
 
+Rows Timeline::errors_in(Rows rows) const {
+  std::erase_if(rows, [&](Id row) { return stream_of(row).severity != Severity::kError; });
+  return rows;
+}
+
 double Timeline::total(RowSpan rows) const {
   double sum = 0;
   for (const Id row : rows) sum += events[row].weight;
@@ -31,6 +36,23 @@ double Timeline::total(RowSpan rows) const {
 
 double Timeline::per_minute(RowSpan rows, Period period) const {
   return period.length() > 0 ? 60 * total(within(rows, period)) / period.length() : 0;
+}
+
+MainSource main_source_of(const Timeline& timeline, RowSpan rows, RowSpan usual,
+                          double usual_weight) {
+  std::vector<double> counts(timeline.sources.size());
+  for (const Id row : rows) ++counts[timeline.stream_of(row).source];
+  for (const Id row : usual) counts[timeline.stream_of(row).source] -= usual_weight;
+  MainSource main;
+  double most = 0;
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    if (counts[i] <= 0) continue;
+    ++main.of;
+    if (counts[i] < most || (counts[i] == most && timeline.sources[i].name > main.name)) continue;
+    most = counts[i];
+    main.name = timeline.sources[i].name;
+  }
+  return main;
 }
 
 Rows united(RowSpan a, RowSpan b) {

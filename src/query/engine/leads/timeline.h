@@ -39,11 +39,12 @@ struct Timeline {
     std::int64_t time_ns = 0;
     std::string_view message;
     Id stream = 0;
+    Id variant = kNoId;
     Id first_cell = 0;
     Id cell_count = 0;
     float weight = 1;  // How many events it stands for in a sample.
   };
-  // A service or, for events that name none, a `_source`.
+  // The events with one `_service`.
   struct Source {
     std::string_view name;
     Rows rows{};
@@ -71,6 +72,7 @@ struct Timeline {
     std::string_view name;
     std::size_t distinct = 0;
     bool is_measure = false;  // Its values are amounts, not labels.
+    bool is_machine = false;
     Rows rows{};
     std::vector<Id> terms{};                // Of each of `rows`.
     std::vector<FrequentValue> frequent{};  // Empty for a measure.
@@ -81,20 +83,36 @@ struct Timeline {
   std::vector<Id> cells;        // The terms of all events.
   std::vector<Source> sources;
   std::vector<Stream> streams;
+  // The templates that make up a quarter or more of a stream, but not all of it. Two statements can
+  // look like one pattern.
+  std::vector<Stream> variants;
   std::vector<Term> terms;
   std::vector<Field> fields;
-  event::Arena texts;  // Owns what the views point to.
-  double length = 0;   // Seconds; 0 unless there are events from different times.
+  event::Arena texts;      // Owns what the views point to.
+  double length = 0;       // Seconds; 0 unless there are events from different times.
+  std::size_t strays = 0;  // Events that were left out for being far older than the rest.
 
   double slot_length() const { return length / kSlots; }
   std::size_t slot_of(Id row) const;
   const Stream& stream_of(Id row) const { return streams[events[row].stream]; }
   std::span<const Id> terms_of(Id row) const;
+  // Whether it lasts to the end, or nearly.
+  bool is_current(Period period) const { return period.to >= 0.95 * length; }
   RowSpan within(RowSpan rows, Period period) const;
+  Rows errors_in(Rows rows) const;
   // How many events the rows stand for.
   double total(RowSpan rows) const;
   double per_minute(RowSpan rows, Period period) const;
 };
+
+// The source that has most of some rows, and the number of sources that have any.
+struct MainSource {
+  std::string_view name;
+  std::size_t of = 0;
+};
+// With `usual`, which are earlier rows that each count for `usual_weight`, only the excess counts.
+MainSource main_source_of(const Timeline& timeline, RowSpan rows, RowSpan usual = {},
+                          double usual_weight = 0);
 
 inline double size_of(RowSpan rows) { return static_cast<double>(rows.size()); }
 Rows united(RowSpan a, RowSpan b);

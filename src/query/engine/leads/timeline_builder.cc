@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
+#include "data/event/common_fields.h"
 #include "data/patterns/exceptions.h"
 #include "data/patterns/merge.h"
 #include "platform/base/hash.h"
 #include "query/engine/leads/vocabulary.h"
-#include "query/engine/operators/ranked_rows.h"
 #include "query/engine/stages/messages.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/level.h"
@@ -32,14 +32,6 @@ std::string_view string_at(const ColumnPtr& column, std::size_t row) {
   return value.type() == Type::kString ? value.as_string() : "";
 }
 
-std::vector<ColumnPtr> source_columns(const event::EventBatch& batch) {
-  std::vector<ColumnPtr> columns;
-  for (const std::string_view name : kServiceFields)
-    if (const ColumnPtr* column = batch.find(name)) columns.push_back(*column);
-  columns.push_back(resolve_field(batch, std::string(event::kSource)));
-  return columns;
-}
-
 // The place of the last column if all are null.
 std::size_t first_present(const std::vector<ColumnPtr>& columns, std::size_t row) {
   std::size_t place = 0;
@@ -47,16 +39,22 @@ std::size_t first_present(const std::vector<ColumnPtr>& columns, std::size_t row
   return place;
 }
 
-Severity severity_of_level(std::string_view level) {
-  if (level == "error" || level == "fatal") return Severity::kError;
-  return level == "warn" ? Severity::kWarning : Severity::kNormal;
+bool is_failure_code(ValueView value) {
+  const ValueView code = event::to_number(value);
+  return code.type() == Type::kInt && code.as_int() >= 400 && code.as_int() <= 599;
 }
 
-Severity severity_of_status(ValueView value) {
-  const ValueView code = event::to_number(value);
-  if (code.type() != Type::kInt || code.as_int() < 400 || code.as_int() > 599)
-    return Severity::kNormal;
-  return code.as_int() >= 500 ? Severity::kError : Severity::kWarning;
+// A few events from another day would squeeze all others into the last slots, where their start
+// would look like an onset. The pause after them must be longer than the time on either side of it.
+std::size_t count_strays(std::span<const Timeline::Event> events) {
+  constexpr std::int64_t kPauseMinNs = std::int64_t{3600} * 1'000'000'000;
+  std::size_t strays = 0;
+  for (std::size_t i = 1; i <= events.size() / 100; ++i)
+    if (events[i].time_ns - events[i - 1].time_ns >
+        std::max({kPauseMinNs, events.back().time_ns - events[i].time_ns,
+                  events[i - 1].time_ns - events[strays].time_ns}))
+      strays = i;
+  return strays;
 }
 
 void order_events(Timeline& timeline) {
@@ -69,10 +67,13 @@ void order_events(Timeline& timeline) {
   auto& events = timeline.events;
   std::ranges::sort(events, {},
                     [](const auto& each) { return std::tie(each.time_ns, each.message); });
+  timeline.strays = count_strays(events);
+  events.erase(events.begin(), events.begin() + static_cast<std::ptrdiff_t>(timeline.strays));
   for (Id row = 0; row < events.size(); ++row) {
     timeline.seconds.push_back(static_cast<double>(events[row].time_ns - events[0].time_ns) / 1e9);
     Timeline::Stream& stream = timeline.streams[events[row].stream];
     stream.rows.push_back(row);
+    if (events[row].variant != kNoId) timeline.variants[events[row].variant].rows.push_back(row);
     timeline.sources[stream.source].rows.push_back(row);
     for (const Id term : timeline.terms_of(row)) {
       Timeline::Field& field = timeline.fields[timeline.terms[term].field];
@@ -127,20 +128,29 @@ void TimelineBuilder::add(const event::EventBatch& batch) {
   std::vector<ColumnPtr> texts;
   for (const std::string_view name : message_fields_)
     texts.push_back(resolve_field(batch, std::string(name)));
-  const ColumnPtr messages = messages_of(texts);
-  const ColumnPtr templates = with_root_exceptions(templates_of(messages), texts);
+  const std::vector<ColumnPtr> whole = {
+      texts.size() == 1 ? texts.front() : resolve_field(batch, event::kComputedMessage)};
+  const ColumnPtr messages = messages_of(whole);
+  const ColumnPtr templates = with_root_exceptions(templates_of(messages), whole);
   const ColumnPtr times = resolve_field(batch, std::string(event::kTime));
   const ColumnPtr levels = resolve_field(batch, std::string(kLevelField));
   const ColumnPtr weights = resolve_field(batch, std::string(kWeightField));
-  const std::vector<ColumnPtr> sources = source_columns(batch);
+  const ColumnPtr errors = resolve_field(batch, event::kComputedError);
+  const ColumnPtr services = resolve_field(batch, event::kComputedService);
   std::vector<Input> inputs = inputs_of(batch);
   for (std::size_t row = 0; row < batch.rows(); ++row) {
     const ValueView time = times->view(row);
     if (time.type() != Type::kTimestamp || time.as_int() < 0) continue;
-    const Id source = source_id(string_at(sources[first_present(sources, row)], row));
+    const Id source = source_id(string_at(services, row));
     const auto first_cell = static_cast<Id>(timeline_.cells.size());
-    const Severity severity =
-        std::max(add_cells(inputs, row, source), severity_of_level(string_at(levels, row)));
+    const bool is_warning = add_cells(inputs, row, source) || string_at(levels, row) == "warn";
+    const ValueView error = errors->view(row);
+    const Severity severity = error.type() == Type::kBool && error.as_bool() ? Severity::kError
+                              : is_warning                                   ? Severity::kWarning
+                                                                             : Severity::kNormal;
+    // A lead names the stored field, unless the message is only a part of it.
+    const std::size_t text = first_present(texts, row);
+    const bool is_inner = string_at(texts[text], row).size() != string_at(whole[0], row).size();
     const std::string_view message = string_at(messages, row);
     const std::string_view pattern = string_at(templates, row);
     if (pattern.find("<duration>") != std::string_view::npos)
@@ -149,8 +159,8 @@ void TimelineBuilder::add(const event::EventBatch& batch) {
     timeline_.events.push_back(
         {.time_ns = time.as_int(),
          .message = timeline_.texts.copy(shortened(message)),
-         .stream =
-             stream_id({source, severity, pattern, message_fields_[first_present(texts, row)]}),
+         .stream = stream_id({source, severity, pattern,
+                              is_inner ? event::kComputedMessage : message_fields_[text]}),
          .first_cell = first_cell,
          .cell_count = static_cast<Id>(timeline_.cells.size()) - first_cell,
          .weight = std::clamp(static_cast<float>(weights->view(row).as_int()), 1.0F, 1e9F)});
@@ -171,8 +181,8 @@ std::vector<TimelineBuilder::Input> TimelineBuilder::inputs_of(
   return inputs;
 }
 
-Severity TimelineBuilder::add_cells(std::vector<Input>& inputs, std::size_t row, Id source) {
-  Severity severity = Severity::kNormal;
+bool TimelineBuilder::add_cells(std::vector<Input>& inputs, std::size_t row, Id source) {
+  bool has_failed = false;
   for (Input& input : inputs) {
     if (input.field->column->is_null(row)) continue;
     ValueView value = input.field->column->view(row);
@@ -184,9 +194,9 @@ Severity TimelineBuilder::add_cells(std::vector<Input>& inputs, std::size_t row,
     if (input.ids.size() <= source) input.ids.resize(source + 1, kNoId);
     if (input.ids[source] == kNoId) input.ids[source] = field_id(source, input.field->name);
     add_cell(input.ids[source], value);
-    if (input.is_status) severity = std::max(severity, severity_of_status(value));
+    has_failed = has_failed || (input.is_status && is_failure_code(value));
   }
-  return severity;
+  return has_failed;
 }
 
 Id TimelineBuilder::term_id(Id field, ValueView value) {
@@ -244,8 +254,12 @@ Id TimelineBuilder::field_id(Id source, std::string_view name) {
   if (const auto found = fields_.find({source, name}); found != fields_.end()) return found->second;
   name = timeline_.texts.copy(name);
   term_tables_.emplace_back();
-  timeline_.fields.push_back({.source = source, .name = name});
+  timeline_.fields.push_back({.source = source, .name = name, .is_machine = names_machine(name)});
   return fields_[{source, name}] = static_cast<Id>(timeline_.fields.size() - 1);
+}
+
+std::size_t TimelineBuilder::StreamHash::operator()(const StreamKey& key) const {
+  return base::xxh3(std::get<2>(key)) + std::get<0>(key);
 }
 
 Id TimelineBuilder::stream_id(StreamKey key) {
@@ -286,7 +300,20 @@ Result<> TimelineBuilder::merge_streams(const Cancellation& cancellation) {
     if (is_new) timeline_.streams.push_back({source, std::move(pattern), field, severity});
     new_ids[id] = found->second;
   }
-  for (Timeline::Event& each : timeline_.events) each.stream = new_ids[each.stream];
+  std::vector<Id> sizes(merged.size());
+  for (Id id = 0; id < counts.size(); ++id) sizes[new_ids[id]] += counts[id];
+  std::vector<Id> variants(counts.size(), kNoId);
+  for (const auto& [key, id] : streams_) {
+    const Id size = sizes[new_ids[id]];
+    if (counts[id] < kFrequentRowsMin || counts[id] == size || 4 * counts[id] < size) continue;
+    const auto& [source, severity, text, field] = key;
+    variants[id] = static_cast<Id>(timeline_.variants.size());
+    timeline_.variants.push_back({source, std::string(text), field, severity});
+  }
+  for (Timeline::Event& each : timeline_.events) {
+    each.variant = variants[each.stream];
+    each.stream = new_ids[each.stream];
+  }
   return {};
 }
 

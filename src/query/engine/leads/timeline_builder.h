@@ -1,11 +1,13 @@
 // Collects batches, in any order, into a Timeline. It copies what it keeps, cuts long texts and
-// skips events without a time. Belongs to one thread; the caller limits memory_bytes().
+// skips events without a time, and a few that are far older than the rest. Belongs to one thread;
+// the caller limits memory_bytes().
 #pragma once
 
 #include <map>
 #include <optional>
 #include <string>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -20,7 +22,8 @@ inline constexpr std::string_view kWeightField = "_spotlight_weight";
 
 class TimelineBuilder {
  public:
-  // An event's message is the first of these fields that it has. There must be at least one.
+  // An event's message is in the one field given. With several, it is `_message`, and they are the
+  // fields that this is made from.
   explicit TimelineBuilder(const std::vector<std::string>& message_fields);
 
   void add(const event::EventBatch& batch);
@@ -36,10 +39,13 @@ class TimelineBuilder {
     Id term = kNoId;
   };
   using StreamKey = std::tuple<Id, Severity, std::string_view, std::string_view>;
+  struct StreamHash {
+    std::size_t operator()(const StreamKey& key) const;
+  };
 
   std::vector<Input> inputs_of(const event::EventBatch& batch) const;
-  // Returns the severity that a status code implies.
-  Severity add_cells(std::vector<Input>& inputs, std::size_t row, Id source);
+  // Returns whether a status code tells of a failure.
+  bool add_cells(std::vector<Input>& inputs, std::size_t row, Id source);
   void add_cell(Id field, event::ValueView value);
   static void grow(std::vector<Bucket>& table);
   Id term_id(Id field, event::ValueView value);
@@ -50,9 +56,10 @@ class TimelineBuilder {
 
   Timeline timeline_;
   std::vector<std::string_view> message_fields_;
-  std::map<std::string_view, Id> sources_;
+  std::unordered_map<std::string_view, Id> sources_;
   std::map<std::pair<Id, std::string_view>, Id> fields_;
-  std::map<StreamKey, Id> streams_;  // By source, severity, template and message field.
+  // By source, severity, template and message field.
+  std::unordered_map<StreamKey, Id, StreamHash> streams_;
   // Open addressing, with a table for each field so that most stay in the CPU cache.
   std::vector<std::vector<Bucket>> term_tables_;
   std::size_t template_bytes_ = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -29,16 +30,34 @@ bool is_listed(std::string_view word, std::string_view list) {
   return list.find(" " + std::string(word) + " ") != std::string_view::npos;
 }
 
-// Never empty.
-std::vector<std::string> parts_of_name(std::string_view name) {
-  std::vector<std::string> parts(1);
+std::unordered_set<std::string_view> set_of(std::string_view list) {
+  std::unordered_set<std::string_view> words;
+  for (std::size_t at = 1; at < list.size(); at = list.find(' ', at) + 1)
+    words.insert(list.substr(at, list.find(' ', at) - at));
+  return words;
+}
+
+// Gives the place and size of at least one part.
+template <typename Take>
+void for_each_part(std::string_view name, Take take) {
+  std::size_t begin = 0;
   bool follows_lower = false;
-  for (const char c : name) {
-    const bool is_upper = c != base::to_lower(c);
-    if (!base::is_alphanumeric(c) || (is_upper && follows_lower)) parts.emplace_back();
-    if (base::is_alphanumeric(c)) parts.back() += base::to_lower(c);
-    follows_lower = base::is_alpha(c) && !is_upper;
+  for (std::size_t at = 0; at < name.size(); ++at) {
+    const bool is_upper = name[at] != base::to_lower(name[at]);
+    if (!base::is_alphanumeric(name[at]) || (is_upper && follows_lower)) {
+      take(begin, at - begin);
+      begin = is_upper ? at : at + 1;
+    }
+    follows_lower = base::is_alpha(name[at]) && !is_upper;
   }
+  take(begin, name.size() - begin);
+}
+
+std::vector<std::string> parts_of_name(std::string_view name) {
+  std::vector<std::string> parts;
+  for_each_part(name, [&](std::size_t begin, std::size_t size) {
+    parts.push_back(base::lower_case(name.substr(begin, size)));
+  });
   return parts;
 }
 
@@ -52,11 +71,12 @@ bool is_in_word(char c) {
          static_cast<unsigned char>(c) >= 0x80;
 }
 
-void add_word(std::string_view word, WordSet& words) {
-  const bool is_number = word.find_first_not_of("0123456789.") == std::string_view::npos &&
-                         std::ranges::count(word, '.') < 2;
-  std::string lower = base::lower_case(word);
-  if (word.size() >= 3 && !is_number && !is_listed(lower, kFillers)) words.insert(std::move(lower));
+bool is_telling(std::string_view lower) {
+  static const auto kFillerSet = set_of(kFillers);
+  const auto is_numeric = [](char c) { return c == '.' || base::is_digit(c); };
+  const bool is_number =
+      std::ranges::all_of(lower, is_numeric) && std::ranges::count(lower, '.') < 2;
+  return lower.size() >= 3 && !is_number && !kFillerSet.contains(lower);
 }
 
 }  // namespace
@@ -81,25 +101,42 @@ bool names_label(std::string_view field) {
                    " revision partition shard line asn ");
 }
 
-void add_words(std::string_view text, WordSet& words) {
+void for_each_word(std::string_view text, const std::function<void(std::string_view)>& take) {
+  std::string lower;
   for (std::size_t at = 0, end = 0; at < text.size(); at = ++end) {
     while (end < text.size() && is_in_word(text[end])) ++end;
-    if (at > 0 && text[at - 1] == '<') continue;
+    if (end - at < 3 || (at > 0 && text[at - 1] == '<')) continue;
     const std::string_view word = base::trim(text.substr(at, end - at), "._-");
-    add_word(word, words);
+    lower.resize(word.size());
+    std::ranges::transform(word, lower.begin(), base::to_lower);
+    if (is_telling(lower)) take(lower);
     // The parts of `web-1` would tie it to `web-2`.
-    if (std::ranges::none_of(word, base::is_digit))
-      for (const std::string& part : parts_of_name(word)) add_word(part, words);
+    if (std::ranges::any_of(word, [](char c) { return base::is_digit(c); })) continue;
+    for_each_part(word, [&](std::size_t begin, std::size_t size) {
+      const std::string_view part = std::string_view(lower).substr(begin, size);
+      if (size < word.size() && is_telling(part)) take(part);
+    });
   }
 }
 
+void add_words(std::string_view text, WordSet& words) {
+  for_each_word(text, [&](std::string_view word) { words.emplace(word); });
+}
+
 bool tells_of_change(const WordSet& words) {
+  static const auto kStemSet = set_of(kChangeStems);
   for (const std::string_view word : words)
     for (const std::string_view ending : {"", "e", "ed", "ing"})
-      if (word.ends_with(ending) &&
-          is_listed(word.substr(0, word.size() - ending.size()), kChangeStems))
+      if (word.ends_with(ending) && kStemSet.contains(word.substr(0, word.size() - ending.size())))
         return true;
   return false;
+}
+
+bool is_stack_frame(std::string_view message) {
+  const bool ends_with_place = message.ends_with(')') || message.ends_with(']') ||
+                               (!message.empty() && base::is_digit(message.back()));
+  return (message.starts_with("at ") && ends_with_place) || message.starts_with("File \"") ||
+         message.starts_with("... ") || message.find(" +0x") != std::string_view::npos;
 }
 
 std::optional<double> milliseconds_in(std::string_view message) {

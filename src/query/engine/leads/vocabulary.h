@@ -1,6 +1,7 @@
 // All that the search for leads assumes about names and English words. The rest is statistics.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -21,8 +22,13 @@ bool names_label(std::string_view field);
 // Adds the words that could tie two messages together, in lower case. Compounds such as `db_user`
 // are also added in parts. Plain numbers, placeholders and filler words are left out.
 void add_words(std::string_view text, WordSet& words);
+// The same words, perhaps repeated. Each is valid during its call.
+void for_each_word(std::string_view text, const std::function<void(std::string_view)>& take);
 // Whether one of them says that something was changed, as "deployed" does.
 bool tells_of_change(const WordSet& words);
+
+// A line of a stack trace that was shipped as an event of its own.
+bool is_stack_frame(std::string_view message);
 
 // The last duration in a message, such as "1.5 s".
 std::optional<double> milliseconds_in(std::string_view message);

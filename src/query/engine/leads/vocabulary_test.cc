@@ -22,6 +22,14 @@ TEST(Vocabulary, WordsLeaveOutWhatWouldTieUnrelatedLines) {
   EXPECT_TRUE(tells_of_change({"rotating"}));
 }
 
+TEST(Vocabulary, FramesAreToldFromSentences) {
+  for (const char* frame : {"at com.shop.Cart.add(Cart.java:7)", "at /app/cart.js:7:3",
+                            "File \"cart.py\", line 7, in add", "/app/cart.go:7 +0x1d"})
+    EXPECT_TRUE(is_stack_frame(frame)) << frame;
+  for (const char* text : {"", "at least one item is needed", "File not found"})
+    EXPECT_FALSE(is_stack_frame(text)) << text;
+}
+
 TEST(Vocabulary, ADurationNeedsItsUnit) {
   EXPECT_EQ(milliseconds_in("try 3 took 1.5s"), 1500);
   EXPECT_EQ(milliseconds_in("in 20 ms, 4 seats"), 20);

@@ -1,10 +1,12 @@
 #include "query/engine/operators/ranked_rows.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <iterator>
 #include <utility>
 
+#include "data/event/common_fields.h"
 #include "query/engine/operators/event_sample.h"
 #include "query/engine/operators/field_contrast.h"
 #include "query/engine/rows/row_spool.h"
@@ -163,7 +165,8 @@ class SpotlightRanker {
     counts_ = {.field = std::string(next)};
     field_bytes_ = 0;
     names_stratum_ = next == event::kSource || next == event::kIndex ||
-                     next == event::kSourcetype || std::ranges::count(kServiceFields, next) > 0;
+                     next == event::kSourcetype ||
+                     std::ranges::count(event::kServiceFields, next) > 0;
   }
 
   void add_hint(const SideCounts& total) const {

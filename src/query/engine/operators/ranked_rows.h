@@ -1,17 +1,12 @@
 // From counted values to the rows of `spotlight` with rank=true.
 #pragma once
 
-#include <array>
 #include <string_view>
 
 #include "query/engine/operators/operators.h"
 
 namespace lynxdb::query {
 
-// The first of these that an event has names its service.
-inline constexpr std::array<std::string_view, 10> kServiceFields = {
-    "service",  "service.name", "service_name", "app",       "application",
-    "app_name", "appname",      "program",      "container", "kubernetes.container_name"};
 inline constexpr std::string_view kRootExceptionFacet = "root_exception";
 
 // `counts` has the columns `field value stratum count selected sample`, in the order of the first

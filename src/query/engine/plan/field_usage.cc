@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "data/event/common_fields.h"
 #include "data/event/event_batch.h"
-#include "query/engine/operators/ranked_rows.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/aggregates/aggregate.h"
 #include "query/spl2/descriptor.h"
@@ -211,7 +211,7 @@ struct Before {
     if (mode == spl2::SpotlightMode::kPlain) return before;
     before.add(event::kTime);
     before.add(event::kSourcetype);
-    for (const std::string_view field : kServiceFields) before.add(field);
+    for (const std::string_view field : event::kServiceFields) before.add(field);
     return before;
   }
   FieldSet operator()(const spl2::CompareCommand&) { return FieldSet::everything(); }

@@ -1,5 +1,7 @@
 #include "query/engine/run/lead_rows.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -15,6 +17,8 @@ namespace lynxdb::query::leads {
 namespace {
 
 using event::ValueView;
+
+constexpr std::size_t kOnsetsMax = 5;
 
 ValueView text_cell(std::string_view text) {
   return text.empty() ? ValueView() : ValueView::string(text);
@@ -36,20 +40,32 @@ ValueView time_cell(const Timeline& timeline, double seconds) {
   return ValueView::timestamp(first_ns + std::min(ms, length_ms) * 1'000'000);
 }
 
-Result<> add_onset(const Timeline& timeline, const Symptom& symptom, RowSpool& out) {
+ValueView services_cell(std::size_t count) {
+  return count > 1 ? ValueView::integer(static_cast<std::int64_t>(count)) : ValueView();
+}
+
+Result<> add_onset(const Timeline& timeline, const Symptom& symptom, ValueView number,
+                   RowSpool& out) {
   constexpr std::array kNames = {"errors", "latency", "warnings", "volume", "silence"};
   const Period period = symptom.period;
-  const double count = timeline.total(timeline.within(symptom.rows, period));
+  const RowSpan rows = timeline.within(symptom.rows, period);
+  const double count = timeline.total(rows);
+  const MainSource source =
+      symptom.source.empty()
+          ? main_source_of(timeline, rows, timeline.within(symptom.rows, {0, period.from}),
+                           period.length() / period.from)
+          : MainSource{symptom.source, 1};
   return out.add({text_cell(kNames.at(static_cast<std::size_t>(symptom.signal))),
-                  time_cell(timeline, period.from), text_cell(symptom.source),
+                  time_cell(timeline, period.from), text_cell(source.name),
                   text_cell(symptom.field), symptom.value,
                   number_cell(timeline.per_minute(symptom.rows, {0, period.from})),
                   number_cell(timeline.per_minute(symptom.rows, period)), text_cell("per minute"),
                   ValueView::integer(std::llround(count)), ValueView(), ValueView(), ValueView(),
-                  period.to < timeline.length ? time_cell(timeline, period.to) : ValueView()});
+                  period.to < timeline.length ? time_cell(timeline, period.to) : ValueView(),
+                  services_cell(source.of), number, ValueView()});
 }
 
-Result<> add_lead(const Timeline& timeline, const Lead& lead, RowSpool& out) {
+Result<> add_lead(const Timeline& timeline, const Lead& lead, ValueView onset, RowSpool& out) {
   constexpr std::pair<std::string_view, std::string_view> kNamesAndUnits[] = {
       {"rare", "events"},     {"focus", "% affected"}, {"new", "per minute"},
       {"more", "per minute"}, {"gone", "per minute"},  {"fewer", "per minute"},
@@ -61,7 +77,24 @@ Result<> add_lead(const Timeline& timeline, const Lead& lead, RowSpool& out) {
                   text_cell(field), lead.value, number_cell(lead.before), number_cell(lead.after),
                   text_cell(unit), ValueView::integer(std::llround(timeline.total(lead.rows))),
                   text_cell(lead.sample), text_cell(lead.details), text_cell(lead.host),
-                  ValueView()});
+                  ValueView(), services_cell(lead.sources), lead.is_weak ? ValueView() : onset,
+                  lead.is_weak ? ValueView::boolean(true) : ValueView()});
+}
+
+// Current onsets come before all leads, so that the leads of one cannot hide another.
+Result<> add_rows(const Timeline& timeline, std::span<const Incident> onsets,
+                  const std::vector<Leads>& lists, std::uint64_t limit, RowSpool& out) {
+  const auto number = [&](std::size_t i) {
+    return onsets.empty() ? ValueView() : ValueView::integer(static_cast<std::int64_t>(i + 1));
+  };
+  for (std::size_t i = 0, written = 0; i < lists.size(); ++i) {
+    for (; written < onsets.size() && (written == i || timeline.is_current(onsets[written].period));
+         ++written)
+      TRY(add_onset(timeline, onsets[written].symptoms.front(), number(written), out));
+    for (std::size_t place = 0; place < lists[i].size() && (limit == 0 || place < limit); ++place)
+      TRY(add_lead(timeline, lists[i][place], number(i), out));
+  }
+  return {};
 }
 
 Result<> add_findings(const Timeline& timeline, std::int64_t since_ns, std::uint64_t limit,
@@ -72,20 +105,27 @@ Result<> add_findings(const Timeline& timeline, std::int64_t since_ns, std::uint
   }
   const std::int64_t first_ns = timeline.events.front().time_ns;
   const double since = static_cast<double>(std::max(since_ns, first_ns) - first_ns) / 1e9;
-  const auto incident = TRY(find_incident(timeline, since, execution.cancellation));
-  if (!incident) {
-    execution.hints.add(
-        "no rows: errors, latency and volume show no clear change; use a time range that starts "
-        "well before the trouble");
-    return {};
+  if (timeline.strays > 0)
+    execution.hints.add(fmt::format("spotlight: left out {} of the events, far older than the rest",
+                                    timeline.strays));
+  std::vector<Incident> incidents = TRY(find_incidents(timeline, since, execution.cancellation));
+  if (incidents.size() > kOnsetsMax) {
+    execution.hints.add(fmt::format(
+        "spotlight: {} of {} onsets are listed; narrow the search or the time range to see others",
+        kOnsetsMax, incidents.size()));
+    incidents.resize(kOnsetsMax);
   }
-  if (!incident->symptoms.empty()) TRY(add_onset(timeline, incident->symptoms.front(), out));
-  Leads leads = TRY(ranked_leads(timeline, *incident, execution.cancellation));
-  if (incident->symptoms.empty() && leads.empty())
+  const std::vector<Leads> lists =
+      TRY(ranked_leads(timeline, incidents, since, execution.cancellation));
+  if (incidents.empty())
+    execution.hints.add(fmt::format(
+        "{}: errors, latency and volume show no clear change; use a time range that starts "
+        "well before the trouble",
+        lists[0].empty() ? "no rows" : "only weak leads"));
+  else if (incidents[0].symptoms.empty() && lists[0].empty())
     execution.hints.add("no rows: spotlight finds no clear change since that time");
-  if (limit > 0 && leads.size() > limit) leads.resize(limit);
-  for (const Lead& lead : leads) TRY(add_lead(timeline, lead, out));
-  return {};
+  std::erase_if(incidents, [](const Incident& each) { return each.symptoms.empty(); });
+  return add_rows(timeline, incidents, lists, limit, out);
 }
 
 }  // namespace

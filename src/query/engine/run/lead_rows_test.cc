@@ -1,5 +1,6 @@
 // `spotlight` without a condition finds the onset and names the cause, says nothing about healthy
 // logs, and stays within its memory.
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -20,6 +21,7 @@ using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
+using ::testing::Not;
 
 class Spotlight : public ::testing::Test {
  protected:
@@ -101,6 +103,126 @@ TEST_F(Spotlight, AnEarlierChangeBeatsACloserHarmlessLine) {
   EXPECT_EQ(run(kRotation + "spotlight * limit=1").size(), 2U);
 }
 
+const std::string kPlaced =
+    R"(kind . " " . service . " " . coalesce(value, "-") . " " . coalesce(onset, "-") . if(weak, " weak", ""))";
+
+// Makes those events errors of a service.
+std::string failing(const std::string& condition, const std::string& service,
+                    const std::string& message) {
+  return fmt::format(R"(eval level = if({0}, "error", level), service = if({0}, "{1}", service), )"
+                     R"(message = if({0}, "{2}", message) | )",
+                     condition, service, message);
+}
+
+TEST_F(Spotlight, ANewErrorComesBeforeARareLine) {
+  EXPECT_THAT(run(kRotation + "spotlight"),
+              ElementsAre("errors -", "new wrong password", "rare ledger password rotated"));
+}
+
+TEST_F(Spotlight, ACurrentOnsetComesBeforeALargerOneThatIsOver) {
+  const std::string over = failing("_t > 1300 AND _t < 1600 AND _a < 900", "shop", "no cache");
+  const std::string current = "_t > 3000 AND _a < 120";
+  EXPECT_THAT(run(over + failing(current, "bank", "no disk") + "spotlight * limit=1", kPlaced),
+              ElementsAre("errors bank - 1", "new bank no disk 1", "errors shop - 2",
+                          "new shop no cache 2"));
+  EXPECT_THAT(
+      run(over + failing(current, "shop", "no cache") + R"(spotlight | where kind = "errors")",
+          R"(if(isnull(until), "current", "over"))"),
+      ElementsAre("current", "over"));
+}
+
+TEST_F(Spotlight, OnsetsBeyondTheFifthAreCounted) {
+  const std::string burst = "_t > 600 AND _t % 400 < 40";
+  EXPECT_EQ(run(failing(burst, "s", "failed") +
+                R"(eval service = if(service = "s", "s" . floor(_t / 400), service) | )"
+                R"(spotlight | where kind = "errors")")
+                .size(),
+            5U);
+  EXPECT_THAT(hints_, Contains(HasSubstr("5 of 7 onsets")));
+}
+
+TEST_F(Spotlight, AFewNewErrorsAreAWeakLeadAndMoreAreAnOnset) {
+  EXPECT_THAT(run(failing("_t = 3400 OR _t = 3500", "bank", "no disk") + "spotlight", kPlaced),
+              ElementsAre("new bank no disk - weak"));
+  EXPECT_THAT(hints_, Contains(HasSubstr("only weak leads")));
+  EXPECT_THAT(run(failing("_t > 3300 AND _t % 20 = 0", "bank", "no disk") + "spotlight", kPlaced),
+              ElementsAre("errors bank - 1", "new bank no disk 1"));
+}
+
+TEST_F(Spotlight, AModestRiseInKnownErrorsIsAWeakLead) {
+  EXPECT_THAT(
+      run(failing("_t % 600 = 1 OR (_t > 3300 AND _t % 30 = 0)", "bank", "no disk") + "spotlight",
+          kPlaced),
+      ElementsAre("more bank true - weak"));
+}
+
+TEST_F(Spotlight, AMessageThatStopsIsJudgedByItsExpectedCount) {
+  const auto until = [&](const std::string& second) {
+    return run(
+        R"(eval message = if(_t % 20 = 0 AND _t < )" + second + R"(, "paid", message) | spotlight)",
+        kPlaced);
+  };
+  EXPECT_THAT(until("2400"), ElementsAre("silence shop - 1", "gone shop paid 1"));
+  EXPECT_THAT(until("3400"), ElementsAre("gone shop paid - weak"));
+  EXPECT_THAT(until("3560"), IsEmpty());
+  // As many lines, but on a few occasions.
+  EXPECT_THAT(run(R"(eval message = if(_t % 800 < 35 AND _t < 2700, "paid", message) | spotlight)"),
+              IsEmpty());
+}
+
+TEST_F(Spotlight, AStatementThatStopsIsFoundWithinAPatternThatGoesOn) {
+  EXPECT_THAT(
+      run(R"(eval message = case(_t % 10 = 0, "sent the mail to 7", _t % 10 = 1 AND _t < 3000, )"
+          R"("sent the mail to 10.0.0.7", true, message) | spotlight)"),
+      ElementsAre("gone sent the mail to <host>"));
+}
+
+TEST_F(Spotlight, ARepeatingJobIsNoOnsetButACrashLoopIs) {
+  events_ = 18'000;
+  for (const std::string start : {"100", "400", "700"}) {
+    const std::string runs = "_t > " + start + " AND (_t - " + start + ") % 800 < 150";
+    EXPECT_THAT(run("eval message = if(_c > 200, \"exported\", message) | where _c <= 200 OR (" +
+                    runs + ") | spotlight | where isnull(weak)"),
+                IsEmpty())
+        << start;
+  }
+  EXPECT_THAT(run(failing("_t > 2400 AND _t % 200 < 50 AND _a < 300", "bank", "no disk") +
+                      "spotlight | head 1",
+                  kPlaced),
+              ElementsAre("errors bank - 1"));
+}
+
+TEST_F(Spotlight, TheLinesOfAStackTraceAreOneLead) {
+  EXPECT_THAT(
+      run(R"(eval message = if(_t > 3000 AND _t % 10 = 0, split("pool is closed;Traceback follows;)"
+          R"(at shop.Cart.add(Cart.java:7);raise Closed", ";"), message) | mvexpand message | )"
+          R"(eval level = if(message = "pool is closed", "error", level) | spotlight)"),
+      ElementsAre("errors -", "new pool is closed"));
+}
+
+TEST_F(Spotlight, AnOrdinaryLineWithALongPayloadIsNotRare) {
+  const std::string request = "password updated for " + std::string(120, 'x');
+  EXPECT_THAT(run(kRotation + R"(eval message = if(_t % 30 = 29, ")" + request +
+                  R"(" . if(_t = 2399, " and two more", ""), message) | spotlight)"),
+              Not(Contains(HasSubstr("two more"))));
+}
+
+TEST_F(Spotlight, AFewOldEventsMakeNoOnset) {
+  EXPECT_THAT(run("eval _time = _t + if(_t < 6, 0, 9000000) | spotlight"), IsEmpty());
+  EXPECT_THAT(hints_, Contains(HasSubstr("left out 6 of the events")));
+  EXPECT_THAT(run(kRotation + "eval _time = _t + if(_t < 6, 0, 9000000) | spotlight"),
+              Contains("rare ledger password rotated"));
+}
+
+TEST_F(Spotlight, ErrorsServicesAndMessagesAreThoseOfTheComputedFields) {
+  EXPECT_THAT(
+      run(R"(eval status = if(_t > 3000 AND _a < 300, 503, 200), container_name = "cart", )"
+          R"(message = if(status = 503, "{\"msg\":\"no stock\"}", message) | fields - service, level | )"
+          "spotlight * limit=1",
+          R"(kind . " " . service . " " . coalesce(field . " " . value, "-"))"),
+      ElementsAre("errors cart -", "new cart template(_message) no stock"));
+}
+
 TEST_F(Spotlight, TheOnsetHasItsTimesAndRates) {
   EXPECT_THAT(
       run(R"(eval level = if(_t >= 2000 AND _t <= 2600, "error", "info") | spotlight | head 1)",
@@ -164,10 +286,9 @@ TEST_F(Spotlight, TheSearchForRareEventsCanBeCancelled) {
   Cancellation cancellation;
   const auto timeline = std::move(builder).finish(cancellation);
   ASSERT_TRUE(timeline.has_value());
-  const Incident incident{.period = {100, 200}, .symptoms = {}};
-  EXPECT_TRUE(find_rare_events(*timeline, incident, {}, cancellation).has_value());
+  EXPECT_TRUE(collect_rare_events(*timeline, cancellation).has_value());
   cancellation.cancel();
-  EXPECT_FALSE(find_rare_events(*timeline, incident, {}, cancellation).has_value());
+  EXPECT_FALSE(collect_rare_events(*timeline, cancellation).has_value());
 }
 
 TEST_F(Spotlight, ARareEventHasItsExactTime) {

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "data/event/common_fields.h"
 #include "data/patterns/exceptions.h"
 #include "platform/base/hash.h"
 #include "query/engine/operators/event_sample.h"
@@ -39,7 +40,7 @@ std::vector<std::int64_t> strata_of(const EventBatch& batch) {
     }
   };
   add(event::kSourcetype, false);
-  for (const std::string_view name : kServiceFields) add(name, true);
+  for (const std::string_view name : event::kServiceFields) add(name, true);
   return strata;
 }
 
