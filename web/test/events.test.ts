@@ -294,8 +294,11 @@ suite(
         await lines.filter({ hasText: clockOf(other) }).click();
         await comesToMatch(() => me.panel.innerText(), new RegExp(`${clockOf(other)}\\s+info`));
         assert.equal(await me.page.locator("[aria-selected=true]").count(), 0);
-        await me.click("This trace");
-        await me.finds(countOf(({ trace_id }) => trace_id === other?.trace_id));
+        await me.click("Follow trace");
+        await comesToMatch(
+          () => me.page.getByRole("dialog").getByRole("status").innerText(),
+          new RegExp(`^${countOf(({ trace_id }) => trace_id === other?.trace_id)} events? `),
+        );
       },
       { query: "level=error" },
     );

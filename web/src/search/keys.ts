@@ -2,9 +2,10 @@
 import { place } from "../state/place";
 import { wrap } from "../state/settings";
 import { focusQuery } from "./editor/query_bar";
-import { list, returnToTop } from "./events/entries";
+import { cursor, entries, list, returnToTop } from "./events/entries";
 import { closeEvent, excludeAtCursor, moveBy, moveToError, openAtCursor } from "./events/moves";
 import { toggleLive } from "./question";
+import { followEvent } from "./request/follow";
 import { shiftRange, zoomOut } from "./time/zoom";
 
 function exclude() {
@@ -31,6 +32,10 @@ export const SEARCH_KEYS: Record<string, { does: string; act: () => unknown }> =
   Escape: {
     does: "Close the event or leave the query",
     act: () => (place.peek().event ? closeEvent() : returnToTop()),
+  },
+  f: {
+    does: "Follow the event's trace or request",
+    act: inList(() => followEvent(entries.peek()[cursor.peek()]?.row)),
   },
   x: { does: "Exclude this value, or messages like this one", act: exclude },
   t: { does: "Toggle live tail", act: toggleLive },

@@ -17,7 +17,7 @@ import {
   withoutTimeOptions,
 } from "../spl/pipeline";
 import { quoting } from "../spl/quote";
-import type { Place } from "../state/address";
+import { NO_REQUEST, type Place } from "../state/address";
 import { go, part, place } from "../state/place";
 import { storedRange } from "../state/session";
 import { utc, zone } from "../state/settings";
@@ -138,7 +138,7 @@ export function ask(changes: Partial<Place>) {
       0,
       HISTORY_LENGTH,
     );
-  go({ at: iso(now()), event: null, around: false, ...changes });
+  go({ at: iso(now()), event: null, around: false, ...NO_REQUEST, ...changes });
 }
 
 /** Patterns stay open while a search is refined, but a new statistic wants to be seen. */

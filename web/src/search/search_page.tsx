@@ -11,6 +11,7 @@ import { FieldList } from "./fields/field_list";
 import { FilterChips } from "./filter_chips";
 import { Histogram } from "./histogram/histogram";
 import { allLoads, answer, asksToWrite, startSearching } from "./loads";
+import { NewField } from "./new_field/start";
 import { Notice } from "./notice";
 import { asksForEvents, readsView, tab, text } from "./question";
 import "./search.css";
@@ -19,9 +20,11 @@ const Answer = onDemand(async () => (await import("./answer/answer")).Answer);
 const Patterns = onDemand(async () => (await import("./patterns/patterns")).Patterns);
 const Changes = onDemand(async () => (await import("./changes/changes")).Changes);
 const ConfirmWrite = onDemand(async () => (await import("./answer/confirm_write")).ConfirmWrite);
+const RequestView = onDemand(async () => (await import("./request/request_view")).RequestView);
 
 const VIEWS = { events: EventList, answer: Answer, patterns: Patterns, changes: Changes };
 const opened = part("event");
+const followed = part("request");
 
 function wantedView(): keyof typeof VIEWS {
   if (tab.value !== "" && tab.value !== "table") return tab.value;
@@ -73,6 +76,7 @@ const BusyBar = () => (
 );
 
 const OpenedEvent = () => opened.value && <EventPanel address={opened.value} />;
+const FollowedRequest = () => (followed.value ? <RequestView id={followed.value} /> : null);
 
 export function SearchPage() {
   useLayoutEffect(startSearching, []);
@@ -91,6 +95,8 @@ export function SearchPage() {
         <Results />
         <OpenedEvent />
       </div>
+      <FollowedRequest />
+      <NewField />
     </main>
   );
 }

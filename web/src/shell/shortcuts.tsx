@@ -30,6 +30,8 @@ export function onShortcut(event: KeyboardEvent) {
   const target = event.composedPath()[0] as HTMLElement;
   const isTyping = target.isContentEditable || target.matches("input, select, textarea");
   if (isTyping || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
+  // A dialog's keys come here once the control that had the focus is gone.
+  if (document.querySelector("dialog[open]")) return;
   if (event.key === "Enter" && target.matches("button, a")) return;
   if (event.key.length === 1 && !usesLetters.peek()) return;
   const key =

@@ -4,6 +4,17 @@ import type { EventAddress } from "../api/search";
 export const TABS = ["", "table", "events", "patterns", "changes"] as const;
 export type Tab = (typeof TABS)[number];
 
+export const NO_REQUEST = {
+  /** The id that is followed. */
+  request: "",
+  /** The time of the event that it was seen in, or `all`. Empty: the range of the search. */
+  request_at: "",
+  /** The field that it was seen in. */
+  request_field: "",
+  /** The `_id` of its opened event. */
+  request_event: "",
+};
+
 const TEXTS = {
   page: "search",
   /** The open rule or dashboard. */
@@ -40,6 +51,7 @@ const TEXTS = {
   previous: "",
   /** The field that patterns are made of, instead of the message and the error. */
   of: "",
+  ...NO_REQUEST,
 };
 
 export type Place = typeof TEXTS & {

@@ -40,7 +40,12 @@ export function readingTests({ visit }: Suite) {
       await values.evaluate((list) => list.scrollTo(0, 0));
       await comesToMatch(() => values.innerText(), /^_raw\s[\s\S]*charge failed/);
 
-      await me.click("This trace");
+      await me.click("Follow trace");
+      await becomes(
+        async () => (await me.page.locator("button.lane > :first-child").allInnerTexts()).sort(),
+        ["checkout", "inventory", "nginx", "payments"],
+      );
+      await me.click("Open as a search");
       await me.finds(4);
       const sources = await me.events.locator(".column").allInnerTexts();
       assert.deepEqual(sources.sort(), ["checkout", "inventory", "nginx", "payments"]);

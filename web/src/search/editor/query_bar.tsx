@@ -3,8 +3,10 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { deferred } from "../../state/deferred";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
+import { pastedId } from "../event/trace";
 import { fault, main } from "../loads";
 import { ask, draft, isLogql, pastQueries, tabFor, text, typedText } from "../question";
+import { follow } from "../request/follow";
 import { IndexPicker } from "../scope/index_picker";
 import { TimePicker } from "../time/time_picker";
 import { shiftRange, zoomOut } from "../time/zoom";
@@ -37,6 +39,8 @@ function loadAfterAnswer() {
 function run(q: string) {
   ask({ q, ...tabFor(q), ...(q !== text.peek() && { above: "" }) });
   editor?.show(q);
+  const id = pastedId(q);
+  if (id) follow(id);
 }
 
 function History({ close }: { close: () => void }) {

@@ -2,7 +2,7 @@
 import { useMemo, useState } from "preact/hooks";
 import { addressOf, type EventAddress, loadEvent } from "../../api/search";
 import { cell, cutFields, type Row, stringifyExact, textOf } from "../../api/values";
-import { iso, stamp, zoneName } from "../../format/time";
+import { stamp, zoneName } from "../../format/time";
 import { useLoad } from "../../state/load";
 import { go, linkTo, part, pinned, place } from "../../state/place";
 import { utc } from "../../state/settings";
@@ -15,15 +15,16 @@ import { describe, sayFailure } from "../../ui/toast";
 import { cursor, entries } from "../events/entries";
 import { Level } from "../events/event_line";
 import { closeEvent, neighbour } from "../events/moves";
-import { hasOwnRange, isLogql, narrow, range } from "../question";
+import { openedRow, sourceRow } from "../new_field/start";
+import { isLogql } from "../question";
+import { followEvent } from "../request/follow";
 import { FieldTree } from "./field_tree";
-import { type Trace, traceOf, traceQuery } from "./trace";
+import { traceOf } from "./trace";
 import { TraceLinks } from "./trace_links";
 import "./event.css";
 
 const Surroundings = onDemand(async () => (await import("./surroundings")).Surroundings);
 
-const TRACE_MARGIN_MS = 15 * 60_000;
 const isAround = part("around");
 const width = stored("event-width", 42);
 
@@ -48,21 +49,6 @@ function merged(row: Row, whole: Row): Row {
   };
 }
 
-/** The trace may have begun before the time range, or ended after it. */
-function showTrace(trace: Trace, ms: number) {
-  const { from, to } = range.peek();
-  const isOpenEnded = place.peek().to === "now";
-  narrow(traceQuery(trace), {
-    ...(isLogql.peek() && { dialect: "" }),
-    tab: "",
-    live: false,
-    ...(hasOwnRange.peek() && { from: iso(from), to: iso(to) }),
-    ...(ms - from < TRACE_MARGIN_MS &&
-      place.peek().from !== "all" && { from: iso(ms - TRACE_MARGIN_MS) }),
-    ...(to - ms < TRACE_MARGIN_MS && !isOpenEnded && { to: iso(ms + TRACE_MARGIN_MS) }),
-  });
-}
-
 function Actions({ address, row }: { address: EventAddress; row: Row }) {
   const copyWhole = async (write: (whole: Row) => string) => {
     const isCut = cutFields(row).length > 0;
@@ -78,8 +64,18 @@ function Actions({ address, row }: { address: EventAddress; row: Row }) {
         Around this event
       </button>
       {trace && (
-        <button type="button" onClick={() => showTrace(trace, Date.parse(address.time))}>
-          This {trace.kind}
+        <button type="button" onClick={() => followEvent(row)}>
+          Follow {trace.kind}
+        </button>
+      )}
+      {!isLogql.value && (
+        <button
+          type="button"
+          onClick={() => {
+            sourceRow.value = row;
+          }}
+        >
+          Make a field
         </button>
       )}
       <button
@@ -106,8 +102,7 @@ function Actions({ address, row }: { address: EventAddress; row: Row }) {
 }
 
 /** The list's row at once, and then the rest of the values that the list has cut. */
-function useEvent(address: EventAddress) {
-  const listed = listedRow(address);
+export function useEvent(address: EventAddress, listed = listedRow(address)) {
   const isComplete = listed !== undefined && cutFields(listed).length === 0;
   const fetched = useLoad<Row | undefined>(
     async ({ signal }) =>
@@ -133,6 +128,7 @@ function useEvent(address: EventAddress) {
 
 export function EventPanel({ address }: { address: EventAddress }) {
   const { row, error, loadWhole } = useEvent(address);
+  openedRow.current = row;
   const ms = Date.parse(address.time);
   const offset = zoneName(utc.value, ms);
   return (

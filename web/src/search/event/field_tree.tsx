@@ -5,11 +5,12 @@ import { copy } from "../../ui/clipboard";
 import { Icon, IconButton } from "../../ui/icon";
 import { Linked } from "../../ui/linked";
 import { type ListHandle, VirtualList } from "../../ui/virtual_list";
-import { Marked, words } from "../events/event_line";
+import { words } from "../events/event_line";
 import { messageField } from "../events/message";
 import { isFailure } from "../failure";
 import { FilterButtons } from "../fields/filter_buttons";
 import { columns, isLogql, narrow, text, toggleColumn } from "../question";
+import { WithIds } from "../request/follow";
 import { PIECE_LENGTH, rowsOfTree, type TreeNode, type TreeRow, treeOf } from "./tree";
 
 const FILTER_LENGTH_MAX = 500;
@@ -146,11 +147,20 @@ export function FieldTree({ row, onWhole }: FieldTreeProps) {
                   isFirst && node.label
                 )}
               </span>
-              <span class={isFailure(node.label, each.text) ? "text error" : "text"}>
+              <span
+                class={isFailure(node.label, each.text) ? "text error" : "text"}
+                data-field={node.field}
+              >
                 <Linked
                   text={each.text}
                   isCut={isLast ? node.isCut : each.text.length >= PIECE_LENGTH}
-                  draw={(piece) => <Marked text={piece} />}
+                  draw={(piece) => (
+                    <WithIds
+                      text={piece}
+                      row={row}
+                      field={node.isWhole ? (node.field ?? "") : node.label}
+                    />
+                  )}
                 />
                 {(isLast || (node.isBlock && isFirst)) && isOpen && node.isCut && (
                   <button

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Row } from "../../api/values";
 import { searchedWords } from "../../spl/pipeline";
-import { traceOf, traceQuery } from "../event/trace";
+import { traceOf } from "../event/trace";
 import { rowsOfTree, treeOf } from "../event/tree";
 import { lineOf } from "./message";
 import { columnsFor, instanceField } from "./origin";
@@ -80,11 +80,6 @@ test("a trace id is found under any spelling, and in the text", () => {
     { _raw: "trace: starting" },
   ];
   for (const row of without) assert.equal(traceOf(row), null);
-  assert.equal(traceQuery({ kind: "trace", id: ID }), `FROM * | search "${ID}" OR trace_id=${ID}`);
-  assert.match(
-    traceQuery({ kind: "request", id: "42", field: "x.req_id" }),
-    /search x\.req_id=42 OR request_id=42 OR/,
-  );
 });
 
 test("an opened event begins with its message and its stack, a row for each line", () => {

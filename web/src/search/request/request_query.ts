@@ -1,0 +1,43 @@
+// The search for the events of one request.
+import type { Query } from "../../api/search";
+import { iso, type Range } from "../../format/time";
+import { quoteField, quotePieces, quoteValue } from "../../spl/quote";
+
+export const EVENTS_MAX = 1000;
+/** A request can begin before the time that is looked at, and end after it. */
+export const MARGIN_MS = 3_600_000;
+/** Shorter ids occur by chance: as other numbers, or inside longer ids. */
+const WORD_LENGTH_MIN = 8;
+const TEXT_LENGTH_MIN = 16;
+const SPELLINGS = [
+  ...["trace_id", "traceID", "traceId", "trace.id"],
+  ...["request_id", "requestId", "requestID", "req_id", "correlation_id"],
+];
+
+/** `field` is where the id was seen, if anywhere. */
+export function idFields(id: string, field: string): string[] {
+  // The text of an older OTLP event lacks its id, so the usual field is named for a long id too.
+  const usual = id.length < WORD_LENGTH_MIN ? SPELLINGS : SPELLINGS.slice(0, 1);
+  return [...new Set([field, ...usual])].filter(
+    (name) => !/^(|index|earliest|latest)$/i.test(name),
+  );
+}
+
+export function requestSearch(id: string, field: string): string {
+  const phrase = quotePieces([id]);
+  const inText = id.length >= TEXT_LENGTH_MIN ? phrase : `TERM(${phrase}, word)`;
+  const terms = idFields(id, field).map((name) => `${quoteField(name)}=${quoteValue(id)}`);
+  return `FROM * | search ${(id.length < WORD_LENGTH_MIN ? terms : [inText, ...terms]).join(" OR ")}`;
+}
+
+/** Around `at`, the time of one of its events, or else around the search. Null is all time. */
+export function requestRange(at: string, search: Range | null): Range | null {
+  const ms = Date.parse(at);
+  const seen = at === "all" ? null : Number.isNaN(ms) ? search : { from: ms, to: ms };
+  return seen && { from: seen.from - MARGIN_MS, to: seen.to + MARGIN_MS };
+}
+
+export const timesOf = (range: Range | null): Omit<Query, "q"> => ({
+  tz: "UTC",
+  ...(range && { from: iso(range.from), to: iso(range.to) }),
+});
