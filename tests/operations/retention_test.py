@@ -153,6 +153,20 @@ def check_patterns_and_definitions(db):
     await_status(db, "no grace period", lambda status: "grace_until" not in status)
 
 
+def check_previews_count_unflushed_events(db):
+    send(db, "fresh", [20, 21])
+    flush(db)
+    send(db, "fresh", [30, 31, 32])
+
+    def previews_agree():
+        answer = db.request("PUT", "/api/v1/definitions/index/fresh?dry_run=true", "index: fresh\nretention: 7d\n")[1]
+        preview = indexes(db, "set", "fresh", "--retention", "7d", "--dry-run")
+        note = "5 events of the index fresh will then be deleted (retention)"
+        return events_of(preview["deletions"]) == {"fresh": 5} and note in json.loads(answer)["data"]["notes"]
+
+    await_true("five events in both previews", previews_agree)
+
+
 def check_bad_requests(db):
     for words, message in [(["set", "web", "--retention", "6"], "invalid retention period '6'"),
                            (["set", "*-web", "--max-size", "1gb"], "at its end"),
@@ -269,6 +283,6 @@ def check_another_configuration_at_the_start(db):
 
 # The checks build on each other.
 run([check_a_typo_during_an_upgrade, check_shorter_retention_waits_across_a_crash, check_patterns_and_definitions,
-     check_bad_requests, check_drop_and_undo, check_size_limits, check_nodes_that_disagree,
-     check_another_configuration_at_the_start],
+     check_previews_count_unflushed_events, check_bad_requests, check_drop_and_undo, check_size_limits,
+     check_nodes_that_disagree, check_another_configuration_at_the_start],
     settings={"retention": "6mon", "cluster.feature_level_max": 7, "storage.compaction_interval": "200ms"}, keys=True)

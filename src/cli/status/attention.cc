@@ -82,10 +82,12 @@ void add_resources(const Json& status, AttentionItems& items) {
 void add_retention(const Json& retention, std::int64_t now_ns, AttentionItems& items) {
   for (const Json& loss : retention["pending"].items()) {
     const std::int64_t left_ns = loss["delete_at"].time_ns().value_or(now_ns) - now_ns;
+    const double bytes = loss["bytes"].number();
     items.push_back(
         fmt::format("{} events ({}) of index {} will be deleted in {}: see lynxdb indexes pending",
-                    readable_count(loss["events"].number()), readable_bytes(loss["bytes"].number()),
-                    loss["index"].string(), readable_seconds(static_cast<double>(left_ns) / 1e9)));
+                    readable_count(loss["events"].number()),
+                    bytes > 0 ? readable_bytes(bytes) : "not flushed yet", loss["index"].string(),
+                    readable_seconds(static_cast<double>(left_ns) / 1e9)));
   }
   add_texts(retention["warnings"], "", items);
 }

@@ -331,6 +331,7 @@ Result<catalog::Plan> DefinitionRoutes::change(const Request& request, catalog::
   edit.editor = &editor;
   edit.rights = rights_of_caller(request);
   if (!edit.dry_run) edit.log_end = parts_.log_end;
+  edit.unflushed = parts_.unflushed;
   std::shared_ptr<const config::ServerConfig> config;
   {
     const base::MutexLock lock(mutex_);

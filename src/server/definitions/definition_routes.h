@@ -34,6 +34,7 @@ class DefinitionRoutes {
     std::function<bool()> catch_up;  // Empty on a single server.
     base::Log log;
     catalog::ReadLogEnd log_end{};
+    catalog::ReadUnflushed unflushed{};
   };
 
   DefinitionRoutes(Parts parts, const config::ServerConfig& config);

@@ -11,18 +11,6 @@
 namespace lynxdb::server {
 namespace {
 
-std::vector<metadata::SegmentEntry> unflushed_entries(const StoreStatus& store) {
-  std::vector<metadata::SegmentEntry> entries;
-  for (const IndexStatus& index : store.unflushed) {
-    metadata::SegmentEntry& entry = entries.emplace_back();
-    entry.index = index.name;
-    entry.rows = index.events;
-    entry.time_min_ns = index.first_ns.value_or(0);
-    entry.time_max_ns = index.last_ns.value_or(0);
-  }
-  return entries;
-}
-
 void write_losses(event::JsonWriter& out, std::string_view name, const indexes::Losses& losses) {
   out.name(name).begin_array();
   for (const metadata::Loss& loss : losses) {
@@ -86,6 +74,18 @@ Result<Response> change_index(Api& api, IndexVerb verb, const Request& request) 
 }
 
 }  // namespace
+
+std::vector<metadata::SegmentEntry> unflushed_entries(const StoreStatus& store) {
+  std::vector<metadata::SegmentEntry> entries;
+  for (const IndexStatus& index : store.unflushed) {
+    metadata::SegmentEntry& entry = entries.emplace_back();
+    entry.index = index.name;
+    entry.rows = index.events;
+    entry.time_min_ns = index.first_ns.value_or(0);
+    entry.time_max_ns = index.last_ns.value_or(0);
+  }
+  return entries;
+}
 
 void add_index_routes(Router& router, Api& api, base::ThreadPool& work,
                       const std::function<bool()>& catch_up) {

@@ -2,12 +2,17 @@
 #pragma once
 
 #include <functional>
+#include <vector>
 
+#include "consensus/metadata/state.h"
 #include "data/event/json_writer.h"
 #include "platform/base/thread_pool.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {
+
+// What previews of deletions count besides the segments. The entries have no size yet.
+std::vector<metadata::SegmentEntry> unflushed_entries(const StoreStatus& store);
 
 // `work` runs requests that wait for a flush or the metadata. `catch_up`: see auth::Authority.
 void add_index_routes(Router& router, Api& api, base::ThreadPool& work,

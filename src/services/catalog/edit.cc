@@ -11,6 +11,7 @@
 #include "platform/base/hash.h"
 #include "platform/base/stop_scope.h"
 #include "services/auth/access.h"
+#include "services/catalog/kinds/index.h"
 #include "services/catalog/role_changes.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
@@ -185,8 +186,11 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
   const std::string undropped = request.undrops ? request.puts.front().name : "";
   for (const Kind* kind : kinds) {
     if (kind->preview == nullptr) continue;
-    const Effects effects = TRY(kind->preview({state, after, config, now_ns, request.log_end,
-                                               request.audience, request.editor, undropped}));
+    const Proposal proposal{
+        state, after, config, now_ns, request.log_end, request.audience, request.editor, undropped};
+    const Effects effects = TRY(kind->name == kIndexKind.name && request.unflushed
+                                    ? Result<Effects>(preview_index(proposal, request.unflushed()))
+                                    : kind->preview(proposal));
     plan.notes.insert(plan.notes.end(), effects.notes.begin(), effects.notes.end());
     plan.warnings.insert(plan.warnings.end(), effects.warnings.begin(), effects.warnings.end());
     records.insert(records.end(), effects.records.begin(), effects.records.end());

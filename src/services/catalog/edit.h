@@ -38,6 +38,9 @@ struct Plan {
   std::string fingerprint() const;
 };
 
+// The events that are in no segment yet, as one entry for each index.
+using ReadUnflushed = std::function<std::vector<metadata::SegmentEntry>()>;
+
 // The caller has checked the permissions.
 struct Edit {
   // A change to who owns or reads the definitions in `puts`. Their stored texts stay.
@@ -53,6 +56,7 @@ struct Edit {
   // The command commits only if the revisions that this saw are still current.
   std::function<bool(const Plan&)> precondition{};
   ReadLogEnd log_end{};  // For Proposal.
+  ReadUnflushed unflushed{};
   // For Kind::is_open_to(), which must hold before and after each change.
   const auth::Rights* rights = nullptr;
   // Asked while the change is checked. Once its commit has begun, it runs to its end.

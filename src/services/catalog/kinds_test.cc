@@ -93,6 +93,23 @@ TEST(Kinds, OnlyShorterRetentionIsDestructive) {
   }
 }
 
+TEST(Kinds, AnIndexPreviewCountsUnflushedEventsByAgeButNotBySize) {
+  const metadata::State state;
+  const config::ServerConfig config;
+  metadata::SegmentEntry unflushed;
+  unflushed.index = "web";
+  unflushed.rows = 12;
+  unflushed.time_min_ns = unflushed.time_max_ns = 1;
+  const auto last_note = [&](const std::string& limit) {
+    const metadata::Records after = records_of({"index: web\n" + limit});
+    const std::int64_t now_ns = std::chrono::nanoseconds(1000h).count();
+    return preview_index({state, after, config, now_ns}, {&unflushed, 1}).notes.back();
+  };
+  EXPECT_EQ(last_note("retention: 7d"),
+            "12 events of the index web will then be deleted (retention)");
+  EXPECT_EQ(last_note("max_size: 1gb"), "size limits count events only once they are flushed");
+}
+
 TEST(Kinds, SplunkStanzasWithCollidingNamesDoNotRefuseTheOthers) {
   std::vector<SourceFile> files{
       {"eventtypes.conf", "[x\xFE]\nsearch = a\n[x\xFF]\nsearch = b\n[y]\nsearch = c\n"},

@@ -55,6 +55,20 @@ export function dataTests(self: Suite) {
 
   section(
     self,
+    "indexes",
+    "the preview of a limit counts events that have just arrived",
+    () => self.server.ingest(Array(4).fill({ timestamp: daysAgo(3) }), { "X-Index": "fresh" }),
+    async (admin, me) => {
+      await admin.lists("Stored indexes", /fresh 4 (not flushed yet|[1-9][\d.]* K?B) /);
+      await me.click("Set limits of fresh");
+      await admin.fill({ Retention: "1d" });
+      await me.press("Enter");
+      await admin.isTold(/4 events of the index fresh will then be deleted/);
+    },
+  );
+
+  section(
+    self,
     "deletes",
     "a delete is previewed, undone, repeated and erased",
     async () => {

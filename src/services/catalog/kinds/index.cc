@@ -90,7 +90,13 @@ Result<> check_index(const Node& document, std::vector<std::string>& warnings) {
   return {};
 }
 
-Result<Effects> preview_index(const Proposal& proposal) {
+Result<Effects> preview_flushed(const Proposal& proposal) { return preview_index(proposal, {}); }
+
+}  // namespace
+
+const Kind kIndexKind = {.name = "index", .check = check_index, .preview = preview_flushed};
+
+Effects preview_index(const Proposal& proposal, std::span<const metadata::SegmentEntry> unflushed) {
   const auto before =
       with_overrides(proposal.config.retention, index_rules(proposal.state.records));
   const auto after = with_overrides(proposal.config.retention, index_rules(proposal.after));
@@ -101,16 +107,14 @@ Result<Effects> preview_index(const Proposal& proposal) {
                   .is_destructive = true};
   const metadata::StatePtr visible = metadata::VisibleStates().filter(proposal.state);
   for (const metadata::Loss& loss :
-       forecast_losses(visible == nullptr ? proposal.state.segments : visible->segments, {}, before,
-                       after, retention::grace_end_ns(proposal.now_ns, grace)))
+       forecast_losses(visible == nullptr ? proposal.state.segments : visible->segments, unflushed,
+                       before, after, retention::grace_end_ns(proposal.now_ns, grace)))
     effects.notes.push_back(loss_text(loss) + " will then be deleted (" + std::string(loss.reason) +
-                            "), not counting unflushed events");
+                            ")");
+  if (!unflushed.empty() && after.bytes_by_index != before.bytes_by_index)
+    effects.notes.emplace_back("size limits count events only once they are flushed");
   return effects;
 }
-
-}  // namespace
-
-const Kind kIndexKind = {.name = "index", .check = check_index, .preview = preview_index};
 
 retention::Rules index_rules(const metadata::Records& records) {
   retention::Rules rules;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,9 @@
 namespace lynxdb::catalog {
 
 extern const Kind kIndexKind;
+
+// The kind's preview, which also counts `unflushed`; see metadata::forecast_losses().
+Effects preview_index(const Proposal& proposal, std::span<const metadata::SegmentEntry> unflushed);
 
 // The per-index entries of all stored definitions.
 retention::Rules index_rules(const metadata::Records& records);

@@ -7,6 +7,9 @@ import { Preview } from "../parts/dialogs";
 import { Listing } from "../parts/listing";
 import { Notes } from "../parts/notes";
 
+/** Events get their compressed size when they are flushed. */
+export const UNFLUSHED = "not flushed yet";
+
 export const Deletions = ({
   isUndated,
   ...props
@@ -35,7 +38,7 @@ export const Deletions = ({
         isNumber: true,
         cell: ({ exact, events }) => (exact ? "" : "up to ") + rounded(events),
       },
-      { name: "Size", isNumber: true, cell: (row) => bytes(row.bytes) },
+      { name: "Size", isNumber: true, cell: (row) => (row.bytes ? bytes(row.bytes) : UNFLUSHED) },
       !isUndated && { name: "Due", cell: ({ delete_at }) => <When time={delete_at} /> },
     ]}
   />

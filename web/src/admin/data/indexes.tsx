@@ -10,14 +10,13 @@ import { Action, Facts, Meter, Noted, When } from "../parts/cells";
 import { Listing } from "../parts/listing";
 import { LoadState, Notes } from "../parts/notes";
 import { may, openDialog, sectionAt, useCurrent, useWatched } from "../state";
-import { Deletions, IndexDialog } from "./deletions";
+import { Deletions, IndexDialog, UNFLUSHED } from "./deletions";
 
 export const INDEX: Kind = {
   id: "index",
   noun: "index policy",
   needs: "admin",
   nameHint: "An index, or a pattern such as web-*, which applies to each match separately.",
-  caveat: "Limits also apply to events that have just arrived, which this preview may not count",
   settings: [
     {
       key: "retention",
@@ -51,9 +50,11 @@ const columnsFor = (totalBytes: number): Column<StoredIndex>[] => [
   {
     name: "Size",
     isNumber: true,
-    cell: ({ storage_bytes: size }) =>
+    cell: ({ storage_bytes: size, event_count }) =>
       size === undefined ? (
         "–"
+      ) : size === 0 && event_count ? (
+        UNFLUSHED
       ) : (
         <>
           {bytes(size)} <Meter percent={(100 * size) / (totalBytes || 1)} />
@@ -152,7 +153,10 @@ export function Indexes() {
           of={{
             Indexes: rounded(indexes.length),
             Events: rounded(total("event_count")),
-            Size: bytes(total("storage_bytes")),
+            Size:
+              total("storage_bytes") === 0 && total("event_count")
+                ? UNFLUSHED
+                : bytes(total("storage_bytes")),
           }}
         />
       )}

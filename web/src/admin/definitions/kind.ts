@@ -25,8 +25,6 @@ export interface Kind {
   /** The text of a new one, below its name. */
   template?: string;
   nameHint?: string;
-  /** Added to the preview of a destructive change. */
-  caveat?: string;
   /** Without them there is only the YAML. */
   settings?: Setting[];
   /** Shown beside the editor. */

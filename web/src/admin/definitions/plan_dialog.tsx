@@ -73,7 +73,7 @@ export function PlanDialog({
       commit={commit}
       onDone={onDone}
     >
-      {(plan) => <PlanView plan={plan} caveat={kind.caveat} isFromFile={edit.from_apply} />}
+      {(plan) => <PlanView plan={plan} isFromFile={edit.from_apply} />}
     </Preview>
   );
 }
