@@ -172,14 +172,15 @@ void list_keys(Api& api, const ExchangePtr& exchange) {
 }
 
 void auth_status(Api& api, const ExchangePtr& exchange) {
-  const metadata::ApiKey* key = exchange->request().caller->key();
+  const auth::Caller& caller = *exchange->request().caller;
+  const metadata::ApiKey* key = caller.key();
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("mode", to_string(api.gate.authority().mode()));
   if (key != nullptr && auth::is_person(*key)) out.member("person", key->name);
-  out.name("key")
-      .raw(key == nullptr ? "null" : auth::key_json(*key, api.clock.wall_ns()))
-      .end_object();
+  out.name("key").raw(key == nullptr ? "null" : auth::key_json(*key, api.clock.wall_ns()));
+  out.member("can_edit", caller.may(auth::Permission::kEdit));
+  out.member("can_edit_lookups", caller.may(auth::Permission::kTables)).end_object();
   exchange->respond(data_response(text));
 }
 

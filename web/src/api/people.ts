@@ -23,6 +23,8 @@ export interface Visitor {
   /** Missing for an API key. */
   person?: string;
   key: { scope: string } | null;
+  can_edit?: boolean;
+  can_edit_lookups?: boolean;
 }
 
 export const loadVisitor = () => request<Visitor>("auth/status");

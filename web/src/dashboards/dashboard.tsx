@@ -12,7 +12,7 @@ import { moment } from "../format/time";
 import { parseAddress } from "../state/address";
 import { type Load, useLoad } from "../state/load";
 import { go, linkTo, place } from "../state/place";
-import { server } from "../state/session";
+import { canEdit, server } from "../state/session";
 import { utc, zone } from "../state/settings";
 import { copy } from "../ui/clipboard";
 import { IconButton } from "../ui/icon";
@@ -85,10 +85,10 @@ function Actions({ dashboard }: { dashboard: Dashboard }) {
   const actions: Action[] = [
     ["Kiosk mode", () => go({ kiosk: "1" })],
     ["Copy link", copyLink],
-    ["Save a copy", () => setDialog("copy")],
     ["Download YAML", () => downloadYaml(name, text)],
   ];
-  if (!builtin) actions.push(["Delete", () => setDialog("delete")]);
+  if (canEdit.value) actions.splice(2, 0, ["Save a copy", () => setDialog("copy")]);
+  if (canEdit.value && !builtin) actions.push(["Delete", () => setDialog("delete")]);
   const remove = async () => {
     await deleteDashboard(dashboard);
     go(pageAt("dashboards"));
@@ -96,7 +96,7 @@ function Actions({ dashboard }: { dashboard: Dashboard }) {
   };
   return (
     <>
-      <Button onClick={() => beginEditing(dashboard)}>Edit</Button>
+      {canEdit.value && <Button onClick={() => beginEditing(dashboard)}>Edit</Button>}
       <ActionMenu name="Dashboard actions" class="button" actions={actions} />
       {dialog === "copy" && (
         <CopyDialog draft={{ base: dashboard, spec, earlier: [] }} onClose={close} />
@@ -207,10 +207,10 @@ function Loaded({ dashboard, load }: { dashboard: Dashboard; load: Load<Dashboar
       {spec.panels.length === 0 && !isKiosk && (
         <div class="placeholder">
           <h2>This dashboard has no panels yet</h2>
-          <p>
+          <p hidden={!canEdit.value}>
             Write one here, or run a search and choose <b>Add to dashboard</b>.
           </p>
-          <Button onClick={addPanel}>Add the first panel</Button>
+          {canEdit.value && <Button onClick={addPanel}>Add the first panel</Button>}
         </div>
       )}
     </>

@@ -6,6 +6,7 @@ import { Link, pageAt } from "../editing/link";
 import { Page } from "../editing/page";
 import { counted } from "../format/number";
 import { useLoad } from "../state/load";
+import { canEdit, NEEDS_EDIT } from "../state/session";
 import { describe } from "../ui/toast";
 import { NewDashboardDialog } from "./dialogs";
 import { drafts } from "./draft";
@@ -56,9 +57,13 @@ export function DashboardList() {
               onInput={({ currentTarget }) => setWords(currentTarget.value)}
             />
           )}
-          <Button kind="primary" onClick={() => setCreating(true)}>
-            New dashboard
-          </Button>
+          {canEdit.value ? (
+            <Button kind="primary" onClick={() => setCreating(true)}>
+              New dashboard
+            </Button>
+          ) : (
+            <span class="faint">{NEEDS_EDIT}</span>
+          )}
         </div>
       </div>
       <Fault>{error && describe(error)}</Fault>
@@ -67,7 +72,7 @@ export function DashboardList() {
       {own?.length === 0 && (
         <div class="placeholder">
           <h2>No saved dashboards yet</h2>
-          <p>
+          <p hidden={!canEdit.value}>
             Run a search and choose <b>Add to dashboard</b>, or start with an empty one.
           </p>
         </div>

@@ -8,6 +8,7 @@ import { Page } from "../editing/page";
 import { bytes, counted, rounded } from "../format/number";
 import { stamp } from "../format/time";
 import { useLoad } from "../state/load";
+import { canEditLookups } from "../state/session";
 import { utc } from "../state/settings";
 import { addStyles } from "../ui/on_demand";
 import { describe, sayFailure } from "../ui/toast";
@@ -60,6 +61,7 @@ const tableColumns = (onDelete: (table: LookupTable) => void): Column<LookupTabl
         <button
           type="button"
           class="link"
+          hidden={!canEditLookups.value}
           aria-label={`Delete ${table.name}`}
           onClick={() => onDelete(table)}
         >
@@ -82,16 +84,22 @@ export function LookupsPage() {
       <div class="page-head">
         <h1>Lookups</h1>
         <div class="buttons">
-          <Button kind="primary" onClick={() => setUploading(true)}>
-            Upload CSV
-          </Button>
+          {canEditLookups.value ? (
+            <Button kind="primary" onClick={() => setUploading(true)}>
+              Upload CSV
+            </Button>
+          ) : (
+            <span class="faint">
+              Read-only: changes need the scope admin, or a role that can edit.
+            </span>
+          )}
         </div>
       </div>
       <Fault>{load.error.value && describe(load.error.value)}</Fault>
       {tables?.length === 0 && (
         <div class="placeholder">
           <h2>No lookup tables yet</h2>
-          <p>
+          <p hidden={!canEditLookups.value}>
             Upload a CSV file, or end a search with <code>| outputlookup NAME</code>. Then add its
             columns to events with <code>| lookup NAME field</code>.
           </p>

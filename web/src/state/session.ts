@@ -66,6 +66,11 @@ export const usesKeys = computed(
   () => server.error.value?.status === 403 || (server.data.value?.auth.mode ?? "off") !== "off",
 );
 
+/** Of dashboards and saved searches. False only once the server has said so. */
+export const canEdit = computed(() => visitor.data.value?.can_edit !== false);
+export const canEditLookups = computed(() => visitor.data.value?.can_edit_lookups !== false);
+export const NEEDS_EDIT = "Read-only: changes need a role that can edit.";
+
 /** The server was empty when the page came, and its first events may still be arriving. */
 export const isFilling = signal(false);
 

@@ -167,4 +167,39 @@ export function accessTests(self: Suite) {
       }
     },
   );
+
+  self.visit(
+    "dashboards, saved searches and lookups offer only the changes that a key may make",
+    async (me) => {
+      const admin = new Admin(me);
+      await self.server.ingest([{ n: 1 }]);
+      await define(self.server, "role: viewer\ncan: [read]\n---\ndashboard: wall\npanels: []\n");
+      const open = (name: string) =>
+        me.page.getByRole("navigation", { name: "Pages" }).getByRole("link", { name }).click();
+      const offers = (name: string, count: number) => becomes(() => me.button(name).count(), count);
+      // The scope `query` can change dashboards and searches, but not lookups.
+      for (const [rights, edits] of [
+        [{ roles: ["viewer"] }, 0],
+        [{ scope: "query" }, 1],
+      ] as const) {
+        if (edits) await me.startOver(`${self.server.url}/ui/#page=admin`);
+        await admin.signIn(await newKey({ name: `edits${edits}`, ...rights }));
+        await open("Lookups");
+        await admin.reads(/Read-only: changes need/);
+        await offers("Upload CSV", 0);
+        await open("Dashboards");
+        await admin.link("wall").waitFor();
+        await offers("New dashboard", edits);
+        await admin.link("wall").click();
+        await me.button("Dashboard actions").waitFor();
+        await offers("Edit", edits);
+        await open("Search");
+        await me.click("Saved");
+        await admin.isTold(edits ? /Save/ : /Read-only: changes need/);
+        await offers("Save", edits);
+        await offers("Add to dashboard", edits);
+      }
+    },
+    { address: "#page=admin" },
+  );
 }

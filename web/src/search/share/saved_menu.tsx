@@ -13,6 +13,7 @@ import { harmlessScope, typedQuery } from "../../spl/index_scope";
 import { formatAddress, parseAddress } from "../../state/address";
 import { useLoad } from "../../state/load";
 import { place } from "../../state/place";
+import { canEdit, NEEDS_EDIT } from "../../state/session";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { describe, say } from "../../ui/toast";
@@ -72,29 +73,33 @@ function SavedSearches({ close }: { close: () => void }) {
   };
   return (
     <div class="saved">
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          if (namesake)
-            setFault("This name is already in use. Replacing the search affects everyone.");
-          else save().catch(showFault);
-        }}
-      >
-        <input
-          aria-label="Search name"
-          placeholder="Search name"
-          required
-          value={name}
-          onInput={({ currentTarget }) => setName(currentTarget.value)}
-        />
-        <button
-          type={namesake ? "button" : "submit"}
-          class="button"
-          onClick={() => namesake && save().catch(showFault)}
+      {!canEdit.value ? (
+        <p class="faint">{NEEDS_EDIT}</p>
+      ) : (
+        <form
+          onSubmit={(event) => {
+            event.preventDefault();
+            if (namesake)
+              setFault("This name is already in use. Replacing the search affects everyone.");
+            else save().catch(showFault);
+          }}
         >
-          {namesake ? "Replace" : "Save"}
-        </button>
-      </form>
+          <input
+            aria-label="Search name"
+            placeholder="Search name"
+            required
+            value={name}
+            onInput={({ currentTarget }) => setName(currentTarget.value)}
+          />
+          <button
+            type={namesake ? "button" : "submit"}
+            class="button"
+            onClick={() => namesake && save().catch(showFault)}
+          >
+            {namesake ? "Replace" : "Save"}
+          </button>
+        </form>
+      )}
       <p role="alert" class="error">
         {fault || (load.error.value && describe(load.error.value))}
       </p>
@@ -119,11 +124,13 @@ function SavedSearches({ close }: { close: () => void }) {
               Delete for everyone
             </button>
           ) : (
-            <IconButton
-              icon="close"
-              label={`Delete ${search.name}`}
-              onClick={() => setDoomed(search.id)}
-            />
+            canEdit.value && (
+              <IconButton
+                icon="close"
+                label={`Delete ${search.name}`}
+                onClick={() => setDoomed(search.id)}
+              />
+            )
           )}
         </div>
       ))}

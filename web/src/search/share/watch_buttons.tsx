@@ -3,6 +3,7 @@
 import { signal } from "@preact/signals";
 import { NOTHING_OPEN } from "../../state/address";
 import { go } from "../../state/place";
+import { canEdit } from "../../state/session";
 import { IconButton } from "../../ui/icon";
 import { isLogql } from "../question";
 
@@ -17,12 +18,14 @@ export const WatchButtons = () => (
         onClick={() => go({ ...NOTHING_OPEN, page: "alerts", view: "new-from-search" })}
       />
     )}
-    <IconButton
-      icon="panels"
-      label="Add to dashboard"
-      onClick={() => {
-        isAddingPanel.value = true;
-      }}
-    />
+    {canEdit.value && (
+      <IconButton
+        icon="panels"
+        label="Add to dashboard"
+        onClick={() => {
+          isAddingPanel.value = true;
+        }}
+      />
+    )}
   </>
 );
