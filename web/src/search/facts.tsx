@@ -1,12 +1,13 @@
 // The line below the query: how much was found, and the ways to look at it.
 
+import { useState } from "preact/hooks";
 import { counted, duration, rounded } from "../format/number";
 import { COUNT_OVER_TIME, withRecipe } from "../spl/chart_recipe";
 import { keepsTimeOrder } from "../spl/pipeline";
 import type { Tab } from "../state/address";
 import { go, linkTo, pinned, place } from "../state/place";
 import { copy } from "../ui/clipboard";
-import { Icon } from "../ui/icon";
+import { Icon, IconButton } from "../ui/icon";
 import { drawing } from "./answer/drawing";
 import { entries } from "./events/entries";
 import { rest } from "./events/pages";
@@ -98,6 +99,7 @@ export function Facts({
   showsFields: boolean;
   toggleFields: () => void;
 }) {
+  const [showsMore, setShowsMore] = useState(false);
   const tookMs = main.value.meta.value.took_ms;
   return (
     <div class="facts">
@@ -139,6 +141,13 @@ export function Facts({
           <Icon name="link" />
           Share
         </button>
+        <IconButton
+          class="icon-button more-switch"
+          icon="more"
+          label="More controls"
+          pressed={showsMore}
+          onClick={() => setShowsMore(!showsMore)}
+        />
       </div>
     </div>
   );
