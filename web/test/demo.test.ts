@@ -17,6 +17,16 @@ suite("demo", startDemoServer, (self) => {
         .getByText("pool size changed from 50 to 5")
         .first()
         .waitFor();
+
+      // The tutorial's way. Another service than the first one logs the deployment.
+      await me.page.getByRole("link", { name: "Services" }).click();
+      await me.settle();
+      await me.page.locator(".service").first().getByText("What changed?").click();
+      await me.page
+        .locator(".results")
+        .getByText("pool size changed from 50 to 5")
+        .first()
+        .waitFor();
     },
     { address: "#page=lookups" },
   );

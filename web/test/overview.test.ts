@@ -40,6 +40,24 @@ async function start() {
     })),
     { "X-Index": "pods" },
   );
+  const minutes = (first: number, last: number, fields: object) =>
+    Array.from({ length: last - first + 1 }, (_, n) => ({
+      time: at(60 * (first + n)),
+      env: "production",
+      ...fields,
+    }));
+  await server.ingest(
+    [
+      ...minutes(60, 179, { service: "orders", message: "order placed" }),
+      ...minutes(150, 156, { service: "orders", level: "error", message: "pool timed out" }),
+      ...minutes(170, 170, { service: "orders", message: "cache warmed" }),
+      ...minutes(175, 177, { service: "orders", env: "staging", message: "order placed" }),
+      ...minutes(60, 114, { service: "mailer", message: "mail sent" }),
+      ...minutes(70, 70, { service: "backup", message: "backup done" }),
+    ],
+    { "X-Index": "shop" },
+  );
+  await server.ingest(minutes(178, 179, { service: "orders", message: "order placed" }));
   return server;
 }
 
@@ -75,6 +93,65 @@ suite(
         await me.finds(5);
       },
       { address: `#page=services&${TIMES}`, options: DARK_AND_NARROW },
+    );
+
+    self.visit(
+      "Services keeps the index, filters, shows silent services and prefers a new error",
+      async (me) => {
+        const cards = me.page.locator(".service");
+        const texts = async () => (await cards.allInnerTexts()).join("|").replace(/\s+/g, " ");
+        await me.finds(71);
+        await me.page.getByRole("link", { name: "Services" }).click();
+        await comesToMatch(
+          texts,
+          /^mailer .*Silent since [^|]*\|orders .* 71 events .*New error since .*7 times pool timed out\|backup .*Silent since/,
+        );
+        await me.page.getByLabel("Filter events").fill("env=production");
+        await me.press("Enter");
+        await comesToMatch(texts, /orders .* 68 events/);
+        await me.checkAccessibility("silent services", ".services");
+        for (const [name, count] of [
+          ["orders", 68],
+          ["pool timed out", 7],
+          ["mailer", 55],
+        ] as const) {
+          await cards.getByRole("link", { name }).click();
+          await me.finds(count);
+          await me.page.goBack();
+        }
+        await choose(me, "Index", "All indexes");
+        await comesToMatch(texts, /orders .* 70 events/);
+        await me.page.getByLabel("Filter events").fill("(env=staging");
+        await me.press("Enter");
+        await comesToMatch(() => me.page.getByRole("alert").innerText(), /\S/);
+        assert.equal(await cards.count(), 0);
+      },
+      { address: `#in=shop&from=${at(7200)}&to=${at(10_800)}` },
+    );
+
+    self.visit(
+      "the field list makes room for an open event, and a phone shows mostly events",
+      async (me) => {
+        const fields = me.page.getByRole("complementary", { name: "Fields" });
+        await me.events.first().click();
+        await fields.waitFor({ state: "hidden" });
+        const isCut = (cell: Element) => cell.scrollWidth > cell.clientWidth;
+        assert.equal(await me.events.locator(".column").first().evaluate(isCut), false);
+        await me.click("Fields");
+        await fields.waitFor();
+        await me.click("Fields");
+        await me.click("Close the event");
+        await fields.waitFor();
+
+        await me.page.setViewportSize({ width: 390, height: 844 });
+        await me.button("Share").waitFor({ state: "hidden" });
+        const box = await me.page.getByRole("region", { name: "Results" }).boundingBox();
+        assert.ok(box && box.y < 0.37 * 844, `the results begin at ${box?.y}`);
+        await me.click("More controls");
+        for (const name of ["Share", "Zoom out", "Saved"]) await me.button(name).waitFor();
+        await me.checkAccessibility("a phone", "header, .query-bar, .facts");
+      },
+      { query: "item", options: { viewport: { width: 1360, height: 560 } } },
     );
 
     self.visit(

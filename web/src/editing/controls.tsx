@@ -10,6 +10,8 @@ interface FieldProps {
   label: string;
   value: string;
   onChange: (value: string) => void;
+  /** On Enter, and on leaving it after a change. */
+  onCommit?: () => void;
   hint?: string;
   placeholder?: string;
   required?: boolean;
@@ -33,6 +35,7 @@ export function Field(props: FieldProps) {
     autofocus: props.isFirst,
     class: props.isCode ? "mono" : undefined,
     "aria-describedby": hint ? `${id}-hint` : undefined,
+    onChange: props.onCommit,
     onInput: (event: Event) => onChange((event.currentTarget as HTMLInputElement).value),
   };
   const typed = { ...common, placeholder: props.placeholder, spellcheck: false };

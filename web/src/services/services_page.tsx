@@ -1,13 +1,15 @@
-// An overview to start from: each service with its volume, errors and newest new pattern.
-import { useState } from "preact/hooks";
+// An overview to start from: each service with its volume, errors and a new pattern.
+import { useEffect, useState } from "preact/hooks";
 import { Button, Fault, Field } from "../editing/controls";
 import { Link } from "../editing/link";
 import { Page } from "../editing/page";
 import { counted, rounded } from "../format/number";
 import { askFor, isAllTime } from "../search/question";
 import { TimePicker } from "../search/time/time_picker";
+import { ALL_INDEXES } from "../spl/index_scope";
+import { eventsQuery, withoutTimeOptions } from "../spl/pipeline";
 import { go, part } from "../state/place";
-import { isEmpty } from "../state/session";
+import { indexes, isEmpty } from "../state/session";
 import { addStyles } from "../ui/on_demand";
 import { describe } from "../ui/toast";
 import { ServiceCard } from "./service_card";
@@ -19,17 +21,19 @@ addStyles(css);
 
 const CARDS_AT_ONCE = 48;
 const ORDERS: Record<string, (a: Service, b: Service) => number> = {
-  Errors: (a, b) => b.errors - a.errors,
-  "Error rate": (a, b) => b.errors / b.events - a.errors / a.events,
+  Errors: (a, b) => Number(b.hasStopped ?? 0) - Number(a.hasStopped ?? 0) || b.errors - a.errors,
+  "Error rate": (a, b) => b.errors / (b.events || 1) - a.errors / (a.events || 1),
   Events: (a, b) => b.events - a.events,
   Name: (a, b) => a.name.localeCompare(b.name),
 };
 const groupedBy = part("view");
+const scope = part("in");
+const filters = part("filters");
 const optionsOf = (names: string[]) => names.map((name) => [name, name] as const);
 
 const NoEvents = () => (
   <div class="placeholder">
-    <h2>No events in this time range</h2>
+    <h2>No {filters.value.length > 0 && "matching "}events in this time range</h2>
     {isEmpty.value || isAllTime.value ? (
       <Link class="link" to={{ page: "add-data" }}>
         Add data
@@ -41,12 +45,20 @@ const NoEvents = () => (
 );
 
 export function ServicesPage() {
-  const { services, patterns, fields, readAll } = useServices(groupedBy.value);
+  const [filter = ""] = filters.value;
+  const source = {
+    q: eventsQuery(withoutTimeOptions(filter)),
+    in: scope.value || ALL_INDEXES,
+    field: groupedBy.value || "_service",
+  };
+  const { all, services, earlier, patterns, fields, readAll } = useServices(source);
+  const [typed, setTyped] = useState(filter);
+  useEffect(() => setTyped(filter), [filter]);
+  const applyFilter = () => go({ filters: typed.trim() ? [typed.trim()] : [] });
   const [wanted, setWanted] = useState("");
   const [order, setOrder] = useState("Errors");
   const [shown, setShown] = useState(CARDS_AT_ONCE);
-  const error = services.error.value ?? patterns.error.value ?? fields.error.value;
-  const all = (!services.error.value && services.data.value) || [];
+  const error = [services, earlier, patterns, fields].map((load) => load.error.value).find(Boolean);
   const names = all.map(({ name }) => name);
   const found = all
     .filter(({ name }) => name.toLowerCase().includes(wanted.toLowerCase()))
@@ -70,7 +82,7 @@ export function ServicesPage() {
           {services.busy.value
             ? `Counting… ${progress === null ? "" : `${Math.floor(progress)}%`}`
             : all.length > 0 &&
-              `${all.length === SERVICES_MAX ? "The busiest " : ""}${rounded(all.length)} in all indexes, with ${counted(
+              `${all.length >= SERVICES_MAX ? "The busiest " : ""}${rounded(all.length)} in ${source.in === ALL_INDEXES ? "all indexes" : source.in}, with ${counted(
                 all.reduce((sum, { events }) => sum + events, 0),
                 "event",
               )}`}
@@ -80,6 +92,23 @@ export function ServicesPage() {
         </div>
       </div>
       <div class="form-row">
+        <Field
+          label="Index"
+          value={source.in}
+          options={[
+            [ALL_INDEXES, "All indexes"],
+            ...optionsOf(indexes.data.value?.indexes.map(({ name }) => name) ?? []),
+          ]}
+          onChange={(index) => go({ in: index })}
+        />
+        <Field
+          label="Filter events"
+          placeholder="env=production"
+          isCode
+          value={typed}
+          onChange={setTyped}
+          onCommit={applyFilter}
+        />
         <Field label="Find a service" value={wanted} onChange={setWanted} />
         <Field
           label="Group by"
@@ -95,7 +124,7 @@ export function ServicesPage() {
         />
       </div>
       <Fault>{error && describe(error)}</Fault>
-      {(services.meta.value.partial || patterns.meta.value.partial) && (
+      {[services, earlier, patterns].some(({ meta }) => meta.value.partial) && (
         <p class="banner wary">
           Some partitions cannot be reached, so their newest events are missing.
         </p>
@@ -112,12 +141,13 @@ export function ServicesPage() {
       )}
       {services.data.value?.length === 0 && !services.isBehind.value && <NoEvents />}
       {all.length > 0 && found.length === 0 && <p class="placeholder">No service has that name.</p>}
-      <ul class={services.busy.value ? "stale" : ""}>
+      <ul class={services.busy.value || earlier.busy.value ? "stale" : ""}>
         {found.slice(0, shown).map((service) => (
           <ServiceCard
             key={service.name}
             service={service}
-            search={searchOf(service, names)}
+            source={source}
+            search={searchOf(source, service, names)}
             pattern={newest?.byService.get(service.name) ?? noPattern}
           />
         ))}

@@ -1,26 +1,29 @@
 // Loads the overview. The patterns take longer, so they have a query of their own.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { now } from "../api/http";
 import type { Watcher } from "../api/jobs";
 import { type Fields, loadFields, rowsOf, runQuery } from "../api/search";
 import { numberOf } from "../api/values";
 import { iso, type Range, spanMs } from "../format/time";
-import { SERVICE_FIELDS } from "../search/events/origin";
 import { FIELD_SAMPLE } from "../search/fields/field_data";
 import { askedAt, range } from "../search/question";
+import { piped } from "../spl/pipeline";
 import { useLoad } from "../state/load";
 import { adjust } from "../state/place";
 import { refreshEvery, zone } from "../state/settings";
 import {
+  eventsOf,
   type NewPattern,
   newPatternOf,
   newPatternQuery,
   SERVICES_MAX,
   type Service,
+  type Source,
   serviceOf,
   UNSAMPLED_MAX,
   volumeQuery,
   withEarlier,
+  withSilence,
 } from "./service_queries";
 
 interface NewPatterns {
@@ -28,7 +31,7 @@ interface NewPatterns {
   isSampled: boolean;
 }
 
-async function loadRows(
+export async function loadRows(
   kind: string,
   q: string,
   { from, to }: Range,
@@ -42,35 +45,43 @@ async function loadRows(
   return { ...reply, data: rowsOf(reply.data) };
 }
 
-async function hasManyEvents(within: Range, signal: AbortSignal) {
-  const q = `FROM * | head ${UNSAMPLED_MAX + 1} | stats count`;
+async function hasManyEvents(source: Source, within: Range, signal: AbortSignal) {
+  const q = piped(eventsOf(source), `head ${UNSAMPLED_MAX + 1} | stats count`);
   const { data } = await loadRows("service-events", q, within, { signal });
   return (numberOf(data[0]?.count) ?? 0) > UNSAMPLED_MAX;
 }
 
-/** `field` names the services. Empty: whichever usual one an event has. */
-export function useServices(field: string) {
-  const names = field ? [field] : SERVICE_FIELDS;
+export function useServices(source: Source) {
   const { from, to } = range.value;
   const times = { from: iso(from), to: iso(to), tz: zone.value };
-  const inputs = [field, times, askedAt.value];
-  const services = useLoad<Service[]>(async (watcher) => {
-    const reply = await loadRows(
-      "services",
-      volumeQuery(names, { from, to }),
-      { from, to },
-      watcher,
-    );
-    return { ...reply, data: reply.data.map((row) => serviceOf(row, names, { from, to })) };
-  }, inputs);
+  const inputs = [source, times, askedAt.value];
+  const both = withEarlier({ from, to });
+  const useVolumes = (kind: string, within: Range) =>
+    useLoad<Service[]>(async (watcher) => {
+      if (within.from === within.to) return { data: [], meta: {}, bytes: 0 };
+      const reply = await loadRows(kind, volumeQuery(source, { from, to }), within, watcher);
+      return { ...reply, data: reply.data.map((row) => serviceOf(row, { from, to })) };
+    }, inputs);
+  const services = useVolumes("services", { from, to });
+  const earlier = useVolumes("earlier-services", { from: both.from, to: from });
+  // Until both have arrived, the cards stay as they are, so that they don't jump.
+  const all = useRef<Service[]>([]);
+  const current = services.isBehind.value ? undefined : services.data.value;
+  const before = earlier.busy.value ? undefined : !earlier.error.value && earlier.data.value;
+  all.current = useMemo(
+    () =>
+      current && (before !== undefined || all.current.length === 0)
+        ? withSilence(current, before || [], { from, to }, now())
+        : all.current,
+    [current, before],
+  );
   // Reading everything is expensive, so the choice does not carry over to another range.
   const [readsAllOf, setReadsAllOf] = useState("");
   const readsAll = readsAllOf === JSON.stringify(inputs);
   const patterns = useLoad<NewPatterns>(
     async (watcher) => {
-      const both = withEarlier({ from, to });
-      const isSampled = !readsAll && (await hasManyEvents(both, watcher.signal));
-      const q = newPatternQuery(names, { from, to }, isSampled);
+      const isSampled = !readsAll && (await hasManyEvents(source, both, watcher.signal));
+      const q = newPatternQuery(source, { from, to }, isSampled);
       const reply = await loadRows("new-patterns", q, both, watcher);
       const byService = new Map(reply.data.map((row) => newPatternOf(row, isSampled)));
       return { ...reply, data: { byService, isSampled } };
@@ -78,17 +89,25 @@ export function useServices(field: string) {
     [inputs, readsAll],
   );
   const fields = useLoad<Fields>(
-    ({ signal }) => loadFields({ ...times, q: "FROM *", sample: FIELD_SAMPLE }, signal),
-    [times],
+    ({ signal }) =>
+      loadFields({ ...times, q: eventsOf(source, "*"), sample: FIELD_SAMPLE }, signal),
+    [times, source.in],
   );
   useEffect(() => {
     const pauseMs = spanMs(refreshEvery.value);
     if (!pauseMs) return;
     const timer = setInterval(() => {
-      if (!services.busy.peek() && !patterns.busy.peek() && !document.hidden)
+      if (![services, earlier, patterns].some(({ busy }) => busy.peek()) && !document.hidden)
         adjust({ at: iso(now()) });
     }, pauseMs);
     return () => clearInterval(timer);
   }, [refreshEvery.value]);
-  return { services, patterns, fields, readAll: () => setReadsAllOf(JSON.stringify(inputs)) };
+  return {
+    all: services.error.value ? [] : all.current,
+    services,
+    earlier,
+    patterns,
+    fields,
+    readAll: () => setReadsAllOf(JSON.stringify(inputs)),
+  };
 }

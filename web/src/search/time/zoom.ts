@@ -6,7 +6,7 @@ import { fittedRange } from "../histogram/fitted";
 import { askFor, hasOwnRange, isLogql, range } from "../question";
 
 const absolute = ({ from, to }: Range) => ({ from: iso(from), to: iso(to) });
-const selectionOf = ({ from, to }: Range) => `${iso(from)}/${iso(to)}`;
+export const selectionOf = ({ from, to }: Range) => `${iso(from)}/${iso(to)}`;
 
 let lastZoom: { outer: Pick<Place, "from" | "to" | "at">; inner: Range } | undefined;
 
