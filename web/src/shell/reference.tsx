@@ -25,8 +25,8 @@ export function Reference() {
         HTTP API reference (OpenAPI)
       </a>
       <p class="faint">
-        Packages install the guide in <code>/usr/share/doc/lynxdb</code>. In the sources, it is{" "}
-        <code>docs/guide</code>.
+        To read and search the manual, open <code>/usr/share/doc/lynxdb/manual/index.html</code>{" "}
+        where the package is installed, or <code>manual/index.html</code> from the archive.
       </p>
     </>
   );
