@@ -84,7 +84,8 @@ def check_builtins(db):
            "k8s.container.name": "a", "message": "failed"}
     db.post("/api/v1/ingest?index=pods", "".join(json.dumps({**pod, "level": level}) + "\n"
                                                  for level in ("error", "warn", "info", "info")))
-    expected = {"errors": {"Errors": 1, "Warnings": 1, "Error rate": 25}, "ingest-volume": {"Events": 508},
+    expected = {"errors": {"Errors": 2, "Warnings": 1, "Error rate": round(100 * 2 / 508, 2)},
+                "ingest-volume": {"Events": 508},
                 "access-logs": {"Requests": 4, "Server errors": 25, "Clients": 4, "Data sent": 40},
                 "kubernetes": {"Events": 4, "Errors": 1, "Pods": 1}, "usage": {"Events": 508}}
     assert sorted(names(db)) == sorted(expected)
@@ -136,7 +137,7 @@ def check_editing(db):
 
 def check_audiences(db):
     key = {"Authorization": "Bearer " + db.create_key(name="web", scope="query", indexes=["web"])}
-    assert names(db, key) == ["access-logs", "ingest-volume"]
+    assert sorted(names(db, key)) == ["access-logs", "errors", "ingest-volume"]
     call(db, "GET", "/shop", None, key, 404)
     call(db, "PUT", "/shop", {"dashboard": "shop", "title": "Ours"}, key)
     assert call(db, "GET", "/shop")["spec"]["title"] == "shop"

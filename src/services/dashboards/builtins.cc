@@ -7,47 +7,56 @@ namespace {
 
 constexpr std::string_view kErrorsYaml = R"(dashboard: errors
 title: Errors
-description: Errors in all indexes, where they come from and what they say
+description: Errors and 5xx responses in all indexes, where they come from and what they say
 since: 24h
 refresh: 1m
-filters: [_source, host]
+filters: [_service, _source, host]
 panels:
   - title: Errors
-    query: FROM * | search _level>=error | stats count AS errors
+    query: FROM * | search _error=true | stats count AS errors
+    sparkline: true
+    compare: true
     width: 3
     height: 1
   - title: Warnings
     query: FROM * | search _level=warn | stats count AS warnings
+    sparkline: true
+    compare: true
     width: 3
     height: 1
   - title: Error rate
-    description: Errors as a share of the events that have a level
+    description: Errors as a share of all events
     query: |-
-      FROM * | search {events}
-      | stats count(eval(_level>="error")) AS errors, count
-      | eval rate = round(100 * errors / count, 2) | table rate
+      FROM * | stats count(eval(_error=true)) AS errors, count
+      | eval error_rate = round(100 * errors / count, 2) | table error_rate
     unit: percent
+    sparkline: true
+    compare: true
     width: 3
     height: 1
   - title: Hosts with errors
-    query: FROM * | search _level>=error | stats dc(host) AS hosts
+    query: FROM * | search _error=true | stats dc(host) AS hosts
+    sparkline: true
+    compare: true
     width: 3
     height: 1
   - title: Errors and warnings
-    query: FROM * | search _level>=warn | timechart count by _level
+    query: |-
+      FROM * | search _error=true OR _level=warn
+      | eval kind = if(_level>="error" OR _error=false, _level, "5xx") | timechart count by kind
     type: bar
     width: 8
-  - title: Errors by source
-    query: FROM * | search _level>=error | stats count by _source | sort -count | head 10
+  - title: Errors by service
+    query: FROM * | search _error=true | stats count AS errors by _service | sort -errors | head 10
     width: 4
   - title: Most common errors
-    query: FROM * | search _level>=error | patterns | head 10 | table count, pattern
+    query: FROM * | search _error=true | patterns | head 10 | table count, pattern
     width: 8
   - title: Errors by host
-    query: FROM * | search _level>=error | stats count by host | sort -count | head 10
+    query: FROM * | search _error=true | stats count AS errors by host | sort -errors | head 10
     width: 4
   - title: Latest errors
-    query: FROM * | search _level>=error | sort -_time | head 50
+    query: FROM * | search _error=true | sort -_time | head 50
     height: 3
 )";
 
@@ -60,6 +69,8 @@ filters: [host, {method}, {status}]
 panels:
   - title: Requests
     query: FROM * | search {events} | stats count AS requests
+    sparkline: true
+    compare: true
     width: 3
     height: 1
   - title: Server errors
@@ -67,17 +78,23 @@ panels:
     query: |-
       FROM * | search {events}
       | stats count(eval({status}>=500)) AS failed, count
-      | eval rate = round(100 * failed / count, 2) | table rate
+      | eval error_rate = round(100 * failed / count, 2) | table error_rate
     unit: percent
+    sparkline: true
+    compare: true
     width: 3
     height: 1
   - title: Clients
     query: FROM * | search {events} | stats estdc({client}) AS clients
+    sparkline: true
+    compare: true
     width: 3
     height: 1
   - title: Data sent
     query: FROM * | search {events} | stats sum({bytes}) AS sent
     unit: bytes
+    sparkline: true
+    compare: true
     width: 3
     height: 1
   - title: Requests by status
@@ -97,7 +114,8 @@ panels:
   - title: Paths with server errors
     query: |-
       FROM * | search {events} {status}>=500
-      | eval path = replace({path}, "[?].*", "") | stats count by path | sort -count | head 10
+      | eval path = replace({path}, "[?].*", "")
+      | stats count AS errors by path | sort -errors | head 10
     width: 4
   - title: Top clients
     query: FROM * | search {events} | stats count by {client} | sort -count | head 10
@@ -119,7 +137,7 @@ panels:
     width: 3
     height: 1
   - title: Errors
-    query: FROM * | search {events} _level>=error | stats count AS errors
+    query: FROM * | search {events} _error=true | stats count AS errors
     width: 3
     height: 1
   - title: Pods
@@ -136,17 +154,19 @@ panels:
     type: area
     width: 6
   - title: Errors by container
-    query: FROM * | search {events} _level>=error | timechart count by {container}
+    query: FROM * | search {events} _error=true | timechart count by {container}
     type: bar
     width: 6
   - title: Busiest pods
     query: FROM * | search {events} | stats count by {pod} | sort -count | head 10
     width: 6
   - title: Pods with errors
-    query: FROM * | search {events} _level>=error | stats count by {pod} | sort -count | head 10
+    query: |-
+      FROM * | search {events} _error=true
+      | stats count AS errors by {pod} | sort -errors | head 10
     width: 6
   - title: Latest errors
-    query: FROM * | search {events} _level>=error | sort -_time | head 50
+    query: FROM * | search {events} _error=true | sort -_time | head 50
     height: 3
 )";
 
@@ -286,7 +306,7 @@ std::string Builtin::default_text() const { return filled_in(yaml, variants.fron
 
 std::span<const Builtin> builtins() {
   static const std::vector<Builtin> all = {
-      {"errors", {{{"{events}", "_level=*"}}}, kErrorsYaml},
+      {"errors", {{{"{events}", "_level=* OR _error=true"}}}, kErrorsYaml},
       {"access-logs",
        {// The common and combined formats, JSON of applications and of nginx, ECS, OpenTelemetry.
         access_fields("method", "uri", "status", "bytes", "client_ip"),

@@ -154,9 +154,7 @@ Result<std::string> changes_tool(const Arguments& arguments, Backend& backend) {
        piped(both, fmt::format(R"(spotlight _time >= "{}" rank=true limit={})", start,
                                both.rows_max + 1))},
       {"Rare and new messages around the onset of errors (those before it may be the cause)",
-       piped(both,
-             fmt::format(R"(spotlight _level IN ("error", "fatal") onset=true since="{}" limit=0)",
-                         start))},
+       piped(both, fmt::format(R"(spotlight _error=true onset=true since="{}" limit=0)", start))},
       {"The onset of errors, latency or volume, then the likeliest causes (start with these)",
        piped(both, fmt::format(R"(spotlight * since="{}" limit=0)", start))}};
   std::string text = fmt::format("selected: {0} to {1}\nbaseline: {2} to {0}\n", start,
@@ -218,10 +216,12 @@ constexpr Tool kTools[] = {
      "Events "
      "come newest first, and fields that are visible in _raw are not repeated. Prefer aggregates "
      "to long lists. Examples:\n"
-     "FROM * | search \"connection refused\" _level>=error\n"
+     "FROM * | search \"connection refused\" _error=true\n"
+     "FROM * | stats count(eval(_error)) AS errors, count by _service\n"
      "FROM web | search status>=500 | stats count, p99(ms) by host | sort -count\n"
      "FROM * | timechart span=5m count by _level\n"
      "FROM web | spotlight ms > 1000\n"
+     "Every event has _error (a level of error or worse, or a 5xx status), _service and _message. "
      "Other commands: where, eval, rex, table, top, dedup, head, join, transaction.",
      kQueryParameters, query_tool},
     {"fields", "List indexes and fields",
