@@ -3,6 +3,7 @@
 
 import { addingTests } from "./mixed/adding";
 import { chartTests } from "./mixed/charts";
+import { commonFieldTests, sendGatewayLogs } from "./mixed/common_fields";
 import { narrowingTests } from "./mixed/narrowing";
 import { podTests, sendPodLogs } from "./mixed/pods";
 import { readingTests } from "./mixed/reading";
@@ -17,6 +18,7 @@ async function start() {
   const server = await startFerryServer();
   await sendShopLogs(server);
   await sendPodLogs(server);
+  await sendGatewayLogs(server);
   return server;
 }
 
@@ -32,6 +34,7 @@ suite(
       scopeTests,
       podTests,
       addingTests,
+      commonFieldTests,
     ])
       define(self);
     for (const [colorScheme, viewport] of [

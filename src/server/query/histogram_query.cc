@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "data/event/common_fields.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/traits.h"
@@ -22,20 +23,21 @@ bool is_one_of(const spl2::Command& command) {
 }
 
 // Of the last of the commands that count: whether the counts would be the same without it.
-bool changes_no_count(const spl2::Command& command, const std::string& by) {
+bool changes_no_count(const spl2::Command& command, const HistogramShape& shape) {
   if (!query::keeps_row_count(command)) return false;
-  if (by.empty() || is_one_of<spl2::FieldsCommand>(command)) return true;
+  if (shape.by.empty() || is_one_of<spl2::FieldsCommand>(command)) return true;
   const auto* rex = std::get_if<spl2::RexCommand>(&command.node);
   query::FieldSet read;
-  read.add(by);
+  read.add(shape.by);
+  if (shape.splits_5xx) read.add(event::kComputedError);
   return rex != nullptr &&
          std::ranges::none_of(rex->groups, [&](const auto& name) { return read.may_read(name); });
 }
 
 std::vector<spl2::Command> counted_commands(std::vector<spl2::Command> commands,
-                                            const std::string& by) {
+                                            const HistogramShape& shape) {
   commands = leading_row_commands(std::move(commands));
-  while (!commands.empty() && changes_no_count(commands.back(), by)) commands.pop_back();
+  while (!commands.empty() && changes_no_count(commands.back(), shape)) commands.pop_back();
   return commands;
 }
 
@@ -51,8 +53,7 @@ class CountingPipeline {
   Result<> add(spl2::Command command) {
     // LogQL's commands keep `_time`, but would drop its copy.
     const bool keeps_time = query::is_filter(command) || command.name.starts_with("logql_");
-    if (!keeps_time && !std::exchange(carries_time_, true))
-      TRY(add_text("| eval `#1` = _time"));
+    if (!keeps_time && !std::exchange(carries_time_, true)) TRY(add_text("| eval `#1` = _time"));
     if (is_one_of<spl2::FieldsCommand, spl2::RenameCommand>(command)) TRY(carry_series());
     auto* fields = std::get_if<spl2::FieldsCommand>(&command.node);
     if (fields != nullptr && !fields->remove) {
@@ -79,7 +80,9 @@ class CountingPipeline {
   // Of a list, the first element: the series of a bucket add up to its events.
   Result<> carry_series() {
     if (shape_.by.empty() || !std::exchange(series_may_be_new_, false)) return {};
-    const std::string value = "mvindex(" + TRY(queries::spl2_field(shape_.by)) + ", 0)";
+    std::string value = "mvindex(" + TRY(queries::spl2_field(shape_.by)) + ", 0)";
+    if (shape_.splits_5xx)
+      value = R"(if(coalesce(_error!=true, true) OR _level>="error", )" + value + R"(, "5xx"))";
     return add_text("| eval `#2` = " + (std::exchange(carries_series_, true)
                                             ? "coalesce(" + value + ", `#2`)"
                                             : value));
@@ -118,7 +121,7 @@ Result<std::shared_ptr<const spl2::Query>> histogram_query(spl2::Query query,
   // It stands for the source.
   const auto rest = commands.begin() + (!commands.empty() && spl2::makes_rows(commands[0]) ? 1 : 0);
   CountingPipeline counting(shape, query.level);
-  for (spl2::Command& command : counted_commands({rest, commands.end()}, shape.by))
+  for (spl2::Command& command : counted_commands({rest, commands.end()}, shape))
     TRY(counting.add(std::move(command)));
   spl2::Pipeline pipeline = TRY(counting.finish());
   pipeline.commands.insert(pipeline.commands.begin(), commands.begin(), rest);

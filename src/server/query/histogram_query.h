@@ -20,6 +20,7 @@ struct HistogramShape {
   std::string zone;
   std::string by;  // A field; "" = none.
   std::uint64_t series = 0;
+  bool splits_5xx = false;  // Errors whose level does not say so go to the series `5xx`.
 };
 
 // Its columns are `_time` and a count for each series. A row counts once, if the leading row-by-row

@@ -31,6 +31,7 @@ struct Question {
   spl2::Dialect dialect = spl2::Dialect::kLynx;
   std::string by;  // "" = none.
   std::uint64_t series = 0;
+  bool splits_5xx = false;
   bool is_job = false;
   bool takes_partial = false;
 };
@@ -51,6 +52,7 @@ Result<Question> read_question(const Request& request) {
   question.by = request.query.get("by");
   if (!question.by.empty()) TRY(queries::spl2_field(question.by));
   question.series = TRY(count_parameter(request, "limit", 10, 100));
+  question.splits_5xx = TRY(flag_parameter(request, "split_5xx"));
   question.takes_partial = TRY(flag_parameter(request, "partial_results"));
   question.is_job = request.query.find("wait") != nullptr;
   if (question.is_job && request.query.get("wait") != "0")
@@ -145,8 +147,8 @@ Result<queries::JobWork> work_of(queries::QueryContext& context, const Question&
     return queries::KeptResult{
         [json](std::uint64_t, std::uint64_t) { return Result<std::string>(json); }, json.size()};
   };
-  const HistogramShape shape{question.index, span.text, question.zone, question.by,
-                             question.series};
+  const HistogramShape shape{question.index, span.text,       question.zone,
+                             question.by,    question.series, question.splits_5xx};
   return queries::JobWork{TRY(histogram_query(query, shape)), bounds, read, reword_histogram_hint};
 }
 
@@ -194,7 +196,7 @@ void add_histogram_route(Router& router, Api& api) {
               .handler = [&api](const ExchangePtr& exchange) { histogram(api, exchange); },
               .cancellable = true,
               .parameters = {{"q", "index", "from", "to", "tz", "dialect", "buckets", "by", "limit",
-                              "wait", "partial_results"}}});
+                              "split_5xx", "wait", "partial_results"}}});
 }
 
 }  // namespace lynxdb::server

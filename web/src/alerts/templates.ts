@@ -30,7 +30,7 @@ export const TEMPLATES: Template[] = [
     rule: {
       name: "ErrorSpike",
       query:
-        "FROM * | search _level>=error | stats count | compare 1h | where count >= 10 AND count > 3 * previous_count",
+        "FROM * | search _error=true | stats count | compare 1h | where count >= 10 AND count > 3 * previous_count",
       summary: "{{ $value }} errors, up from {{ $row.previous_count }} an hour ago",
     },
   },
@@ -53,7 +53,7 @@ export const TEMPLATES: Template[] = [
     about: "An error message appears that did not occur the day before.",
     rule: {
       name: "NewErrorPattern",
-      query: 'FROM * | search _level>=error | patterns previous=1d | where state="new"',
+      query: 'FROM * | search _error=true | patterns previous=1d | where state="new"',
       window: "1d",
       interval: "15m",
       summary: "New error: {{ $labels.pattern }}",

@@ -166,6 +166,7 @@ export function startSearching() {
       const query = {
         ...queryOf(eventsText.value),
         by: colouredBy.value,
+        split_5xx: colouredBy.value === "_level" || undefined,
         buckets: innerWidth < 700 ? 60 : 180,
       };
       const load = isAllTime.value && !isLogql.value ? loadFitted : loadHistogram;

@@ -114,6 +114,7 @@ test("completion knows where the cursor is", () => {
 
 test("a plain level is taken out, and one that is part of more stays", () => {
   assert.equal(withoutLevel("host=a _level=error"), "host=a");
+  assert.equal(withoutLevel("_error=true host=a"), "host=a");
   assert.equal(withoutLevel("level=error | eval a=1"), "* | eval a=1");
   for (const query of ["NOT level=debug", "level=error OR status=500", "(level=a b) c"])
     assert.equal(withoutLevel(query), query);

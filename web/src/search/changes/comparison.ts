@@ -15,7 +15,7 @@ const LEAD_IN_SHARE = 1 / 12;
 /** With fewer on one side, shares say nothing. */
 const EVENTS_MIN = 20;
 
-const ERRORS = '_level IN ("error", "fatal")';
+const ERRORS = "_error=true";
 
 const selection = part("selection");
 const against = part("against");

@@ -46,7 +46,9 @@ function nameOptions(
   { functions, aggregates }: Language,
 ): Completion[] {
   const made = madeFields(before);
-  const fields = [...new Set([...made, ...knownFields.peek()])].map((name) => ({
+  const fields = [
+    ...new Set([...made, ...knownFields.peek(), "_error", "_service", "_message"]),
+  ].map((name) => ({
     label: quoteField(name),
     apply: quoteField(name) + (command === "search" ? "=" : ""),
     type: command === "search" ? "comparison" : "",

@@ -1,14 +1,14 @@
 import { computed } from "@preact/signals";
 import { now } from "../../api/http";
 import { cell, cutFields, type Row, textOf } from "../../api/values";
-import { LEVELS } from "../../chart/series";
+import { LEVELS, SERVER_ERRORS } from "../../chart/series";
 import { day, isSameDay, stamp } from "../../format/time";
 import { soughtTexts } from "../../spl/logql";
 import { searchedWords } from "../../spl/pipeline";
 import { utc } from "../../state/settings";
 import { columns, isLogql, text } from "../question";
 import { ColumnCell, chosenWidth } from "./columns";
-import { levelOf, lineOf, messageField, splitAtWords } from "./message";
+import { hasErrorLevel, isError, levelOf, lineOf, messageField, splitAtWords } from "./message";
 
 // In two steps, so that lines are drawn again only when the words change.
 const wordsJson = computed(() =>
@@ -28,6 +28,12 @@ export function Marked({ text }: { text: string }) {
 
 export function Level({ row }: { row: Row }) {
   const level = levelOf(row);
+  if (isError(row) && !hasErrorLevel(row))
+    return (
+      <span class="level error" title={level}>
+        {SERVER_ERRORS}
+      </span>
+    );
   return <span class={`level ${LEVELS.includes(level) ? level : "clip"}`}>{level}</span>;
 }
 

@@ -11,7 +11,7 @@ import { adjust, go, place } from "../../state/place";
 import { say } from "../../ui/toast";
 import { isLogql, isOldestFirst, narrow, text } from "../question";
 import { cursor, entries, list } from "./entries";
-import { isError, messageField } from "./message";
+import { isError, messageField, messageOf } from "./message";
 import { loadNextPage, rest } from "./pages";
 
 const PAGES_SEARCHED = 5;
@@ -38,7 +38,7 @@ export async function moveToError(step: 1 | -1) {
       return say(`No ${step < 0 === isOldestFirst.peek() ? "older" : "newer"} errors.`);
     if (pages === PAGES_SEARCHED)
       return say(
-        `No errors in the next ${rounded(all.length - start - 1)} events. Search for _level=error.`,
+        `No errors in the next ${rounded(all.length - start - 1)} events. Search for _error=true.`,
       );
     await loadNextPage();
   }
@@ -71,8 +71,9 @@ export function closeEvent() {
 export function excludeAtCursor() {
   const row = rowAtCursor();
   if (!row) return say("Select an event with j or k first.");
-  const field = isLogql.peek() ? "_raw" : messageField(row);
-  const whole = textOf(cell(row, field));
+  const whole = isLogql.peek() ? textOf(cell(row, "_raw")) : messageOf(row);
+  // A stored field is faster to search.
+  const field = whole === textOf(cell(row, messageField(row))) ? messageField(row) : "_message";
   const start = whole.split("\n", 1)[0]?.slice(0, 200) ?? "";
   const pieces = start.split(/[^\s"=,]*\d[^\s",]*/);
   if (start !== whole) pieces.push("");

@@ -2,8 +2,6 @@
 import { cell, type Row, textOf } from "../../api/values";
 import { SERVICE_FIELDS } from "./common_fields";
 
-export { SERVICE_FIELDS };
-
 /** As `_service`. */
 export const serviceOf = (row: Row) =>
   ["_service", ...SERVICE_FIELDS].map((name) => textOf(cell(row, name))).find(Boolean) ?? "";

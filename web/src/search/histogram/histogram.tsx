@@ -1,10 +1,11 @@
 import { useMemo } from "preact/hooks";
 import type { Histogram as Counts } from "../../api/search";
 import { textOf } from "../../api/values";
-import { colourOf, LEVELS, type TimeData } from "../../chart/series";
+import { colourOf, LEVELS, SERVER_ERRORS, type TimeData, worstFirst } from "../../chart/series";
 import { Swatch, TimeChart } from "../../chart/time_chart";
 import { compact } from "../../format/number";
 import { spanMs } from "../../format/time";
+import { withTerm } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
 import { ClippedName } from "../../ui/clipped_name";
 import { rankedFields } from "../fields/field_data";
@@ -12,30 +13,37 @@ import { colouredBy, histogram, levelField } from "../loads";
 import { canFilter, coveredRange, filter, filtered, isLogql, narrow, tab, text } from "../question";
 import { select, selectedRange, zoomIn } from "../time/zoom";
 import { errorStrip } from "./error_strip";
+import { listedOnsets } from "./onsets";
 
 const FIELDS_OFFERED = 30;
 const selection = part("selection");
 
 function timeDataOf({ interval, series = [], buckets }: Counts): TimeData {
-  const rank = (name: string) => (LEVELS.includes(name) ? LEVELS.indexOf(name) : LEVELS.length);
   const times = buckets.map(({ time }) => Date.parse(time));
   return {
     times,
     stepMs: spanMs(interval) ?? (times[1] ?? 0) - (times[0] ?? 0),
-    series: series
-      .map(textOf)
-      .map((name, i) => ({
+    series: worstFirst(
+      series.map(textOf).map((name, i) => ({
         name,
         colour: colourOf(name, i),
         values: buckets.map(({ counts }) => counts[i] || null),
-      }))
-      .sort((a, b) => rank(a.name) - rank(b.name)),
+      })),
+    ),
   };
 }
 
 function filterBy(name: string, data: TimeData, exclude = false) {
   const field = colouredBy.peek();
   if (!canFilter(field)) return;
+  if (field === "_level" && data.series.some((each) => each.name === SERVER_ERRORS)) {
+    // That series takes its events out of the levels below error.
+    const level = name === "NULL" ? "NOT _level=*" : `_level=${name}`;
+    const isMild = name === "NULL" || LEVELS.indexOf(name) > LEVELS.indexOf("error");
+    const term = name === SERVER_ERRORS ? "_error=true NOT _level>=error" : `${level} _error=false`;
+    if (isMild || name === SERVER_ERRORS)
+      return narrow(withTerm(text.peek(), exclude ? `NOT (${term})` : term));
+  }
   if (name !== "OTHER")
     return filter({
       field,
@@ -124,6 +132,7 @@ export function Histogram() {
             kind="bars"
             strip={colouredBy.value === levelField.value ? errorStrip(data.series) : undefined}
             marked={compares ? selectedRange(selection.value) : null}
+            numbered={listedOnsets.value}
             onRange={(range, withShift) => (compares || withShift ? select(range) : zoomIn(range))}
             onSeries={(name) => filterBy(name, data)}
           />

@@ -3,8 +3,7 @@ import { cell, listOf, numberOf, type Row, textOf } from "../../api/values";
 import { LEVELS } from "../../chart/series";
 import type { Range } from "../../format/time";
 import { quoteField, quoteString } from "../../spl/quote";
-import { MESSAGE_FIELDS } from "../events/message";
-import { SERVICE_FIELDS } from "../events/origin";
+import { MESSAGE_FIELDS } from "../events/common_fields";
 
 export const SLOTS = 30;
 export const PATTERNS_MAX = 2000;
@@ -29,8 +28,9 @@ export interface Pattern {
   services?: string[];
 }
 
-export const MESSAGE_FIELD = `case(${MESSAGE_FIELDS.map((name) =>
-  name === "_raw" ? '"_raw"' : `isnotnull(${name}), "${name}"`,
+/** The stored field that equals `_message`, because a filter on that is faster. */
+const MESSAGE_FIELD = `case(_message!=coalesce(${MESSAGE_FIELDS.join(", ")}), "_message", ${MESSAGE_FIELDS.map(
+  (name) => (name === "_raw" ? '"_raw"' : `isnotnull(${name}), "${name}"`),
 ).join(", ")})`;
 
 /** Structured loggers keep the message constant, and say here what went wrong. */
@@ -47,23 +47,30 @@ function byCause(causes: string[], result: (name: string) => string, otherwise: 
   return `case(${branches.join(", ")}, ${otherwise})`;
 }
 
+const causeText = (causes: string[]) =>
+  byCause(causes, (name) => `": " . ${quoteField(name)}`, '""');
+
 /** The expressions to try for an event's text. A raw line already contains its error. */
 function textsOf(fields: string[], causes: string[]): string[] {
   const messages = fields.filter((name) => name !== "_raw");
   if (causes.length === 0 || messages.length === 0) return fields;
-  const cause = byCause(causes, (name) => `": " . ${quoteField(name)}`, '""');
-  return [`${firstOf(messages)} . ${cause}`, ...fields.filter((name) => name === "_raw")];
+  return [
+    `${firstOf(messages)} . ${causeText(causes)}`,
+    ...fields.filter((name) => name === "_raw"),
+  ];
 }
 
 /** One query, so that counts, trend and comparison are of the same patterns. */
 export function patternCommands({ from, to }: Range, previous: string, field = ""): string {
-  const text = field ? quoteField(field) : firstOf(textsOf(MESSAGE_FIELDS, CAUSE_FIELDS));
+  const text = field
+    ? quoteField(field)
+    : `if(_field="_raw", _raw, _message . ${causeText(CAUSE_FIELDS)})`;
   const cause = byCause(CAUSE_FIELDS, quoteString, '""');
   const seconds = (ms: number) => (ms / 1000).toFixed(3);
   const slot = `floor((_time - ${seconds(from)}) * ${SLOTS} / ${seconds(to - from)})`;
   const sums = `sum(count) AS count, ${previous && "sum(previous) AS previous, "}max(sample) AS sample`;
   return [
-    `eval _text=${text}, _cause=${cause}, _slot=${slot}, _field=${MESSAGE_FIELD}, _severity=_level, _service=coalesce(${SERVICE_FIELDS.join(", ")})`,
+    `eval _field=${MESSAGE_FIELD}, _text=${text}, _cause=${cause}, _slot=${slot}, _severity=if(_error=true, if(_level="fatal", "fatal", "error"), _level)`,
     `patterns field=_text ${previous && `previous=${previous} `}by _slot, _field, _cause, _severity, _service`,
     `stats ${sums}, values(_field) AS fields, values(_cause) AS causes, values(_severity) AS levels, values(_service) AS services, min(if(count > 0, first_seen, null())) AS first_seen by pattern, _slot`,
     `stats ${sums}, list(_slot) AS slots, list(count) AS counts, values(fields) AS fields, values(causes) AS causes, values(levels) AS levels, values(services) AS services, min(first_seen) AS first_seen by pattern`,
@@ -88,7 +95,9 @@ function patternOf(row: Row): Pattern {
     trend,
     firstSeen: Date.parse(textOf(cell(row, "first_seen"))),
     sample: textOf(cell(row, "sample")),
-    fields: MESSAGE_FIELDS.filter((name) => fields.includes(name)),
+    fields: fields.includes("_message")
+      ? ["_message"]
+      : MESSAGE_FIELDS.filter((name) => fields.includes(name)),
     levels: LEVELS.filter((name) => listOf(row.levels).includes(name)),
     services: listOf(row.services).map(textOf),
   };
