@@ -235,6 +235,9 @@ suite(
         await me.events.first().click();
         assert.equal(await target("Open in Jaeger"), `https://jaeger.example.com/trace/${TRACE}`);
         await me.checkAccessibility("trace link", ".event .actions");
+        await me.click("Follow trace");
+        await me.page.getByRole("dialog").getByRole("link", { name: "Open in Jaeger" }).waitFor();
+        await me.press("Escape");
         await me.click("Shortcuts and help");
         assert.equal(await target("HTTP API"), `${self.server.url}/api/v1/openapi.yaml`);
         await me.page.getByText("All commands").click();

@@ -73,7 +73,7 @@ suite(
         statusOf(me),
         /^4 events from 2 services in 2\.250 s, .* First error in cart, after 750 ms\.\s*$/,
       );
-      await becomes(textsOf(dialogOf(me).locator("button.lane")), [
+      await becomes(textsOf(dialogOf(me).locator("button.service-lane")), [
         "gateway 2 events in 2.250 s, 1 error",
         "cart 2 events in 625 ms, 1 error",
       ]);

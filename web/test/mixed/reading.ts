@@ -42,7 +42,8 @@ export function readingTests({ visit }: Suite) {
 
       await me.click("Follow trace");
       await becomes(
-        async () => (await me.page.locator("button.lane > :first-child").allInnerTexts()).sort(),
+        async () =>
+          (await me.page.locator("button.service-lane > :first-child").allInnerTexts()).sort(),
         ["checkout", "inventory", "nginx", "payments"],
       );
       await me.click("Open as a search");

@@ -83,7 +83,7 @@ function Form({ field, selected }: { field: string; selected: Selected }) {
   };
   return (
     <form class="form" onSubmit={submit} onInput={() => setAccepted(false)}>
-      <div class="pair">
+      <div class="abreast">
         <label>
           Name
           <input

@@ -16,7 +16,7 @@ export function LaneChart({ lanes, totalMs, firstError, cursor, onChoose }: Lane
     `${step.isError ? "failed" : ""} ${step === firstError ? "first" : ""} ${step.at === cursor ? "chosen" : ""}`;
   return (
     <section class="lanes" aria-label="Services">
-      <div class="lane axis faint" aria-hidden="true">
+      <div class="service-lane axis faint" aria-hidden="true">
         <span class="track">
           {(totalMs ? [0, 0.5, 1] : [0]).map((part) => (
             <span key={part}>{elapsed(part * totalMs)}</span>
@@ -29,7 +29,7 @@ export function LaneChart({ lanes, totalMs, firstError, cursor, onChoose }: Lane
         const choose = ({ target }: MouseEvent) =>
           onChoose(Number((target as HTMLElement).dataset.at ?? (errors[0] ?? steps[0])?.at));
         return (
-          <button key={service} type="button" class="lane" onClick={choose}>
+          <button key={service} type="button" class="service-lane" onClick={choose}>
             <span class="clip" title={service}>
               {service}
             </span>

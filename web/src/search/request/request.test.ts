@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Row } from "../../api/values";
 import { pastedId, splitAtIds } from "../event/trace";
 import { elapsed, lanesOf, stepsOf } from "./lanes";
-import { requestRange, requestSearch } from "./request_query";
+import { idFields, requestRange, requestSearch } from "./request_query";
 
 const ID = "4bf92f3577b34da6a3ce929d0e0e4736";
 const UUID = "30850953-0912-423d-a88b-f02e1d0bca6b";
@@ -33,10 +33,11 @@ test("ids are found in a text, which stays whole", () => {
 });
 
 test("the shorter an id, the more strictly it is sought", () => {
-  assert.equal(requestSearch(ID, "trace_id"), `FROM * | search "${ID}" OR trace_id=${ID}`);
-  assert.match(requestSearch("ab12cd34", ""), /search TERM\("ab12cd34", word\) OR trace_id=/);
-  assert.match(requestSearch("42", "x.req_id"), /search x\.req_id=42 OR trace_id=42 OR/);
-  assert.match(requestSearch('*"|', "a b"), /search `a b`="\\\*\\"\|" OR/);
+  const searchFor = (id: string, field: string) => requestSearch(id, idFields(id, field));
+  assert.equal(searchFor(ID, "trace_id"), `FROM * | search "${ID}" OR trace_id=${ID}`);
+  assert.match(searchFor("ab12cd34", ""), /search TERM\("ab12cd34", word\) OR trace_id=/);
+  assert.match(searchFor("42", "x.req_id"), /search x\.req_id=42 OR trace_id=42 OR/);
+  assert.match(searchFor('*"|', "a b"), /search `a b`="\\\*\\"\|" OR/);
 });
 
 test("a request is sought an hour around its event, or else around the search", () => {

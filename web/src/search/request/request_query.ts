@@ -23,10 +23,10 @@ export function idFields(id: string, field: string): string[] {
   );
 }
 
-export function requestSearch(id: string, field: string): string {
+export function requestSearch(id: string, fields: string[]): string {
   const phrase = quotePieces([id]);
   const inText = id.length >= TEXT_LENGTH_MIN ? phrase : `TERM(${phrase}, word)`;
-  const terms = idFields(id, field).map((name) => `${quoteField(name)}=${quoteValue(id)}`);
+  const terms = fields.map((name) => `${quoteField(name)}=${quoteValue(id)}`);
   return `FROM * | search ${(id.length < WORD_LENGTH_MIN ? terms : [inText, ...terms]).join(" OR ")}`;
 }
 

@@ -2,6 +2,7 @@
 import { useMemo } from "preact/hooks";
 import type { Meta } from "../../api/http";
 import { type Result, rowsOf, runQuery } from "../../api/search";
+import { cell } from "../../api/values";
 import { counted, rounded } from "../../format/number";
 import { stamp } from "../../format/time";
 import { NO_REQUEST } from "../../state/address";
@@ -59,8 +60,8 @@ function Request({ id, at, field }: { id: string; at: string; field: string }) {
   // Only peeked: a search that refreshes must not load the request again.
   const within = useMemo(() => requestRange(at, isAllTime.peek() ? null : range.peek()), []);
   const { from = "all", to = "now" } = timesOf(within);
-  const search = requestSearch(id, field);
-  const q = withLevel(`${search} | sort _time, _id | head ${EVENTS_MAX + 1}`);
+  const fields = idFields(id, field);
+  const q = withLevel(`${requestSearch(id, fields)} | sort _time, _id | head ${EVENTS_MAX + 1}`);
   const { data, meta, error, progress } = useLoad<Result>(
     ({ signal, onProgress }) =>
       runQuery(
@@ -81,10 +82,21 @@ function Request({ id, at, field }: { id: string; at: string; field: string }) {
       }),
     [steps],
   );
-  const notes = result ? notesOf(result, meta.value, idFields(id, field)) : [];
+  const notes = result ? notesOf(result, meta.value, fields) : [];
   const percent = progress.value === null ? "" : ` ${Math.floor(progress.value)}%`;
   const margin = `within an hour of ${Date.parse(at) ? "the event" : "the search's time range"}`;
-  const asSearch = { from, to, order: "oldest", dialect: "", tab: "", live: false } as const;
+  const openAsSearch = () => {
+    // The search would warn about a field that no event has.
+    const used = fields.filter((name) => steps.some(({ row }) => cell(row, name) !== null));
+    narrow(requestSearch(id, used), {
+      from,
+      to,
+      order: "oldest",
+      dialect: "",
+      tab: "",
+      live: false,
+    });
+  };
   return (
     <>
       <div class="request-facts">
@@ -110,9 +122,11 @@ function Request({ id, at, field }: { id: string; at: string; field: string }) {
               Search all time
             </button>
           )}
-          <button type="button" onClick={() => narrow(search, asSearch)}>
-            Open as a search
-          </button>
+          {steps.length > 0 && (
+            <button type="button" onClick={openAsSearch}>
+              Open as a search
+            </button>
+          )}
           {traced && <TraceLinks id={id} ms={timeOf(traced.row)} />}
         </div>
       </div>

@@ -10,6 +10,7 @@ import { sayFailure } from "../../ui/toast";
 import { type ListHandle, VirtualList } from "../../ui/virtual_list";
 import { useEvent } from "../event/event_panel";
 import { FieldTree } from "../event/field_tree";
+import { SERVICE_FIELDS } from "../events/common_fields";
 import { Level, timeOf } from "../events/event_line";
 import { LINE_HEIGHT } from "../events/event_list";
 import { lineOf } from "../events/message";
@@ -42,7 +43,8 @@ const shortened = (text: string, id: string) =>
   id.length < 16 ? text : text.replaceAll(id, () => `${id.slice(0, 4)}…`);
 
 function StepLine({ id, step, before, isFirstError }: StepLineProps) {
-  const { message, others } = lineOf(step.row, [], 320);
+  const shown = SERVICE_FIELDS.filter((name) => cell(step.row, name) === step.service);
+  const { message, others } = lineOf(step.row, shown, 320);
   const gap = step.ms - (before?.ms ?? 0);
   return (
     <>
@@ -50,7 +52,7 @@ function StepLine({ id, step, before, isFirstError }: StepLineProps) {
         {elapsed(step.ms)}
       </time>
       <span class="number faint since">{gap > 0 && `+${elapsed(gap)}`}</span>
-      <span class="clip service">{step.service}</span>
+      <span class="clip sender">{step.service}</span>
       <Level row={step.row} />
       <span class="message">
         {isFirstError && <b class="badge">First error</b>}
