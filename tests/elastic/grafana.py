@@ -42,7 +42,8 @@ def saves_and_tests(server: Server, _: list[Event]) -> None:
     assert ask(server, "GET", "/logs-*/_field_caps?fields=@timestamp") == {"indices": ["logs-*"], "fields": {
         "@timestamp": {"date": {"type": "date", "metadata_field": False, "searchable": True, "aggregatable": True}}}}
     types = {"@timestamp": "date", "message": "text", "level": "keyword", "host": "keyword", "n": "long",
-             "ms": "double", "ok": "boolean", "created": "date", "source": "keyword", "tags": "keyword"}
+             "ms": "double", "ok": "boolean", "created": "date", "source": "keyword", "tags": "keyword",
+             "_error": "boolean", "_service": "keyword"}
     for prefix in ("/logs-*", "/logs-a", "/main", ""):
         (mapping,) = ask(server, "GET", prefix + "/_mapping").values()
         assert_same(mapping["mappings"]["properties"], {"http": {"properties": {"status": {"type": "long"}}},

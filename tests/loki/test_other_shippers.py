@@ -74,11 +74,12 @@ def test_a_container_document_shows_its_line(db):
 
 def test_services_are_named_by_their_fields(server):
     documents = [{"service": "a", "container": "x"}, {"service": {"name": "b"}}, {"program": "c"},
-                 {"event": "service=x", "fields": {"job": "d"}}]
+                 {"event": "paid", "fields": {"job": "d"}}, {"event": "service=e", "fields": {"job": "x"}},
+                 {"kubernetes": {"container": {"name": "f"}}}, {"CONTAINER_NAME": "g", "SYSLOG_IDENTIFIER": "x"}]
     server.post("/api/v1/ingest", [{"time": AT // NS, **each} for each in documents])
     for _ in before_and_after_flush(server):
-        assert get(server, "label/service_name/values")["data"] == list("abcd")
-        assert [len(lines(server, f'{{service_name="{name}"}}')) for name in "abcdx"] == [1, 1, 1, 1, 0]
+        assert get(server, "label/service_name/values")["data"] == list("abcdefg")
+        assert [len(lines(server, f'{{service_name="{name}"}}')) for name in "abcdefgx"] == [1] * 7 + [0]
 
 
 def test_a_level_word_is_the_last_resort(server):

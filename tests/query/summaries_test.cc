@@ -5,6 +5,7 @@
 
 #include <random>
 
+#include "data/event/common_fields.h"
 #include "platform/base/shortcuts.h"
 #include "query/engine/logql/translate.h"
 #include "query/engine/restricted_scan.h"
@@ -94,6 +95,7 @@ class Summaries : public ::testing::Test {
 TEST_F(Summaries, AnswerQuestionsAboutLabelsWithoutReadingEvents) {
   for (const char* text :
        {"| stats count by service, app, _level, index", "service=b NOT pod=p1 | stats count",
+        "_error=true | stats count by _service", "_service=b | timechart span=5m count by _error",
         "| top app by pod", "| timechart count by pod", "* earliest=-1d | timechart count",
         "| rename pod AS p | fillnull value=x service | rare service by p",
         "| stats sum(status), avg(status), count(app), count(eval(status>300)), dc(pod) by service",
@@ -111,7 +113,8 @@ TEST_F(Summaries, AnswerQuestionsAboutLabelsWithoutReadingEvents) {
 TEST_F(Summaries, LeaveOtherQuestionsToTheScan) {
   for (const char* text :
        {"| stats count by name", "| stats dc(label) by _level", "| stats count by M, _level",
-        "ERROR | stats count", "| stats p50(status), stdev(status)", "| stats max(_time) by pod",
+        "| stats count by M, _error", "| stats dc(_message)", "ERROR | stats count",
+        "| stats p50(status), stdev(status)", "| stats max(_time) by pod",
         "pod=p1 | timechart count", "| timechart span=90s count", "| eval t=_time | stats dc(t)",
         "| stats dc(_timestamp)", "| rename _time AS t | stats dc(t)",
         "| bin _time span=1h AS t | stats dc(_time) by t",
@@ -185,7 +188,7 @@ TEST(SummaryLabels, TheFieldsOfLevelsServicesAndStreamsArePreferred) {
   using enum segment::summary::LabelKind;
   for (const std::string& field : query::level_fields())
     EXPECT_EQ(kind_of_label(field, {}), kLevel) << field;
-  for (const std::string_view field : logql::kServiceFields)
+  for (const std::string_view field : event::kServiceFields)
     EXPECT_EQ(kind_of_label(field, {}), kService) << field;
   for (const std::string_view field : logql::kResourceLabels)
     EXPECT_LE(kind_of_label(field, {}), kInstance) << field;

@@ -103,7 +103,7 @@ def test_roles_cover_cut_off_fields_and_wrapped_lines(db):
     others, support = reader(db, "others", where="NOT ns=hr"), reader(db, "support", hide=["card"])
     for _ in range(2):
         assert others("FROM wide | stats count by n | sort n") == [[2, 1], [3, 1]]
-        for text in ("FROM main", "| stats count by message", "| table log, line.card"):
+        for text in ("FROM main", "| stats count by message", "| table log, line.card", "| stats count by _message"):
             assert "SECRET" not in str(support(text))
         assert support("message=*SECRET* OR log=*SECRET* | stats count") == [[0]]
         assert support("declined | stats count") == [[9]]

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "data/event/common_fields.h"
 #include "data/event/time/timestamp.h"
 #include "platform/base/wildcard.h"
 #include "query/elastic/answers/document.h"
@@ -94,6 +95,8 @@ Result<Mapping> Mapping::of(const IndexPattern& pattern, bool may_be_missing, Ev
   mapping.types_[std::string(kMessageField)] = "text";
   mapping.types_[std::string(kShownLevelField)] = "keyword";
   mapping.types_[std::string(spl2::kLevelField)] = "keyword";
+  mapping.types_.try_emplace(std::string(event::kComputedService), "keyword");
+  mapping.types_.try_emplace(std::string(event::kComputedError), "boolean");
   return mapping;
 }
 

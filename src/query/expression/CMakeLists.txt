@@ -22,7 +22,7 @@ lynxdb_module(expression NO_TSAN
           buckets/number_bucket_test.cc buckets/time_bucket_test.cc functions/functions_guide_test.cc functions/functions_test.cc
           functions/json_test.cc functions/text_test.cc
           nodes/field_test.cc patterns/like_pattern_test.cc patterns/regex_direct_test.cc patterns/regex_test.cc
-          nodes/level_test.cc level_9_rules_test.cc
+          nodes/level_test.cc nodes/computed_fields_test.cc level_9_rules_test.cc
   DEPS    base event patterns spl2 execution regex
   LIBS    PkgConfig::UTF8PROC OpenSSL::Crypto pugixml::pugixml)
 target_compile_definitions(expression_test PRIVATE

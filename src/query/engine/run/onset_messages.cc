@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "data/event/common_fields.h"
 #include "data/patterns/message.h"
 #include "query/engine/plan/plan.h"
 #include "query/engine/plan/rewrite.h"
@@ -169,31 +170,39 @@ Result<> read_occurrences(const spl2::PatternsCommand& command, const Rereading&
   std::string message;
   for (const std::string& name : fields)
     message += spl2::to_text(spl2::Expr{.kind = spl2::ExprKind::kField, .name = name}) + ", ";
+  // Whether `patterns` has read inner messages depends on the feature level.
+  const std::string_view inner = command.field.empty() ? "_message" : "null";
   std::string condition;
   Stretch range{INT64_MAX, INT64_MIN};
   const auto end_of = [](const Suspect& suspect) {
     return suspect.lists_all() ? suspect.nearest_ns : suspect.first_ns;
   };
   for (const Suspect& suspect : suspects) {
-    condition += fmt::format("{}(_time >= {} AND _time <= {} AND haspattern(coalesce({}\"\"), {}))",
-                             condition.empty() ? "" : " OR ", time_literal(suspect.first_ns),
-                             time_literal(end_of(suspect)), message,
-                             spl2::to_text(spl2::Expr{.literal = suspect.pattern}));
+    condition += fmt::format(
+        "{0}(_time >= {1} AND _time <= {2} AND (haspattern(coalesce({3}\"\"), {4}) OR "
+        "haspattern({5}, {4})))",
+        condition.empty() ? "" : " OR ", time_literal(suspect.first_ns),
+        time_literal(end_of(suspect)), message,
+        spl2::to_text(spl2::Expr{.literal = suspect.pattern}), inner);
     range = {std::min(range.from_ns, suspect.first_ns), std::max(range.to_ns, end_of(suspect) + 1)};
   }
   Reading reading{parts.before.commands, parts.before.range};
   // An earlier command may have changed `_time`, or depend on all rows.
   if (std::ranges::all_of(reading.commands, is_filter)) reading.range = range;
-  reading = TRY(with_commands(std::move(reading), "| where " + condition));
+  reading = TRY(with_commands(std::move(reading),
+                              fmt::format("| where {} | eval _inner = {}", condition, inner)));
   return for_each_read_row(parts, reading, [&](const EventBatch& batch, std::size_t row) {
     const auto cell = [&](std::string_view name) { return read_cell(batch, name, row); };
     const auto field =
         std::ranges::find_if(fields, [&](const auto& name) { return !cell(name).is_null(); });
     if (field == fields.end()) return Result<>();
-    const std::string text = event::text(cell(*field));
+    const std::string outer = event::text(cell(*field));
+    const std::string within = cell("_inner").is_null() ? outer : event::text(cell("_inner"));
     const std::int64_t time_ns = cell(event::kTime).as_int();
     for (Suspect& suspect : suspects) {
       const auto wanted = static_cast<std::size_t>(suspect.lists_all() ? kOccurrencesMax : 1);
+      const bool is_inner = within != outer && patterns::has_pattern(within, suspect.pattern);
+      const std::string& text = is_inner ? within : outer;
       if (time_ns < suspect.first_ns || time_ns > end_of(suspect) ||
           !patterns::has_pattern(text, suspect.pattern))
         continue;
@@ -202,7 +211,7 @@ Result<> read_occurrences(const spl2::PatternsCommand& command, const Rereading&
                        .sample = std::string(patterns::head_of_message(text)),
                        .details = *field == event::kRaw ? "" : details_of(batch, row, *field),
                        .host = cell(event::kHost).is_null() ? "" : event::text(cell(event::kHost)),
-                       .field = *field});
+                       .field = is_inner ? std::string(event::kComputedMessage) : *field});
       // The same choice in whatever order events arrive.
       std::ranges::sort(found, {}, [](const Occurrence& each) {
         return std::tie(each.time_ns, each.sample, each.details, each.host);

@@ -33,8 +33,10 @@ bool is_server_error(ValueView status) {
 void mark_errors(const Column& column, bool (*is_error)(ValueView),
                  std::vector<std::uint8_t>& errors) {
   const auto mark = [&](const auto& test) {
-    for (std::size_t row = 0; row < errors.size(); ++row)
-      if (test(row) && !column.is_null(row)) errors[row] = 1;
+    const std::vector<std::uint8_t> nulls = column.null_flags();
+    const std::span<std::uint8_t> marks(errors);
+    for (std::size_t row = 0; row < marks.size(); ++row)
+      marks[row] |= static_cast<std::uint8_t>(test(row) && nulls[row] == 0);
   };
   if (column.kind() == Kind::kNull) return;
   if (column.kind() == Kind::kInt && is_error == is_server_error)

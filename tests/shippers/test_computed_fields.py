@@ -1,0 +1,52 @@
+"""`_error`, `_service` and `_message` respect roles, and wait for all nodes where those must compute them."""
+
+import json
+
+import pytest
+from payloads import bulk
+from role_support import define_role, key_with
+from testbed import await_true
+
+FLUSHES = {"storage.flush_idle_timeout": "1s"}
+EVENT = {"service": "SECRET", "app": "shop", "status": 503, "message": json.dumps({"msg": "SECRET"})}
+FINDS_IT = "_error=true _service=SECRET _message=SECRET | stats count"
+
+
+@pytest.mark.deployment(keys=True, settings=FLUSHES)
+def test_hidden_fields_count_as_missing(server):
+    def rows(role, text):
+        return server.post("/api/v1/query", {"q": text}, keys[role])["data"]["rows"]
+
+    bulk(server, [EVENT])
+    assert define_role(server, "limited", can=["read"], hide=["service", "status", "msg"]) < 300
+    assert define_role(server, "others", can=["read"], where="_service=shop") < 300
+    keys = {role: key_with(server, role) for role in ("limited", "others")}
+    for _ in range(2):
+        assert server.query(FINDS_IT) == [{"count": 1}]
+        assert rows("limited", "| stats count by _service, _error") == [["shop", False, 1]]
+        for search in "_error=true", "_service=SECRET", "_message=*SECRET*":
+            assert rows("limited", search + " | stats count") == [[0]]
+        assert "SECRET" not in str(rows("limited", "| patterns") + rows("limited", "| stats count by _message"))
+        assert rows("others", "| stats count") == [[0]]
+        server.await_flushed()
+
+
+@pytest.mark.deployment(keys=True, settings={**FLUSHES, "cluster.feature_level_max": 9})
+def test_below_level_10_only_queries_use_them(cluster):
+    def statuses():
+        delete = {"index": "main", "filter": "NOT _service=a", "dry_run": True}
+        rule = {"alerts": "a", "rules": [{"alert": "A", "expr": "_error=true | stats count | where count > 9"}]}
+        return [cluster.request("POST", "/api/v1/deletes", json.dumps(delete))[0],
+                cluster.request("PUT", "/api/v1/definitions/alerts/a", json.dumps(rule))[0],
+                define_role(cluster, "others", can=["read"], where="NOT _service=SECRET")]
+
+    bulk(cluster, [EVENT, {"status": 200, "message": "served"}])
+    cluster.await_flushed()
+    assert cluster.query(FINDS_IT) == [{"count": 1}]
+    assert cluster.query("status=503 | patterns | table sample") == [{"sample": EVENT["message"]}]
+    assert statuses() == [400, 503, 503]
+    cluster.reload({"cluster.feature_level_max": 0})
+    await_true("level 10 on every node", lambda: all(node.feature_level() >= 10 for node in cluster.running()))
+    await_true("their acceptance", lambda: max(statuses()) < 300)
+    assert cluster.query(FINDS_IT) == [{"count": 1}]
+    assert cluster.query("status=503 | patterns | table sample") == [{"sample": "SECRET"}]
