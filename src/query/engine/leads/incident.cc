@@ -174,6 +174,10 @@ class SymptomSearch {
 // Adds it to the incident of the same time, drops it as a mere phase of one, or begins another.
 void assign(const Timeline& timeline, const Symptom& symptom, std::vector<Incident>& incidents) {
   const Period own = symptom.period;
+  const auto has_errors_then = [&](const Incident& each) {
+    return each.symptoms.front().signal == Signal::kErrors && each.period.overlap(own) > 0;
+  };
+  if (symptom.source.empty() && std::ranges::count_if(incidents, has_errors_then) > 1) return;
   for (Incident& each : incidents)
     if (3 * own.overlap(each.period) >= std::max(own.length(), each.period.length()))
       return each.symptoms.push_back(symptom);

@@ -92,12 +92,13 @@ bool repeats(const Lead& lead, const Lead& better) {
   return is_part && lead.kind == better.kind && !better.is_message;
 }
 
-// One cause has many effects of a kind, which must not crowd out the other kinds.
-double likeness(const Lead& a, const Lead& b) {
-  if (a.kind != b.kind) return 0;
+// One cause has many effects of a kind, which must not crowd out other kinds and services.
+double likeness(const Timeline& timeline, const Lead& a, const Lead& b) {
   if (a.kind == LeadKind::kRare) return a.value.as_string() == b.value.as_string() ? 1.5 : 0.5;
-  if (a.field != b.field) return 0.5;
-  return a.value.is_null() ? 2.5 : 1.2;
+  const double of_source = are_messages_of_one_source(timeline, a, b) ? 1 : 0;
+  if (a.kind != b.kind) return of_source;
+  if (a.field != b.field) return of_source + 0.5;
+  return of_source + (a.value.is_null() ? 2.5 : 1.2);
 }
 
 Leads best_of(const Timeline& timeline, Leads candidates, std::size_t count_max) {
@@ -123,11 +124,7 @@ Leads best_of(const Timeline& timeline, Leads candidates, std::size_t count_max)
     std::erase_if(candidates, [&](const Lead& other) {
       return repeats(other, whole) || is_written_with(timeline, other, lead);
     });
-    for (Lead& other : candidates)
-      other.score -=
-          likeness(other, lead) +
-          (lead.kind != LeadKind::kRare && are_messages_of_one_source(timeline, other, lead) ? 1
-                                                                                             : 0);
+    for (Lead& other : candidates) other.score -= likeness(timeline, other, lead);
   }
   return best;
 }
@@ -137,7 +134,8 @@ WordSet clues_of(const Incident& incident, const Leads& leads) {
   WordSet clues;
   for (const Symptom& symptom : incident.symptoms) add_words(symptom.source, clues);
   for (const Lead& lead : std::span(leads).first(std::min(leads.size(), kLeadsRead))) {
-    if (lead.is_weak) continue;
+    // An earlier error is a rare event too, and must not vouch for itself.
+    if (lead.is_weak || (lead.is_plain && lead.time < incident.period.from)) continue;
     add_words(event::text(lead.value) + " " + lead.host + " " + lead.details, clues);
     if (lead.is_message) add_words(lead.sample, clues);
     if (lead.value.is_null()) add_words(lead.field, clues);

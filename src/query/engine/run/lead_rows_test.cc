@@ -131,6 +131,14 @@ TEST_F(Spotlight, ACurrentOnsetComesBeforeALargerOneThatIsOver) {
       ElementsAre("current", "over"));
 }
 
+TEST_F(Spotlight, TheErrorsOfAllServicesDoNotJoinTwoIncidents) {
+  EXPECT_THAT(run(failing("_t > 1800 AND _t < 2700 AND _a < 300", "cart", "no cache") +
+                      failing("_t > 3200 AND _a < 200", "bank", "no disk") +
+                      R"(spotlight | where kind = "errors")",
+                  kPlaced),
+              ElementsAre("errors bank - 1", "errors cart - 2"));
+}
+
 TEST_F(Spotlight, OnsetsBeyondTheFifthAreCounted) {
   const std::string burst = "_t > 600 AND _t % 400 < 40";
   EXPECT_EQ(run(failing(burst, "s", "failed") +
