@@ -15,7 +15,7 @@ constexpr std::size_t kCandidatesMax = 200;
 constexpr std::size_t kLeadsMax = 20;
 constexpr std::size_t kLaterLeadsMax = 5;  // For each incident but the first.
 constexpr std::size_t kWeakLeadsMax = 10;
-constexpr std::size_t kRareLeadsMax = 3;
+constexpr std::size_t kRareLeadsMax = 2;
 
 bool is_better(const Lead& a, const Lead& b) {
   if (a.score != b.score) return a.score > b.score;
