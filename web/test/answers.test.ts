@@ -133,7 +133,7 @@ suite(
       const newMessages = () =>
         me.page
           .getByRole("region", { name: "Leads" })
-          .getByRole("button", { name: /new cabin hold/ })
+          .getByRole("button", { name: /new booking cabin hold/ })
           .innerText();
       await comesToMatch(
         newMessages,
@@ -252,7 +252,7 @@ suite(
       await other.leave();
     });
 
-    visit("the rare message just before the errors comes first, with its fields", async (me) => {
+    visit("the rare message just before the errors follows them, with its fields", async (me) => {
       const rollouts = [
         { time: minute(4), message: "rollout finished", build: "5.1.4" },
         { time: minute(29), message: "rollout finished", build: "5.2.0" },
@@ -260,13 +260,14 @@ suite(
       await self.server.ingest([...LOGS, ...rollouts], { "X-Index": "rollouts" });
       await me.run("FROM rollouts");
       await me.click("What changed?");
-      const first = me.page.locator(".newcomer").first();
-      await comesToMatch(
-        () => first.innerText(),
+      const rows = me.page.locator(".newcomer");
+      await comesToMatch(() => rows.first().innerText(), /new\s+booking\s+cabin hold/);
+      assert.match(
+        await rows.nth(1).innerText(),
         /rollout finished build=5\.2\.0\s+seen once before$/,
       );
       await me.checkAccessibility("rare messages", ".results");
-      await first.click();
+      await rows.nth(1).click();
       await me.finds(rollouts.length);
     });
 
@@ -284,6 +285,49 @@ suite(
       await me.startOver(`${self.server.url}/ui/#tab=changes&from=${minute(0)}&to=${minute(25)}`);
       await me.page.getByText("No clear change in errors, latency or volume").waitFor();
     });
+
+    visit(
+      "onsets are listed and marked, the current one first, and weak leads say so",
+      async (me) => {
+        const errors = (service: string, message: string, minutes: number[]) =>
+          minutes.map((at) => ({ time: minute(at), level: "error", service, message }));
+        const current = errors(
+          "ledger",
+          "disk is read-only",
+          Array.from({ length: 60 }, (_, i) => 54 + i / 10),
+        );
+        const lone = errors("mail", "relay refused", [22]);
+        await self.server.ingest([...LOGS, ...current, ...lone], { "X-Index": "twice" });
+        await me.run("FROM twice");
+        await me.click("What changed?");
+        const leads = me.page.getByRole("region", { name: "Leads" });
+        const earlier = me.page.getByRole("region", { name: "Onset 2" });
+        await comesToMatch(
+          () => leads.innerText(),
+          /^Errors rose in ledger.*ongoing.*new\s+ledger\s+disk is read-only/s,
+        );
+        assert.match(
+          await earlier.innerText(),
+          /^Errors rose in booking.*until.*new\s+booking\s+cabin hold.*booking-3/s,
+        );
+        const marks = me.page.locator(".histogram .band.numbered");
+        await becomes(() => marks.allInnerTexts(), ["1", "2"]);
+        await becomes(async () => {
+          const [first, second] = await Promise.all([0, 1].map((i) => marks.nth(i).boundingBox()));
+          return (first?.x ?? 0) > (second?.x ?? 0) + (second?.width ?? 0);
+        }, true);
+        await me.checkAccessibility("several onsets", ".results");
+
+        await me.run("FROM twice | search service=mail OR service=timetable");
+        await comesToMatch(
+          () => leads.innerText(),
+          /^No clear onset.*new\s+mail\s+weak relay refused/s,
+        );
+        await becomes(() => marks.count(), 0);
+        await leads.getByRole("button", { name: /relay refused/ }).click();
+        await me.finds(lone.length);
+      },
+    );
 
     visit("a search is saved with a name for everybody, replaced and deleted", async (me) => {
       for (const [query, verb] of [

@@ -6,7 +6,7 @@ import { useTabQuery } from "../tab_query";
 import css from "./changes.css" with { type: "text" };
 import { comparison } from "./comparison";
 import { GroupCard } from "./group_card";
-import { LeadsCard, useFindings } from "./leads_card";
+import { LeadsCards, useFindings } from "./leads_card";
 import { Onset } from "./onset";
 import { groupsOf } from "./ranking";
 import { ShiftCard, useShifts } from "./shifts";
@@ -76,7 +76,9 @@ function Differences() {
           class={`scroll differences ${load.busy.value ? "stale" : ""}`}
           aria-label="Differences"
         >
-          {news && findings.leads.length > 0 && <LeadsCard {...findings} base={news.base} />}
+          {news && findings.leads.length > 0 && (
+            <LeadsCards {...findings} base={news.base} otherwise="Changes in the selection" />
+          )}
           {cards}
         </section>
       ) : (

@@ -7,9 +7,26 @@ test("the onset is told from its leads, and may be missing", () => {
     { kind: "silence", service: "web", value: "web-7" },
     { kind: "gone" },
   ]);
-  assert.equal(onset && titleOf(onset), "Volume fell for web-7");
+  assert.equal(onset && titleOf(onset), "Volume fell for web-7 in web");
   assert.equal(leads.length, 1);
   assert.equal(findingsOf([{ kind: "rare" }]).onset, undefined);
+});
+
+test("leads belong to their onset, and weak ones to the first", () => {
+  const { onsets, leads } = findingsOf([
+    { kind: "errors", service: "web", services: 3, onset: 1 },
+    { kind: "latency", service: "db", onset: 2 },
+    { kind: "gone", weak: true },
+    { kind: "new", onset: 2 },
+  ]);
+  assert.deepEqual(onsets.map(titleOf), [
+    "Errors rose in web and 2 other services",
+    "Latency rose in db",
+  ]);
+  assert.deepEqual(
+    leads.map(({ group, isWeak }) => `${group} ${isWeak}`),
+    ["1 true", "2 false"],
+  );
 });
 
 test("each kind of lead has its own unit", () => {

@@ -2,8 +2,8 @@
 import { cell, numberOf, type Row, textOf } from "../../api/values";
 import { counted, percent, rounded } from "../../format/number";
 
-/** The most leads that the engine returns, and the onset. */
-export const LEAD_ROWS = 21;
+/** The most that the engine returns: five onsets, with 20 leads for the first and 5 for the others. */
+export const LEAD_ROWS = 45;
 /** Stands for a duration within the text, which no query can name. */
 export const MESSAGE_DURATION = "duration_ms(message)";
 
@@ -24,6 +24,8 @@ function leadOf(row: Row) {
     /** NaN if it has not ended. */
     until: Date.parse(text("until")),
     service: text("service"),
+    /** How many others share it. */
+    otherServices: Math.max(0, number("services") - 1),
     field: text("field"),
     value: cell(row, "value"),
     before: number("before"),
@@ -32,27 +34,38 @@ function leadOf(row: Row) {
     sample: text("sample"),
     details: text("details"),
     host: text("host"),
+    /** The number of its onset. Weak leads have none, and are listed with the first. */
+    group: number("onset") || 1,
+    isWeak: cell(row, "weak") === true,
   };
 }
 export type Lead = ReturnType<typeof leadOf>;
 
 export interface Findings {
+  /** Current ones first. */
+  onsets: Lead[];
+  /** The first of them. */
   onset?: Lead;
   leads: Lead[];
 }
 
 export function findingsOf(rows: Row[]): Findings {
   const all = rows.map(leadOf);
-  const onset = all.find(({ kind }) => kind in ONSETS);
-  return { onset, leads: all.filter((each) => each !== onset) };
+  const onsets = all.filter(({ kind }) => kind in ONSETS);
+  return { onsets, onset: onsets[0], leads: all.filter((each) => !onsets.includes(each)) };
 }
 
-export function titleOf({ kind, service, value }: Lead): string {
-  if (value !== null) return `${ONSETS[kind]?.title} for ${textOf(value)}`;
-  return `${ONSETS[kind]?.title}${service && ` in ${service}`}`;
+export function titleOf({ kind, service, otherServices, value }: Lead): string {
+  const subject = value === null ? "" : ` for ${textOf(value)}`;
+  const others = otherServices > 0 ? ` and ${counted(otherServices, "other service")}` : "";
+  return `${ONSETS[kind]?.title}${subject}${service && ` in ${service}`}${others}`;
 }
 
-export function figuresOf({ kind, before, after, count }: Lead): string {
+/** A rise in all errors of one service. */
+export const isOfErrors = ({ field }: Lead) => field === "_error";
+
+export function figuresOf(lead: Lead): string {
+  const { kind, before, after, count } = lead;
   const change = `${rounded(before)} → ${rounded(after)}`;
   switch (kind) {
     case "rare":
@@ -66,6 +79,6 @@ export function figuresOf({ kind, before, after, count }: Lead): string {
     case "lower":
       return `${change} in ${counted(count, "event")}`;
     default:
-      return `${change} ${ONSETS[kind]?.counts ?? "events"} a minute`;
+      return `${change} ${ONSETS[kind]?.counts ?? (isOfErrors(lead) ? "errors" : "events")} a minute`;
   }
 }

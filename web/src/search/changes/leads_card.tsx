@@ -1,20 +1,23 @@
-// The onset and the likeliest causes, each one click from its events.
-import { useState } from "preact/hooks";
+// The onsets and their likeliest causes, each one click from its events.
+import { useEffect, useState } from "preact/hooks";
 import { now } from "../../api/http";
 import { rowsOf, runQuery } from "../../api/search";
 import { type Row, textOf } from "../../api/values";
-import { iso, moment } from "../../format/time";
+import { iso, moment, type Range } from "../../format/time";
 import { piped, withCommand, withFilter } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { useLoad } from "../../state/load";
 import { utc } from "../../state/settings";
+import { listedOnsets } from "../histogram/onsets";
 import { patternFilter } from "../patterns/pattern_query";
-import { askedAt, narrow, queryOf } from "../question";
+import { askedAt, narrow, queryOf, range } from "../question";
+import { select } from "../time/zoom";
 import type { Comparison } from "./comparison";
 import {
   type Findings,
   figuresOf,
   findingsOf,
+  isOfErrors,
   LEAD_ROWS,
   type Lead,
   MESSAGE_DURATION,
@@ -23,10 +26,18 @@ import {
 import { messagesOf } from "./ranking";
 
 const ROWS_FOLDED = 6;
+/** With several onsets, so that the next one stays in view. */
+const LATER_ROWS_FOLDED = 3;
+const WEAK = "This changed too, but not with a clear onset, so it may be chance";
 /** The engine keeps 300 bytes of a value, less a split character. */
 const CUT_BYTES_MIN = 297;
 
 const clock = (time: number) => moment(time, now(), utc.value, true);
+
+export const periodOf = ({ time, until }: Lead): Range => ({
+  from: time,
+  to: until || range.peek().to,
+});
 
 export function useFindings(news: Comparison["news"]) {
   const since = news?.since === undefined ? "" : ` since="${iso(news.since)}"`;
@@ -46,7 +57,10 @@ export function useFindings(news: Comparison["news"]) {
   return { findings: findingsOf(rows), error: load.error.value };
 }
 
-function eventsOf({ kind, field, value, before, after }: Lead, base: string): string {
+function eventsOf(lead: Lead, base: string): string {
+  const { kind, service, field, value, before, after } = lead;
+  if (isOfErrors(lead))
+    return withFilter(withFilter(base, { field, value }), { field: "_service", value: service });
   const messages = messagesOf(field);
   const text = textOf(value);
   if (messages) return withCommand(base, patternFilter({ text, fields: [messages] }, false));
@@ -59,15 +73,17 @@ function eventsOf({ kind, field, value, before, after }: Lead, base: string): st
 }
 
 function LeadRow({ lead, base }: { lead: Lead; base: string }) {
-  const { kind, time, service, field, value, sample, details, host } = lead;
+  const { kind, time, service, otherServices, field, value, sample, details, host } = lead;
   const isMessage = messagesOf(field) !== undefined;
   // The exception ends a pattern, where a long line would hide it.
   const exception = isMessage && / ← (\w+)$/.exec(textOf(value))?.[1];
   const subject = isMessage
     ? sample || textOf(value)
-    : value === null
-      ? field
-      : `${field}=${textOf(value)}`;
+    : isOfErrors(lead)
+      ? "errors"
+      : value === null
+        ? field
+        : `${field}=${textOf(value)}`;
   const context = isMessage ? details : [details, sample].filter(Boolean).join(" · ");
   return (
     <button
@@ -78,50 +94,99 @@ function LeadRow({ lead, base }: { lead: Lead; base: string }) {
     >
       <span class="faint">{clock(time)}</span>
       <span class={`badge ${kind === "new" || kind === "gone" ? "new" : ""}`}>{kind}</span>
+      <span class="clip" title={service}>
+        {service}
+        {otherServices > 0 && <span class="faint"> +{otherServices}</span>}
+      </span>
       <span class="clip mono">
+        {lead.isWeak && (
+          <>
+            <span class="badge" title={WEAK}>
+              weak
+            </span>{" "}
+          </>
+        )}
         {exception && <b>{exception} </b>}
         {subject}
         {context && <span class="faint"> {context}</span>}
       </span>
-      <span class="faint">
-        {[(host || service).slice(-40), figuresOf(lead)].filter(Boolean).join(", ")}
+      <span class="faint figures">
+        {[host.slice(-24), figuresOf(lead)].filter(Boolean).join(", ")}
       </span>
     </button>
   );
 }
 
-/** `base`: the query that a click narrows. */
-export function LeadsCard({ onset, leads, base }: Findings & { base: string }) {
+interface CardProps {
+  onset?: Lead;
+  leads: Lead[];
+  /** The query that a click narrows. */
+  base: string;
+  /** The heading if there is no onset. */
+  otherwise: string;
+}
+
+function LeadsCard({ onset, leads, base, otherwise }: CardProps) {
   const [isOpen, setIsOpen] = useState(false);
+  const isLater = onset !== undefined && onset.group > 1;
+  const folded = isLater ? LATER_ROWS_FOLDED : ROWS_FOLDED;
   return (
-    <section class="difference of-messages" aria-label="Leads">
+    <section class="difference of-messages" aria-label={isLater ? `Onset ${onset.group}` : "Leads"}>
       <div class="card-heading">
         {onset ? (
-          <h2>
+          <h2 data-number={onset.group}>
             {titleOf(onset)} at {clock(onset.time)}{" "}
             <span class="faint">
               {figuresOf(onset)}
-              {onset.until > 0 && `, until ${clock(onset.until)}`}
+              {onset.until > 0 ? `, until ${clock(onset.until)}` : ", ongoing"}
               {leads.length === 0 && ". Nothing else clearly changed with it."}
             </span>
           </h2>
         ) : (
-          <h2>Changes in the selection</h2>
+          <h2>{otherwise}</h2>
+        )}
+        {isLater && (
+          <button type="button" class="link" onClick={() => select(periodOf(onset))}>
+            Look into this
+          </button>
         )}
       </div>
-      {(isOpen ? leads : leads.slice(0, ROWS_FOLDED)).map((lead, i) => (
+      {(isOpen ? leads : leads.slice(0, folded)).map((lead, i) => (
         <LeadRow key={`${i} ${lead.field}`} lead={lead} base={base} />
       ))}
-      {leads.length > ROWS_FOLDED && (
+      {leads.length > folded && (
         <button
           type="button"
           class="link"
           aria-expanded={isOpen}
           onClick={() => setIsOpen(!isOpen)}
         >
-          {isOpen ? "Show fewer" : `Show ${leads.length - ROWS_FOLDED} more`}
+          {isOpen ? "Show fewer" : `Show ${leads.length - folded} more`}
         </button>
       )}
     </section>
+  );
+}
+
+/** A card for each onset, which the histogram marks meanwhile, or one for leads without any. */
+export function LeadsCards({ onsets, leads, ...rest }: Findings & Omit<CardProps, "onset">) {
+  const periods = onsets.map(periodOf);
+  useEffect(() => {
+    listedOnsets.value = periods;
+    return () => {
+      listedOnsets.value = [];
+    };
+  }, [JSON.stringify(periods)]);
+  return (
+    <>
+      {(onsets.length > 0 ? onsets : [undefined]).map((onset, i) => (
+        <LeadsCard
+          key={onset?.group}
+          {...rest}
+          onset={onset}
+          leads={leads.filter(({ group }) => group === i + 1)}
+        />
+      ))}
+    </>
   );
 }

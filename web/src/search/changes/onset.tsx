@@ -1,11 +1,10 @@
-// The tab as it opens: one query finds the onset and compares the time after it with the time before.
+// The tab as it opens: one query finds the onsets and compares the time after each with the time before.
 import { rowsOf } from "../../api/search";
-import { range } from "../question";
 import { useTabQuery } from "../tab_query";
 import { select } from "../time/zoom";
 import { compareErrors } from "./comparison";
 import { findingsOf, LEAD_ROWS } from "./leads";
-import { LeadsCard } from "./leads_card";
+import { LeadsCards, periodOf } from "./leads_card";
 
 const NO_ONSET =
   "No clear change in errors, latency or volume. Choose a time range that starts well before the trouble.";
@@ -13,7 +12,9 @@ const NO_ONSET =
 export function Onset({ events, base }: { events: string; base: string }) {
   const load = useTabQuery("changes", "spotlight * limit=0", LEAD_ROWS, events);
   const result = load.data.value;
-  const { onset, leads } = findingsOf(result ? rowsOf(result) : []);
+  const findings = findingsOf(result ? rowsOf(result) : []);
+  const { onset, leads } = findings;
+  const leftOut = load.meta.value.hints?.filter((hint) => /left out|onsets are listed/.test(hint));
   const isSampled = load.meta.value.hints?.some((hint) => hint.includes("sampled"));
   return (
     <>
@@ -21,11 +22,7 @@ export function Onset({ events, base }: { events: string; base: string }) {
         {onset && (
           <>
             <span>What changed with the onset, likeliest cause first</span>
-            <button
-              type="button"
-              class="link"
-              onClick={() => select({ from: onset.time, to: onset.until || range.peek().to })}
-            >
+            <button type="button" class="link" onClick={() => select(periodOf(onset))}>
               Compare all fields
             </button>
           </>
@@ -35,13 +32,18 @@ export function Onset({ events, base }: { events: string; base: string }) {
         </button>
         <span class="faint">Drag over the histogram to choose the time yourself.</span>
         {isSampled && <span class="faint">Figures are estimated from a sample.</span>}
+        {leftOut?.map((hint) => (
+          <span key={hint} class="faint">
+            {hint.replace(/^spotlight: (.)/, (_, first) => first.toUpperCase())}.
+          </span>
+        ))}
       </div>
-      {onset ? (
+      {onset || leads.length > 0 ? (
         <section
           class={`scroll differences ${load.busy.value ? "stale" : ""}`}
           aria-label="Differences"
         >
-          <LeadsCard onset={onset} leads={leads} base={base} />
+          <LeadsCards {...findings} base={base} otherwise="No clear onset, but these changed" />
         </section>
       ) : (
         <p class="placeholder">{load.busy.value ? "Comparing…" : result && NO_ONSET}</p>
