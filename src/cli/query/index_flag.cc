@@ -43,6 +43,17 @@ bool parses(const std::string& text, const spl2::ParseOptions& options) {
   return std::holds_alternative<spl2::Query>(query::parse_query(text, options));
 }
 
+// A subsearch inherits the indexes of the pipeline around it, unless that makes its own rows.
+void add_open_pipelines(const spl2::Pipeline& pipeline, bool inherits,
+                        std::vector<std::size_t>& starts) {
+  const bool makes_rows = pipeline.sources.empty() && !pipeline.commands.empty() &&
+                          spl2::makes_rows(pipeline.commands.front());
+  if (pipeline.sources.empty() && !makes_rows && !inherits) starts.push_back(pipeline.span.offset);
+  for (const spl2::Command& command : pipeline.commands)
+    for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command))
+      add_open_pipelines(*sub, !makes_rows, starts);
+}
+
 // Where the pipelines begin that would read main, in the order of the text.
 std::vector<std::size_t> open_pipelines(const std::string& text,
                                         const spl2::ParseOptions& options) {
@@ -50,14 +61,11 @@ std::vector<std::size_t> open_pipelines(const std::string& text,
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr) return {0};  // The server says what is wrong.
   std::vector<std::size_t> starts;
-  const auto add = [&](const spl2::Pipeline& pipeline) {
-    if (pipeline.sources.empty() &&
-        (pipeline.commands.empty() || !spl2::makes_rows(pipeline.commands.front())))
-      starts.push_back(query->expansion != nullptr ? 0 : pipeline.span.offset);
-  };
-  if (query->expansion == nullptr)
-    for (const spl2::Cte& cte : query->ctes) add(*cte.pipeline);
-  add(*query->main);
+  for (const spl2::Cte& cte : query->ctes) add_open_pipelines(*cte.pipeline, false, starts);
+  add_open_pipelines(*query->main, false, starts);
+  // With macros, the offsets are not those of `text`.
+  if (query->expansion != nullptr && !starts.empty()) return {0};
+  std::ranges::sort(starts);
   return starts;
 }
 
