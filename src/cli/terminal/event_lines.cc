@@ -13,6 +13,7 @@
 #include "data/event/time/time_format.h"
 #include "platform/base/text.h"
 #include "query/expression/nodes/field.h"
+#include "query/spl2/expressions/level_scale.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -49,7 +50,11 @@ bool is_one_of(std::span<const std::string_view> names, std::string_view name) {
 }
 
 bool has_word(const std::string& text, const std::string& word) {
-  return (" " + text + " ").find(" " + word + " ") != std::string::npos;
+  for (std::size_t at = 0; (at = text.find(word, at)) != std::string::npos; ++at) {
+    const std::size_t end = at + word.size();
+    if ((at == 0 || text[at - 1] == ' ') && (end == text.size() || text[end] == ' ')) return true;
+  }
+  return false;
 }
 
 bool is_in_columns(const std::string& name, const std::string& value, const EventHead& head) {
@@ -58,10 +63,18 @@ bool is_in_columns(const std::string& name, const std::string& value, const Even
          (is_one_of(event::kMessageFields, name) && value == head.whole_message);
 }
 
+// Not so `severity=high` beside `level=info`.
+bool spells_level(const std::string& value, const std::string& level) {
+  if (level.empty()) return false;
+  const auto place = spl2::level_place(value);
+  return place ? spl2::kLevelNames[*place] == level : event::parse_number(value).has_value();
+}
+
 // It says where the event is stored, or what a column says in other words.
 bool is_routine(const std::string& name, const std::string& value, const EventHead& head) {
   constexpr std::size_t kTimeBytesMin = 10;  // `time=35ms` is something else.
-  return is_one_of(kStorageFields, name) || (is_one_of(kLevelNames, name) && !head.level.empty()) ||
+  return is_one_of(kStorageFields, name) ||
+         (is_one_of(kLevelNames, name) && spells_level(value, head.level)) ||
          (is_one_of(kTimeNames, name) && value.size() >= kTimeBytesMin);
 }
 
