@@ -97,6 +97,13 @@ def test_fields_that_the_query_names_makes_or_finds_are_never_left_out(shell):
     assert shell.terminal("received | fields id", "app.json") == '#1 {"id": "r7"}\n'
 
 
+def test_a_severity_is_left_out_only_if_it_repeats_the_level(shell):
+    events = [{"time": EVENTS[0]["time"], "level": "WARNING", "severity": value, "msg": "a"}
+              for value in ("warn", 4, "high", "error")]
+    shown = shell.terminal("*", stdin=ndjson(events)).splitlines()
+    assert [line[25:] for line in shown] == ["WARN  a", "WARN  a", "WARN  a  severity=high", "WARN  a  severity=error"]
+
+
 def test_searched_words_are_marked(shell):
     del shell.environment["NO_COLOR"]
     shown = shell.terminal("card* r7 NOT received", "app.json")
@@ -148,7 +155,10 @@ def test_a_server_gives_the_same_lines_from_the_chosen_indexes(server, shell):
 
     for query, count in [("| stats count", 2), ("stats count", 2), ("search r7 | stats count", 1),
                          ("declined OR path=* | stats count", 2), ("$a = r7; FROM $a | stats count", 1),
-                         ("r7 | append [search *] | stats count", 3), ("FROM main | stats count", 4)]:
+                         ("r7 | append [search *] | stats count", 3), ("FROM main | stats count", 4),
+                         ("| multisearch [search r7] [FROM web] [search *] | stats count", 4),
+                         ("| makeresults | append [r7] | stats count", 2),
+                         ("r7 | append [| multisearch [search *] [search r7]] | stats count", 4)]:
         done = shell.piped("query", "--index", "app-1", query)
         assert json.loads(done.stdout) == {"count": count}, query
         assert ("--index is ignored" in done.stderr) == query.startswith("FROM")
@@ -182,9 +192,23 @@ def test_export_is_no_command_but_a_word_to_search_for(shell):
         assert done.stdout == "export done\n" and "import" not in done.stderr
 
 
-def test_the_demo_does_not_replace_a_named_server(shell):
-    done = shell.piped("demo")
-    assert done.returncode == 3 and "sen" not in done.stderr and "browser" not in done.stderr, done
+def test_the_demo_waits_for_a_named_server_and_does_not_replace_it(server, shell):
+    node = server.running()[0]
+    node.kill()
+    shell.environment["LYNXDB_SERVER"] = f"http://{node.host}:{node.http_port}"
+    log = shell.home / "demo.log"
+    with open(log, "w") as out:
+        demo = subprocess.Popen([shell.binary, "demo", "--events", "20"], env=shell.environment, cwd=shell.home,
+                                stdin=subprocess.DEVNULL, stderr=out)
+    try:
+        await_true("the demo's note", lambda: "; waiting for up to a minute" in log.read_text())
+        assert "sending" not in log.read_text() and "browser" not in log.read_text()
+        node.start()
+        assert demo.wait(120) == 0, log.read_text()
+    finally:
+        demo.kill()
+        demo.wait()
+    assert shell.piped("count").stdout == '{"count":20}\n'
 
 
 def test_the_demo_starts_a_server_with_requests_to_follow(shell):

@@ -82,6 +82,13 @@ Result<Plan> plan_of(const Arguments& arguments) {
   return plan;
 }
 
+// Errors: kUnavailable if nothing listens there.
+Result<> reach_server(client::HttpClient& client) {
+  const auto health = client.send({.path = "/health", .total_max = std::chrono::seconds(5)});
+  if (health.has_value() || health.error().code != ErrorCode::kUnavailable) return {};
+  return health.error();
+}
+
 // The demo against servers that are there.
 class Demo {
  public:
@@ -105,6 +112,7 @@ class Demo {
   bool is_cancelled() EXCLUDES(mutex_);
   void pause(milliseconds time) EXCLUDES(mutex_);
   bool every_node_is_ready();
+  Result<> wait_for_server();
   Result<> wait_for_cluster();
   Result<> send_history();
   Result<> send_events();
@@ -151,6 +159,18 @@ void Demo::pause(milliseconds time) {
   const base::MutexLock lock(mutex_);
   while (!cancelled_ && changed_.wait_until(mutex_, until)) {
   }
+}
+
+// A script may start the server and the demo together.
+Result<> Demo::wait_for_server() {
+  const auto deadline = Clock::now() + std::chrono::minutes(1);
+  Result<> reached = reach_server(asking_);
+  if (!reached) session_.console.note(reached.error().message + "; waiting for up to a minute");
+  while (!reached && !is_cancelled() && Clock::now() < deadline) {
+    pause(milliseconds(200));
+    reached = reach_server(asking_);
+  }
+  return reached;
 }
 
 // A node joins the cluster before it serves requests, so each one has to be asked.
@@ -258,8 +278,7 @@ int Demo::run() {
   options.grace = std::chrono::seconds(3);
   QueryWatch watch(options);
   watch.attach([this] { cancel(); });
-  Result<> sent;
-  if (cluster_ != nullptr) sent = wait_for_cluster();
+  Result<> sent = cluster_ != nullptr ? wait_for_cluster() : wait_for_server();
   if (sent.has_value() && !is_cancelled()) {
     const auto before = count_demo_events(asking_);
     if (before.has_value())
@@ -285,14 +304,6 @@ int Demo::run() {
   if (!sent.has_value()) return report_failure(session_.console, sent.error());
   return cluster_ != nullptr && events_before_ ? check_count(*events_before_)
                                                : static_cast<int>(kExitOk);
-}
-
-// Errors: kUnavailable if nothing listens there.
-Result<> reach_server(const client::HttpClient::Options& options) {
-  client::HttpClient client(options);
-  const auto health = client.send({.path = "/health", .total_max = std::chrono::seconds(5)});
-  if (health.has_value() || health.error().code != ErrorCode::kUnavailable) return {};
-  return health.error();
 }
 
 Result<int> run_with_cluster(const Session& session, const Plan& plan,
@@ -335,8 +346,7 @@ Result<int> start(const Session& session) {
     return run_with_cluster(session, plan, std::move(options));
   }
   std::unique_ptr<DemoServers> own;
-  if (const Result<> reached = reach_server(options); !reached) {
-    if (is_named) return reached.error();
+  if (client::HttpClient probe(options); !is_named && !reach_server(probe)) {
     own = TRY(start_memory_server(session));
     options.servers = own->urls();
     plan.owns_servers = true;
