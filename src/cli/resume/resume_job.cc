@@ -28,7 +28,9 @@ Result<std::chrono::nanoseconds> ask_dedup_window(const client::HttpClient::Opti
   const client::Response reply = TRY(client::HttpClient(to).send(
       {.path = "/api/v1/shippers?limit=1", .total_max = std::chrono::seconds(10)}));
   if (reply.status == 429 || reply.status >= 500)
-    return Error{ErrorCode::kUnavailable, fmt::format("the server answered {}", reply.status)};
+    return Error{ErrorCode::kUnavailable,
+                 fmt::format("cannot ask /api/v1/shippers whether a retry is safe: status {}",
+                             reply.status)};
   const auto meta = json_member(reply.body, "meta");
   const auto window =
       base::parse_duration_setting(json_string_member(meta.value_or(""), "dedup_window"));
