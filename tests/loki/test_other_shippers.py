@@ -74,7 +74,7 @@ def test_a_container_document_shows_its_line(db):
 
 def test_services_are_named_by_their_fields(server):
     documents = [{"service": "a", "container": "x"}, {"service": {"name": "b"}}, {"program": "c"},
-                 {"event": "paid", "fields": {"job": "d"}}, {"event": "service=e", "fields": {"job": "x"}},
+                 {"event": "paid", "fields": {"job": "d"}}, {"event": "service=x", "fields": {"job": "e"}},
                  {"kubernetes": {"container": {"name": "f"}}}, {"CONTAINER_NAME": "g", "SYSLOG_IDENTIFIER": "x"}]
     server.post("/api/v1/ingest", [{"time": AT // NS, **each} for each in documents])
     for _ in before_and_after_flush(server):

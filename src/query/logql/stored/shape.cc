@@ -115,20 +115,21 @@ class ShapeBuilder {
       add(std::string(kServiceName), field, &LabelPlace::stream);
   }
 
-  // Outside Loki's streams, the fields of `_service` come before the labels that only Loki knows.
+  // What a shipper sent beside the line comes before the fields of the line.
   void add_service_name() {
     LabelPlace& service = shape_.labels[std::string(kServiceName)];
     const auto append = [&service](const Columns& more) {
       service.stream.insert(service.stream.end(), more.begin(), more.end());
     };
     if (!shape_.has_classes) promote_metadata(service);
-    add_service_fields();
+    if (placed_.empty()) add_service_fields();
     for (const std::string_view label : kServiceLabels) {
       const auto other = shape_.labels.find(label);
       if (other == shape_.labels.end()) continue;
       append(other->second.stream);
       if (!shape_.has_classes) append(other->second.metadata);
     }
+    if (!placed_.empty()) add_service_fields();
     if (!shape_.has_classes) add(std::string(kServiceName), event::kSource, &LabelPlace::stream);
     service.stream_default = kUnknownService;
   }
