@@ -31,20 +31,44 @@ def test_hidden_fields_count_as_missing(server):
         server.await_flushed()
 
 
+@pytest.mark.deployment(keys=True, settings=FLUSHES)
+def test_roles_and_drops_on_fields_of_these_names_take_no_further_events(server):
+    pipeline = {"pipeline": "p", "steps": [{"drop": "_message=*"}]}
+    assert server.request("PUT", "/api/v1/definitions/pipeline/p", json.dumps(pipeline))[0] < 300
+    bulk(server, [{"n": 1, "_service": "shop"}, {"n": 2, "service": "shop"}, {"n": 4, "_error": "x"},
+                  {"n": 8, "_message": "dropped"}])
+    seen = {"_service=shop": 1, "_error=*": 4, "NOT _service=shop": 4, "n=2 OR _service IN (shop)": 3}
+    for number, where in enumerate(seen):
+        assert define_role(server, f"r{number}", can=["read"], where=where) < 300
+    keys = [key_with(server, f"r{number}") for number in range(len(seen))]
+    for _ in range(2):
+        assert server.query("| stats sum(n) AS n") == [{"n": 7}]
+        assert server.query("_service{}=shop | stats sum(n) AS n") == [{"n": 1}]
+        sums = [server.post("/api/v1/query", {"q": "| stats sum(n)"}, key)["data"]["rows"][0][0] for key in keys]
+        assert sums == list(seen.values())
+        server.await_flushed()
+
+
 @pytest.mark.deployment(keys=True, settings={**FLUSHES, "cluster.feature_level_max": 9})
 def test_below_level_10_only_queries_use_them(cluster):
     def statuses():
         delete = {"index": "main", "filter": "NOT _service=a", "dry_run": True}
         rule = {"alerts": "a", "rules": [{"alert": "A", "expr": "_error=true | stats count | where count > 9"}]}
+        pipeline = {"pipeline": "p", "steps": [{"drop": "NOT _error=true"}]}
+        slow = {**delete, "filter": "| where toseconds(took) > 1"}
+        sizes = {"pipeline": "q", "steps": [{"run": "eval size = tobytes(size)"}]}
         return [cluster.request("POST", "/api/v1/deletes", json.dumps(delete))[0],
+                cluster.request("POST", "/api/v1/deletes", json.dumps(slow))[0],
+                cluster.request("PUT", "/api/v1/definitions/pipeline/q", json.dumps(sizes))[0],
                 cluster.request("PUT", "/api/v1/definitions/alerts/a", json.dumps(rule))[0],
+                cluster.request("PUT", "/api/v1/definitions/pipeline/p", json.dumps(pipeline))[0],
                 define_role(cluster, "others", can=["read"], where="NOT _service=SECRET")]
 
     bulk(cluster, [EVENT, {"status": 200, "message": "served"}])
     cluster.await_flushed()
     assert cluster.query(FINDS_IT) == [{"count": 1}]
     assert cluster.query("status=503 | patterns | table sample") == [{"sample": EVENT["message"]}]
-    assert statuses() == [400, 503, 503]
+    assert statuses() == [400, 400, 503, 503, 503, 503]
     cluster.reload({"cluster.feature_level_max": 0})
     await_true("level 10 on every node", lambda: all(node.feature_level() >= 10 for node in cluster.running()))
     await_true("their acceptance", lambda: max(statuses()) < 300)

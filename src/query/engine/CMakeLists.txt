@@ -86,7 +86,7 @@ lynxdb_test(query_leads_test SOURCES leads/vocabulary_test.cc run/lead_rows_test
 lynxdb_test(query_cache_test SOURCES cache/cache_test.cc LIBS lynxdb_query)
 
 lynxdb_test(query_plan_test
-  SOURCES commands/descriptors_test.cc hidden_fields_test.cc restricted_scan_test.cc
+  SOURCES commands/descriptors_test.cc hidden_fields_test.cc restricted_scan_test.cc plan/delete_filter_test.cc
           plan/matched_fields_test.cc plan/plan_test.cc plan/plan_errors_test.cc run/parallel_test.cc
   LIBS    lynxdb_query)
 

@@ -22,6 +22,7 @@
 #include "query/engine/run/shard_text.h"
 #include "query/engine/transforms/search.h"
 #include "query/execution/execution.h"
+#include "query/expression/nodes/computed_fields.h"
 #include "query/groups/remote_groups.h"
 #include "query/spl2/printer.h"
 
@@ -88,7 +89,13 @@ Result<std::vector<ScanGrant>> failing_closed(std::span<const ScanGrant> given) 
   std::vector<ScanGrant> grants(given.begin(), given.end());
   for (ScanGrant& grant : grants) {
     if (grant.search.empty()) continue;
-    const spl2::Command filter = TRY(read_row_filter(grant.search));
+    spl2::Command filter = TRY(read_row_filter(grant.search));
+    // A line can choose its computed fields, and the role may be older than they are.
+    if (const std::string own = spl2::to_text(*with_own_fields(search_in(filter), false));
+        own != spl2::to_text(search_in(filter))) {
+      grant.search = fmt::format("({}) AND ({})", grant.search, own);
+      filter = TRY(read_row_filter(grant.search));
+    }
     std::set<std::string> tests;
     add_presence_tests(search_in(filter), true, tests);
     if (!tests.empty())

@@ -6,7 +6,8 @@
 
 namespace lynxdb::catalog {
 
-// Until that level, refuses definitions of the kind that begin to name one of these fields.
+// Until that level, refuses definitions of the kind that begin to name one of these fields, or the
+// functions `toseconds` and `tobytes`, which those nodes lack too.
 Result<> check_computed_names(const Proposal& proposal, const Kind& kind);
 
 }  // namespace lynxdb::catalog

@@ -1,5 +1,6 @@
 #include "query/engine/plan/delete_filter.h"
 
+#include <memory>
 #include <utility>
 #include <variant>
 
@@ -50,6 +51,23 @@ Result<> check_delete_query(const spl2::Query& query, std::int64_t now_ns) {
   return {};
 }
 
+// Runs a filter as nodes below level 10 do, which compute no `_error`, `_service` or `_message`.
+class OnOwnFields final : public Transform {
+ public:
+  explicit OnOwnFields(TransformPtr keep) : keep_(std::move(keep)) {}
+
+  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+    for (const std::string_view name : event::kComputedFields) {
+      const event::ColumnPtr* const own = batch.find(name);
+      batch.set(name, own != nullptr ? *own : event::Column::nulls(batch.rows()), true);
+    }
+    return keep_->apply(std::move(batch));
+  }
+
+ private:
+  const TransformPtr keep_;
+};
+
 }  // namespace
 
 Result<std::string> print_delete_filter(const spl2::Query& query, const std::string& index,
@@ -69,6 +87,9 @@ Result<std::string> print_delete_filter(const spl2::Query& query, const std::str
   const Result<spl2::Query> again = read_shard_text(text, level);
   if (!again || (!pipeline.commands.empty() && spl2::to_text(*again->main) != text))
     return invalid_delete_filter("this filter cannot be stored", "write it in a simpler way");
+  if (again->needs == base::FeatureLevel::kLevel10 && level < again->needs)
+    return invalid_delete_filter("a function in this delete needs feature level 10",
+                                 "upgrade all nodes first");
   TRY(plan_delete_filter(text, level, now_ns));
   return text;
 }
@@ -83,6 +104,12 @@ Result<ScanRequest> plan_delete_filter(const std::string& text, base::FeatureLev
   plan.scan = scan_request(plan.commands, FieldSet(), now_ns);
   plan.scan.level = level;
   request_attached_values(plan, /*is_needed_behind=*/false);
+  // A delete from before the upgrade must not take more events than it did.
+  for (ScanFilter& filter : plan.scan.filters)
+    if (level < base::FeatureLevel::kLevel10 && !event::computed_field_in(filter.text).empty())
+      filter = {.fields = filter.fields,
+                .keep = std::make_shared<OnOwnFields>(filter.keep),
+                .text = filter.text};
   return std::move(plan.scan);
 }
 

@@ -1,6 +1,7 @@
 #include "query/expression/nodes/computed_fields.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "query/expression/nodes/columns.h"
@@ -152,6 +153,15 @@ const std::vector<std::string>& computed_from(std::string_view name) {
   static const auto kOfMessage = names_before(event::kMessageFields, {std::string(event::kRaw)});
   if (name == event::kComputedError) return kOfError;
   return name == event::kComputedService ? kOfService : kOfMessage;
+}
+
+// Nesting is bounded by the parser.
+spl2::SearchPtr with_own_fields(const spl2::SearchExpr& search, bool only_presence) {
+  spl2::SearchExpr own = search;
+  for (spl2::SearchPtr& arg : own.args) arg = with_own_fields(*arg, only_presence);
+  const bool is_presence = own.values.size() == 1 && own.values.front().text == "*";
+  if (is_computed_field(own.field) && (is_presence || !only_presence)) own.field += "{}";
+  return std::make_shared<spl2::SearchExpr>(std::move(own));
 }
 
 }  // namespace lynxdb::query

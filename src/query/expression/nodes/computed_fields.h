@@ -8,6 +8,7 @@
 
 #include "data/event/common_fields.h"
 #include "data/event/event_batch.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::query {
 
@@ -19,5 +20,9 @@ event::ColumnPtr compute_field(const event::EventBatch& batch, std::string_view 
 
 // The stored fields that compute_field() may read.
 const std::vector<std::string>& computed_from(std::string_view name);
+
+// The search with `NAME{}` in place of these fields. That reads only an event's own field, on nodes
+// of any level. `only_presence`: just in `NAME=*`.
+spl2::SearchPtr with_own_fields(const spl2::SearchExpr& search, bool only_presence);
 
 }  // namespace lynxdb::query

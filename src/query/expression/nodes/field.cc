@@ -187,7 +187,10 @@ ColumnPtr resolve_field(const EventBatch& batch, std::string_view name) {
   if (const std::string path = array_path_of(name); !path.empty()) {
     Candidates candidates(batch.rows());
     if (exact != nullptr) candidates.add(*exact);
-    candidates.add(resolve_field(batch, path));
+    if (!is_computed_field(path))
+      candidates.add(resolve_field(batch, path));
+    else if (const ColumnPtr* own = batch.find(path))
+      candidates.add(*own);
     if (path.ends_with(']') && name.ends_with('}')) candidates.add(list_elements(batch, path));
     return candidates.result();
   }
@@ -207,6 +210,7 @@ ColumnPtr resolve_field(const EventBatch& batch, std::string_view name) {
 std::vector<std::string> stored_fields_of(std::string_view name) {
   std::vector<std::string> fields{std::string(name)};
   if (const std::string path = array_path_of(name); !path.empty()) {
+    if (is_computed_field(path)) return {std::string(name), path};
     for (std::string& field : stored_fields_of(path)) fields.push_back(std::move(field));
     return fields;
   }

@@ -177,6 +177,11 @@ Result<> check_role_definition(const Node& document, std::vector<std::string>& w
     warnings.push_back(
         document.error("`where` and `hide` limit reading only; this role can send any event")
             .message);
+  if (const std::string_view name = event::computed_field_in(role.where); !name.empty()) {
+    const std::string text = fmt::format(
+        "a computed {} never lets this role read an event; name the shipper's fields", name);
+    warnings.push_back(document.find("where")->error(text).message);
+  }
   for (const std::string& name : role.hide) {
     if (std::ranges::count(event::kComputedFields, name) > 0) {
       const std::string text =

@@ -15,7 +15,6 @@
 #include "platform/config/server_config.h"
 #include "platform/retention/history.h"
 #include "platform/retention/period.h"
-#include "query/spl2/parser.h"
 #include "query/views/matching.h"
 #include "services/catalog/computed_names.h"
 #include "services/catalog/kinds/index.h"
@@ -264,17 +263,6 @@ void drop_view_state(const Proposal& proposal, const metadata::Record& record,
                              .record = {.kind = record.kind, .name = record.name}});
 }
 
-// Every node runs a view's query.
-Result<> check_view_functions(const ViewDefinition& definition, base::FeatureLevel level) {
-  if (level >= base::FeatureLevel::kLevel10) return {};
-  const auto parsed = spl2::parse(definition.query, {.level = views::kViewLevel});
-  const auto* query = std::get_if<spl2::Query>(&parsed);
-  if (query == nullptr || query->needs != base::FeatureLevel::kLevel10) return {};
-  return Error{ErrorCode::kUnavailable,
-               fmt::format("the query of view '{}' needs feature level 10", definition.name),
-               "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
-}
-
 Result<Effects> preview_views(const Proposal& proposal) {
   if (proposal.state.feature_level < views::kViewLevel)
     return Error{ErrorCode::kUnavailable, "views need feature level 9",
@@ -288,7 +276,6 @@ Result<Effects> preview_views(const Proposal& proposal) {
   RetiredViews retired(proposal, effects);
   for (const metadata::RecordPtr& record : proposal.after.list(kViewKind.name)) {
     const ViewDefinition definition = TRY(stored_view_definition(*record));
-    TRY(check_view_functions(definition, proposal.state.feature_level));
     TRY(put_view_state(proposal, definition, retired, effects));
   }
   for (const metadata::RecordPtr& record : proposal.state.records.list(metadata::kViewStateKind)) {

@@ -62,7 +62,7 @@ TEST_F(ViewKind, TakesOtherSpellingsOfBooleansFromLevel10AsDashboardsDo) {
 TEST_F(ViewKind, TakesNoFunctionThatOlderNodesLack) {
   const Definition seconds = view("mv_a", "stats avg(toseconds(took))");
   upgrade();
-  EXPECT_EQ(refusal({.puts = {seconds}}), "the query of view 'mv_a' needs feature level 10");
+  EXPECT_EQ(refusal({.puts = {seconds}}), "toseconds in 'mv_a' needs feature level 10");
   upgrade(base::FeatureLevel::kLevel10);
   EXPECT_EQ(refusal({.puts = {seconds}}), "");
 }

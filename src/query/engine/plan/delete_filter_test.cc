@@ -1,0 +1,34 @@
+// A delete selects the same events after an upgrade as before it.
+#include "query/engine/plan/delete_filter.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "query/execution/testing/batch_builder.h"
+
+namespace lynxdb::query {
+namespace {
+
+std::string deleted_events(const std::string& filter, base::FeatureLevel level) {
+  event::EventBatch rows =
+      testing::batch_of_json({R"({"n":"a","_error":"x","_service":"shop","_message":"m"})",
+                              R"({"n":"b","service":"shop","status":503,"msg":"m"})"});
+  const ScanRequest request = plan_delete_filter(filter, level, 0).value();
+  for (const ScanFilter& each : request.filters) rows = each.keep->apply(rows).value();
+  std::string names;
+  for (std::size_t row = 0; row < rows.rows(); ++row)
+    names += (*rows.find("n"))->view(row).as_string();
+  return names;
+}
+
+TEST(DeleteFilter, ComputesNoFieldsIfItIsOlderThanThey) {
+  for (const char* filter : {"| search _error=*", "| search _service=shop OR n=x",
+                             "| where isnotnull(_message)", R"(| regex _message="m")"}) {
+    EXPECT_EQ(deleted_events(filter, base::FeatureLevel::kLevel9), "a") << filter;
+    EXPECT_EQ(deleted_events(filter, base::FeatureLevel::kLevel10), "ab") << filter;
+  }
+}
+
+}  // namespace
+}  // namespace lynxdb::query
