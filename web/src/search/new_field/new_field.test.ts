@@ -43,6 +43,11 @@ test("a pattern finds the same kind of value in the same place of other lines", 
   }
 });
 
+test("a selection inside a word of a long line does not take exponential time", () => {
+  const line = selected(`id 4bf9«2f35»77b3 done${" and so on".repeat(30)}`);
+  assert.equal(new RegExp(derivePattern(line).pattern).exec(line.text)?.[1], "2f35");
+});
+
 test("any selection in any text gives a pattern that finds it", () => {
   const pieces = [..."\"'\\ .*+?()[]{}|^$-=/:,\n\t\x1b\xa0é李😀a7", "ms", "GET", "x1y", "1.5"];
   let seed = 1;

@@ -55,7 +55,7 @@ function valuePatterns({ text, start, end }: Selected): [kind: string, pattern: 
     ...typed,
     ["word", `${noneOf(near, "\\s")}+`],
     ["text", /^[\r\n]?$/.test(after) ? "[^\\r\\n]+" : ".+?"],
-    ["text", "(?:.|\\s)+?"],
+    ["text", "[\\s\\S]+?"],
   ];
 }
 
