@@ -132,8 +132,9 @@ function comparedDrill(drill: Drill, { series, earlier, stepMs }: TimeData): Dri
   const ms = earlier?.ms ?? 0;
   return {
     cell(row, column) {
-      const own = column.replace(/^previous_/, "");
-      if (own === column) return drill.cell(row, column);
+      const own = column.replace(/^(previous|change)_/, "");
+      if (!Object.hasOwn(row, `previous_${own}`)) return drill.cell(row, column);
+      if (column !== `previous_${own}`) return drill.cell(row, own);
       const _time = iso(Date.parse(textOf(cell(row, "_time"))) - ms);
       const from = Date.parse(_time) + ms;
       return {

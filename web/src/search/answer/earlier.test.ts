@@ -38,6 +38,26 @@ test("each series has its earlier one, also one that has ended, and leads to its
   const target = { q: "pod=b ms=*", range, earlierMs: 3_600_000 };
   assert.deepEqual(drill?.point(range, "1h earlier: b"), target);
   assert.deepEqual(drill?.cell(table.rows[0] ?? {}, "previous_b"), target);
+  assert.deepEqual(drill?.cell(table.rows[0] ?? {}, "change_b"), { q: target.q, range });
+});
+
+test("a series that one period counts under OTHER is not drawn as zero there", () => {
+  const names = ["a", "OTHER", "b"];
+  const { shape } = drawn(
+    "| timechart span=5m count by pod | compare 1h",
+    [
+      "_time",
+      ...names,
+      ...names.flatMap((name) => [`previous_${name}`, `change_${name}`]),
+      "state",
+    ],
+    [0, 5].map((minutes) => [at(minutes), 9, 8, 0, 0, 9, 7, 1, 9, -9, "up"]),
+  );
+  assert.ok(shape.kind === "time");
+  assert.deepEqual(
+    shape.data.series.map(({ name }) => name),
+    ["a", "OTHER", "1h earlier: OTHER"],
+  );
 });
 
 test("periods whose buckets do not coincide are a table, as is a comparison without time", () => {

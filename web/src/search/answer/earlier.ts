@@ -51,13 +51,21 @@ export function isMisaligned({ columns, rows }: Table, shift: string): boolean {
   );
 }
 
+/** Beside OTHER, a series without values may only have been too small for a column of its own. */
+function knownSeries({ series }: TimeData) {
+  const filled = series.filter(({ values }) => values.some(Boolean));
+  return filled.some(({ name }) => name === "OTHER") ? filled : series;
+}
+
 export function withEarlier(now: TimeData, before: TimeData, shift: string): TimeData {
+  const [current, past] = [knownSeries(now), knownSeries(before)];
+  const isWhole = !now.omitted && !current.some(({ name }) => name === "OTHER");
   const earlier = { name: `${shift} earlier`, ms: shiftMs(shift) };
-  const ended = before.series
-    .filter(({ name }) => !now.omitted && !now.series.some((each) => each.name === name))
+  const ended = past
+    .filter(({ name }) => isWhole && !current.some((each) => each.name === name))
     .map((each) => ({ ...each, values: each.values.map(() => null) }));
-  const series = [...now.series, ...ended].flatMap((own) => {
-    const { values } = before.series.find(({ name }) => name === own.name) ?? {};
+  const series = [...current, ...ended].flatMap((own) => {
+    const { values } = past.find(({ name }) => name === own.name) ?? {};
     const name = `${earlier.name}: ${own.name}`;
     return values ? [own, { name, earlierOf: own.name, colour: own.colour, values }] : [own];
   });
