@@ -113,6 +113,7 @@ suite(
     self.visit(
       "the preview counts the times that a threshold was crossed",
       async (me) => {
+        await me.click("More controls");
         await me.click("Alert on this");
         await becomes(() => field(me, "Value").inputValue(), "count");
         await me.click("Last 24 hours");

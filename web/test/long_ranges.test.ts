@@ -1,6 +1,6 @@
 // With many events, Services samples its patterns, and Explain says what a search will read.
 import assert from "node:assert/strict";
-import { comesToMatch } from "./support/eventually";
+import { comesToMatch, eventually } from "./support/eventually";
 import { startServer } from "./support/server";
 import { at } from "./support/shop";
 import { suite } from "./support/suite";
@@ -68,11 +68,16 @@ suite(
         ["NOT item", /Full scan.*The index cannot look up NOT.*Shorten the time range/s],
         ["| staats", /Unknown command/],
       ] as const) {
-        await me.editor.fill(q);
+        // An editor that has just got the focus can restore its own selection, and keep its text.
+        await eventually(async () => {
+          await me.editor.fill(q);
+          assert.equal((await me.query()).replace(/^Words, .*/s, ""), q);
+        });
         await me.click("Explain");
         await comesToMatch(() => dialog.innerText(), expected);
         await me.checkAccessibility("explain", "dialog");
         await me.press("Escape");
+        await dialog.waitFor({ state: "detached" });
       }
       await me.finds(108_001);
     });

@@ -3,6 +3,7 @@ import type { Overview } from "../api/alerts";
 import { Fault } from "../editing/controls";
 import { Link, pageAt } from "../editing/link";
 import { Page } from "../editing/page";
+import { errorTerm } from "../search/events/computed";
 import { scopedQuery } from "../spl/index_scope";
 import { LOGQL } from "../spl/logql";
 import { part, place } from "../state/place";
@@ -97,7 +98,9 @@ function Content({ data }: { data: Overview }) {
   }
   if (view.value.startsWith("new")) {
     const template = TEMPLATES.find((each) => each.view === view.value);
-    return <NewRule id={view.value} form={{ ...BLANK_RULE, ...template?.rule }} />;
+    const form = { ...BLANK_RULE, ...template?.rule };
+    form.query = form.query.replace("_error=true", errorTerm());
+    return <NewRule id={view.value} form={form} />;
   }
   if (!opened.value) return <Lists {...data} />;
   const rule = data.rules.find((each) => keyOf(each) === opened.value);

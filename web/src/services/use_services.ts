@@ -1,5 +1,6 @@
 // Loads the overview. The patterns take longer, so they have a query of their own.
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { hasOlderNodes } from "../api/cluster";
 import { now } from "../api/http";
 import type { Watcher } from "../api/jobs";
 import { type Fields, loadFields, rowsOf, runQuery } from "../api/search";
@@ -54,7 +55,7 @@ async function hasManyEvents(source: Source, within: Range, signal: AbortSignal)
 export function useServices(source: Source) {
   const { from, to } = range.value;
   const times = { from: iso(from), to: iso(to), tz: zone.value };
-  const inputs = [source, times, askedAt.value];
+  const inputs = [source, times, askedAt.value, hasOlderNodes.value];
   const both = withEarlier({ from, to });
   const useVolumes = (kind: string, within: Range) =>
     useLoad<Service[]>(async (watcher) => {

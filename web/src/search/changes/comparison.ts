@@ -6,6 +6,7 @@ import { piped, withoutLevel } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { go, part } from "../../state/place";
 import { storedRange } from "../../state/session";
+import { errorCondition } from "../events/computed";
 import { histogram } from "../loads";
 import { inScope, listedText, range as searched, text } from "../question";
 import { selectedRange } from "../time/zoom";
@@ -14,8 +15,6 @@ import { selectedRange } from "../time/zoom";
 const LEAD_IN_SHARE = 1 / 12;
 /** With fewer on one side, shares say nothing. */
 const EVENTS_MIN = 20;
-
-const ERRORS = "_error=true";
 
 const selection = part("selection");
 const against = part("against");
@@ -112,7 +111,7 @@ export const comparison = computed((): Comparison => {
     ? ofTime(range)
     : {
         events: withoutLevel(listedText.value),
-        condition: ERRORS,
+        condition: errorCondition(),
         isAutomatic: against.value !== "errors" && opensOnOnset.value,
         base: text.value,
         range,

@@ -1,6 +1,7 @@
 // Moving through the list, and acting on the event at its cursor.
 
 import { batch, signal } from "@preact/signals";
+import { hasOlderNodes } from "../../api/cluster";
 import { addressOf } from "../../api/search";
 import { cell, type Row, textOf } from "../../api/values";
 import { rounded } from "../../format/number";
@@ -10,6 +11,7 @@ import { quoteField, quotePieces } from "../../spl/quote";
 import { adjust, go, place } from "../../state/place";
 import { say } from "../../ui/toast";
 import { isLogql, isOldestFirst, narrow, text } from "../question";
+import { errorTerm } from "./computed";
 import { cursor, entries, list } from "./entries";
 import { isError, messageField, messageOf } from "./message";
 import { loadNextPage, rest } from "./pages";
@@ -38,7 +40,7 @@ export async function moveToError(step: 1 | -1) {
       return say(`No ${step < 0 === isOldestFirst.peek() ? "older" : "newer"} errors.`);
     if (pages === PAGES_SEARCHED)
       return say(
-        `No errors in the next ${rounded(all.length - start - 1)} events. Search for _error=true.`,
+        `No errors in the next ${rounded(all.length - start - 1)} events. Search for ${errorTerm()}.`,
       );
     await loadNextPage();
   }
@@ -71,9 +73,11 @@ export function closeEvent() {
 export function excludeAtCursor() {
   const row = rowAtCursor();
   if (!row) return say("Select an event with j or k first.");
-  const whole = isLogql.peek() ? textOf(cell(row, "_raw")) : messageOf(row);
+  const stored = isLogql.peek() ? "_raw" : messageField(row);
+  const outer = textOf(cell(row, stored));
+  const whole = isLogql.peek() || hasOlderNodes.peek() ? outer : messageOf(row);
   // A stored field is faster to search.
-  const field = whole === textOf(cell(row, messageField(row))) ? messageField(row) : "_message";
+  const field = whole === outer ? stored : "_message";
   const start = whole.split("\n", 1)[0]?.slice(0, 200) ?? "";
   const pieces = start.split(/[^\s"=,]*\d[^\s",]*/);
   if (start !== whole) pieces.push("");

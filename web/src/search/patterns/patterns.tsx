@@ -148,7 +148,7 @@ function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
           {levels[0]}
           <More of={levels} />
         </span>
-        <span class="wide-only clip mono service" title={services.join(", ")}>
+        <span class="wide-only clip mono pattern-service" title={services.join(", ")}>
           {services[0]}
           <More of={services} />
         </span>
