@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <memory>
+#include <ranges>
+#include <set>
 #include <utility>
 
 #include "platform/base/hash.h"
@@ -147,6 +149,32 @@ void find_searches(const spl2::Query& tree, RuleQuery& query) {
     for (const std::string& key : query.keys) query.key_expressions[key] = field_text(key);
 }
 
+// Adds the end of each `spotlight` without a condition that is followed by no mention of `weak`.
+// Nesting is bounded by the parser.
+void find_lead_lists(const spl2::Pipeline& pipeline, std::string_view text,
+                     std::set<std::size_t>& ends) {
+  for (const Command& command : pipeline.commands) {
+    for (const auto& sub : spl2::subsearches_of(command)) find_lead_lists(*sub, text, ends);
+    const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node);
+    const std::size_t end = std::size_t{command.span.offset} + command.span.length;
+    if (facets != nullptr && facets->mode == spl2::SpotlightMode::kOnset && !facets->condition &&
+        end <= text.size() && text.find("weak", end) == std::string_view::npos)
+      ends.insert(end);
+  }
+}
+
+// Healthy logs have weak leads, so they would keep a rule firing. Nullopt if none can occur.
+std::optional<std::string> without_weak_leads(const spl2::Query& tree, std::string_view written) {
+  if (tree.expansion != nullptr) written = tree.expansion->text;
+  std::set<std::size_t> ends;
+  find_lead_lists(*tree.main, written, ends);
+  for (const spl2::Cte& cte : tree.ctes) find_lead_lists(*cte.pipeline, written, ends);
+  if (ends.empty()) return std::nullopt;
+  std::string text(written);
+  for (const std::size_t end : std::views::reverse(ends)) text.insert(end, " | where isnull(weak)");
+  return text;
+}
+
 std::string string_text(std::string_view text) {
   return spl2::to_text(spl2::Expr{.literal = std::string(text)});
 }
@@ -156,6 +184,8 @@ std::string string_text(std::string_view text) {
 Result<RuleQuery> analyze_query(std::string_view text, std::vector<std::string> by,
                                 const spl2::ParseOptions& options) {
   const std::shared_ptr<const spl2::Query> tree = TRY(parse_rule_query(text, options));
+  if (const auto strict = without_weak_leads(*tree, text))
+    return analyze_query(*strict, std::move(by), options);
   const std::vector<Command>& commands = tree->main->commands;
   RuleQuery query{.text = std::string(text.substr(0, text.find_last_not_of(" \t\r\n;") + 1)),
                   .is_row_wise = tree->ctes.empty() && std::ranges::all_of(commands, streams)};

@@ -21,6 +21,17 @@ TEST(RuleQuery, OnlyRowByRowQueriesAreEventRules) {
     EXPECT_FALSE(analyzed(text).is_row_wise) << text;
 }
 
+TEST(RuleQuery, WeakLeadsCountOnlyIfTheQueryNamesThem) {
+  EXPECT_EQ(analyzed("weak | spotlight").text, "weak | spotlight | where isnull(weak)");
+  EXPECT_EQ(analyzed("| spotlight * limit=1 | stats count").text,
+            "| spotlight * limit=1 | where isnull(weak) | stats count");
+  EXPECT_EQ(analyzed("$a = FROM web | spotlight; FROM $a | append [FROM db | spotlight]").text,
+            "$a = FROM web | spotlight | where isnull(weak); "
+            "FROM $a | append [FROM db | spotlight | where isnull(weak)]");
+  for (const char* text : {"| spotlight | where weak", "| spotlight ms > 9 onset=true", "| facets"})
+    EXPECT_EQ(analyzed(text).text, text);
+}
+
 TEST(RuleQuery, LabelsAreTheKeysOfTheLastGrouping) {
   EXPECT_THAT(analyzed("| stats count by a, b | stats max(count) by b").keys, ElementsAre("b"));
   EXPECT_THAT(analyzed("| stats count by a | rename a AS z").keys, ElementsAre("z"));
