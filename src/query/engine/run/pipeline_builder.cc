@@ -82,6 +82,8 @@ void request_time_for_range(ScanRequest& request, bool is_stored) {
 // All nodes must make the same templates, whatever their release.
 Result<StagePtr> stage_at_level(base::FeatureLevel level, const spl2::Command& command,
                                 const CompileContext& context) {
+  if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node))
+    return make_facets_stage(*facets, context, level);
   const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
   if (patterns == nullptr) return compile_stage(command, context);
   return make_patterns_stage(*patterns, context, level);
@@ -700,6 +702,7 @@ void PipelineBuilder::add_format_hints(std::vector<std::string>& hints) const {
   std::set<std::string> suspects;
   if (unwatched_ && result_.is_blank() && !unwatched_->names().empty())
     suspects = unwatched_->missing(known_fields());
+  if (unwatched_) suspects.merge(result_.suspects(*query_->main, unwatched_->names()));
   const FormatHints formats(*query_, hints, std::move(suspects));
   if (!formats.wants_sample()) return;
   if (options_.newest_first) return formats.add(formats.read_sample(options_, open_), hints);

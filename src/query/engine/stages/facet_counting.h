@@ -33,6 +33,9 @@ class CrowdedFields {
 // The templates of the messages that events have in `field`. `has_message`: in an earlier field.
 event::ColumnPtr templates_in(const event::EventBatch& batch, const std::string& field,
                               std::vector<bool>& has_message);
+// Those of `_message`, for the events whose message in `fields` is a JSON object.
+event::ColumnPtr inner_templates_in(const event::EventBatch& batch,
+                                    const std::vector<std::string>& fields);
 
 // Groups `rows` as `by_value` says, whose first key is `value`, and adds the column `field`.
 event::EventBatch count_values(const std::string& name, const event::EventBatch& rows,
@@ -41,6 +44,6 @@ event::EventBatch count_values(const std::string& name, const event::EventBatch&
 
 // spotlight with rank=true.
 Result<StagePtr> make_ranking_stage(const spl2::FacetsCommand& command,
-                                    const CompileContext& context);
+                                    const CompileContext& context, bool reads_inner);
 
 }  // namespace lynxdb::query

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "data/event/common_fields.h"
 #include "platform/base/hash.h"
 #include "query/engine/operators/facet_rows.h"
+#include "query/engine/rows/row_spool.h"
 #include "query/engine/stages/facet_counting.h"
 #include "query/engine/stages/messages.h"
 #include "query/engine/stages/stage.h"
@@ -36,6 +38,7 @@ struct FacetCounter {
   ExpressionPtr condition{};
   std::set<std::string> left_out{};
   std::vector<std::string> message_fields{};
+  bool reads_inner = false;
 
   std::vector<EventBatch> operator()(const EventBatch& batch) const {
     const auto selected =
@@ -58,6 +61,9 @@ struct FacetCounter {
     std::vector<bool> has_message(batch.rows());
     for (const std::string& name : message_fields)
       add(template_facet(name), templates_in(batch, name, has_message));
+    if (reads_inner && !message_fields.empty())
+      add(template_facet(std::string(event::kComputedMessage)),
+          inner_templates_in(batch, message_fields));
     return out;
   }
 };
@@ -100,6 +106,23 @@ ColumnPtr templates_in(const EventBatch& batch, const std::string& field,
   return templates_of(messages_of(std::vector{own.finish()}));
 }
 
+ColumnPtr inner_templates_in(const EventBatch& batch, const std::vector<std::string>& fields) {
+  const std::vector<ColumnPtr> outer = resolve_fields(batch, fields);
+  std::vector<std::uint32_t> rows(batch.rows(), event::kNoRow);
+  const auto is_object = [](event::ValueView value) {
+    return value.type() == event::Type::kString && value.as_string().starts_with('{');
+  };
+  ColumnPtr inner;
+  for (std::uint32_t row = 0; row < rows.size(); ++row) {
+    const auto first = std::ranges::find_if(outer, [&](auto& each) { return !each->is_null(row); });
+    if (first == outer.end() || !is_object((*first)->view(row))) continue;
+    if (inner == nullptr) inner = resolve_field(batch, event::kComputedMessage);
+    if (!is_object(inner->view(row))) rows[row] = row;
+  }
+  if (inner == nullptr) return Column::constant(Value(), batch.rows());
+  return templates_of(messages_of(std::vector{event::take(inner, rows)}));
+}
+
 EventBatch count_values(const std::string& name, const EventBatch& rows,
                         const std::shared_ptr<const AggregationSpec>& by_value,
                         CrowdedFields& crowded) {
@@ -117,7 +140,14 @@ EventBatch count_values(const std::string& name, const EventBatch& rows,
 }
 
 Result<StagePtr> make_stage(const spl2::FacetsCommand& command, const CompileContext& context) {
-  if (command.mode != spl2::SpotlightMode::kPlain) return make_ranking_stage(command, context);
+  return make_facets_stage(command, context, base::FeatureLevel::kSavedSearches);
+}
+
+Result<StagePtr> make_facets_stage(const spl2::FacetsCommand& command,
+                                   const CompileContext& context, base::FeatureLevel level) {
+  const bool reads_inner = level >= base::FeatureLevel::kLevel10;
+  if (command.mode != spl2::SpotlightMode::kPlain)
+    return make_ranking_stage(command, context, reads_inner);
   AggregationSpec spec;
   spec.command = command.condition ? "spotlight" : "facets";
   spec.keys = {TRY(field_key("value", {}))};
@@ -131,6 +161,7 @@ Result<StagePtr> make_stage(const spl2::FacetsCommand& command, const CompileCon
     counter.condition->collect_fields(counter.left_out);
   }
   if (command.has_templates) counter.message_fields = spl2::PatternsCommand().text_fields();
+  counter.reads_inner = reads_inner;
   spec.prepare = std::move(counter);
   spec.keys.insert(spec.keys.begin(), TRY(field_key("field", {})));
   spec.keys_by_text = 1;

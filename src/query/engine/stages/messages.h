@@ -21,5 +21,8 @@ event::ColumnPtr with_root_exceptions(const event::ColumnPtr& templates,
 // inner messages, as `_message` does. make_stage() does neither.
 Result<StagePtr> make_patterns_stage(const spl2::PatternsCommand& command,
                                      const CompileContext& context, base::FeatureLevel level);
+// The stage of facets and spotlight. From level 10 on, spotlight compares inner messages too.
+Result<StagePtr> make_facets_stage(const spl2::FacetsCommand& command,
+                                   const CompileContext& context, base::FeatureLevel level);
 
 }  // namespace lynxdb::query
