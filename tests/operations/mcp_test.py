@@ -85,7 +85,8 @@ def investigate(call):
     assert [(row["state"], row["pattern"]) for row in new] == [("new", patterns[1][0])], new
     assert (values[0]["field"], values[0]["value"], values[0]["group"]) == ("build", "new", 1), values
     assert [(row["phase"], row["state"], row["pattern"]) for row in onset] == [("after", "new", patterns[1][0])], onset
-    assert [(row["kind"], row.get("value")) for row in leads[:2]] == [("errors", None), ("new", "new")], leads
+    assert [(row["kind"], row.get("value")) for row in leads[:3]] == [
+        ("errors", None), ("new", patterns[1][0]), ("new", "new")], leads
 
     [found] = rows(call("query", query="FROM shop | search n=200 | eval tries=n"))
     assert json.loads(found["_raw"]) == EVENTS[200] and "msg" not in found and found["tries"] == 200, found

@@ -58,7 +58,7 @@ class SymptomSearch {
     if (!edge || found_.size() > known) return;
     // Work that is done also stops, so that takes twice the evidence.
     const double evidence = (is_error ? 2 : 1) * edge->surprise;
-    if (evidence >= kOnsetEvidenceMin)
+    if (evidence >= kOnsetEvidenceMin && (is_error || !is_brief({edge->time, timeline_.length})))
       add({.signal = is_error ? signal : Signal::kSilence,
            .source = source.name,
            .rows = stream.rows},
@@ -118,14 +118,20 @@ class SymptomSearch {
     return came > 0 && (came >= went || came > 20);
   }
 
+  bool is_brief(Period period) const {
+    return period.length() < std::min(60.0, timeline_.length / 20);
+  }
+
   bool is_trouble(const Symptom& symptom, const RateChange& change) const {
     const Period before{0, change.period.from};
     const RowSpan during = timeline_.within(symptom.rows, change.period);
+    // A brief silence is none even at the end, where events may still be on their way.
+    if (symptom.signal == Signal::kSilence)
+      return change.factor >= 3 && change.is_abrupt && !is_brief(change.period);
     // Except for errors, a moment that has passed is no trouble.
     if (symptom.signal != Signal::kErrors && change.period.to < timeline_.length &&
-        change.period.length() < std::min(60.0, timeline_.length / 20))
+        is_brief(change.period))
       return false;
-    if (symptom.signal == Signal::kSilence) return change.factor >= 3 && change.is_abrupt;
     if (during.size() < kSymptomRowsMin) return false;
     if (symptom.signal == Signal::kLatency) return change.factor >= 2;
     // What follows the traffic through the day is no news.
@@ -217,6 +223,12 @@ Result<std::vector<Incident>> find_incidents(const Timeline& timeline, double si
       if (symptom.source.empty() == is_of_all) assign(timeline, symptom, incidents);
   for (Incident& each : incidents) {
     std::ranges::sort(each.symptoms, is_graver);
+    // The errors of all services always have more evidence than those of the one that failed.
+    const auto named = std::ranges::find_if(each.symptoms, [](const Symptom& symptom) {
+      return symptom.signal == Signal::kErrors && !symptom.source.empty();
+    });
+    if (each.symptoms.front().source.empty() && named != each.symptoms.end())
+      std::rotate(each.symptoms.begin(), named, named + 1);
     each.period = each.symptoms.front().period;
   }
   std::ranges::sort(incidents, [&](const Incident& a, const Incident& b) {

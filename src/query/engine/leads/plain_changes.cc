@@ -55,7 +55,8 @@ Leads find_plain_changes(const Timeline& timeline, double since) {
     if (!variant.rows.empty() && !has_edge[timeline.events[variant.rows[0]].stream])
       add_edge(timeline, variant, since, leads);
   for (const Timeline::Source& source : timeline.sources) {
-    const Rows errors = timeline.errors_in(source.rows);
+    Rows errors = source.rows;
+    std::erase_if(errors, [&](Id row) { return !timeline.events[row].is_error; });
     const auto change = find_rate_change(timeline, errors, {}, Direction::kUp, since);
     // Chance has many more periods to choose from if they may end.
     if (!change || change->factor < 2 || is_too_early(timeline, change->period.from, since) ||

@@ -166,7 +166,7 @@ void add_rare_events(const Timeline& timeline, Leads rare, Leads& leads) {
         std::ranges::find_if(leads, [&](const Lead& other) { return repeats(each, other); });
     if (same != leads.end() && same->is_plain && each.score > same->score) {
       same->score = each.score;
-      same->is_weak = false;
+      same->is_plain = same->is_weak = false;
     }
     return same != leads.end();
   });
@@ -202,6 +202,9 @@ Result<Leads> leads_of(const Timeline& timeline, const Incident& incident, Leads
   add_rare_events(timeline, find_rare_events(timeline, incident, rare, clues_of(incident, leads)),
                   leads);
   leads.resize(std::min(leads.size(), count_max));
+  // `since` stands in for an onset, but is no sign of trouble.
+  if (incident.symptoms.empty())
+    for (Lead& lead : leads) lead.is_weak = lead.is_plain;
   return leads;
 }
 
@@ -213,10 +216,10 @@ bool goes_with(const Timeline& timeline, const Lead& change, const Incident& inc
          last <= incident.period.to + margin;
 }
 
-// The row of the onset says that already.
+// The strongest symptom says that already.
 bool restates(const Lead& change, const Incident& incident) {
   if (change.is_message || incident.symptoms.empty()) return false;
-  const Symptom& main = incident.symptoms.front();
+  const Symptom& main = *std::ranges::max_element(incident.symptoms, {}, &Symptom::score);
   return main.signal == Signal::kErrors && (main.source.empty() || main.source == change.source) &&
          main.period.overlap({change.time, HUGE_VAL}) > 0;
 }

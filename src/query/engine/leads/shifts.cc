@@ -30,10 +30,12 @@ class ShiftSearch {
     const bool is_new = timeline_.within(field.rows, incident_.before()).size() < kFrequentRowsMin;
     const RowSpan among = is_new ? timeline_.sources[field.source].rows : field.rows;
     const double base_score = names_status(field.name) || keeps_changing(field) ? -3 : 0;
+    // Of many values, such as users, some stand out by chance.
+    const double chance = 2 * std::log(static_cast<double>(field.distinct));
     const auto first = std::ssize(found_);
     for (const auto& [term, rows] : field.frequent)
       check_rate({.field = field.name, .value = timeline_.terms[term].value, .score = base_score},
-                 rows, among);
+                 rows, among, chance);
     // If one value took the place of another, the rise tells it all.
     if (!std::all_of(found_.begin() + first, found_.end(), std::mem_fn(&Lead::is_fall)))
       found_.erase(
@@ -94,7 +96,7 @@ class ShiftSearch {
     return coincides ? change : std::nullopt;
   }
 
-  void check_rate(Lead lead, RowSpan rows, RowSpan among) {
+  void check_rate(Lead lead, RowSpan rows, RowSpan among, double chance = 0) {
     const Rate before = rate_in(rows, among, incident_.before());
     const Rate after = rate_in(rows, among, incident_.period);
     if (evidence_of(before, after) < kShiftEvidenceMin / 2) return;
@@ -105,7 +107,7 @@ class ShiftSearch {
     const auto [known, is_first] = known_.try_emplace({rows.data(), direction});
     if (is_first) known->second = find_rate_change(timeline_, rows, among, direction);
     const auto change = if_coinciding(known->second);
-    if (!change || change->factor < 1.5) return;
+    if (!change || change->factor < 1.5 || change->evidence < kShiftEvidenceMin + chance) return;
     const Period earlier{0, change->period.from};
     lead.before = timeline_.per_minute(rows, earlier);
     lead.after = timeline_.per_minute(rows, change->period);

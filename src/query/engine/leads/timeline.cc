@@ -1,6 +1,7 @@
 #include "query/engine/leads/timeline.h"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 
 namespace lynxdb::query::leads {
@@ -42,12 +43,14 @@ MainSource main_source_of(const Timeline& timeline, RowSpan rows, RowSpan usual,
                           double usual_weight) {
   std::vector<double> counts(timeline.sources.size());
   for (const Id row : rows) ++counts[timeline.stream_of(row).source];
-  for (const Id row : usual) counts[timeline.stream_of(row).source] -= usual_weight;
+  std::vector<double> expected(counts.size());
+  for (const Id row : usual) expected[timeline.stream_of(row).source] += usual_weight;
   MainSource main;
   double most = 0;
   for (std::size_t i = 0; i < counts.size(); ++i) {
+    counts[i] -= expected[i];
     if (counts[i] <= 0) continue;
-    ++main.of;
+    if (counts[i] > 3 * std::sqrt(expected[i])) ++main.of;
     if (counts[i] < most || (counts[i] == most && timeline.sources[i].name > main.name)) continue;
     most = counts[i];
     main.name = timeline.sources[i].name;

@@ -42,7 +42,8 @@ struct Timeline {
     Id variant = kNoId;
     Id first_cell = 0;
     Id cell_count = 0;
-    float weight = 1;  // How many events it stands for in a sample.
+    float weight = 1;       // How many events it stands for in a sample.
+    bool is_error = false;  // By `_error`. Its severity also counts a 5xx in other fields.
   };
   // The events with one `_service`.
   struct Source {
@@ -110,7 +111,8 @@ struct MainSource {
   std::string_view name;
   std::size_t of = 0;
 };
-// With `usual`, which are earlier rows that each count for `usual_weight`, only the excess counts.
+// With `usual`, which are earlier rows that each count for `usual_weight`, only the excess counts,
+// and a source is among the number only if chance does not explain its excess.
 MainSource main_source_of(const Timeline& timeline, RowSpan rows, RowSpan usual = {},
                           double usual_weight = 0);
 

@@ -39,9 +39,11 @@ std::size_t first_present(const std::vector<ColumnPtr>& columns, std::size_t row
   return place;
 }
 
-bool is_failure_code(ValueView value) {
+Severity severity_of_status(ValueView value) {
   const ValueView code = event::to_number(value);
-  return code.type() == Type::kInt && code.as_int() >= 400 && code.as_int() <= 599;
+  if (code.type() != Type::kInt || code.as_int() < 400 || code.as_int() > 599)
+    return Severity::kNormal;
+  return code.as_int() >= 500 ? Severity::kError : Severity::kWarning;
 }
 
 // A few events from another day would squeeze all others into the last slots, where their start
@@ -143,11 +145,11 @@ void TimelineBuilder::add(const event::EventBatch& batch) {
     if (time.type() != Type::kTimestamp || time.as_int() < 0) continue;
     const Id source = source_id(string_at(services, row));
     const auto first_cell = static_cast<Id>(timeline_.cells.size());
-    const bool is_warning = add_cells(inputs, row, source) || string_at(levels, row) == "warn";
     const ValueView error = errors->view(row);
-    const Severity severity = error.type() == Type::kBool && error.as_bool() ? Severity::kError
-                              : is_warning                                   ? Severity::kWarning
-                                                                             : Severity::kNormal;
+    const bool is_error = error.type() == Type::kBool && error.as_bool();
+    Severity severity = add_cells(inputs, row, source);
+    if (string_at(levels, row) == "warn") severity = std::max(severity, Severity::kWarning);
+    if (is_error) severity = Severity::kError;
     // A lead names the stored field, unless the message is only a part of it.
     const std::size_t text = first_present(texts, row);
     const bool is_inner = string_at(texts[text], row).size() != string_at(whole[0], row).size();
@@ -163,7 +165,8 @@ void TimelineBuilder::add(const event::EventBatch& batch) {
                               is_inner ? event::kComputedMessage : message_fields_[text]}),
          .first_cell = first_cell,
          .cell_count = static_cast<Id>(timeline_.cells.size()) - first_cell,
-         .weight = std::clamp(static_cast<float>(weights->view(row).as_int()), 1.0F, 1e9F)});
+         .weight = std::clamp(static_cast<float>(weights->view(row).as_int()), 1.0F, 1e9F),
+         .is_error = is_error});
   }
 }
 
@@ -181,8 +184,8 @@ std::vector<TimelineBuilder::Input> TimelineBuilder::inputs_of(
   return inputs;
 }
 
-bool TimelineBuilder::add_cells(std::vector<Input>& inputs, std::size_t row, Id source) {
-  bool has_failed = false;
+Severity TimelineBuilder::add_cells(std::vector<Input>& inputs, std::size_t row, Id source) {
+  Severity severity = Severity::kNormal;
   for (Input& input : inputs) {
     if (input.field->column->is_null(row)) continue;
     ValueView value = input.field->column->view(row);
@@ -194,9 +197,9 @@ bool TimelineBuilder::add_cells(std::vector<Input>& inputs, std::size_t row, Id 
     if (input.ids.size() <= source) input.ids.resize(source + 1, kNoId);
     if (input.ids[source] == kNoId) input.ids[source] = field_id(source, input.field->name);
     add_cell(input.ids[source], value);
-    has_failed = has_failed || (input.is_status && is_failure_code(value));
+    if (input.is_status) severity = std::max(severity, severity_of_status(value));
   }
-  return has_failed;
+  return severity;
 }
 
 Id TimelineBuilder::term_id(Id field, ValueView value) {

@@ -44,8 +44,8 @@ class TimelineBuilder {
   };
 
   std::vector<Input> inputs_of(const event::EventBatch& batch) const;
-  // Returns whether a status code tells of a failure.
-  bool add_cells(std::vector<Input>& inputs, std::size_t row, Id source);
+  // Returns what its status codes tell.
+  Severity add_cells(std::vector<Input>& inputs, std::size_t row, Id source);
   void add_cell(Id field, event::ValueView value);
   static void grow(std::vector<Bucket>& table);
   Id term_id(Id field, event::ValueView value);

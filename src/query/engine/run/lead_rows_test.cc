@@ -231,6 +231,47 @@ TEST_F(Spotlight, ErrorsServicesAndMessagesAreThoseOfTheComputedFields) {
       ElementsAre("errors cart -", "new cart template(_message) no stock"));
 }
 
+TEST_F(Spotlight, ManyClientErrorsDoNotHideServerErrorsInAnyStatusField) {
+  EXPECT_THAT(run("eval code = case(_t > 3000 AND _a < 240, 503, _b < 300, 404, true, 200) | "
+                  "fields - level | spotlight | head 1"),
+              ElementsAre("errors -"));
+}
+
+TEST_F(Spotlight, ConditionsCompareInnerMessages) {
+  for (const std::string option : {"", " rank=true"})
+    EXPECT_THAT(run(R"(eval message = "{\"msg\":\"" . if(_a < 120, "no stock ", "sold ") . _t . )"
+                    R"("\"}" | spotlight _a < 120)" +
+                        option,
+                    R"(field . " " . value)"),
+                Contains("template(_message) no stock <*>"))
+        << option;
+}
+
+TEST_F(Spotlight, ABriefSilenceAtTheEndIsNoOnset) {
+  events_ = 18'000;
+  const auto until = [&](const std::string& second) {
+    return run(R"(eval service = if(_a < 600, "bank", service) | where _a >= 600 OR _t < )" +
+               second + " | spotlight | where isnull(weak) | head 1");
+  };
+  EXPECT_THAT(until("3555"), IsEmpty());
+  EXPECT_THAT(until("3480"), ElementsAre("silence -"));
+}
+
+TEST_F(Spotlight, AnOnsetIsNamedAfterAServiceWhoseOwnErrorsRose) {
+  EXPECT_THAT(run(R"(eval service = "s" . (_b % 8) | )"
+                  R"(eval level = if(_t > 3000 AND _b % 8 < 3 AND _a < 900, "error", level) | )"
+                  "spotlight | head 1",
+                  R"(kind . " " . coalesce(services, 1))"),
+              ElementsAre("errors 1"));
+}
+
+TEST_F(Spotlight, SinceAloneLeavesALeadWeak) {
+  EXPECT_THAT(run(R"(eval message = if(_t % 20 = 0 AND _t < 3400, "paid", message) | )"
+                  R"(spotlight * since="1970-01-01T00:30:00Z")",
+                  kPlaced),
+              ElementsAre("gone shop paid - weak"));
+}
+
 TEST_F(Spotlight, TheOnsetHasItsTimesAndRates) {
   EXPECT_THAT(
       run(R"(eval level = if(_t >= 2000 AND _t <= 2600, "error", "info") | spotlight | head 1)",
