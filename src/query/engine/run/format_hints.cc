@@ -81,7 +81,7 @@ FormatOffer offer_of(const formats::Format& format, const event::EventBatch& sam
 // Whether `parse logfmt` of these texts is the way to the field. Where no line mentions it, pairs
 // are the best guess for JSON, whose messages are not searched for them as plain lines are.
 bool may_hold_pair(const event::EventBatch& sample, const event::Column& texts,
-                   const std::string& name) {
+                   const std::string& name, bool may_guess) {
   const Result<formats::Parser> parser = formats::make_parser("logfmt");
   const formats::Selection all;
   formats::Fields fields(all);
@@ -97,21 +97,29 @@ bool may_hold_pair(const event::EventBatch& sample, const event::Column& texts,
         std::ranges::count(fields.all(), name, &formats::Field::name) > 0)
       return true;
   }
-  return !is_mentioned && event::text(lines->view(0)).starts_with('{');
+  return may_guess && !is_mentioned && event::text(lines->view(0)).starts_with('{');
 }
 
 void prefer_logfmt_to_rex(const event::EventBatch& sample, const std::set<std::string>& missing,
                           std::vector<std::string>& hints) {
+  std::set<std::string> advised;
   for (const std::string field : {"message", "msg", "log", "body"}) {
     if (!has_value_in(sample, {&field, 1})) continue;
-    for (const std::string& name : missing)
-      for (std::string& hint : hints)
-        if (hint.starts_with(fmt::format("{} '{} =", kRexAdviceStart, name)) &&
-            may_hold_pair(sample, **sample.find(field), name))
-          hint = fmt::format(
-              "if {0} has pairs such as '{1}=42', this makes fields of them for the commands after "
-              "it: | parse logfmt({0})",
-              field, name);
+    for (const std::string& name : missing) {
+      // There is none where other events, or other nodes, may have the field.
+      const auto rex = std::ranges::find_if(hints, [&](const std::string& hint) {
+        return hint.starts_with(fmt::format("{} '{} =", kRexAdviceStart, name));
+      });
+      const bool has_rex = rex != hints.end();
+      if ((!has_rex && (advised.contains(name) || has_value_in(sample, {&name, 1}))) ||
+          !may_hold_pair(sample, **sample.find(field), name, has_rex))
+        continue;
+      (has_rex ? *rex : hints.emplace_back()) = fmt::format(
+          "if {0} has pairs such as '{1}=42', this makes fields of them for the commands after "
+          "it: | parse logfmt({0})",
+          field, name);
+      advised.insert(name);
+    }
   }
 }
 
@@ -121,6 +129,7 @@ void BlankResult::see(const event::EventBatch& batch) {
   for (const event::Field& field : batch.fields()) {
     bool& has_value = has_value_[field.name];
     if (field.name == "NULL") continue;  // The series of a timechart whose key is missing.
+    if (field.column->null_count() < batch.rows()) not_null_.insert(field.name);
     for (std::size_t row = 0; row < batch.rows() && !has_value; ++row) {
       const event::ValueView value = field.column->view(row);
       has_value = !value.is_null() && (value.type() != event::Type::kInt || value.as_int() != 0);
@@ -131,6 +140,17 @@ void BlankResult::see(const event::EventBatch& batch) {
 bool BlankResult::is_blank() const {
   return has_value_.empty() ||
          std::ranges::any_of(has_value_, [](const auto& column) { return !column.second; });
+}
+
+std::set<std::string> BlankResult::suspects(const spl2::Pipeline& pipeline,
+                                            std::set<std::string> names) const {
+  if (not_null_.size() == has_value_.size()) return {};
+  for (const spl2::Command& command : pipeline.commands) {
+    if (!is_filter(command)) break;
+    const FieldSet read = fields_before(command, FieldSet());
+    std::erase_if(names, [&](const std::string& name) { return read.may_read(name); });
+  }
+  return names;
 }
 
 FormatHints::FormatHints(const spl2::Query& query, const std::vector<std::string>& hints,

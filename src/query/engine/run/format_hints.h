@@ -20,9 +20,12 @@ class BlankResult {
  public:
   void see(const event::EventBatch& batch);
   bool is_blank() const;
+  // If a column has only nulls: those of `names` that the pipeline's first filters do not read.
+  std::set<std::string> suspects(const spl2::Pipeline& pipeline, std::set<std::string> names) const;
 
  private:
   std::map<std::string, bool> has_value_;
+  std::set<std::string> not_null_;
 };
 
 class FormatHints {
