@@ -54,23 +54,33 @@ def test_below_level_10_only_queries_use_them(cluster):
     def statuses():
         delete = {"index": "main", "filter": "NOT _service=a", "dry_run": True}
         rule = {"alerts": "a", "rules": [{"alert": "A", "expr": "_error=true | stats count | where count > 9"}]}
-        pipeline = {"pipeline": "p", "steps": [{"drop": "NOT _error=true"}]}
         slow = {**delete, "filter": "| where toseconds(took) > 1"}
         sizes = {"pipeline": "q", "steps": [{"run": "eval size = tobytes(size)"}]}
         return [cluster.request("POST", "/api/v1/deletes", json.dumps(delete))[0],
                 cluster.request("POST", "/api/v1/deletes", json.dumps(slow))[0],
                 cluster.request("PUT", "/api/v1/definitions/pipeline/q", json.dumps(sizes))[0],
                 cluster.request("PUT", "/api/v1/definitions/alerts/a", json.dumps(rule))[0],
-                cluster.request("PUT", "/api/v1/definitions/pipeline/p", json.dumps(pipeline))[0],
                 define_role(cluster, "others", can=["read"], where="NOT _service=SECRET")]
 
     bulk(cluster, [EVENT, {"status": 200, "message": "served"}])
     cluster.await_flushed()
     assert cluster.query(FINDS_IT) == [{"count": 1}]
     assert cluster.query("status=503 | patterns | table sample") == [{"sample": EVENT["message"]}]
-    assert statuses() == [400, 400, 503, 503, 503, 503]
+    assert statuses() == [400, 400, 503, 503, 503]
     cluster.reload({"cluster.feature_level_max": 0})
     await_true("level 10 on every node", lambda: all(node.feature_level() >= 10 for node in cluster.running()))
     await_true("their acceptance", lambda: max(statuses()) < 300)
     assert cluster.query(FINDS_IT) == [{"count": 1}]
     assert cluster.query("status=503 | patterns | table sample") == [{"sample": "SECRET"}]
+
+
+@pytest.mark.deployment(settings={"cluster.feature_level_max": 9})
+def test_pipelines_read_only_the_events_own_fields(server):
+    steps = [{"drop": "_service=shop OR _error=true OR _message=m"}, {"run": "eval copy=_service, seen=_error"}]
+    status, answer = server.request("PUT", "/api/v1/definitions/pipeline/p",
+                                    json.dumps({"pipeline": "p", "steps": steps}))[:2]
+    assert status < 300 and "s own _error, never" in str(answer) and "_level>=error" in str(answer)
+    bulk(server, [{"n": 1, "_service": "shop"}, {"n": 2, "_service": "own"},
+                  {"n": 3, "service": "shop", "status": 503, "msg": "m"}])
+    assert server.query("| sort n | table n, copy, seen") == [
+        {"n": 2, "copy": "own", "seen": None}, {"n": 3, "copy": None, "seen": None}]

@@ -5,7 +5,6 @@
 
 #include "data/event/attached_fields.h"
 #include "query/engine/parse_query.h"
-#include "query/expression/nodes/computed_fields.h"
 
 namespace lynxdb::pipelines {
 namespace {
@@ -41,8 +40,7 @@ Result<Condition> Condition::compile(const std::string& search, std::int64_t now
                  "compute a field in a `run` step, then search that field"};
   if (!commands.front().inner.empty())
     return Error{ErrorCode::kInvalidArgument, "a condition cannot have a subsearch"};
-  // Otherwise a `drop` of `_error=*` would take every event.
-  condition.matcher_ = query::make_matcher(*query::with_own_fields(*only->expr, true), now_ns);
+  condition.matcher_ = query::make_matcher(*only->expr, now_ns);
   condition.has_words_ = searches_words(*only->expr);
   return condition;
 }

@@ -8,6 +8,7 @@
 #include "ingest/core/body.h"
 #include "ingest/pipelines/columns.h"
 #include "platform/base/text_search.h"
+#include "query/expression/nodes/computed_fields.h"
 
 namespace lynxdb::pipelines {
 namespace {
@@ -129,6 +130,8 @@ StepCounts Program::run_step(const CompiledStep& step, const RowMask& matched, W
 }
 
 Counts Program::run(ingest::IngestBatch& batch, bool only_removes) const {
+  // A pipeline that is older than the computed fields must not drop or change more events.
+  const query::OwnFieldsOnly own_fields;
   Counts counts;
   Work work{.batch = batch.batch,
             .received = batch.received ? *batch.received : batch.batch,

@@ -91,7 +91,7 @@ Result<std::vector<ScanGrant>> failing_closed(std::span<const ScanGrant> given) 
     if (grant.search.empty()) continue;
     spl2::Command filter = TRY(read_row_filter(grant.search));
     // A line can choose its computed fields, and the role may be older than they are.
-    if (const std::string own = spl2::to_text(*with_own_fields(search_in(filter), false));
+    if (const std::string own = spl2::to_text(*with_own_fields(search_in(filter)));
         own != spl2::to_text(search_in(filter))) {
       grant.search = fmt::format("({}) AND ({})", grant.search, own);
       filter = TRY(read_row_filter(grant.search));

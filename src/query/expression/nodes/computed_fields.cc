@@ -20,6 +20,8 @@ using event::ValueView;
 
 namespace {
 
+thread_local int own_fields_scopes = 0;
+
 bool is_error_level(ValueView level) {
   static const std::optional<std::size_t> kError = spl2::level_place("error");
   return level.type() == Type::kString && spl2::level_place(level.as_string()) >= kError;
@@ -136,8 +138,12 @@ std::vector<std::string> names_before(std::span<const std::string_view> names,
 
 }  // namespace
 
+OwnFieldsOnly::OwnFieldsOnly() { ++own_fields_scopes; }
+OwnFieldsOnly::~OwnFieldsOnly() { --own_fields_scopes; }
+
 bool is_computed_field(std::string_view name) {
-  return name.starts_with('_') && std::ranges::count(event::kComputedFields, name) > 0;
+  return name.starts_with('_') && std::ranges::count(event::kComputedFields, name) > 0 &&
+         own_fields_scopes == 0;
 }
 
 ColumnPtr compute_field(const EventBatch& batch, std::string_view name) {
@@ -156,11 +162,10 @@ const std::vector<std::string>& computed_from(std::string_view name) {
 }
 
 // Nesting is bounded by the parser.
-spl2::SearchPtr with_own_fields(const spl2::SearchExpr& search, bool only_presence) {
+spl2::SearchPtr with_own_fields(const spl2::SearchExpr& search) {
   spl2::SearchExpr own = search;
-  for (spl2::SearchPtr& arg : own.args) arg = with_own_fields(*arg, only_presence);
-  const bool is_presence = own.values.size() == 1 && own.values.front().text == "*";
-  if (is_computed_field(own.field) && (is_presence || !only_presence)) own.field += "{}";
+  for (spl2::SearchPtr& arg : own.args) arg = with_own_fields(*arg);
+  if (is_computed_field(own.field)) own.field += "{}";
   return std::make_shared<spl2::SearchExpr>(std::move(own));
 }
 

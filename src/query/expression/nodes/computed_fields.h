@@ -22,7 +22,16 @@ event::ColumnPtr compute_field(const event::EventBatch& batch, std::string_view 
 const std::vector<std::string>& computed_from(std::string_view name);
 
 // The search with `NAME{}` in place of these fields. That reads only an event's own field, on nodes
-// of any level. `only_presence`: just in `NAME=*`.
-spl2::SearchPtr with_own_fields(const spl2::SearchExpr& search, bool only_presence);
+// of any level.
+spl2::SearchPtr with_own_fields(const spl2::SearchExpr& search);
+
+// While it lives, the three names are ordinary fields in this thread, as on nodes below level 10.
+class OwnFieldsOnly {
+ public:
+  OwnFieldsOnly();
+  ~OwnFieldsOnly();
+  OwnFieldsOnly(const OwnFieldsOnly&) = delete;
+  OwnFieldsOnly& operator=(const OwnFieldsOnly&) = delete;
+};
 
 }  // namespace lynxdb::query

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "data/event/common_fields.h"
 #include "ingest/pipelines/condition.h"
 #include "ingest/pipelines/step.h"
 #include "services/catalog/computed_names.h"
@@ -100,15 +101,30 @@ Result<> compiled_at(const Node& node, const Result<T>& compiled) {
   return node.error(compiled.error().message, compiled.error().suggestion);
 }
 
+void warn_of_computed_field(const Node& node, const std::string& text,
+                            std::vector<std::string>& warnings) {
+  const std::string_view name = event::computed_field_in(text);
+  if (name.empty()) return;
+  warnings.push_back(fmt::format(
+      "line {}: a pipeline reads only an event's own {}, never the computed one; use {} instead",
+      node.line, name,
+      name == event::kComputedError     ? "`_level>=error OR status>=500`"
+      : name == event::kComputedService ? "the shipper's field, such as `service`,"
+                                        : "`message` or `_raw`"));
+}
+
 Result<> check_pipeline(const Node& root, std::vector<std::string>& warnings) {
   const pipelines::Spec spec = TRY(read_pipeline_tree(root));
-  if (const Node* const match = root.find("match"))
+  if (const Node* const match = root.find("match")) {
     TRY(compiled_at(*match, pipelines::Condition::compile(spec.match, 0)));
+    warn_of_computed_field(*match, spec.match, warnings);
+  }
   for (std::size_t i = 0; i < spec.steps.size(); ++i) {
     const Node& node = root.find("steps")->children[i];
     const StepSpec& step = spec.steps[i];
     TRY(compiled_at(node, pipelines::Condition::compile(step.when, 0)));
     TRY(compiled_at(node, pipelines::make_step(step, {.only_checks = true})));
+    warn_of_computed_field(node, step.when + " " + step.text, warnings);
     if (step.kind == StepSpec::Kind::kDrop && step.when == "*" && spec.match.empty())
       warnings.push_back(fmt::format("line {}: this drops every event", node.line));
   }
