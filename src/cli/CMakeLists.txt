@@ -11,7 +11,7 @@ set(guide "${CMAKE_SOURCE_DIR}/docs/guide")
 add_custom_command(OUTPUT "${LYNXDB_FUNCTION_ROWS}"
   COMMAND ${CMAKE_COMMAND} "-DGUIDE=${guide}" "-DOUTPUT=${LYNXDB_FUNCTION_ROWS}"
     -P "${CMAKE_CURRENT_SOURCE_DIR}/write_function_rows.cmake"
-  DEPENDS write_function_rows.cmake "${guide}/functions.md" "${guide}/aggregates.md")
+  DEPENDS write_function_rows.cmake "${guide}/functions.md" "${guide}/aggregates.md" "${guide}/commands.md")
 set_source_files_properties("${LYNXDB_FUNCTION_ROWS}" PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
 
 lynxdb_module(cli

@@ -104,6 +104,33 @@ def test_a_severity_is_left_out_only_if_it_repeats_the_level(shell):
     assert [line[25:] for line in shown] == ["WARN  a", "WARN  a", "WARN  a  severity=high", "WARN  a  severity=error"]
 
 
+def test_a_time_is_left_out_only_if_it_is_the_events(shell):
+    klog = "E0115 10:30:00.120104       1 a.go:7] lost"
+    events = [{"time": EVENTS[0]["time"], "msg": "a", "ts": ts} for ts in (1768473000.12, "2020-01-01T00:00:00Z")]
+    shown = shell.terminal("*", stdin=ndjson(events)).splitlines()
+    assert [line[25:] for line in shown] == ["a", "a  ts=2020-01-01T00:00:00Z"]
+    shown = shell.terminal("*", stdin=ndjson([{"time": EVENTS[0]["time"], "message": klog}]))
+    assert shown.startswith("2026-01-15 10:30:00.120Z ERROR 1 a.go:7] lost")
+
+
+@pytest.mark.parametrize("pipe", ["", "| cat"])
+def test_progress_is_erased_before_the_first_row(shell, pipe):
+    reader, terminal = pty.openpty()
+    with subprocess.Popen(["sh", "-c", f'"$0" -F json "| sort -n" {pipe}', shell.binary], env=shell.environment,
+                          stdin=subprocess.PIPE, stdout=terminal, stderr=terminal) as child:
+        os.close(terminal)
+        child.stdin.write(ndjson({"n": n, "msg": "x" * 200} for n in range(3000)).encode())
+        child.stdin.flush()
+        shown = b""
+        with contextlib.suppress(OSError):  # The program has ended.
+            while select.select([reader], [], [], 120)[0] and (piece := os.read(reader, 1 << 16)):
+                shown += piece
+                child.stdin.close()  # Progress has been drawn.
+        os.close(reader)
+    before_rows = shown[:shown.index(b"{")]
+    assert b"scanned" in before_rows and b"scanned" not in before_rows.rsplit(b"\r\x1b[K")[-1]
+
+
 def test_searched_words_are_marked(shell):
     del shell.environment["NO_COLOR"]
     shown = shell.terminal("card* r7 NOT received", "app.json")
@@ -139,6 +166,8 @@ def test_each_lead_is_one_line(shell):
     assert re.match(r"10:40:3\d  errors rose +billing .*per minute, until 10:49", lines[0])
     assert any(re.search(r"new +billing +pool exhausted .*…  0 → ", line) for line in lines), lines
     assert shell.terminal("| spotlight | table kind, service", "hour.json").startswith("kind ")
+    traced = '| eval message = if(level = "error", "10:40:00 ERROR failed\\nCaused by: a.IOException", message)'
+    assert " IOException: failed  0 → " in shell.terminal(traced + " | spotlight", "hour.json")
 
 
 @pytest.mark.deployment(settings={"retention": 0})
@@ -175,7 +204,9 @@ def test_a_server_gives_the_same_lines_from_the_chosen_indexes(server, shell):
 
 
 def test_help_explains_the_language_too(shell):
-    assert shell.piped("help", "spotlight").stdout.startswith("| spotlight ")
+    text = shell.piped("help", "spotlight").stdout
+    assert text.startswith("| spotlight ") and "```" not in text and "compare D" not in text
+    assert "[limit=20]" in text and "example: | spotlight code >= 500" in text and "manual/index.html" in text
     assert shell.piped("help", "p95").stdout.startswith("percN(f)")
     assert shell.piped("help", "top").stdout.startswith("usage: lynxdb top")
     assert shell.piped("help", "| top").stdout.startswith("| top ")

@@ -18,7 +18,8 @@ void declare_help_flags(FlagSet& flags, Arguments& arguments) {
 // `| top` is the query command, also where the program has one of that name.
 std::string help_on_language(std::string_view topic) {
   const std::string word(base::trim(topic, "| ()"));
-  return help_on_command("help " + word).value_or("") + help_on_function(word);
+  const std::optional<std::string> syntax = help_on_command("help " + word);
+  return (syntax ? *syntax + manual_on_command(word) : "") + help_on_function(word);
 }
 
 int no_such_topic(const Session& session, const std::string& word) {

@@ -195,7 +195,7 @@ int RemoteQuery::run(const std::string& body, const RunOptions& options) {
   run_.allows_writes = run_.allows_writes && !session_.arguments.analyze;  // That runs it twice.
   is_confirmed_ = is_confirmed_ || session_.arguments.yes;
   refusal_.reset();
-  Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_);
+  Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_, progress_);
   if (!sink.has_value()) {
     console_.error(sink.error());
     return kExitFailure;
@@ -297,14 +297,12 @@ Result<> RemoteQuery::take_row(std::string_view line) {
 Result<> RemoteQuery::show_rows() {
   if (rows_ != nullptr) TRY(rows_->flush());
   if (buffer_->size() == 0) return {};
-  if (writer_options_.terminal) progress_.stop();
   return buffer_->flush();
 }
 
 Result<> RemoteQuery::finish_output() {
   if (rows_ != nullptr) TRY(rows_->flush());
   if (writer_ != nullptr) TRY(writer_->finish());
-  if (writer_options_.terminal) progress_.stop();
   TRY(buffer_->flush());
   return sink_->commit();
 }

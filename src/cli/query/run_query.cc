@@ -82,7 +82,7 @@ int QueryRun::run(const std::shared_ptr<const spl2::Query>& query) {
   std::optional<QueryWatch> watch(std::in_place, watch_options());
   const Result<PipeInput> input = resolve_input(session_, options_.now_ns);
   if (!input.has_value()) return input_error(session_, input.error());
-  Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_);
+  Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_, progress_);
   if (!sink.has_value()) return input_error(session_, sink.error());
   sink_ = *std::move(sink);
   Result<> done = start(query, *input);
@@ -137,8 +137,6 @@ Result<> QueryRun::pump(const ShownQuery& query) {
   TRY(write_rows(*writer, buffer));
   TRY(writer->finish());
   if (const std::optional<std::uint64_t> rows = writer->rows_written()) results_ = *rows;
-  // Progress and rows may share a terminal.
-  if (writer_options_.terminal) progress_.stop();
   TRY(buffer.flush());
   return sink_->commit();
 }
@@ -150,7 +148,6 @@ Result<> QueryRun::write_rows(output::Writer& writer, output::OutputBuffer& buff
     results_ += batch->rows();
     TRY(writer.write(zone ? with_local_times(*batch, *zone) : *batch));
     if (buffer.size() == 0) continue;
-    if (writer_options_.terminal) progress_.stop();
     // The next batch may be long in coming (a followed log): what is there is shown now.
     TRY(buffer.flush());
   }

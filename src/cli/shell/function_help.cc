@@ -61,6 +61,26 @@ std::string entries_for(const std::string& name, bool of_aggregates) {
 
 }  // namespace
 
+std::string manual_on_command(std::string_view word) {
+  const std::string name = " " + base::lower_case(word) + ",";
+  std::string text;
+  bool is_section = false;
+  bool is_code = false;
+  for (std::string_view rest = command_sections(); !rest.empty();) {
+    const std::string line(rest.substr(0, rest.find('\n')));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    if (line.starts_with("## "))
+      is_section = (line + ",").find(name) != std::string::npos && base::lower_case(line) == line;
+    else if (is_section && line.starts_with("```"))
+      is_code = !is_code;
+    else if (is_section)
+      text += (is_code ? "  example: " + line : plain_text(line)) + "\n";
+  }
+  if (text.empty()) text = "\n";
+  return text +
+         "More in the manual, under SPL2 commands: /usr/share/doc/lynxdb/manual/index.html\n";
+}
+
 std::string help_on_function(std::string_view name) {
   const std::string lower = base::lower_case(name);
   std::string text = spl2::find_function(lower) != nullptr

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstdlib>
 #include <span>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "data/event/common_fields.h"
 #include "data/event/time/time_expression.h"
 #include "data/event/time/time_format.h"
+#include "data/event/time/timestamp.h"
 #include "platform/base/text.h"
 #include "query/expression/nodes/field.h"
 #include "query/spl2/expressions/level_scale.h"
@@ -30,6 +32,7 @@ constexpr auto kTimeNames =
 // The columns that a line starts with.
 struct EventHead {
   std::string time, seconds, level, service, message, whole_message;
+  event::TimestampDefaults when;  // The event's time, and the zone of times that name none.
   bool is_error = false;
   bool is_only_fields = false;  // JSON without a message.
 };
@@ -72,10 +75,12 @@ bool spells_level(const std::string& value, const std::string& level) {
 
 // It says where the event is stored, or what a column says in other words.
 bool is_routine(const std::string& name, const std::string& value, const EventHead& head) {
-  constexpr std::size_t kTimeBytesMin = 10;  // `time=35ms` is something else.
+  constexpr std::int64_t kShownNs = 1'000'000;
+  const auto ns =
+      is_one_of(kTimeNames, name) ? event::parse_timestamp(value, head.when) : std::nullopt;
   return is_one_of(kStorageFields, name) ||
          (is_one_of(kLevelNames, name) && spells_level(value, head.level)) ||
-         (is_one_of(kTimeNames, name) && value.size() >= kTimeBytesMin);
+         (ns && std::abs(*ns - head.when.receipt_ns) < kShownNs);
 }
 
 class EventLineWriter final : public output::Writer {
@@ -137,6 +142,7 @@ class EventLineWriter final : public output::Writer {
       head.time = text_at(times, row);
       if (const auto ns = event::try_time_expression(head.time, 0)) {
         head.time = event::format_time(*ns, format, zone);
+        head.when = {.receipt_ns = *ns, .zone = zone};
         head.seconds = event::format_time(*ns, "%S", zone);
       }
       head.level = text_at(levels, row);

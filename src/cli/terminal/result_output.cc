@@ -35,6 +35,22 @@ class CapturedOutput final : public output::ByteSink {
   std::string& text_;
 };
 
+class OutputAfterProgress final : public output::ByteSink {
+ public:
+  OutputAfterProgress(std::unique_ptr<output::ByteSink> out, ProgressLine& progress)
+      : out_(std::move(out)), progress_(progress) {}
+  Result<> write(std::string_view bytes) override {
+    if (!bytes.empty()) progress_.stop();
+    return out_->write(bytes);
+  }
+  Result<> commit() override { return out_->commit(); }
+  bool reader_gone() const override { return out_->reader_gone(); }
+
+ private:
+  const std::unique_ptr<output::ByteSink> out_;
+  ProgressLine& progress_;
+};
+
 std::string ending_of(const std::string& path) {
   return spl2::to_lower(std::filesystem::path(path).extension().string());
 }
@@ -151,6 +167,16 @@ Result<std::unique_ptr<output::ByteSink>> open_output(const Session& session) {
                                             options.format == kTable);
   return open_destination(session,
                           has_colors ? output::OwnColors::kKept : output::OwnColors::kEscaped);
+}
+
+Result<std::unique_ptr<output::ByteSink>> open_output(const Session& session,
+                                                      ProgressLine& progress) {
+  std::unique_ptr<output::ByteSink> out = TRY(open_output(session));
+  struct stat output{};
+  if (writes_to_standard_output(session) && ::fstat(STDOUT_FILENO, &output) == 0 &&
+      !S_ISREG(output.st_mode))
+    out = std::make_unique<OutputAfterProgress>(std::move(out), progress);
+  return out;
 }
 
 Result<std::unique_ptr<output::ByteSink>> open_csv_output(const Session& session) {

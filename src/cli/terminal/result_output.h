@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "cli/session.h"
+#include "cli/terminal/progress_line.h"
 #include "platform/base/result.h"
 #include "query/execution/spill.h"
 #include "query/output/writer.h"
@@ -22,6 +23,10 @@ Result<output::WriterOptions> writer_options(const Session& session);
 // Standard output, or the file of --output, for rows in the format of writer_options(). Applies
 // --escape-formulas, and escapes control characters for a terminal. Errors: kIo.
 Result<std::unique_ptr<output::ByteSink>> open_output(const Session& session);
+// Also ends `progress` before the first row, unless that goes to a file: through a pipe too, rows
+// may reach the same terminal.
+Result<std::unique_ptr<output::ByteSink>> open_output(const Session& session,
+                                                      ProgressLine& progress);
 // The same for what is CSV whatever the format.
 Result<std::unique_ptr<output::ByteSink>> open_csv_output(const Session& session);
 
