@@ -1,5 +1,6 @@
 // The overview by service, charts by mouse, signals on panels, and links to tracing tools.
 import assert from "node:assert/strict";
+import { TEMPLATES } from "../src/alerts/templates";
 import type { Visitor } from "./support/browser";
 import { OPEN, panelOf, putDashboard } from "./support/dashboards";
 import { becomes, comesToMatch } from "./support/eventually";
@@ -130,6 +131,36 @@ suite(
     );
 
     self.visit(
+      "all time is fitted to the events in Services and in a compared chart",
+      async (me) => {
+        await me.page.getByLabel("Filter events").fill("service=cart");
+        await me.press("Enter");
+        const list = () => me.page.locator(".services > ul").innerText();
+        await comesToMatch(list, /^\s*cart.*New error since .*disk is full\s*$/s);
+        await me.page.goto(
+          `${self.server.url}/ui/#from=all&q=${encodeURIComponent("service=cart | timechart count | compare 1d")}`,
+        );
+        await me.page.getByText(/^\d{2,3} rows from/).waitFor();
+      },
+      { address: "#page=services&in=*&from=all" },
+    );
+
+    self.visit("the error spike template ignores what chance explains", async () => {
+      const errors = (count: number, time: number) =>
+        Array.from({ length: count }, () => ({ time: at(time), level: "error" }));
+      for (const [start, before, count, rows] of [
+        [-20_000, 3, 14, 0],
+        [-30_000, 12, 41, 0],
+        [-40_000, 12, 90, 1],
+      ] as const) {
+        const events = [...errors(before, start - 3600), ...errors(count, start)];
+        await self.server.ingest(events, { "X-Index": "spikes" });
+        const query = { q: TEMPLATES[0]?.rule.query, from: at(start), to: at(start + 300) };
+        assert.equal((await self.server.call("query", query)).rows.length, rows);
+      }
+    });
+
+    self.visit(
       "while a cluster has older nodes, the page's queries name only stored fields",
       async (me) => {
         const nodes = [{ state: "alive" }, { state: "alive" }];
@@ -196,9 +227,11 @@ suite(
       async (me) => {
         await me.click("Visualize");
         await choose(me, "Measure", "Maximum");
+        await choose(me, "Split by", "_service");
+        await becomes(me.query, "item | timechart max(ms) by _service");
         await choose(me, "Split by", "container");
         await choose(me, "Interval", "1m");
-        await becomes(me.query, "item | timechart span=1m usenull=false max(ms) by container");
+        await becomes(me.query, "item | timechart span=1m max(ms) by container");
         await me.checkAccessibility("builder", ".results");
         await me.click("Totals");
         await comesToMatch(
@@ -207,7 +240,7 @@ suite(
         );
         await me.click(/^service/);
         await me.page.locator(".fields").getByRole("button", { name: "Chart" }).click();
-        await becomes(me.query, "item | timechart usenull=false max(ms) by service");
+        await becomes(me.query, "item | timechart max(ms) by service");
       },
       { query: "item" },
     );

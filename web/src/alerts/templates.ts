@@ -26,11 +26,13 @@ export const TEMPLATES: Template[] = [
   {
     view: "new-error-spike",
     title: "Error spike",
-    about: "At least 10 errors in five minutes, and over three times as many as an hour earlier.",
+    about:
+      "Errors have tripled since an hour ago, with 20 more in five minutes to rule out chance.",
     rule: {
       name: "ErrorSpike",
       query:
-        "FROM * | search _error=true | stats count | compare 1h | where count >= 10 AND count > 3 * previous_count",
+        "FROM * | search _error=true | stats count | compare 1h | where count >= 3 * previous_count + 20",
+      for: "2m",
       summary: "{{ $value }} errors, up from {{ $row.previous_count }} an hour ago",
     },
   },

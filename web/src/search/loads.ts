@@ -15,7 +15,7 @@ import { indexes, server } from "../state/session";
 import { refreshEvery, zone } from "../state/settings";
 import { firstPage, startPages, stopPages, withLevel } from "./events/pages";
 import { FIELD_SAMPLE, fields } from "./fields/field_data";
-import { fittedRange, loadFitted } from "./histogram/fitted";
+import { fittedRange, loadEnds, loadFitted } from "./histogram/fitted";
 import { isHeld, LiveSession, liveError } from "./live/live";
 import {
   askedAt,
@@ -154,9 +154,15 @@ export function startSearching() {
       const { q, tz, dialect, ...times } = queryOf(answerText.value);
       // Without a range, `timechart` fits its buckets to the events.
       const has = (word: string) => stagesOf(q).some(({ command }) => command === word);
-      const isFitted = isAllTime.value && !isLogql.value && has("timechart") && !has("compare");
+      const isFitted = isAllTime.value && !isLogql.value && has("timechart");
       const query = { q, tz, dialect, ...(!isFitted && times), limit: ANSWER_ROWS };
-      answer.start((watcher) => runQuery("answer", query, watcher));
+      // But `compare` needs one.
+      const events = isFitted && has("compare") && queryOf(eventsText.value);
+      answer.start(async (watcher) => {
+        const ends = events && (await loadEnds(events, watcher.signal));
+        const within = ends ? { from: iso(ends.from), to: iso(ends.to) } : events && times;
+        return runQuery("answer", { ...query, ...within }, watcher);
+      });
     }),
     whenAsked(() => {
       if (unknownSource.value) views.start(({ signal }) => loadViews(signal));

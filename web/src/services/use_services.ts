@@ -7,7 +7,8 @@ import { type Fields, loadFields, rowsOf, runQuery } from "../api/search";
 import { numberOf } from "../api/values";
 import { iso, type Range, spanMs } from "../format/time";
 import { FIELD_SAMPLE } from "../search/fields/field_data";
-import { askedAt, range } from "../search/question";
+import { loadEnds } from "../search/histogram/fitted";
+import { askedAt, isAllTime, range } from "../search/question";
 import { piped } from "../spl/pipeline";
 import { useLoad } from "../state/load";
 import { adjust } from "../state/place";
@@ -56,15 +57,39 @@ export function useServices(source: Source) {
   const { from, to } = range.value;
   const times = { from: iso(from), to: iso(to), tz: zone.value };
   const inputs = [source, times, askedAt.value, hasOlderNodes.value];
-  const both = withEarlier({ from, to });
-  const useVolumes = (kind: string, within: Range) =>
-    useLoad<Service[]>(async (watcher) => {
-      if (within.from === within.to) return { data: [], meta: {}, bytes: 0 };
-      const reply = await loadRows(kind, volumeQuery(source, { from, to }), within, watcher);
-      return { ...reply, data: reply.data.map((row) => serviceOf(row, { from, to })) };
-    }, inputs);
-  const services = useVolumes("services", { from, to });
-  const earlier = useVolumes("earlier-services", { from: both.from, to: from });
+  // "All time" may be mostly empty, which would squeeze the trends into one slot.
+  const isAll = isAllTime.value;
+  const fit = async (signal: AbortSignal) => {
+    const ends = isAll && (await loadEnds({ ...times, q: eventsOf(source) }, signal));
+    return ends && 2 * (ends.to - ends.from) < to - from ? ends : { from, to };
+  };
+  const shown = useRef({ from, to });
+  const loadVolumes = async (
+    kind: string,
+    slots: Range,
+    within: Range,
+    watcher: Watcher<never>,
+  ) => {
+    if (within.from === within.to) return { data: [], meta: {}, bytes: 0 };
+    const reply = await loadRows(kind, volumeQuery(source, slots), within, watcher);
+    return { ...reply, data: reply.data.map((row) => serviceOf(row, slots)) };
+  };
+  const services = useLoad<Service[]>(async (watcher) => {
+    const fitted = await fit(watcher.signal);
+    const reply = await loadVolumes("services", fitted, fitted, watcher);
+    shown.current = fitted;
+    return reply;
+  }, inputs);
+  const earlier = useLoad<Service[]>(
+    (watcher) =>
+      loadVolumes(
+        "earlier-services",
+        { from, to },
+        { ...withEarlier({ from, to }), to: from },
+        watcher,
+      ),
+    inputs,
+  );
   // Until both have arrived, the cards stay as they are, so that they don't jump.
   const all = useRef<Service[]>([]);
   const current = services.isBehind.value ? undefined : services.data.value;
@@ -72,7 +97,7 @@ export function useServices(source: Source) {
   all.current = useMemo(
     () =>
       current && (before !== undefined || all.current.length === 0)
-        ? withSilence(current, before || [], { from, to }, now())
+        ? withSilence(current, before || [], shown.current, now())
         : all.current,
     [current, before],
   );
@@ -81,8 +106,10 @@ export function useServices(source: Source) {
   const readsAll = readsAllOf === JSON.stringify(inputs);
   const patterns = useLoad<NewPatterns>(
     async (watcher) => {
+      const fitted = await fit(watcher.signal);
+      const both = withEarlier(fitted);
       const isSampled = !readsAll && (await hasManyEvents(source, both, watcher.signal));
-      const q = newPatternQuery(source, { from, to }, isSampled);
+      const q = newPatternQuery(source, fitted, isSampled);
       const reply = await loadRows("new-patterns", q, both, watcher);
       const byService = new Map(reply.data.map((row) => newPatternOf(row, isSampled)));
       return { ...reply, data: { byService, isSampled } };

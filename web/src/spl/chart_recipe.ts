@@ -39,11 +39,12 @@ export function withRecipe(query: string, recipe: Recipe) {
   return piped(
     eventsQuery(query),
     overTime
-      ? `timechart ${span && `span=${span} `}${split && "usenull=false "}${measures}${shift && ` | compare ${shift}`}`
+      ? `timechart ${span && `span=${span} `}${measures}${shift && ` | compare ${shift}`}`
       : `stats ${measures}${split && ` | sort -${field ? calls[0] : count}`}`,
   );
 }
 
+/** Earlier versions wrote `usenull=false`, which hid the events without the field. */
 const computing = (query: string) =>
   stagesOf(query)
     .slice(leadingStages(query).length)

@@ -13,11 +13,10 @@ export function lacksPairs(recipe: Recipe, table: Table): boolean {
   const hasValues = aggregates === "dc" || conversion || measured?.type !== "string";
   if (!split || !measured || !hasValues || answer.meta.value.partial) return false;
   const empty = aggregates === "dc" ? [null, 0] : [null];
+  const columns = table.columns.slice(1).filter((name) => !/(^|: )NULL$/.test(name));
   return table.rows
     .filter((row) => overTime || cell(row, split) !== null)
-    .every((row) =>
-      table.columns.slice(1).every((name) => empty.includes(numberOf(cell(row, name)))),
-    );
+    .every((row) => columns.every((name) => empty.includes(numberOf(cell(row, name)))));
 }
 
 export const NoPairs = ({ recipe }: { recipe: Recipe }) => (

@@ -2,7 +2,7 @@
 import { signal } from "@preact/signals";
 import type { Reply } from "../../api/http";
 import type { Watcher } from "../../api/jobs";
-import { type Histogram, loadHistogram, rowsOf, runQuery } from "../../api/search";
+import { type Histogram, loadHistogram, type Query, rowsOf, runQuery } from "../../api/search";
 import { textOf } from "../../api/values";
 import { iso, type Range } from "../../format/time";
 import { piped } from "../../spl/pipeline";
@@ -11,6 +11,17 @@ const SPAN_MS_MIN = 60_000;
 
 /** From the first match to the last, if that is much less than the range. */
 export const fittedRange = signal<Range | null>(null);
+
+/** From the first match to the last. Null without matches. */
+export async function loadEnds(query: Query, signal: AbortSignal): Promise<Range | null> {
+  const q = piped(query.q, "stats min(_time), max(_time)");
+  const ends = await runQuery("ends", { ...query, q, limit: 1 }, { signal });
+  const [from = Number.NaN, end = Number.NaN] = Object.values(rowsOf(ends.data)[0] ?? {}).map(
+    (time) => Date.parse(textOf(time)),
+  );
+  const range = { from: Math.min(from, end - SPAN_MS_MIN), to: end + 1 };
+  return range.from < range.to ? range : null;
+}
 
 export async function loadFitted(
   query: Parameters<typeof loadHistogram>[0],
@@ -22,23 +33,17 @@ export async function loadFitted(
   const last = buckets.findLastIndex(({ count }) => count > 0);
   if (first < 0 || last - first >= buckets.length / 2) return whole;
   const { signal } = watcher;
-  const ends = await runQuery(
-    "ends",
+  const range = await loadEnds(
     {
-      q: piped(query.q, "stats min(_time), max(_time)"),
+      q: query.q,
       from: first > 0 ? buckets[first]?.time : query.from,
       to: buckets[last + 1]?.time ?? query.to,
       tz: query.tz,
       dialect: query.dialect,
-      limit: 1,
     },
-    { signal },
+    signal,
   );
-  const [from = Number.NaN, end = Number.NaN] = Object.values(rowsOf(ends.data)[0] ?? {}).map(
-    (time) => Date.parse(textOf(time)),
-  );
-  const range = { from: Math.min(from, end - SPAN_MS_MIN), to: end + 1 };
-  if (!(range.from < range.to)) return whole;
+  if (!range) return whole;
   const fitted = await loadHistogram(
     { ...query, from: iso(range.from), to: iso(range.to) },
     { signal },
