@@ -6,12 +6,14 @@
 #include <array>
 #include <utility>
 
+#include "data/event/value.h"
 #include "query/spl2/expressions/expression_nodes.h"
 #include "query/spl2/expressions/expression_parser.h"
 #include "query/spl2/expressions/level_conditions.h"
 #include "query/spl2/hints/habit_hints.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/ascii_case.h"
+#include "query/spl2/syntax/measures.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -40,6 +42,25 @@ ExprPtr with_all_digits(const Context& context, ExprPtr operand) {
   return std::make_shared<const Expr>(std::move(digits));
 }
 
+// In `toseconds(f) > "10ms"` the text is converted too: as text it would never match.
+bool convert_measures(Context& context, Expr& node) {
+  const auto call = std::ranges::find_if(node.args, [](const ExprPtr& arg) {
+    return arg->kind == ExprKind::kCall && (arg->name == "toseconds" || arg->name == "tobytes");
+  });
+  if (call == node.args.end()) return true;
+  const bool is_duration = (*call)->name == "toseconds";
+  for (ExprPtr& arg : node.args) {
+    const auto* text = std::get_if<std::string>(&arg->literal);
+    if (text == nullptr || event::parse_number(*text)) continue;
+    const std::optional<double> number = is_duration ? read_seconds(*text) : read_size_bytes(*text);
+    if (!number)
+      return context.fail(arg->span, is_duration ? R"(expected a duration, such as "10ms")"
+                                                 : R"(expected a size, such as "10MB")");
+    arg = std::make_shared<const Expr>(Expr{.literal = *number, .span = arg->span});
+  }
+  return true;
+}
+
 ExprPtr parse_in(Context& context, ExprPtr left, bool negated, std::size_t start) {
   Cursor& cursor = context.cursor;
   if (cursor.peek() == '[') {
@@ -65,6 +86,7 @@ ExprPtr parse_in(Context& context, ExprPtr left, bool negated, std::size_t start
           fmt::format("an IN list can have at most {} values", context.options.in_list_max));
   } while (cursor.accept(','));
   if (!cursor.accept(')')) return context.fail_here("expected ',' or ')'");
+  if (!convert_measures(context, node)) return nullptr;
   spell_out_levels(context, node);
   return finish(context, std::move(node), start);
 }
@@ -78,6 +100,7 @@ ExprPtr parse_between(Context& context, ExprPtr left, bool negated, std::size_t 
   if (!high) return nullptr;
   Expr node{.kind = ExprKind::kBetween, .negated = negated};
   node.args = {std::move(left), std::move(low), std::move(high)};
+  if (!convert_measures(context, node)) return nullptr;
   spell_out_levels(context, node);
   return finish(context, std::move(node), start);
 }
@@ -126,6 +149,7 @@ ExprPtr parse_two_sided(Context& context, Expr node, ExprPtr left, std::size_t s
   if (node.op == Op::kEq || node.op == Op::kNe) hint_at_wildcard(context, *left, node.op, *right);
   node.args = {std::move(left), std::move(right)};
   if (node.kind == ExprKind::kCompare) {
+    if (!convert_measures(context, node)) return nullptr;
     hint_at_habits(context, *node.args[0], node.op, *node.args[1]);
     spell_out_levels(context, node);
   }
