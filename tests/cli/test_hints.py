@@ -66,6 +66,12 @@ CASES = [
     ("| where size<2000", COMMAND, "{} | where size<2000" + IDS, ids(lambda e: SIZE[e["size"]] < 2000)),
     ("took>500ms", COMMAND, "{}" + IDS, ids(lambda e: TOOK[e["took"]] > 0.5)),
     ('| where size<="1MB"', COMMAND, "{}" + IDS, ids(lambda e: SIZE[e["size"]] <= 1e6)),
+    ("| where toseconds(took) > 100ms", r"(\".*\")", "| where toseconds(took) > {}" + IDS,
+     ids(lambda e: TOOK[e["took"]] > 0.1)),
+    ("| where tobytes(size) IN (3G)", r"(\".*\")", '| where tobytes(size) IN ({}, "0.5KiB")' + IDS,
+     ids(lambda e: SIZE[e["size"]] in (3e9, 512))),
+    ('| where toseconds(took) BETWEEN "1MB" AND 2', r"such as (.*)", "| where toseconds(took) BETWEEN {} AND 2" + IDS,
+     ids(lambda e: 0.01 <= TOOK[e["took"]] <= 2)),
     ("cpu>=45%", COMMAND, "{}" + IDS, ids(lambda e: 9 * e["n"] >= 45)),
     ("| parse logfmt(message) | stats max(wait)", COMMAND, "| parse logfmt(message) {} | stats max(wait)", [0.011]),
     ("code=200", r"(\| parse .*)", "{} | search code=200" + IDS, ids(lambda e: e["n"] % 3 == 0)),
@@ -125,13 +131,28 @@ def test_a_proposal_gives_the_right_answer(binary, tmp_path, case):
     log = tmp_path / "app.log"
     log.write_text(events[0] if events else JSON)
 
-    def query(text):
+    def query(text, may_be_refused=False):
         done = subprocess.run([binary, "query", "-F", "ndjson", "-f", log, "--", text], capture_output=True, text=True,
                               env={**server_environment(), "HOME": str(tmp_path), "TZ": "UTC"}, timeout=60)
-        assert done.returncode == 0, (text, done.stderr)
+        assert done.returncode == 0 or (may_be_refused and "parse error" in done.stderr), (text, done.stderr)
         return [next(iter(json.loads(line).values())) for line in done.stdout.splitlines()], done.stderr
 
-    hints = query(asked)[1]
-    proposal = re.search(r"^hint: .*?" + place, hints, re.MULTILINE)
+    hints = query(asked, may_be_refused=asked.startswith("| where to"))[1]
+    proposal = re.search(r"^(?:hint|did you mean|parse error): .*?" + place, hints, re.MULTILINE)
     assert proposal, hints
     assert query(around.replace("{}", proposal[1]))[0] == expected, hints
+
+
+def test_a_cluster_gives_each_hint_once(cluster):
+    for n in range(12):
+        events = [{"app": "web", "took": f"{n + 1}ms", "message": f"served wait={n}ms"}, {"app": "db", "wait": 1}]
+        assert cluster.request("POST", "/api/v1/ingest/raw", "".join(json.dumps(e) + "\n" for e in events))[0] < 300
+
+    def hints(text):
+        return cluster.post("/api/v1/query", {"q": text})["meta"].get("hints", [])
+
+    units = [hint for hint in hints("| stats avg(took)") if "has units" in hint]
+    assert len(units) == 1 and "before the command that reads it" in units[0]
+    for command in "stats p95(wait)", "timechart avg(wait)":
+        assert sum("| parse logfmt(message)" in hint for hint in hints("app=web | " + command)) == 1
+    assert not any("logfmt" in hint for hint in hints("| stats avg(wait)"))

@@ -7,8 +7,14 @@ namespace lynxdb::query {
 
 void Hints::add(std::string text) {
   constexpr std::size_t kHintsMax = 100;
+  // Each batch and node finds another example of the same thing.
+  const std::size_t example = std::min(text.find(", as in '"), text.find(" such as '"));
+  const auto is_same = [&](const std::string& other) {
+    return example == std::string::npos ? other == text
+                                        : other.compare(0, example + 2, text, 0, example + 2) == 0;
+  };
   const base::MutexLock lock(mutex_);
-  if (texts_.size() < kHintsMax && std::find(texts_.begin(), texts_.end(), text) == texts_.end())
+  if (texts_.size() < kHintsMax && std::ranges::none_of(texts_, is_same))
     texts_.push_back(std::move(text));
 }
 

@@ -11,7 +11,6 @@
 #include "data/event/time/time_expression.h"
 #include "data/patterns/template.h"
 #include "platform/base/ascii.h"
-#include "platform/base/mutex.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/json_path.h"
@@ -156,15 +155,17 @@ class ValueWatch final : public Transform {
     const std::string name = spl2::expression_name(field);
     std::string hint = fmt::format("{} has units, as in '{}', and so is text", name, example);
     if (measure != spl2::Measure::kNone)
-      hint += fmt::format("; this makes {0} of it: | eval {1} = {2}({1})",
-                          measure == spl2::Measure::kSize ? "bytes" : "seconds", name,
-                          spl2::conversion_of(measure));
+      hint +=
+          fmt::format("; for {0}, put this before the command that reads it: | eval {1} = {2}({1})",
+                      measure == spl2::Measure::kSize ? "bytes" : "seconds", name,
+                      spl2::conversion_of(measure));
     else if (example.ends_with('%'))
-      hint += fmt::format(R"(; this makes a number of it: | eval {0} = tonumber(rtrim({0}, "%")))",
-                          name);
+      hint += fmt::format(
+          "; for a number, put this before the command that reads it: "
+          R"(| eval {0} = tonumber(rtrim({0}, "%")))",
+          name);
     has_told_of_units_ = true;
-    const base::MutexLock lock(mutex_);
-    if (told_.insert(field).second) hints_.add(std::move(hint));
+    hints_.add(std::move(hint));
   }
 
   void look_for_amounts(const std::string& field, const event::Column& values) const {
@@ -222,8 +223,6 @@ class ValueWatch final : public Transform {
   std::map<std::string, std::string> texts_;
   mutable std::atomic<std::size_t> rows_{0};
   mutable std::atomic<bool> has_told_of_units_{false};
-  mutable base::Mutex mutex_;
-  mutable std::set<std::string> told_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

@@ -699,10 +699,16 @@ std::vector<std::string> PipelineBuilder::hints() const {
 }
 
 void PipelineBuilder::add_format_hints(std::vector<std::string>& hints) const {
+  if (unwatched_) {
+    // If the search finds events, a column of nulls is about them, and its own fields exist.
+    const FormatHints found(*query_, {}, result_.suspects(*query_->main, unwatched_->names()));
+    const EventBatch sample =
+        found.wants_sample() ? found.read_sample(options_, open_) : EventBatch();
+    if (sample.rows() > 0) return found.add(sample, hints);
+  }
   std::set<std::string> suspects;
   if (unwatched_ && result_.is_blank() && !unwatched_->names().empty())
     suspects = unwatched_->missing(known_fields());
-  if (unwatched_) suspects.merge(result_.suspects(*query_->main, unwatched_->names()));
   const FormatHints formats(*query_, hints, std::move(suspects));
   if (!formats.wants_sample()) return;
   if (options_.newest_first) return formats.add(formats.read_sample(options_, open_), hints);
