@@ -282,6 +282,7 @@ suite(
       await me.click("Find the onset");
       await me.click("Compare all fields");
       await me.page.getByLabel("Compared with").waitFor();
+      await comesToMatch(() => leads.innerText(), /^Errors rose in booking[^\n]*, until /);
       await me.startOver(`${self.server.url}/ui/#tab=changes&from=${minute(0)}&to=${minute(25)}`);
       await me.page.getByText("No clear change in errors, latency or volume").waitFor();
     });

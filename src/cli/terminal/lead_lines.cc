@@ -12,6 +12,7 @@
 #include "cli/terminal/styled_line.h"
 #include "data/event/time/time_expression.h"
 #include "data/event/time/time_format.h"
+#include "data/patterns/exceptions.h"
 #include "query/output/terminal_text.h"
 #include "query/output/utf8.h"
 
@@ -107,6 +108,10 @@ class LeadLineWriter final : public output::Writer {
     }
     if (cell("weak") == "true") lead.title += " (weak)";
     if (lead.subject.empty() && cell("field") != "_error") lead.subject = cell("value");
+    const std::string value = cell("value");
+    if (const auto root = patterns::split_exception(value).second;
+        !root.empty() && !lead.subject.ends_with(root))
+      lead.subject = fmt::format("{}: {}", root, lead.subject);
     if (kind == "rare")
       lead.figures = cell("before") == "0" ? "first time" : cell("before") + " before";
     if (const std::string until = cell("until"); !until.empty() && lead.is_onset)

@@ -13,6 +13,7 @@ import { go, pinned, place } from "../state/place";
 import { utc } from "../state/settings";
 import { ClippedName } from "../ui/clipped_name";
 import { sayFailure } from "../ui/toast";
+import { gistOf } from "./gist";
 import {
   eventsOf,
   type NewPattern,
@@ -103,7 +104,7 @@ export function ServiceCard({ service, source, search, pattern }: ServiceCardPro
                 {moment(pattern.firstSeen, now(), utc.value, false)},{" "}
                 {counted(pattern.count, "time")}
               </span>
-              <code>{pattern.text}</code>
+              <code>{gistOf(pattern.text)}</code>
             </Link>
           )}
         </>

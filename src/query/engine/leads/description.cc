@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "data/event/event_batch.h"
+#include "data/patterns/template.h"
 #include "query/engine/leads/lead.h"
 
 namespace lynxdb::query::leads {
@@ -14,13 +15,24 @@ namespace {
 
 constexpr double kCommonShare = 0.7;
 
-// The first row of the message that most of the rows have.
+// A row with the pattern that most of the rows have, and with its most frequent wording.
 std::optional<Id> typical_row(const Timeline& timeline, RowSpan rows) {
   std::unordered_map<Id, double> sizes;
   for (const Id row : rows) ++sizes[timeline.events[row].stream];
-  for (const Id row : rows)
-    if (sizes[timeline.events[row].stream] >= kCommonShare * size_of(rows)) return row;
-  return std::nullopt;
+  constexpr std::size_t kRowsReadMax = 100;
+  std::map<std::string, std::pair<int, Id>> wordings;  // How many, and the first.
+  std::optional<Id> typical;
+  int most = 0;
+  for (std::size_t i = 0; i < rows.size(); i += 1 + rows.size() / kRowsReadMax) {
+    const Timeline::Event& each = timeline.events[rows[i]];
+    if (sizes[each.stream] < kCommonShare * size_of(rows)) continue;
+    auto& [count, first] =
+        wordings.try_emplace(patterns::template_of(each.message), 0, rows[i]).first->second;
+    if (++count <= most) continue;
+    most = count;
+    typical = first;
+  }
+  return typical;
 }
 
 std::map<std::string_view, std::string> common_values(const Timeline& timeline, const Lead& lead) {
@@ -52,8 +64,11 @@ void describe(const Timeline& timeline, Lead& lead) {
   const MainSource main = main_source_of(timeline, lead.rows);
   lead.source = main.name;
   lead.sources = main.of;
-  if (const auto row = typical_row(timeline, lead.rows))
-    lead.sample = timeline.events[*row].message;
+  if (const auto row = typical_row(timeline, lead.rows)) {
+    const std::string_view message = timeline.events[*row].message;
+    lead.sample = shortened(message);
+    lead.gist = gist_of(message, timeline.stream_of(*row).severity != Severity::kNormal);
+  }
   for (const auto& [name, text] : common_values(timeline, lead)) {
     if (name == event::kHost)
       lead.host = text;

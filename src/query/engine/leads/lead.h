@@ -36,6 +36,7 @@ struct Lead {
   std::string_view source{};  // Of most of its events.
   std::size_t sources = 0;
   std::string_view sample{};
+  std::string gist{};  // Of the sample.
   std::string host{};
   std::string details{};
 

@@ -174,6 +174,11 @@ void add_rare_events(const Timeline& timeline, Leads rare, Leads& leads) {
   rare = best_of(timeline, std::move(rare), kRareLeadsMax);
   // Beside a convincing line, doubtful ones are noise.
   while (!rare.empty() && rare.back().score < rare.front().score - 3) rare.pop_back();
+  // Two deployments are two suspects, but the same error or the same words are one.
+  if (rare.size() == 2 && has_same_value(rare[0], rare[1]) &&
+      (rare[0].gist == rare[1].gist ||
+       timeline.stream_of(rare[0].rows[0]).severity == Severity::kError))
+    rare.pop_back();
   // One line never has the statistical weight of its many effects, so the best gets third place.
   if (!rare.empty() && leads.size() > 2)
     rare[0].score = std::max(rare[0].score, leads[2].score + 0.01);

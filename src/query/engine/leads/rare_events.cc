@@ -48,7 +48,7 @@ bool has_rare_value(const Timeline& timeline, Id row) {
 
 void visit_words(const Timeline& timeline, Id row,
                  const std::function<void(std::string_view)>& take) {
-  for_each_word(timeline.events[row].message, take);
+  for_each_word(shortened(timeline.events[row].message), take);
   for (const Id id : timeline.terms_of(row)) {
     const Timeline::Term& term = timeline.terms[id];
     // What a busy source adds to all its lines, such as the name of a logger, says nothing of this

@@ -19,14 +19,6 @@ using event::ColumnPtr;
 using event::Type;
 using event::ValueView;
 
-std::string_view shortened(std::string_view text) {
-  constexpr std::size_t kBytesMax = 300;
-  if (text.size() <= kBytesMax) return text;
-  std::size_t end = kBytesMax;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;
-  return text.substr(0, end);
-}
-
 std::string_view string_at(const ColumnPtr& column, std::size_t row) {
   const ValueView value = column->view(row);
   return value.type() == Type::kString ? value.as_string() : "";
@@ -158,9 +150,11 @@ void TimelineBuilder::add(const event::EventBatch& batch) {
     if (pattern.find("<duration>") != std::string_view::npos)
       if (const auto ms = milliseconds_in(message))
         add_cell(field_id(source, kMessageDuration), ValueView::floating(*ms));
+    // The end of a failure often tells its cause.
+    const std::string_view kept = severity == Severity::kNormal ? shortened(message) : message;
     timeline_.events.push_back(
         {.time_ns = time.as_int(),
-         .message = timeline_.texts.copy(shortened(message)),
+         .message = timeline_.texts.copy(kept),
          .stream = stream_id({source, severity, pattern,
                               is_inner ? event::kComputedMessage : message_fields_[text]}),
          .first_cell = first_cell,

@@ -1,13 +1,16 @@
 #include "query/engine/leads/vocabulary.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <unordered_set>
 #include <utility>
 #include <vector>
 
+#include "data/patterns/exceptions.h"
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
+#include "query/expression/patterns/regex.h"
 
 namespace lynxdb::query::leads {
 namespace {
@@ -25,6 +28,14 @@ constexpr std::string_view kChangeStems =
     "revok"
     " roll rollback rollout rotat rotation scal schedul set shutdown shutt start stopp suspend"
     " switch terminat toggl updat upgrad ";
+
+// Times, levels, places in the code, threads, loggers and the ids of requests.
+constexpr std::string_view kPreamble =
+    R"(^(?:(?:(?:time=|ts=)?["\[]?(?:\d{4}[-/]\d\d[-/]\d\d[T ]|[IWEF]\d{4} )?\d\d:\d\d:\d\d\S*)"
+    R"((?: (?:UTC|GMT|[A-Z]{1,2}[SD]T|CET|[+-]\d{4})\]?)?|)"
+    R"((?:\[[^\]]*\] +)?\[?(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\]?:?|level=\w+|)"
+    R"((?:\d+ )?\S+\.(?:go|py|java|cc|rs|js):\d+\]?:?|\S+\.\S+#\d+|\d+ --- \[[^\]]*\] \S+ +:|)"
+    R"([a-z][\w.]*\.[A-Z]\w* +[-:]|(?i:(?:trace|span|request)[_.]?id)(?:: |=)\S+|[-|])\s+)+(?:msg=)?)";
 
 bool is_listed(std::string_view word, std::string_view list) {
   return list.find(" " + std::string(word) + " ") != std::string_view::npos;
@@ -137,6 +148,34 @@ bool is_stack_frame(std::string_view message) {
                                (!message.empty() && base::is_digit(message.back()));
   return (message.starts_with("at ") && ends_with_place) || message.starts_with("File \"") ||
          message.starts_with("... ") || message.find(" +0x") != std::string_view::npos;
+}
+
+std::string_view shortened(std::string_view text) {
+  constexpr std::size_t kBytesMax = 300;
+  if (text.size() <= kBytesMax) return text;
+  std::size_t end = kBytesMax;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;
+  return text.substr(0, end);
+}
+
+std::string gist_of(std::string_view message, bool is_failure) {
+  constexpr std::size_t kShortBytesMax = 100;
+  static const auto kStart = Regex::compile(kPreamble, true);
+  static const auto kThrown = Regex::compile(R"(^.*\b(\w+(?:Exception|Error)): (.+))", true);
+  static const auto kClause = Regex::compile(R"(^(.+): ([A-Za-z']+ [A-Za-z"].*))", true);
+  std::array<std::string_view, 3> parts;
+  if (kStart && (*kStart)->find(message, std::span(parts).first(1)) && parts[0] != message)
+    message.remove_prefix(parts[0].size());
+  if (!is_failure || message.size() <= kShortBytesMax || !kThrown || !kClause ||
+      !((*kThrown)->find(message, parts) || (*kClause)->find(message, parts)))
+    return std::string(shortened(message));
+  // A cause in brackets ends with them.
+  std::string_view cause = parts[2];
+  for (std::size_t at = 0, open = 0; at < cause.size(); ++at) {
+    if (cause[at] == '[') ++open;
+    if (cause[at] == ']' && open-- == 0) cause = cause.substr(0, at);
+  }
+  return std::string(shortened(patterns::with_exception(cause, parts[1])));
 }
 
 std::optional<double> milliseconds_in(std::string_view message) {

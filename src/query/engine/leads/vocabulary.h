@@ -30,6 +30,12 @@ bool tells_of_change(const WordSet& words);
 // A line of a stack trace that was shipped as an event of its own.
 bool is_stack_frame(std::string_view message);
 
+// At most 300 bytes, in whole characters.
+std::string_view shortened(std::string_view text);
+// A message for a narrow column: without the time, level, logger and ids at its start. A long
+// failure begins with its innermost cause, as in "disk full ← cannot save the order".
+std::string gist_of(std::string_view message, bool is_failure);
+
 // The last duration in a message, such as "1.5 s".
 std::optional<double> milliseconds_in(std::string_view message);
 

@@ -30,6 +30,24 @@ TEST(Vocabulary, FramesAreToldFromSentences) {
     EXPECT_FALSE(is_stack_frame(text)) << text;
 }
 
+TEST(Vocabulary, AGistBeginsWithWhatTheLineSays) {
+  for (const std::string start :
+       {"", "E0913 15:27:22.592840      20 store.go:191] ", "10:00:00 UTC [main] WARN c.s.Cart - ",
+        "2026-01-01 10:00:00.123 ERROR 1 --- [exec-1] c.s.Cart   : ",
+        "18:13:35.926 ERROR c.C.[.[web]#175 TraceID: ea13 SpanID: 07c1 ",
+        R"(time="2026-01-01T10:00:00Z" level=info msg=)"})
+    EXPECT_EQ(gist_of(start + "500 from db.svc:5432: no route", true),
+              "500 from db.svc:5432: no route");
+  for (const char* whole : {"", "ERROR ", "Error reading \xff", "order#7 failed"})
+    EXPECT_EQ(gist_of(whole, true), whole);
+  const std::string task(100, 'x');
+  EXPECT_EQ(gist_of(task + " [a.WebError: b.IOException: no [a] disk][id 7]", true),
+            "no [a] disk ← IOException");
+  EXPECT_EQ(gist_of(task + ": cannot save: disk full", true),
+            "disk full ← " + task + ": cannot save");
+  EXPECT_EQ(gist_of(task + ": all done", false), task + ": all done");
+}
+
 TEST(Vocabulary, ADurationNeedsItsUnit) {
   EXPECT_EQ(milliseconds_in("try 3 took 1.5s"), 1500);
   EXPECT_EQ(milliseconds_in("in 20 ms, 4 seats"), 20);

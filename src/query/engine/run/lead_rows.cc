@@ -24,8 +24,10 @@ ValueView text_cell(std::string_view text) {
   return text.empty() ? ValueView() : ValueView::string(text);
 }
 
-ValueView number_cell(double number) {
-  const double scale = std::abs(number) < 1 ? 1e4 : 10;
+// One decimal, or two significant digits if that is more. A small median keeps four decimals.
+ValueView number_cell(double number, bool is_median = false) {
+  double scale = is_median && std::abs(number) < 1 ? 1e4 : 10;
+  while (std::abs(number) * scale < 10 && scale < 1e9) scale *= 10;
   return ValueView::floating(std::round(number * scale) / scale);
 }
 
@@ -71,13 +73,15 @@ Result<> add_lead(const Timeline& timeline, const Lead& lead, ValueView onset, R
       {"more", "per minute"}, {"gone", "per minute"},  {"fewer", "per minute"},
       {"higher", "median"},   {"lower", "median"}};
   const auto [name, unit] = kNamesAndUnits[static_cast<std::size_t>(lead.kind)];
+  const bool is_median = unit == "median";
   std::string field(lead.field);
   if (lead.is_message) field = template_facet(field);
   return out.add({text_cell(name), time_cell(timeline, lead.time), text_cell(lead.source),
-                  text_cell(field), lead.value, number_cell(lead.before), number_cell(lead.after),
-                  text_cell(unit), ValueView::integer(std::llround(timeline.total(lead.rows))),
-                  text_cell(lead.sample), text_cell(lead.details), text_cell(lead.host),
-                  ValueView(), services_cell(lead.sources), lead.is_weak ? ValueView() : onset,
+                  text_cell(field), lead.value, number_cell(lead.before, is_median),
+                  number_cell(lead.after, is_median), text_cell(unit),
+                  ValueView::integer(std::llround(timeline.total(lead.rows))), text_cell(lead.gist),
+                  text_cell(lead.details), text_cell(lead.host), ValueView(),
+                  services_cell(lead.sources), lead.is_weak ? ValueView() : onset,
                   lead.is_weak ? ValueView::boolean(true) : ValueView()});
 }
 

@@ -119,6 +119,30 @@ TEST_F(Spotlight, ANewErrorComesBeforeARareLine) {
               ElementsAre("errors -", "new wrong password", "rare ledger password rotated"));
 }
 
+TEST_F(Spotlight, ASampleIsTypicalAndTellsTheEndOfALongError) {
+  const std::string start = "10:00:00 ERROR " + std::string(400, 'x') + " IOException: no disk in ";
+  EXPECT_THAT(run(failing("_t >= 2400", "shop", start + "orders") +
+                      failing("_t >= 2400 AND _t % 20 = 0", "shop", start + "search") +
+                      failing("_t >= 2400 AND _t % 20 = 1", "shop", start + "cart") +
+                      failing("_t >= 2400 AND _t % 20 = 2", "shop", start + "bank") +
+                      failing("_t >= 2400 AND _t % 20 = 3", "shop", start + "mail") +
+                      R"(spotlight | where kind = "new" AND count = 1200)",
+                  "sample"),
+              ElementsAre("no disk in orders ← IOException"));
+}
+
+TEST_F(Spotlight, ARareLineThatIsRepeatedIsOneLead) {
+  EXPECT_THAT(
+      run(kRotation + R"(eval message = if(_t = 1710, "ledger password rotated", message) | )"
+                      "spotlight"),
+      ElementsAre("errors -", "new wrong password", "rare ledger password rotated"));
+}
+
+TEST_F(Spotlight, ASmallRateHasTwoDigits) {
+  EXPECT_THAT(run(failing("_t = 3079", "shop", "no disk") + "spotlight", "tostring(after)"),
+              ElementsAre("0.12"));
+}
+
 TEST_F(Spotlight, ACurrentOnsetComesBeforeALargerOneThatIsOver) {
   const std::string over = failing("_t > 1300 AND _t < 1600 AND _a < 900", "shop", "no cache");
   const std::string current = "_t > 3000 AND _a < 120";

@@ -16,6 +16,9 @@ const LEAD_IN_SHARE = 1 / 12;
 /** With fewer on one side, shares say nothing. */
 const EVENTS_MIN = 20;
 
+/** A selection that ends this close to the end of the range reaches it. */
+const PRESENT_MS = 60_000;
+
 const selection = part("selection");
 const against = part("against");
 const above = part("above");
@@ -36,7 +39,7 @@ export interface Comparison {
   /** What `range` is compared with, unless a threshold divides the events. */
   baseline?: "before" | "rest";
   /** Where leads are looked for. A cause is seldom an error itself, so in all levels. */
-  news?: { events: string; base: string; since?: number };
+  news?: { events: string; base: string; since?: number; end?: number };
   threshold?: Threshold;
   /** The search finds too little on one side, so its filters are left out. */
   isWidened?: boolean;
@@ -100,7 +103,12 @@ function ofTime(range: Range): Comparison {
     base: isWidened ? unfiltered : text.value,
     range,
     baseline,
-    news: { events: untilEnd(withoutLevel(both)), base: withoutLevel(both), since: early.from },
+    news: {
+      events: untilEnd(withoutLevel(both)),
+      base: withoutLevel(both),
+      since: early.from,
+      end: searched.value.to - range.to > PRESENT_MS ? range.to : undefined,
+    },
     isWidened,
   };
 }

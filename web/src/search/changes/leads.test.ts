@@ -29,6 +29,13 @@ test("leads belong to their onset, and weak ones to the first", () => {
   );
 });
 
+test("an onset that lasts to the end of a selection is not ongoing", () => {
+  const rows = [{ kind: "errors" }, { kind: "latency", until: "1970-01-01T00:00:01Z" }];
+  const ends = (end?: number) => findingsOf(rows, end).onsets.map((o) => `${o.until} ${o.isCut}`);
+  assert.deepEqual(ends(5000), ["5000 true", "1000 false"]);
+  assert.deepEqual(ends(), ["NaN false", "1000 false"]);
+});
+
 test("each kind of lead has its own unit", () => {
   const kinds = ["rare", "new", "focus", "higher", "more"];
   const { leads } = findingsOf(kinds.map((kind) => ({ kind, before: 20, after: 80, count: 9 })));

@@ -15,14 +15,16 @@ const ONSETS: Record<string, { title: string; counts: string }> = {
   silence: { title: "Volume fell", counts: "events" },
 };
 
-function leadOf(row: Row) {
+function leadOf(row: Row, end?: number) {
   const text = (name: string) => textOf(cell(row, name));
   const number = (name: string) => numberOf(cell(row, name)) ?? 0;
   return {
     kind: text("kind"),
     time: Date.parse(text("time")),
     /** NaN if it has not ended. */
-    until: Date.parse(text("until")),
+    until: Date.parse(text("until")) || (end ?? NaN),
+    /** The events after `until` were not read. */
+    isCut: end !== undefined && !text("until"),
     service: text("service"),
     /** How many others share it. */
     otherServices: Math.max(0, number("services") - 1),
@@ -49,8 +51,9 @@ export interface Findings {
   leads: Lead[];
 }
 
-export function findingsOf(rows: Row[]): Findings {
-  const all = rows.map(leadOf);
+/** `end`: that of a selection, if later events were left out. */
+export function findingsOf(rows: Row[], end?: number): Findings {
+  const all = rows.map((row) => leadOf(row, end));
   const onsets = all.filter(({ kind }) => kind in ONSETS);
   return { onsets, onset: onsets[0], leads: all.filter((each) => !onsets.includes(each)) };
 }

@@ -54,7 +54,7 @@ export function useFindings(news: Comparison["news"]) {
     [query, askedAt.value],
   );
   const rows = load.isBehind.value ? [] : (load.data.value ?? []);
-  return { findings: findingsOf(rows), error: load.error.value };
+  return { findings: findingsOf(rows, news?.end), error: load.error.value };
 }
 
 function eventsOf(lead: Lead, base: string): string {
@@ -139,6 +139,7 @@ function LeadsCard({ onset, leads, base, otherwise }: CardProps) {
             <span class="faint">
               {figuresOf(onset)}
               {onset.until > 0 ? `, until ${clock(onset.until)}` : ", ongoing"}
+              {onset.isCut && ", where the selection ends"}
               {leads.length === 0 && ". Nothing else clearly changed with it."}
             </span>
           </h2>
