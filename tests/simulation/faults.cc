@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "platform/io/record_log_format.h"
 #include "tests/simulation/reader.h"
 #include "tests/simulation/world.h"
 
@@ -30,6 +31,16 @@ std::string damage_file(Disk& disk, const std::string& directory, base::Random& 
   }
   disk.files().flip_bit(path, 8 * at + random.below(8));
   return fmt::format("flipped a bit in byte {} of {} in {}", at, bytes.size(), path);
+}
+
+// Empty if no file has lost records from its end.
+std::string first_cut_file(const Disk::Image& before, const Disk::Image& after) {
+  for (const auto& [path, bytes] : before)
+    if (const auto now = after.find(path);
+        now != after.end() && path.find("/wal-") != std::string::npos &&
+        now->second.size() < bytes.size() && bytes.size() > io::kLogHeaderBytes)
+      return path;
+  return "";
 }
 
 // The mark outlasts the repair by a moment, and a restart meanwhile renews the suspicion.
@@ -68,7 +79,10 @@ void World::harm_disk(Machine& machine, const std::function<void()>& harm) {
     return image;
   };
   const Disk::Image before = log_files();
-  lose_copies(machine, harm);
+  lose_copies(machine, [&] {
+    harm();
+    return first_cut_file(before, log_files());
+  });
   machine.expect_log_damage();
   // Nobody can tell what a bad disk held, even if that was nothing.
   for (const auto& [id, partition] : state_->partitions)
@@ -77,10 +91,9 @@ void World::harm_disk(Machine& machine, const std::function<void()>& harm) {
   if (log_files() != before) model_.note_bad_disk(machine.bit(), in_sync_);
 }
 
-void World::lose_copies(Machine& machine, const std::function<void()>& harm) {
+void World::lose_copies(Machine& machine, const std::function<std::string()>& harm) {
   const std::set<EventId> before = events_in_log(machine.disk());
-  harm();
-  const std::set<EventId> after = events_in_log(machine.disk());
+  const std::set<EventId> after = events_in_log(machine.disk(), harm());
   std::size_t destroyed = 0;
   for (const EventId id : before) {
     if (after.contains(id)) continue;
@@ -119,6 +132,7 @@ void World::take_down(Machine& machine, base::Random& random, bool cuts_power) {
     } else {
       machine.disk().files().crash();
     }
+    return std::string();
   };
   // With fsync the model excuses nothing.
   if (!plan_.syncs_every_write) return lose_copies(machine, lose_cache);

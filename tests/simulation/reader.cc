@@ -299,14 +299,14 @@ std::vector<EventId> events_in_log_write(std::string_view bytes) {
   return markers_in(text.append(bytes));
 }
 
-std::set<EventId> events_in_log(Disk& disk) {
+std::set<EventId> events_in_log(Disk& disk, const std::string& cut_file) {
   // It says where each partition's log begins.
   if (!storage::read_dedup_snapshot(disk.files(), kLogDirectory)) return {};
   LogBatches logs;
   for (const std::string& path : disk.paths(kLogDirectory)) {
     const bool is_log =
         path.find("/wal-") != std::string::npos && path.find('.') == std::string::npos;
-    if (is_log && !replay_file(disk, path, logs)) break;
+    if (is_log && (!replay_file(disk, path, logs) || path == cut_file)) break;
   }
   std::set<EventId> ids;
   for (const auto& [partition, log] : logs)

@@ -36,7 +36,8 @@ Result<std::vector<EventId>> events_in_segment(const std::string& bytes);
 // In bytes that are being appended to the write-ahead log.
 std::vector<EventId> events_in_log_write(std::string_view bytes);
 
-// What a replay of the write-ahead log would find before it meets damage.
-std::set<EventId> events_in_log(Disk& disk);
+// What a replay of the write-ahead log would find before it meets damage. A file that was cut
+// between two records shows none, so the caller names it.
+std::set<EventId> events_in_log(Disk& disk, const std::string& cut_file = "");
 
 }  // namespace lynxdb::simulation

@@ -84,7 +84,8 @@ class World {
   bool may_lose_quorum() const;
   void take_down(Machine& machine, base::Random& random, bool cuts_power);
   void harm_disk(Machine& machine, const std::function<void()>& harm);
-  void lose_copies(Machine& machine, const std::function<void()>& harm);
+  // `harm` returns the file of the log that it has cut, or "".
+  void lose_copies(Machine& machine, const std::function<std::string()>& harm);
   void damage_log(Machine& machine, base::Random& random);
   void damage_most_logs(base::Random& random);
   Machine* choose_for_metadata_loss(base::Random& random);

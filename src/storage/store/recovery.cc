@@ -1,5 +1,6 @@
 #include "storage/store/recovery.h"
 
+#include <limits>
 #include <string>
 #include <utility>
 
@@ -96,12 +97,21 @@ Result<> repeat_lost_removals(const StoreOptions& options, ReplicatedReplay& rep
   return {};
 }
 
+// A gap between files is harmless where a power loss has brought removed ones back.
+struct Gaps {
+  std::size_t harmless = std::numeric_limits<std::size_t>::max();  // The log is cut at the next.
+  std::size_t passed = 0;
+};
+
 Result<std::uint64_t> replay_replicated(const StoreOptions& options, io::FileSystem& files,
-                                        const metadata::StatePtr& state, Recovered& recovered) {
+                                        const metadata::StatePtr& state, Gaps& gaps,
+                                        Recovered& recovered) {
   auto snapshots = TRY(read_dedup_snapshot(files, wal_directory(options)));
   ReplicatedReplay replay(options.dedup, std::move(snapshots), state,
                           {*recovered.parking, options.flush.threshold_bytes / 2});
   const auto begin_anew = [&] {
+    if (gaps.passed == gaps.harmless) return false;
+    ++gaps.passed;
     replay.begin_anew();
     base::reached<"log: gap between files">();
     return true;
@@ -116,8 +126,16 @@ Result<std::uint64_t> replay_replicated(const StoreOptions& options, io::FileSys
 // A replica can fetch everything again, so even a log that no cut repairs has a way out.
 Result<std::uint64_t> replay_or_set_aside(const StoreOptions& options, io::FileSystem& files,
                                           const metadata::StatePtr& state, Recovered& recovered) {
-  auto events = replay_replicated(options, files, state, recovered);
-  if (events || events.error().code != ErrorCode::kCorruption) return events;
+  Gaps gaps;
+  auto events = replay_replicated(options, files, state, gaps, recovered);
+  const auto is_damaged = [&] { return !events && events.error().code == ErrorCode::kCorruption; };
+  // What lies before a lost file may be the only copy of its events.
+  while (is_damaged() && options.accept_log_damage && gaps.passed > 0) {
+    recovered.wal.reset();
+    gaps = {.harmless = gaps.passed - 1};
+    events = replay_replicated(options, files, state, gaps, recovered);
+  }
+  if (!is_damaged()) return events;
   if (!options.accept_log_damage) {
     Error error = std::move(events).error();
     error.suggestion =
@@ -130,7 +148,7 @@ Result<std::uint64_t> replay_or_set_aside(const StoreOptions& options, io::FileS
   base::reached<"log: set aside as a whole">();
   recovered.wal.reset();
   TRY(set_wal_aside(files, wal_directory(options)));
-  return replay_replicated(options, files, state, recovered);
+  return replay_replicated(options, files, state, gaps, recovered);
 }
 
 }  // namespace

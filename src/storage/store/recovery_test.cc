@@ -39,9 +39,22 @@ class DamagedReplica : public ::testing::Test {
   ClusterNode node_;
 };
 
+// Each record has a file: the epoch's beginning, and then the four batches.
 TEST_F(DamagedReplica, AFileIsMissingInTheMiddle) {
-  ASSERT_GE(files().size(), 4U);
-  ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[2]));
+  ASSERT_GE(files().size(), 5U);
+  ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[3]));
+  ASSERT_FALSE(recover(node_.options, node_.disk, *node_.metadata));
+  for (const bool accepts : {true, false}) {
+    node_.options.accept_log_damage = accepts;
+    const auto recovered = recover(node_.options, node_.disk, *node_.metadata);
+    ASSERT_TRUE(recovered) << recovered.error().message;
+    EXPECT_EQ(recovered->partitions.at(kOnly).log_end(), 2U);
+  }
+  EXPECT_THAT(files(), ::testing::Contains(::testing::EndsWith(".damaged")));
+}
+
+TEST_F(DamagedReplica, TheFirstFilesAreMissing) {
+  for (int i = 0; i < 2; ++i) ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[0]));
   expect_refusal_then_empty_log();
 }
 

@@ -44,7 +44,8 @@ struct WalVisitor {
   // An error ends the replay.
   std::function<Result<>(const WalRecord&)> visit;
   // Files are missing between those that were read and those that come: these were removed, and a
-  // power loss has brought them back. True: forget what they said. Empty: they count.
+  // power loss has brought them back. True: forget what they said. False: the gap is damage, and
+  // the log ends before it. Empty: they count.
   std::function<bool()> gap = {};
   // Every now and then: bytes that were read, and all there are. Empty: nobody asks.
   std::function<void(std::uint64_t, std::uint64_t)> progress = {};

@@ -121,7 +121,14 @@ class Replay {
     if (is_empty && !result_.files.empty() && began_at <= result_.next_sequence)
       return files_.remove(path);
     const bool is_gap = !result_.files.empty() && reader->first_sequence() != result_.next_sequence;
-    if (is_gap && visitor_.gap && visitor_.gap()) result_.index.clear();
+    if (is_gap && visitor_.gap) {
+      if (!visitor_.gap()) {
+        TRY(refuse({ErrorCode::kCorruption, path + ": the records before it are missing"}));
+        cut_ = true;
+        return set_aside(path);
+      }
+      result_.index.clear();
+    }
     WalFile file{path, reader->first_sequence(), 0};
     for (std::uint64_t records = 0;;) {
       const std::uint64_t begin_bytes = reader->end().offset_bytes;
