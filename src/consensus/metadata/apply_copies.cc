@@ -57,6 +57,11 @@ void add_fork(Replication& copies, NodeId node, const LogFork& fork) {
   LogFork& known = copies.forks.try_emplace(node, fork).first->second;
   known.offset = std::min(known.offset, fork.offset);
   known.is_loss = known.is_loss || fork.is_loss;
+  // The newest leader's log counts, as far back as it is known.
+  if (!fork.epochs.empty())
+    known.epochs.erase(known.epochs.lower_bound(fork.epochs.begin()->first), known.epochs.end());
+  known.epochs.insert(fork.epochs.begin(), fork.epochs.end());
+  known.epochs.erase(known.epochs.lower_bound(known.offset), known.epochs.end());
 }
 
 Result<> hold_election(State& state, const ElectLeaders::Election& election) {
@@ -64,6 +69,8 @@ Result<> hold_election(State& state, const ElectLeaders::Election& election) {
   TRY(expect_partition_epoch(election.partition, *partition, election.partition_epoch));
   Replication& copies = partition->copies;
   if (copies.leader) return conflict(name_of(election.partition) + " has a leader");
+  if (!election.epochs.empty() && state.feature_level < base::FeatureLevel::kLevel10)
+    return conflict("an election has epochs only from feature level 10 on");
   TRY(expect_live(state, election.leader));
   if (state.nodes.at(election.leader).epoch != election.node_epoch)
     return conflict("the node has restarted since it reported its log");
@@ -75,7 +82,7 @@ Result<> hold_election(State& state, const ElectLeaders::Election& election) {
   copies.forks.erase(election.leader);
   if (election.accepts_loss) ++copies.losses_accepted;
   const LogFork fork{partition->leader_epoch, std::max(election.log_end, partition->flushed_offset),
-                     election.accepts_loss || election.suspects_loss};
+                     election.accepts_loss || election.suspects_loss, election.epochs};
   for (const NodeId node : copies.replicas) {
     const bool is_covered = !election.accepts_loss && is_in(election.compared, node);
     if (node == election.leader || is_covered) continue;

@@ -7,7 +7,8 @@ namespace {
 
 constexpr std::uint8_t kFenced = 1;
 constexpr std::uint8_t kDraining = 2;
-constexpr std::uint8_t kHasZone = 4;  // From feature level 8 on.
+constexpr std::uint8_t kHasZone = 4;    // From feature level 8 on.
+constexpr std::uint8_t kHasEpochs = 2;  // Beside a flag, from feature level 10 on.
 
 void put_node(const NodeEntry& node, std::string& out) {
   base::put_varint(node.id.value(), out);
@@ -113,6 +114,29 @@ Replication read_copies(base::ByteReader& in, bool with_last_complete) {
   return copies;
 }
 
+void put_flag_and_epochs(bool flag, const EpochStarts& epochs, std::string& out) {
+  base::put_fixed(static_cast<std::uint8_t>((flag ? 1 : 0) | (epochs.empty() ? 0 : kHasEpochs)),
+                  out);
+  if (epochs.empty()) return;
+  base::put_varint(epochs.size(), out);
+  for (const auto& [start, epoch] : epochs) {
+    base::put_varint(start, out);
+    base::put_varint(epoch, out);
+  }
+}
+
+bool read_flag_and_epochs(base::ByteReader& in, EpochStarts& epochs) {
+  const auto flags = in.fixed<std::uint8_t>();
+  const std::size_t count = (flags & kHasEpochs) != 0 ? read_count(in) : 0;
+  if (flags > (kHasEpochs | 1U) || (flags >= kHasEpochs && count == 0)) in.fail();
+  while (epochs.size() < count && !in.failed()) {
+    const Offset start = in.varint();
+    if (!epochs.empty() && start <= epochs.rbegin()->first) in.fail();
+    epochs.emplace(start, read_u32(in));
+  }
+  return (flags & 1U) != 0;
+}
+
 void put_unverified(const Replication& copies, std::string& out) {
   put_node_ids(copies.restarted, out);
   base::put_varint(copies.forks.size(), out);
@@ -120,7 +144,7 @@ void put_unverified(const Replication& copies, std::string& out) {
     base::put_varint(node.value(), out);
     base::put_varint(fork.leader_epoch, out);
     base::put_varint(fork.offset, out);
-    base::put_fixed(static_cast<std::uint8_t>(fork.is_loss ? 1 : 0), out);
+    put_flag_and_epochs(fork.is_loss, fork.epochs, out);
   }
 }
 
@@ -129,10 +153,9 @@ void read_unverified(base::ByteReader& in, Replication& copies) {
   for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left) {
     const NodeId node(read_u32(in));
     LogFork fork{.leader_epoch = read_u32(in), .offset = in.varint()};
-    const auto is_loss = in.fixed<std::uint8_t>();
-    fork.is_loss = is_loss == 1;
+    fork.is_loss = read_flag_and_epochs(in, fork.epochs);
     const bool ascends = copies.forks.empty() || copies.forks.rbegin()->first < node;
-    if (is_loss > 1 || !ascends) in.fail();
+    if (!ascends) in.fail();
     copies.forks.emplace(node, fork);
   }
 }

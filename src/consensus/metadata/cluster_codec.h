@@ -16,6 +16,10 @@ void read_nodes(base::ByteReader& in, State& state);
 // `last_complete` is in states that have one.
 void put_copies(const Replication& copies, bool with_last_complete, std::string& out);
 Replication read_copies(base::ByteReader& in, bool with_last_complete);
+// A flag, in one byte with a mark that epochs follow.
+void put_flag_and_epochs(bool flag, const EpochStarts& epochs, std::string& out);
+bool read_flag_and_epochs(base::ByteReader& in, EpochStarts& epochs);
+
 // From feature level 9 on, `restarted` and `forks` follow.
 void put_unverified(const Replication& copies, std::string& out);
 void read_unverified(base::ByteReader& in, Replication& copies);

@@ -162,6 +162,7 @@ struct ElectLeaders {
     bool accepts_loss = false;       // An operator's decision; `compared` is then ignored.
     // The compared logs may lack their last commits, so the others must keep all that they hold.
     bool suspects_loss = false;
+    EpochStarts epochs{};  // Of the leader's log. From feature level 10 on.
   };
   std::vector<Election> elections;
 };

@@ -235,7 +235,7 @@ void put(const ElectLeaders& command, std::string& out) {
     base::put_varint(election.log_end, out);
     put_node_ids(election.compared, out);
     put_flag(election.accepts_loss, out);
-    put_flag(election.suspects_loss, out);
+    put_flag_and_epochs(election.suspects_loss, election.epochs, out);
   }
 }
 
@@ -395,10 +395,12 @@ AcceptLoss read_accept_loss(base::ByteReader& in) {
 
 ElectLeaders read_elections(base::ByteReader& in) {
   ElectLeaders command;
-  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left)
+  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left) {
     command.elections.push_back({PartitionId(read_u32(in)), read_u32(in), NodeId(read_u32(in)),
-                                 read_u32(in), in.varint(), read_node_ids(in), read_flag(in),
-                                 read_flag(in)});
+                                 read_u32(in), in.varint(), read_node_ids(in), read_flag(in)});
+    ElectLeaders::Election& election = command.elections.back();
+    election.suspects_loss = read_flag_and_epochs(in, election.epochs);
+  }
   return command;
 }
 

@@ -31,12 +31,17 @@
 
 namespace lynxdb::metadata {
 
+// The leader epochs of a log's unflushed batches, by the offsets where they begin.
+using EpochStarts = std::map<Offset, LeaderEpoch>;
+
 // A leader was elected without regard to one replica's log. Whatever that log holds from `offset`
 // on, in epochs before `leader_epoch`, is not part of the partition any more.
 struct LogFork {
   LeaderEpoch leader_epoch = 0;
   Offset offset = 0;
   bool is_loss = false;  // Committed events may well be missing from the leader's log.
+  // Of the leader's log below `offset`, where the logs may part too. From feature level 10 on.
+  EpochStarts epochs{};
 
   friend bool operator==(const LogFork&, const LogFork&) = default;
 };

@@ -81,6 +81,14 @@ ElectionOutcome count_replicas(const metadata::State& state, const metadata::Rep
   return is_safe ? ElectionOutcome::kPrefersToWait : ElectionOutcome::kNeedsReplicas;
 }
 
+metadata::EpochStarts unflushed_epochs(const LogSummary& log, Offset flushed) {
+  metadata::EpochStarts epochs;
+  for (const EpochStart& entry : log.epochs.entries())
+    if (const Offset start = std::max(entry.start, flushed); start < log.end)
+      epochs[start] = entry.epoch;
+  return epochs;
+}
+
 }  // namespace
 
 std::uint64_t missing_events(const metadata::PartitionState& row, const LogSummaries& logs,
@@ -122,6 +130,9 @@ metadata::ElectLeaders::Election election_of(const metadata::State& state, Parti
       .leader = leader,
       .node_epoch = state.nodes.at(leader).epoch,
       .log_end = logs.at(leader).end};
+  if (state.feature_level >= base::FeatureLevel::kLevel10)
+    election.epochs =
+        unflushed_epochs(logs.at(leader), state.partitions.at(partition).flushed_offset);
   for (const auto& [node, log] : logs) {
     election.compared.push_back(node);
     election.suspects_loss = election.suspects_loss || log.end_in_doubt;

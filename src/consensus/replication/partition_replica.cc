@@ -1,11 +1,32 @@
 #include "consensus/replication/partition_replica.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "platform/base/check.h"
 
 namespace lynxdb::replication {
+namespace {
+
+// A leader that was deposed before may have been elected with a tail that was never committed, at
+// offsets where later leaders have committed other events. Logs agree below a batch of the same
+// epoch.
+Offset parting_offset(const metadata::LogFork& fork, const EpochHistory& own, Offset log_end) {
+  // An older log was superseded by the leader's, so what only it holds was never committed.
+  if (fork.epochs.empty() || own.newest() < fork.epochs.rbegin()->second) return fork.offset;
+  const Offset first = fork.epochs.begin()->first;
+  Offset end = std::min(fork.offset, log_end);
+  while (end > first) {
+    const auto& [start, epoch] = *std::prev(fork.epochs.lower_bound(end));
+    const LeaderEpoch own_epoch = own.epoch_before(end);
+    if (own_epoch == epoch || own_epoch == 0) break;
+    end = own_epoch < epoch ? start : std::max(first, own.end_of(own_epoch - 1, log_end).end);
+  }
+  return end;
+}
+
+}  // namespace
 
 PartitionReplica::PartitionReplica(PartitionId id, const Options& options, const Restored& restored,
                                    std::uint64_t first_question)
@@ -60,7 +81,7 @@ void PartitionReplica::check_fork(const Self& self, const metadata::Replication&
   checked_fork_ = fork;
   if (history_.newest() >= fork.leader_epoch) return;
   // The high watermark trails the last acknowledgements. Where a loss is expected, keep everything.
-  const Offset from = std::max(fork.offset, log_start_);
+  const Offset from = std::max(parting_offset(fork, history_, log_end_), log_start_);
   if ((fork.is_loss ? log_end_ : hw_) > from) quarantine(from, out);
 }
 

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "consensus/replication/election.h"
 #include "consensus/replication/testing.h"
 
 namespace lynxdb::replication::testing {
@@ -620,6 +621,30 @@ TEST_F(Forked, CommittedEventsAreSalvagedEvenIfTheirOffsetsHaveBeenFlushedSince)
   cluster.flush(50, 60);
   EXPECT_THAT(lone.learn().quarantined, IsEmpty());
   EXPECT_EQ(lone.question().fetch.log_end, 50U);
+}
+
+TEST_F(Forked, ALeadersStaleTailHidesNoCommittedEvents) {
+  cluster.apply(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel10, 1});
+  for (const std::uint32_t id : {1U, 2U, 3U}) cluster.fence(id);
+  for (const std::uint32_t id : {1U, 3U}) cluster.restart(id);
+  const LogSummaries logs{{node(1), {.end = 6, .epochs = EpochHistory({{1, 0}, {2, 4}})}}};
+  auto election = election_of(cluster.state(), kPartition, logs, node(1));
+  election.accepts_loss = true;
+  std::string bytes;
+  metadata::encode(metadata::ElectLeaders{{election}}, bytes);
+  cluster.apply(metadata::decode_command(bytes).value());
+  cluster.restart(2);
+  cluster.flush(0, 50);
+  const auto salvage_of = [&](Offset end, const std::vector<EpochStart>& epochs) {
+    return with({.log_end = end, .epochs = epochs, .high_watermark = end}).status().salvage;
+  };
+  EXPECT_EQ(salvage_of(10, {{1, 0}, {2, 4}}), (OffsetRange{6, 10}));
+  EXPECT_EQ(salvage_of(10, {{1, 0}, {2, 4}, {3, 5}}), (OffsetRange{5, 10}));
+  EXPECT_EQ(salvage_of(10, {{1, 0}, {3, 4}}), (OffsetRange{4, 10}));
+  EXPECT_EQ(salvage_of(10, {{1, 0}, {3, 8}}), (OffsetRange{4, 10}));
+  EXPECT_EQ(salvage_of(5, {{1, 0}, {3, 2}}), (OffsetRange{2, 5}));
+  EXPECT_EQ(salvage_of(5, {{1, 0}, {2, 4}}), std::nullopt);
+  EXPECT_EQ(salvage_of(5, {{1, 0}}), std::nullopt);
 }
 
 TEST_F(Forked, AnUncommittedTailIsNotSalvaged) {
