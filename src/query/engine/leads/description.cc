@@ -23,11 +23,13 @@ std::optional<Id> typical_row(const Timeline& timeline, RowSpan rows) {
   std::map<std::string, std::pair<int, Id>> wordings;  // How many, and the first.
   std::optional<Id> typical;
   int most = 0;
-  for (std::size_t i = 0; i < rows.size(); i += 1 + rows.size() / kRowsReadMax) {
-    const Timeline::Event& each = timeline.events[rows[i]];
+  std::size_t common = 0;
+  for (const Id row : rows) {
+    const Timeline::Event& each = timeline.events[row];
     if (sizes[each.stream] < kCommonShare * size_of(rows)) continue;
+    if (common++ % (1 + rows.size() / kRowsReadMax) != 0) continue;
     auto& [count, first] =
-        wordings.try_emplace(patterns::template_of(each.message), 0, rows[i]).first->second;
+        wordings.try_emplace(patterns::template_of(each.message), 0, row).first->second;
     if (++count <= most) continue;
     most = count;
     typical = first;
