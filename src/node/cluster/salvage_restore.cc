@@ -105,16 +105,20 @@ class SalvageRestore {
 
 Result<SalvageQuestions> salvage_questions(const storage::SalvageFiles& files,
                                            const storage::SalvageFile& file) {
-  constexpr std::size_t kQuestionsMax = 1024;
+  constexpr std::size_t kQuestionsMax = 1024;  // At each end.
+  SalvageQuestions oldest;
   SalvageQuestions questions;
   const Result<> read =
       files.read(file, [&](const storage::WalBatch& batch, const auto& /*bytes*/) {
         if (!batch.batch_id.empty())
           questions.emplace(batch.base_offset, request_without_events(batch));
-        if (questions.size() > kQuestionsMax) questions.erase(questions.begin());
+        if (questions.size() <= kQuestionsMax) return Result<>();
+        auto older = questions.extract(questions.begin());
+        if (oldest.size() < kQuestionsMax) oldest.insert(std::move(older));
         return Result<>();
       });
   if (!read && read.error().code != ErrorCode::kCorruption) return read.error();
+  questions.merge(oldest);
   return questions;
 }
 

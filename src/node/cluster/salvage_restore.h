@@ -23,7 +23,8 @@ struct SalvageTarget {
 // Appends without events, which ask whether a batch is stored, by the batch's first offset.
 using SalvageQuestions = std::map<metadata::Offset, storage::AppendRequest>;
 
-// For the newest 1,024 batches that can be read: clients send again only what was not acknowledged.
+// For the newest 1,024 batches that can be read, as clients send again only what was not
+// acknowledged, and for the oldest 1,024, which may be retries of the new leader's stale tail.
 Result<SalvageQuestions> salvage_questions(const storage::SalvageFiles& files,
                                            const storage::SalvageFile& file);
 // Adds to `record.resent` the batches that the partition has at offsets below `flushed`.

@@ -179,6 +179,15 @@ TEST_F(Salvaging, AFlushedRetryIsNotRestoredAlthoughItsIdIsForgottenLater) {
   EXPECT_THAT(stored_, ::testing::UnorderedElementsAreArray(expected));
 }
 
+TEST_F(Salvaging, RetriesAreFoundAtBothEndsOfALongFile) {
+  quarantine({0, 2100});
+  known_ids_ = {{"b0", 0}, {"b2099", 1}};
+  flush_to(2);
+  salvage_->step();
+  EXPECT_THAT(salvage_records(*metadata_->state()).value().at(0).resent,
+              ::testing::ElementsAre(0, 2099));
+}
+
 TEST_F(Salvaging, ADiscardStoresNothing) {
   quarantine({0, 4});
   decide(Decision::kDiscard);
