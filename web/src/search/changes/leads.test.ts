@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Row } from "../../api/values";
 import { figuresOf, findingsOf, titleOf } from "./leads";
 
 test("the onset is told from its leads, and may be missing", () => {
@@ -30,7 +31,7 @@ test("leads belong to their onset, and weak ones to the first", () => {
 });
 
 test("an onset that lasts to the end of a selection is not ongoing", () => {
-  const rows = [{ kind: "errors" }, { kind: "latency", until: "1970-01-01T00:00:01Z" }];
+  const rows: Row[] = [{ kind: "errors" }, { kind: "latency", until: "1970-01-01T00:00:01Z" }];
   const ends = (end?: number) => findingsOf(rows, end).onsets.map((o) => `${o.until} ${o.isCut}`);
   assert.deepEqual(ends(5000), ["5000 true", "1000 false"]);
   assert.deepEqual(ends(), ["NaN false", "1000 false"]);
