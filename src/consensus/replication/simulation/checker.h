@@ -1,4 +1,4 @@
-// What must hold after every step (the invariants of decision 010: I1 to I16), kept up step by
+// What must hold after every step (the invariants of decision 010), kept up step by
 // step: each check looks at what has just changed, and compares it with all that was ever
 // committed.
 #pragma once
@@ -34,7 +34,7 @@ class Checker {
 
   // A leader appends (I4).
   void appended(PartitionId partition, LeaderEpoch epoch, std::uint64_t writer);
-  // A leader's high watermark moves to `hw` (I3, I5, I6, I13). `log`: its own.
+  // A leader's high watermark moves to `hw` (I3, I6, I13). `log`: its own.
   void committed(PartitionId partition, const ModelLog& log, Offset hw);
   // A copy on disk holds all that was committed (I1, I2, I7).
   bool holds_all(PartitionId partition, const ModelLog& log, Offset flushed) const;
