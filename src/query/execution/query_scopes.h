@@ -17,6 +17,7 @@ struct QueryScopes {
   MeterScope* meter = nullptr;
   TurnScope* turn = nullptr;
   scan::FetchScope* fetch = nullptr;
+  int own_fields_only = 0;  // how many OwnFieldsOnly scopes are open
 };
 inline thread_local QueryScopes query_scopes;
 

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "query/execution/query_scopes.h"
 #include "query/expression/nodes/columns.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/json_path.h"
@@ -19,8 +20,6 @@ using event::Type;
 using event::ValueView;
 
 namespace {
-
-thread_local int own_fields_scopes = 0;
 
 bool is_error_level(ValueView level) {
   static const std::optional<std::size_t> kError = spl2::level_place("error");
@@ -138,12 +137,12 @@ std::vector<std::string> names_before(std::span<const std::string_view> names,
 
 }  // namespace
 
-OwnFieldsOnly::OwnFieldsOnly() { ++own_fields_scopes; }
-OwnFieldsOnly::~OwnFieldsOnly() { --own_fields_scopes; }
+OwnFieldsOnly::OwnFieldsOnly() { ++query_scopes.own_fields_only; }
+OwnFieldsOnly::~OwnFieldsOnly() { --query_scopes.own_fields_only; }
 
 bool is_computed_field(std::string_view name) {
   return name.starts_with('_') && std::ranges::count(event::kComputedFields, name) > 0 &&
-         own_fields_scopes == 0;
+         query_scopes.own_fields_only == 0;
 }
 
 ColumnPtr compute_field(const EventBatch& batch, std::string_view name) {
