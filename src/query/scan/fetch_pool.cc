@@ -2,29 +2,22 @@
 
 #include <utility>
 
+#include "platform/base/shared_threads.h"
 #include "platform/base/stop_scope.h"
-#include "platform/base/thread.h"
 
 namespace lynxdb::scan {
 
 FetchPool::~FetchPool() {
-  std::vector<base::Thread> threads;
-  {
-    const base::MutexLock lock(mutex_);
-    stopping_ = true;
-    threads.swap(threads_);
-    ready_.notify_all();
-  }
-  for (base::Thread& thread : threads) thread.join();
+  const base::MutexLock lock(mutex_);
+  while (workers_ > 0) idle_.wait(mutex_);
 }
 
 // One is enough: who takes a job calls the next.
 void FetchPool::call_worker() {
-  if (idle_ == 0 && threads_.size() < threads_max_) {
-    ++idle_;
-    threads_.emplace_back([this] { work(); });
-  }
-  ready_.notify_one();
+  if (is_worker_coming_ || workers_ == threads_max_) return;
+  is_worker_coming_ = true;
+  ++workers_;
+  base::SharedThreads::of_process().run([this] { work(); });
 }
 
 void FetchPool::work() {
@@ -33,13 +26,14 @@ void FetchPool::work() {
     Fetches::Job job;
     {
       const base::MutexLock lock(mutex_);
-      if (fetches != nullptr) {
-        ++idle_;
-        if (--fetches->running_ == 0) fetches->done_.notify_all();
+      if (fetches == nullptr)
+        is_worker_coming_ = false;
+      else if (--fetches->running_ == 0)
+        fetches->done_.notify_all();
+      if (turns_.empty()) {
+        if (--workers_ == 0) idle_.notify_all();
+        return;
       }
-      while (turns_.empty() && !stopping_) ready_.wait(mutex_);
-      if (stopping_) return;
-      --idle_;
       fetches = turns_.front();
       turns_.pop_front();
       job = std::move(fetches->jobs_.front());

@@ -6,18 +6,16 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
-#include <vector>
 
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
-#include "platform/base/thread.h"
 
 namespace lynxdb::scan {
 
 class Fetches;
 
-// Thread-safe. Threads are made when they are needed and kept. They serve all Fetches in turn, so
-// that a small query does not wait behind the jobs of a large one.
+// Thread-safe. An idle pool holds no thread (base/shared_threads.h). Workers serve all Fetches in
+// turn, so that a small query does not wait behind the jobs of a large one.
 class FetchPool {
  public:
   explicit FetchPool(std::size_t threads_max) : threads_max_(threads_max) {}
@@ -31,11 +29,10 @@ class FetchPool {
 
   const std::size_t threads_max_;
   base::Mutex mutex_;
-  base::CondVar ready_;
+  base::CondVar idle_;
   std::deque<Fetches*> turns_ GUARDED_BY(mutex_);  // Those that have jobs.
-  std::size_t idle_ GUARDED_BY(mutex_) = 0;
-  bool stopping_ GUARDED_BY(mutex_) = false;
-  std::vector<base::Thread> threads_ GUARDED_BY(mutex_);
+  std::size_t workers_ GUARDED_BY(mutex_) = 0;
+  bool is_worker_coming_ GUARDED_BY(mutex_) = false;
 };
 
 // Jobs of one scan, begun in their order. Nobody waits for a job, and the scan is right without

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "platform/base/signal_stack.h"
+#include "platform/base/shared_threads.h"
 #include "query/execution/spare_core.h"
 
 namespace lynxdb::queries {
@@ -40,11 +40,10 @@ void QueryPool::submit(const QueryJobPtr& job) {
       accepted_.take(job->tenant);
       waiting_.push(job->tenant, job);
       const std::size_t places = accepted_.tenants() > 1 ? places_.ceiling() : places_.limit();
-      if (idle_threads_ < waiting_.size() && threads_.size() < 2 * places)
-        threads_.emplace_back([this] {
-          const base::SignalStack signal_stack;
-          work();
-        });
+      if (idle_threads_ < waiting_.size() && workers_ < 2 * places) {
+        ++workers_;
+        base::SharedThreads::of_process().run([this] { work(); });
+      }
       ready_.notify_one();
       queued_.notify_one();
     }
@@ -115,9 +114,14 @@ void QueryPool::work() {
     {
       const base::MutexLock lock(mutex_);
       ++idle_threads_;
-      while (!stopping_ && !may_begin()) ready_.wait(mutex_);
+      // While jobs wait, a worker stays: one of them may come to be tried at any moment.
+      while (!waiting_.empty() && !may_begin()) ready_.wait(mutex_);
       --idle_threads_;
-      if (stopping_) return;
+      if (waiting_.empty()) {
+        ready_.notify_all();
+        if (--workers_ == 0) ended_.notify_all();
+        return;
+      }
       job = begin_next();
       if (may_begin()) ready_.notify_one();
     }
@@ -178,7 +182,6 @@ void QueryPool::watch() {
 
 void QueryPool::stop() {
   std::vector<QueryJobPtr> waiting;
-  std::vector<std::thread> threads;
   {
     const base::MutexLock lock(mutex_);
     if (std::exchange(stopping_, true)) return;
@@ -186,15 +189,15 @@ void QueryPool::stop() {
       waiting.push_back(job);
       return true;
     });
-    threads.swap(threads_);
     for (const QueryJobPtr& job : running_) job->cancellation.cancel();
     for (const QueryJobPtr& job : on_trial_) job->cancellation.cancel();
     ready_.notify_all();
     queued_.notify_all();
   }
   for (const QueryJobPtr& job : waiting) job->refused(QueryJob::Refusal::kStopping);
-  for (std::thread& thread : threads) thread.join();
   watch_.join();
+  const base::MutexLock lock(mutex_);
+  while (workers_ > 0) ended_.wait(mutex_);
 }
 
 }  // namespace lynxdb::queries

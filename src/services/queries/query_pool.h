@@ -38,7 +38,7 @@ struct QueryJob {
 };
 using QueryJobPtr = std::shared_ptr<QueryJob>;
 
-// Thread-safe. Threads are made when they are needed and kept.
+// Thread-safe. Jobs run on the shared threads of the process (base/shared_threads.h).
 class QueryPool {
  public:
   // `has_memory`: for one more on trial. It is called under a lock.
@@ -71,6 +71,7 @@ class QueryPool {
   const std::function<bool()> has_memory_;
   base::Mutex mutex_;
   base::CondVar ready_;                          // Work, or the end.
+  base::CondVar ended_;                          // No worker is left.
   base::CondVar queued_;                         // For the watch.
   base::FairShare accepted_ GUARDED_BY(mutex_);  // Every job that waits, is on trial or runs.
   base::FairShare places_ GUARDED_BY(mutex_);
@@ -80,7 +81,7 @@ class QueryPool {
   std::deque<QueryJobPtr> on_trial_ GUARDED_BY(mutex_);
   std::size_t idle_threads_ GUARDED_BY(mutex_) = 0;
   bool stopping_ GUARDED_BY(mutex_) = false;
-  std::vector<std::thread> threads_ GUARDED_BY(mutex_);
+  std::size_t workers_ GUARDED_BY(mutex_) = 0;
   std::thread watch_;
 };
 
