@@ -25,7 +25,15 @@ void QueryPool::set_limits(std::size_t running_max, std::size_t waiting_max) {
   places_.set_limit(running_max);
   trials_.set_limit(running_max);
   admit_tried();
+  for (std::size_t i = 0; i < waiting_.size(); ++i) call_worker();
   ready_.notify_all();
+}
+
+void QueryPool::call_worker() {
+  const std::size_t places = accepted_.tenants() > 1 ? places_.ceiling() : places_.limit();
+  if (idle_threads_ >= waiting_.size() || workers_ >= 2 * places) return;
+  ++workers_;
+  base::SharedThreads::of_process().run([this] { work(); });
 }
 
 void QueryPool::submit(const QueryJobPtr& job) {
@@ -39,11 +47,7 @@ void QueryPool::submit(const QueryJobPtr& job) {
     } else {
       accepted_.take(job->tenant);
       waiting_.push(job->tenant, job);
-      const std::size_t places = accepted_.tenants() > 1 ? places_.ceiling() : places_.limit();
-      if (idle_threads_ < waiting_.size() && workers_ < 2 * places) {
-        ++workers_;
-        base::SharedThreads::of_process().run([this] { work(); });
-      }
+      call_worker();
       ready_.notify_one();
       queued_.notify_one();
     }
@@ -72,7 +76,9 @@ const std::string* QueryPool::next_tenant() const {
 }
 
 QueryJobPtr QueryPool::begin_next() {
-  QueryJobPtr job = waiting_.pop(*next_tenant());
+  const std::string* tenant = next_tenant();
+  if (tenant == nullptr) return nullptr;
+  QueryJobPtr job = waiting_.pop(*tenant);
   const bool is_outnumbered = places_.is_outnumbered(job->tenant);
   if (is_outnumbered) job->cpu.let_go_first();
   query::SpareCore::of_process().note_query(job->tenant,
@@ -115,14 +121,14 @@ void QueryPool::work() {
       const base::MutexLock lock(mutex_);
       ++idle_threads_;
       // While jobs wait, a worker stays: one of them may come to be tried at any moment.
-      while (!waiting_.empty() && !may_begin()) ready_.wait(mutex_);
+      for (job = begin_next(); job == nullptr && !waiting_.empty(); job = begin_next())
+        ready_.wait(mutex_);
       --idle_threads_;
-      if (waiting_.empty()) {
+      if (job == nullptr) {
         ready_.notify_all();
         if (--workers_ == 0) ended_.notify_all();
         return;
       }
-      job = begin_next();
       if (may_begin()) ready_.notify_one();
     }
     bool was_stopped = false;

@@ -58,13 +58,14 @@ class QueryPool {
   void stop() EXCLUDES(mutex_);
 
  private:
+  void call_worker() REQUIRES(mutex_);
   void work() EXCLUDES(mutex_);
   void watch() EXCLUDES(mutex_);
   std::vector<QueryJobPtr> take_expired() REQUIRES(mutex_);
-  // Whose job can begin now, or null.
+  // Whose job can begin now, or null. It depends on free memory, so it can change under the lock.
   const std::string* next_tenant() const REQUIRES(mutex_);
   bool may_begin() const REQUIRES(mutex_) { return next_tenant() != nullptr; }
-  QueryJobPtr begin_next() REQUIRES(mutex_);
+  QueryJobPtr begin_next() REQUIRES(mutex_);  // Null if none can.
   void finish(const QueryJobPtr& job) REQUIRES(mutex_);
   void admit_tried() REQUIRES(mutex_);
 

@@ -6,6 +6,8 @@
 
 #include <atomic>
 #include <future>
+#include <set>
+#include <thread>
 
 #include "platform/base/machine_limits.h"
 #include "query/execution/spare_core.h"
@@ -93,6 +95,20 @@ TEST(QueryPool, TriesThoseThatWaitWhileHeavyOnesHoldThePlaces) {
   EXPECT_EQ(held.running, 1);
 }
 
+TEST(QueryPool, TriesAJobThoughMemoryRunsShortWhileItBegins) {
+  Outcomes held;
+  Outcomes light;
+  light.gate.set_value();
+  std::set<std::thread::id> asked;
+  QueryPool pool(1, 2, [&asked] { return asked.insert(std::this_thread::get_id()).second; });
+  const QueryJobPtr heavy = held.job();
+  pool.submit(heavy);
+  ASSERT_TRUE(wait_until([&] { return held.running == 1; }));
+  heavy->cpu.add(1s);
+  pool.submit(light.job());
+  EXPECT_TRUE(wait_until([&] { return light.ran == 1; }));
+}
+
 TEST(QueryPool, RefusesThoseThatWaitedTooLong) {
   Outcomes outcomes;
   QueryPool pool(1, 5);
@@ -135,6 +151,15 @@ TEST(QueryPool, TakesNewLimits) {
   pool.submit(outcomes.job());
   EXPECT_TRUE(wait_until([&] { return pool.running() == 3; }));
   outcomes.gate.set_value();
+}
+
+TEST(QueryPool, GivesNewPlacesToThoseThatAlreadyWait) {
+  Outcomes outcomes;
+  QueryPool pool(1, 10);
+  for (int i = 0; i < 10; ++i) pool.submit(outcomes.job());
+  ASSERT_TRUE(wait_until([&] { return outcomes.running == 1; }));
+  pool.set_limits(8, 10);
+  EXPECT_TRUE(wait_until([&] { return outcomes.running == 8; }));
 }
 
 TEST(QueryPool, EndsEverythingWhenItStops) {
