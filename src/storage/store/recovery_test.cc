@@ -39,10 +39,10 @@ class DamagedReplica : public ::testing::Test {
   ClusterNode node_;
 };
 
-// Each record has a file: the epoch's beginning, and then the four batches.
+// Each batch has a file. Without the third, the first two are kept.
 TEST_F(DamagedReplica, AFileIsMissingInTheMiddle) {
-  ASSERT_GE(files().size(), 5U);
-  ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[3]));
+  ASSERT_EQ(files().size(), 4U);
+  ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[2]));
   ASSERT_FALSE(recover(node_.options, node_.disk, *node_.metadata));
   for (const bool accepts : {true, false}) {
     node_.options.accept_log_damage = accepts;
