@@ -1,6 +1,7 @@
 #include "cli/query/index_flag.h"
 
 #include <algorithm>
+#include <ranges>
 #include <variant>
 #include <vector>
 
@@ -91,9 +92,8 @@ Result<std::string> in_chosen_index(const Session& session, const std::string& t
   const std::vector<std::size_t> starts = open_pipelines(text, options);
   if (starts.empty()) session.console.hint("--index is ignored: the query names what it reads");
   std::string scoped = text;
-  for (auto start = starts.rbegin(); start != starts.rend(); ++start)
-    scoped.insert(*start,
-                  clause + std::string(joint_before(std::string_view(text).substr(*start))));
+  for (const std::size_t start : std::views::reverse(starts))
+    scoped.insert(start, clause + std::string(joint_before(std::string_view(text).substr(start))));
   if (!parses(scoped, options) && parses(text, options))
     return Error{ErrorCode::kInvalidArgument, "--index cannot be combined with this query",
                  "name the index in its first command: index=NAME"};

@@ -49,7 +49,7 @@ class LeadLineWriter final : public output::Writer {
  public:
   LeadLineWriter(const output::WriterOptions& terminal, std::optional<event::TimeZone> zone,
                  output::OutputBuffer& out)
-      : color_(terminal.color), width_(terminal.width), zone_(std::move(zone)), out_(out) {}
+      : color_(terminal.color), width_(terminal.width), zone_(zone), out_(out) {}
 
   Result<> write(const event::EventBatch& batch) override {
     for (std::size_t row = 0; row < batch.rows(); ++row) leads_.push_back(lead_at(batch, row));
@@ -97,7 +97,7 @@ class LeadLineWriter final : public output::Writer {
                   .details = cell("details"),
                   .is_onset = !onset_title(kind).empty()};
     if (!lead.is_onset) lead.title = "  " + kind;
-    if (const int services = std::atoi(cell("services").c_str()); services > 1)
+    if (const long services = std::strtol(cell("services").c_str(), nullptr, 10); services > 1)
       lead.others = fmt::format(" +{}", services - 1);
     // A lead about a message has its pattern as the value; one of its events reads better.
     if (const std::string field = cell("field"); field == "_error") {
@@ -157,7 +157,7 @@ class LeadLineWriter final : public output::Writer {
 std::unique_ptr<output::Writer> make_lead_line_writer(const output::WriterOptions& terminal,
                                                       std::optional<event::TimeZone> zone,
                                                       output::OutputBuffer& out) {
-  return std::make_unique<LeadLineWriter>(terminal, std::move(zone), out);
+  return std::make_unique<LeadLineWriter>(terminal, zone, out);
 }
 
 }  // namespace lynxdb::cli
