@@ -229,7 +229,11 @@ def keeps_all_when_a_disk_is_full(binary):
                     writers.await_more(1000)
                     disk.empty()
                     began = time.monotonic()
+                    # If its last write of metadata failed just now, it is still on its way out.
+                    await_true("the node rejoins or exits",
+                               lambda: node.process.poll() is not None or cluster.is_whole(cluster.nodes), 120)
                     if node.process.poll() is not None:
+                        assert "No space left" in node.log_text().rpartition("this node is exiting")[2]
                         node.process = None
                         node.start()
                     cluster.await_whole()

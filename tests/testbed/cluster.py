@@ -127,26 +127,26 @@ class Cluster:
     def running(self):
         return [node for node in self.nodes if node.process is not None]
 
+    @staticmethod
+    def is_whole(nodes):
+        """All nodes are ready and agree on who lives, and every copy is in sync."""
+        for node in nodes:
+            status = node.status()
+            if not status or not node.is_ready():
+                return False
+            live = {each["node_id"] for each in status["nodes"] if each["state"] == "alive"}
+            if not {each.name for each in nodes} <= live:
+                return False
+            partitions = status["partitions"]
+            if (partitions["total"] == 0 or partitions["leaderless"]
+                    or partitions["under_replicated"] or status["node_count"] < len(nodes)):
+                return False
+        return True
+
     def await_whole(self, nodes=None, seconds=120):
-        """Until all nodes are ready, agree on who lives, and every copy is in sync."""
         nodes = nodes or self.running()
-
-        def is_whole():
-            for node in nodes:
-                status = node.status()
-                if not status or not node.is_ready():
-                    return False
-                live = {each["node_id"] for each in status["nodes"] if each["state"] == "alive"}
-                if not {each.name for each in nodes} <= live:
-                    return False
-                partitions = status["partitions"]
-                if (partitions["total"] == 0 or partitions["leaderless"]
-                        or partitions["under_replicated"] or status["node_count"] < len(nodes)):
-                    return False
-            return True
-
         try:
-            await_true("a whole cluster", is_whole, seconds)
+            await_true("a whole cluster", lambda: self.is_whole(nodes), seconds)
         except AssertionError:
             for node in nodes:
                 print(f"{node.name}: {self.describe(node)}")
