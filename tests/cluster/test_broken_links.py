@@ -116,6 +116,16 @@ def start(cluster):
     return sorted(cluster.nodes, key=lambda node: node is not leader)
 
 
+def await_placement(node, replicas):
+    """A partition that has just moved keeps its old replica for some seconds, and that one could take over."""
+    def is_settled():
+        partitions = json.loads(node.request("GET", "/api/v1/cluster/partitions")[1])["data"]
+        return (all(len(each["replicas"]) == len(each["isr"]) == replicas for each in partitions)
+                and all(each["partitions_led"] == 4 for each in node.status(60)["nodes"]))
+
+    await_true("balance, and no spare replicas", is_settled)
+
+
 @pytest.mark.parametrize("position", [0, 1], ids=["leader", "follower"])
 def test_wrong_mtu(wired, start_writers, position):
     nodes = start(wired)
@@ -146,7 +156,7 @@ def test_cut(wired, start_writers, position):
 def test_a_cut_between_the_only_two_replicas(wired, start_writers):
     wired.cluster_settings += ["replication_factor: 2", "min_isr: 1"]
     leader, *ends = start(wired)
-    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in leader.status(60)["nodes"]))
+    await_placement(leader, replicas=2)
     writers = start_writers(wired, threads=2, pause=1, patience=3, retry=OUTAGE)
     writers.await_more()
     with cut_link(*ends):
@@ -159,7 +169,7 @@ def test_a_cut_between_the_only_two_replicas(wired, start_writers):
 def test_both_ends_answer_503_if_neither_can_be_replaced(wired):
     wired.cluster_settings += ["replication_factor: 1", "min_isr: 1"]
     leader, *ends = start(wired)
-    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in leader.status(60)["nodes"]))
+    await_placement(leader, replicas=1)
     with cut_link(*ends):
         await_true("503 on both ends", lambda: not any(node.is_healthy() for node in ends), 90)
         assert leader.is_healthy() and not problems(leader, "withdrawn")
@@ -170,7 +180,7 @@ def test_both_ends_answer_503_if_neither_can_be_replaced(wired):
 def test_only_the_faulty_node_answers_503_if_nobody_reaches_its_replicas(wired):
     wired.cluster_settings += ["replication_factor: 1", "min_isr: 1"]
     *others, faulty = start(wired)
-    await_true("balance", lambda: all(each["partitions_led"] == 4 for each in faulty.status(60)["nodes"]))
+    await_placement(faulty, replicas=1)
     with wrong_mtu(faulty):
         await_true("503 on the faulty node", lambda: not faulty.is_healthy(), 90)
         for node in others:
