@@ -102,6 +102,8 @@ void World::acknowledge(const Batch& batch, Time began_at) {
     const Event& event = model_.events()[id];
     model_.acknowledge(id, began_at, scheduler_.time(),
                        in_sync_[event.partition] & event.written_on);
+    // An attempt that its client gave up on can end after a later one was answered.
+    if (event.answered_at != kNever) model_.events()[id].answered_at = scheduler_.time();
     check_replicated(id, "acknowledged");
   }
 }

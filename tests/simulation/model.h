@@ -41,7 +41,7 @@ struct Event {
   NodeSet id_on_bad_disks = 0;
   NodeSet id_lost_on = 0;       // Those, and where a power cut took it.
   bool id_may_be_lost = false;  // When it was sent again.
-  Time answered_at = kNever;    // From then on, its client does not send it again.
+  Time answered_at = kNever;    // The last success, once its client has stopped sending it.
   bool is_loss_accepted = false;
   bool is_given_up = false;  // With its lost segment.
 
