@@ -6,6 +6,7 @@ proxy of this program, which can hang up.
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -221,6 +222,7 @@ def keeps_all_when_a_disk_is_full(binary):
             with Writers(cluster, patience=3, retry=OUTAGE | BACKPRESSURE) as writers:
                 for _ in range(ROUNDS):
                     writers.await_more(500)
+                    logged = len(node.log_text())
                     disk.fill()
                     began = time.monotonic()
                     await_true("the full node is fenced", lambda: state_of(cluster.nodes[0], node)
@@ -233,7 +235,7 @@ def keeps_all_when_a_disk_is_full(binary):
                     await_true("the node rejoins or exits",
                                lambda: node.process.poll() is not None or cluster.is_whole(cluster.nodes), 120)
                     if node.process.poll() is not None:
-                        assert "No space left" in node.log_text().rpartition("this node is exiting")[2]
+                        assert re.search("this node is exiting: .*No space left", node.log_text()[logged:])
                         node.process = None
                         node.start()
                     cluster.await_whole()
