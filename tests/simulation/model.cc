@@ -54,7 +54,8 @@ void Model::acknowledge(EventId id, Time attempt_began_at, Time now, NodeSet in_
   if (event.first_read_at == kNever) event.committed_by = in_sync;
   if (event.damaged_at >= attempt_began_at || event.first_read_at != kNever) return;
   event.damaged_at = kNever;
-  event.lost_on = 0;
+  // A retry that is recognised as a duplicate writes nothing, so it restores no destroyed copy.
+  event.lost_on &= ~event.held_on;
 }
 
 void Model::note_in_sync(std::uint32_t partition, NodeSet in_sync) {

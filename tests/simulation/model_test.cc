@@ -63,6 +63,19 @@ TEST_F(ModelTest, DamageBeforeASuccessfulRetryExcusesNothing) {
   EXPECT_THAT(read_at(6s, {0}).violation, StartsWith("missing"));
 }
 
+TEST_F(ModelTest, ARetryRestoresOnlyTheCopiesThatItWrites) {
+  for (const EventId id : {1, 2}) {
+    model_.add({.index = "main", .time_ns = kStartWallNs, .sent_at = 1s});
+    model_.events()[id].written_on = model_.events()[id].held_on = 0b011;
+    model_.destroy_copy(id, 0b001, 3s);
+    if (id == 2) model_.events()[id].held_on = 0b011;
+    model_.acknowledge(id, 4s, 5s, 0b011);
+    model_.destroy_copy(id, 0b010, 6s);
+  }
+  EXPECT_EQ(read_at(7s, {0, 2}).violation, "");
+  EXPECT_THAT(read_at(7s, {0, 1}).violation, StartsWith("missing: event 2"));
+}
+
 TEST_F(ModelTest, ARetryAfterALossPromisesAnew) {
   model_.add({.index = "main", .time_ns = kStartWallNs, .sent_at = 1s});
   model_.note_read({2s, 3s, 3s, {0, 1}}, {0b011});
