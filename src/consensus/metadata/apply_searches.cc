@@ -1,13 +1,18 @@
 // What the commands on saved searches change.
 #include <memory>
 #include <string>
+#include <utility>
+#include <variant>
+#include <vector>
 
 #include "consensus/metadata/apply_cluster.h"
+#include "consensus/metadata/search_changes.h"
 
 namespace lynxdb::metadata {
 namespace {
 
 constexpr std::size_t kAudiencesThatFit = 10;
+constexpr std::string_view kCarriedSearchKind = "_search_command";
 
 struct SearchesRoom {
   std::size_t count = 0;
@@ -27,9 +32,7 @@ struct SearchesRoom {
   }
 };
 
-}  // namespace
-
-Result<> change(State& state, const SaveSearch& command) {
+Result<> store_search(State& state, const SaveSearch& command) {
   const SavedSearch& search = command.search;
   if (state.feature_level < base::FeatureLevel::kSavedSearches)
     return conflict("saved searches need feature level 5");
@@ -51,8 +54,51 @@ Result<> change(State& state, const SaveSearch& command) {
   return of_all.check(1);
 }
 
+// A node that has yet to see level 10 sends its commands alone. The text would no longer match.
+Result<> forget_search_text(State& state, const std::string& id) {
+  for (const RecordPtr& text : state.records.list(kSearchTextKind)) {
+    if (text->name != id) continue;
+    const std::vector<RecordChange> removal = {{RecordChange::Action::kDelete, *text}};
+    state.records = TRY(state.records.with(removal));
+    break;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<> change(State& state, const SaveSearch& command) {
+  TRY(store_search(state, command));
+  return forget_search_text(state, command.search.id);
+}
+
 Result<> change(State& state, const DeleteSearch& command) {
   if (state.searches.contains(command.id)) state.searches.erase(command.id);
+  return forget_search_text(state, command.id);
+}
+
+RecordChange carried_search_command(std::string id, const Command& command) {
+  RecordChange carrier{RecordChange::Action::kCheck,
+                       {.kind = std::string(kCarriedSearchKind), .name = std::move(id)}};
+  encode(command, carrier.record.body);
+  return carrier;
+}
+
+Result<> apply_carried_searches(State& state, std::span<const RecordChange> changes) {
+  // Release 0.10.0 sees only a check that holds, and all nodes must come to the same state.
+  if (state.feature_level < base::FeatureLevel::kLevel10) return {};
+  for (const RecordChange& one : changes) {
+    if (one.record.kind != kCarriedSearchKind) continue;
+    const Result<Command> command = decode_command(one.record.body);
+    if (command && std::holds_alternative<SaveSearch>(*command)) {
+      TRY(store_search(state, std::get<SaveSearch>(*command)));
+    } else if (command && std::holds_alternative<DeleteSearch>(*command)) {
+      const std::string& id = std::get<DeleteSearch>(*command).id;
+      if (state.searches.contains(id)) state.searches.erase(id);
+    } else {
+      return conflict("the change of a saved search is not readable");
+    }
+  }
   return {};
 }
 

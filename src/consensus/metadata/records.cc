@@ -10,6 +10,7 @@
 
 #include "consensus/metadata/apply_cluster.h"
 #include "consensus/metadata/metadata_store.h"
+#include "consensus/metadata/search_changes.h"
 #include "consensus/metadata/segment_codec.h"
 
 namespace lynxdb::metadata {
@@ -248,7 +249,7 @@ Result<> change(State& state, const ChangeRecords& command) {
     for (const RecordChange& one : command.changes)
       if (!one.record.ownership.empty()) return conflict("authors need feature level 9");
   state.records = TRY(state.records.with(command.changes));
-  return {};
+  return apply_carried_searches(state, command.changes);
 }
 
 Result<StatePtr> change_records(MetadataStore& store, std::vector<RecordChange> changes) {

@@ -1,6 +1,7 @@
 // Saved searches are part of the state from level 5 on, bounded, and outlive their cluster.
 #include <gtest/gtest.h>
 
+#include "consensus/metadata/search_changes.h"
 #include "consensus/metadata/testing.h"
 
 namespace lynxdb::metadata {
@@ -64,6 +65,32 @@ TEST(SavedSearch, NoBoundAudienceTakesAllTheRoom) {
   EXPECT_EQ(room_for_searches("web", 1), kSavedSearchesMax / 10);
   EXPECT_EQ(room_for_searches("", 10'000), 104U);
   EXPECT_EQ(room_for_searches("web", 10'000), 10U);
+}
+
+TEST(SavedSearch, ChangesTogetherWithRecordsOrNotAtAllFromLevel10On) {
+  const RecordChange text{.record = {.kind = std::string(kSearchTextKind), .name = "j"}};
+  const auto with_text = [&](const Command& command) {
+    return ChangeRecords{{text, carried_search_command("j", command)}};
+  };
+  const SaveSearch save{{"j", "", "m"}};
+  const State old = *sent_to(with_search(), RaiseFeatureLevel{base::FeatureLevel::kLevel9});
+  EXPECT_FALSE(sent_to(old, with_text(save))->searches.contains("j"));
+
+  const State state = *sent_to(old, RaiseFeatureLevel{base::FeatureLevel::kLevel10});
+  EXPECT_FALSE(sent_to(state, with_text(SaveSearch{{"j", "", "n"}})));
+  EXPECT_FALSE(sent_to(state, with_text(WantRebalance{})));
+  const State saved = *sent_to(state, with_text(save));
+  EXPECT_EQ(*saved.searches.at("j"), save.search);
+  EXPECT_NE(saved.records.find(kSearchTextKind, "j"), nullptr);
+  EXPECT_FALSE(sent_to(saved, with_text(DeleteSearch{"j"}))->searches.contains("j"));
+  for (const Command& alone : {Command(SaveSearch{save.search, true}), Command(DeleteSearch{"j"})})
+    EXPECT_EQ(sent_to(saved, alone)->records.find(kSearchTextKind, "j"), nullptr);
+}
+
+TEST(SavedSearch, IsCarriedAsTheFormatSays) {
+  std::string bytes;
+  encode(ChangeRecords{{carried_search_command("i", DeleteSearch{"i"})}}, bytes);
+  EXPECT_EQ(bytes, std::string("\x18\x01\x02\x0f_search_command\x01i\0\x03\x16\x01i\0\0", 28));
 }
 
 TEST(SavedSearch, IsTakenOverByARebuiltCluster) {
