@@ -989,7 +989,7 @@ paths:
     post:
       tags: [Definitions]
       operationId: shareDefinition
-      summary: Let everyone read a dashboard, a group of rules or a macro
+      summary: Let everyone read a dashboard, a group of rules, a macro or a saved search
       parameters:
         - $ref: "#/components/parameters/audience"
         - $ref: "#/components/parameters/team"

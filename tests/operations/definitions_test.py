@@ -115,10 +115,39 @@ def check_permissions(db):
     await_true("audit records", lambda: [row["change"] for row in db.query(query)] == ["create", "delete"])
 
 
+def check_saved_searches(db):
+    def search():
+        return json.loads(db.request("GET", "/api/v1/queries/f%C3%BCr%20a%2Fb")[1])["data"]
+
+    name, path = "für a/b", "/savedsearch/f%C3%BCr%20a%2Fb"
+    lynxdb(db, "save", name, "| makeresults | eval v=1", "--since", "1h")
+    first = search()
+    lynxdb(db, "definitions", "export", "searches")
+    file, = Path(db.directory, "searches/savedsearch").iterdir()
+    file.write_text("# why\n" + file.read_text().replace("v=1", "v=4711"))
+    assert "+ query: '| makeresults | eval v=4711'" in lynxdb(db, "apply", str(file))
+    assert "1 unchanged" in lynxdb(db, "apply", str(file))
+    assert "4711" in lynxdb(db, "run", name) and db.query(f'| savedsearch "{name}"')[0]["v"] == 4711
+    lynxdb(db, "definitions", "undo", "savedsearch", name)
+    assert {**search(), "updated_at": ""} == {**first, "updated_at": ""}
+
+    bound = {"Authorization": "Bearer " + db.create_key(name="searcher", scope="query", indexes=["web-*"])}
+    call(db, "GET", path, None, bound, 404)
+    call(db, "PUT", "/savedsearch/w", "savedsearch: w\nquery: a | collect index=web-1", bound, 403)
+    lynxdb(db, "definitions", "share", "savedsearch", name)
+    assert search()["shared"] and call(db, "GET", path, None, bound)["shared"]
+    call(db, "GET", path + "/versions", None, bound, 404)
+    call(db, "DELETE", path, None, bound, 403)
+    lynxdb(db, "saved", "delete", name, "--force")
+    lynxdb(db, "definitions", "undo", "savedsearch", name)
+    assert search()["q"] == first["q"] and "shared" not in search()
+
+
 def check_all(db):
     check_revisions(db)
     check_apply(db)
     check_permissions(db)
+    check_saved_searches(db)
     before = call(db, "GET", "")
     db.restart()
     assert call(db, "GET", "") == before

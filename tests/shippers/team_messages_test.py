@@ -46,7 +46,7 @@ def check_saves_name_their_team_and_are_audited(db):
     for words in ("apply", macro), ("save", "t", "a"):
         says(lynxdb(db, both, *words, "--team", "pya", fails=True), "the team 'pya'", "your teams are ops, pay")
     lynxdb(db, both, "apply", macro, "--team", "pay")
-    says(lynxdb(db, None, "definitions", "export", "all"), "other teams (pay) are not included")
+    says(lynxdb(db, None, "definitions", "export", "all"), "other teams (ops, pay) are not included")
     assert "warning" not in says(lynxdb(db, None, "definitions", "export", "pay", "--team", "pay"), "exported 1 ")
     status, refusal = db.request("POST", "/api/v1/ingest", '{"n":1}', key_with(db, "shipper"))
     assert status == 403 and "?index=NAME" in str(refusal), refusal

@@ -73,7 +73,7 @@ def ingest(server: Any, events: list[dict[str, Any]], **headers: str) -> None:
 
 def definitions(server: Any) -> list[list[str]]:
     return [[each["kind"], each["name"], each["text"]] for each in data(server, "GET", "/definitions")["definitions"]
-            if each["kind"] not in ("role", "view")]  # roles_and_teams.py and views.py check those.
+            if each["kind"] not in ("role", "savedsearch", "view")]  # Other modules here check those.
 
 
 def lynxdb(server: Any, *words: str) -> None:

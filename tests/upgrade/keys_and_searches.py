@@ -50,3 +50,20 @@ def make(server: Any, root_file: Path) -> dict[str, str]:
     for search in SEARCHES:
         assert call(server, tokens["root"], "POST", "/queries", search)[0] == 201, search
     return tokens
+
+
+def check_as_definitions(server: Any, token: str) -> None:
+    """Applying their export changes nothing but the author, and so the trust, and the time."""
+    def searches() -> list[dict[str, Any]]:
+        return [{**search, "author": "", "trusted": "", "updated_at": ""}
+                for search in call(server, token, "GET", "/queries")[1]["queries"]]
+
+    def exported() -> dict[str, str]:
+        listed = call(server, token, "GET", "/definitions/savedsearch")[1]["definitions"]
+        return {each["name"]: each["text"] for each in listed}
+
+    before = searches()
+    files = c.await_true("searches as definitions", exported, PATIENCE)
+    assert list(files) == [search["name"] for search in SEARCHES], files
+    assert call(server, token, "PUT", "/definitions", {"files": files})[0] == 200
+    assert (searches(), exported()) == (before, files)

@@ -27,7 +27,7 @@ import loki_streams
 import peer_tls
 import roles_and_teams
 import views
-from keys_and_searches import seen_with
+from keys_and_searches import check_as_definitions, seen_with
 
 AT_A_TIME = 3
 QUIET = ['flush_idle_timeout: "1h"']
@@ -209,6 +209,7 @@ def check_changes_and_keys(binary, system, about):
         assert holds(seen, about["access"]["seen"]), f"keys and saved searches: {seen}"
         if "role_tokens" in about["access"]:
             roles_and_teams.check(system.servers[-1], about["access"]["role_tokens"])
+        check_as_definitions(system.servers[-1], about["access"]["tokens"]["root"])
 
 
 def restores(binary, archive, about):

@@ -42,7 +42,7 @@ Result<Response> AlertRoutes::group(const Request& request) {
   const bool is_named = named && !named->empty();
   const metadata::RecordPtr record =
       is_named ? records.find(catalog::kAlertsKind.name, name, *named)
-               : catalog::find_visible(records, catalog::kAlertsKind.name, name, access);
+               : catalog::find_visible(records.list(catalog::kAlertsKind.name), name, access);
   if (is_named && !access.sees(*named) && !(record && catalog::is_shared(*record)))
     return foreign_audience(access, *named);
   if (record == nullptr) return missing_definition(catalog::kAlertsKind, name);

@@ -17,8 +17,10 @@
 #include "server/routes/routes.h"
 #include "services/auth/audience.h"
 #include "services/auth/caller.h"
+#include "services/catalog/search_definitions.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
+#include "services/tables/query_writer.h"
 
 namespace lynxdb::server {
 namespace {
@@ -122,12 +124,12 @@ Result<const catalog::Kind*> DefinitionRoutes::addressed_kind(const Request& req
 
 Result<> DefinitionRoutes::point_to_owner(const Request& request, const catalog::Kind& kind,
                                           bool with_versions) const {
-  const metadata::Records records = parts_.metadata.state()->records;
+  const metadata::StatePtr state = parts_.metadata.state();
   const std::string_view name = request.path_parameters.get("name");
   std::set<std::string> owners;
-  for (const metadata::RecordPtr& record : records.list(kind.name))
+  for (const metadata::RecordPtr& record : catalog::stored_definitions(*state, kind.name))
     if (record->name == name) owners.insert(record->audience);
-  if (with_versions) owners.merge(catalog::owners_of_versions(records, kind.name, name));
+  if (with_versions) owners.merge(catalog::owners_of_versions(state->records, kind.name, name));
   return point_to_team(auth::Access(request.caller.get()), fmt::format("{} '{}'", kind.name, name),
                        owners);
 }
@@ -146,16 +148,17 @@ Result<std::string> DefinitionRoutes::audience_to_change(const Request& request,
   if (kind.is_global()) return std::string();
   TRY(catch_up());
   const auth::Access access(request.caller.get());
-  const metadata::Records records = parts_.metadata.state()->records;
+  const metadata::StatePtr state = parts_.metadata.state();
   const auto has_it = [&](const std::string& audience) {
-    return records.find(kind.name, name, audience) != nullptr;
+    return catalog::find_definition(*state, kind.name, name, audience) != nullptr;
   };
   std::string audience = named ? *named : TRY(access.place_for(kind.write, has_it));
   if (!access.sees(audience)) return foreign_audience(access, audience);
   // So that the refusal says whose it is. A new one is the caller's own copy instead, and an
   // administrator must name the team.
   if (!named && !may_create && !has_it(audience))
-    if (const auto other = catalog::find_visible(records, kind.name, name, access);
+    if (const auto other =
+            catalog::find_visible(catalog::stored_definitions(*state, kind.name), name, access);
         other && !access.may_change(other->audience, kind.write))
       audience = other->audience;
   TRY(require_change_in(request, access, audience, kind.write));
@@ -163,7 +166,7 @@ Result<std::string> DefinitionRoutes::audience_to_change(const Request& request,
   if (!may_create || access.belongs_to(audience) || has_it(audience)) return audience;
   // A mistyped audience must not hide a new definition.
   if (auth::team_of(audience).empty()) return missing_definition(kind, name);
-  TRY(catalog::check_team_exists(records, audience));
+  TRY(catalog::check_team_exists(state->records, audience));
   return audience;
 }
 
@@ -210,7 +213,7 @@ Result<Response> DefinitionRoutes::list(const Request& request) {
   std::vector<std::string> items;
   for (const catalog::Kind& kind : kinds) {
     if (!caller_may(request, kind.read)) continue;
-    for (const metadata::RecordPtr& record : state->records.list(kind.name))
+    for (const metadata::RecordPtr& record : catalog::stored_definitions(*state, kind.name))
       if ((kind.is_global() ? !named : is_listed(*record)) &&
           kind.is_open_to(rights_of_caller(request), record->body))
         items.push_back(definition_json(*record));
@@ -225,10 +228,10 @@ Result<Response> DefinitionRoutes::get(const Request& request) {
   if (kind->is_global()) named = "";
   const std::string_view name = request.path_parameters.get("name");
   if (parts_.catch_up) parts_.catch_up();
-  const metadata::Records records = parts_.metadata.state()->records;
-  const metadata::RecordPtr record = named
-                                         ? records.find(kind->name, name, *named)
-                                         : catalog::find_visible(records, kind->name, name, access);
+  const metadata::StatePtr state = parts_.metadata.state();
+  const metadata::RecordPtr record =
+      named ? catalog::find_definition(*state, kind->name, name, *named)
+            : catalog::find_visible(catalog::stored_definitions(*state, kind->name), name, access);
   if (named && !kind->is_global() && !access.sees(*named) &&
       !(record && catalog::is_shared(*record)))
     return foreign_audience(access, *named);
@@ -332,6 +335,7 @@ Result<catalog::Plan> DefinitionRoutes::change(const Request& request, catalog::
   edit.rights = rights_of_caller(request);
   if (!edit.dry_run) edit.log_end = parts_.log_end;
   edit.unflushed = parts_.unflushed;
+  edit.check_write = std::bind_front(tables::require_write_permission, request.caller.get());
   std::shared_ptr<const config::ServerConfig> config;
   {
     const base::MutexLock lock(mutex_);

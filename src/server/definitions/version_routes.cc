@@ -15,6 +15,7 @@
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
+#include "services/catalog/search_definitions.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
 
@@ -56,10 +57,11 @@ Result<std::string> DefinitionRoutes::audience_of_versions(const Request& reques
   TRY(catch_up());
   if (kind.is_global()) return std::string();
   const auth::Access access(request.caller.get());
-  const metadata::Records records = parts_.metadata.state()->records;
+  const metadata::StatePtr state = parts_.metadata.state();
   const auto has_it = [&](const std::string& candidate) {
-    return records.find(kind.name, request.path_parameters.get("name"), candidate) != nullptr ||
-           !addressed_versions(request, records, kind, candidate).empty();
+    return catalog::find_definition(*state, kind.name, request.path_parameters.get("name"),
+                                    candidate) != nullptr ||
+           !addressed_versions(request, state->records, kind, candidate).empty();
   };
   if (!audience && writes) audience = TRY(access.place_for(kind.write, has_it));
   if (!audience) {
@@ -76,7 +78,8 @@ Result<std::string> DefinitionRoutes::audience_of_versions(const Request& reques
   TRY(point_to_owner(request, kind, /*with_versions=*/true));
   // So that the refusal says whose it is, if another team shares one of that name.
   if (const metadata::RecordPtr shared =
-          catalog::find_visible(records, kind.name, request.path_parameters.get("name"), access);
+          catalog::find_visible(catalog::stored_definitions(*state, kind.name),
+                                request.path_parameters.get("name"), access);
       shared && writes)
     TRY(require_change_in(request, access, shared->audience, kind.write));
   return *audience;
@@ -122,8 +125,8 @@ Result<Response> DefinitionRoutes::undo(const Request& request) {
     edit.puts.push_back(TRY(catalog::read_definition({kind, 1}, {version.record->body})));
     edit.restored_ownership = version.record->ownership;
     edit.undrops =
-        parts_.metadata.state()->records.find(kind->name, edit.puts.front().name,
-                                              kind->audience_for(edit.audience)) == nullptr;
+        catalog::find_definition(*parts_.metadata.state(), kind->name, edit.puts.front().name,
+                                 kind->audience_for(edit.audience)) == nullptr;
     return commit(request, std::move(edit));
   }
   return Error{ErrorCode::kNotFound,

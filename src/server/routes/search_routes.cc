@@ -151,7 +151,7 @@ Result<Response> share_search(Api& api, const Request& request) {
 
 Result<Response> delete_search(Api& api, const Request& request) {
   const metadata::SavedSearchPtr search = TRY(search_to_change(api, request));
-  TRY(api.searches.remove(search->id));
+  TRY(api.searches.remove(*search));
   audit_search_change(request, "delete", *search);
   Response response;
   response.status = 204;

@@ -34,7 +34,9 @@ std::string suggest_kind(Kinds kinds, std::string_view written) {
 Result<std::string> read_name(const Kind& kind, const Node& root, const Node& node) {
   std::string name = TRY(node.scalar());
   if (kind.qualified_name != nullptr && !name.empty()) name = kind.qualified_name(root, name);
-  const auto is_forbidden = [](unsigned char c) { return c < ' ' || c == 0x7F || c == '/'; };
+  const auto is_forbidden = [&kind](unsigned char c) {
+    return c < ' ' || c == 0x7F || (c == '/' && !kind.allows_slashes);
+  };
   if (name.empty() || name.size() > kNameBytesMax || name == "." || name == ".." ||
       std::ranges::any_of(name, is_forbidden) || !base::is_utf8(name))
     return node.error("invalid name", "use 1 to 255 bytes, without slashes or control characters");

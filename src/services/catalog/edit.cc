@@ -12,7 +12,9 @@
 #include "platform/base/stop_scope.h"
 #include "services/auth/access.h"
 #include "services/catalog/kinds/index.h"
+#include "services/catalog/kinds/search.h"
 #include "services/catalog/role_changes.h"
+#include "services/catalog/search_definitions.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
 
@@ -37,18 +39,18 @@ Result<> check_shareable(const metadata::State& state, const Kind& kind,
                          const metadata::Record& record) {
   if (!kind.is_shareable)
     return Error{ErrorCode::kInvalidArgument, fmt::format("'{}' cannot be shared", kind.name),
-                 "dashboards, alert rules and macros can"};
+                 "dashboards, alert rules, macros and saved searches can"};
   const auto has_the_name = [&](const metadata::RecordPtr& other) {
     return other->name == record.name && other->audience != record.audience && is_shared(*other);
   };
   return check_sharing(state.feature_level, record.audience,
-                       std::ranges::any_of(state.records.list(kind.name), has_the_name));
+                       std::ranges::any_of(stored_definitions(state, kind.name), has_the_name));
 }
 
 Result<Change> plan_handover(const metadata::State& state, const Edit& request,
                              const Definition& target, std::int64_t now_ns) {
-  const metadata::RecordPtr before = state.records.find(
-      target.kind->name, target.name, target.kind->audience_for(request.audience));
+  const metadata::RecordPtr before = find_definition(state, target.kind->name, target.name,
+                                                     target.kind->audience_for(request.audience));
   if (!before) return missing_definition(*target.kind, target.name);
   Change change{Change::Action::kUpdate, target.kind, target.name, before, before->body};
   if (request.handover == Edit::Handover::kAdopt) {
@@ -70,7 +72,7 @@ Result<Change> plan_handover(const metadata::State& state, const Edit& request,
 void plan_put(const metadata::State& state, const Edit& request, const Definition& put,
               std::int64_t now_ns, Plan& plan) {
   const metadata::RecordPtr before =
-      state.records.find(put.kind->name, put.name, put.kind->audience_for(request.audience));
+      find_definition(state, put.kind->name, put.name, put.kind->audience_for(request.audience));
   const bool resumes = before && auth::decode_ownership(before->ownership).is_paused;
   const bool is_same = before && before->body == put.text && !resumes && !request.undrops &&
                        (before->from_apply || !request.from_apply);
@@ -113,10 +115,10 @@ bool is_from_delegate(const Edit& request, const Kind& kind, const metadata::Rec
          request.editor->trust(auth::decode_ownership(record.ownership)) == auth::Trust::kOther;
 }
 
-void plan_prune(const metadata::Records& records, const Edit& request, const Kind& kind,
+void plan_prune(const metadata::State& state, const Edit& request, const Kind& kind,
                 const std::set<std::pair<const Kind*, std::string_view>>& kept, Plan& plan) {
   std::vector<std::string> spared;
-  for (const metadata::RecordPtr& record : records.list(kind.name)) {
+  for (const metadata::RecordPtr& record : stored_definitions(state, kind.name)) {
     if (!record->from_apply || record->audience != kind.audience_for(request.audience) ||
         !kind.is_open_to(request.rights, record->body) || kept.contains({&kind, record->name}))
       continue;
@@ -134,7 +136,6 @@ void plan_prune(const metadata::Records& records, const Edit& request, const Kin
 }
 
 Result<Plan> plan_changes(const metadata::State& state, const Edit& request, std::int64_t now_ns) {
-  const metadata::Records& records = state.records;
   Plan plan;
   std::set<std::pair<const Kind*, std::string_view>> kept;
   for (const Definition& put : request.puts) {
@@ -145,12 +146,12 @@ Result<Plan> plan_changes(const metadata::State& state, const Edit& request, std
     kept.emplace(put.kind, put.name);
   }
   for (const Definition& gone : request.deletes) {
-    const metadata::RecordPtr before =
-        records.find(gone.kind->name, gone.name, gone.kind->audience_for(request.audience));
+    const metadata::RecordPtr before = find_definition(state, gone.kind->name, gone.name,
+                                                       gone.kind->audience_for(request.audience));
     if (!before) return missing_definition(*gone.kind, gone.name);
     plan.changes.push_back({Change::Action::kDelete, gone.kind, gone.name, before});
   }
-  for (const Kind* kind : request.pruned) plan_prune(records, request, *kind, kept, plan);
+  for (const Kind* kind : request.pruned) plan_prune(state, request, *kind, kept, plan);
   for (const Change& change : plan.changes) TRY(check_within_rights(change, request));
   return plan;
 }
@@ -178,7 +179,7 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
   std::set<const Kind*> kinds;
   for (const Change& change : plan.changes) {
     if (change.action == Change::Action::kUnchanged) continue;
-    records.push_back(record_change(request, change));
+    if (change.kind->name != kSearchKind.name) records.push_back(record_change(request, change));
     kinds.insert(change.kind);
     if (change.action == Change::Action::kDelete) plan.is_destructive = true;
   }
@@ -196,6 +197,7 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
     records.insert(records.end(), effects.records.begin(), effects.records.end());
     if (effects.is_destructive) plan.is_destructive = true;
   }
+  TRY(add_search_changes(state, request, plan, now_ns, records));
   if (is_abandoned()) return abandoned_request();
   return records;
 }
@@ -235,10 +237,10 @@ void add_versions(const metadata::MetadataStore& store, const metadata::State& s
                     versions.left_out));
 }
 
-void read_revisions(const metadata::Records& records, std::string_view audience, Plan& plan) {
+void read_revisions(const metadata::State& state, std::string_view audience, Plan& plan) {
   for (Change& change : plan.changes) {
     const metadata::RecordPtr stored =
-        records.find(change.kind->name, change.name, change.kind->audience_for(audience));
+        find_definition(state, change.kind->name, change.name, change.kind->audience_for(audience));
     // The state may already hold a later writer's text, whose revision this caller must not get.
     change.revision = stored && stored->body == change.text ? stored->revision : 0;
   }
@@ -281,7 +283,7 @@ Result<Plan> edit(metadata::MetadataStore& store, const std::function<Result<>()
     if (plan.is_stale || request.dry_run || records.empty()) return plan;
     const Result<metadata::StatePtr> after = metadata::change_records(store, std::move(records));
     if (after) {
-      read_revisions((*after)->records, request.audience, plan);
+      read_revisions(**after, request.audience, plan);
       return plan;
     }
     if (after.error().code != ErrorCode::kConflict || attempt == kAttemptsMax)

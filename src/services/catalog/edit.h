@@ -10,6 +10,10 @@
 #include "consensus/metadata/metadata_store.h"
 #include "services/catalog/definition.h"
 
+namespace lynxdb::spl2 {
+struct Command;
+}  // namespace lynxdb::spl2
+
 namespace lynxdb::catalog {
 
 struct Change {
@@ -68,11 +72,13 @@ struct Edit {
   std::string restored_ownership{};
   // The only put brings back a deleted definition, with any data that its kind has kept.
   bool undrops = false;
+  // Whether the editor may save a search that has this writing command. Empty: it may.
+  std::function<Result<>(const spl2::Command&)> check_write{};
 };
 
 // Blocks, and plans again after a concurrent change. `catch_up` brings the store's state up to
 // date. Errors: kNotFound (of a delete or handover), kConflict (quota), kForbidden, kUnavailable,
-// kCancelled, and those of Kind::preview.
+// kCancelled, and those of Kind::preview and add_search_changes().
 Result<Plan> edit(metadata::MetadataStore& store, const std::function<Result<>()>& catch_up,
                   const Edit& request, const config::ServerConfig& config, std::int64_t now_ns);
 

@@ -66,7 +66,8 @@ struct Kind {
   std::span<const std::string_view> file_keys{};
   // Optional: the name of a definition, from its document and the name that is written there.
   std::string (*qualified_name)(const Node& document, const std::string& written) = nullptr;
-  bool is_shareable = false;  // Its owners can let everyone read a definition.
+  bool is_shareable = false;    // Its owners can let everyone read a definition.
+  bool allows_slashes = false;  // In names, which URLs must then escape.
   // Optional: whether a caller with the permissions above may see and change this one definition,
   // and the rule in words, for a refusal.
   bool (*is_within)(const auth::Rights& rights, std::string_view text) = nullptr;

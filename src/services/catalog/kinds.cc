@@ -7,6 +7,7 @@
 #include "services/catalog/kinds/pipeline.h"
 #include "services/catalog/kinds/quota.h"
 #include "services/catalog/kinds/role.h"
+#include "services/catalog/kinds/search.h"
 #include "services/catalog/kinds/tracing.h"
 #include "services/catalog/kinds/view.h"
 
@@ -15,7 +16,7 @@ namespace lynxdb::catalog {
 Kinds builtin_kinds() {
   static const std::vector<Kind> kinds = {kAlertsKind, kDashboardKind, kEventTypeKind, kIndexKind,
                                           kKeyKind,    kMacroKind,     kPipelineKind,  kRoleKind,
-                                          kTagKind,    kTracingKind,   kViewKind};
+                                          kSearchKind, kTagKind,       kTracingKind,   kViewKind};
   return kinds;
 }
 

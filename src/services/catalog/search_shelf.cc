@@ -5,9 +5,9 @@
 #include <optional>
 #include <tuple>
 
-#include "platform/base/random_id.h"
 #include "platform/base/suggest.h"
 #include "query/spl2/dialect.h"
+#include "services/catalog/search_definitions.h"
 #include "services/catalog/sharing.h"
 
 namespace lynxdb::catalog {
@@ -66,8 +66,6 @@ Result<SavedSearchPtr> SearchShelf::find(const auth::Visibility& visibility,
 
 Result<metadata::SavedSearch> SearchShelf::save(metadata::SavedSearch search,
                                                 const auth::Access& author) {
-  constexpr std::int64_t kMillisecondNs = 1'000'000;
-  constexpr std::size_t kIdDigits = 16;
   if (!search.dialect.empty() &&
       metadata_.state()->feature_level < base::FeatureLevel::kShipperEvents)
     return Error{ErrorCode::kUnavailable, "a saved search with a dialect needs feature level 8",
@@ -77,17 +75,13 @@ Result<metadata::SavedSearch> SearchShelf::save(metadata::SavedSearch search,
       metadata_.state()->feature_level < base::FeatureLevel::kLevel9)
     return Error{ErrorCode::kUnavailable, "a saved search in LogQL needs feature level 9",
                  "upgrade all nodes; lynxdb cluster status shows what is blocking that level"};
-  const bool replaces = !search.id.empty();
-  search.updated_ns = clock_.wall_ns() / kMillisecondNs * kMillisecondNs;
-  if (!replaces) {
-    search.id = "sq_" + base::random_id().substr(0, kIdDigits);
-    search.created_ns = search.updated_ns;
-  }
+  const auto action = search.id.empty() ? Change::Action::kCreate : Change::Action::kUpdate;
+  stamp_search(search, clock_.wall_ns());
   if (metadata_.state()->feature_level >= base::FeatureLevel::kLevel9)
     search.ownership = encode_ownership(
         author.sign("", auth::decode_ownership(search.ownership), search.updated_ns));
   if (is_shared_search(search)) TRY(check_shareable(search));  // It may have a new name.
-  TRY(propose(metadata::SaveSearch{search, replaces}));
+  TRY(propose(search, action));
   return search;
 }
 
@@ -96,7 +90,7 @@ Result<metadata::SavedSearch> SearchShelf::share(metadata::SavedSearch search, b
   if (std::exchange(owner.is_shared, is_shared) == is_shared) return search;
   if (is_shared) TRY(check_shareable(search));
   search.ownership = encode_ownership(owner);
-  TRY(propose(metadata::SaveSearch{search, true}));
+  TRY(propose(search, Change::Action::kUpdate));
   return search;
 }
 
@@ -108,14 +102,16 @@ Result<> SearchShelf::check_shareable(const metadata::SavedSearch& search) const
   return check_sharing(state->feature_level, search.audience, is_taken);
 }
 
-Result<> SearchShelf::remove(const std::string& id) { return propose(metadata::DeleteSearch{id}); }
+Result<> SearchShelf::remove(const metadata::SavedSearch& search) {
+  return propose(search, Change::Action::kDelete);
+}
 
-Result<> SearchShelf::propose(const metadata::Command& command) {
+Result<> SearchShelf::propose(const metadata::SavedSearch& search, Change::Action action) {
   // An older node would stop at a command that it does not know.
   if (metadata_.state()->feature_level < base::FeatureLevel::kSavedSearches)
     return Error{ErrorCode::kUnavailable, "saved searches need feature level 5",
                  "upgrade all nodes; lynxdb cluster status shows what is blocking that level"};
-  Result<metadata::StatePtr> done = metadata_.propose(command);
+  Result<metadata::StatePtr> done = propose_search(metadata_, search, action);
   if (done) return {};
   Error error = std::move(done).error();
   if (error.code == ErrorCode::kConflict) return error;

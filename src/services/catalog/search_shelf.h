@@ -11,6 +11,7 @@
 #include "platform/base/clock.h"
 #include "platform/base/result.h"
 #include "services/auth/access.h"
+#include "services/catalog/edit.h"
 
 namespace lynxdb::catalog {
 
@@ -37,11 +38,11 @@ class SearchShelf {
   Result<metadata::SavedSearch> save(metadata::SavedSearch search, const auth::Access& author);
   // Its author stays. Errors: also those of check_sharing().
   Result<metadata::SavedSearch> share(metadata::SavedSearch search, bool is_shared);
-  Result<> remove(const std::string& id);
+  Result<> remove(const metadata::SavedSearch& search);
 
  private:
   Result<> check_shareable(const metadata::SavedSearch& search) const;
-  Result<> propose(const metadata::Command& command);
+  Result<> propose(const metadata::SavedSearch& search, Change::Action action);
 
   metadata::MetadataStore& metadata_;
   const base::Clock& clock_;

@@ -15,11 +15,11 @@ bool is_shared(const metadata::Record& record) {
   return auth::decode_ownership(record.ownership).is_shared;
 }
 
-metadata::RecordPtr find_visible(const metadata::Records& records, std::string_view kind,
+metadata::RecordPtr find_visible(std::span<const metadata::RecordPtr> records,
                                  std::string_view name, const auth::Visibility& visibility) {
   metadata::RecordPtr best;
   std::size_t best_rank = SIZE_MAX;
-  for (const metadata::RecordPtr& record : records.list(kind)) {
+  for (const metadata::RecordPtr& record : records) {
     if (record->name != name) continue;
     const std::optional<std::size_t> rank = visibility.rank(record->audience, is_shared(*record));
     if (!rank || *rank >= best_rank) continue;

@@ -2,6 +2,7 @@
 // can read what others have shared.
 #pragma once
 
+#include <span>
 #include <string_view>
 
 #include "consensus/metadata/records.h"
@@ -13,8 +14,8 @@ namespace lynxdb::catalog {
 
 bool is_shared(const metadata::Record& record);
 
-// Null if there is none.
-metadata::RecordPtr find_visible(const metadata::Records& records, std::string_view kind,
+// Among definitions of one kind. Null if there is none.
+metadata::RecordPtr find_visible(std::span<const metadata::RecordPtr> records,
                                  std::string_view name, const auth::Visibility& visibility);
 
 // Whether `audience` can share something. `is_taken`: another audience shares the same name, which

@@ -13,9 +13,13 @@
 namespace lynxdb::catalog {
 namespace {
 
-// The name of a definition has no slash.
 std::string version_prefix(std::string_view kind, std::string_view name) {
   return fmt::format("{}/{}/", kind, name);
+}
+
+// The name of a saved search can have slashes too.
+bool has_version_prefix(const metadata::Record& version, std::string_view prefix) {
+  return version.name.starts_with(prefix) && version.name.rfind('/') + 1 == prefix.size();
 }
 
 // Stays within the quotas of records (records.h). Unrestricted callers get the half that
@@ -64,7 +68,7 @@ std::vector<EarlierVersion> versions_of(const metadata::Records& records, std::s
   const std::string prefix = version_prefix(kind, name);
   std::vector<EarlierVersion> versions;
   for (const metadata::RecordPtr& record : records.list(metadata::kDefinitionVersionKind)) {
-    if (record->audience != audience || !record->name.starts_with(prefix)) continue;
+    if (record->audience != audience || !has_version_prefix(*record, prefix)) continue;
     EarlierVersion& version = versions.emplace_back(EarlierVersion{.record = record});
     std::from_chars(record->name.data() + prefix.size(), record->name.data() + record->name.size(),
                     version.revision);
@@ -78,7 +82,7 @@ std::set<std::string> owners_of_versions(const metadata::Records& records, std::
   const std::string prefix = version_prefix(kind, name);
   std::set<std::string> owners;
   for (const metadata::RecordPtr& record : records.list(metadata::kDefinitionVersionKind))
-    if (record->name.starts_with(prefix)) owners.insert(record->audience);
+    if (has_version_prefix(*record, prefix)) owners.insert(record->audience);
   return owners;
 }
 

@@ -55,12 +55,6 @@ bool fits_yaml_block(std::string_view text) {
          std::ranges::none_of(text, [](char c) { return c != '\n' && is_yaml_control(c); });
 }
 
-std::string yaml_member(std::string_view indent, std::string_view key, std::string_view text) {
-  if (!fits_yaml_block(text)) return fmt::format("{}{}: {}\n", indent, key, yaml_scalar(text));
-  return fmt::format("{}{}: |{}\n", indent, key, text.ends_with('\n') ? "" : "-") +
-         prefixed_lines(text, std::string(indent) + "  ");
-}
-
 std::string optional_member(std::string_view indent, std::string_view key, std::string_view text,
                             std::string_view usual = "") {
   return text == usual ? "" : yaml_member(indent, key, text);
@@ -109,6 +103,12 @@ std::string panel_yaml(const Panel& panel) {
 }
 
 }  // namespace
+
+std::string yaml_member(std::string_view indent, std::string_view key, std::string_view text) {
+  if (!fits_yaml_block(text)) return fmt::format("{}{}: {}\n", indent, key, yaml_scalar(text));
+  return fmt::format("{}{}: |{}\n", indent, key, text.ends_with('\n') ? "" : "-") +
+         prefixed_lines(text, std::string(indent) + "  ");
+}
 
 std::string to_yaml(const Dashboard& dashboard) {
   std::string yaml = prefixed_lines(dashboard.comment, "# ");
