@@ -6,7 +6,7 @@
 #include "platform/base/check.h"
 #include "query/spl2/parser.h"
 #include "services/alerts/evidence.h"
-#include "services/alerts/prometheus_template.h"
+#include "services/alerts/message_template.h"
 #include "services/alerts/silence.h"
 #include "services/alerts/state.h"
 #include "services/catalog/kinds/alerts.h"
@@ -34,7 +34,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   catalog::LokiPlace place;
   if (const auto group = catalog::read_ruler_group(text, place))
     LYNXDB_CHECK(catalog::read_rules(group->text).has_value());
-  if (const auto message = alerts::parse_prometheus_template(text))
+  if (const auto message = alerts::parse_template(text, alerts::TemplateData::kSeries))
     LYNXDB_CHECK(render(*message, labels, labels, "1.5").size() <= 2048);
   if (const auto message = alerts::parse_template(text))
     LYNXDB_CHECK(render(*message, labels, labels, text).size() <= 2048);

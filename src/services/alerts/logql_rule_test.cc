@@ -14,7 +14,7 @@
 #include "query/logql/syntax/printer.h"
 #include "services/alerts/evidence.h"
 #include "services/alerts/late.h"
-#include "services/alerts/prometheus_template.h"
+#include "services/alerts/message_template.h"
 #include "services/alerts/redact.h"
 #include "services/alerts/replay.h"
 
@@ -135,8 +135,9 @@ TEST_F(LogqlRuleTest, AbsenceFiresWithoutAnyEvent) {
 
 TEST_F(LogqlRuleTest, TheRulesLabelsWinButKeepSeriesApart) {
   use(R"(sum by (host) (count_over_time({host=~".+"}[5s])))");
-  rule_.labels = {{"host", parse_prometheus_template("all").value()}};
-  rule_.annotations = {{"summary", parse_prometheus_template("{{ $labels.host }}").value()}};
+  rule_.labels = {{"host", parse_template("all", TemplateData::kSeries).value()}};
+  rule_.annotations = {
+      {"summary", parse_template("{{ $labels.host }}", TemplateData::kSeries).value()}};
   rule_.limit = 1;
   lines_ = {{1, "a"}, {1, "b"}};
   tick(1);
@@ -161,7 +162,8 @@ TEST_F(LogqlRuleTest, SamplesComeFromTheSideThatGaveTheSeries) {
 
 TEST_F(LogqlRuleTest, ADeleteRedactsOnlyTheSeriesWithoutRemainingLines) {
   use(R"(sum by (user) (count_over_time({host="a"} | logfmt [5s] offset 1s)) > 1)");
-  rule_.annotations = {{"who", parse_prometheus_template("{{ $labels.user | title }}").value()}};
+  rule_.annotations = {
+      {"who", parse_template("{{ $labels.user | title }}", TemplateData::kSeries).value()}};
   for (const char* user : {"ann", "bob", "zed"})
     lines_.insert(lines_.end(), 2, {9, "a", fmt::format("user={}", user)});
   tick(10);

@@ -1,4 +1,4 @@
-// The subset of Prometheus' templates that labels and annotations may use.
+// The templates of labels and annotations: Go's syntax, with Prometheus' data and functions.
 #pragma once
 
 #include <cstdint>
@@ -14,24 +14,34 @@ namespace lynxdb::alerts {
 
 using Labels = std::map<std::string, std::string>;
 
+// What the rule's query gives for an alert.
+enum class TemplateData : std::uint8_t {
+  kRow,     // SPL2: there is `$row`, names may have dots, and `$value` is printed as in the row.
+  kSeries,  // LogQL: exactly as in Prometheus.
+};
+
 struct Template {
-  struct Part {
-    enum class Source : std::uint8_t { kText, kLabel, kRow, kValue };
-    Source source = Source::kText;
-    std::string text{};  // The literal text, or the name of a label or column.
-    bool humanizes = false;
+  struct Read {
+    enum class Source : std::uint8_t { kLabel, kRow, kValue };
+    Source source = Source::kValue;
+    std::string name{};      // Of a label or column. Empty if a label is chosen while rendering.
+    bool is_copied = false;  // The result is taken to tell the values apart.
   };
 
   std::string text{};  // As written.
-  std::vector<Part> parts{};
-  // Set by parse_prometheus_template(). `parts` then only says what it reads.
-  std::function<std::string(const Labels& labels, std::string_view value)> program{};
+  std::vector<Read> reads{};
+  bool needs_level_10 = false;
+  // Null if `text` has no action.
+  std::function<std::string(const Labels& labels, const Labels& row, std::string_view value)>
+      program{};
 };
 
-// Errors: kInvalidArgument, naming the unsupported expression.
-Result<Template> parse_template(std::string_view text);
+// `reads` has every column that the template can see.
+// Errors: kInvalidArgument, naming the action, function, variable or field that is wrong.
+Result<Template> parse_template(std::string_view text, TemplateData data = TemplateData::kRow);
 
-// Values are inserted as they are and never expanded again. The result has at most 2 KB.
+// Values are inserted as they are and never expanded again. The work is bounded, and the result has
+// at most 2 KB. As in Prometheus, a template that fails gives the text of its error.
 std::string render(const Template& message, const Labels& labels, const Labels& row,
                    std::string_view value);
 

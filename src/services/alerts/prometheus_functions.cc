@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 #include <cstdint>
@@ -9,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "data/event/value.h"
 #include "query/logql/syntax/quantities.h"
 #include "query/logql/templates/time_layout.h"
 
@@ -17,15 +19,17 @@ namespace {
 
 namespace go = logql::templates;
 
-// Four significant digits and a metric prefix.
-std::string with_metric_prefix(double number) {
+// Four significant digits and a metric prefix, which is among kPrefixes[least] to [most].
+std::string with_prefix_between(double number, std::size_t least, std::size_t most) {
   constexpr std::array<std::string_view, 17> kPrefixes = {
       "y", "z", "a", "f", "p", "n", "u", "m", "", "k", "M", "G", "T", "P", "E", "Z", "Y"};
   std::size_t prefix = 8;
-  for (; std::abs(number) >= 1000 && prefix + 1 < kPrefixes.size(); ++prefix) number /= 1000;
-  for (; number != 0 && std::abs(number) < 1 && prefix > 0; --prefix) number *= 1000;
+  for (; std::abs(number) >= 1000 && prefix < most; ++prefix) number /= 1000;
+  for (; number != 0 && std::abs(number) < 1 && prefix > least; --prefix) number *= 1000;
   return fmt::format("{:.4g}{}", number, kPrefixes[prefix]);
 }
+
+std::string with_metric_prefix(double number) { return with_prefix_between(number, 0, 16); }
 
 std::string with_binary_prefix(double number) {
   constexpr std::array<std::string_view, 9> kPrefixes = {"",   "ki", "Mi", "Gi", "Ti",
@@ -73,6 +77,21 @@ template <std::string (*Write)(double)>
 go::Returned humanize_with(const go::Call& call) {
   const double number = TRY(number_argument(call));
   return call.keep(std::isfinite(number) ? Write(number) : logql::number_text(number));
+}
+
+go::Returned humanize_column(const go::Call& call) {
+  const auto* const text = std::get_if<std::string_view>(call.arguments.data());
+  if (text == nullptr) return humanize_with<with_metric_prefix>(call);
+  const std::optional<event::ValueView> parsed = event::parse_number(*text);
+  if (!parsed || parsed->is_null()) return call.arguments[0];
+  const double number = parsed->type() == event::Type::kInt ? static_cast<double>(parsed->as_int())
+                                                            : parsed->as_float();
+  return call.keep(with_prefix_between(number, 4, 14));  // From p to E.
+}
+
+go::Returned number_or_nan(const go::Call& call) {
+  const Result<double> number = number_argument(call);
+  return go::Value{number ? *number : std::nan("")};
 }
 
 go::Returned seconds_as_time(const go::Call& call) {
@@ -143,6 +162,7 @@ std::vector<go::Function> make_prometheus_functions() {
       {"parseDuration", "s", duration_as_seconds},
       {"safeHtml", "s", unchanged_text},
       {"stripDomain", "s", without_domain},
+      {"toFloat", "a", number_or_nan},
       {"toTime", "a", seconds_as_time},
       {"match", "ss", matches_regex},
       {"reReplaceAll", "sss", replace_by_regex},
@@ -162,5 +182,13 @@ std::span<const go::Function> prometheus_functions() {
   static const std::vector<go::Function> functions = make_prometheus_functions();
   return functions;
 }
+
+bool is_level_10_function(std::string_view name) {
+  constexpr std::array<std::string_view, 7> kNames = {
+      "graphLink", "parseDuration", "safeHtml", "stripDomain", "tableLink", "toFloat", "toTime"};
+  return std::ranges::count(kNames, name) > 0;
+}
+
+constinit const go::Function kHumanizeColumn = {"humanize", "a", humanize_column};
 
 }  // namespace lynxdb::alerts

@@ -1,5 +1,5 @@
 // The templates of LogQL rules give what Prometheus' reference says, and refuse the rest by name.
-#include "services/alerts/prometheus_template.h"
+#include "services/alerts/message_template.h"
 
 #include <gmock/gmock.h>
 
@@ -12,7 +12,7 @@ namespace {
 
 std::string expanded(std::string_view text, std::string_view value = "1234567") {
   const Labels labels = {{"pod", "web one"}, {"at", "db:5432"}, {"odd", "{{ $value }}"}};
-  const Result<Template> parsed = parse_prometheus_template(text);
+  const Result<Template> parsed = parse_template(text, TemplateData::kSeries);
   return parsed ? render(*parsed, labels, {}, value) : "refused: " + parsed.error().message;
 }
 

@@ -229,8 +229,8 @@ std::set<std::string> template_columns(const Rule& rule) {
   std::set<std::string> names;
   for (const auto* templates : {&rule.labels, &rule.annotations})
     for (const auto& [name, text] : *templates)
-      for (const Template::Part& part : text.parts)
-        if (part.source == Template::Part::Source::kRow) names.insert(part.text);
+      for (const Template::Read& read : text.reads)
+        if (read.source == Template::Read::Source::kRow) names.insert(read.name);
   return names;
 }
 

@@ -49,14 +49,14 @@ Result<bool> keys_still_occur(const Runner& runner, const Rule& rule, const Evid
   return occurs;
 }
 
-bool template_uses(const Template& text, Template::Part::Source source) {
-  return std::ranges::count(text.parts, source, &Template::Part::source) > 0;
+bool template_uses(const Template& text, Template::Read::Source source) {
+  return std::ranges::count(text.reads, source, &Template::Read::source) > 0;
 }
 
 // `alert.keys` is already redacted, unless `keys_survive`.
 Labels redacted_labels(const Rule& rule, const Alert& alert, const Labels& columns,
                        bool keys_survive) {
-  using Source = Template::Part::Source;
+  using Source = Template::Read::Source;
   Labels keys = alert.keys;
   for (const auto& [key, label] : displaced_keys(rule, alert.keys))
     if (alert.keys.contains(key)) keys[label] = alert.keys.at(key);

@@ -9,13 +9,11 @@ namespace lynxdb::alerts {
 namespace {
 
 bool is_hidden_by_label(const Rule& rule, const std::string& key) {
-  using Source = Template::Part::Source;
   if (key == "alertname") return true;
   const auto label = rule.labels.find(key);
   if (label == rule.labels.end()) return false;
-  return std::ranges::none_of(label->second.parts, [&](const Template::Part& part) {
-    return (part.source == Source::kLabel || part.source == Source::kRow) && part.text == key &&
-           !part.humanizes;
+  return std::ranges::none_of(label->second.reads, [&](const Template::Read& read) {
+    return read.is_copied && read.name == key;
   });
 }
 

@@ -11,7 +11,7 @@
 #include "platform/base/units.h"
 #include "query/spl2/expansion/expansion.h"
 #include "services/alerts/logql_rule.h"
-#include "services/alerts/prometheus_template.h"
+#include "services/alerts/message_template.h"
 #include "services/alerts/recording.h"
 #include "services/alerts/rule_hints.h"
 #include "services/alerts/rule_labels.h"
@@ -85,9 +85,9 @@ Result<std::span<const Node>> rule_map_members(const Node* node) {
 Result<> read_rule_templates(const Node* node, const Rule& rule, Templates& templates) {
   for (const Node& member : TRY(rule_map_members(node))) {
     const std::string text = TRY(member.scalar());
-    Result<alerts::Template> parsed = rule.query.logql == nullptr
-                                          ? alerts::parse_template(text)
-                                          : alerts::parse_prometheus_template(text);
+    Result<alerts::Template> parsed =
+        alerts::parse_template(text, rule.query.logql == nullptr ? alerts::TemplateData::kRow
+                                                                 : alerts::TemplateData::kSeries);
     if (!parsed) return member.error(parsed.error().message, parsed.error().suggestion);
     templates[member.key] = *std::move(parsed);
   }
@@ -158,10 +158,11 @@ void warn_about_rule(const Node& node, const Rule& rule, std::vector<std::string
   std::set<std::string> labels(rule.query.keys.begin(), rule.query.keys.end());
   for (const auto& [key, label] : alerts::displaced_keys(rule)) labels.insert(label);
   for (const auto& [name, text] : rule.annotations)
-    for (const alerts::Template::Part& part : text.parts)
-      if (part.source == alerts::Template::Part::Source::kLabel && part.text != "alertname" &&
-          !rule.labels.contains(part.text) && !labels.contains(part.text))
-        warn(fmt::format("there is no label '{0}'; add it to `by`, or use $row.{0}", part.text));
+    for (const alerts::Template::Read& read : text.reads)
+      if (read.source == alerts::Template::Read::Source::kLabel && !read.name.empty() &&
+          read.name != "alertname" && !rule.labels.contains(read.name) &&
+          !labels.contains(read.name))
+        warn(fmt::format("there is no label '{0}'; add it to `by`, or use $row.{0}", read.name));
 }
 
 Result<alerts::RuleQuery> read_logql_query(const RuleKeys& keys,

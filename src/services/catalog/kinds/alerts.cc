@@ -152,6 +152,19 @@ Result<> check_rule_level(const Proposal& proposal, const metadata::Record& grou
                "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
 }
 
+Result<> check_template_level(const Proposal& proposal, const alerts::Rule& rule) {
+  if (proposal.state.feature_level >= base::FeatureLevel::kLevel10) return {};
+  for (const auto* templates : {&rule.labels, &rule.annotations})
+    for (const auto& [name, text] : *templates)
+      if (text.needs_level_10)
+        return Error{ErrorCode::kUnavailable,
+                     fmt::format("the template of '{}' in rule {} needs feature level 10", name,
+                                 state_name(rule)),
+                     "use only placeholders such as {{ $value }}, or upgrade all nodes; "
+                     "`lynxdb cluster status` shows what is blocking that level"};
+  return {};
+}
+
 // A new rule gets its cursor in the command that stores it, so it sees every event that is
 // acknowledged afterwards. If the log cannot be reached now, the evaluator sets it later.
 Result<Effects> preview_alerts(const Proposal& proposal) {
@@ -172,6 +185,7 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
     const std::vector<alerts::Rule> rules = TRY(read_rules(record->body, definitions));
     TRY(check_rule_level(proposal, *record, rules));
     for (const alerts::Rule& rule : rules) {
+      TRY(check_template_level(proposal, rule));
       TRY(check_receivers(proposal, rule));
       warn_about_view_buckets(stored_views, rule, effects);
       receivers.insert(rule.notify.begin(), rule.notify.end());

@@ -3,6 +3,11 @@
 
 #include <gmock/gmock.h>
 
+#include "consensus/metadata/local_metadata.h"
+#include "platform/config/server_config.h"
+#include "platform/io/fault_file.h"
+#include "services/catalog/edit.h"
+
 namespace lynxdb::catalog {
 namespace {
 
@@ -29,6 +34,37 @@ TEST(AlertRules, AMisspeltColumnGetsAWarning) {
       "1'}\n");
   ASSERT_EQ(checked.definitions.size(), 1U);
   EXPECT_THAT(checked.definitions[0].warnings.at(0), HasSubstr("no column 'cuont'"));
+}
+
+TEST(AlertRules, OnlyLabelsThatATemplateNamesAreWarnedAbout) {
+  const CheckedFiles checked = check_rule_file(
+      "alerts: a\nnotify: [ops]\nrules:\n- {alert: A, expr: x, annotations: {summary: "
+      "'{{ len $labels }} {{ title $labels.k8s.pod }}'}}\n");
+  EXPECT_THAT(checked.definitions.at(0).warnings,
+              ::testing::ElementsAre(HasSubstr("there is no label 'k8s.pod'")));
+}
+
+TEST(AlertRules, TemplatesThatOlderNodesCannotReadNeedLevel10) {
+  io::FaultFileSystem disk;
+  const config::ServerConfig settings;
+  const auto store = metadata::LocalMetadata::open(disk, {"meta"}).value();
+  store->propose(metadata::CreateCluster{"test"}).value();
+  const auto refusal = [&](const std::string& keys) -> std::string {
+    const Definition group{&kAlertsKind, "g", "alerts: g\nrules:\n- {alert: A, " + keys + "}"};
+    const auto plan = edit(*store, [] { return Result<>(); }, {.puts = {group}}, settings, 1);
+    return plan ? "" : plan.error().message;
+  };
+  const std::string logql = R"(dialect: logql, expr: 'count_over_time({a="b"}[1m])', )";
+  const std::vector<std::string> newer = {"expr: x, labels: {a: '{{ print $value }}'}",
+                                          "expr: x, annotations: {a: '{{ title $row.b }}'}",
+                                          logql + "labels: {a: '{{ toTime $value }}'}"};
+  store->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9}).value();
+  EXPECT_EQ(refusal("expr: x, labels: {a: '{{ humanize $row.b-c }}'}"), "");
+  EXPECT_EQ(refusal(logql + "labels: {a: '{{ print $value }}'}"), "");
+  for (const std::string& keys : newer)
+    EXPECT_EQ(refusal(keys), "the template of 'a' in rule g/A needs feature level 10");
+  store->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel10}).value();
+  for (const std::string& keys : newer) EXPECT_EQ(refusal(keys), "");
 }
 
 TEST(AlertRules, GroupsMayShareAnchorsOrUseFlowStyle) {
@@ -82,7 +118,7 @@ TEST(AlertRules, MistakesHaveALineAndARemedy) {
       {"{alert: B, expr: x | stats count, window: 5}", "invalid window"},
       {"{alert: B, expr: x, limit: -1}", "invalid limit"},
       {"{alert: B, expr: x, by: 'a, b'}", "invalid name"},
-      {"{alert: B, expr: x, annotations: {summary: '{{ if 1 }}'}}", "unsupported template"},
+      {"{alert: B, expr: x, annotations: {summary: '{{ if 1 }}'}}", "the block has no end"},
       {"{alert: B}", "needs `alert` and `expr`"},
       {"{record: B, expr: x}", "aggregated value"},
       {"{record: B, expr: 'x | stats count, sum(n)'}", "needs one value"},
