@@ -14,7 +14,7 @@ lynxdb_module(server
           doors/otlp_routes.cc doors/firehose.cc
           es/es_ingest.cc es/es_response.cc es/es_search.cc es/filter_path.cc es/probes.cc
           exact/exact_export.cc exact/exact_import.cc
-          http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/connection.cc
+          http/body_reader.cc http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/connection.cc
           http/errors.cc http/exchange.cc http/front.cc http/http_server.cc http/known_parameters.cc http/message.cc
           http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc http/upload_pump.cc
           http/websocket.cc http/websocket_messages.cc

@@ -19,9 +19,8 @@
 
 #include <list>
 
-#include "platform/base/string_capacity.h"
+#include "server/http/body_reader.h"
 #include "server/http/body_stream.h"
-#include "server/http/chunked_decoder.h"
 #include "server/http/client_address.h"
 #include "server/http/compression.h"
 #include "server/http/errors.h"
@@ -46,13 +45,8 @@ using SteadyTime = std::chrono::steady_clock::time_point;
 constexpr auto kWatchInterval = 20ms;
 constexpr auto kAskAgainTime = 500ms;
 constexpr std::size_t kFirstReadBytes = 4U << 10U;  // What an idle connection costs.
-constexpr std::size_t kReadBytes = 64U << 10U;
-// A Content-Length is believed up to so much at first, then up to a multiple of what has come.
-constexpr std::size_t kBodyStepBytes = 1U << 20U;
-constexpr std::size_t kBodyGrowth = 4;
 constexpr std::size_t kIgnoredBodyBytesMax = 64U << 10U;
 constexpr std::size_t kWriteBytes = 256U << 10U;
-constexpr std::uint64_t kBodyBytesPerSecond = 1024;
 // A refused body is read for a while, so that its sender gets to see the answer.
 constexpr auto kLingerTime = 2s;
 constexpr std::size_t kLingerBytesMax = 64U << 20U;
@@ -91,6 +85,7 @@ beast::tcp_stream& transport(Tls& stream) { return stream.next_layer(); }
 // One client, request after request. Belongs to its thread.
 template <typename Stream>
 class Connection final : public ConnectionBase,
+                         private BodyWire,
                          private UploadWire,
                          private WebSocketWire,
                          public std::enable_shared_from_this<Connection<Stream>> {
@@ -100,7 +95,7 @@ class Connection final : public ConnectionBase,
         thread_(thread),
         stream_(std::move(stream)),
         client_(std::move(client)),
-        buffer_(server.options.header_bytes_max + kReadBytes),
+        buffer_(server.options.header_bytes_max + kSocketReadBytes),
         patience_(*thread.context),
         signal_(std::make_shared<Waker::Signal>(*thread.context)) {
     thread_.connections.insert(this);
@@ -132,8 +127,6 @@ class Connection final : public ConnectionBase,
   }
 
  private:
-  enum class BodyOutcome : std::uint8_t { kRead, kTooLarge, kBad, kNoMemory, kTimeout, kLost };
-
   HttpCounters& counters() { return server_.front.counters(); }
   // A connection is idle until it has sent the headers of a request. Allocates nothing.
   void set_idle(bool is_idle) {
@@ -239,7 +232,8 @@ class Connection final : public ConnectionBase,
       const std::size_t taken_max =
           plan.route->body_bytes_max > 0 ? plan.route->body_bytes_max : kIgnoredBodyBytesMax;
       const std::size_t read_max = std::max(taken_max, plan.route->refused_body_bytes_max);
-      const BodyOutcome outcome = co_await read_body(request, framing, read_max, memory);
+      BodyReader reader(server_.options, *thread_.context, *this, buffer_, memory);
+      const BodyOutcome outcome = co_await reader.read(request, framing, read_max);
       if (outcome == BodyOutcome::kLost) co_return false;
       const bool may_send_again =
           outcome == BodyOutcome::kNoMemory || outcome == BodyOutcome::kTimeout;
@@ -309,129 +303,16 @@ class Connection final : public ConnectionBase,
         true);
   }
 
-  static ApiError body_error(BodyOutcome outcome, std::size_t bytes_max, const Route& route) {
-    if (outcome == BodyOutcome::kTooLarge) return too_large(bytes_max, route.body_setting);
-    if (outcome == BodyOutcome::kNoMemory)
-      return {.status = 429,
-              .code = "BACKPRESSURE",
-              .message = "too many request bodies are being processed"};
-    // Shippers drop what gets a 408.
-    if (outcome == BodyOutcome::kTimeout)
-      return {.status = route.refusal != nullptr ? 503 : 408,
-              .code = "BAD_REQUEST",
-              .message = "the body arrived too slowly"};
-    return {.status = 400, .code = "BAD_REQUEST", .message = "bad chunked framing"};
-  }
-
   // --- Bodies
 
-  // Routes with large bodies unpack them themselves, on a worker.
-  static std::optional<ApiError> unpack_for(const Route& route, Request& request,
-                                            BodyMemory& memory) {
-    if (route.needs == auth::Permission::kIngest || route.body_bytes_max == 0) return std::nullopt;
-    if (!route.body_setting.empty()) return std::nullopt;
-    return unpack_body(request, route.body_bytes_max, [&](std::size_t bytes) {
-      return memory.grow(request.body_bytes + bytes, 0);
-    });
-  }
-
-  asio::awaitable<bool> ask_for_body(const Request& request) {
+  asio::awaitable<bool> ask_for_body(const Request& request) override {
     constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
     if (!request.headers.find("Expect") || buffer_.size() > 0 || http_1_0_) co_return true;
     co_return co_await write({asio::buffer(kContinue), {}});
   }
 
-  asio::awaitable<BodyOutcome> read_body(Request& request, const Framing& framing,
-                                         std::size_t bytes_max, BodyMemory& memory) {
-    if (framing.length > bytes_max) co_return BodyOutcome::kTooLarge;
-    if (!co_await ask_for_body(request)) co_return BodyOutcome::kLost;
-    body_started_ = std::chrono::steady_clock::now();
-    auto body = std::make_shared<std::string>();
-    const std::string_view encoding = request.headers.get("Content-Encoding");
-    // What will be unpacked may come to anything.
-    const std::size_t whole_bytes =
-        encoding.empty() ? static_cast<std::size_t>(framing.length) : std::string::npos;
-    BodyOutcome outcome = framing.chunked
-                              ? co_await read_chunked(*body, bytes_max, memory)
-                              : co_await read_length(*body, framing.length, memory, whole_bytes);
-    request.body_bytes = body->size();
-    const std::size_t unpacked = std::min(unpacked_bytes(*body, encoding), bytes_max + 1);
-    if (outcome == BodyOutcome::kRead && unpacked > 0 &&
-        !co_await has_room(memory, body->size() + unpacked, 0))
-      outcome = BodyOutcome::kNoMemory;
-    base::pad(*body, kBodyPaddingBytes);
-    request.body = std::move(body);
-    co_return outcome;
-  }
-
-  // Whether there is room for so much of a body. The client does not notice that it waits for
-  // others, but that it cannot send on.
-  asio::awaitable<bool> has_room(BodyMemory& memory, std::size_t bytes, std::size_t whole_bytes) {
-    const SteadyTime began = std::chrono::steady_clock::now();
-    while (!memory.grow(bytes, whole_bytes)) {
-      if (closing_ || std::chrono::steady_clock::now() - began >= server_.options.body_wait)
-        co_return false;
-      asio::steady_timer pause(*thread_.context, kWatchInterval);
-      error_code error;
-      co_await pause.async_wait(into(error));
-    }
-    body_started_ += std::chrono::steady_clock::now() - began;
-    co_return true;
-  }
-
-  asio::awaitable<BodyOutcome> read_length(std::string& body, std::uint64_t length,
-                                           BodyMemory& memory, std::size_t whole_bytes) {
-    std::size_t filled = 0;
-    while (filled < length) {
-      if (filled == body.size()) {
-        // The steps end at the length, so that little is copied from one to the next.
-        auto size = static_cast<std::size_t>(length);
-        while (size > std::max(kBodyStepBytes, kBodyGrowth * filled))
-          size = (size + kBodyGrowth - 1) / kBodyGrowth;
-        if (!co_await has_room(memory, size, whole_bytes)) co_return BodyOutcome::kNoMemory;
-        base::set_capacity(body, size + kBodyPaddingBytes);
-        body.resize(size);
-      }
-      if (buffer_.size() > 0) {
-        const std::size_t take = std::min(buffer_.size(), body.size() - filled);
-        std::memcpy(body.data() + filled, buffer_.data().data(), take);
-        buffer_.consume(take);
-        filled += take;
-        continue;
-      }
-      const auto [outcome, size] =
-          co_await read_some(asio::buffer(body.data() + filled, body.size() - filled), filled);
-      if (outcome != BodyOutcome::kRead) co_return outcome;
-      filled += size;
-    }
-    co_return BodyOutcome::kRead;
-  }
-
-  asio::awaitable<BodyOutcome> read_chunked(std::string& body, std::size_t bytes_max,
-                                            BodyMemory& memory) {
-    ChunkedDecoder decoder;
-    while (true) {
-      if (!co_await has_room(memory, body.size() + kReadBytes, std::string::npos))
-        co_return BodyOutcome::kNoMemory;
-      std::string_view in = received();
-      const std::size_t before = in.size();
-      const ChunkedDecoder::State state = decoder.feed(in, body, bytes_max + 1 - body.size());
-      buffer_.consume(before - in.size());
-      if (body.size() > bytes_max) co_return BodyOutcome::kTooLarge;
-      if (state == ChunkedDecoder::State::kDone) co_return BodyOutcome::kRead;
-      if (state == ChunkedDecoder::State::kBad) co_return BodyOutcome::kBad;
-      if (buffer_.size() > 0) continue;
-      const auto [outcome, size] = co_await read_some(buffer_.prepare(kReadBytes), body.size());
-      if (outcome != BodyOutcome::kRead) co_return outcome;
-      buffer_.commit(size);
-    }
-  }
-
-  // Some bytes of the body, of which `so_far` are there; within its deadline.
   asio::awaitable<std::pair<BodyOutcome, std::size_t>> read_some(asio::mutable_buffer room,
-                                                                 std::size_t so_far) {
-    const SteadyTime deadline = body_started_ + server_.options.body_grace +
-                                std::chrono::seconds(so_far / kBodyBytesPerSecond);
+                                                                 SteadyTime deadline) override {
     const auto left = deadline - std::chrono::steady_clock::now();
     if (left <= 0ns) co_return std::pair(BodyOutcome::kTimeout, std::size_t{0});
     be_patient(std::min<std::chrono::nanoseconds>(left, server_.options.idle_timeout));
@@ -443,6 +324,8 @@ class Connection final : public ConnectionBase,
     if (error) co_return std::pair(BodyOutcome::kLost, std::size_t{0});
     co_return std::pair(BodyOutcome::kRead, size);
   }
+
+  bool is_closing() const override { return closing_; }
 
   // --- Uploads
 
@@ -469,7 +352,7 @@ class Connection final : public ConnectionBase,
     expire_after(server_.options.idle_timeout);  // A thread that is late must not end the upload.
     error_code error;
     const std::size_t size =
-        co_await stream_.async_read_some(buffer_.prepare(kReadBytes), into(error));
+        co_await stream_.async_read_some(buffer_.prepare(kSocketReadBytes), into(error));
     stop_waiting();
     buffer_.commit(size);
     counters().bytes_received += size;
@@ -530,7 +413,7 @@ class Connection final : public ConnectionBase,
     transport(stream_).socket().shutdown(tcp::socket::shutdown_send, error);
     const SteadyTime end = std::chrono::steady_clock::now() + kLingerTime;
     buffer_.clear();
-    std::string waste(kReadBytes, '\0');
+    std::string waste(kSocketReadBytes, '\0');
     std::size_t dropped = 0;
     while (!error && dropped < kLingerBytesMax) {
       const auto left = end - std::chrono::steady_clock::now();
@@ -681,7 +564,6 @@ class Connection final : public ConnectionBase,
   std::shared_ptr<Waker::Signal> signal_;
   std::list<ConnectionBase*> busy_entry_{this};  // Holds entry_ while it is not in thread_.idle.
   const std::list<ConnectionBase*>::iterator entry_ = busy_entry_.begin();
-  SteadyTime body_started_;
   bool first_ = true;
   bool keep_alive_ = false;
   bool http_1_0_ = false;
