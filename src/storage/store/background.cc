@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "consensus/metadata/index_drops.h"
 #include "platform/base/backoff.h"
 #include "platform/base/random_id.h"
 #include "platform/base/runtime.h"
@@ -216,7 +217,7 @@ Result<> StoreImpl::compact(Compactor::Retry retry) {
   const metadata::StatePtr state = metadata_.state();
   // drop_expired() reports unreadable drops. A merge could revive what they hide.
   if (!index_drops(*state)) return {};
-  return compactor_.run(retry, visible_.of(state), retention_policy()->configured);
+  return compactor_.run(retry, expiry_.without_dropped(state), expiry_.policy()->configured);
 }
 
 Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
@@ -234,7 +235,7 @@ Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
   }
   // Each is worth doing when the one before fails.
   auto compacted = merges ? compact(retry) : Result<>();
-  auto dropped = drop_expired();
+  auto dropped = expiry_.drop_expired();
   garbage_.add_replaced_tables();
   garbage_.add_removed_segments();
   // What is deleted must not be named by the manifest that a rebuild would find, nor by a change

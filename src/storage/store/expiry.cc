@@ -1,4 +1,5 @@
-// Applies the retention policy to the store: what reads leave out, and what is deleted.
+#include "storage/store/expiry.h"
+
 #include <algorithm>
 #include <span>
 #include <utility>
@@ -6,7 +7,6 @@
 #include "consensus/metadata/expiry_plan.h"
 #include "consensus/metadata/views.h"
 #include "platform/base/rare_path.h"
-#include "storage/store/store_impl.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -45,7 +45,12 @@ Result<bool> record_view_gaps(metadata::MetadataStore& store, const metadata::Se
 
 }  // namespace
 
-retention::PolicyPtr StoreImpl::retention_policy() const {
+void Expiry::set_retention(RetentionOptions retention) {
+  const base::MutexLock lock(mutex_);
+  retention_ = std::move(retention);
+}
+
+retention::PolicyPtr Expiry::policy() const {
   if (options_.current_retention) return options_.current_retention();
   const base::MutexLock lock(mutex_);
   return retention::fixed_policy(retention_);
@@ -58,19 +63,19 @@ RetentionBorder border_at(const retention::Rules& rules, std::int64_t now_ns) {
   return border;
 }
 
-RetentionBorder StoreImpl::retention_border() const {
-  const retention::PolicyPtr policy = retention_policy();
-  return border_at(policy->enforced, options_.now().earliest_ns());
+RetentionBorder Expiry::border() const {
+  const retention::PolicyPtr current = policy();
+  return border_at(current->enforced, options_.now().earliest_ns());
 }
 
-ReadView StoreImpl::without_dropped(ReadView view) {
+ReadView Expiry::without_dropped(ReadView view) {
   if (metadata::StatePtr visible = visible_.filter(view.state()))
     view.restrict_to(std::move(visible));
   view.hide(metadata::hiding_filters(view.state()));
   return view;
 }
 
-Result<> StoreImpl::drop_expired() {
+Result<> Expiry::drop_expired() {
   const metadata::StatePtr state = metadata_.state();
   const metadata::IndexDrops drops = TRY(metadata::index_drops(*state));
   std::vector<metadata::View> views = TRY(metadata::stored_views(state->records));
@@ -90,15 +95,15 @@ Result<> StoreImpl::drop_expired() {
   const retention::Now now = options_.now();
   if (!now.is_known || (options_.may_expire && !options_.may_expire())) return {};
   // Hidden segments must not push live ones over a size limit.
-  const metadata::ExpiryPlan plan = metadata::plan_expiry(
-      visible_.of(state)->segments, retention_policy()->enforced, now.earliest_ns());
+  const metadata::ExpiryPlan plan =
+      metadata::plan_expiry(visible_.of(state)->segments, policy()->enforced, now.earliest_ns());
   for (const metadata::ExpiredSegments& group : plan.expired)
     TRY(delete_counted(group.segments, group.reason));
   return {};
 }
 
-Result<> StoreImpl::delete_segments(std::span<const metadata::SegmentPtr> segments,
-                                    std::string_view reason) {
+Result<> Expiry::delete_segments(std::span<const metadata::SegmentPtr> segments,
+                                 std::string_view reason) {
   constexpr std::size_t kSegmentsPerCommand = 10'000;
   while (!segments.empty() && !stopping_) {
     const auto some = segments.first(std::min(segments.size(), kSegmentsPerCommand));
@@ -114,7 +119,7 @@ Result<> StoreImpl::delete_segments(std::span<const metadata::SegmentPtr> segmen
     // A proposal that timed out may still commit, so the logged error says what it was about.
     auto after = metadata_.propose(command);
     if (!after) return std::move(after).error().in("deleting " + loss_text(loss));
-    counters_.dropped_segments += some.size();
+    dropped_segments_ += some.size();
     base::reached<"retention: segments dropped">();
     garbage_.add((*after)->version, std::move(keys));
     options_.on_deletion(

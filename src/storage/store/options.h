@@ -101,7 +101,7 @@ using RetentionOptions = retention::Rules;
 // Segments of one index that were deleted for one reason.
 struct Deletion {
   std::string index;
-  std::string_view reason;  // See expiry.h.
+  std::string_view reason;  // See expiry_plan.h.
   std::uint64_t segments = 0;
   std::uint64_t events = 0;
   std::uint64_t bytes = 0;

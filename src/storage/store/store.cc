@@ -71,11 +71,11 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
       compactor_(segments_, metadata, pins_, garbage_, rate_),
       erasure_({segments_, metadata, pins_, garbage_, manifest_, lease_, rate_, uploader_, tail_,
                 *wal_, *parking_, replicator_}),
+      expiry_(options_, metadata, garbage_, stopping_),
       disk_(options_.disk),
       last_append_(now_ns()),
       last_flush_(last_append_.load()),
-      last_log_failure_(kNever),
-      retention_(options_.retention) {
+      last_log_failure_(kNever) {
   commits_ = std::make_unique<GroupCommit>(
       *wal_, options_.wal, *options_.clock,
       GroupCommit::Handlers{[this](std::span<const LogEntry> entries) { written(entries); },
@@ -103,13 +103,13 @@ PartitionId StoreImpl::partition_of(std::string_view host) const {
 }
 
 ReadView StoreImpl::read_view() {
-  return without_dropped(tail_.read_view(retention_border(), pins_));
+  return expiry_.without_dropped(tail_.read_view(expiry_.border(), pins_));
 }
 
 ReadView StoreImpl::view_of(metadata::StatePtr state, std::vector<TailBatchPtr> tail) {
   auto pin = pins_.pin(state->version);
-  return without_dropped(
-      {std::move(state), {}, std::move(tail), retention_border(), std::move(pin)});
+  return expiry_.without_dropped(
+      {std::move(state), {}, std::move(tail), expiry_.border(), std::move(pin)});
 }
 
 Result<> StoreImpl::flush_now() {
@@ -126,11 +126,6 @@ Result<> StoreImpl::stage_now() {
   auto staged = flusher_.stage();
   if (staged) last_flush_ = now_ns();
   return staged;
-}
-
-void StoreImpl::set_retention(RetentionOptions retention) {
-  const base::MutexLock lock(mutex_);
-  retention_ = std::move(retention);
 }
 
 void StoreImpl::set_compaction_rate_limit(std::uint64_t bytes_per_second) {
@@ -229,7 +224,7 @@ StoreStats StoreImpl::stats() const {
   stats.compaction_backlog_segments = backlog.segments;
   stats.compaction_backlog_age = backlog.age;
   stats.is_compaction_behind = backlog.age >= compactor_.deadlines().problem;
-  stats.dropped_segments = counters_.dropped_segments;
+  stats.dropped_segments = expiry_.dropped_segments();
   stats.deleted_objects = garbage_.deleted();
   stats.manifest_bytes = metadata_.state()->segments.estimated_bytes();
   stats.manifest_bytes_max = options_.bucket.manifest_bytes_max;

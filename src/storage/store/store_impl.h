@@ -6,7 +6,6 @@
 #include <memory>
 #include <optional>
 
-#include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/level_8_end.h"
 #include "platform/base/mutex.h"
 #include "platform/base/thread.h"
@@ -15,6 +14,7 @@
 #include "storage/store/compaction/rate_limit.h"
 #include "storage/store/disk_guard.h"
 #include "storage/store/erasure/erasure.h"
+#include "storage/store/expiry.h"
 #include "storage/store/flush.h"
 #include "storage/store/group_commit.h"
 #include "storage/store/local_replicator.h"
@@ -52,7 +52,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   void set_takeover_grace(std::chrono::seconds grace) override { lease_.set_grace(grace); }
   Result<> maintain_now() override EXCLUDES(maintenance_mutex_);
   Result<> park_now() override;
-  void set_retention(RetentionOptions retention) override EXCLUDES(mutex_);
+  void set_retention(RetentionOptions rules) override { expiry_.set_retention(std::move(rules)); }
   void set_compaction_rate_limit(std::uint64_t bytes_per_second) override;
   Result<> health() const override;
   Result<> log_health() const override;
@@ -102,7 +102,6 @@ class StoreImpl final : public Store, public ReplicatedLog {
     std::atomic<std::uint64_t> bytes{0};
     std::atomic<std::uint64_t> duplicates{0};
     std::atomic<std::uint64_t> refused{0};
-    std::atomic<std::uint64_t> dropped_segments{0};
   };
 
   static constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::min();
@@ -157,17 +156,9 @@ class StoreImpl final : public Store, public ReplicatedLog {
   Result<> maintain(bool merges, Compactor::Retry retry) EXCLUDES(maintenance_mutex_);
   Result<> compact(Compactor::Retry retry) REQUIRES(maintenance_mutex_);
 
-  // --- expiry.cc
-  retention::PolicyPtr retention_policy() const EXCLUDES(mutex_);
-  RetentionBorder retention_border() const EXCLUDES(mutex_);
-  ReadView without_dropped(ReadView view);
-  Result<> drop_expired() REQUIRES(maintenance_mutex_);
-  Result<> delete_segments(std::span<const metadata::SegmentPtr> segments, std::string_view reason);
-
   const StoreOptions options_;
   metadata::MetadataStore& metadata_;
   Pins pins_;
-  metadata::VisibleStates visible_;
   LiveUploads uploads_;
   const SegmentContext segments_;
   std::unique_ptr<Wal> wal_;
@@ -187,13 +178,14 @@ class StoreImpl final : public Store, public ReplicatedLog {
   Garbage garbage_;
   Compactor compactor_;
   const Erasure erasure_;
+  std::atomic<bool> stopping_{false};
+  Expiry expiry_;  // Drops segments under maintenance_mutex_.
   mutable DiskGuard disk_;
   mutable UnflushedAge unflushed_age_;
   Counters counters_;
   std::atomic<std::int64_t> last_append_;       // Monotonic, ns.
   std::atomic<std::int64_t> last_flush_;        // The same.
   std::atomic<std::int64_t> last_log_failure_;  // The same; kNever once the log was written again.
-  std::atomic<bool> stopping_{false};
   std::atomic<bool> lacks_parking_room_{false};
   std::atomic<bool> is_idle_{false};         // Set under mutex_.
   std::atomic<std::size_t> retry_bytes_{0};  // Of all retries that wait.
@@ -202,7 +194,6 @@ class StoreImpl final : public Store, public ReplicatedLog {
   base::Mutex maintenance_mutex_;  // One round at a time.
   mutable base::Mutex mutex_;
   base::CondVar wake_;
-  RetentionOptions retention_ GUARDED_BY(mutex_);
   bool stopped_ GUARDED_BY(mutex_) = false;
   std::optional<Error> log_failure_ GUARDED_BY(mutex_);  // The last.
 
