@@ -25,7 +25,7 @@ lynxdb_module(cluster
           liveness/failure_detector.cc liveness/node_session.cc liveness/node_watch.cc liveness/port_probe.cc
           liveness/link_table.cc liveness/link_watch.cc rpc/probe_calls.cc
           membership/forming.cc membership/identity.cc membership/member_addresses.cc membership/voters.cc
-          membership/forced_group.cc membership/member_files.cc membership/quorum.cc membership/raft_metadata_healing.cc
+          membership/forced_group.cc membership/member_files.cc membership/quorum.cc membership/joiner.cc
           membership/raft_metadata.cc membership/raft_metadata_addresses.cc membership/raft_metadata_calls.cc membership/raft_metadata_tending.cc
           placement/balancing.cc placement/placement.cc placement/placement_loop.cc placement/planner.cc
           replica/answer_queue.cc replica/replica_host.cc route/cluster_reader.cc route/forwarder.cc route/leader_service.cc route/local_appends.cc route/write_router.cc

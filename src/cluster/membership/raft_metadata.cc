@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/membership/member_files.h"
 #include "cluster/membership/waiting.h"
 #include "platform/base/random_id.h"
 #include "platform/base/thread.h"
@@ -25,7 +26,7 @@ Result<std::unique_ptr<RaftMetadata>> RaftMetadata::start(io::FileSystem& files,
       new RaftMetadata(files, std::move(options), std::move(identity)));
   started->server_ = TRY(ClusterServer::start(started->options_.listen, *started,
                                               started->options_.tls, *started->options_.network));
-  TRY(started->resume(std::move(member)));
+  TRY(started->joiner_.resume(std::move(member)));
   started->watching_.start([raw = started.get()] {
     raw->watch_generation();
     return raw->options_.generation_interval;

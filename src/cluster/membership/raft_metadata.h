@@ -1,5 +1,5 @@
 // The metadata store of a cluster: this node's member of the Raft group, its way to the others, and
-// what keeps both in order. From its start on it forms or joins the group (forming.h), registers
+// what keeps both in order. From its start on it forms or joins the group (joiner.h), registers
 // what it learns, and, while it leads, creates the cluster and takes members in.
 //
 //   tending thread   forms, joins, keeps addresses and members up to date
@@ -18,11 +18,9 @@
 #include <vector>
 
 #include "cluster/consensus/raft_group.h"
-#include "cluster/membership/forming.h"
-#include "cluster/membership/generation.h"
 #include "cluster/membership/identity.h"
+#include "cluster/membership/joiner.h"
 #include "cluster/membership/member_addresses.h"
-#include "cluster/membership/member_files.h"
 #include "cluster/membership/metadata_engine.h"
 #include "cluster/membership/voters.h"
 #include "cluster/rpc/cluster_server.h"
@@ -77,7 +75,7 @@ struct RaftMetadataOptions {
 };
 
 // Thread-safe.
-class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
+class RaftMetadata final : public MetadataEngine, private ClusterHandlers, private Joiner::Host {
  public:
   // Listens, and forms or joins in the background. Asks the seeds first whether a copy of the
   // directory runs, which takes a second when one of them is silent. With damaged or superseded
@@ -120,7 +118,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
 
   // What the group's own member knows; nothing before there is one.
   std::optional<RaftView> view() const EXCLUDES(mutex_);
-  raft::NodeId raft_id() const EXCLUDES(mutex_);
+  raft::NodeId raft_id() const override EXCLUDES(mutex_);
 
  private:
   RaftMetadata(io::FileSystem& files, RaftMetadataOptions options, Identity identity);
@@ -144,14 +142,18 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   std::vector<Peer> known_members(const RaftGroup& group) const;
   bool is_for_leaders(const metadata::Command& command) const;
 
+  // --- Joiner::Host ------------------------------------------------------------------------------
+  Introduction introduction() const override EXCLUDES(mutex_);
+  std::shared_ptr<RaftGroup> group() const override EXCLUDES(mutex_);
+  std::vector<SeedAnswer> ask_seeds() override { return ask(seeds_); }
+  Result<> remember_cluster(const std::string& cluster_id) override EXCLUDES(mutex_);
+  void adopt(raft::NodeId raft_id, std::shared_ptr<RaftGroup> group) override EXCLUDES(mutex_);
+  void note(const std::string& why) override EXCLUDES(mutex_);
+  void give_up(const Error& error) override EXCLUDES(mutex_);
+
   // --- The tending thread ------------------------------------------------------------------------
   void tend();
-  void form();
   std::vector<SeedAnswer> ask(const std::vector<std::string>& addresses);
-  Result<> check_no_twins(raft::NodeId own_id, const std::vector<SeedAnswer>& answers);
-  Result<> found_group(const FormingDecision& decision);
-  Result<> join_group(const FormingDecision& decision);
-  Result<> start_group(raft::NodeId raft_id, bool is_new_group = false) EXCLUDES(mutex_);
   void keep_in_order(RaftGroup& group);
   void keep_addresses(const metadata::State& state);
   void learn_address(const std::vector<SeedAnswer>& answers) EXCLUDES(mutex_);
@@ -166,34 +168,17 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   std::string what_is_missing(const RaftGroup& group) const;
   void meet(const std::vector<raft::NodeId>& others, const std::vector<SeedAnswer>& answers);
   void meet_unknown_members(const std::vector<SeedAnswer>& answers);
-  Result<> remember_cluster(const std::string& cluster_id) EXCLUDES(mutex_);
   void create_cluster(RaftGroup& group, const metadata::State& state);
   void note_founding(const std::string& problem);
-  Result<> ask_to_join(const std::vector<std::string>& contacts, raft::NodeId own,
-                       raft::NodeId replaces);
-  void ask_again(const RaftView& view);
-  Result<> begin_anew() EXCLUDES(mutex_);
   void remove_members(RaftGroup& group, const RaftView& view, const metadata::State& state);
   void adjust_voters(RaftGroup& group, const RaftView& view, const metadata::State& state,
                      std::set<raft::NodeId> absent);
-  void note(const std::string& why) EXCLUDES(mutex_);
-  void give_up(const Error& error) EXCLUDES(mutex_);
   bool pause(std::chrono::milliseconds time) EXCLUDES(mutex_);
-
-  // --- Damage and recovery -----------------------------------------------------------------------
-  Result<> resume(Result<MemberFiles> member);
-  void refuse_files(std::string why);
-  Result<> rejoin_group(const FormingDecision& decision, const std::vector<SeedAnswer>& answers);
-  std::string why_not_admitted(const std::vector<SeedAnswer>& answers) const;
-  Generation newest_generation(const std::vector<SeedAnswer>& answers) const;
   void exit_if_superseded(Generation newest);
-  void watch_generation();
+  void watch_generation();  // On `watching_`.
   void diagnose_quorum(const RaftView& view, const std::vector<SeedAnswer>& answers)
       EXCLUDES(mutex_);
   void note_leader(const RaftView& view) EXCLUDES(mutex_);
-
-  std::shared_ptr<RaftGroup> group() const EXCLUDES(mutex_);
-  Introduction introduction() const EXCLUDES(mutex_);
 
   io::FileSystem& files_;
   const RaftMetadataOptions options_;
@@ -210,7 +195,6 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   std::string address_ GUARDED_BY(mutex_);
   raft::NodeId raft_id_ GUARDED_BY(mutex_);
   std::shared_ptr<RaftGroup> group_ GUARDED_BY(mutex_);
-  std::optional<RaftDisk::Opened> opened_;  // Until the group starts; the tending thread's.
   std::string waiting_for_ GUARDED_BY(mutex_);
   std::optional<Error> given_up_ GUARDED_BY(mutex_);
   // The last Raft message of each member that is_silent() was asked about.
@@ -227,9 +211,9 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   base::Mutex heartbeat_mutex_;
   HeartbeatHandler heartbeat_handler_ GUARDED_BY(heartbeat_mutex_);
 
-  // The tending thread's: what was wrong with founding; when it last knew who leads.
+  // The tending thread's.
+  Joiner joiner_{*this, files_, options_, links_, addresses_};
   std::string founding_problem_;
-  std::chrono::steady_clock::time_point lonely_since_ = base::steady_now();
   // Whether `address_` is final; where members introduced themselves; when it last reached
   // everybody whom it needs.
   bool knows_address_ = !options_.advertise_is_guess;
@@ -237,12 +221,6 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   std::chrono::steady_clock::time_point complete_since_ = base::steady_now();
   std::chrono::steady_clock::time_point led_at_ = base::steady_now();
   AbsentVoters absent_voters_;
-  std::string unusable_;  // Why the Raft files on the disk must not be used, or "".
-  const raft::NodeId rejoining_as_ = random_member_id();
-  Generation generation_min_ = 0;
-  metadata::Version committed_version_ = 0;
-  bool was_cut_ = false;
-  bool expects_peers_ = false;
   base::Thread tending_;
   base::PeriodicThread watching_;
 };

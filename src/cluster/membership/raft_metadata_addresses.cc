@@ -141,7 +141,7 @@ void RaftMetadata::seek_others(const RaftView& view) {
   for (const SeedAnswer& answer : answers)
     if (const auto alone = check_no_twin(introduction(), answer); !alone)
       return give_up(alone.error());
-  exit_if_superseded(newest_generation(answers));
+  exit_if_superseded(newest_generation(introduction().cluster_id, answers));
   meet(others, answers);
   meet_unknown_members(answers);
   if (view.leader == raft::kNobody) diagnose_quorum(view, answers);

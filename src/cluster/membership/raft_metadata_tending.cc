@@ -1,10 +1,11 @@
-// What keeps a member and its group in order: on the tending thread.
+// What keeps a member and its group in order: on the tending thread, except watch_generation().
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
+#include "cluster/membership/quorum.h"
 #include "cluster/membership/raft_metadata.h"
 #include "cluster/membership/voters.h"
 #include "cluster/membership/waiting.h"
@@ -20,8 +21,6 @@ using std::chrono::milliseconds;
 constexpr milliseconds kFormingPause{200};
 constexpr milliseconds kTendingPause{50};
 constexpr milliseconds kSettledPause{250};
-constexpr milliseconds kHelloTimeout{1000};
-constexpr milliseconds kJoinTimeout{3000};
 
 std::int64_t wall_ms() { return base::real_clock().wall_ns() / 1'000'000; }
 
@@ -35,7 +34,8 @@ void RaftMetadata::tend() {
       // A person has to act: what has been joined goes on, nothing else is begun.
       if (!pause(kFormingPause)) return;
     } else if (group == nullptr) {
-      form();
+      is_joining_ = true;
+      joiner_.form();
       if (!pause(kFormingPause)) return;
     } else {
       keep_in_order(*group);
@@ -48,34 +48,6 @@ void RaftMetadata::tend() {
   }
 }
 
-void RaftMetadata::form() {
-  is_joining_ = true;
-  const std::vector<SeedAnswer> answers = ask(seeds_);
-  auto decision = decide_forming(introduction(), answers);
-  if (!decision) return give_up(decision.error());
-  if (!unusable_.empty() && decision->kind != FormingDecision::Kind::kJoin)
-    return note(why_not_admitted(answers));
-  Result<> done;
-  switch (decision->kind) {
-    case FormingDecision::Kind::kWait:
-      return note(decision->why);
-    case FormingDecision::Kind::kFound:
-      for (const SeedAnswer& answer : answers)
-        if (!answer.introduction && options_.may_be_member(answer.address))
-          return note("waiting for seeds: " + answer.address +
-                      " is running, but there is no TLS connection to it yet");
-      done = found_group(*decision);
-      break;
-    case FormingDecision::Kind::kJoin:
-      done = unusable_.empty() ? join_group(*decision) : rejoin_group(*decision, answers);
-      break;
-  }
-  if (done) return;
-  const Error& error = done.error();
-  if (is_not_leader(error)) return note(why_not_admitted(answers));
-  note(error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion));
-}
-
 std::vector<SeedAnswer> RaftMetadata::ask(const std::vector<std::string>& addresses) {
   std::vector<SeedAnswer> answers(addresses.size());
   std::vector<base::Thread> asking;
@@ -83,7 +55,7 @@ std::vector<SeedAnswer> RaftMetadata::ask(const std::vector<std::string>& addres
   for (std::size_t i = 0; i < addresses.size(); ++i) {
     answers[i].address = addresses[i];
     asking.emplace_back([&, i] {
-      auto answer = links_.hello(addresses[i], own, in(kHelloTimeout));
+      auto answer = links_.hello(addresses[i], own, in(kSeedTimeout));
       if (answer) answers[i].introduction = *std::move(answer);
     });
   }
@@ -94,102 +66,13 @@ std::vector<SeedAnswer> RaftMetadata::ask(const std::vector<std::string>& addres
   return answers;
 }
 
-// Before this member says anything: a seed, or whoever lives where the others know this member; and
-// whether it is new enough to go on with them.
-Result<> RaftMetadata::check_no_twins(raft::NodeId own_id, const std::vector<SeedAnswer>& answers) {
-  const Introduction own = introduction();
-  std::set<std::string> others;
-  for (const SeedAnswer& answer : answers) {
-    TRY(check_no_twin(own, answer));
-    if (!answer.introduction) continue;
-    if (answer.introduction->cluster_id == own.cluster_id)
-      TRY(base::check_known(answer.introduction->feature_level, own.knows_level));
-    for (const Peer& peer : answer.introduction->members)
-      if (peer.raft_id == own_id) others.insert(peer.address);
-  }
-  for (const SeedAnswer& answer : answers) others.erase(answer.address);
-  for (const std::string& address : others) {
-    const auto answer = links_.hello(address, own, in(kHelloTimeout));
-    if (answer) TRY(check_no_twin(own, {.address = address, .introduction = *answer}));
-  }
-  return {};
-}
-
-Result<> RaftMetadata::found_group(const FormingDecision& decision) {
-  TRY(save_member_id(files_, member_directory(options_.directory), decision.founder));
-  TRY(opened_->disk->found(decision.founders));
-  opened_->restored.snapshot.configuration = decision.founders;
-  opened_->is_empty = false;
-  options_.log(Severity::kInfo,
-               fmt::format("metadata: founding a group of {} as member {}",
-                           decision.founders.voters.size(), decision.founder.value()));
-  return start_group(decision.founder, /*is_new_group=*/true);
-}
-
-// The id, and that there is a cluster, are on the disk before anybody hears of it: however this
-// ends, the node will not found a group, nor come with yet another id.
-Result<> RaftMetadata::join_group(const FormingDecision& decision) {
-  TRY(remember_cluster(decision.cluster_id));
-  const std::string directory = member_directory(options_.directory);
-  raft::NodeId id = TRY(read_member_id(files_, directory));
-  const raft::NodeId before = decision.founder == raft::kNobody ? id : decision.founder;
-  if (id.value() <= kFounderIdMax) {
-    id = random_member_id();
-    TRY(save_member_id(files_, directory, id));
-  }
-  TRY(ask_to_join(decision.contacts, id, before.value() <= kFounderIdMax ? before : raft::kNobody));
-  options_.log(Severity::kInfo, fmt::format("metadata: joined cluster {} as member {}",
-                                            decision.cluster_id, id.value()));
-  return start_group(id);
-}
-
-Result<> RaftMetadata::ask_to_join(const std::vector<std::string>& contacts, raft::NodeId own,
-                                   raft::NodeId replaces) {
-  const JoinRequest request{.node_name = options_.node_name,
-                            .incarnation = incarnation_,
-                            .cluster_id = introduction().cluster_id,
-                            .raft_id = own,
-                            .replaces = replaces,
-                            .address = address(),
-                            .meta = options_.may_vote,
-                            .knows_level = options_.knows_level};
-  Error last = not_leader();
-  for (const std::string& contact : contacts) {
-    auto joined = links_.join(contact, request, in(kJoinTimeout));
-    if (!joined) {
-      last = std::move(joined).error();
-      // Removed, or in need of another id: nobody will say otherwise.
-      if (last.code == ErrorCode::kNotFound || last.code == ErrorCode::kInvalidArgument)
-        return last;
-      continue;
-    }
-    for (const Peer& peer : joined->members)
-      if (peer.raft_id != own) addresses_.meet(peer.raft_id, peer.address);
-    return {};
-  }
-  return last;
-}
-
-Result<> RaftMetadata::start_group(raft::NodeId raft_id, bool is_new_group) {
-  RaftGroupOptions options = options_.group;
-  options.raft.id = raft_id;
-  if (!is_new_group)
-    options.raft.restart_patience_ticks =
-        static_cast<std::uint32_t>(options_.restart_patience / options.tick);
-  options.raft.log_was_cut = was_cut_ = opened_->was_cut;
-  options.raft.expects_peers = expects_peers_;
-  options.committed_version = committed_version_;
-  options.send = [this](const raft::Message& message) { links_.send(message); };
-  options.failed = [this](const Error& error) { give_up(error); };
-  std::shared_ptr<RaftGroup> group =
-      TRY(RaftGroup::start(*std::exchange(opened_, std::nullopt), std::move(options)));
+void RaftMetadata::adopt(raft::NodeId raft_id, std::shared_ptr<RaftGroup> group) {
   const base::MutexLock lock(mutex_);
   raft_id_ = raft_id;
   group_ = std::move(group);
   is_joining_ = false;
   waiting_for_ = "waiting for a majority of its nodes";
   changed_.notify_all();
-  return {};
 }
 
 void RaftMetadata::keep_in_order(RaftGroup& group) {
@@ -201,7 +84,7 @@ void RaftMetadata::keep_in_order(RaftGroup& group) {
   }
   note_leader(view);
   seek_others(view);
-  ask_again(view);
+  joiner_.ask_again(view);
   std::set<raft::NodeId> absent = absent_voters_.update(*state, view.members, base::steady_now());
   if (view.role != raft::Role::kLeader) return;
   create_cluster(group, *state);
@@ -261,40 +144,6 @@ void RaftMetadata::create_cluster(RaftGroup& group, const metadata::State& state
   }
 }
 
-// Until the group's log says that this node belongs to it: the leader that took it in may have died
-// before anybody knew. Members that hear of no leader ask as well: they may have been removed.
-void RaftMetadata::ask_again(const RaftView& view) {
-  constexpr milliseconds kPatience{3000};
-  const auto now = base::steady_now();
-  if (view.leader != raft::kNobody) lonely_since_ = now;
-  const bool is_member = view.members.is_member(raft_id());
-  if (view.leader != raft::kNobody || (is_member && now < lonely_since_ + kPatience)) return;
-  lonely_since_ = now;
-  std::vector<std::string> contacts = seeds_;
-  std::erase(contacts, address());
-  const auto asked = ask_to_join(contacts, raft_id(), raft::kNobody);
-  if (asked) return;
-  if (asked.error().code == ErrorCode::kNotFound) give_up(asked.error());
-  if (asked.error().code != ErrorCode::kInvalidArgument) return;
-  if (const auto begun = begin_anew(); !begun) give_up(begun.error());
-}
-
-// A founder that had to give way, because it was taken for gone: its id is nobody's any more. What
-// it has of the log stays; under a new id it never voted.
-Result<> RaftMetadata::begin_anew() {
-  const std::string directory = member_directory(options_.directory);
-  const raft::NodeId id = random_member_id();
-  options_.log(
-      Severity::kWarning,
-      fmt::format(
-          "metadata: member {} was replaced by another node: this node rejoins as member {}",
-          raft_id().value(), id.value()));
-  TRY(save_member_id(files_, directory, id));
-  group()->stop();
-  opened_ = TRY(RaftDisk::open(files_, {.directory = directory}));
-  return start_group(id);
-}
-
 // Those whose nodes were removed: they would count for majorities for ever.
 void RaftMetadata::remove_members(RaftGroup& group, const RaftView& view,
                                   const metadata::State& state) {
@@ -329,6 +178,60 @@ void RaftMetadata::adjust_voters(RaftGroup& group, const RaftView& view,
     if (node.raft_id == change->node.value())
       options_.log(Severity::kInfo, fmt::format("metadata: node '{}' is {} a voter", node.name,
                                                 votes ? "now" : "no longer"));
+}
+
+// Its state cannot be replaced under a running node.
+void RaftMetadata::exit_if_superseded(Generation newest) {
+  const auto view = this->view();
+  if (!view || !is_superseded(raft_id(), {view->last, view->last_term}, newest)) return;
+  give_up(Error{ErrorCode::kConflict, kSuperseded,
+                "start it again: it keeps its events, and rejoins as a new member"});
+}
+
+// An old majority that cannot reach the survivor learns of the recovery from the object store. It
+// has fenced that node, so a complete cluster need not ask.
+void RaftMetadata::watch_generation() {
+  const metadata::StatePtr state = this->state();
+  if (std::ranges::any_of(state->nodes, [](const auto& node) { return node.second.fenced; }))
+    exit_if_superseded(options_.stored_generation(state->cluster_id));
+}
+
+void RaftMetadata::diagnose_quorum(const RaftView& view, const std::vector<SeedAnswer>& answers) {
+  const metadata::StatePtr state = this->state();
+  const Introduction own = introduction();
+  // A doubt is normal while the voters are comparing their logs.
+  const bool is_overdue = base::steady_now() - led_at_ > 2 * options_.restart_patience;
+  std::vector<VoterStatus> voters;
+  for (const raft::NodeId voter : view.members.voters) {
+    const std::string at = links_.address_of(voter);
+    const auto answer = std::ranges::find(answers, at, &SeedAnswer::address);
+    VoterStatus status{.name = at};
+    if (voter == own.raft_id) {
+      status = {own.node_name, voter_state(own, own.cluster_id)};
+    } else if (answer != answers.end()) {
+      status.state = voter_state(answer->introduction, own.cluster_id);
+    }
+    if (status.state == VoterState::kInDoubt && !is_overdue) status.state = VoterState::kReady;
+    for (const auto& [id, node] : state->nodes)
+      if (node.raft_id == voter.value()) status.name = node.name;
+    voters.push_back(std::move(status));
+  }
+  std::optional<Error> found = own.cluster_id.empty() ? std::nullopt : quorum_problem(voters);
+  {
+    const base::MutexLock lock(mutex_);
+    const bool is_known = found && quorum_problem_ && found->message == quorum_problem_->message;
+    quorum_problem_ = found;
+    if (!found || is_known) return;
+  }
+  options_.log(Severity::kError, "metadata: " + found->message + "; " + found->suggestion);
+}
+
+void RaftMetadata::note_leader(const RaftView& view) {
+  if (view.leader == raft::kNobody) return;
+  led_at_ = base::steady_now();
+  if (view.is_confirmed) joiner_.forget_cut();
+  const base::MutexLock lock(mutex_);
+  quorum_problem_.reset();
 }
 
 void RaftMetadata::note(const std::string& why) {

@@ -11,6 +11,8 @@ namespace lynxdb::cluster {
 
 // Between two looks for a leader.
 inline constexpr std::chrono::milliseconds kLeaderPause{20};
+// For a seed to introduce itself.
+inline constexpr std::chrono::milliseconds kSeedTimeout{1000};
 // For one change of the group.
 inline constexpr std::chrono::milliseconds kChangeTimeout{2000};
 
