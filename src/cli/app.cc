@@ -8,15 +8,13 @@
 #include <climits>
 #include <csignal>
 #include <optional>
+#include <ranges>
 #include <span>
 #include <string_view>
 #include <utility>
 
-#include "cli/alerts/alert_actions.h"
 #include "cli/arguments/file_words.h"
-#include "cli/backup/location.h"
 #include "cli/command.h"
-#include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
 #include "cli/query/pipe_input.h"
 #include "platform/base/suggest.h"
@@ -41,33 +39,30 @@ struct Request {
   std::string hint;
 };
 
+// The flags of a search, bound to `arguments`.
+FlagSet search_flags(Arguments& arguments) {
+  FlagSet flags;
+  declare_global_flags(flags, arguments);
+  kQueryCommand.declare_flags(flags, arguments);
+  return flags;
+}
+
 // Knows every flag, so that `lynxdb --since 1h query ...` finds the command behind the value.
 std::optional<std::size_t> command_position(std::span<const std::string> arguments) {
   Arguments unused;
-  FlagSet flags;
-  declare_global_flags(flags, unused);
-  kQueryCommand.declare_flags(flags, unused);
-  return flags.first_positional(arguments);
+  return search_flags(unused).first_positional(arguments);
 }
 
 // `lynxdb --sever URL query`: what looks like a command is the value of a flag that is misspelt.
 std::optional<Error> misspelt_flag(std::span<const std::string> before_command) {
   Arguments unused;
-  FlagSet flags;
-  declare_global_flags(flags, unused);
-  kQueryCommand.declare_flags(flags, unused);
-  return flags.unknown_flag(before_command);
+  return search_flags(unused).unknown_flag(before_command);
 }
 
 bool has_index_flag(std::span<const std::string> arguments) {
   return std::ranges::any_of(arguments, [](const std::string& argument) {
     return argument == "--index" || argument.starts_with("--index=");
   });
-}
-
-// One that a search of files or a pipe does not take.
-bool has_flag_of_command(std::span<const std::string> arguments) {
-  return misspelt_flag(arguments) || has_index_flag(arguments);
 }
 
 bool has_flag(std::span<const std::string> arguments, std::string_view name,
@@ -100,35 +95,6 @@ bool has_server_flag(std::span<const std::string> arguments) {
   });
 }
 
-// `lynxdb shippers app.log` and `... | lynxdb shippers` were searches before the command existed.
-bool searches_for_shippers(const StandardStreams& streams, std::span<const std::string> arguments,
-                           std::size_t position) {
-  if (arguments[position] != kShippersCommand.name || has_server_flag(arguments) ||
-      has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
-      std::ranges::count(arguments, "--refused") > 0)
-    return false;
-  return has_input(streams, arguments) || has_file_behind(arguments, position);
-}
-
-// So were `lynxdb usage app.log`, `lynxdb pipelines app.log` and `... | lynxdb usage`.
-bool searches_for_ingest_word(const StandardStreams& streams,
-                              std::span<const std::string> arguments, std::size_t position) {
-  const bool is_pipelines = arguments[position] == kPipelinesCommand.name;
-  if ((!is_pipelines && arguments[position] != kUsageCommand.name) || has_server_flag(arguments) ||
-      has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
-      has_flag_of_command(arguments))
-    return false;
-  const auto rest = arguments.subspan(position + 1);
-  const std::optional<std::size_t> next = command_position(rest);
-  if (is_pipelines && next && rest[*next] == "test") {
-    // A directory named `test` may be what is searched.
-    const auto operands = rest.subspan(*next + 1);
-    const std::optional<std::size_t> first = command_position(operands);
-    return names_file("test") && !(first && names_definitions(operands[*first]));
-  }
-  return has_input(streams, arguments) || has_file_behind(arguments, position);
-}
-
 // What is no command's name, and has something to search: a file, even one that is missing, or a
 // server.
 bool reads_as_query(std::span<const std::string> arguments, std::size_t position) {
@@ -141,97 +107,10 @@ bool reads_as_query(std::span<const std::string> arguments, std::size_t position
          command_position(arguments.subspan(position + 1)).has_value();
 }
 
-// `apply` and `definitions` remain searches unless what follows them suits the command.
-bool searches_for_catalog_word(const StandardStreams& streams,
-                               std::span<const std::string> arguments, std::size_t position) {
-  const bool is_apply = arguments[position] == kApplyCommand.name;
-  if ((!is_apply && arguments[position] != kDefinitionsCommand.name) ||
-      has_server_flag(arguments) || has_flag(arguments, "--help", "-h") ||
-      has_flag(arguments, "--dry-run", "--prune") || has_flag(arguments, "--yes", "-p"))
-    return false;
-  const auto rest = arguments.subspan(position + 1);
-  const std::optional<std::size_t> next = command_position(rest);
-  if (!next) return has_input(streams, arguments);
-  const std::string& word = rest[*next];
-  if (is_apply) return !names_definitions(word);
-  return word != "list" && word != "export" && word != "check" &&
-         (names_file(word) || looks_like_path(word));
-}
-
-// `lynxdb alerts app.log` and `... | lynxdb mv` search for the word.
-bool searches_for_alerts_or_mv(const StandardStreams& streams,
-                               std::span<const std::string> arguments, std::size_t position) {
-  const bool is_mv = arguments[position] == kMvCommand.name;
-  if ((!is_mv && arguments[position] != kAlertsCommand.name) || has_server_flag(arguments) ||
-      has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
-      has_flag_of_command(arguments))
-    return false;
-  const auto rest = arguments.subspan(position + 1);
-  const std::optional<std::size_t> next = command_position(rest);
-  if (!next) return has_input(streams, arguments);
-  const std::string& word = rest[*next];
-  return !(is_mv ? is_mv_action(word) : is_alert_action(word)) &&
-         (names_file(word) || looks_like_path(word));
-}
-
-// `lynxdb cache app.log` and `... | lynxdb dashboards` are searches: they name no action.
-bool searches_instead_of_action(const StandardStreams& streams,
-                                std::span<const std::string> arguments, std::size_t position) {
-  const Command* const command = find_command(arguments[position]);
-  if ((command != &kCacheCommand && command != &kDashboardsCommand &&
-       command != &kLookupsCommand) ||
-      has_server_flag(arguments) || has_flag(arguments, "--profile", "-p") ||
-      has_flag(arguments, "--help", "-h"))
-    return false;
-  for (const char* action : {"list", "show", "stats", "clear", "get", "put", "delete"})
-    if (std::ranges::count(arguments.subspan(position + 1), action) > 0) return false;
-  return has_input(streams, arguments) || has_file_behind(arguments, position);
-}
-
-bool is_delete_word(std::string_view word) {
-  return word == kDeleteCommand.name || word == kDeletesCommand.name;
-}
-
-// `lynxdb delete app.log` and `... | lynxdb delete` are searches. The command needs --index.
-bool searches_for_delete_word(const StandardStreams& streams,
-                              std::span<const std::string> arguments, std::size_t position) {
-  if (!is_delete_word(arguments[position]) || has_flag(arguments, "--help", "-h") ||
-      has_flag_of_command(arguments))
-    return false;
-  if (arguments[position] == kDeleteCommand.name)
-    return has_input(streams, arguments) || has_file_behind(arguments, position);
-  const auto is_id = [](const std::string& word) { return word.starts_with("del_"); };
-  if (has_server_flag(arguments) || has_flag(arguments, "--profile", "-p")) return false;
-  return has_file_behind(arguments, position) ||
-         (has_input(streams, arguments) && std::ranges::none_of(arguments, is_id));
-}
-
-bool is_backup_word(std::string_view word) {
-  return word == "backup" || word == "restore" || word == "verify";
-}
-
-// `lynxdb backup app.log` and `... | lynxdb restore` are searches, too.
-bool searches_for_backup_word(const StandardStreams& streams,
-                              std::span<const std::string> arguments, std::size_t position) {
-  const std::string& word = arguments[position];
-  if (!is_backup_word(word) || has_server_flag(arguments) ||
-      has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
-      has_flag_of_command(arguments))
-    return false;
-  const auto rest = arguments.subspan(position + 1);
-  const std::optional<std::size_t> next = command_position(rest);
-  if (!next) return has_input(streams, arguments);
-  const std::string& operand = rest[*next];
-  if (word == "backup")
-    for (const char* action : {"create", "list", "verify", "delete"})
-      if (operand == action) return false;
-  if (is_backup_location(operand)) return false;
-  // A restore from an unmounted disk must not pass as a search of an empty directory.
-  const auto status = io::posix().status(operand);
-  if (word == "restore" && status && status->is_directory &&
-      std::ranges::any_of(arguments, [](const auto& flag) { return flag.starts_with("--config"); }))
-    return false;
-  return names_file(operand);
+bool is_among(std::string_view word, std::string_view list) {
+  return std::ranges::any_of(std::views::split(list, ' '), [&](const auto& listed) {
+    return word == std::string_view(listed.begin(), listed.end());
+  });
 }
 
 // Waits for the first byte or the end, and consumes nothing.
@@ -262,6 +141,16 @@ std::vector<std::string_view> all_command_names() {
   std::vector<std::string_view> names;
   for (const Command* command : commands()) names.push_back(command->name);
   names.insert(names.end(), unbuilt_commands().begin(), unbuilt_commands().end());
+  return names;
+}
+
+// The commands that a similar word is taken for a typo of. Logs are full of words like the others.
+std::vector<std::string_view> names_for_typos() {
+  std::vector<std::string_view> names;
+  for (const Command* command : commands())
+    if (!command->search_word &&
+        !is_among(command->name, "login logout tail top jobs saved save run"))
+      names.push_back(command->name);
   return names;
 }
 
@@ -303,25 +192,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   if (!position) return without_command(streams, std::move(arguments));
   const std::string word = arguments[*position];
   Request request;
-  request.command = find_command(word);
-  if (searches_for_catalog_word(streams, arguments, *position)) request.command = nullptr;
-  if (searches_for_alerts_or_mv(streams, arguments, *position)) request.command = nullptr;
-  if (searches_for_backup_word(streams, arguments, *position)) request.command = nullptr;
-  if (searches_for_delete_word(streams, arguments, *position)) request.command = nullptr;
-  if (searches_instead_of_action(streams, arguments, *position)) request.command = nullptr;
-  // Without --stdio, `lynxdb mcp app.log` and `... | lynxdb mcp` search for the word.
-  if (word == "mcp" && std::ranges::count(arguments, "--stdio") == 0 &&
-      !has_server_flag(arguments) && !has_flag(arguments, "--help", "-h") &&
-      (has_input(streams, arguments) || has_file_behind(arguments, *position)))
-    request.command = nullptr;
-  // Without an action this is a search for the word: `lynxdb keys app.log`, `... | lynxdb keys`.
-  if (word == "keys" && !has_flag(arguments, "--help", "-h")) {
-    const auto rest = std::span(arguments).subspan(*position + 1);
-    const std::optional<std::size_t> next = command_position(rest);
-    if (next ? names_file(rest[*next]) : has_input(streams, arguments)) request.command = nullptr;
-  }
-  if (searches_for_shippers(streams, arguments, *position)) request.command = nullptr;
-  if (searches_for_ingest_word(streams, arguments, *position)) request.command = nullptr;
+  if (!searches_for_command_word(streams, arguments)) request.command = find_command(word);
   if (request.command != nullptr) {
     arguments.erase(arguments.begin() + static_cast<std::ptrdiff_t>(*position));
     request.arguments = std::move(arguments);
@@ -330,23 +201,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   if (word == kVerifyCommand.name) TRY(check_verify_has_input(arguments, *position));
   const auto unbuilt = unbuilt_commands();
   const bool is_unbuilt = std::ranges::find(unbuilt, word) != unbuilt.end();
-  std::vector<std::string_view> names = all_command_names();
-  std::erase_if(names, [&](std::string_view name) {
-    if (name == kApplyCommand.name || name == kDefinitionsCommand.name) return true;
-    if (is_backup_word(name) || name == kAlertsCommand.name) return true;
-    if (is_delete_word(name)) return true;
-    if (name == kCacheCommand.name || name == kDashboardsCommand.name) return true;
-    if (name == kLookupsCommand.name || name == kMvCommand.name) return true;
-    if (name == kPipelinesCommand.name || name == kUsageCommand.name) return true;
-    // Logs are full of words like these.
-    constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top",
-                                                "jobs", "saved", "save",   "run",  "shippers"};
-    return std::ranges::count(kPlainWords, name) > 0 ||
-           std::ranges::find(unbuilt, name) != unbuilt.end();
-  });
-  std::erase(names, kMcpCommand.name);  // "tcp" and "scp" are not typos.
-  if (word == "export") names.clear();  // Nor is this one.
-  const auto nearest = base::suggest(word, names);
+  const auto nearest = word == "export" ? std::nullopt : base::suggest(word, names_for_typos());
   // `lynxdb ingst app.log` is no search for "ingst".
   const bool is_query = has_input(streams, arguments) ||
                         (!nearest && has_file_behind(arguments, *position)) ||
@@ -416,6 +271,39 @@ void hint_at_file(const Session& session, const Command& command) {
 }
 
 }  // namespace
+
+bool searches_for_command_word(const StandardStreams& streams,
+                               std::span<const std::string> arguments) {
+  const std::optional<std::size_t> position = command_position(arguments);
+  if (!position) return false;
+  const std::string& word = arguments[*position];
+  const Command* const command = find_command(word);
+  if (command == nullptr || !command->search_word) return false;
+  const SearchWord& declared = *command->search_word;
+  if (word != command->name && !declared.includes_alias) return false;
+
+  std::vector<std::string> rest(arguments.begin(), arguments.end());
+  rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(*position));
+  Arguments search;
+  auto operands = search_flags(search).parse(rest);
+  const auto marks_command = [&](std::string_view flag) {
+    return is_among(flag.substr(0, flag.find('=')), declared.flags);
+  };
+  // Files and pipes have no indexes, so --index is the command's.
+  if (!operands || search.help || search.index || std::ranges::any_of(rest, marks_command))
+    return false;
+
+  search.positionals = *std::move(operands);
+  if (search.positionals.empty()) return has_input(streams, arguments);
+  const std::string& first = search.positionals.front();
+  if (is_among(first, declared.actions)) return false;
+  const bool is_behind_dashes = !command_position(rest);
+  if (is_behind_dashes ? !has_input(streams, arguments)
+                       : declared.owns_paths != nullptr && declared.owns_paths(search))
+    return false;
+  // Of `-f * error`, a shell may make `-f app.log cache error`.
+  return names_file(first) || looks_like_path(first) || (!search.files.empty() && names_file(word));
+}
 
 int run(std::vector<std::string> arguments) {
   Session session;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,9 +12,15 @@
 
 namespace lynxdb::cli {
 
-using AlertOperands = std::span<const std::string>;
+struct AlertsFlags {
+  std::optional<std::string> group;
+  std::optional<std::string> history_limit;
+  std::optional<std::string> silence_for;
+  std::optional<std::string> description;
+  std::optional<std::string> expect;
+};
 
-bool is_alert_action(std::string_view word);
+using AlertOperands = std::span<const std::string>;
 
 int list_alert_rules(const Session& session, AlertOperands operands);
 int show_alert_history(const Session& session, AlertOperands operands);

@@ -84,7 +84,7 @@ int list_alert_rules(const Session& session, AlertOperands operands) {
   std::vector<std::string> rules = alert_items(*answer.data, "rules");
   if (rules.empty())
     session.console.hint("there are no alert rules; add some with lynxdb apply FILE");
-  const std::optional<std::string>& group = session.arguments.group;
+  const std::optional<std::string>& group = session.arguments.own<AlertsFlags>().group;
   std::erase_if(rules, [&](const std::string& rule) {
     return (group && json_string_member(rule, "group") != *group) ||
            (!operands.empty() &&
@@ -103,14 +103,15 @@ int list_alert_rules(const Session& session, AlertOperands operands) {
 
 int show_alert_history(const Session& session, AlertOperands operands) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<AlertsFlags>();
   if (arguments.since && arguments.from) {
     session.console.error("--since and --from cannot be combined", "use one of them");
     return kExitUsage;
   }
-  const std::string limit = arguments.history_limit.value_or("100");
+  const std::string limit = own.history_limit.value_or("100");
   std::vector<std::pair<std::string, std::string>> parameters = {{"limit", limit}};
   if (!operands.empty()) parameters.emplace_back("rule", operands[0]);
-  if (arguments.group) parameters.emplace_back("group", *arguments.group);
+  if (own.group) parameters.emplace_back("group", *own.group);
   if (const auto& since = arguments.since)
     parameters.emplace_back("from", since->starts_with('-') ? *since : "-" + *since);
   if (arguments.from) parameters.emplace_back("from", *arguments.from);

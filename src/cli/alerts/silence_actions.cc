@@ -30,11 +30,10 @@ Result<std::map<std::string, std::string>> silence_labels(AlertOperands words) {
 Result<std::string> silence_request(const Arguments& arguments, AlertOperands operands) {
   std::string body;
   event::JsonWriter out(body);
-  out.begin_object()
-      .member("rule", operands[0])
-      .member("for", arguments.silence_for.value_or("1h"));
-  if (arguments.group) out.member("group", *arguments.group);
-  if (arguments.description) out.member("comment", *arguments.description);
+  const auto& own = arguments.own<AlertsFlags>();
+  out.begin_object().member("rule", operands[0]).member("for", own.silence_for.value_or("1h"));
+  if (own.group) out.member("group", *own.group);
+  if (own.description) out.member("comment", *own.description);
   out.name("labels").begin_object();
   for (const auto& [name, value] : TRY(silence_labels(operands.subspan(1))))
     out.member(name, value);

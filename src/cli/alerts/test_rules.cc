@@ -185,7 +185,8 @@ int compare_with_expectations(const Session& session, const TestRows& expected, 
     return kExitOk;
   }
   session.console.print(differences);
-  session.console.error("the alerts differ from " + session.arguments.expect.value_or(""));
+  session.console.error("the alerts differ from " +
+                        session.arguments.own<AlertsFlags>().expect.value_or(""));
   return kExitFailure;
 }
 
@@ -200,8 +201,8 @@ int test_alert_rules(const Session& given, AlertOperands operands) {
   const RuleWarnings warnings = warn_of_rule_mistakes(session, *loaded);
   const Result<query::QueryOptions> options = query_options(session);
   if (!options) return usage_error(session, options.error());
-  const Result<TestRows> expected =
-      session.arguments.expect ? read_expectations(*session.arguments.expect) : TestRows();
+  const auto& own = session.arguments.own<AlertsFlags>();
+  const Result<TestRows> expected = own.expect ? read_expectations(*own.expect) : TestRows();
   if (!expected) return usage_error(session, expected.error());
   std::string report;
   if (choose_mode(session) == Mode::kServer) {
@@ -217,11 +218,10 @@ int test_alert_rules(const Session& given, AlertOperands operands) {
     report = *tested;
   }
   const TestRows rows = test_rows(report);
-  const int printed = session.arguments.expect || rows.empty()
-                          ? kExitOk
-                          : print_alert_items(session, rows, test_table_row);
+  const int printed =
+      own.expect || rows.empty() ? kExitOk : print_alert_items(session, rows, test_table_row);
   const bool is_complete = summarize_test(session, report, warnings);
-  if (!session.arguments.expect) return printed;
+  if (!own.expect) return printed;
   if (is_complete) return compare_with_expectations(session, *expected, rows);
   session.console.error("an incomplete result cannot be compared with --expect");
   return kExitFailure;

@@ -122,5 +122,39 @@ TEST(Flags, FirstPositionalPassesOverValues) {
   EXPECT_EQ(flags.first_positional(none), std::nullopt);
 }
 
+struct SampleFlags {
+  std::optional<std::string> keep;
+};
+
+struct OtherSampleFlags {
+  bool force = false;
+};
+
+TEST(Flags, OfACommandAreReadFromItsOwnStruct) {
+  Arguments arguments;
+  FlagSet flags;
+  flags.value("--keep", "N", arguments.declare<SampleFlags>().keep, "");
+  flags.toggle("--force", arguments.declare<OtherSampleFlags>().force, "");
+  const std::vector<std::string> args = {"--keep", "3", "--force"};
+  ASSERT_TRUE(flags.parse(args).has_value());
+  EXPECT_EQ(arguments.own<SampleFlags>().keep, "3");
+  EXPECT_TRUE(arguments.own<OtherSampleFlags>().force);
+}
+
+TEST(Flags, OfAnotherCommandAreNotGiven) {
+  Arguments arguments;
+  arguments.declare<SampleFlags>().keep = "3";
+  EXPECT_FALSE(arguments.own<OtherSampleFlags>().force);
+}
+
+TEST(Flags, OfACommandAreCopiedWithTheArguments) {
+  Arguments arguments;
+  arguments.declare<SampleFlags>().keep = "3";
+  Arguments copy = arguments;
+  EXPECT_EQ(copy.declare<SampleFlags>().keep, "3");
+  copy.declare<SampleFlags>().keep.reset();
+  EXPECT_EQ(arguments.own<SampleFlags>().keep, "3");
+}
+
 }  // namespace
 }  // namespace lynxdb::cli

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "cli/arguments/file_words.h"
 #include "node/storage_options.h"
 #include "platform/config/server_config.h"
 #include "platform/io/local_object_store.h"
@@ -15,6 +16,11 @@ namespace {
 
 constexpr std::string_view kS3Scheme = "s3://";
 constexpr std::string_view kFileScheme = "file://";
+
+struct LocationFlags {
+  std::optional<std::string> endpoint;
+  std::optional<std::string> region;
+};
 
 Error invalid_backup_location() {
   return Error{ErrorCode::kInvalidArgument, "invalid backup location",
@@ -50,9 +56,10 @@ Result<std::unique_ptr<io::ObjectStore>> open_bucket(const Session& session,
   options.bucket = path.substr(0, path.find('/'));
   options.prefix = path.substr(options.bucket.size());
   if (options.bucket.empty()) return invalid_backup_location();
-  options.region = session.arguments.region.value_or(options.region);
-  if (session.arguments.endpoint) {
-    options.endpoint = *session.arguments.endpoint;
+  const auto& own = session.arguments.own<LocationFlags>();
+  options.region = own.region.value_or(options.region);
+  if (own.endpoint) {
+    options.endpoint = *own.endpoint;
     options.force_path_style = true;
   }
   return std::unique_ptr<io::ObjectStore>(TRY(s3::S3ObjectStore::open(options)));
@@ -70,15 +77,17 @@ Result<BackupLocation> open_backup_location(const Session& session, const std::s
   return BackupLocation{*std::move(store), *repository};
 }
 
-bool is_backup_location(const std::string& word) {
-  return word.starts_with(kS3Scheme) || word.starts_with(kFileScheme) ||
+bool names_backup_location(const Arguments& arguments) {
+  const std::string& word = arguments.positionals.front();
+  return word.starts_with(kS3Scheme) || word.starts_with(kFileScheme) || !names_file(word) ||
          io::posix().status(word + "/" + std::string(backup::kRepositoryMarker)).has_value();
 }
 
 void declare_location_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--endpoint", "URL", arguments.endpoint,
+  auto& own = arguments.declare<LocationFlags>();
+  flags.value("--endpoint", "URL", own.endpoint,
               "S3 service that holds the backups (default: storage.s3_endpoint, or AWS)");
-  flags.value("--region", "NAME", arguments.region, "region of the backup bucket");
+  flags.value("--region", "NAME", own.region, "region of the backup bucket");
 }
 
 }  // namespace lynxdb::cli

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "cli/cluster/cluster_flags.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "consensus/metadata/live_objects.h"
@@ -150,7 +151,7 @@ Result<> check(const RebuildSource& source, bool accept_loss) {
 
 void report_keys(const Session& session, const RebuildSource& source) {
   if (source.state.keys.empty()) return;
-  if (!session.arguments.with_keys)
+  if (!session.arguments.own<ClusterFlags>().with_keys)
     return session.console.note(
         "API keys are not restored; to keep them, run this again with --with-keys before starting "
         "the nodes");
@@ -162,8 +163,9 @@ void report_keys(const Session& session, const RebuildSource& source) {
 
 Result<> take_over(const Session& session, const config::ServerConfig& config,
                    io::ObjectStore& objects, const RebuildSource& source) {
+  const auto& own = session.arguments.own<ClusterFlags>();
   const storage::FoundingOptions options{
-      .with_keys = session.arguments.with_keys,
+      .with_keys = own.with_keys,
       .bytes_max = node::storage_options(config).bucket.manifest_bytes_max,
       .level_max = node::wanted_level(config.cluster.feature_level_max)};
   if (session.arguments.dry_run) {
@@ -171,9 +173,9 @@ Result<> take_over(const Session& session, const config::ServerConfig& config,
     return {};
   }
   const std::string& previous = source.manifest.cluster_id;
-  if (!session.arguments.force) TRY(node::check_stopped(config, objects, previous));
+  if (!own.force) TRY(node::check_stopped(config, objects, previous));
   const node::RebuildResult ordered = TRY(node::order_rebuild(objects, source, options));
-  if (session.arguments.force && !source.lease_holders.empty())
+  if (own.force && !source.lease_holders.empty())
     warn_of_rebuild(
         session,
         fmt::format(
@@ -224,7 +226,7 @@ int rebuild_cluster(const Session& session, const std::string& cluster_id) {
   if (!source->missing.empty() && !source->lease_holders.empty())
     warn_of_rebuild(session, "the cluster may still be running (nodes: " + holders_of(*source) +
                                  "), so this list may be out of date");
-  auto done = check(*source, session.arguments.accept_loss);
+  auto done = check(*source, session.arguments.own<ClusterFlags>().accept_loss);
   if (done) done = take_over(session, *config, **objects, *source);
   return done ? show(session, {*source}) : failed(session, done.error());
 }
@@ -235,9 +237,10 @@ int reclaim_cluster(const Session& session, const std::string& cluster_id) {
   const auto objects = configured_objects(*config);
   if (!objects) return failed(session, objects.error());
   const Arguments& flags = session.arguments;
+  const auto& own = flags.own<ClusterFlags>();
   const auto fenced = node::reclaim_cluster(
       **objects, cluster_id,
-      {.dry_run = flags.dry_run, .force = flags.force, .accept_loss = flags.accept_loss});
+      {.dry_run = flags.dry_run, .force = own.force, .accept_loss = own.accept_loss});
   if (!fenced) return failed(session, fenced.error());
   warn_of_rebuild(
       session,

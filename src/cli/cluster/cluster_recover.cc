@@ -2,6 +2,7 @@
 
 #include <string_view>
 
+#include "cli/cluster/cluster_flags.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "consensus/metadata/deletes.h"
@@ -57,14 +58,15 @@ int recover_cluster(const Session& session, const std::string& /*operand*/) {
     return kExitOk;
   }
   const Arguments& flags = session.arguments;
+  const auto& own = flags.own<ClusterFlags>();
   const auto safe =
-      node::check_recovery(found, {.force = flags.force, .accept_loss = flags.accept_loss});
+      node::check_recovery(found, {.force = own.force, .accept_loss = own.accept_loss});
   if (!safe) return recovery_failed(session, safe.error());
   if (flags.dry_run) return kExitOk;
   if (!flags.yes)
     return recovery_failed(session, Error{ErrorCode::kConflict, "nothing was changed",
                                           "add --yes to continue the cluster from this node"});
-  if (const auto alone = flags.force ? Result<>() : recovery->check_no_copy_runs(); !alone)
+  if (const auto alone = own.force ? Result<>() : recovery->check_no_copy_runs(); !alone)
     return recovery_failed(session, alone.error());
   if (const auto done = recovery->carry_out(); !done)
     return recovery_failed(session, Error{done.error().code, done.error().message,

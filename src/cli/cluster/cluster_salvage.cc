@@ -6,6 +6,7 @@
 #include <thread>
 #include <vector>
 
+#include "cli/cluster/cluster_flags.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "platform/base/units.h"
@@ -49,7 +50,8 @@ int salvage_cluster(const Session& session, const std::string& action) {
   if (!action.empty() && action != "restore" && action != "discard")
     return wrong_arguments(session, kClusterCommand,
                            "cluster salvage takes restore or discard, not '" + action + "'");
-  const bool is_unconfirmed = action == "discard" && !session.arguments.accept_loss;
+  const bool is_unconfirmed =
+      action == "discard" && !session.arguments.own<ClusterFlags>().accept_loss;
   const bool is_preview = action.empty() || session.arguments.dry_run || is_unconfirmed;
   const std::string path = kSalvageRoute + std::string(action == "restore" ? "/restore" : "");
   const CallOutcome outcome = action.empty()

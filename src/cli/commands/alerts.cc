@@ -35,18 +35,17 @@ constexpr auto kAlertActions = std::to_array<AlertAction>({
 });
 
 void declare_alerts_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--group", "NAME", arguments.group,
-              "list, history, silence: only this group of rules");
+  auto& own = arguments.declare<AlertsFlags>();
+  flags.value("--group", "NAME", own.group, "list, history, silence: only this group of rules");
   declare_team_flag(flags, arguments);
   flags.value("--since,-s", "DURATION", arguments.since, "history, test: how far back to look");
   flags.value("--from", "TIME", arguments.from, "history, test: start of the time range");
   flags.value("--to", "TIME", arguments.to, "history, test: end of the time range");
-  flags.value("--limit", "N", arguments.history_limit, "history: number of entries (default 100)");
-  flags.value("--for", "DURATION", arguments.silence_for, "silence: how long (default 1h)");
-  flags.value("--comment", "TEXT", arguments.description, "silence: the reason");
+  flags.value("--limit", "N", own.history_limit, "history: number of entries (default 100)");
+  flags.value("--for", "DURATION", own.silence_for, "silence: how long (default 1h)");
+  flags.value("--comment", "TEXT", own.description, "silence: the reason");
   flags.toggle("--dry-run", arguments.dry_run, "silence: only show how many alerts it would mute");
-  flags.value("--expect", "FILE", arguments.expect,
-              "test: fail unless the result equals this file");
+  flags.value("--expect", "FILE", own.expect, "test: fail unless the result equals this file");
   flags.value("--sourcetype", "FORMAT", arguments.sourcetype, "test: format of the log files");
   flags.value("--dialect", "NAME", arguments.dialect, "test: language of rules that name none");
   declare_zone_flag(flags, arguments);
@@ -95,19 +94,20 @@ int run_alerts_command(const Session& session) {
   return kExitUsage;
 }
 
-}  // namespace
-
-bool is_alert_action(std::string_view word) {
-  return std::ranges::count(kAlertActions, word, &AlertAction::name) > 0;
+bool names_alert_action(const Arguments& arguments) {
+  return std::ranges::count(kAlertActions, arguments.positionals.front(), &AlertAction::name) > 0;
 }
 
+}  // namespace
+
 const Command kAlertsCommand = {
-    "alerts",
-    "",
-    "[list|history|silence|silences|unsilence|receivers|test-receiver|test] [...]",
-    "show, silence and test alert rules",
-    declare_alerts_flags,
-    run_alerts_command,
-    true};
+    .name = "alerts",
+    .alias = "",
+    .arguments = "[list|history|silence|silences|unsilence|receivers|test-receiver|test] [...]",
+    .summary = "show, silence and test alert rules",
+    .declare_flags = declare_alerts_flags,
+    .run = run_alerts_command,
+    .reads_settings = true,
+    .search_word = SearchWord{.owns_paths = names_alert_action}};
 
 }  // namespace lynxdb::cli

@@ -10,9 +10,13 @@
 namespace lynxdb::cli {
 namespace {
 
+struct ApplyFlags {
+  bool prune = false;
+};
+
 void declare_apply_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--dry-run", arguments.dry_run, "show the differences without changing anything");
-  flags.toggle("--prune", arguments.prune,
+  flags.toggle("--prune", arguments.declare<ApplyFlags>().prune,
                "delete applied definitions that are not in these files");
   flags.toggle("--yes", arguments.yes, "do not ask before deleting definitions or events");
   flags.value("--dialect", "NAME", arguments.dialect,
@@ -36,29 +40,36 @@ int run_apply_command(const Session& session) {
   const std::string dialect = session.arguments.dialect.value_or("");
   const std::optional<DefinitionFiles> loaded = load_definitions(session.console, paths, dialect);
   if (!loaded) return kExitUsage;
-  if (loaded->invalid_stanzas > 0 && session.arguments.prune) {
+  const auto& own = session.arguments.own<ApplyFlags>();
+  if (loaded->invalid_stanzas > 0 && own.prune) {
     session.console.error("--prune would delete the definitions of the invalid stanzas",
                           "correct them, or apply without --prune");
     return kExitUsage;
   }
-  if (loaded->definitions.empty() && !session.arguments.prune) {
+  if (loaded->definitions.empty() && !own.prune) {
     session.console.error("no definitions found", "put them in .yaml, .yml or .json files");
     return kExitUsage;
   }
   return preview_and_commit(session, "PUT",
-                            fmt::format("/api/v1/definitions?prune={}{}", session.arguments.prune,
+                            fmt::format("/api/v1/definitions?prune={}{}", own.prune,
                                         dialect.empty() ? "" : "&dialect=" + dialect),
                             apply_request_body(*loaded));
 }
 
+bool names_what_to_apply(const Arguments& arguments) {
+  return names_definitions(arguments.positionals.front());
+}
+
 }  // namespace
 
-const Command kApplyCommand = {"apply",
-                               "",
-                               "DIR|FILE...",
-                               "create or update definitions from files",
-                               declare_apply_flags,
-                               run_apply_command,
-                               true};
+const Command kApplyCommand = {.name = "apply",
+                               .alias = "",
+                               .arguments = "DIR|FILE...",
+                               .summary = "create or update definitions from files",
+                               .declare_flags = declare_apply_flags,
+                               .run = run_apply_command,
+                               .reads_settings = true,
+                               .search_word = SearchWord{.owns_paths = names_what_to_apply,
+                                                         .flags = "--server --profile -p --yes"}};
 
 }  // namespace lynxdb::cli

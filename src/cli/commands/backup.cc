@@ -23,6 +23,12 @@
 namespace lynxdb::cli {
 namespace {
 
+struct BackupFlags {
+  std::optional<std::string> keep;
+  bool accept_loss = false;
+  std::optional<std::string> backup_id;
+};
+
 std::string backup_row(const backup::BackupInfo& info, const backup::Progress* copied = nullptr) {
   std::string row;
   event::JsonWriter out(row);
@@ -133,8 +139,9 @@ Result<> delete_backups(const Session& session, backup::Repository& repository,
 // 0 without --keep.
 Result<std::size_t> backups_to_keep(const Arguments& arguments) {
   std::size_t count = 0;
-  if (!arguments.keep) return count;
-  const std::string& text = *arguments.keep;
+  const auto& own = arguments.own<BackupFlags>();
+  if (!own.keep) return count;
+  const std::string& text = *own.keep;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
   if (error == std::errc() && end == text.data() + text.size() && count > 0) return count;
   return Error{ErrorCode::kInvalidArgument, "invalid --keep '" + text + "'",
@@ -168,7 +175,7 @@ Result<int> create_backup(const Session& session, const std::string& path) {
   TransferDisplay display(session, "copied", progress);
   SourceDamage damage(api);
   const auto created = copy_snapshot(api, snapshot, location.repository, progress, damage,
-                                     session.arguments.accept_loss);
+                                     session.arguments.own<BackupFlags>().accept_loss);
   display.stop();
   if (!created) {
     (void)api.call("DELETE", snapshot, {}, std::chrono::seconds(0));
@@ -218,8 +225,9 @@ Result<int> verify_backups(const Session& session, const std::string& path) {
   BackupLocation location = TRY(open_backup_location(session, path));
   std::vector<std::string> ids;
   std::vector<std::string> rows;
-  if (session.arguments.backup_id) {
-    ids.push_back(*session.arguments.backup_id);
+  const auto& own = session.arguments.own<BackupFlags>();
+  if (own.backup_id) {
+    ids.push_back(*own.backup_id);
   } else {
     for (const backup::BackupInfo& info : TRY(location.repository.list())) {
       if (info.problem.empty())
@@ -249,7 +257,7 @@ Result<int> verify_backups(const Session& session, const std::string& path) {
 Result<int> delete_backup(const Session& session, const std::string& path) {
   const Arguments& arguments = session.arguments;
   BackupLocation location = TRY(open_backup_location(session, path));
-  TRY(delete_backups(session, location.repository, {*arguments.backup_id},
+  TRY(delete_backups(session, location.repository, {*arguments.own<BackupFlags>().backup_id},
                      arguments.dry_run || !arguments.yes));
   if (arguments.dry_run || arguments.yes) return kExitOk;
   return Error{ErrorCode::kConflict, "nothing was deleted", "add --yes to delete the backup"};
@@ -257,11 +265,12 @@ Result<int> delete_backup(const Session& session, const std::string& path) {
 
 std::string_view backup_usage_error(const Arguments& arguments, const std::string& action) {
   if (arguments.positionals.size() != 2) return "expected one location: s3://... or a directory";
-  if (arguments.keep && action != "create") return "--keep applies only to create";
-  if (arguments.accept_loss && action != "create") return "--accept-loss applies only to create";
-  if (action == "delete") return arguments.backup_id ? "" : "backup delete needs --id";
-  if (arguments.backup_id && action != "verify") return "--id applies only to verify and delete";
-  if (arguments.dry_run && !arguments.keep) return "--dry-run applies only to --keep and delete";
+  const auto& own = arguments.own<BackupFlags>();
+  if (own.keep && action != "create") return "--keep applies only to create";
+  if (own.accept_loss && action != "create") return "--accept-loss applies only to create";
+  if (action == "delete") return own.backup_id ? "" : "backup delete needs --id";
+  if (own.backup_id && action != "verify") return "--id applies only to verify and delete";
+  if (arguments.dry_run && !own.keep) return "--dry-run applies only to --keep and delete";
   return "";
 }
 
@@ -280,10 +289,11 @@ int run_backup(const Session& session) {
 }
 
 void declare_backup_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--keep", "N", arguments.keep, "create: then delete all but the newest N backups");
-  flags.toggle("--accept-loss", arguments.accept_loss,
+  auto& own = arguments.declare<BackupFlags>();
+  flags.value("--keep", "N", own.keep, "create: then delete all but the newest N backups");
+  flags.toggle("--accept-loss", own.accept_loss,
                "create: leave out objects that are missing or damaged on the server");
-  flags.value("--id", "ID", arguments.backup_id, "the backup to verify (default: all) or delete");
+  flags.value("--id", "ID", own.backup_id, "the backup to verify (default: all) or delete");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be deleted, and change nothing");
   flags.toggle("--yes,-y", arguments.yes, "delete: confirm");
   declare_location_flags(flags, arguments);
@@ -291,12 +301,14 @@ void declare_backup_flags(FlagSet& flags, Arguments& arguments) {
 
 }  // namespace
 
-const Command kBackupCommand = {"backup",
-                                "",
-                                "create|list|verify|delete LOCATION",
-                                "back up a server or cluster to S3 or a directory",
-                                declare_backup_flags,
-                                run_backup,
-                                true};
+const Command kBackupCommand = {.name = "backup",
+                                .alias = "",
+                                .arguments = "create|list|verify|delete LOCATION",
+                                .summary = "back up a server or cluster to S3 or a directory",
+                                .declare_flags = declare_backup_flags,
+                                .run = run_backup,
+                                .reads_settings = true,
+                                .search_word = SearchWord{.actions = "create list verify delete",
+                                                          .owns_paths = names_backup_location}};
 
 }  // namespace lynxdb::cli

@@ -23,6 +23,10 @@
 namespace lynxdb::cli {
 namespace {
 
+struct BenchFlags {
+  std::optional<std::string> events;
+};
+
 struct StandardQuery {
   std::string_view name;
   std::string_view text;
@@ -36,7 +40,8 @@ constexpr std::array<StandardQuery, 5> kQueries = {
      {"sort", "status>=500 | sort -duration_ms | head 10"}}};
 
 void declare_bench_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--events", "N", arguments.events, "number of events to generate (default 100000)");
+  flags.value("--events", "N", arguments.declare<BenchFlags>().events,
+              "number of events to generate (default 100000)");
   flags.value("--max-memory", "SIZE", arguments.max_memory,
               "memory limit before spilling to disk (default 1gb)");
 }
@@ -156,7 +161,7 @@ Result<> print(const Session& session, const event::EventBatch& batch,
 
 Result<std::uint64_t> event_count(const Session& session) {
   constexpr std::uint64_t kMost = 100'000'000;
-  const std::string text = session.arguments.events.value_or("100000");
+  const std::string text = session.arguments.own<BenchFlags>().events.value_or("100000");
   std::uint64_t events = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), events);
   const bool number = error == std::errc() && end == text.data() + text.size();

@@ -21,8 +21,13 @@ void declare_cache_flags(FlagSet& flags, Arguments& arguments) {
 
 }  // namespace
 
-const Command kCacheCommand = {
-    "cache",   "",  "[stats | clear]", "show or empty a node's result cache", declare_cache_flags,
-    run_cache, true};
+const Command kCacheCommand = {.name = "cache",
+                               .alias = "",
+                               .arguments = "[stats | clear]",
+                               .summary = "show or empty a node's result cache",
+                               .declare_flags = declare_cache_flags,
+                               .run = run_cache,
+                               .reads_settings = true,
+                               .search_word = SearchWord{.actions = "stats clear"}};
 
 }  // namespace lynxdb::cli

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "cli/cluster/cluster_flags.h"
 #include "cli/cluster/cluster_rebuild.h"
 #include "cli/cluster/cluster_recover.h"
 #include "cli/cluster/cluster_salvage.h"
@@ -20,30 +21,32 @@ namespace lynxdb::cli {
 namespace {
 
 void declare_cluster_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--all", arguments.all, "nodes: on a terminal, show every field");
-  flags.toggle("--under-replicated", arguments.under_replicated,
+  auto& own = arguments.declare<ClusterFlags>();
+  flags.toggle("--all", arguments.declare<OverviewFlags>().all,
+               "nodes: on a terminal, show every field");
+  flags.toggle("--under-replicated", own.under_replicated,
                "partitions: list only those with out-of-sync replicas");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be done without doing it");
-  flags.toggle("--cancel", arguments.cancel, "drain: cancel it and keep the node");
-  flags.toggle("--wait", arguments.wait_for_drain,
+  flags.toggle("--cancel", own.cancel, "drain: cancel it and keep the node");
+  flags.toggle("--wait", own.wait_for_drain,
                "drain: wait until the node has no replicas, for at most --timeout (1h)");
-  flags.toggle("--ignore-missing", arguments.ignore_missing,
+  flags.toggle("--ignore-missing", own.ignore_missing,
                "drain: succeed if the node is not a member");
   flags.toggle(
-      "--force", arguments.force,
+      "--force", own.force,
       "remove: rebuild the node's replicas elsewhere; rebuild, reclaim: fence a running cluster; "
       "recover: even if another node may be running or has newer metadata");
   flags.toggle("--yes", arguments.yes,
                "recover, claim: confirm; without it, only a preview is shown");
-  flags.toggle("--accept-loss", arguments.accept_loss,
+  flags.toggle("--accept-loss", own.accept_loss,
                "recover-partition: give up events that only the lost replicas held; rebuild, "
                "reclaim, recover: those of missing segments; salvage discard: the salvaged ones");
-  flags.toggle("--with-keys", arguments.with_keys, "rebuild: also restore API keys");
-  flags.value("--node", "NODE", arguments.node,
+  flags.toggle("--with-keys", own.with_keys, "rebuild: also restore API keys");
+  flags.value("--node", "NODE", own.node,
               "recover-partition: the new leader (default: the most complete replica)");
-  flags.value("--factor", "N", arguments.replication_factor,
+  flags.value("--factor", "N", own.replication_factor,
               "replication: how many replicas each partition has");
-  flags.value("--min-isr", "N", arguments.min_isr,
+  flags.value("--min-isr", "N", own.min_isr,
               "replication: how many replicas must have an event before it is acknowledged");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
@@ -73,7 +76,7 @@ int show_partitions(const Session& session, const std::string& /*operand*/) {
   const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/partitions");
   if (!outcome.data) return outcome.exit_code;
   std::vector<std::string> rows = json_elements(*outcome.data);
-  if (session.arguments.under_replicated)
+  if (session.arguments.own<ClusterFlags>().under_replicated)
     std::erase_if(rows, [](const std::string& row) { return !lacks_copies(row); });
   return print_rows(session, rows);
 }
@@ -110,8 +113,9 @@ int change_replication(const Session& session, const std::string& /*operand*/) {
   const auto add = [&](const std::string& name, const std::optional<std::string>& value) {
     if (value) query += (query.empty() ? "?" : "&") + name + "=" + base::percent_encode(*value);
   };
-  add("replication_factor", session.arguments.replication_factor);
-  add("min_isr", session.arguments.min_isr);
+  const auto& own = session.arguments.own<ClusterFlags>();
+  add("replication_factor", own.replication_factor);
+  add("min_isr", own.min_isr);
   if (query.empty()) return show_replication(session);
   return change(session, "POST", "/api/v1/cluster/replication" + query);
 }
@@ -145,8 +149,8 @@ std::string node_path(const std::string& node) {
 }
 
 int drain(const Session& session, const std::string& node) {
-  const Arguments& arguments = session.arguments;
-  if (arguments.ignore_missing) {
+  const auto& own = session.arguments.own<ClusterFlags>();
+  if (own.ignore_missing) {
     const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/status");
     if (!outcome.data) return outcome.exit_code;
     if (!replicas_on_node(*outcome.data, node)) {
@@ -154,9 +158,9 @@ int drain(const Session& session, const std::string& node) {
       return kExitOk;
     }
   }
-  const int code = change(session, "POST",
-                          node_path(node) + (arguments.cancel ? "/drain?cancel=true" : "/drain"));
-  return code == kExitOk && arguments.wait_for_drain ? wait_until_drained(session, node) : code;
+  const int code =
+      change(session, "POST", node_path(node) + (own.cancel ? "/drain?cancel=true" : "/drain"));
+  return code == kExitOk && own.wait_for_drain ? wait_until_drained(session, node) : code;
 }
 
 // The node that is asked drains.
@@ -167,19 +171,21 @@ int leave(const Session& session, const std::string& /*operand*/) {
 }
 
 int remove(const Session& session, const std::string& node) {
-  return change(session, "DELETE",
-                node_path(node) + (session.arguments.force ? "?force=true" : ""));
+  return change(
+      session, "DELETE",
+      node_path(node) + (session.arguments.own<ClusterFlags>().force ? "?force=true" : ""));
 }
 
 int recover(const Session& session, const std::string& partition) {
-  if (!session.arguments.accept_loss && !session.arguments.dry_run)
+  const auto& own = session.arguments.own<ClusterFlags>();
+  if (!own.accept_loss && !session.arguments.dry_run)
     return wrong_arguments(session, kClusterCommand,
                            "recover-partition needs --accept-loss: events that were acknowledged "
                            "may be lost; start the partition's nodes if you can");
   std::string body = R"({"accept_loss":true)";
-  if (session.arguments.node) {
+  if (own.node) {
     body += R"(,"node":)";
-    event::append_json_string(*session.arguments.node, body);
+    event::append_json_string(*own.node, body);
   }
   return change(session, "POST",
                 "/api/v1/cluster/partitions/" + base::percent_encode(partition) + "/recover",
@@ -225,28 +231,26 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
                        action == "remove" || action == "recover-partition" ||
                        action == "replication" || action == "salvage" || action == "claim" ||
                        takes_over;
-  if (arguments.all && action != "nodes") return "--all applies only to nodes";
-  if (arguments.under_replicated && action != "partitions")
+  if (arguments.own<OverviewFlags>().all && action != "nodes") return "--all applies only to nodes";
+  const auto& own = arguments.own<ClusterFlags>();
+  if (own.under_replicated && action != "partitions")
     return "--under-replicated applies only to partitions";
   if (arguments.dry_run && !changes) return "--dry-run applies only to changes";
-  if (arguments.cancel && action != "drain" && action != "leave")
-    return "--cancel applies only to drain";
-  if ((arguments.wait_for_drain || arguments.ignore_missing) && action != "drain" &&
-      action != "leave")
+  if (own.cancel && action != "drain" && action != "leave") return "--cancel applies only to drain";
+  if ((own.wait_for_drain || own.ignore_missing) && action != "drain" && action != "leave")
     return "--wait and --ignore-missing apply only to drain";
-  if (arguments.wait_for_drain && (arguments.cancel || arguments.dry_run))
+  if (own.wait_for_drain && (own.cancel || arguments.dry_run))
     return "--wait cannot be combined with --cancel or --dry-run";
-  if (arguments.force && action != "remove" && !takes_over)
+  if (own.force && action != "remove" && !takes_over)
     return "--force applies only to remove, rebuild, reclaim and recover";
-  if (arguments.accept_loss && action != "recover-partition" && action != "salvage" && !takes_over)
+  if (own.accept_loss && action != "recover-partition" && action != "salvage" && !takes_over)
     return "--accept-loss applies only to recover-partition, salvage, rebuild, reclaim and recover";
   if (arguments.yes && action != "recover" && action != "claim")
     return "--yes applies only to recover and claim";
-  if ((arguments.replication_factor || arguments.min_isr) && action != "replication")
+  if ((own.replication_factor || own.min_isr) && action != "replication")
     return "--factor and --min-isr apply only to replication";
-  if (arguments.with_keys && action != "rebuild") return "--with-keys applies only to rebuild";
-  if (arguments.node && action != "recover-partition")
-    return "--node applies only to recover-partition";
+  if (own.with_keys && action != "rebuild") return "--with-keys applies only to rebuild";
+  if (own.node && action != "recover-partition") return "--node applies only to recover-partition";
   return "";
 }
 

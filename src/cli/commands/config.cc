@@ -30,15 +30,23 @@ namespace {
 
 namespace fs = std::filesystem;
 
+struct ConfigFlags {
+  bool system = false;
+  std::vector<std::pair<std::string, std::string>> overrides;  // `--section.key value`, in order.
+};
+
 void declare_config_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--system", arguments.system, "init: write /etc/lynxdb/config.yaml");
-  flags.value("--url", "URL", arguments.url, "add-profile: URL of the profile's server");
-  flags.settings(arguments.overrides);
+  auto& own = arguments.declare<ConfigFlags>();
+  flags.toggle("--system", own.system, "init: write /etc/lynxdb/config.yaml");
+  flags.value("--url", "URL", arguments.declare<ProfileFlags>().url,
+              "add-profile: URL of the profile's server");
+  flags.settings(own.overrides);
 }
 
 Result<config::Settings> with_overrides(const Session& session) {
   config::Settings settings = session.settings;
-  for (const auto& [flag, value] : session.arguments.overrides) TRY(settings.set_flag(flag, value));
+  for (const auto& [flag, value] : session.arguments.own<ConfigFlags>().overrides)
+    TRY(settings.set_flag(flag, value));
   return settings;
 }
 
@@ -98,7 +106,8 @@ std::string initial_file() {
 }
 
 int init(const Session& session) {
-  const fs::path path = session.arguments.system ? "/etc/lynxdb/config.yaml" : user_config_path();
+  const fs::path path =
+      session.arguments.own<ConfigFlags>().system ? "/etc/lynxdb/config.yaml" : user_config_path();
   const auto fail = [&](const std::string& why, const std::string& hint = "") {
     session.console.error(why, hint);
     return kExitFailure;

@@ -163,9 +163,10 @@ int run_dashboards(const Session& session) {
 }
 
 void declare_dashboards_flags(FlagSet& flags, Arguments& arguments) {
-  flags.list("--filter", "FIELD=VALUE", arguments.filters,
+  auto& own = arguments.declare<DashboardsFlags>();
+  flags.list("--filter", "FIELD=VALUE", own.filters,
              "show only events with this value; repeatable");
-  flags.list("--var", "NAME=VALUE", arguments.variables, "set a dashboard variable; repeatable");
+  flags.list("--var", "NAME=VALUE", own.variables, "set a dashboard variable; repeatable");
   declare_team_flag(flags, arguments);
   declare_repeated_query_flags(flags, arguments);
   flags.toggle("--no-cache", arguments.no_cache, "do not use the server's result cache");
@@ -173,12 +174,14 @@ void declare_dashboards_flags(FlagSet& flags, Arguments& arguments) {
 
 }  // namespace
 
-const Command kDashboardsCommand = {"dashboards",
-                                    "dash",
-                                    "[list | show NAME|FILE.yaml [LOG...]]",
-                                    "list dashboards, or print one from a server or from log files",
-                                    declare_dashboards_flags,
-                                    run_dashboards,
-                                    true};
+const Command kDashboardsCommand = {
+    .name = "dashboards",
+    .alias = "dash",
+    .arguments = "[list | show NAME|FILE.yaml [LOG...]]",
+    .summary = "list dashboards, or print one from a server or from log files",
+    .declare_flags = declare_dashboards_flags,
+    .run = run_dashboards,
+    .reads_settings = true,
+    .search_word = SearchWord{.actions = "list show", .includes_alias = true}};
 
 }  // namespace lynxdb::cli

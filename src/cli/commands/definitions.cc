@@ -20,8 +20,13 @@
 namespace lynxdb::cli {
 namespace {
 
+struct DefinitionsFlags {
+  bool force = false;
+};
+
 void declare_definitions_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--force", arguments.force, "export: overwrite files that differ");
+  flags.toggle("--force", arguments.declare<DefinitionsFlags>().force,
+               "export: overwrite files that differ");
   flags.value("--dialect", "NAME", arguments.dialect,
               "check: language of alert rules that name none");
   declare_team_flag(flags, arguments);
@@ -116,7 +121,8 @@ int export_definitions(const Session& session, const std::string& directory) {
   const CallOutcome outcome = get_from_server(session, for_team(session, "/api/v1/definitions"));
   if (!outcome.data) return outcome.exit_code;
   const std::vector<std::string> definitions = listed_definitions(*outcome.data);
-  const Result<> written = write_definitions(definitions, directory, session.arguments.force);
+  const Result<> written =
+      write_definitions(definitions, directory, session.arguments.own<DefinitionsFlags>().force);
   if (!written) {
     session.console.error(written.error());
     return kExitFailure;
@@ -181,7 +187,7 @@ int run_definitions_command(const Session& session) {
   const std::span<const std::string> words = session.arguments.positionals;
   const std::string action = words.empty() ? "list" : words.front();
   const auto operands = words.subspan(words.empty() ? 0 : 1);
-  if (session.arguments.force && action != "export")
+  if (session.arguments.own<DefinitionsFlags>().force && action != "export")
     return wrong_arguments(session, kDefinitionsCommand, "--force applies only to export");
   if (session.arguments.dialect && action != "check")
     return wrong_arguments(session, kDefinitionsCommand, "--dialect applies only to check");
@@ -208,13 +214,17 @@ int run_definitions_command(const Session& session) {
 }  // namespace
 
 const Command kDefinitionsCommand = {
-    "definitions",
-    "",
-    "[list [KIND]|export DIR|check PATH...|delete|versions|undo|forget|share|unshare|adopt KIND "
-    "NAME]",
-    "list, export, check, delete, share or restore definitions",
-    declare_definitions_flags,
-    run_definitions_command,
-    true};
+    .name = "definitions",
+    .alias = "",
+    .arguments =
+        "[list [KIND]|export DIR|check PATH...|delete|versions|undo|forget|share|unshare|adopt "
+        "KIND "
+        "NAME]",
+    .summary = "list, export, check, delete, share or restore definitions",
+    .declare_flags = declare_definitions_flags,
+    .run = run_definitions_command,
+    .reads_settings = true,
+    .search_word =
+        SearchWord{.actions = "list export check", .flags = "--server --profile -p --yes"}};
 
 }  // namespace lynxdb::cli

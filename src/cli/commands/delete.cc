@@ -18,6 +18,7 @@ namespace {
 constexpr const char* kDeletesRoute = "/api/v1/deletes";
 
 void declare_delete_flags(FlagSet& flags, Arguments& arguments) {
+  auto& own = arguments.declare<DeleteFlags>();
   flags.value("--index", "NAME", arguments.index, "the index to delete from (required)");
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "only events before this time");
@@ -25,16 +26,17 @@ void declare_delete_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--dialect", "NAME", arguments.dialect, "splunk: read the filter as Splunk does");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be deleted, and change nothing");
   flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
-  flags.toggle("--now", arguments.now, "erase at once, without the hour to undo");
-  flags.toggle("--wait", arguments.wait_for_erasure, "show progress until the events are erased");
+  flags.toggle("--now", own.now, "erase at once, without the hour to undo");
+  flags.toggle("--wait", own.wait_for_erasure, "show progress until the events are erased");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 10m)");
 }
 
 void declare_deletes_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--undo", arguments.undo, "make the events visible again");
-  flags.toggle("--now", arguments.now, "erase at once, without the rest of the hour to undo");
+  auto& own = arguments.declare<DeleteFlags>();
+  flags.toggle("--undo", own.undo, "make the events visible again");
+  flags.toggle("--now", own.now, "erase at once, without the rest of the hour to undo");
   flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
-  flags.toggle("--wait", arguments.wait_for_erasure, "show progress until the events are erased");
+  flags.toggle("--wait", own.wait_for_erasure, "show progress until the events are erased");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
@@ -48,7 +50,7 @@ CallOutcome post_delete(const Session& session, bool is_dry_run) {
   if (arguments.to) out.member("to", *arguments.to);
   if (arguments.zone) out.member("tz", *arguments.zone);
   if (arguments.dialect) out.member("dialect", *arguments.dialect);
-  out.member("now", arguments.now).member("dry_run", is_dry_run).end_object();
+  out.member("now", arguments.own<DeleteFlags>().now).member("dry_run", is_dry_run).end_object();
   return ask_server(session, "POST", kDeletesRoute, body, filter);
 }
 
@@ -69,8 +71,9 @@ int run_delete(const Session& given) {
     if (arguments.dry_run)
       return print_data(session.console, "Dry run. " + text) ? kExitOk : kExitFailure;
     session.console.prompt(text);
-    if (!confirm_delete(session, arguments.now ? "Erase these events now, without undo?"
-                                               : "Delete these events?"))
+    if (!confirm_delete(session, arguments.own<DeleteFlags>().now
+                                     ? "Erase these events now, without undo?"
+                                     : "Delete these events?"))
       return kExitFailure;
     // A relative range has moved while the question was open.
     if (arguments.from) arguments.from = json_string_member(*preview.data, "from");
@@ -102,16 +105,17 @@ int list_deletes(const Session& session) {
 
 int run_deletes(const Session& session) {
   const Arguments& arguments = session.arguments;
-  const bool needs_id = arguments.undo || arguments.now || arguments.wait_for_erasure;
+  const auto& own = arguments.own<DeleteFlags>();
+  const bool needs_id = own.undo || own.now || own.wait_for_erasure;
   if (arguments.positionals.empty() && !needs_id) return list_deletes(session);
   if (arguments.positionals.size() != 1 || arguments.positionals.front().empty())
     return wrong_arguments(session, kDeletesCommand, "give the id of one delete");
-  if (arguments.undo && arguments.now)
+  if (own.undo && own.now)
     return wrong_arguments(session, kDeletesCommand, "--undo and --now cannot be combined");
   const std::string path =
       std::string(kDeletesRoute) + "/" + base::percent_encode(arguments.positionals.front());
-  if (arguments.undo) return show_delete(session, ask_server(session, "POST", path + "/undo"));
-  if (!arguments.now) return show_delete(session, get_from_server(session, path));
+  if (own.undo) return show_delete(session, ask_server(session, "POST", path + "/undo"));
+  if (!own.now) return show_delete(session, get_from_server(session, path));
   if (!arguments.yes) {
     const CallOutcome entry = get_from_server(session, path);
     if (!entry.data) return entry.exit_code;
@@ -123,16 +127,23 @@ int run_deletes(const Session& session) {
 
 }  // namespace
 
-const Command kDeleteCommand = {"delete",
-                                "",
-                                "FILTER --index NAME",
-                                "hide the events that match a filter, then erase them",
-                                declare_delete_flags,
-                                run_delete,
-                                true};
+const Command kDeleteCommand = {.name = "delete",
+                                .alias = "",
+                                .arguments = "FILTER --index NAME",
+                                .summary = "hide the events that match a filter, then erase them",
+                                .declare_flags = declare_delete_flags,
+                                .run = run_delete,
+                                .reads_settings = true,
+                                // It needs --index, so --server alone does not mark it.
+                                .search_word = SearchWord{.flags = ""}};
 
-const Command kDeletesCommand = {
-    "deletes",   "",  "[ID]", "list, follow or undo deletes", declare_deletes_flags,
-    run_deletes, true};
+const Command kDeletesCommand = {.name = "deletes",
+                                 .alias = "",
+                                 .arguments = "[ID]",
+                                 .summary = "list, follow or undo deletes",
+                                 .declare_flags = declare_deletes_flags,
+                                 .run = run_deletes,
+                                 .reads_settings = true,
+                                 .search_word = SearchWord{}};
 
 }  // namespace lynxdb::cli

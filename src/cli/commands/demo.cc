@@ -32,16 +32,25 @@ constexpr std::uint64_t kRateMax = 100'000;
 constexpr std::uint64_t kNodesMax = 10;
 constexpr auto kNever = std::numeric_limits<std::uint64_t>::max();
 
+struct DemoFlags {
+  std::optional<std::string> rate;
+  std::optional<std::string> events;
+  std::optional<std::string> nodes;
+  std::optional<std::string> port;
+  std::optional<std::string> directory;
+};
+
 void declare_demo_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--rate", "N", arguments.rate,
+  auto& own = arguments.declare<DemoFlags>();
+  flags.value("--rate", "N", own.rate,
               "events per second (default 5, or 200 with --nodes or --events); 0 with --nodes only "
               "runs the cluster");
-  flags.value("--events", "N", arguments.events, "stop after this many events (default: no limit)");
-  flags.value("--nodes", "N", arguments.nodes,
+  flags.value("--events", "N", own.events, "stop after this many events (default: no limit)");
+  flags.value("--nodes", "N", own.nodes,
               "run a local cluster of N nodes, without history; a killed node restarts after 15 s");
-  flags.value("--port", "N", arguments.port,
+  flags.value("--port", "N", own.port,
               "with --nodes: the first of the nodes' consecutive ports (default 3100)");
-  flags.value("--dir", "DIR", arguments.directory,
+  flags.value("--dir", "DIR", own.directory,
               "with --nodes: directory for settings, logs and data (default: temporary)");
 }
 
@@ -68,16 +77,16 @@ struct Plan {
 
 Result<Plan> plan_of(const Arguments& arguments) {
   Plan plan;
-  plan.nodes = TRY(number(arguments.nodes, "--nodes", plan.nodes, 1, kNodesMax));
-  plan.has_history = plan.nodes == 0 && !arguments.events;
+  const auto& own = arguments.own<DemoFlags>();
+  plan.nodes = TRY(number(own.nodes, "--nodes", plan.nodes, 1, kNodesMax));
+  plan.has_history = plan.nodes == 0 && !own.events;
   if (plan.has_history) plan.rate = kDemoHistoryRate;
-  plan.rate = TRY(number(arguments.rate, "--rate", plan.rate, plan.nodes == 0 ? 1 : 0, kRateMax));
-  plan.events = TRY(number(arguments.events, "--events", plan.events, 1, kNever));
+  plan.rate = TRY(number(own.rate, "--rate", plan.rate, plan.nodes == 0 ? 1 : 0, kRateMax));
+  plan.events = TRY(number(own.events, "--events", plan.events, 1, kNever));
   constexpr std::uint64_t kPortMax = 65'535;
-  plan.port =
-      static_cast<std::uint16_t>(TRY(number(arguments.port, "--port", plan.port, 1, kPortMax)));
+  plan.port = static_cast<std::uint16_t>(TRY(number(own.port, "--port", plan.port, 1, kPortMax)));
   plan.owns_servers = plan.nodes > 0;
-  if (plan.nodes == 0 && (arguments.port || arguments.directory))
+  if (plan.nodes == 0 && (own.port || own.directory))
     return Error{ErrorCode::kInvalidArgument, "--port and --dir are for a demo with --nodes"};
   return plan;
 }
@@ -311,7 +320,7 @@ Result<int> run_with_cluster(const Session& session, const Plan& plan,
   LocalClusterOptions cluster_options;
   cluster_options.nodes = plan.nodes;
   cluster_options.port = plan.port;
-  cluster_options.directory = session.arguments.directory.value_or("");
+  cluster_options.directory = session.arguments.own<DemoFlags>().directory.value_or("");
   // The cluster speaks before there is a demo, and after.
   struct Voice {
     base::Mutex mutex;

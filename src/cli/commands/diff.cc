@@ -24,8 +24,12 @@
 namespace lynxdb::cli {
 namespace {
 
+struct DiffFlags {
+  std::optional<std::string> ago;
+};
+
 void declare_diff_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--ago", "DURATION", arguments.ago,
+  flags.value("--ago", "DURATION", arguments.declare<DiffFlags>().ago,
               "compare with the range this long ago (1d, 1w; default: the preceding range)");
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "set _source on every event");
@@ -51,8 +55,9 @@ Result<Ranges> ranges_of(const Session& session, const TimeRange& written, std::
   ranges.shift_ns = ranges.to_ns - ranges.from_ns;
   if (ranges.shift_ns <= 0)
     return Error{ErrorCode::kInvalidArgument, "the time range ends before it begins"};
-  if (!session.arguments.ago) return ranges;
-  auto ago = base::parse_duration_setting(*session.arguments.ago);
+  const auto& own = session.arguments.own<DiffFlags>();
+  if (!own.ago) return ranges;
+  auto ago = base::parse_duration_setting(*own.ago);
   if (!ago.has_value()) return std::move(ago.error()).in("--ago");
   if (ago->count() <= 0)
     return Error{ErrorCode::kInvalidArgument, "--ago must be a duration, such as 1d"};

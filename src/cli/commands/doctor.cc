@@ -48,9 +48,10 @@ using doctor::Verdict;
 using doctor::with_hint;
 
 void declare_doctor_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--backup", "LOCATION", arguments.repair, "propose repairs from these backups");
+  auto& own = arguments.declare<doctor::DoctorFlags>();
+  flags.value("--backup", "LOCATION", own.repair, "propose repairs from these backups");
   flags.toggle(
-      "--bundle", arguments.bundle,
+      "--bundle", own.bundle,
       "also write a support archive, without secrets or events, to FILE or this directory");
 }
 
@@ -476,7 +477,8 @@ int save_bundle(const Session& session, const doctor::Report& report) {
 }
 
 int run_doctor_command(const Session& given) {
-  if (given.arguments.positionals.size() > (given.arguments.bundle ? 1U : 0U))
+  const auto& own = given.arguments.own<doctor::DoctorFlags>();
+  if (given.arguments.positionals.size() > (own.bundle ? 1U : 0U))
     return wrong_arguments(given, kDoctorCommand,
                            "doctor takes no arguments, except a file with --bundle");
   Session session = given;
@@ -487,13 +489,12 @@ int run_doctor_command(const Session& given) {
   const bool is_local = target && target->is_default();
   if (report.config && is_local) aim_at_configured_server(session, *report.config);
   check_server(session, report.checks, report.server);
-  report.repair =
-      doctor::repair_running_server(report.server, session.arguments.repair.has_value());
+  report.repair = doctor::repair_running_server(report.server, own.repair.has_value());
   if (report.config && (is_local || session.settings.find("data_dir") != nullptr))
     doctor::check_local_node(report);
   report.checks.push_back(check_completion());
   const int code = doctor::print_report(session, report);
-  return session.arguments.bundle ? save_bundle(session, report) : code;
+  return own.bundle ? save_bundle(session, report) : code;
 }
 
 }  // namespace

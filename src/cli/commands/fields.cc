@@ -15,12 +15,12 @@ namespace lynxdb::cli {
 namespace {
 
 void declare_fields_flags(FlagSet& flags, Arguments& arguments) {
+  auto& own = arguments.declare<FieldsFlags>();
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source,
               "only events from this source; * is a wildcard");
-  flags.toggle("--values", arguments.values, "show the 50 most frequent values of the field NAME");
-  flags.value("--prefix", "TEXT", arguments.prefix,
-              "only fields whose names start with this prefix");
+  flags.toggle("--values", own.values, "show the 50 most frequent values of the field NAME");
+  flags.value("--prefix", "TEXT", own.prefix, "only fields whose names start with this prefix");
   declare_run_flags(flags, arguments);
   flags.value("--index", "NAME", arguments.index, "only this index of a server");
 }
@@ -118,12 +118,13 @@ int run_fields_command(const Session& given) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.size() > 1)
     return wrong_arguments(session, kFieldsCommand, "fields takes at most one name");
-  if (session.arguments.values && words.empty())
+  const auto& own = session.arguments.own<FieldsFlags>();
+  if (own.values && words.empty())
     return wrong_arguments(session, kFieldsCommand, "--values needs the name of a field");
   if (session.arguments.dialect == "logql")
     return wrong_arguments(session, kFieldsCommand, "fields takes no query, and so no LogQL");
   if (choose_mode(session) == Mode::kServer) return run_remote_fields(given);
-  if (session.arguments.values) return run_values(session, search, words.front());
+  if (own.values) return run_values(session, search, words.front());
   const MakeWriter summary = [&session](
                                  const output::WriterOptions& options, output::OutputBuffer& out,
                                  query::SpillSpace& spill) -> std::unique_ptr<output::Writer> {

@@ -11,8 +11,12 @@
 namespace lynxdb::cli {
 namespace {
 
+struct HelpFlags {
+  bool man = false;
+};
+
 void declare_help_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--man", arguments.man, "print the manual page in roff format");
+  flags.toggle("--man", arguments.declare<HelpFlags>().man, "print the manual page in roff format");
 }
 
 // `| top` is the query command, also where the program has one of that name.
@@ -35,8 +39,9 @@ int no_such_topic(const Session& session, const std::string& word) {
 
 int run_help_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
-  std::string text = session.arguments.man ? man_page() : overview_help();
-  if (!words.empty() && !session.arguments.man) {
+  const auto& own = session.arguments.own<HelpFlags>();
+  std::string text = own.man ? man_page() : overview_help();
+  if (!words.empty() && !own.man) {
     const Command* command = find_command(words.front());
     const std::string of_language = help_on_language(words.front());
     if (command == nullptr && of_language.empty()) return no_such_topic(session, words.front());

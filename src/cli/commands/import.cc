@@ -8,6 +8,7 @@
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/import/document_lines.h"
+#include "cli/import/import_flags.h"
 #include "cli/import/import_history.h"
 #include "cli/import/import_plan.h"
 #include "cli/import/transformed_lines.h"
@@ -33,13 +34,14 @@ using Stream = std::unique_ptr<query::ByteStream>;
 constexpr std::array<std::string_view, 4> kFormats = {"auto", "ndjson", "csv", "esbulk"};
 
 void declare_import_flags(FlagSet& flags, Arguments& arguments) {
+  auto& own = arguments.declare<ImportFlags>();
   declare_send_flags(flags, arguments);
-  flags.value("--delimiter", "CHAR", arguments.delimiter, "CSV delimiter (default: detected)");
-  flags.value("--transform", "SPL2", arguments.transform,
+  flags.value("--delimiter", "CHAR", own.delimiter, "CSV delimiter (default: detected)");
+  flags.value("--transform", "SPL2", own.transform,
               "apply these commands to each event before sending: 'eval x=1 | fields - y'");
   flags.value("--tz", "ZONE", arguments.zone,
               "with --transform: zone for zoneless timestamps (default: ingest.default_timezone)");
-  flags.toggle("--exact", arguments.exact,
+  flags.toggle("--exact", own.exact,
                "require the output of query --exact, which is otherwise detected");
   flags.toggle("--dry-run", arguments.dry_run, "preview and count the events without sending them");
   declare_history_flags(flags, arguments);
@@ -69,12 +71,13 @@ std::string_view format_of(const Session& session, const std::string& path,
   if (has_extension(path, {".csv", ".tsv"})) return "csv";
   start = base::trim_start(start, base::kBlanksAndNewlines);
   if (DocumentLines::are_in(start.substr(0, start.find('\n')))) return "esbulk";
-  return session.arguments.delimiter && !is_json(start) ? "csv" : "auto";
+  return session.arguments.own<ImportFlags>().delimiter && !is_json(start) ? "csv" : "auto";
 }
 
 Result<std::optional<char>> delimiter(const Session& session) {
-  if (!session.arguments.delimiter) return std::optional<char>();
-  const std::string& text = *session.arguments.delimiter;
+  const auto& own = session.arguments.own<ImportFlags>();
+  if (!own.delimiter) return std::optional<char>();
+  const std::string& text = *own.delimiter;
   if (text == "\\t" || text == "tab") return std::optional('\t');
   if (text.size() == 1 && text != "\"" && text != "\n") return std::optional(text.front());
   return Error{ErrorCode::kInvalidArgument,
@@ -96,8 +99,9 @@ Result<std::string_view> wanted_format(const Session& session) {
 Result<> check_flags(const Session& session) {
   TRY(wanted_format(session));
   TRY(delimiter(session));
-  if (session.arguments.transform) {
-    const ImportTransform transform = TRY(read_transform(*session.arguments.transform, 0, false));
+  const auto& own = session.arguments.own<ImportFlags>();
+  if (own.transform) {
+    const ImportTransform transform = TRY(read_transform(*own.transform, 0, false));
     for (const std::string& hint : transform.hints) session.console.hint(hint);
     TRY(default_zone(session));
   } else if (session.arguments.zone) {
@@ -130,9 +134,10 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
       .expects_table = !has_extension(path, {".log"}),
       .tell = [&console = session.console](const std::string& what) { console.hint(what); }};
   query::Beginning beginning = TRY(query::read_beginning(*input, options));
-  if (session.arguments.exact || is_exact_export(beginning.text)) {
+  const auto& own = session.arguments.own<ImportFlags>();
+  if (own.exact || is_exact_export(beginning.text)) {
     const Arguments& arguments = session.arguments;
-    if (arguments.transform || arguments.delimiter || !arguments.time_fields.empty() ||
+    if (own.transform || own.delimiter || !arguments.time_fields.empty() ||
         (format != "auto" && format != "ndjson"))
       return Error{
           ErrorCode::kInvalidArgument,
@@ -161,9 +166,9 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
   input = query::convert_lines(std::move(beginning), std::move(input), std::move(options));
   if (format == "esbulk")
     input = std::make_unique<DocumentLines>(std::move(input), source_label(session, path), refuse);
-  if (session.arguments.transform) {
+  if (own.transform) {
     input = std::make_unique<TransformedLines>(
-        std::move(input), TRY(read_transform(*session.arguments.transform, now_ns, is_text)),
+        std::move(input), TRY(read_transform(*own.transform, now_ns, is_text)),
         TRY(transform_options(session, now_ns, is_text)), written_ns,
         [&session](const std::string& hint) { session.console.hint(hint); });
   }
@@ -179,7 +184,7 @@ Result<> show(const Session& session, query::Member& file) {
   };
   const ConvertedInput input = TRY(convert(
       session, {path, base::real_clock().wall_ns(), refuse, file.written_ns}, file.take_bytes()));
-  const bool is_log = input.is_text && !session.arguments.transform;
+  const bool is_log = input.is_text && !session.arguments.own<ImportFlags>().transform;
   LineBatches batches(*input.lines, -1,
                       {.reads_arrays = !is_log, .joins_lines = !session.arguments.lines});
   std::uint64_t events = 0;

@@ -13,20 +13,31 @@
 namespace lynxdb::cli {
 namespace {
 
+struct IndexesFlags {
+  std::optional<std::string> retention;
+  std::optional<std::string> max_size;
+  std::optional<std::string> index_group_by;
+  std::optional<std::string> ingest_rate;
+  std::optional<std::string> daily_bytes;
+  std::optional<std::string> over_limit;
+  bool now = false;
+};
+
 void declare_indexes_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--retention", "DURATION", arguments.retention,
+  auto& own = arguments.declare<IndexesFlags>();
+  flags.value("--retention", "DURATION", own.retention,
               "set: how long to keep events (30d, 6mon, 1y), 0 for forever, or default");
-  flags.value("--max-size", "SIZE", arguments.max_size,
+  flags.value("--max-size", "SIZE", own.max_size,
               "set: delete the oldest events beyond this size, 0 for unlimited, or default");
-  flags.value("--group-by", "FIELDS", arguments.index_group_by,
+  flags.value("--group-by", "FIELDS", own.index_group_by,
               "set: store events together by these fields (a,b), or auto, none or default");
-  flags.value("--ingest-rate", "SIZE", arguments.ingest_rate,
+  flags.value("--ingest-rate", "SIZE", own.ingest_rate,
               "set: bytes accepted per second, 0 for unlimited, or default");
-  flags.value("--daily-bytes", "SIZE", arguments.daily_bytes,
+  flags.value("--daily-bytes", "SIZE", own.daily_bytes,
               "set: bytes accepted per day, 0 for unlimited, or default");
-  flags.value("--over-limit", "ACTION", arguments.over_limit,
+  flags.value("--over-limit", "ACTION", own.over_limit,
               "set: refuse or drop the events beyond these two, or default");
-  flags.toggle("--now", arguments.now, "set, unset, drop: skip the grace period");
+  flags.toggle("--now", own.now, "set, unset, drop: skip the grace period");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be deleted, and change nothing");
   flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
@@ -108,10 +119,11 @@ bool confirm_index_change(const Session& session) {
 
 int change_indexes(const Session& session, const IndexCall& call) {
   const Arguments& arguments = session.arguments;
-  const bool is_immediate = arguments.now || call.undo.empty();
+  const auto& own = arguments.own<IndexesFlags>();
+  const bool is_immediate = own.now || call.undo.empty();
   const auto ask = [&](bool is_dry_run) {
     const std::string path = call.path + (is_dry_run ? "?dry_run=true" : "?dry_run=false") +
-                             (arguments.now && !call.undo.empty() ? "&now=true" : "");
+                             (own.now && !call.undo.empty() ? "&now=true" : "");
     return ask_server(session, call.method, path, call.body);
   };
   if (!arguments.dry_run && !arguments.yes) {
@@ -143,15 +155,16 @@ constexpr std::string_view kDefaultIndexSettings =
     R"("ingest_rate":"default","daily_bytes":"default","over_limit":"default"})";
 
 std::string index_settings_json(const Arguments& arguments) {
-  const std::optional<std::string>& group_by = arguments.index_group_by;
+  const auto& own = arguments.own<IndexesFlags>();
+  const std::optional<std::string>& group_by = own.index_group_by;
   std::string text;
   event::JsonWriter out(text);
   out.begin_object();
-  if (arguments.retention) out.member("retention", *arguments.retention);
-  if (arguments.max_size) out.member("max_size", *arguments.max_size);
-  if (arguments.ingest_rate) out.member("ingest_rate", *arguments.ingest_rate);
-  if (arguments.daily_bytes) out.member("daily_bytes", *arguments.daily_bytes);
-  if (arguments.over_limit) out.member("over_limit", *arguments.over_limit);
+  if (own.retention) out.member("retention", *own.retention);
+  if (own.max_size) out.member("max_size", *own.max_size);
+  if (own.ingest_rate) out.member("ingest_rate", *own.ingest_rate);
+  if (own.daily_bytes) out.member("daily_bytes", *own.daily_bytes);
+  if (own.over_limit) out.member("over_limit", *own.over_limit);
   if (group_by && group_by->find(',') == std::string::npos) {
     out.member("group_by", *group_by);
   } else if (group_by) {

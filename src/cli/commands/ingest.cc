@@ -11,16 +11,17 @@ namespace lynxdb::cli {
 namespace {
 
 void declare_ingest_flags(FlagSet& flags, Arguments& arguments) {
+  auto& own = arguments.declare<IngestFlags>();
   declare_send_flags(flags, arguments);
   flags.value("--sourcetype", "NAME", arguments.sourcetype,
               "input format (json, syslog, clf, raw) or a label for the events");
   flags.toggle("--lines", arguments.lines,
                "treat each line as one event; do not join stack traces");
   flags.toggle(
-      "--follow", arguments.follow,
+      "--follow", own.follow,
       "keep sending new lines of files (quote globs), or new objects of s3://BUCKET/PREFIX");
-  flags.list("--exclude", "GLOB", arguments.excluded_files, "with --follow: skip these files");
-  flags.value("--state-dir", "DIR", arguments.state_directory,
+  flags.list("--exclude", "GLOB", own.excluded_files, "with --follow: skip these files");
+  flags.value("--state-dir", "DIR", arguments.declare<ResumeFlags>().state_directory,
               "with --follow: where to save positions (default ~/.local/state/lynxdb/follow)");
   flags.value("--since", "TIME", arguments.since,
               "with --follow s3://: on the first run, skip older objects (2d or a date)");
@@ -29,18 +30,19 @@ void declare_ingest_flags(FlagSet& flags, Arguments& arguments) {
 
 int run_ingest_command(const Session& session) {
   const Arguments& arguments = session.arguments;
-  if (arguments.follow && arguments.positionals.empty())
+  const auto& own = arguments.own<IngestFlags>();
+  if (own.follow && arguments.positionals.empty())
     return wrong_arguments(session, kIngestCommand, "--follow needs files, globs or a bucket");
   const std::vector<std::string>& places = arguments.positionals;
-  const bool follows_bucket = arguments.follow && std::ranges::any_of(places, s3::is_bucket_url);
+  const bool follows_bucket = own.follow && std::ranges::any_of(places, s3::is_bucket_url);
   if (follows_bucket && (places.size() > 1 || places[0].find('*') != std::string::npos))
     return wrong_arguments(session, kIngestCommand,
                            "--follow takes one s3:// prefix, without * or other inputs");
-  if (!follows_bucket && (arguments.since || arguments.unconfirmed))
+  if (!follows_bucket && (arguments.since || arguments.own<ResumeFlags>().unconfirmed))
     return wrong_arguments(session, kIngestCommand,
                            "--since and --unconfirmed need --follow s3://...");
-  if (arguments.follow) return follow_files(session);
-  if (arguments.state_directory || !arguments.excluded_files.empty())
+  if (own.follow) return follow_files(session);
+  if (arguments.own<ResumeFlags>().state_directory || !own.excluded_files.empty())
     return wrong_arguments(session, kIngestCommand, "--state-dir and --exclude need --follow");
   const auto paths = paths_to_send(session);
   if (!paths.has_value()) return wrong_arguments(session, kIngestCommand, paths.error().message);

@@ -21,6 +21,12 @@
 namespace lynxdb::cli {
 namespace {
 
+struct JobsFlags {
+  std::optional<std::string> start;
+  std::optional<std::string> status;
+  bool cancel = false;
+};
+
 std::string member(std::string_view object, std::string_view name) {
   return json_member(object, name).value_or("null");
 }
@@ -84,7 +90,7 @@ int start_job(const Session& session) {
   if (!range) return report_failure(session.console, range.error());
   std::string body;
   event::JsonWriter out(body);
-  out.begin_object().member("q", *session.arguments.start).member("wait", 0);
+  out.begin_object().member("q", *session.arguments.own<JobsFlags>().start).member("wait", 0);
   for (const auto& [name, time] : *range) out.member(name, time);
   out.end_object();
   const CallOutcome job = ask_server(session, "POST", "/api/v1/query", body);
@@ -158,15 +164,16 @@ int show_job(const Session& session, const std::string& id) {
 
 int run_jobs(const Session& session) {
   const Arguments& arguments = session.arguments;
-  if (arguments.cancel) return cancel(session, kJobsCommand);
-  if (arguments.positionals.size() > (arguments.start ? 0 : 1))
+  const auto& own = arguments.own<JobsFlags>();
+  if (own.cancel) return cancel(session, kJobsCommand);
+  if (arguments.positionals.size() > (own.start ? 0 : 1))
     return wrong_arguments(session, kJobsCommand,
                            "jobs takes one id, or --start with a query in quotes");
-  if (arguments.start) return start_job(session);
+  if (own.start) return start_job(session);
   if (!arguments.positionals.empty()) return show_job(session, arguments.positionals.front());
   const CallOutcome list = get_from_server(
       session,
-      client::with_parameters("/api/v1/query/jobs", {{"status", arguments.status.value_or("")}}));
+      client::with_parameters("/api/v1/query/jobs", {{"status", own.status.value_or("")}}));
   if (!list.data) return list.exit_code;
   if (const std::string silent = silent_nodes(list); !silent.empty())
     session.console.print("warning: " + silent);
@@ -176,16 +183,17 @@ int run_jobs(const Session& session) {
 }
 
 void declare_jobs_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--start", "QUERY", arguments.start, "start a job and print its id");
+  auto& own = arguments.declare<JobsFlags>();
+  flags.value("--start", "QUERY", own.start, "start a job and print its id");
   flags.value("--since,-s", "DURATION", arguments.since,
               "with --start: how far back to search (15m, 7d)");
   flags.value("--from", "TIME", arguments.from, "with --start: only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "with --start: only events before this time");
-  flags.value("--status", "STATUS", arguments.status,
+  flags.value("--status", "STATUS", own.status,
               "filter by status: running, complete, failed or cancelled");
   flags.value("--timeout", "DURATION", arguments.timeout,
               "with ID: wait at most this long, then print partial results");
-  flags.toggle("--cancel", arguments.cancel, "cancel the job ID");
+  flags.toggle("--cancel", own.cancel, "cancel the job ID");
 }
 
 // --- top
@@ -208,7 +216,7 @@ std::string top_title(const Session& session, std::size_t running) {
 }
 
 int run_top(const Session& given) {
-  if (given.arguments.cancel) return cancel(given, kTopCommand);
+  if (given.arguments.own<JobsFlags>().cancel) return cancel(given, kTopCommand);
   if (!given.arguments.positionals.empty())
     return wrong_arguments(
         given, kTopCommand,
@@ -237,8 +245,10 @@ int run_top(const Session& given) {
 }
 
 void declare_top_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--every,--interval", "DURATION", arguments.every, "refresh interval (default 2s)");
-  flags.toggle("--cancel", arguments.cancel, "cancel the query, job or tail ID");
+  flags.value("--every,--interval", "DURATION", arguments.declare<RepeatFlags>().every,
+              "refresh interval (default 2s)");
+  flags.toggle("--cancel", arguments.declare<JobsFlags>().cancel,
+               "cancel the query, job or tail ID");
 }
 
 }  // namespace

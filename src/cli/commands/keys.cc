@@ -21,26 +21,40 @@
 namespace lynxdb::cli {
 namespace {
 
+struct KeysFlags {
+  std::optional<std::string> scope;
+  std::vector<std::string> key_roles;
+  std::vector<std::string> sign_in_groups;
+  std::vector<std::string> indexes;
+  std::vector<std::string> sources;
+  std::optional<std::string> expires;
+  std::optional<std::string> description;
+  std::optional<std::string> name;
+  bool root = false;
+  std::optional<std::string> reassign;
+  bool all = false;
+};
+
 void declare_keys_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--scope", "SCOPE", arguments.scope,
+  auto& own = arguments.declare<KeysFlags>();
+  flags.value("--scope", "SCOPE", own.scope,
               "create: ingest, query, alerts, admin or full (default full)");
-  flags.list("--role", "NAME", arguments.key_roles,
+  flags.list("--role", "NAME", own.key_roles,
              "create: give the key these roles instead of a scope");
-  flags.list("--group", "NAME", arguments.sign_in_groups,
+  flags.list("--group", "NAME", own.sign_in_groups,
              "explain: assume that the person is in these sign-in groups");
-  flags.list("--index", "NAME", arguments.indexes,
+  flags.list("--index", "NAME", own.indexes,
              "create: restrict the key to these indexes; * is a wildcard");
-  flags.list("--source", "NAME", arguments.sources, "create: restrict the key to these sources");
-  flags.value("--expires", "WHEN", arguments.expires,
+  flags.list("--source", "NAME", own.sources, "create: restrict the key to these sources");
+  flags.value("--expires", "WHEN", own.expires,
               "create: 12h, 90d, 3mon, 1y or a date (default: never)");
-  flags.value("--description", "TEXT", arguments.description,
-              "create: a note on the key's purpose");
-  flags.value("--name", "NAME", arguments.name, "create: alternative to the NAME argument");
-  flags.toggle("--root", arguments.root, "create: allow the key to manage other keys");
-  flags.value("--reassign", "KEY", arguments.reassign,
+  flags.value("--description", "TEXT", own.description, "create: a note on the key's purpose");
+  flags.value("--name", "NAME", own.name, "create: alternative to the NAME argument");
+  flags.toggle("--root", own.root, "create: allow the key to manage other keys");
+  flags.value("--reassign", "KEY", own.reassign,
               "revoke: give its alert rules to this key instead of pausing them");
   flags.toggle("--dry-run", arguments.dry_run, "revoke: only list its alert rules");
-  flags.toggle("--all", arguments.all, "list: include revoked keys");
+  flags.toggle("--all", own.all, "list: include revoked keys");
   flags.value("--since,-s", "DURATION", arguments.since,
               "refused: how far back to look (default 24h)");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
@@ -49,17 +63,16 @@ void declare_keys_flags(FlagSet& flags, Arguments& arguments) {
 std::string request_body(const Arguments& arguments, const std::string& name) {
   std::string body;
   event::JsonWriter out(body);
-  out.begin_object().member("name", name).member("root", arguments.root);
-  if (arguments.scope) out.member("scope", *arguments.scope);
-  if (arguments.description) out.member("description", *arguments.description);
-  if (arguments.expires && arguments.expires != "never")
-    out.member(
-        arguments.expires->find_first_of("-/.") == std::string::npos ? "expires_in" : "expires_at",
-        *arguments.expires);
-  for (const auto& [member, lists] : {std::pair("indexes", &arguments.indexes),
-                                      {"sources", &arguments.sources},
-                                      {"roles", &arguments.key_roles}}) {
-    if (lists == &arguments.key_roles && lists->empty()) continue;  // 0.9.0 does not know it.
+  const auto& own = arguments.own<KeysFlags>();
+  out.begin_object().member("name", name).member("root", own.root);
+  if (own.scope) out.member("scope", *own.scope);
+  if (own.description) out.member("description", *own.description);
+  if (own.expires && own.expires != "never")
+    out.member(own.expires->find_first_of("-/.") == std::string::npos ? "expires_in" : "expires_at",
+               *own.expires);
+  for (const auto& [member, lists] :
+       {std::pair("indexes", &own.indexes), {"sources", &own.sources}, {"roles", &own.key_roles}}) {
+    if (lists == &own.key_roles && lists->empty()) continue;  // 0.9.0 does not know it.
     out.name(member).begin_array();
     for (const std::string& list : *lists) {
       const std::vector<std::string> patterns = config::split_list(list);
@@ -79,7 +92,8 @@ int print_new_key(const Session& session, const std::string& key) {
   session.console.note("created " + json_string_member(key, "id") + " with the " +
                        (roles ? "roles " + *roles : "scope " + json_string_member(key, "scope")) +
                        "; the key is shown only once");
-  if (session.arguments.expires && session.arguments.expires->ends_with('M'))
+  const auto& own = session.arguments.own<KeysFlags>();
+  if (own.expires && own.expires->ends_with('M'))
     session.console.hint("M means minutes, so the key expires at " +
                          json_string_member(key, "expires_at") + "; months are written as 3mon");
   if (session.arguments.format) return print_object(session, key);
@@ -115,8 +129,9 @@ std::string short_row(const std::string& key) {
 }
 
 int list(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome keys = get_from_server(
-      session, session.arguments.all ? "/api/v1/auth/keys?all=true" : "/api/v1/auth/keys");
+  const CallOutcome keys =
+      get_from_server(session, session.arguments.own<KeysFlags>().all ? "/api/v1/auth/keys?all=true"
+                                                                      : "/api/v1/auth/keys");
   if (!keys.data) return keys.exit_code;
   std::vector<std::string> rows = listed(keys, "keys");
   if (session.streams.output_is_terminal && !session.arguments.format)
@@ -128,7 +143,7 @@ int list(const Session& session, const std::string& /*operand*/) {
 int explain_key(const Session& session, const std::string& name) {
   std::string path = "/api/v1/auth/explain?name=" + base::percent_encode(name);
   std::string groups;
-  for (const std::string& group : session.arguments.sign_in_groups)
+  for (const std::string& group : session.arguments.own<KeysFlags>().sign_in_groups)
     groups += (groups.empty() ? "" : ",") + group;
   if (!groups.empty()) path += "&groups=" + base::percent_encode(groups);
   if (auth::holds_token(name))
@@ -174,13 +189,14 @@ Result<std::size_t> preview_key_rules(const Session& session, const std::string&
 
 int revoke(const Session& session, const std::string& which) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<KeysFlags>();
   const CallOutcome keys = get_from_server(session, "/api/v1/auth/keys");
   if (!keys.data) return keys.exit_code;
   const std::optional<std::string> key = find_active_key(session, listed(keys, "keys"), which);
   if (!key) return kExitFailure;
   std::optional<std::string> successor;
-  if (arguments.reassign) {
-    successor = find_active_key(session, listed(keys, "keys"), *arguments.reassign);
+  if (own.reassign) {
+    successor = find_active_key(session, listed(keys, "keys"), *own.reassign);
     if (!successor) return kExitFailure;
   }
   const std::string id = json_string_member(*key, "id");
@@ -294,10 +310,10 @@ constexpr auto kActions = std::to_array<Action>({
 int run_keys_command(const Session& session) {
   std::vector<std::string> words = session.arguments.positionals;
   if (words.empty()) return wrong_arguments(session, kKeysCommand, "keys needs an action");
-  if ((session.arguments.dry_run || session.arguments.reassign) &&
-      !words.front().starts_with("revoke"))
+  const auto& own = session.arguments.own<KeysFlags>();
+  if ((session.arguments.dry_run || own.reassign) && !words.front().starts_with("revoke"))
     return wrong_arguments(session, kKeysCommand, "--dry-run and --reassign apply only to revoke");
-  if (session.arguments.name) words.push_back(*session.arguments.name);
+  if (own.name) words.push_back(*own.name);
   if (words.size() == 1 && words.front() == "explain") return explain_key(session, "");
   std::vector<std::string_view> names;
   for (const Action& action : kActions) {
@@ -317,13 +333,16 @@ int run_keys_command(const Session& session) {
 
 }  // namespace
 
-const Command kKeysCommand = {
-    "keys",
-    "auth",
-    "create NAME|list|explain [NAME]|revoke KEY|rotate-root|refused|status|sessions|sign-out WHO",
-    "manage API keys and sign-in sessions",
-    declare_keys_flags,
-    run_keys_command,
-    true};
+const Command kKeysCommand = {.name = "keys",
+                              .alias = "auth",
+                              .arguments =
+                                  "create NAME|list|explain [NAME]|revoke "
+                                  "KEY|rotate-root|refused|status|sessions|sign-out WHO",
+                              .summary = "manage API keys and sign-in sessions",
+                              .declare_flags = declare_keys_flags,
+                              .run = run_keys_command,
+                              .reads_settings = true,
+                              // It needs an action, so --server alone does not mark it.
+                              .search_word = SearchWord{.flags = ""}};
 
 }  // namespace lynxdb::cli

@@ -17,6 +17,10 @@
 namespace lynxdb::cli {
 namespace {
 
+struct LogoutFlags {
+  bool all = false;
+};
+
 termios terminal_before{};
 
 // The last word of a line: the server prints some before its key. A terminal is asked first.
@@ -121,7 +125,7 @@ Result<int> log_out(Session session) {
     const bool is_meant =
         login.profile == target.profile &&
         (!login.profile.empty() || std::ranges::count(target.servers, login.url) > 0);
-    if (!is_meant && !session.arguments.all) continue;
+    if (!is_meant && !session.arguments.own<LogoutFlags>().all) continue;
     had_key = had_key || !login.token.empty();
     login.token = login.pin = "";
   }
@@ -149,7 +153,8 @@ void declare_login_flags(FlagSet& flags, Arguments& arguments) {
 }
 
 void declare_logout_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--all", arguments.all, "remove the saved keys of all servers and profiles");
+  flags.toggle("--all", arguments.declare<LogoutFlags>().all,
+               "remove the saved keys of all servers and profiles");
 }
 
 }  // namespace

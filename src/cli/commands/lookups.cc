@@ -16,12 +16,19 @@
 namespace lynxdb::cli {
 namespace {
 
+struct LookupsFlags {
+  bool all = false;
+  std::optional<std::string> table_audience;
+  bool shared = false;
+};
+
 void declare_lookups_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--all", arguments.all, "list: also show the tables of restricted keys");
-  flags.value("--audience", "JSON", arguments.table_audience,
+  auto& own = arguments.declare<LookupsFlags>();
+  flags.toggle("--all", own.all, "list: also show the tables of restricted keys");
+  flags.value("--audience", "JSON", own.table_audience,
               "get, delete: a table of restricted keys, with the audience that list --all shows");
   declare_team_flag(flags, arguments);
-  flags.toggle("--shared", arguments.shared, "put: let everyone read the table");
+  flags.toggle("--shared", own.shared, "put: let everyone read the table");
   flags.value("--output,-o", "FILE", arguments.output, "get: write the CSV to a file");
   flags.toggle("--dry-run", arguments.dry_run, "put, delete: show the change without making it");
   flags.toggle("--yes", arguments.yes, "delete: do not ask for confirmation");
@@ -29,7 +36,7 @@ void declare_lookups_flags(FlagSet& flags, Arguments& arguments) {
 
 std::string lookup_path(const Session& session, const std::string& name,
                         std::string parameters = "") {
-  if (const auto& audience = session.arguments.table_audience)
+  if (const auto& audience = session.arguments.own<LookupsFlags>().table_audience)
     parameters +=
         (parameters.empty() ? "audience=" : "&audience=") + base::percent_encode(*audience);
   return for_team(session, "/api/v1/lookups/" + base::percent_encode(name) +
@@ -42,8 +49,8 @@ std::string lookup_rows_text(const std::string& table) {
 }
 
 int list_lookups(const Session& session) {
-  const CallOutcome outcome =
-      get_from_server(session, fmt::format("/api/v1/lookups?all={}", session.arguments.all));
+  const CallOutcome outcome = get_from_server(
+      session, fmt::format("/api/v1/lookups?all={}", session.arguments.own<LookupsFlags>().all));
   if (!outcome.data) return outcome.exit_code;
   const auto rows = json_elements(json_member(*outcome.data, "lookups").value_or("[]"));
   if (rows.empty())
@@ -71,12 +78,13 @@ Result<int> get_lookup(const Session& session, const std::string& name) {
 Result<int> put_lookup(const Session& session, const std::string& name, const std::string& file) {
   constexpr std::uint64_t kUploadBytesMax = std::uint64_t{2} << 30U;
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<LookupsFlags>();
   const std::string csv =
       TRY(lookups::read_table_file(file, kUploadBytesMax, query::Cancellation()));
   client::Request request;
   request.method = "PUT";
-  request.path = lookup_path(
-      session, name, fmt::format("shared={}&dry_run={}", arguments.shared, arguments.dry_run));
+  request.path = lookup_path(session, name,
+                             fmt::format("shared={}&dry_run={}", own.shared, arguments.dry_run));
   request.headers = {{"Content-Type", "text/csv"}};
   request.body = csv;
   const client::Response response =
@@ -87,7 +95,7 @@ Result<int> put_lookup(const Session& session, const std::string& name, const st
   if (arguments.format) return print_object(session, change);
   const std::string before = json_member(change, "before").value_or("null");
   const std::string after = json_member(change, "after").value_or("{}");
-  if (json_member(before, "shared") == "true" && !arguments.shared)
+  if (json_member(before, "shared") == "true" && !own.shared)
     session.console.hint("the previous version was shared; add --shared to keep it that way");
   const std::string text =
       fmt::format("{} {} in '{}'{}{}.\n", arguments.dry_run ? "Would store" : "Stored",
@@ -145,12 +153,14 @@ int run_lookups_command(const Session& session) {
 
 }  // namespace
 
-const Command kLookupsCommand = {"lookups",
-                                 "",
-                                 "[list | get NAME | put [NAME] FILE | delete NAME]",
-                                 "list, download, upload or delete a server's lookup tables",
-                                 declare_lookups_flags,
-                                 run_lookups_command,
-                                 true};
+const Command kLookupsCommand = {
+    .name = "lookups",
+    .alias = "",
+    .arguments = "[list | get NAME | put [NAME] FILE | delete NAME]",
+    .summary = "list, download, upload or delete a server's lookup tables",
+    .declare_flags = declare_lookups_flags,
+    .run = run_lookups_command,
+    .reads_settings = true,
+    .search_word = SearchWord{.actions = "list get put delete"}};
 
 }  // namespace lynxdb::cli

@@ -19,6 +19,10 @@
 namespace lynxdb::cli {
 namespace {
 
+struct McpFlags {
+  bool stdio = false;
+};
+
 // Of an oversized line, just enough is kept for it to be refused.
 std::optional<std::string> read_mcp_line() {
   std::string line;
@@ -138,7 +142,7 @@ class McpBridge {
 int run_mcp(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kMcpCommand, "mcp takes no arguments");
-  if (!session.arguments.stdio) {
+  if (!session.arguments.own<McpFlags>().stdio) {
     session.console.error("mcp needs --stdio", "for HTTP, connect the assistant to SERVER/mcp");
     return kExitUsage;
   }
@@ -154,17 +158,20 @@ int run_mcp(const Session& session) {
 }
 
 void declare_mcp_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--stdio", arguments.stdio, "serve on standard input and output (required)");
+  flags.toggle("--stdio", arguments.declare<McpFlags>().stdio,
+               "serve on standard input and output (required)");
 }
 
 }  // namespace
 
-const Command kMcpCommand = {"mcp",
-                             "",
-                             "",
-                             "give AI assistants read-only tools (Model Context Protocol)",
-                             declare_mcp_flags,
-                             run_mcp,
-                             true};
+const Command kMcpCommand = {
+    .name = "mcp",
+    .alias = "",
+    .arguments = "",
+    .summary = "give AI assistants read-only tools (Model Context Protocol)",
+    .declare_flags = declare_mcp_flags,
+    .run = run_mcp,
+    .reads_settings = true,
+    .search_word = SearchWord{.flags = "--server --profile"}};
 
 }  // namespace lynxdb::cli

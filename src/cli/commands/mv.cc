@@ -17,13 +17,20 @@ namespace {
 
 constexpr const char* kViewsPath = "/api/v1/views";
 
+struct MvFlags {
+  std::optional<std::string> retention;
+  std::optional<std::string> max_groups;
+  bool force = false;
+};
+
 void declare_mv_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--retention", "DURATION", arguments.retention,
+  auto& own = arguments.declare<MvFlags>();
+  flags.value("--retention", "DURATION", own.retention,
               "create: how long to keep the buckets; 0, the default, keeps them forever");
-  flags.value("--max-groups", "N", arguments.max_groups,
+  flags.value("--max-groups", "N", own.max_groups,
               "create: the most groups in one bucket (default 10000)");
   flags.toggle("--dry-run", arguments.dry_run, "show the change without making it");
-  flags.toggle("--force", arguments.force,
+  flags.toggle("--force", own.force,
                "create: let a new query lose history; drop: do not ask, and also drop the views "
                "built on it");
   flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
@@ -65,25 +72,27 @@ int mv_status(const Session& session) {
 
 int mv_create(const Session& session) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<MvFlags>();
   std::string body;
   event::JsonWriter out(body);
   out.begin_object().member("name", arguments.positionals[1]).member("q", arguments.positionals[2]);
-  if (arguments.retention) out.member("retention", *arguments.retention);
-  if (arguments.max_groups) {
-    const std::optional<event::ValueView> number = event::parse_number(*arguments.max_groups);
+  if (own.retention) out.member("retention", *own.retention);
+  if (own.max_groups) {
+    const std::optional<event::ValueView> number = event::parse_number(*own.max_groups);
     if (!number) return wrong_arguments(session, kMvCommand, "--max-groups must be a number");
     out.member("max_groups", *number);
   }
   out.end_object();
-  return preview_and_commit(session, "POST",
-                            fmt::format("{}?force={}", kViewsPath, arguments.force), body);
+  return preview_and_commit(session, "POST", fmt::format("{}?force={}", kViewsPath, own.force),
+                            body);
 }
 
 int mv_drop(const Session& session) {
   Session confirmed = session;
-  if (session.arguments.force) confirmed.arguments.yes = true;
+  const auto& own = session.arguments.own<MvFlags>();
+  if (own.force) confirmed.arguments.yes = true;
   return preview_and_commit(confirmed, "DELETE",
-                            fmt::format("{}?force={}", mv_path(session), session.arguments.force));
+                            fmt::format("{}?force={}", mv_path(session), own.force));
 }
 
 int mv_switch(const Session& session) {
@@ -128,6 +137,7 @@ constexpr MvAction kMvActions[] = {
 
 int run_mv_command(const Session& session) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<MvFlags>();
   const std::vector<std::string>& words = arguments.positionals;
   const std::string word = words.empty() ? "list" : words[0];
   const auto* const action = std::ranges::find(kMvActions, word, &MvAction::word);
@@ -137,29 +147,31 @@ int run_mv_command(const Session& session) {
     return wrong_arguments(session, kMvCommand, "wrong arguments for " + word);
   const bool creates = word == "create";
   for (const auto& [flag, is_given, applies] :
-       {std::tuple("--retention", arguments.retention.has_value(), creates),
-        std::tuple("--max-groups", arguments.max_groups.has_value(), creates),
-        std::tuple("--force", arguments.force, creates || word == "drop"),
+       {std::tuple("--retention", own.retention.has_value(), creates),
+        std::tuple("--max-groups", own.max_groups.has_value(), creates),
+        std::tuple("--force", own.force, creates || word == "drop"),
         std::tuple("--dry-run", arguments.dry_run, word != "backfill")})
     if (is_given && !applies)
       return wrong_arguments(session, kMvCommand, fmt::format("{} does not take {}", word, flag));
   return action->run(session);
 }
 
-}  // namespace
-
-bool is_mv_action(std::string_view word) {
-  return std::ranges::count(kMvActions, word, &MvAction::word) > 0;
+bool names_mv_action(const Arguments& arguments) {
+  return std::ranges::count(kMvActions, arguments.positionals.front(), &MvAction::word) > 0;
 }
 
+}  // namespace
+
 const Command kMvCommand = {
-    "mv",
-    "",
-    "[list|pending | create NAME QUERY | "
-    "status|drop|undrop|skip-grace|pause|resume|backfill|share|unshare NAME]",
-    "create, list or change a server's materialised views",
-    declare_mv_flags,
-    run_mv_command,
-    true};
+    .name = "mv",
+    .alias = "",
+    .arguments =
+        "[list|pending | create NAME QUERY | "
+        "status|drop|undrop|skip-grace|pause|resume|backfill|share|unshare NAME]",
+    .summary = "create, list or change a server's materialised views",
+    .declare_flags = declare_mv_flags,
+    .run = run_mv_command,
+    .reads_settings = true,
+    .search_word = SearchWord{.owns_paths = names_mv_action}};
 
 }  // namespace lynxdb::cli

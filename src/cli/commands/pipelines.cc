@@ -20,6 +20,12 @@
 namespace lynxdb::cli {
 namespace {
 
+struct PipelinesFlags {
+  std::optional<std::string> host;
+  std::optional<std::string> shown_rows;
+  bool all = false;
+};
+
 int list_pipelines(const Session& session) {
   const CallOutcome answer = get_from_server(session, "/api/v1/pipelines");
   if (!answer.data) return answer.exit_code;
@@ -77,8 +83,8 @@ class PreviewPrinter {
 
   void add(const pipelines::EventPreview& event) {
     ++events_;
-    if (shown_ >= limit_ ||
-        (!is_json_ && !session_.arguments.all && event.outcome() == "unchanged"))
+    if (shown_ >= limit_ || (!is_json_ && !session_.arguments.own<PipelinesFlags>().all &&
+                             event.outcome() == "unchanged"))
       return;
     ++shown_;
     if (!is_json_) {
@@ -124,7 +130,8 @@ Result<PreviewPrinter> preview_printer(const Session& session) {
   if (!is_json && format != "auto" && format != "table")
     return Error{ErrorCode::kInvalidArgument, "pipelines test cannot print " + format,
                  "use --format json"};
-  const std::string text = session.arguments.shown_rows.value_or(is_json ? "0" : "10");
+  const std::string text =
+      session.arguments.own<PipelinesFlags>().shown_rows.value_or(is_json ? "0" : "10");
   std::uint64_t limit = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), limit);
   if (error != std::errc() || end != text.data() + text.size())
@@ -146,7 +153,7 @@ Result<int> test_pipelines_on_files(const Session& session, const DefinitionFile
   const query::QueryOptions options = TRY(query_options(session));
   PipeInput input = TRY(resolve_input(session, options.now_ns));
   input.parser.index = session.arguments.index;
-  input.parser.host = session.arguments.host;
+  input.parser.host = session.arguments.own<PipelinesFlags>().host;
   const config::Settings::Value* const zone = session.settings.find("ingest.default_timezone");
   const pipelines::ProgramPtr program = TRY(pipelines::Program::compile(
       std::move(specs), {.now_ns = options.now_ns,
@@ -191,29 +198,37 @@ int run_pipelines(const Session& session) {
 }
 
 void declare_pipelines_flags(FlagSet& flags, Arguments& arguments) {
+  auto& own = arguments.declare<PipelinesFlags>();
   flags.value("--index", "NAME", arguments.index, "test: the index that the events are sent to");
   flags.value("--source", "NAME", arguments.source,
               "test: their source (default: the file's path)");
   flags.value("--sourcetype", "NAME", arguments.sourcetype, "test: their source type");
-  flags.value("--host", "NAME", arguments.host, "test: their host");
-  flags.value("--limit", "N", arguments.shown_rows,
+  flags.value("--host", "NAME", own.host, "test: their host");
+  flags.value("--limit", "N", own.shown_rows,
               "test: events to show; 0 for all (default 10, or all as JSON)");
   flags.value("--lookup-dir", "DIR", arguments.lookup_directory,
               "test: where lookup tables are (default: here)");
   flags.value("--geoip", "FILE", arguments.geoip_file, "test: the database for iplocation");
-  flags.toggle("--all", arguments.all, "test: also show unchanged events");
+  flags.toggle("--all", own.all, "test: also show unchanged events");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
+}
+
+// A directory named `test` may be what is searched.
+bool names_pipelines_to_test(const Arguments& arguments) {
+  const std::vector<std::string>& words = arguments.positionals;
+  return words.size() > 1 && words[0] == "test" && names_definitions(words[1]);
 }
 
 }  // namespace
 
 const Command kPipelinesCommand = {
-    "pipelines",
-    "",
-    "[test FILE [LOG...]]",
-    "show what ingest pipelines have done, or test them on a log file",
-    declare_pipelines_flags,
-    run_pipelines,
-    true};
+    .name = "pipelines",
+    .alias = "",
+    .arguments = "[test FILE [LOG...]]",
+    .summary = "show what ingest pipelines have done, or test them on a log file",
+    .declare_flags = declare_pipelines_flags,
+    .run = run_pipelines,
+    .reads_settings = true,
+    .search_word = SearchWord{.owns_paths = names_pipelines_to_test}};
 
 }  // namespace lynxdb::cli

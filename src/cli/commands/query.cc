@@ -7,6 +7,7 @@
 #include "cli/query/last_query.h"
 #include "cli/query/pipe_input.h"
 #include "cli/query/run_query.h"
+#include "cli/terminal/result_output.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -14,7 +15,7 @@ namespace {
 void declare_query_command_flags(FlagSet& flags, Arguments& arguments) {
   declare_query_flags(flags, arguments);
   declare_index_flag(flags, arguments);
-  flags.toggle("--exact", arguments.exact,
+  flags.toggle("--exact", arguments.declare<ExportFlags>().exact,
                "export whole events from a server, so that import restores them unchanged");
   flags.unbuilt("--copy");
   flags.unbuilt("-D");
@@ -41,7 +42,7 @@ int run_query_command(const Session& session) {
   if (session.arguments.partial_results && choose_mode(session) != Mode::kServer)
     return wrong_arguments(session, kQueryCommand,
                            "--partial-results requires a server: --server URL");
-  if (session.arguments.exact && choose_mode(session) != Mode::kServer)
+  if (session.arguments.own<ExportFlags>().exact && choose_mode(session) != Mode::kServer)
     return wrong_arguments(session, kQueryCommand, "--exact requires a server: --server URL");
   if (const std::optional<std::string> flag = idle_flag(session.arguments))
     return wrong_arguments(session, kQueryCommand,

@@ -19,6 +19,14 @@
 namespace lynxdb::cli {
 namespace {
 
+struct RestoreFlags {
+  std::optional<std::string> backup_id;
+  std::vector<std::string> indexes;
+  bool with_keys = false;
+  bool accept_loss = false;
+  bool finish = false;
+};
+
 int print_restored_indexes(const Session& session, const metadata::State& state) {
   std::vector<std::string> rows;
   for (const auto& [name, index] : state.segments.indexes()) {
@@ -43,7 +51,7 @@ Result<metadata::State> without_lost_segments(const Session& session, const meta
     server::write_segment_fault(out.begin_object(), found);
     out.end_object();
   }
-  if (!session.arguments.accept_loss) {
+  if (!session.arguments.own<RestoreFlags>().accept_loss) {
     print_rows(session, rows);
     return Error{ErrorCode::kCorruption, tally.text() + " cannot be read from the backup",
                  "add --accept-loss to restore the rest, or empty the target and use another --id"};
@@ -67,7 +75,7 @@ void print_restore_steps(const Session& session, const metadata::State& state, b
                     " was dropped before this backup, so its events are counted but hidden; to "
                     "keep them, undo the drop before --finish");
   if (!state.keys.empty())
-    console.print(session.arguments.with_keys
+    console.print(session.arguments.own<RestoreFlags>().with_keys
                       ? "warning: API keys revoked since the backup work again; check `lynxdb keys "
                         "list` and revoke them"
                       : "warning: API keys were not restored (see --with-keys); create new ones");
@@ -85,16 +93,17 @@ void print_restore_steps(const Session& session, const metadata::State& state, b
 
 Result<int> restore_backup(const Session& session, const std::string& path) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<RestoreFlags>();
   const auto config = TRY(config::make_server_config(session.settings, config::this_machine()));
   const BackupLocation location = TRY(open_backup_location(session, path));
   const backup::Repository& repository = location.repository;
   const auto lock = TRY(repository.lock_for_reading());
-  std::string id = arguments.backup_id.value_or("");
-  if (!arguments.backup_id) id = TRY(repository.latest_id());
+  std::string id = own.backup_id.value_or("");
+  if (!own.backup_id) id = TRY(repository.latest_id());
   const auto partitions = config.cluster.enabled ? config.cluster.partition_count : 1;
   metadata::State state = TRY(repository.read(id)).state;
-  state = TRY(backup::plan_restore(std::move(state), arguments.indexes,
-                                   static_cast<std::uint32_t>(partitions)));
+  state = TRY(
+      backup::plan_restore(std::move(state), own.indexes, static_cast<std::uint32_t>(partitions)));
   const auto target = TRY(node::open_restore_target(config, state));
   session.console.note(fmt::format(
       "{} backup {} into {}", arguments.dry_run ? "would restore" : "restoring", id, target.name));
@@ -108,7 +117,7 @@ Result<int> restore_backup(const Session& session, const std::string& path) {
   display.stop();
   if (!lost.empty()) state = TRY(without_lost_segments(session, state, lost));
   const auto publish = [&] {
-    return node::publish_restore(config, *target.objects, state, arguments.with_keys);
+    return node::publish_restore(config, *target.objects, state, own.with_keys);
   };
   TRY(backup::commit_restore(state, *target.objects, publish, lost));
   session.console.note("copied " + rounded_size_text(progress.bytes_done));
@@ -119,8 +128,9 @@ Result<int> restore_backup(const Session& session, const std::string& path) {
 
 int finish_restore(const Session& session) {
   const Arguments& arguments = session.arguments;
-  if (!arguments.positionals.empty() || arguments.backup_id || !arguments.indexes.empty() ||
-      arguments.with_keys || arguments.accept_loss || arguments.dry_run)
+  const auto& own = arguments.own<RestoreFlags>();
+  if (!arguments.positionals.empty() || own.backup_id || !own.indexes.empty() || own.with_keys ||
+      own.accept_loss || arguments.dry_run)
     return wrong_arguments(session, kRestoreCommand,
                            "--finish takes no location or other restore flags");
   const CallOutcome outcome = ask_server(session, "POST", "/api/v1/restore/finish");
@@ -135,7 +145,7 @@ int finish_restore(const Session& session) {
 
 int run_restore(const Session& session) {
   const Arguments& arguments = session.arguments;
-  if (arguments.finish) return finish_restore(session);
+  if (arguments.own<RestoreFlags>().finish) return finish_restore(session);
   if (arguments.positionals.size() != 1)
     return wrong_arguments(session, kRestoreCommand,
                            "expected one location: s3://... or a directory");
@@ -147,25 +157,33 @@ int run_restore(const Session& session) {
 }
 
 void declare_restore_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--id", "ID", arguments.backup_id, "the backup to restore (default: the newest)");
-  flags.list("--index", "NAME", arguments.indexes, "restore only this index; can be repeated");
-  flags.toggle("--with-keys", arguments.with_keys,
+  auto& own = arguments.declare<RestoreFlags>();
+  flags.value("--id", "ID", own.backup_id, "the backup to restore (default: the newest)");
+  flags.list("--index", "NAME", own.indexes, "restore only this index; can be repeated");
+  flags.toggle("--with-keys", own.with_keys,
                "restore API keys, including any revoked since the backup");
-  flags.toggle("--accept-loss", arguments.accept_loss,
+  flags.toggle("--accept-loss", own.accept_loss,
                "leave out segments that are missing or damaged in the backup");
   flags.toggle("--dry-run", arguments.dry_run, "check the target and list the indexes");
-  flags.toggle("--finish", arguments.finish, "resume expiry on the restored server");
+  flags.toggle("--finish", own.finish, "resume expiry on the restored server");
   declare_location_flags(flags, arguments);
+}
+
+// A restore from an unmounted disk must not pass as a search of an empty directory.
+bool names_what_to_restore(const Arguments& arguments) {
+  const auto status = io::posix().status(arguments.positionals.front());
+  return names_backup_location(arguments) || (arguments.config && status && status->is_directory);
 }
 
 }  // namespace
 
-const Command kRestoreCommand = {"restore",
-                                 "",
-                                 "[LOCATION]",
-                                 "copy a backup into a new server or cluster",
-                                 declare_restore_flags,
-                                 run_restore,
-                                 true};
+const Command kRestoreCommand = {.name = "restore",
+                                 .alias = "",
+                                 .arguments = "[LOCATION]",
+                                 .summary = "copy a backup into a new server or cluster",
+                                 .declare_flags = declare_restore_flags,
+                                 .run = run_restore,
+                                 .reads_settings = true,
+                                 .search_word = SearchWord{.owns_paths = names_what_to_restore}};
 
 }  // namespace lynxdb::cli

@@ -18,6 +18,10 @@ namespace {
 
 using Operands = std::span<const std::string>;
 
+struct SavedFlags {
+  bool force = false;
+};
+
 void declare_save_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--since,-s", "TIME", arguments.since,
               "time range of the search (15m, -1d or a date)");
@@ -35,7 +39,8 @@ void declare_run_saved_flags(FlagSet& flags, Arguments& arguments) {
 
 void declare_saved_flags(FlagSet& flags, Arguments& arguments) {
   declare_run_saved_flags(flags, arguments);
-  flags.toggle("--force", arguments.force, "delete: do not ask for confirmation");
+  flags.toggle("--force", arguments.declare<SavedFlags>().force,
+               "delete: do not ask for confirmation");
 }
 
 std::string search_path(const Session& session, const std::string& name,
@@ -89,7 +94,7 @@ int create(const Session& session, const Command& command, Operands words) {
 }
 
 bool is_confirmed(const Session& session, const std::string& name) {
-  if (session.arguments.force || ::isatty(STDIN_FILENO) != 1) return true;
+  if (session.arguments.own<SavedFlags>().force || ::isatty(STDIN_FILENO) != 1) return true;
   session.console.prompt("Delete the saved search '" + name + "' for everybody? [y/N] ");
   std::string answer;
   std::getline(std::cin, answer);

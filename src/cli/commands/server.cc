@@ -29,18 +29,26 @@ namespace {
 
 using config::LogLevel;
 
+struct ServerFlags {
+  bool accept_log_damage = false;
+  std::vector<std::string> dropped_segments;
+  bool new_root_key = false;
+  std::vector<std::pair<std::string, std::string>> overrides;  // `--section.key value`, in order.
+};
+
 void declare_server_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--accept-log-damage", arguments.accept_log_damage,
+  auto& own = arguments.declare<ServerFlags>();
+  flags.toggle("--accept-log-damage", own.accept_log_damage,
                "truncate the write-ahead log at the damage; later events are lost");
-  flags.list("--drop-damaged-segment", "KEY", arguments.dropped_segments,
+  flags.list("--drop-damaged-segment", "KEY", own.dropped_segments,
              "drop the damaged segment with this object key; its events are lost");
-  flags.toggle("--new-root-key", arguments.new_root_key,
-               "create a new root key if all others are lost");
-  flags.settings(arguments.overrides);
+  flags.toggle("--new-root-key", own.new_root_key, "create a new root key if all others are lost");
+  flags.settings(own.overrides);
 }
 
 Result<config::Settings> with_flags(config::Settings settings, const Arguments& arguments) {
-  for (const auto& [flag, value] : arguments.overrides) TRY(settings.set_flag(flag, value));
+  for (const auto& [flag, value] : arguments.own<ServerFlags>().overrides)
+    TRY(settings.set_flag(flag, value));
   return settings;
 }
 
@@ -222,7 +230,8 @@ int run_server_command(const Session& session) {
     session.console.error(config.error());
     return kExitUsage;
   }
-  if (session.arguments.new_root_key && !config->auth.enabled)
+  const auto& own = session.arguments.own<ServerFlags>();
+  if (own.new_root_key && !config->auth.enabled)
     return wrong_arguments(session, kServerCommand, "--new-root-key needs --auth or auth.enabled");
   const Result<std::string> initial_key = initial_root_key(*settings);
   if (!initial_key) {
@@ -235,7 +244,7 @@ int run_server_command(const Session& session) {
   ServerLog log(config->log_level, config->log_format);
   for (const std::string& warning : settings->warnings()) log.write(LogLevel::kWarn, warning);
   const auth::RootKeyOptions root_key{
-      .wants_another = session.arguments.new_root_key,
+      .wants_another = own.new_root_key,
       .initial_token = *initial_key,
       .tell = [&](std::string_view token) {
         if (token != *initial_key) return tell_root_key(token, *config, log);
@@ -243,8 +252,8 @@ int run_server_command(const Session& session) {
       }};
   auto instance = node::Instance::start(*config,
                                         {.version = std::string(build_info().version),
-                                         .accept_log_damage = session.arguments.accept_log_damage,
-                                         .dropped_segments = session.arguments.dropped_segments,
+                                         .accept_log_damage = own.accept_log_damage,
+                                         .dropped_segments = own.dropped_segments,
                                          .root_key = root_key,
                                          .must_stop = Signals::has_stop},
                                         keeping_refusals(config->data_dir, log));

@@ -17,6 +17,10 @@ namespace {
 
 constexpr std::size_t kExplainedShippersMax = 20;
 
+struct ShippersFlags {
+  bool refused = false;
+};
+
 std::string last_seen_text(std::string_view object) {
   const auto ns = event::parse_timestamp(json_string_member(object, "last_seen"), {});
   if (!ns) return "never";
@@ -97,7 +101,7 @@ void report_list_gaps(const Session& session, const std::string& meta, bool is_e
   if (json_string_member(meta, "scope") == "own")
     session.console.hint(
         "this key sees only its own traffic; use an admin key to see all shippers");
-  else if (is_empty && session.arguments.refused)
+  else if (is_empty && session.arguments.own<ShippersFlags>().refused)
     session.console.hint("nothing was refused recently");
   else if (is_empty)
     session.console.hint(
@@ -108,8 +112,9 @@ int run_shippers(const Session& session) {
   const Arguments& arguments = session.arguments;
   if (!arguments.positionals.empty())
     return wrong_arguments(session, kShippersCommand, "shippers takes no arguments");
-  const CallOutcome list = get_from_server(
-      session, arguments.refused ? "/api/v1/shippers?refused=true" : "/api/v1/shippers");
+  const CallOutcome list = get_from_server(session, arguments.own<ShippersFlags>().refused
+                                                        ? "/api/v1/shippers?refused=true"
+                                                        : "/api/v1/shippers");
   if (!list.data) return list.exit_code;
   const auto shippers = json_elements(json_member(*list.data, "shippers").value_or("[]"));
   report_list_gaps(session, list.meta, shippers.empty());
@@ -125,18 +130,21 @@ int run_shippers(const Session& session) {
 }
 
 void declare_shippers_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--refused", arguments.refused, "list only shippers with refusals");
+  flags.toggle("--refused", arguments.declare<ShippersFlags>().refused,
+               "list only shippers with refusals");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
 }  // namespace
 
-const Command kShippersCommand = {"shippers",
-                                  "",
-                                  "",
-                                  "show who is sending logs, and what was refused and why",
-                                  declare_shippers_flags,
-                                  run_shippers,
-                                  true};
+const Command kShippersCommand = {
+    .name = "shippers",
+    .alias = "",
+    .arguments = "",
+    .summary = "show who is sending logs, and what was refused and why",
+    .declare_flags = declare_shippers_flags,
+    .run = run_shippers,
+    .reads_settings = true,
+    .search_word = SearchWord{}};
 
 }  // namespace lynxdb::cli

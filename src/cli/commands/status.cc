@@ -9,7 +9,8 @@ namespace {
 
 void declare_status_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
-  flags.toggle("--all", arguments.all, "on a terminal, show every field instead of the summary");
+  flags.toggle("--all", arguments.declare<OverviewFlags>().all,
+               "on a terminal, show every field instead of the summary");
 }
 
 int run_status_command(const Session& session) {

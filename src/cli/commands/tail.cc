@@ -26,9 +26,14 @@ namespace {
 
 using output::OutputFormat;
 
+struct TailFlags {
+  std::optional<std::string> events;
+  bool follow = false;
+};
+
 void declare_tail_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--count,-n", "N", arguments.events,
-              "number of recent events to show first (default 100)");
+  auto& own = arguments.declare<TailFlags>();
+  flags.value("--count,-n", "N", own.events, "number of recent events to show first (default 100)");
   flags.value("--since,-s", "DURATION", arguments.since,
               "how far back to look for recent events (default 1h)");
   flags.value("--from", "TIME", arguments.from, "look for recent events from this time on");
@@ -36,7 +41,7 @@ void declare_tail_flags(FlagSet& flags, Arguments& arguments) {
               "time zone for the query and the output (default UTC)");
   declare_dialect_flag(flags, arguments);
   declare_index_flag(flags, arguments);
-  flags.toggle("--follow,-f", arguments.follow, "ignored: tail always follows");
+  flags.toggle("--follow,-f", own.follow, "ignored: tail always follows");
 }
 
 // Only formats that can print a row before they have seen the last.
@@ -163,7 +168,8 @@ Result<int> follow(Session session, const std::string& written) {
   const std::string text = TRY(in_chosen_index(session, written));
   auto parameters = TRY(remote_range(session));
   parameters.emplace_back("q", text);
-  if (session.arguments.events) parameters.emplace_back("count", *session.arguments.events);
+  const auto& own = session.arguments.own<TailFlags>();
+  if (own.events) parameters.emplace_back("count", *own.events);
   if (session.arguments.dialect) parameters.emplace_back("dialect", *session.arguments.dialect);
   if (session.arguments.zone) parameters.emplace_back("tz", *session.arguments.zone);
   const std::unique_ptr<output::ByteSink> sink = TRY(open_output(session));

@@ -15,6 +15,13 @@
 namespace lynxdb::cli {
 namespace {
 
+struct UsageFlags {
+  std::optional<std::string> usage_by;
+  std::optional<std::string> usage_key;
+  std::optional<std::string> shown_rows;
+  bool quotas = false;
+};
+
 // Sizes with their units, and without the columns that are zero everywhere.
 std::vector<std::string> usage_rows_for_people(const std::vector<std::string>& objects,
                                                const std::string& total) {
@@ -54,6 +61,7 @@ void warn_of_quotas(const Session& session, const std::vector<std::string>& quot
 
 Result<std::string> usage_path(const Session& session) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<UsageFlags>();
   if (arguments.since && arguments.from)
     return Error{ErrorCode::kInvalidArgument, "--since and --from cannot be combined"};
   std::string path = "/api/v1/usage";
@@ -62,19 +70,20 @@ Result<std::string> usage_path(const Session& session) {
       path += fmt::format("{}{}={}", path.ends_with("/usage") ? '?' : '&', name,
                           base::percent_encode(*value));
   };
-  add("by", arguments.usage_by);
+  add("by", own.usage_by);
   add("from", arguments.since ? "-" + *arguments.since : arguments.from);
   add("to", arguments.to);
   add("index", arguments.index);
   add("source", arguments.source);
-  add("key", arguments.usage_key);
-  add("limit", arguments.shown_rows.value_or("20"));
+  add("key", own.usage_key);
+  add("limit", own.shown_rows.value_or("20"));
   return path;
 }
 
 std::string_view empty_usage_hint(const Arguments& arguments) {
-  if (arguments.quotas) return "no quotas are set; see lynxdb indexes set --help";
-  if (arguments.usage_by == "pattern")
+  const auto& own = arguments.own<UsageFlags>();
+  if (own.quotas) return "no quotas are set; see lynxdb indexes set --help";
+  if (own.usage_by == "pattern")
     return "no events have a time in this range; patterns use the events' own time, while the "
            "other reports use arrival time, so backfilled events need a longer --since";
   return arguments.since || arguments.from ? "nothing arrived in this time range; try a longer one"
@@ -83,9 +92,10 @@ std::string_view empty_usage_hint(const Arguments& arguments) {
 
 int run_usage(const Session& session) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<UsageFlags>();
   if (!arguments.positionals.empty())
     return wrong_arguments(session, kUsageCommand, "usage takes no arguments");
-  if (arguments.quotas && arguments.usage_by)
+  if (own.quotas && own.usage_by)
     return wrong_arguments(session, kUsageCommand, "--quotas and --by cannot be combined");
   const Result<std::string> path = usage_path(session);
   if (!path) return usage_error(session, path.error());
@@ -94,7 +104,7 @@ int run_usage(const Session& session) {
   const auto list = [&](std::string_view name) {
     return json_elements(json_member(*answer.data, name).value_or("[]"));
   };
-  const std::vector<std::string> rows = list(arguments.quotas ? "quotas" : "usage");
+  const std::vector<std::string> rows = list(own.quotas ? "quotas" : "usage");
   const std::string format = arguments.format.value_or("auto");
   const bool is_table =
       format == "table" || (format == "auto" && session.streams.output_is_terminal);
@@ -105,7 +115,7 @@ int run_usage(const Session& session) {
   if (const auto nodes = json_member(answer.meta, "silent_nodes").value_or("[]"); nodes != "[]")
     session.console.print("warning: the usage is incomplete; no report from the nodes " + nodes);
   if (rows.empty()) session.console.hint(empty_usage_hint(arguments));
-  if (arguments.quotas) return code;
+  if (own.quotas) return code;
   if (const std::string total = json_member(answer.meta, "total").value_or("0");
       std::strtoull(total.c_str(), nullptr, 10) > rows.size())
     session.console.hint(
@@ -115,27 +125,30 @@ int run_usage(const Session& session) {
 }
 
 void declare_usage_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--by", "FIELDS", arguments.usage_by,
+  auto& own = arguments.declare<UsageFlags>();
+  flags.value("--by", "FIELDS", own.usage_by,
               "index (default), source or key, separated by commas; or pattern");
   flags.value("--since,-s", "DURATION", arguments.since, "how far back to look (default 24h)");
   flags.value("--from", "TIME", arguments.from, "start of the time range");
   flags.value("--to", "TIME", arguments.to, "end of the time range");
   flags.value("--index", "NAME", arguments.index, "only this index");
   flags.value("--source", "NAME", arguments.source, "only this source");
-  flags.value("--key", "NAME", arguments.usage_key, "only this API key");
-  flags.value("--limit", "N", arguments.shown_rows, "rows to show (default 20)");
-  flags.toggle("--quotas", arguments.quotas, "show the quotas and today's use of them");
+  flags.value("--key", "NAME", own.usage_key, "only this API key");
+  flags.value("--limit", "N", own.shown_rows, "rows to show (default 20)");
+  flags.toggle("--quotas", own.quotas, "show the quotas and today's use of them");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
 }  // namespace
 
-const Command kUsageCommand = {"usage",
-                               "",
-                               "",
-                               "show stored bytes by index, source, key or pattern, and quotas",
-                               declare_usage_flags,
-                               run_usage,
-                               true};
+const Command kUsageCommand = {
+    .name = "usage",
+    .alias = "",
+    .arguments = "",
+    .summary = "show stored bytes by index, source, key or pattern, and quotas",
+    .declare_flags = declare_usage_flags,
+    .run = run_usage,
+    .reads_settings = true,
+    .search_word = SearchWord{}};
 
 }  // namespace lynxdb::cli

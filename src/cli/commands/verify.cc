@@ -23,6 +23,13 @@
 namespace lynxdb::cli {
 namespace {
 
+struct VerifyFlags {
+  bool quick = false;
+  std::optional<std::string> repair;
+  bool accept_loss = false;
+  std::optional<std::string> find_text;
+};
+
 std::uint64_t verify_number(std::string_view object, std::string_view name) {
   return std::strtoull(json_member(object, name).value_or("0").c_str(), nullptr, 10);
 }
@@ -45,9 +52,9 @@ struct DamagedSegment {
 // `incomplete` receives the reason if the server could not list all of its objects.
 Result<std::vector<DamagedSegment>> find_damage(const Session& session, RetryingClient& api,
                                                 std::string& incomplete) {
-  const std::string path =
-      fmt::format("/segments/verify?quick={}&index={}&after=", session.arguments.quick,
-                  base::percent_encode(session.arguments.index.value_or("")));
+  const std::string path = fmt::format(
+      "/segments/verify?quick={}&index={}&after=", session.arguments.own<VerifyFlags>().quick,
+      base::percent_encode(session.arguments.index.value_or("")));
   std::vector<DamagedSegment> damaged;
   backup::Progress progress;
   TransferDisplay display(session, "checked", progress);
@@ -188,9 +195,10 @@ Result<int> report_damage(const Session& session, const std::vector<DamagedSegme
         "--accept-loss --yes takes {} back from segments that were merged, and loses only the rest",
         output::counted(recoverable, "event")));
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<VerifyFlags>();
   const char* advice = "use --repair BACKUP_LOCATION, or give the data up with --accept-loss";
-  if (arguments.repair) advice = "try another backup location, or add --accept-loss";
-  if (arguments.accept_loss) advice = "nothing was dropped; add --yes to give this data up";
+  if (own.repair) advice = "try another backup location, or add --accept-loss";
+  if (own.accept_loss) advice = "nothing was dropped; add --yes to give this data up";
   if (arguments.dry_run) advice = "nothing was changed, because of --dry-run";
   if (unresolved.view_parts == unresolved.total() && !arguments.dry_run)
     advice =
@@ -201,8 +209,9 @@ Result<int> report_damage(const Session& session, const std::vector<DamagedSegme
 
 Result<int> verify_store(const Session& session) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<VerifyFlags>();
   std::optional<BackupLocation> location;
-  if (arguments.repair) location = TRY(open_backup_location(session, *arguments.repair));
+  if (own.repair) location = TRY(open_backup_location(session, *own.repair));
   RetryingClient api(TRY(client_options(session)));
   std::string incomplete;
   std::vector<DamagedSegment> damaged = TRY(find_damage(session, api, incomplete));
@@ -212,7 +221,7 @@ Result<int> verify_store(const Session& session) {
   if (damaged.empty()) return incomplete.empty() ? kExitOk : kExitFailure;
   Result<> changed;
   if (location) changed = repair_from_backups(session, api, location->repository, damaged);
-  if (changed && arguments.accept_loss) changed = drop_lost_segments(arguments, api, damaged);
+  if (changed && own.accept_loss) changed = drop_lost_segments(arguments, api, damaged);
   // After a failure, still show what was done before it.
   for (DamagedSegment& segment : damaged)
     if (!changed && !segment.is_resolved) segment.action = "none";
@@ -223,7 +232,8 @@ Result<int> verify_store(const Session& session) {
 }
 
 int run_verify(const Session& session) {
-  if (session.arguments.find_text) return find_stored_text(session);
+  if (const auto& text = session.arguments.own<VerifyFlags>().find_text)
+    return find_stored_text(session, *text);
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kVerifyCommand,
                            "verify takes no arguments; check backups with `lynxdb backup verify`");
@@ -231,28 +241,31 @@ int run_verify(const Session& session) {
 }
 
 void declare_verify_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--quick", arguments.quick, "check only that objects exist with the right size");
+  auto& own = arguments.declare<VerifyFlags>();
+  flags.toggle("--quick", own.quick, "check only that objects exist with the right size");
   flags.value("--index", "NAME", arguments.index,
               "check only this index; _lookups: lookup tables, _views: view parts");
-  flags.value("--repair", "LOCATION", arguments.repair, "replace bad objects from these backups");
+  flags.value("--repair", "LOCATION", own.repair, "replace bad objects from these backups");
   flags.toggle(
-      "--accept-loss", arguments.accept_loss,
+      "--accept-loss", own.accept_loss,
       "drop bad segments and lookup tables that were not repaired; a preview without --yes");
   flags.toggle("--yes,-y", arguments.yes, "confirm --accept-loss");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be repaired or dropped");
-  flags.value("--find", "TEXT", arguments.find_text,
+  flags.value("--find", "TEXT", own.find_text,
               "instead, search the given directories or s3:// locations for this text");
   declare_location_flags(flags, arguments);
 }
 
 }  // namespace
 
-const Command kVerifyCommand = {"verify",
-                                "",
-                                "",
-                                "check and repair segments, lookup tables and view parts",
-                                declare_verify_flags,
-                                run_verify,
-                                true};
+const Command kVerifyCommand = {
+    .name = "verify",
+    .alias = "",
+    .arguments = "",
+    .summary = "check and repair segments, lookup tables and view parts",
+    .declare_flags = declare_verify_flags,
+    .run = run_verify,
+    .reads_settings = true,
+    .search_word = SearchWord{.owns_paths = names_backup_location}};
 
 }  // namespace lynxdb::cli

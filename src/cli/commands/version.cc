@@ -8,9 +8,15 @@
 namespace lynxdb::cli {
 namespace {
 
+struct VersionFlags {
+  bool short_version = false;
+  bool json_version = false;
+};
+
 void declare_version_flags(FlagSet& flags, Arguments& arguments) {
-  flags.toggle("--short", arguments.short_version, "print only the version number");
-  flags.toggle("--json", arguments.json_version, "print a JSON object");
+  auto& own = arguments.declare<VersionFlags>();
+  flags.toggle("--short", own.short_version, "print only the version number");
+  flags.toggle("--json", own.json_version, "print a JSON object");
 }
 
 int run_version_command(const Session& session) {
@@ -19,8 +25,9 @@ int run_version_command(const Session& session) {
   const BuildInfo info = build_info();
   std::string text =
       fmt::format("LynxDB v{} ({}) built {}\n", info.version, info.commit, info.date);
-  if (session.arguments.short_version) text = fmt::format("{}\n", info.version);
-  if (session.arguments.json_version)
+  const auto& own = session.arguments.own<VersionFlags>();
+  if (own.short_version) text = fmt::format("{}\n", info.version);
+  if (own.json_version)
     text = fmt::format("{{\"version\":\"{}\",\"commit\":\"{}\",\"built\":\"{}\"}}\n", info.version,
                        info.commit, info.date);
   return print_data(session.console, text) ? kExitOk : kExitFailure;

@@ -25,7 +25,8 @@ namespace {
 using std::chrono::milliseconds;
 
 void declare_watch_flags(FlagSet& flags, Arguments& arguments) {
-  flags.value("--every,-n", "DURATION", arguments.every, "refresh interval (default 5s)");
+  flags.value("--every,-n", "DURATION", arguments.declare<RepeatFlags>().every,
+              "refresh interval (default 5s)");
   declare_repeated_query_flags(flags, arguments);
   declare_index_flag(flags, arguments);
 }

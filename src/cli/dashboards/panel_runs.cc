@@ -148,13 +148,14 @@ Result<PanelParameters> panel_parameters(const Arguments& arguments,
   PanelParameters parameters{.filters = {}, .variables = dashboard.default_variables()};
   parameters.dialect =
       spl2::dialect_named(arguments.dialect.value_or("?")).value_or(dashboard.dialect);
-  for (const std::string& text : arguments.filters) {
+  const auto& own = arguments.own<DashboardsFlags>();
+  for (const std::string& text : own.filters) {
     auto filter = TRY(read_named_value("--filter", text));
     parameters.filters[filter.first].push_back(std::move(filter.second));
   }
   std::vector<std::string> names;
   for (const auto& [name, value] : parameters.variables) names.push_back(name);
-  for (const std::string& text : arguments.variables) {
+  for (const std::string& text : own.variables) {
     auto variable = TRY(read_named_value("--var", text));
     if (!parameters.variables.contains(variable.first))
       return Error{ErrorCode::kInvalidArgument,

@@ -12,6 +12,11 @@
 
 namespace lynxdb::cli {
 
+struct DashboardsFlags {
+  std::vector<std::string> filters;
+  std::vector<std::string> variables;
+};
+
 struct PanelParameters {
   dashboards::Filters filters;
   spl2::Variables variables;

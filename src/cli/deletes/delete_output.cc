@@ -150,7 +150,8 @@ int show_delete(const Session& session, CallOutcome outcome) {
   const std::string path = "/api/v1/deletes/" + json_string_member(*outcome.data, "id");
   const std::string others = other_indexes_text(outcome.meta);
   std::string shown;
-  while (session.arguments.wait_for_erasure && !json_member(*outcome.data, "finished_at")) {
+  while (session.arguments.own<DeleteFlags>().wait_for_erasure &&
+         !json_member(*outcome.data, "finished_at")) {
     const std::string progress = delete_progress_text(status::Json(*outcome.data));
     if (std::exchange(shown, progress) != progress) session.console.note(progress);
     std::this_thread::sleep_for(std::chrono::seconds(1));

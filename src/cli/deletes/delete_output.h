@@ -8,6 +8,12 @@
 
 namespace lynxdb::cli {
 
+struct DeleteFlags {
+  bool undo = false;
+  bool now = false;
+  bool wait_for_erasure = false;
+};
+
 // Lines for people.
 std::string delete_preview_text(const std::string& preview);
 std::string delete_status_text(const std::string& entry);

@@ -15,10 +15,9 @@
 namespace lynxdb::cli {
 namespace {
 
-Result<> find_text_at(const Session& session, const std::string& location,
+Result<> find_text_at(const Session& session, const std::string& location, const std::string& text,
                       const deletes::OnFile& report) {
   constexpr std::string_view kBucket = "s3://";
-  const std::string& text = *session.arguments.find_text;
   if (!location.starts_with(kBucket))
     return deletes::find_text_in_path(io::posix(), location, text, report);
   const auto objects = TRY(open_bucket(session, location.substr(kBucket.size())));
@@ -27,8 +26,8 @@ Result<> find_text_at(const Session& session, const std::string& location,
 
 }  // namespace
 
-int find_stored_text(const Session& session) {
-  if (session.arguments.positionals.empty() || session.arguments.find_text->empty())
+int find_stored_text(const Session& session, const std::string& text) {
+  if (session.arguments.positionals.empty() || text.empty())
     return wrong_arguments(session, kVerifyCommand,
                            "--find needs a text, and directories or s3://BUCKET/PREFIX to search");
   std::vector<std::string> rows;
@@ -45,7 +44,7 @@ int find_stored_text(const Session& session) {
     out.begin_object().member("file", file.name).member("format", file.format).end_object();
   };
   for (const std::string& location : session.arguments.positionals) {
-    if (const Result<> done = find_text_at(session, location, report); !done) {
+    if (const Result<> done = find_text_at(session, location, text, report); !done) {
       session.console.error(done.error());
       return kExitUsage;
     }

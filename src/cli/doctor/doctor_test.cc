@@ -50,7 +50,7 @@ TEST(Doctor, CountsNeitherViewPartsNorRecoverableEventsAsLost) {
 
 TEST(Doctor, QuotesTheCommandAndLeavesTheKeyOut) {
   Session session;
-  session.arguments.repair = "amy's backups";
+  session.arguments.declare<DoctorFlags>().repair = "amy's backups";
   session.arguments.token = "secret";
   EXPECT_EQ(repair_command(session, {.problem = "", .command = "restore BACKUP_LOCATION"}),
             R"(lynxdb restore 'amy'\''s backups')");

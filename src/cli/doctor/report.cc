@@ -43,10 +43,11 @@ std::string row_of(const Check& check) {
 
 std::string repair_command(const Session& session, const node::Repair& repair) {
   const Arguments& given = session.arguments;
+  const auto& own = given.own<DoctorFlags>();
   std::string command = "lynxdb " + repair.command;
   const std::string_view placeholder = node::kBackupLocation;
-  if (const auto at = command.find(placeholder); at != std::string::npos && given.repair)
-    command.replace(at, placeholder.size(), shell_word(*given.repair));
+  if (const auto at = command.find(placeholder); at != std::string::npos && own.repair)
+    command.replace(at, placeholder.size(), shell_word(*own.repair));
   if (const std::string& path = session.settings.config_path(); !path.empty())
     command += " --config " + shell_word(path);
   if (!repair.calls_server) return command;

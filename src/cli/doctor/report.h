@@ -12,6 +12,11 @@
 
 namespace lynxdb::cli::doctor {
 
+struct DoctorFlags {
+  std::optional<std::string> repair;
+  bool bundle = false;
+};
+
 enum class Verdict : std::uint8_t { kOk, kWarning, kFailed, kSkipped };
 
 struct Check {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "cli/arguments/time_range.h"
+#include "cli/follow/follow_files.h"
 #include "cli/follow/follow_run.h"
 #include "cli/import/import_target.h"
 #include "cli/ingest/send_files.h"
@@ -269,11 +270,14 @@ Result<> follow_bucket(const Session& session) {
     return run.is_stopping() ? Error{ErrorCode::kCancelled, "stopped"} : Result<>();
   };
   ResumableReader reader(job.options);
-  const ObjectLedger::Options options{
-      .path = job.options.directory + "/objects",
-      .since_ns = range.from_ns.value_or(0),
-      .wants = [&](const std::string& key) { return wants_object(key, arguments.excluded_files); },
-      .warn = [&](const std::string& text) { run.warn(text); }};
+  const ObjectLedger::Options options{.path = job.options.directory + "/objects",
+                                      .since_ns = range.from_ns.value_or(0),
+                                      .wants =
+                                          [&](const std::string& key) {
+                                            return wants_object(
+                                                key, arguments.own<IngestFlags>().excluded_files);
+                                          },
+                                      .warn = [&](const std::string& text) { run.warn(text); }};
   if (!io::posix().status(options.path)) TRY(check_first_run(session, *bucket, options, now_ns));
   ObjectLedger ledger = TRY(ObjectLedger::open(options, io::posix(), base::real_clock()));
   run.inform("saving progress in " + job.options.directory);

@@ -14,6 +14,7 @@
 #include "cli/follow/follow_run.h"
 #include "cli/ingest/send_files.h"
 #include "cli/remote/server_failure.h"
+#include "cli/resume/resume_job.h"
 #include "ingest/follow/follower.h"
 #include "platform/io/directory_lock.h"
 #include "platform/s3/bucket_reader.h"
@@ -30,7 +31,7 @@ Result<std::string> make_state_directory(const Session& session) {
     const char* value = std::getenv(name);
     return std::string(value == nullptr ? "" : value);
   };
-  std::string path = session.arguments.state_directory.value_or("");
+  std::string path = session.arguments.own<ResumeFlags>().state_directory.value_or("");
   if (path.empty() && !variable("XDG_STATE_HOME").empty())
     path = variable("XDG_STATE_HOME") + "/lynxdb/follow";
   if (path.empty() && !variable("HOME").empty())
@@ -76,8 +77,8 @@ Result<follow::Follower::Options> follower_options(const Session& session, const
   const auto format = event::format_named(arguments.sourcetype.value_or("auto"));
   return follow::Follower::Options{
       .state_path = {},
-      .files = {.patterns = TRY(
-                    follow::PathPatterns::parse(arguments.positionals, arguments.excluded_files)),
+      .files = {.patterns = TRY(follow::PathPatterns::parse(
+                    arguments.positionals, arguments.own<IngestFlags>().excluded_files)),
                 .open_files_max = open_logs_max(),
                 .warn = [&run](const std::string& text) { run.warn(text); },
                 .inform = [&run](const std::string& text) { run.inform(text); }},
@@ -120,7 +121,7 @@ Result<> follow_until_stopped(const Session& session) {
 int follow_files(const Session& session) {
   Session adjusted = session;
   // A service's command line cannot leave out a flag, only its value.
-  if (adjusted.arguments.host == "") adjusted.arguments.host.reset();
+  if (auto& host = adjusted.arguments.declare<SendFlags>().host; host == "") host.reset();
   const Result<> done = s3::is_bucket_url(adjusted.arguments.positionals.front())
                             ? follow_bucket(adjusted)
                             : follow_until_stopped(adjusted);

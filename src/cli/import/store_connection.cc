@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "cli/import/import_flags.h"
 #include "cli/import/store_answers.h"
 #include "platform/base/percent_encoding.h"
 #include "platform/client/address.h"
@@ -25,7 +26,8 @@ Result<client::Headers> store_headers(const Arguments& arguments, std::string& u
   }
   client::Headers headers;
   if (!secret.empty()) headers.emplace_back("Authorization", secret);
-  if (arguments.tenant) headers.emplace_back("X-Scope-OrgID", *arguments.tenant);
+  const auto& own = arguments.own<ImportFlags>();
+  if (own.tenant) headers.emplace_back("X-Scope-OrgID", *own.tenant);
   for (const auto& [name, value] : headers)
     if (std::ranges::any_of(value, [](unsigned char c) { return c < ' '; }))
       return Error{ErrorCode::kInvalidArgument,
@@ -62,13 +64,14 @@ Result<std::string> detect_product(const LogStore::Options& options) {
 
 Result<StoreConnection> connect_to_store(const Session& session) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<ImportFlags>();
   std::string url = arguments.positionals.front();
   const client::Headers headers = TRY(store_headers(arguments, url));
   url = TRY(client::parse_servers(url)).front();
   const auto http = std::make_shared<client::HttpClient>(
       client::HttpClient::Options{.servers = {url},
                                   .tls_skip_verify = arguments.tls_skip_verify,
-                                  .ca_file = arguments.ca_file.value_or("")});
+                                  .ca_file = own.ca_file.value_or("")});
   const auto fetch = [http, headers](client::Request request) {
     request.headers.insert(request.headers.end(), headers.begin(), headers.end());
     request.total_max = std::chrono::minutes(5);
@@ -80,12 +83,12 @@ Result<StoreConnection> connect_to_store(const Session& session) {
   };
   LogStore::Options options{
       .fetch = fetch,
-      .match = arguments.match.value_or(""),
+      .match = own.match.value_or(""),
       .warn = [console = session.console](const auto& text) { console.note("warning: " + text); }};
   Result<std::string> product = detect_product(options);
   if (!product.has_value()) return std::move(product).error().in(url);
   const bool is_loki = *product == "Loki";
-  if (is_loki ? !arguments.time_fields.empty() : arguments.tenant.has_value())
+  if (is_loki ? !arguments.time_fields.empty() : own.tenant.has_value())
     return Error{ErrorCode::kInvalidArgument,
                  (is_loki ? "--time-field" : "--tenant") + (" does not apply to " + *product)};
   if (!arguments.time_fields.empty()) options.time_field = arguments.time_fields.front();

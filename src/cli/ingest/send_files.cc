@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "cli/exit_code.h"
+#include "cli/import/import_flags.h"
 #include "cli/ingest/batch_pipeline.h"
 #include "cli/ingest/file_bundles.h"
 #include "cli/ingest/ingest_journal.h"
@@ -33,8 +34,9 @@ constexpr std::size_t kLinesMax = 5000;
 constexpr std::int64_t kSecondNs = 1'000'000'000;
 
 Result<std::size_t> batch_lines(const Session& session) {
-  if (!session.arguments.batch_size) return kLinesMax;
-  const std::string& text = *session.arguments.batch_size;
+  const auto& own = session.arguments.own<SendFlags>();
+  if (!own.batch_size) return kLinesMax;
+  const std::string& text = *own.batch_size;
   std::size_t lines = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), lines);
   if (error == std::errc() && end == text.data() + text.size() && lines >= 1 && lines <= kLinesMax)
@@ -66,6 +68,7 @@ Result<> add_label(client::Headers& labels, const char* header, std::string_view
 Result<client::Headers> labels_of(const Session& session, const std::string& path, bool has_sources,
                                   bool is_text = false) {
   const Arguments& arguments = session.arguments;
+  const auto& own = arguments.own<SendFlags>();
   client::Headers labels;
   if (arguments.source || !has_sources)
     TRY(add_label(labels, "X-Source", "--source", source_label(session, path)));
@@ -76,7 +79,7 @@ Result<client::Headers> labels_of(const Session& session, const std::string& pat
     time_fields.append(time_fields.empty() ? "" : ",").append(name);
   if (!time_fields.empty()) TRY(add_label(labels, "X-Time-Field", "--time-field", time_fields));
   if (arguments.index) TRY(add_label(labels, "X-Index", "--index", *arguments.index));
-  if (arguments.host) TRY(add_label(labels, "X-Host", "--host", *arguments.host));
+  if (own.host) TRY(add_label(labels, "X-Host", "--host", *own.host));
   if (arguments.lines) labels.emplace_back("X-Multiline", "false");
   return labels;
 }
@@ -435,8 +438,9 @@ Result<> Ingest::await_oldest() {
 // What makes up requests beside the lines: a run that differs in it cannot go on with another.
 std::string Ingest::run_key(const std::string& path) const {
   const Arguments& arguments = session_.arguments;
+  const auto& own = arguments.own<ImportFlags>();
   std::string key = arguments.server.value_or("") + '\n' + std::to_string(lines_max_);
-  for (const auto* option : {&arguments.format, &arguments.delimiter, &arguments.transform})
+  for (const auto* option : {&arguments.format, &own.delimiter, &own.transform})
     key += '\n' + option->value_or("");
   if (const auto labels = labels_of(session_, path, false))
     for (const auto& [name, value] : *labels)
@@ -534,11 +538,12 @@ std::string Ingest::progress_text(std::string_view time) const {
 }  // namespace
 
 void declare_send_flags(FlagSet& flags, Arguments& arguments) {
+  auto& own = arguments.declare<SendFlags>();
   flags.value("--source", "LABEL", arguments.source,
               "set _source on every event (default: the file's path, or stdin)");
   flags.value("--index", "NAME", arguments.index, "target index (default main)");
-  flags.value("--host", "NAME", arguments.host, "set host on every event");
-  flags.value("--batch-size", "LINES", arguments.batch_size,
+  flags.value("--host", "NAME", own.host, "set host on every event");
+  flags.value("--batch-size", "LINES", own.batch_size,
               "lines per request (default and maximum 5000)");
   flags.value("--timeout", "DURATION", arguments.timeout,
               "how long to retry a batch if the server is busy or unreachable (default 60s)");

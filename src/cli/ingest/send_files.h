@@ -15,6 +15,11 @@
 
 namespace lynxdb::cli {
 
+struct SendFlags {
+  std::optional<std::string> host;
+  std::optional<std::string> batch_size;
+};
+
 // A line of a file, counted from 1, that becomes no event.
 using RefuseLine = std::function<void(std::uint64_t line, const std::string& why)>;
 

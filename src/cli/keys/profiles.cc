@@ -25,7 +25,8 @@ Result<SavedLogins> logins_to_change(const Session& session, const std::string& 
 
 Result<> save_profile(const Session& session, const std::string& name) {
   const Arguments& arguments = session.arguments;
-  const std::optional<std::string>& url = arguments.url ? arguments.url : arguments.server;
+  const auto& own = arguments.own<ProfileFlags>();
+  const std::optional<std::string>& url = own.url ? own.url : arguments.server;
   if (!url) return Error{ErrorCode::kInvalidArgument, "a profile needs a server", "add --url URL"};
   TRY(client::parse_servers(*url));
   SavedLogins logins = TRY(logins_to_change(session, name));

@@ -1,6 +1,7 @@
 // Servers with a name and a key: those of the configuration file, and those that were saved.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -8,6 +9,10 @@
 #include "platform/base/result.h"
 
 namespace lynxdb::cli {
+
+struct ProfileFlags {
+  std::optional<std::string> url;
+};
 
 struct Profile {
   std::string name;

@@ -10,7 +10,7 @@ namespace lynxdb::cli {
 
 std::function<bool(const std::string&)> wanted_fields(const Arguments& arguments,
                                                       const std::vector<std::string>& names) {
-  const std::string prefix = arguments.prefix.value_or("");
+  const std::string prefix = arguments.own<FieldsFlags>().prefix.value_or("");
   if (arguments.positionals.empty())
     return [prefix](const std::string& name) { return name.starts_with(prefix); };
   const std::string asked = base::lower_case(arguments.positionals.front());
@@ -29,12 +29,13 @@ std::function<bool(const std::string&)> wanted_fields(const Arguments& arguments
 }
 
 std::string no_fields_hint(const Arguments& arguments, const std::vector<std::string>& names) {
-  if (names.empty() && !arguments.prefix) return "no events match";
+  const auto& own = arguments.own<FieldsFlags>();
+  if (names.empty() && !own.prefix) return "no events match";
   constexpr std::size_t kNamesShown = 10;
   std::string text = "no field has a name ";
   if (!arguments.positionals.empty()) text += "like '" + arguments.positionals.front() + "'";
-  if (!arguments.positionals.empty() && arguments.prefix) text += " and ";
-  if (arguments.prefix) text += "that starts with '" + *arguments.prefix + "'";
+  if (!arguments.positionals.empty() && own.prefix) text += " and ";
+  if (own.prefix) text += "that starts with '" + *own.prefix + "'";
   if (names.empty()) return text;
   text += "; the events have: ";
   for (std::size_t i = 0; i < std::min(names.size(), kNamesShown); ++i)

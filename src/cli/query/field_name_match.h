@@ -2,12 +2,18 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "cli/arguments/arguments.h"
 
 namespace lynxdb::cli {
+
+struct FieldsFlags {
+  bool values = false;
+  std::optional<std::string> prefix;
+};
 
 // Whether a field is asked for by the first positional and --prefix. `names` are all there are.
 std::function<bool(const std::string&)> wanted_fields(const Arguments& arguments,

@@ -93,8 +93,9 @@ int print_values(const Session& session, Parameters all) {
 int run_remote_fields(const Session& session) {
   Result<Parameters> all = parameters(session);
   if (!all.has_value()) return report_failure(session.console, all.error());
-  if (session.arguments.values) return print_values(session, *std::move(all));
-  if (session.arguments.prefix) all->emplace_back("prefix", *session.arguments.prefix);
+  const auto& own = session.arguments.own<FieldsFlags>();
+  if (own.values) return print_values(session, *std::move(all));
+  if (own.prefix) all->emplace_back("prefix", *own.prefix);
   const CallOutcome outcome =
       get_from_server(session, client::with_parameters("/api/v1/fields", *all));
   if (!outcome.data) return outcome.exit_code;

@@ -51,7 +51,7 @@ std::string request_body(const std::string& query,
   }
   if (arguments.partial_results) body += R"(,"partial_results":true)";
   if (arguments.no_cache) body += R"(,"cache":false)";
-  if (arguments.exact) body += R"(,"exact":true)";
+  if (arguments.own<ExportFlags>().exact) body += R"(,"exact":true)";
   if (arguments.dialect) {
     body += R"(,"dialect":)";
     event::append_json_string(*arguments.dialect, body);

@@ -15,8 +15,8 @@ namespace lynxdb::cli {
 namespace {
 
 Result<std::string> jobs_directory(const Session& session, std::string_view kind) {
-  if (!session.arguments.state_directory.value_or("").empty())
-    return *session.arguments.state_directory;
+  const auto& own = session.arguments.own<ResumeFlags>();
+  if (!own.state_directory.value_or("").empty()) return *own.state_directory;
   for (const auto& [name, below] : {std::pair("XDG_STATE_HOME", ""), {"HOME", "/.local/state"}})
     if (const char* value = std::getenv(name); value != nullptr && *value != '\0')
       return fmt::format("{}{}/lynxdb/{}", value, below, kind);
@@ -41,14 +41,14 @@ Result<std::chrono::nanoseconds> ask_dedup_window(const client::HttpClient::Opti
 }  // namespace
 
 void declare_unconfirmed_flag(FlagSet& flags, Arguments& arguments) {
-  flags.value("--unconfirmed", "ACTION", arguments.unconfirmed,
+  flags.value("--unconfirmed", "ACTION", arguments.declare<ResumeFlags>().unconfirmed,
               "resend or skip an interrupted batch that is too old to retry safely");
 }
 
 Result<ResumeJob> open_resume_job(const Session& session, std::string_view kind,
                                   std::string_view identity) {
   ResumableReader::Options options;
-  if (const std::optional<std::string>& action = session.arguments.unconfirmed) {
+  if (const std::optional<std::string>& action = session.arguments.own<ResumeFlags>().unconfirmed) {
     if (action != "resend" && action != "skip")
       return Error{ErrorCode::kInvalidArgument,
                    "--unconfirmed must be resend or skip, not '" + *action + "'"};

@@ -1,6 +1,8 @@
 // Sets up a ResumableReader from the command line: where its progress is kept, and its lock.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "cli/resume/resumable_reader.h"
@@ -8,6 +10,11 @@
 #include "platform/io/directory_lock.h"
 
 namespace lynxdb::cli {
+
+struct ResumeFlags {
+  std::optional<std::string> state_directory;
+  std::optional<std::string> unconfirmed;
+};
 
 struct ResumeJob {
   io::DirectoryLock lock;

@@ -192,7 +192,7 @@ std::string overview_of(const Json& status, TerminalSize screen, bool has_color)
 
 std::optional<output::WriterOptions> summary_options(const Session& session) {
   const Result<output::WriterOptions> options = writer_options(session);
-  if (session.arguments.all || !options.has_value() || !options->terminal ||
+  if (session.arguments.own<OverviewFlags>().all || !options.has_value() || !options->terminal ||
       options->format != output::OutputFormat::kAuto)
     return std::nullopt;
   return *options;

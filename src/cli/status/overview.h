@@ -8,6 +8,10 @@
 
 namespace lynxdb::cli {
 
+struct OverviewFlags {
+  bool all = false;
+};
+
 // `json` is the data of GET /api/v1/status. Gives the exit code.
 int print_status(const Session& session, const std::string& json);
 // `json` is the data of GET /api/v1/cluster/status. Gives the exit code.

@@ -138,7 +138,7 @@ Result<output::WriterOptions> writer_options(const Session& session) {
   output::WriterOptions options;
   options.format = TRY(output::output_format_named(session.arguments.format.value_or(configured)));
   if (!session.arguments.format) options.format = format_of_file(session).value_or(options.format);
-  if (session.arguments.exact) {
+  if (session.arguments.own<ExportFlags>().exact) {
     using enum output::OutputFormat;
     const bool is_json =
         options.format == kAuto || options.format == kJson || options.format == kNdjson;

@@ -12,6 +12,11 @@
 
 namespace lynxdb::cli {
 
+// Of `query`.
+struct ExportFlags {
+  bool exact = false;
+};
+
 using MakeWriter = std::function<std::unique_ptr<output::Writer>(
     const output::WriterOptions&, output::OutputBuffer&, query::SpillSpace&)>;
 

@@ -51,9 +51,10 @@ void put(std::string_view text) {
 
 Result<milliseconds> repeat_interval(const Session& session, milliseconds usual) {
   constexpr milliseconds kLeast{100};
-  if (!session.arguments.every) return usual;
+  const auto& own = session.arguments.own<RepeatFlags>();
+  if (!own.every) return usual;
   // As watch(1) takes it: a number of seconds.
-  std::string text = *session.arguments.every;
+  std::string text = *own.every;
   if (text.find_first_not_of("0123456789") == std::string::npos) text += "s";
   auto duration = base::parse_duration_setting(text);
   if (!duration.has_value()) return std::move(duration.error()).in("--every");

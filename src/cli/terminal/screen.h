@@ -2,12 +2,18 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "cli/session.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::cli {
+
+struct RepeatFlags {
+  std::optional<std::string> every;
+};
 
 // Of --every. Errors: kInvalidArgument.
 Result<std::chrono::milliseconds> repeat_interval(const Session& session,
