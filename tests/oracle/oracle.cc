@@ -5,13 +5,14 @@
 #include <map>
 #include <set>
 
+#include "query/spl2/descriptor.h"
 #include "tests/oracle/commands.h"
 
 namespace lynxdb::oracle {
 namespace {
 
 bool keeps_input_order(const spl2::Command& command) {
-  if (const auto* fillnull = std::get_if<spl2::FillnullCommand>(&command.node))
+  if (const auto* fillnull = spl2::arguments_of<spl2::FillnullCommand>(command))
     return !fillnull->fields.empty();
   const std::set<std::string> names = {"search", "where", "regex", "eval", "fields", "table",
                                        "rename", "rex",   "bin",   "head", "tail",   "dedup"};
@@ -82,6 +83,18 @@ class Evaluator {
   }
   Rows step(const spl2::JoinCommand& command, const Rows& rows, const Rows& source) {
     return join(command, rows, pipeline(*command.sub, source));
+  }
+  Rows step(const spl2::DescriptorCommand& node, const Rows& rows, const Rows& source) {
+    const spl2::Command command{.node = node, .name = ""};
+    if (const auto* fillnull = spl2::arguments_of<spl2::FillnullCommand>(command))
+      return step(*fillnull, rows, source);
+    if (const auto* transaction = spl2::arguments_of<spl2::TransactionCommand>(command))
+      return step(*transaction, rows, source);
+    if (const auto* unroll = spl2::arguments_of<spl2::UnrollCommand>(command))
+      return step(*unroll, rows, source);
+    if (const auto* xyseries = spl2::arguments_of<spl2::XyseriesCommand>(command))
+      return step(*xyseries, rows, source);
+    std::abort();
   }
   template <typename Command>
   Rows step(const Command& command, const Rows& rows, const Rows&) {

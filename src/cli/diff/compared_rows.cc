@@ -15,6 +15,7 @@
 #include "data/event/event_batch.h"
 #include "data/event/time/time_expression.h"
 #include "data/event/value.h"
+#include "query/spl2/descriptor.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -270,9 +271,6 @@ struct ColumnsOfCommand {
     columns = {.keys = {"field", "value"}, .counts = {"count"}};
     if (command.limit > 0) columns.rows_max = command.limit;
   }
-  void operator()(const spl2::XyseriesCommand& command) const {
-    columns = {.keys = {command.x}, .counts = {}};
-  }
   void operator()(const spl2::RenameCommand& command) const {
     for (std::set<std::string>* names : {&columns.keys, &columns.counts}) {
       std::set<std::string> renamed;
@@ -309,8 +307,12 @@ struct ColumnsOfCommand {
 
 AnswerColumns answer_columns(const spl2::Query& query) {
   AnswerColumns columns;
-  for (const spl2::Command& command : query.main->commands)
-    std::visit(ColumnsOfCommand{columns}, command.node);
+  for (const spl2::Command& command : query.main->commands) {
+    if (const auto* pivot = spl2::arguments_of<spl2::XyseriesCommand>(command))
+      columns = {.keys = {pivot->x}, .counts = {}};
+    else
+      std::visit(ColumnsOfCommand{columns}, command.node);
+  }
   return columns;
 }
 

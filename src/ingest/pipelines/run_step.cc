@@ -166,8 +166,7 @@ Result<StepPtr> make_run_step(const std::string& commands, const Environment& en
   std::vector<query::TransformPtr> transforms;
   for (const spl2::Command& command : TRY(parse_commands(commands, environment.zone_name))) {
     TRY(check_row_wise(command));
-    const bool needs_table = std::holds_alternative<spl2::LookupCommand>(command.node) ||
-                             std::holds_alternative<spl2::IplocationCommand>(command.node);
+    const bool needs_table = spl2::looks_up_rows(command);
     if (needs_table && environment.only_checks) continue;
     if (needs_table && environment.lookups != nullptr) {
       environment.lookups->is_used = true;

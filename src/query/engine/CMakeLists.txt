@@ -24,7 +24,7 @@ lynxdb_module(query
           cache/cacheable_shard.cc cache/result_cache.cc cache/summary_shard.cc
           commands/correlate.cc commands/describe.cc commands/explode.cc commands/pack.cc commands/registry.cc
           commands/rollup.cc commands/sessionize.cc commands/trace.cc commands/trendline.cc commands/unpack.cc commands/unpack_aliases.cc
-          commands/view_commands.cc
+          commands/core_descriptors.cc commands/view_commands.cc
           rows/batch_spool.cc rows/batch_store.cc rows/external_sort.cc rows/ordered_results.cc
           rows/partition_files.cc rows/run_merge.cc rows/top_rows.cc rows/row_spool.cc
           transforms/bin.cc transforms/eval.cc transforms/field_names.cc transforms/fields.cc

@@ -502,17 +502,28 @@ struct DescriptorCommand {
   std::shared_ptr<const Descriptor> descriptor;
 };
 
+// Only commands that the planner looks into, or that open pipelines or tables, have a node.
 struct CommandNode
-    : std::variant<
-          SearchCommand, WhereCommand, EvalCommand, FieldsCommand, RenameCommand, HeadCommand,
-          TailCommand, SortCommand, DedupCommand, StatsCommand, EventstatsCommand,
-          StreamstatsCommand, TimechartCommand, BinCommand, TopCommand, RexCommand, FillnullCommand,
-          JoinCommand, AppendCommand, MultisearchCommand, LookupCommand, InputLookupCommand,
-          OutputLookupCommand, CollectCommand, IplocationCommand, TransactionCommand, FormatCommand,
-          XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand, GlobRenameCommand,
-          SetFieldCommand, MakeresultsCommand, AppendpipeCommand, MapCommand, DeferredCommand,
-          PatternsCommand, FacetsCommand, CompareCommand, ContextCommand, DescriptorCommand> {
+    : std::variant<SearchCommand, WhereCommand, EvalCommand, FieldsCommand, RenameCommand,
+                   HeadCommand, TailCommand, SortCommand, DedupCommand, StatsCommand,
+                   EventstatsCommand, StreamstatsCommand, TimechartCommand, BinCommand, TopCommand,
+                   RexCommand, JoinCommand, AppendCommand, MultisearchCommand, LookupCommand,
+                   InputLookupCommand, OutputLookupCommand, CollectCommand, RegexCommand,
+                   ReverseCommand, AppendpipeCommand, MapCommand, DeferredCommand, PatternsCommand,
+                   FacetsCommand, CompareCommand, ContextCommand, DescriptorCommand> {
   using variant::variant;
+
+  // These become descriptors, so the engine defines them (commands/core_descriptors.cc). They are
+  // implicit, like those of the alternatives.
+  CommandNode(FillnullCommand command);
+  CommandNode(FormatCommand command);
+  CommandNode(GlobRenameCommand command);
+  CommandNode(IplocationCommand command);
+  CommandNode(MakeresultsCommand command);
+  CommandNode(SetFieldCommand command);
+  CommandNode(TransactionCommand command);
+  CommandNode(UnrollCommand command);
+  CommandNode(XyseriesCommand command);
 
   // Out of line: each expands to code for every alternative.
   CommandNode();

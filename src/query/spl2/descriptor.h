@@ -8,6 +8,8 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <type_traits>
+#include <variant>
 #include <vector>
 
 #include "platform/base/feature_level.h"
@@ -24,7 +26,10 @@ struct FieldUse {
   enum class Output : std::uint8_t {
     kUnknown,  // It may set any field.
     kAdds,     // It sets `writes` in every row, and passes all other fields on unchanged.
+    kMayAdd,   // Likewise, but a row may keep the value that it had.
     kFixed,    // Its rows have the columns `writes`, in that order, and nothing else.
+    kPivots,   // It passes no field on, and the data decides which columns it makes.
+    kMerges,   // Each row stands for several events: it has their fields, and `writes`.
   };
 
   // Nullopt: any field. Include a field that it sets only in some rows, or only if it is null.
@@ -33,11 +38,18 @@ struct FieldUse {
   std::vector<std::string> optional_reads{};
   Output output = Output::kUnknown;
   std::vector<std::string> writes{};
-  // For `compare`, of kFixed: the columns that identify a row, and those that count rows.
+  // For `compare`, of kFixed and kPivots: the columns that identify a row, and those that count
+  // rows.
   std::vector<std::string> keys{};
   std::vector<std::string> counts{};
   // Its rows are those of a timechart: `_time`, and a column for each series.
   bool is_timechart = false;
+  // Of kFixed: `compare` goes on using the keys and counts of the commands before it.
+  bool keeps_keys = false;
+  // Of kUnknown and kPivots: hints about missing fields still apply to the commands after it.
+  bool keeps_hints = false;
+
+  bool only_adds() const { return output == Output::kAdds || output == Output::kMayAdd; }
 };
 
 // One command of one query, with its arguments. Immutable, and shared between threads.
@@ -48,6 +60,7 @@ class Descriptor {
     kAll,
     kColumns,  // They count for known_columns(), but not as Context::made_fields.
     kNothing,
+    kInput,  // It takes the columns to be those of the command's input.
   };
 
   virtual ~Descriptor() = default;
@@ -58,9 +71,34 @@ class Descriptor {
   virtual base::FeatureLevel level() const = 0;
   virtual Traits traits() const = 0;
   virtual FieldUse fields() const { return {}; }
+  // Whether it stands first and takes the place of the pipeline's source. Its input is then null.
+  virtual bool makes_rows() const { return false; }
   // Only for released commands, where knowing more would change the meaning of existing queries.
   virtual Visible visible_to_parser() const { return Visible::kAll; }
 };
+
+// Of any command. A node leaves `reads` open if they are in expressions or subsearches; the planner
+// looks into those (query::fields_before).
+FieldUse field_use(const Command& command);
+
+// A second base of the descriptors whose arguments are a struct of ast.h.
+template <typename T>
+struct DescribedArguments {
+  T arguments;
+};
+
+// Null for another command. Prefer what the command declares: traits_of() and field_use().
+template <typename T>
+const T* arguments_of(const Command& command) {
+  if constexpr (std::is_constructible_v<CommandNode::variant, std::in_place_type_t<T>>) {
+    return std::get_if<T>(&command.node);
+  } else {
+    const auto* node = std::get_if<DescriptorCommand>(&command.node);
+    if (node == nullptr) return nullptr;
+    const auto* found = dynamic_cast<const DescribedArguments<T>*>(node->descriptor.get());
+    return found == nullptr ? nullptr : &found->arguments;
+  }
+}
 
 // For a command's parser: appends the command, and raises the level that the query needs. `name`
 // becomes Command::name.

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "query/spl2/descriptor.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
 
@@ -46,7 +47,7 @@ template <typename T>
 T only_command(std::string_view text) {
   const Query query = query_of(text);
   if (query.main->commands.size() == 1)
-    if (const T* node = std::get_if<T>(&query.main->commands[0].node)) return *node;
+    if (const T* node = arguments_of<T>(query.main->commands[0])) return *node;
   ADD_FAILURE() << "not the one command expected: " << text;
   return {};
 }

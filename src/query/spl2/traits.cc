@@ -24,9 +24,6 @@ struct DeclaredTraits : UsualTraits {
   Traits operator()(const RegexCommand& /*unused*/) const { return kFilter; }
   Traits operator()(const EvalCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const RenameCommand& /*unused*/) const { return kSetsFields; }
-  Traits operator()(const GlobRenameCommand& /*unused*/) const { return kSetsFields; }
-  Traits operator()(const SetFieldCommand& /*unused*/) const { return kSetsFields; }
-  Traits operator()(const MakeresultsCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const AppendpipeCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const MapCommand& /*unused*/) const { return kReshapes; }
   // It waits for facts about its input, so it neither streams nor aggregates beside the source.
@@ -44,11 +41,6 @@ struct DeclaredTraits : UsualTraits {
   Traits operator()(const FieldsCommand& fields) const {
     return {kOneRow, kSame, kKept, fields.remove ? kEvents : kTable, kNone};
   }
-  // Without a list of fields, it must first see which fields any row has.
-  Traits operator()(const FillnullCommand& fillnull) const {
-    return fillnull.fields.empty() ? kAnnotates : kSetsFields;
-  }
-  Traits operator()(const UnrollCommand& /*unused*/) const { return kMultipliesRows; }
   Traits operator()(const EventstatsCommand& /*unused*/) const { return kAnnotates; }
   Traits operator()(const StreamstatsCommand& /*unused*/) const { return kAnnotates; }
   Traits operator()(const HeadCommand& /*unused*/) const { return kPicksRows; }
@@ -58,16 +50,12 @@ struct DeclaredTraits : UsualTraits {
   Traits operator()(const ReverseCommand& /*unused*/) const { return kReorders; }
   Traits operator()(const JoinCommand& /*unused*/) const { return kAddsEvents; }
   Traits operator()(const LookupCommand& /*unused*/) const { return kSetsFields; }
-  Traits operator()(const IplocationCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const InputLookupCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const OutputLookupCommand& /*unused*/) const { return kStoresRows; }
   Traits operator()(const CollectCommand& /*unused*/) const { return kStoresRows; }
   Traits operator()(const ContextCommand& /*unused*/) const { return kAddsEvents; }
-  Traits operator()(const FormatCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const AppendCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const MultisearchCommand& /*unused*/) const { return kReshapes; }
-  Traits operator()(const TransactionCommand& /*unused*/) const { return kReshapes; }
-  Traits operator()(const XyseriesCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const CompareCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const StatsCommand& /*unused*/) const { return kAggregates; }
   Traits operator()(const TimechartCommand& /*unused*/) const { return kAggregates; }
@@ -92,9 +80,15 @@ Traits traits_of(const Command& command) {
 }
 
 bool makes_rows(const Command& command) {
+  if (const auto* node = std::get_if<DescriptorCommand>(&command.node))
+    return node->descriptor->makes_rows();
   return std::holds_alternative<MultisearchCommand>(command.node) ||
-         std::holds_alternative<MakeresultsCommand>(command.node) ||
          std::holds_alternative<InputLookupCommand>(command.node);
+}
+
+bool looks_up_rows(const Command& command) {
+  return std::holds_alternative<LookupCommand>(command.node) ||
+         arguments_of<IplocationCommand>(command) != nullptr;
 }
 
 // Many words expand to several commands, so the word promises what all of them do.

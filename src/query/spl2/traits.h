@@ -66,6 +66,8 @@ Traits traits_of_word(std::string_view word);
 
 // Whether it stands first and takes the place of the pipeline's source.
 bool makes_rows(const Command& command);
+// Whether it looks rows up in a table or the GeoIP database, which may not exist yet.
+bool looks_up_rows(const Command& command);
 std::span<const PipelinePtr> subsearches_of(const Command& command);
 // The first command that writes, including those in subsearches and CTEs, or null.
 const Command* first_write(const Query& query);

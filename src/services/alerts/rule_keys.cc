@@ -11,6 +11,7 @@
 
 #include "query/engine/plan/field_usage.h"
 #include "query/engine/plan/shape.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/traits.h"
 
@@ -40,7 +41,7 @@ std::optional<KeyNames> grouping_keys(const spl2::Command& command) {
     keys.emplace_back("pattern");
   } else if (const auto* chart = std::get_if<spl2::TimechartCommand>(&command.node)) {
     if (chart->by && chart->long_format) keys.push_back(chart->by->output);
-  } else if (const auto* transaction = std::get_if<spl2::TransactionCommand>(&command.node)) {
+  } else if (const auto* transaction = spl2::arguments_of<spl2::TransactionCommand>(command)) {
     keys = transaction->fields;
   } else if (!spl2::traits_of(command).aggregates()) {
     return std::nullopt;
@@ -64,7 +65,7 @@ class KeyTracker {
       regroup(command, *std::move(keys));
     } else if (const auto* rename = std::get_if<spl2::RenameCommand>(&command.node)) {
       for (const auto& pair : rename->pairs) move_column(pair.from, pair.to);
-    } else if (const auto* glob = std::get_if<spl2::GlobRenameCommand>(&command.node)) {
+    } else if (const auto* glob = spl2::arguments_of<spl2::GlobRenameCommand>(command)) {
       move_columns(*glob);
     } else if (const auto* eval = std::get_if<spl2::EvalCommand>(&command.node)) {
       for (const auto& assignment : eval->assignments) assign(assignment.field, assignment.expr);

@@ -28,8 +28,6 @@ struct IsRepeatable {
   bool operator()(const spl2::RexCommand& /*command*/) const { return true; }
   bool operator()(const spl2::RegexCommand& /*command*/) const { return true; }
   bool operator()(const spl2::BinCommand& /*command*/) const { return true; }
-  bool operator()(const spl2::FillnullCommand& /*command*/) const { return true; }
-  bool operator()(const spl2::UnrollCommand& /*command*/) const { return true; }
   bool operator()(const spl2::DescriptorCommand& command) const {
     return descriptor_of(command).is_repeatable(has_stored_time);
   }

@@ -15,6 +15,7 @@
 #include "query/engine/stages/timechart_span.h"
 #include "query/expression/buckets/time_bucket.h"
 #include "query/expression/nodes/level.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {
@@ -68,7 +69,7 @@ class WeightedWalk {
   bool accepts(const spl2::Command& command) {
     if (!keeps_events_and_times(command)) event_times_.clear();
     if (is_filter(command) || std::holds_alternative<spl2::RexCommand>(command.node) ||
-        std::holds_alternative<spl2::FillnullCommand>(command.node) ||
+        spl2::arguments_of<spl2::FillnullCommand>(command) != nullptr ||
         std::holds_alternative<spl2::RenameCommand>(command.node) ||
         std::holds_alternative<spl2::TopCommand>(command.node))
       return !reads_time(fields_before(command, FieldSet()));

@@ -168,6 +168,48 @@ TEST(Descriptors, KeepTheirReleasedTextAndLevel) {
   EXPECT_EQ(base::number_of(spl2::query_of("| trendline sma2(a)").needs), 1U);
 }
 
+// As 0.10.0 prints them. Their parsers are in query/spl2.
+TEST(CoreDescriptors, KeepTheirReleasedText) {
+  for (const std::string_view text :
+       {"fillnull value=0", R"(fillnull value="-" a, b)", "format", "format maxresults=2",
+        "return 2 a, $b, c=d", R"(rename "a*" AS "b*")", "iplocation a", "makeresults count=2",
+        "eval {a}_n = 1", R"(transaction a, b maxspan=5m mvlist="c", "d" endswith=eval(a))",
+        "unroll a", "xyseries a b c"}) {
+    const spl2::Query query = spl2::query_of(fmt::format("| {}", text));
+    ASSERT_EQ(query.main->commands.size(), 1U) << text;
+    EXPECT_NE(find_descriptor(query.main->commands.front()), nullptr) << text;
+    EXPECT_EQ(spl2::to_text(query.main->commands.front()), text);
+  }
+}
+
+TEST(CoreDescriptors, GiveTheirArgumentsOnlyAsTheirOwnType) {
+  const spl2::Query query = spl2::query_of("| unroll l | head 3 | describe");
+  const std::vector<spl2::Command>& commands = query.main->commands;
+  const auto* unroll = spl2::arguments_of<spl2::UnrollCommand>(commands.at(0));
+  ASSERT_NE(unroll, nullptr);
+  EXPECT_EQ(unroll->field, "l");
+  EXPECT_EQ(spl2::arguments_of<spl2::XyseriesCommand>(commands.at(0)), nullptr);
+  EXPECT_EQ(spl2::arguments_of<spl2::HeadCommand>(commands.at(0)), nullptr);
+  EXPECT_NE(spl2::arguments_of<spl2::HeadCommand>(commands.at(1)), nullptr);
+  EXPECT_EQ(spl2::arguments_of<spl2::UnrollCommand>(commands.at(1)), nullptr);
+  EXPECT_EQ(spl2::arguments_of<spl2::UnrollCommand>(commands.at(2)), nullptr);
+}
+
+TEST(FieldUse, DecidesWhichFieldsACommandMustGet) {
+  using Names = std::set<std::string>;
+  const auto before = [](std::string_view text) {
+    FieldSet needed;
+    needed.add("duration");
+    needed.add("z");
+    return fields_before(spl2::query_of(text).main->commands.back(), needed).names();
+  };
+  EXPECT_EQ(before(R"re(| rex field=a "(?<z>.)")re"), Names({"a", "duration", "z"}));
+  EXPECT_EQ(before("| transaction a"), Names({"_time", "a", "z"}));
+  EXPECT_EQ(before("| xyseries a b c"), Names({"a", "b", "c"}));
+  EXPECT_EQ(before("| top a"), Names({"a"}));
+  EXPECT_EQ(before(R"(| rename "a*" AS "z*")"), Names({"a", "duration", "z"}));
+}
+
 TEST(Descriptors, ProduceTheColumnsThatTheyDeclare) {
   const std::vector<std::string> input = run_on_sample("| search *").columns;
   for (const std::string& example : descriptor_examples()) {

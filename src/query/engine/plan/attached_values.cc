@@ -9,6 +9,7 @@
 #include "data/event/attached_fields.h"
 #include "data/event/label_fields.h"
 #include "query/engine/plan/field_usage.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {
@@ -38,7 +39,7 @@ bool has_word_term(const spl2::SearchPtr& expr) {
 bool reads_attached(const spl2::Command& command) {
   if (const auto* search = std::get_if<spl2::SearchCommand>(&command.node))
     return has_word_term(search->expr);
-  if (const auto* transaction = std::get_if<spl2::TransactionCommand>(&command.node))
+  if (const auto* transaction = spl2::arguments_of<spl2::TransactionCommand>(command))
     return (transaction->startswith && has_word_term(transaction->startswith->search)) ||
            (transaction->endswith && has_word_term(transaction->endswith->search));
   // Elasticsearch queries name the column in expressions.

@@ -1,7 +1,5 @@
 #include "query/engine/plan/command_descriptor.h"
 
-#include <algorithm>
-#include <string>
 #include <variant>
 
 namespace lynxdb::query {
@@ -19,13 +17,6 @@ Result<OperatorPtr> CommandDescriptor::build_operator(OperatorPtr /*input*/,
 
 Result<StagePtr> CommandDescriptor::build_stage(const CompileContext& /*context*/) const {
   return StagePtr();
-}
-
-bool CommandDescriptor::may_change(const FieldSet& read) const {
-  const spl2::FieldUse use = fields();
-  return use.output != spl2::FieldUse::Output::kAdds ||
-         std::ranges::any_of(use.writes,
-                             [&](const std::string& name) { return read.may_read(name); });
 }
 
 const CommandDescriptor& descriptor_of(const spl2::DescriptorCommand& command) {

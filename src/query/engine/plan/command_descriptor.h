@@ -4,6 +4,7 @@
 
 #include <initializer_list>
 #include <memory>
+#include <utility>
 
 #include "platform/base/result.h"
 #include "query/engine/plan/field_usage.h"
@@ -33,7 +34,11 @@ class CommandDescriptor : public spl2::Descriptor {
   // The rest allows optimisations. Every default gives correct results.
 
   // Whether it may change a field that `read` depends on. The default follows fields().
-  virtual bool may_change(const FieldSet& read) const;
+  virtual bool may_change(const FieldSet& read) const { return declares_change(fields(), read); }
+  // The fields that it must get so that `needed` come out right. The default follows fields().
+  virtual FieldSet fields_before(FieldSet needed) const {
+    return declared_fields_before(fields(), std::move(needed));
+  }
 
   struct Narrowed {
     bool is_unused = false;                                  // The command can be left out.

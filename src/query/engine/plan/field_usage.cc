@@ -5,10 +5,9 @@
 
 #include "data/event/common_fields.h"
 #include "data/event/event_batch.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/aggregates/aggregate.h"
-#include "query/spl2/descriptor.h"
-#include "query/spl2/syntax/globs.h"
 
 namespace lynxdb::query {
 
@@ -64,19 +63,17 @@ void add_keys(const std::vector<spl2::ByKey>& keys, FieldSet& fields) {
   for (const spl2::ByKey& key : keys) fields.add(fields_of(*key.expr));
 }
 
-// One overload per command; `needed` is what must come out, the result what must go in.
+// A node has a case here only if its declaration does not tell what it reads. `needed` is what must
+// come out, the result what must go in.
 struct Before {
+  const spl2::Command& whole;
   FieldSet needed;
 
+  FieldSet operator()(const auto& /*node*/) {
+    return declared_fields_before(spl2::field_use(whole), std::move(needed));
+  }
   FieldSet operator()(const spl2::DescriptorCommand& command) {
-    using enum spl2::FieldUse::Output;
-    const spl2::FieldUse use = command.descriptor->fields();
-    if (!use.reads) return FieldSet::everything();
-    if (use.output == kFixed) needed = FieldSet();
-    if (use.output == kAdds)
-      for (const std::string& field : use.writes) needed.erase(field);
-    for (const std::string& field : *use.reads) needed.add(field);
-    return needed;
+    return descriptor_of(command).fields_before(std::move(needed));
   }
   FieldSet operator()(const spl2::SearchCommand& command) {
     needed.add(fields_of(*command.expr));
@@ -107,32 +104,6 @@ struct Before {
     for (const auto& pair : command.pairs) needed.add(pair.from);
     return needed;
   }
-  // With several stars, the old name cannot be derived from the new one.
-  FieldSet operator()(const spl2::GlobRenameCommand& command) {
-    if (std::ranges::count(command.to, '*') > 1) return FieldSet::everything();
-    const std::string prefix = command.to.substr(0, command.to.find('*'));
-    const std::string suffix = command.to.substr(prefix.size() + 1);
-    FieldSet before = needed;
-    for (const std::string& name : needed.names())
-      for (const std::string& stored : stored_fields_of(name))
-        if (stored.size() >= prefix.size() + suffix.size() && stored.starts_with(prefix) &&
-            stored.ends_with(suffix))
-          before.add(spl2::fill_glob(
-              command.from,
-              {stored.substr(prefix.size(), stored.size() - prefix.size() - suffix.size())}));
-    return before;
-  }
-  FieldSet operator()(const spl2::SetFieldCommand& command) {
-    needed.add(fields_of(*command.name_expr));
-    needed.add(fields_of(*command.value));
-    return needed;
-  }
-  FieldSet operator()(const spl2::MakeresultsCommand&) { return {}; }
-  FieldSet operator()(const spl2::MapCommand& command) {
-    FieldSet before;
-    for (const std::string& field : command.fields) before.add(field);
-    return before;
-  }
   FieldSet operator()(const spl2::AppendpipeCommand& command) {
     needed.add(read_by(*command.sub));
     return needed;
@@ -145,17 +116,6 @@ struct Before {
     for (const spl2::Command& command : std::views::reverse(pipeline.commands))
       before = fields_before(command, std::move(before));
     return before;
-  }
-  FieldSet operator()(const spl2::HeadCommand&) { return needed; }
-  FieldSet operator()(const spl2::TailCommand&) { return needed; }
-  FieldSet operator()(const spl2::ReverseCommand&) { return needed; }
-  FieldSet operator()(const spl2::SortCommand& command) {
-    for (const spl2::SortKey& key : command.keys) needed.add(key.field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::DedupCommand& command) {
-    for (const std::string& field : command.fields) needed.add(field);
-    return needed;
   }
   FieldSet operator()(const spl2::StatsCommand& command) {
     FieldSet before;
@@ -185,23 +145,6 @@ struct Before {
     if (command.by) before.add(fields_of(*command.by->expr));
     return before;
   }
-  FieldSet operator()(const spl2::BinCommand& command) {
-    needed.add(command.field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::TopCommand& command) {
-    FieldSet before;
-    before.add(command.field);
-    for (const std::string& field : command.by) before.add(field);
-    return before;
-  }
-  FieldSet operator()(const spl2::PatternsCommand& command) {
-    FieldSet before;
-    before.add(event::kTime);
-    for (const std::string& field : command.text_fields()) before.add(field);
-    for (const std::string& field : command.by) before.add(field);
-    return before;
-  }
   FieldSet operator()(const spl2::FacetsCommand& command) {
     const spl2::SpotlightMode mode = command.mode;
     if (command.fields.empty() || mode == spl2::SpotlightMode::kOnset)
@@ -214,70 +157,11 @@ struct Before {
     for (const std::string_view field : event::kServiceFields) before.add(field);
     return before;
   }
-  FieldSet operator()(const spl2::CompareCommand&) { return FieldSet::everything(); }
   FieldSet operator()(const spl2::ContextCommand& command) {
     needed.add(event::kTime);
     for (const std::string& field : command.by) needed.add(field);
     for (const std::string name : {"context", "context_id"})
       if (needed.may_read("event_" + name)) needed.add(name);
-    return needed;
-  }
-  FieldSet operator()(const spl2::RexCommand& command) {
-    needed.add(command.field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::RegexCommand& command) {
-    needed.add(command.field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::FillnullCommand& command) {
-    if (command.fields.empty()) return FieldSet::everything();
-    for (const std::string& field : command.fields) needed.add(field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::FormatCommand& command) {
-    FieldSet before = command.returned.empty() ? FieldSet::everything() : FieldSet();
-    for (const auto& each : command.returned) before.add(each.field);
-    return before;
-  }
-  FieldSet operator()(const spl2::JoinCommand& command) {
-    if (command.fields.empty()) return FieldSet::everything();
-    for (const std::string& field : command.fields) needed.add(field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::LookupCommand& command) {
-    for (const auto& key : command.keys) needed.add(key.field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::IplocationCommand& command) {
-    needed.add(command.field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::InputLookupCommand&) { return needed; }
-  FieldSet operator()(const spl2::OutputLookupCommand&) { return FieldSet::everything(); }
-  FieldSet operator()(const spl2::CollectCommand&) { return FieldSet::everything(); }
-  FieldSet operator()(const spl2::AppendCommand&) { return needed; }
-  FieldSet operator()(const spl2::MultisearchCommand&) { return needed; }
-  FieldSet operator()(const spl2::TransactionCommand& command) {
-    for (const char* made : {"duration", "eventcount", "earliest_time", "latest_time", "closed"})
-      needed.erase(made);
-    needed.add(event::kTime);
-    for (const std::string& field : command.fields) needed.add(field);
-    for (const auto* condition : {&command.startswith, &command.endswith}) {
-      if (!condition->has_value()) continue;
-      if ((*condition)->search != nullptr) needed.add(fields_of(*(*condition)->search));
-      if ((*condition)->expr != nullptr) needed.add(fields_of(*(*condition)->expr));
-    }
-    return needed;
-  }
-  FieldSet operator()(const spl2::XyseriesCommand& command) {
-    FieldSet before;
-    for (const std::string& field : {command.x, command.y, command.value}) before.add(field);
-    return before;
-  }
-  FieldSet operator()(const spl2::UnrollCommand& command) {
-    // Objects in the list become fields named `f.key`.
-    needed.add(command.field);
     return needed;
   }
 };
@@ -297,7 +181,22 @@ FieldSet fields_of(const spl2::SearchExpr& expr) {
 }
 
 FieldSet fields_before(const spl2::Command& command, FieldSet needed) {
-  return std::visit(Before{std::move(needed)}, command.node);
+  return std::visit(Before{command, std::move(needed)}, command.node);
+}
+
+FieldSet declared_fields_before(const spl2::FieldUse& use, FieldSet needed) {
+  using enum spl2::FieldUse::Output;
+  if (!use.reads) return FieldSet::everything();
+  if (use.output == kFixed || use.output == kPivots) needed = FieldSet();
+  if (use.output == kAdds || use.output == kMerges)
+    for (const std::string& field : use.writes) needed.erase(field);
+  for (const std::string& field : *use.reads) needed.add(field);
+  return needed;
+}
+
+bool declares_change(const spl2::FieldUse& use, const FieldSet& read) {
+  const auto is_read = [&](const std::string& name) { return read.may_read(name); };
+  return !use.only_adds() || std::ranges::any_of(use.writes, is_read);
 }
 
 }  // namespace lynxdb::query

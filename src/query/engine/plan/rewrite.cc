@@ -27,11 +27,6 @@ FieldSet fields_read_by_filter(const spl2::Command& command) {
   return fields_before(command, FieldSet());
 }
 
-bool reads_none_of(const FieldSet& read, const std::vector<std::string>& made) {
-  return std::none_of(made.begin(), made.end(),
-                      [&](const std::string& name) { return read.may_read(name); });
-}
-
 }  // namespace
 
 bool keeps_row_count(const spl2::Command& command) {
@@ -42,22 +37,8 @@ bool keeps_row_count(const spl2::Command& command) {
 bool commutes(const FieldSet& read, const spl2::Command& command) {
   if (as<spl2::SortCommand>(command) != nullptr || as<spl2::ReverseCommand>(command) != nullptr)
     return true;
-  if (const auto* eval = as<spl2::EvalCommand>(command)) {
-    std::vector<std::string> made;
-    for (const auto& assignment : eval->assignments) made.push_back(assignment.field);
-    return reads_none_of(read, made);
-  }
-  if (const auto* rex = as<spl2::RexCommand>(command)) return reads_none_of(read, rex->groups);
   if (const CommandDescriptor* descriptor = find_descriptor(command))
     return keeps_row_count(command) && !descriptor->may_change(read);
-  if (const auto* lookup = as<spl2::LookupCommand>(command))
-    return !lookup->has_globs() && reads_none_of(read, lookup->fields());
-  if (const auto* location = as<spl2::IplocationCommand>(command))
-    return reads_none_of(read, location->fields());
-  if (const auto* bin = as<spl2::BinCommand>(command))
-    return reads_none_of(read, {bin->output.empty() ? bin->field : bin->output});
-  if (const auto* fillnull = as<spl2::FillnullCommand>(command))
-    return !fillnull->fields.empty() && reads_none_of(read, fillnull->fields);
   if (const auto* fields = as<spl2::FieldsCommand>(command)) {
     if (fields->remove || read.all()) return false;
     return std::all_of(read.names().begin(), read.names().end(), [&](const std::string& name) {
@@ -66,7 +47,7 @@ bool commutes(const FieldSet& read, const spl2::Command& command) {
           [&](const spl2::FieldName& field) { return !field.glob && field.name == name; });
     });
   }
-  return false;
+  return keeps_row_count(command) && !declares_change(spl2::field_use(command), read);
 }
 
 bool is_filter(const spl2::Command& command) { return spl2::traits_of(command).filters(); }

@@ -25,7 +25,9 @@ Shape either(Shape a, const Shape& b) {
   return a;
 }
 
+// A node has a case here only if its declaration does not tell its shape.
 struct After {
+  const spl2::Command& whole;
   Shape shape;
   const ShapeOfCte& cte;
 
@@ -40,21 +42,18 @@ struct After {
     shape.made.clear();
   }
 
-  template <typename T>
-  void operator()(const T&) {}  // Filters and orders leave the shape alone.
-
-  void operator()(const spl2::DescriptorCommand& command) {
+  void declared() {
     using enum spl2::FieldUse::Output;
-    const spl2::FieldUse use = command.descriptor->fields();
-    if (!command.descriptor->traits().keeps_events()) shape.type = ResultType::kAggregate;
+    const spl2::FieldUse use = spl2::field_use(whole);
+    if (!spl2::traits_of(whole).keeps_events()) shape.type = ResultType::kAggregate;
     if (use.is_timechart) open(ResultType::kTimechart);
+    if (use.output == kPivots || use.output == kMerges) return open(shape.type);
     if (use.output == kUnknown) shape.columns.reset();
     if (use.output == kFixed) fixed(shape.type);
     for (const std::string& name : use.writes) add_column(shape, name);
   }
-  void operator()(const spl2::EvalCommand& command) {
-    for (const auto& assignment : command.assignments) add_column(shape, assignment.field);
-  }
+
+  void operator()(const auto& /*node*/) { declared(); }
   void operator()(const spl2::FieldsCommand& command) {
     const bool globs = std::any_of(command.fields.begin(), command.fields.end(),
                                    [](const auto& f) { return f.glob; });
@@ -95,12 +94,6 @@ struct After {
     for (const auto& pair : command.pairs) shape.made.erase(pair.from);
     for (const auto& pair : command.pairs) add_column(shape, pair.to);
   }
-  void operator()(const spl2::GlobRenameCommand&) { shape.columns.reset(); }
-  void operator()(const spl2::SetFieldCommand&) { shape.columns.reset(); }
-  void operator()(const spl2::MakeresultsCommand&) {
-    fixed(ResultType::kAggregate);
-    add_column(shape, "_time");
-  }
   void operator()(const spl2::MapCommand& command) { open(shape_of(*command.sample, cte).type); }
   void operator()(const spl2::AppendpipeCommand& command) {
     const Shape added = continued(*command.sub);
@@ -116,62 +109,13 @@ struct After {
       result = shape_after(command, std::move(result), cte);
     return result;
   }
-  void operator()(const spl2::StatsCommand& command) {
-    fixed(ResultType::kAggregate);
-    for (const spl2::ByKey& key : command.by) add_column(shape, key.output);
-    for (const spl2::Aggregate& aggregate : command.aggregates) add_column(shape, aggregate.output);
-  }
-  void operator()(const spl2::TimechartCommand& command) {
-    if (command.by && !command.long_format) return open(ResultType::kTimechart);
-    fixed(ResultType::kTimechart);
-    add_column(shape, "_time");
-    if (command.by) add_column(shape, command.by->output);
-    for (const spl2::Aggregate& aggregate : command.aggregates) add_column(shape, aggregate.output);
-  }
-  void operator()(const spl2::TopCommand& command) {
-    fixed(ResultType::kAggregate);
-    for (const std::string& field : command.by) add_column(shape, field);
-    for (const std::string& field : {command.field, std::string("count"), std::string("percent")})
-      add_column(shape, field);
-  }
-  void operator()(const spl2::PatternsCommand& command) {
-    if (command.previous_ns != 0) return open(ResultType::kAggregate);
-    fixed(ResultType::kAggregate);
-    for (const std::string& name : command.columns()) add_column(shape, name);
-  }
-  void operator()(const spl2::FacetsCommand& command) {
-    fixed(ResultType::kAggregate);
-    for (const std::string& name : command.columns()) add_column(shape, name);
-  }
   void operator()(const spl2::CompareCommand&) {
     shape.columns.reset();
     if (shape.type == ResultType::kEvents) shape.type = ResultType::kAggregate;
   }
   void operator()(const spl2::ContextCommand&) { shape.made.insert({"context", "context_id"}); }
-  void operator()(const spl2::EventstatsCommand& command) {
-    for (const spl2::Aggregate& aggregate : command.aggregates) add_column(shape, aggregate.output);
-  }
-  void operator()(const spl2::StreamstatsCommand& command) {
-    for (const spl2::Aggregate& aggregate : command.aggregates) add_column(shape, aggregate.output);
-  }
-  void operator()(const spl2::BinCommand& command) {
-    add_column(shape, command.output.empty() ? command.field : command.output);
-  }
-  void operator()(const spl2::RexCommand& command) {
-    for (const std::string& group : command.groups) add_column(shape, group);
-  }
-  void operator()(const spl2::FillnullCommand& command) {
-    for (const std::string& field : command.fields) add_column(shape, field);
-  }
   void operator()(const spl2::SortCommand& command) {
     for (const spl2::SortKey& key : command.keys) add_column(shape, key.field);
-  }
-  void operator()(const spl2::UnrollCommand&) { shape.columns.reset(); }
-  void operator()(const spl2::XyseriesCommand&) { open(ResultType::kAggregate); }
-  void operator()(const spl2::TransactionCommand&) { open(ResultType::kAggregate); }
-  void operator()(const spl2::FormatCommand&) {
-    fixed(ResultType::kAggregate);
-    add_column(shape, "search");
   }
   void operator()(const spl2::JoinCommand& command) {
     const Shape right = shape_of(*command.sub, cte);
@@ -179,13 +123,6 @@ struct After {
     if (!right.columns) shape.columns.reset();
     if (shape.columns)
       for (const std::string& name : *right.columns) add_column(shape, name);
-  }
-  void operator()(const spl2::LookupCommand& command) {
-    if (command.has_globs()) shape.columns.reset();
-    for (const std::string& field : command.fields()) add_column(shape, field);
-  }
-  void operator()(const spl2::IplocationCommand& command) {
-    for (const std::string& field : command.fields()) add_column(shape, field);
   }
   void operator()(const spl2::InputLookupCommand&) { open(ResultType::kAggregate); }
   void operator()(const spl2::AppendCommand& command) {
@@ -201,7 +138,7 @@ struct After {
 }  // namespace
 
 Shape shape_after(const spl2::Command& command, Shape before, const ShapeOfCte& cte) {
-  After after{std::move(before), cte};
+  After after{command, std::move(before), cte};
   std::visit(after, command.node);
   return std::move(after.shape);
 }

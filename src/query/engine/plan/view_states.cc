@@ -8,6 +8,7 @@
 #include <span>
 #include <utility>
 
+#include "query/engine/plan/command_descriptor.h"
 #include "query/execution/error_place.h"
 #include "query/groups/aggregates/stored_states.h"
 #include "query/spl2/printer.h"
@@ -126,8 +127,9 @@ bool preserves_fields(const FieldSet& fields, const spl2::Command& command) {
     return std::ranges::none_of(rename->pairs, [&](const spl2::RenameCommand::Pair& pair) {
       return fields.may_read(pair.from) || fields.may_read(pair.to);
     });
-  if (const auto* unroll = std::get_if<spl2::UnrollCommand>(&command.node))
-    return !fields.may_read(unroll->field);
+  if (const CommandDescriptor* descriptor = find_descriptor(command);
+      descriptor != nullptr && descriptor->traits().multiplies_rows())
+    return !descriptor->may_change(fields);
   if (const auto* list = std::get_if<spl2::FieldsCommand>(&command.node); list && list->remove)
     return std::ranges::none_of(list->fields, [&](const spl2::FieldName& field) {
       return field.glob || fields.may_read(field.name);

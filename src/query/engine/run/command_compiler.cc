@@ -43,14 +43,6 @@ struct ToTransform {
   Result<TransformPtr> operator()(const spl2::RenameCommand& command) const {
     return make_rename(command);
   }
-  Result<TransformPtr> operator()(const spl2::GlobRenameCommand& command) const {
-    return make_glob_rename(command);
-  }
-  Result<TransformPtr> operator()(const spl2::SetFieldCommand& command) const {
-    ExpressionPtr name = TRY(compile(*command.name_expr, context.now_ns));
-    return make_set_field(std::move(name),
-                          TRY(compile(*command.value, context.now_ns, context.upstream_columns)));
-  }
   Result<TransformPtr> operator()(const spl2::RexCommand& command) const {
     return make_rex(command);
   }
@@ -60,20 +52,11 @@ struct ToTransform {
   Result<TransformPtr> operator()(const spl2::LookupCommand& command) const {
     return make_lookup(command, context.lookups, context.command_span);
   }
-  Result<TransformPtr> operator()(const spl2::IplocationCommand& command) const {
-    return placed(make_iplocation(command, context.lookups), context.command_span);
-  }
   Result<TransformPtr> operator()(const spl2::RegexCommand& command) const {
     return make_regex(command);
   }
   Result<TransformPtr> operator()(const spl2::BinCommand& command) const {
     return make_bin(command);
-  }
-  Result<TransformPtr> operator()(const spl2::FillnullCommand& command) const {
-    return make_fillnull(command);
-  }
-  Result<TransformPtr> operator()(const spl2::UnrollCommand& command) const {
-    return make_unroll(command);
   }
 };
 
@@ -132,10 +115,6 @@ struct Check {
     TRY(make_streamstats(std::make_unique<NoRows>(), command, context, execution));
     return {};
   }
-  Result<> operator()(const spl2::TransactionCommand& command) const {
-    TRY(make_transaction(std::make_unique<NoRows>(), command, context, execution));
-    return {};
-  }
 };
 
 }  // namespace
@@ -159,9 +138,7 @@ Result<StagePtr> compile_stage(const spl2::Command& command, const CompileContex
 Result<> check_command(const spl2::Command& command, const CompileContext& context,
                        Execution& execution) {
   // A query is valid whether or not its tables and its GeoIP database exist.
-  if (std::holds_alternative<spl2::LookupCommand>(command.node) ||
-      std::holds_alternative<spl2::IplocationCommand>(command.node))
-    return {};
+  if (spl2::looks_up_rows(command)) return {};
   if (execution.lookups != nullptr && spl2::traits_of(command).writes())
     return execution.lookups->check_write(command);
   if (is_transform(command))

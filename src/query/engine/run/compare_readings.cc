@@ -64,8 +64,12 @@ Result<std::vector<OpenPipeline>> both_times(const Rereading& parts, const TimeS
 
 struct PairingAfter {
   Pairing& pairing;
+  const spl2::FieldUse use;
 
-  void operator()(const auto&) const {}
+  void operator()(const auto& /*node*/) const {
+    if (!use.keys.empty() || (use.output == spl2::FieldUse::Output::kFixed && !use.keeps_keys))
+      pairing = {use.keys, std::set<std::string>(use.counts.begin(), use.counts.end())};
+  }
   void operator()(const spl2::StatsCommand& command) const {
     pairing = {};
     for (const spl2::ByKey& key : command.by) pairing.keys.push_back(key.output);
@@ -81,20 +85,6 @@ struct PairingAfter {
     if (command.by && !command.long_format) pairing.series_max = command.limit;
     pairing.all_are_counts = command.by && pairing.counts.size() == command.aggregates.size();
   }
-  void operator()(const spl2::TopCommand& command) const {
-    pairing = {command.by, {"count"}};
-    pairing.keys.push_back(command.field);
-  }
-  void operator()(const spl2::PatternsCommand& command) const {
-    (*this)(spl2::TopCommand{.field = "pattern", .by = command.by});
-  }
-  void operator()(const spl2::FacetsCommand&) const { pairing = {{"field", "value"}, {"count"}}; }
-  void operator()(const spl2::DescriptorCommand& command) const {
-    const spl2::FieldUse use = command.descriptor->fields();
-    if (use.output == spl2::FieldUse::Output::kFixed)
-      pairing = {use.keys, std::set<std::string>(use.counts.begin(), use.counts.end())};
-  }
-  void operator()(const spl2::XyseriesCommand& command) const { pairing = {{command.x}}; }
   void operator()(const spl2::RenameCommand& command) const {
     for (const auto& pair : command.pairs) {
       std::ranges::replace(pairing.keys, pair.from, pair.to);
@@ -125,7 +115,7 @@ void hint_at_false_pairs(const std::vector<spl2::Command>& commands, bool has_ke
 Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Rereading& parts) {
   Pairing pairing;
   for (const spl2::Command& before : parts.before.commands)
-    std::visit(PairingAfter{pairing}, before.node);
+    std::visit(PairingAfter{pairing, spl2::field_use(before)}, before.node);
   if (!command.by.empty()) pairing.keys = command.by;
   hint_at_false_pairs(parts.before.commands, !pairing.keys.empty(), parts.execution.hints);
   pairing.shift = {command.shift_ns, TRY(zone_named(command.zone))};

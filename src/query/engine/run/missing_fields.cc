@@ -12,10 +12,10 @@
 
 #include "data/event/attached_fields.h"
 #include "platform/base/suggest.h"
-#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/field_usage.h"
 #include "query/engine/run/usual_names.h"
 #include "query/expression/nodes/field.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/ascii_case.h"
 #include "query/spl2/traits.h"
@@ -62,20 +62,10 @@ bool is_plain_name(const std::string& name) {
 }
 
 // What a command names itself, and needs.
-std::set<std::string> names_in(const spl2::Command& command) {
-  // It names what it makes, and what is missing does no harm.
-  if (std::holds_alternative<spl2::FillnullCommand>(command.node)) return {};
+std::set<std::string> names_in(const spl2::Command& command, const spl2::FieldUse& use) {
   FieldSet read = fields_before(command, FieldSet());
   read.erase(std::string(event::kAttachedValues));
-  if (const CommandDescriptor* descriptor = find_descriptor(command)) {
-    const spl2::FieldUse use = descriptor->fields();
-    for (const std::string& name : use.optional_reads) read.erase(name);
-  }
-  if (const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node)) {
-    read.erase(std::string(event::kTime));
-    if (patterns->field.empty())
-      for (const std::string& usual : patterns->text_fields()) read.erase(usual);
-  }
+  for (const std::string& name : use.optional_reads) read.erase(name);
   if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node)) {
     // Ranking also reads service names, which events need not have.
     spl2::FacetsCommand plain = *facets;
@@ -93,28 +83,15 @@ std::set<std::string> fields_read(const spl2::Pipeline& pipeline, Shape shape,
   for (const spl2::Command& command : pipeline.commands) {
     if (shape.columns) break;  // From here on there are columns, not events.
     made.insert(shape.made.begin(), shape.made.end());
-    for (const std::string& name : names_in(command))
+    const spl2::FieldUse use = spl2::field_use(command);
+    for (const std::string& name : names_in(command, use))
       if (is_plain_name(name) && !shape.made.contains(name)) names.insert(name);
-    const auto* lookup = std::get_if<spl2::LookupCommand>(&command.node);
-    if (lookup != nullptr && lookup->has_globs()) break;
+    using enum spl2::FieldUse::Output;
     // They bring fields that nobody knows here.
-    const CommandDescriptor* descriptor = find_descriptor(command);
-    if (descriptor != nullptr && descriptor->fields().output == spl2::FieldUse::Output::kUnknown)
-      break;
-    if (std::holds_alternative<spl2::UnrollCommand>(command.node) ||
-        std::holds_alternative<spl2::GlobRenameCommand>(command.node) ||
-        std::holds_alternative<spl2::SetFieldCommand>(command.node) ||
-        std::holds_alternative<spl2::DeferredCommand>(command.node) ||
-        std::holds_alternative<spl2::AppendpipeCommand>(command.node) ||
-        std::holds_alternative<spl2::MapCommand>(command.node) ||
-        std::holds_alternative<spl2::JoinCommand>(command.node) ||
-        std::holds_alternative<spl2::AppendCommand>(command.node) || spl2::makes_rows(command) ||
-        std::holds_alternative<spl2::TimechartCommand>(command.node) ||
-        std::holds_alternative<spl2::XyseriesCommand>(command.node))
-      break;
+    if ((use.output == kUnknown || use.output == kPivots) && !use.keeps_hints) break;
     // Its rows have the fields of their events, which its shape does not tell.
-    if (std::holds_alternative<spl2::TransactionCommand>(command.node))
-      shape.made.insert({"duration", "eventcount", "earliest_time", "latest_time", "closed"});
+    if (use.output == kMerges)
+      shape.made.insert(use.writes.begin(), use.writes.end());
     else
       shape = shape_after(command, std::move(shape), cte);
   }
@@ -192,7 +169,7 @@ std::vector<std::string> missing_column_hints(const spl2::Command& command, cons
   const std::vector<std::string_view> columns(before.columns->begin(), before.columns->end());
   const std::set<std::string_view> known(columns.begin(), columns.end());
   const auto is_known = [&](const std::string& name) { return known.contains(name); };
-  const std::set<std::string> read = names_in(command);
+  const std::set<std::string> read = names_in(command, spl2::field_use(command));
   // In expressions a call is a column, whose arguments are not read, or else a function.
   const bool names_no_functions = std::holds_alternative<spl2::SortCommand>(command.node) ||
                                   std::holds_alternative<spl2::FieldsCommand>(command.node);
@@ -224,7 +201,7 @@ std::vector<std::string> missing_view_column_hints(const spl2::Pipeline& pipelin
   };
   for (const spl2::Command& command : pipeline.commands) {
     if (shape.columns || !spl2::subsearches_of(command).empty()) break;
-    for (const std::string& name : names_in(command))
+    for (const std::string& name : names_in(command, spl2::field_use(command)))
       if (!is_plain_name(name) && name.find_first_of("(*#") == std::string::npos &&
           std::ranges::none_of(stored_fields_of(name), exists))
         missing.insert(name);

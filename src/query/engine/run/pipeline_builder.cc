@@ -5,7 +5,6 @@
 #include "platform/base/shortcuts.h"
 #include "query/engine/logql/collapse.h"
 #include "query/engine/operators/eventstats.h"
-#include "query/engine/operators/format.h"
 #include "query/engine/operators/join_ahead.h"
 #include "query/engine/operators/natural_join.h"
 #include "query/engine/operators/operators.h"
@@ -595,8 +594,6 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
         reverses_ties(plan, i, options_.newest_first) ? Ties::kReversed : Ties::kAsTheyCame);
   } else if (const auto* dedup = std::get_if<spl2::DedupCommand>(&command.node)) {
     made = make_dedup(std::move(input), *dedup, execution_);
-  } else if (const auto* fillnull = std::get_if<spl2::FillnullCommand>(&command.node)) {
-    made = make_fillnull_all(std::move(input), *fillnull, execution_);
   } else if (std::holds_alternative<spl2::ReverseCommand>(command.node)) {
     if (planned.row_limit) input = make_tail(std::move(input), *planned.row_limit, execution_);
     made = make_reverse(std::move(input), execution_);
@@ -614,8 +611,6 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     else
       made = TRY(make_join(std::move(input), open_right, *join, execution_,
                            {std::move(ahead), planned.any_order}));
-  } else if (const auto* format = std::get_if<spl2::FormatCommand>(&command.node)) {
-    made = make_format(std::move(input), *format, execution_);
   } else if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node)) {
     made = make_append(std::move(input), open_sub(append->sub), execution_);
   } else if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node)) {
@@ -624,16 +619,10 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     made = make_multisearch(std::move(subs), execution_);
   } else if (runs_nested_commands(command)) {
     made = add_nested(plan, i, std::move(input), needed_behind);
-  } else if (const auto* results = std::get_if<spl2::MakeresultsCommand>(&command.node)) {
-    made = make_makeresults(results->count, execution_);
   } else if (const auto* table = std::get_if<spl2::InputLookupCommand>(&command.node)) {
     made = TRY(execution_.lookups->read(*table, needed_behind, command.span));
   } else if (spl2::traits_of(command).writes()) {
     made = TRY(execution_.lookups->write(command, std::move(input), plan.shapes[i].columns));
-  } else if (const auto* transaction = std::get_if<spl2::TransactionCommand>(&command.node)) {
-    made = TRY(make_transaction(std::move(input), *transaction, compile_context, execution_));
-  } else if (const auto* xyseries = std::get_if<spl2::XyseriesCommand>(&command.node)) {
-    made = make_xyseries(std::move(input), *xyseries, execution_);
   }
   LYNXDB_CHECK(made != nullptr);
   return profiled(turns.output(std::move(made)), counters);

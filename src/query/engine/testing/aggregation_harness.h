@@ -11,6 +11,7 @@
 #include "query/execution/testing/batch_builder.h"
 #include "query/groups/aggregation.h"
 #include "query/groups/shared_groups.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/parser.h"
 
 namespace lynxdb::query::testing {
@@ -71,7 +72,7 @@ class Harness {
     const spl2::Command command = command_of(text);
     OperatorPtr input = operator_of(batches_of(lines));
     Result<OperatorPtr> made = Error{ErrorCode::kInvalidArgument, "not such a command"};
-    if (const auto* xyseries = std::get_if<spl2::XyseriesCommand>(&command.node))
+    if (const auto* xyseries = spl2::arguments_of<spl2::XyseriesCommand>(command))
       made = make_xyseries(std::move(input), *xyseries, execution_);
     else if (const auto* eventstats = std::get_if<spl2::EventstatsCommand>(&command.node))
       made = make_eventstats(std::move(input), *eventstats, options_.context, execution_);

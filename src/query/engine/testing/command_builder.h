@@ -10,6 +10,7 @@
 
 #include "query/execution/execution.h"
 #include "query/execution/spill.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/parser.h"
 
 namespace lynxdb::query::testing {
@@ -26,8 +27,8 @@ inline spl2::Command command_of(const std::string& text) {
 
 template <typename T>
 T parse_as(const std::string& text) {
-  spl2::Command command = command_of(text);
-  if (T* node = std::get_if<T>(&command.node)) return std::move(*node);
+  const spl2::Command command = command_of(text);
+  if (const T* node = spl2::arguments_of<T>(command)) return *node;
   ADD_FAILURE() << text << " is another command: " << command.name;
   return {};
 }

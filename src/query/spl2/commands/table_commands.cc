@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "query/spl2/commands/command_parsers.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/expansion/deferred.h"
 #include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/syntax/field_list_parser.h"
@@ -65,11 +66,11 @@ std::optional<std::size_t> find_chart(const std::vector<Command>& commands) {
   Names assigned;
   for (std::size_t i = commands.size(); i-- > 0;) {
     const auto& node = commands[i].node;
-    if (const auto* pivot = std::get_if<XyseriesCommand>(&node)) {
+    if (const auto* pivot = arguments_of<XyseriesCommand>(commands[i])) {
       std::erase(assigned, pivot->x);
       return commands[i].name == "chart" && assigned.empty() ? std::optional(i) : std::nullopt;
     }
-    const auto* fill = std::get_if<FillnullCommand>(&node);
+    const auto* fill = arguments_of<FillnullCommand>(commands[i]);
     if (const auto* eval = std::get_if<EvalCommand>(&node)) {
       for (const auto& each : eval->assignments) assigned.push_back(each.field);
     } else if (!std::holds_alternative<SortCommand>(node) &&
@@ -88,7 +89,7 @@ void add_chart_totals(Rewriter& out, const Totals& totals, std::vector<Command>&
   const std::vector<Command> rest(commands.begin() + static_cast<std::ptrdiff_t>(chart),
                                   commands.end());
   commands.erase(commands.begin() + static_cast<std::ptrdiff_t>(chart), commands.end());
-  const auto& pivot = std::get<XyseriesCommand>(rest.front().node);
+  const auto& pivot = *arguments_of<XyseriesCommand>(rest.front());
   const ExprPtr cell = out.field(pivot.value);
   out.add("eventstats",
           EventstatsCommand{{out.aggregate("sum", out.call("tonumber", {cell}), "_total")},

@@ -24,9 +24,6 @@ struct MadeFields {
   void operator()(const LookupCommand& command) {
     for (const std::string& field : command.fields()) made.emplace_back(field, false);
   }
-  void operator()(const IplocationCommand& command) {
-    for (const std::string& field : command.fields()) made.emplace_back(field, false);
-  }
   void operator()(const RexCommand& command) {
     for (const std::string& group : command.groups) made.emplace_back(group, false);
   }

@@ -1,7 +1,6 @@
 #include "query/spl2/expansion/rewriter.h"
 
 #include <algorithm>
-#include <type_traits>
 #include <utility>
 
 #include "query/spl2/descriptor.h"
@@ -10,67 +9,31 @@
 namespace lynxdb::spl2 {
 namespace {
 
-template <typename T, typename... Others>
-constexpr bool kIsAnyOf = (std::is_same_v<T, Others> || ...);
-
 struct ColumnsAfter {
   std::optional<Names> columns;
+  const Command* current = nullptr;
 
   void add(const std::string& name) {
     if (columns && std::ranges::find(*columns, name) == columns->end()) columns->push_back(name);
   }
-  void add(const std::vector<Aggregate>& aggregates) {
-    for (const Aggregate& each : aggregates) add(each.output);
-  }
-
-  template <typename T>
-  void operator()(const T&) {
-    if (!kIsAnyOf<T, SearchCommand, WhereCommand, RegexCommand, HeadCommand, TailCommand,
-                  SortCommand, DedupCommand, ReverseCommand, UnrollCommand>)
+  void add_declared() {
+    const FieldUse use = field_use(*current);
+    if (use.output == FieldUse::Output::kFixed)
+      columns.emplace();
+    else if (!use.only_adds())
       columns.reset();
-  }
-  void operator()(const EventstatsCommand& command) { add(command.aggregates); }
-  void operator()(const StreamstatsCommand& command) { add(command.aggregates); }
-  void operator()(const DescriptorCommand& command) {
-    const FieldUse use = command.descriptor->fields();
-    if (use.output == FieldUse::Output::kUnknown ||
-        command.descriptor->visible_to_parser() == Descriptor::Visible::kNothing)
-      return columns.reset();
-    if (use.output == FieldUse::Output::kFixed) columns.emplace();
     for (const std::string& name : use.writes) add(name);
   }
-  void operator()(const FormatCommand&) { columns = Names{"search"}; }
-  void operator()(const MakeresultsCommand&) { columns = Names{"_time"}; }
-  void operator()(const BinCommand& command) { add(command.output); }
-  void operator()(const RexCommand& command) {
-    for (const std::string& name : command.groups) add(name);
+
+  void operator()(const auto& /*node*/) { add_declared(); }
+  void operator()(const DescriptorCommand& command) {
+    const Descriptor::Visible visible = command.descriptor->visible_to_parser();
+    if (visible == Descriptor::Visible::kNothing) return columns.reset();
+    if (visible != Descriptor::Visible::kInput) add_declared();
   }
-  void operator()(const LookupCommand& command) {
-    if (command.has_globs()) columns.reset();
-    for (const std::string& name : command.fields()) add(name);
-  }
-  void operator()(const IplocationCommand& command) {
-    for (const std::string& name : command.fields()) add(name);
-  }
-  void operator()(const OutputLookupCommand& /*command*/) {}
-  void operator()(const CollectCommand& /*command*/) {}
-  void operator()(const FillnullCommand& command) {
-    for (const std::string& name : command.fields) add(name);
-  }
-  void operator()(const EvalCommand& command) {
-    for (const auto& assignment : command.assignments) add(assignment.field);
-  }
-  void operator()(const StatsCommand& command) {
-    columns.emplace();
-    for (const ByKey& key : command.by) add(key.output);
-    add(command.aggregates);
-  }
-  void operator()(const TimechartCommand& command) {
-    if (command.by && !command.long_format) return columns.reset();
-    columns = Names{"_time"};
-    if (command.by) add(command.by->output);
-    add(command.aggregates);
-  }
+  // Knowing more of these would change the meaning of released queries.
+  void operator()(const PatternsCommand& /*unused*/) { columns.reset(); }
+  void operator()(const FacetsCommand& /*unused*/) { columns.reset(); }
   void operator()(const TopCommand& command) {
     columns = command.by;
     columns->insert(columns->end(), {command.field, "count", "percent"});
@@ -101,7 +64,10 @@ struct ColumnsAfter {
 
 std::optional<Names> known_columns(const std::vector<Command>& commands) {
   ColumnsAfter after;
-  for (const Command& command : commands) std::visit(after, command.node);
+  for (const Command& command : commands) {
+    after.current = &command;
+    std::visit(after, command.node);
+  }
   return std::move(after.columns);
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 #include <variant>
 
+#include "query/spl2/descriptor.h"
 #include "query/spl2/expansion/subsearches.h"
 #include "query/spl2/search/search_parser.h"
 #include "query/spl2/search/search_pattern.h"
@@ -72,7 +73,7 @@ class SubsearchBinder {
   Result<SubsearchRows> rows_of(Pipeline sub) const {
     FormatCommand format;
     const auto* last =
-        sub.commands.empty() ? nullptr : std::get_if<FormatCommand>(&sub.commands.back().node);
+        sub.commands.empty() ? nullptr : arguments_of<FormatCommand>(sub.commands.back());
     if (last != nullptr && is_plain_format(*last)) {
       format = *last;
       sub.commands.pop_back();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "query/spl2/command_table.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/search/search_parser.h"
 #include "query/spl2/search/search_terms.h"
@@ -20,7 +21,7 @@ void forget_subsearch(Context& context, const PipelinePtr& sub) {
 
 bool ends_in_format(const Pipeline& pipeline) {
   return !pipeline.commands.empty() &&
-         std::holds_alternative<FormatCommand>(pipeline.commands.back().node);
+         arguments_of<FormatCommand>(pipeline.commands.back()) != nullptr;
 }
 
 // The `format` that parse_inner_subsearch() added has no text.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "data/event/event_batch.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/traits.h"
 
@@ -139,7 +140,7 @@ class SplunkRows {
           return field.name == name || field.name == "_*";
         });
       return traits_of(command).keeps_events() ||
-             std::holds_alternative<TransactionCommand>(command.node);
+             field_use(command).output == FieldUse::Output::kMerges;
     });
   }
 

@@ -45,11 +45,6 @@ std::string field_text(const FieldName& field) {
   return field.glob ? glob_text(field.name) : list_name(field.name);
 }
 
-std::string condition_text(const TransactionCommand::Condition& condition) {
-  if (condition.expr) return fmt::format("eval({})", to_text(*condition.expr));
-  return fmt::format("({})", to_text(*condition.search));
-}
-
 std::string_view join_type(JoinCommand::Type type) {
   switch (type) {
     case JoinCommand::Type::kInner:
@@ -67,7 +62,6 @@ std::string text(const WhereCommand& c) { return "where " + to_text(*c.expr); }
 std::string text(const HeadCommand& c) { return fmt::format("head {}", c.count); }
 std::string text(const TailCommand& c) { return fmt::format("tail {}", c.count); }
 std::string text(const ReverseCommand&) { return "reverse"; }
-std::string text(const UnrollCommand& c) { return "unroll " + list_name(c.field); }
 std::string text(const AppendCommand& c) { return "append " + subsearch_text(c.sub); }
 std::string text(const StatsCommand& c) {
   return "stats " + repeats_option(c.by) + clause_text(c.aggregates, c.by);
@@ -91,18 +85,6 @@ std::string text(const RenameCommand& c) {
   return "rename " + join_items(c.pairs, [](const RenameCommand::Pair& pair) {
            return fmt::format("{} AS {}", list_name(pair.from), list_name(pair.to));
          });
-}
-
-std::string text(const GlobRenameCommand& c) {
-  return fmt::format("rename {} AS {}", in_quotes(c.from), in_quotes(c.to));
-}
-
-std::string text(const SetFieldCommand& c) {
-  return fmt::format("eval {} = {}", c.name, to_text(*c.value));
-}
-
-std::string text(const MakeresultsCommand& c) {
-  return fmt::format("makeresults count={}", c.count);
 }
 
 std::string text(const AppendpipeCommand& c) { return "appendpipe " + subsearch_text(c.sub); }
@@ -196,12 +178,6 @@ std::string text(const RegexCommand& c) {
                      in_quotes(c.regex));
 }
 
-std::string text(const FillnullCommand& c) {
-  const std::string result =
-      "fillnull value=" + literal_text(c.value) + (c.fills_empty ? "" : " emptyfields=false");
-  return c.fields.empty() ? result : result + " " + join_names(c.fields);
-}
-
 std::string text(const JoinCommand& c) {
   std::string result = fmt::format("join{}", join_type(c.type));
   if (c.matches_max != 0) result += fmt::format(" max={}", c.matches_max);
@@ -210,52 +186,15 @@ std::string text(const JoinCommand& c) {
   return result + " " + subsearch_text(c.sub);
 }
 
-std::string text(const FormatCommand& c) {
-  if (!c.returned.empty())
-    return fmt::format("return {} {}", c.rows_max, join_items(c.returned, [](const auto& each) {
-                         if (each.name.empty()) return "$" + list_name(each.field);
-                         if (each.name == each.field) return list_name(each.field);
-                         return list_name(each.name) + "=" + list_name(each.field);
-                       }));
-  const FormatCommand plain;
-  std::string result = "format";
-  if (c.rows_max != 0) result += fmt::format(" maxresults={}", c.rows_max);
-  if (c.list_separator != plain.list_separator) result += " mvsep=" + in_quotes(c.list_separator);
-  if (c.if_empty != plain.if_empty) result += " emptystr=" + in_quotes(c.if_empty);
-  for (const std::string& mark : c.marks)
-    if (c.marks != plain.marks) result += " " + in_quotes(mark);
-  return result;
-}
-
 std::string text(const LookupCommand& c) { return command_text(c); }
 std::string text(const InputLookupCommand& c) { return command_text(c); }
 std::string text(const OutputLookupCommand& c) { return command_text(c); }
 std::string text(const CollectCommand& c) { return command_text(c); }
-std::string text(const IplocationCommand& c) { return command_text(c); }
 
 std::string text(const MultisearchCommand& c) {
   std::string result = "multisearch";
   for (const PipelinePtr& sub : c.subs) result += " " + subsearch_text(sub);
   return result;
-}
-
-std::string text(const TransactionCommand& c) {
-  std::string result = "transaction " + join_names(c.fields);
-  if (c.maxspan_ns) result += " maxspan=" + base::duration_text(*c.maxspan_ns);
-  if (c.maxpause_ns) result += " maxpause=" + base::duration_text(*c.maxpause_ns);
-  if (c.maxevents != 1000) result += fmt::format(" maxevents={}", c.maxevents);
-  if (c.keeps_unstarted) result += " keepevicted=true";
-  if (c.as_splunk) result += " rules=splunk";
-  if (c.lists_all) result += " mvlist=true";
-  if (!c.listed.empty()) result += " mvlist=" + join_items(c.listed, in_quotes);
-  if (c.null_text != "NULL") result += " nullstr=" + in_quotes(c.null_text);
-  if (c.startswith) result += " startswith=" + condition_text(*c.startswith);
-  if (c.endswith) result += " endswith=" + condition_text(*c.endswith);
-  return result;
-}
-
-std::string text(const XyseriesCommand& c) {
-  return fmt::format("xyseries {} {} {}", list_name(c.x), list_name(c.y), list_name(c.value));
 }
 
 std::string by_text(const std::vector<std::string>& by) {
