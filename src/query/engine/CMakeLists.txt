@@ -60,7 +60,7 @@ lynxdb_module(query
           plan/delete_filter.cc
           plan/attached_values.cc plan/dedup_ahead.cc plan/row_condition.cc plan/store_shortcuts.cc transforms/mask_kernels.cc
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
-          run/compare_readings.cc run/context_readings.cc run/misread_values.cc
+          run/compare_readings.cc run/context_readings.cc run/misread_values.cc run/query_hints.cc
           run/lookup_binding.cc run/lookup_session.cc run/lookup_writes.cc
           run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc run/usual_names.cc
           run/found_events.cc run/rows_behind.cc run/series_first.cc plan/matched_fields.cc

@@ -15,7 +15,6 @@
 #include "query/engine/plan/view_states.h"
 #include "query/engine/run/command_compiler.h"
 #include "query/engine/run/lookup_session.h"
-#include "query/engine/run/misread_values.h"
 #include "query/engine/run/onset_window.h"
 #include "query/engine/run/parallel.h"
 #include "query/engine/run/rows_behind.h"
@@ -115,7 +114,9 @@ PipelineBuilder::PipelineBuilder(std::shared_ptr<const spl2::Query> query,
       searches_other_scans_(searches_other_scans(*query_)),
       options_(options),
       open_(std::move(open)),
-      execution_(execution) {}
+      execution_(execution),
+      profile_(options.newest_first),
+      hints_(*query_, options_, profile_, execution) {}
 
 Shape PipelineBuilder::main_shape() const {
   Shape shape = shape_of(*query_->main, ctes_.lookup());
@@ -159,14 +160,8 @@ CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) con
   return result;
 }
 
-StepCountersPtr PipelineBuilder::step(const spl2::Command& command, std::string where,
-                                      StepCountersPtr input) {
-  auto counters = std::make_shared<StepCounters>();
-  counters->text = spl2::to_text(command);
-  counters->where = std::move(where);
-  counters->input = std::move(input);
-  steps_.push_back(counters);
-  return counters;
+StepCountersPtr PipelineBuilder::step(const spl2::Command& command, std::string where) {
+  return profile_.add_step(spl2::to_text(command), std::move(where));
 }
 
 Result<OperatorPtr> PipelineBuilder::open_main() {
@@ -200,13 +195,7 @@ Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
     const spl2::Command& command = pipeline.commands[i];
     const Shape& shape = shapes[i];
     TRY(check_command(command, context(command, shape), execution_));
-    for (std::string& hint : missing_column_hints(command, shape))
-      execution_.hints.add(std::move(hint));
-    hint_at_reversed_range(command, options_.now_ns, execution_.hints);
-    if (!options_.newest_first && &command == &pipeline.commands.back() &&
-        std::holds_alternative<spl2::ContextCommand>(command.node))
-      execution_.hints.add(
-          "context returns the newest event first: add | reverse to read in file order");
+    hints_.check(command, shape, i + 1 == pipeline.commands.size());
     // The placeholder columns of a deferred command must not cause hints.
     Shape passed = shape;
     if (std::holds_alternative<spl2::DeferredCommand>(command.node)) passed.columns.reset();
@@ -230,16 +219,10 @@ Result<SourcePtr> PipelineBuilder::open_stored(const Sources& names, const ScanR
   }
   SourcePtr source = TRY(unmetered([&] { return open_(names, narrowed, execution_); }));
   remote_groups_ = source->remote_groups();
-  {
-    const base::MutexLock lock(mutex_);
-    opened_.push_back(source);
-  }
-  auto counters = std::make_shared<StepCounters>();
-  counters->text = "scan";
-  for (const spl2::SourceName& name : names) counters->text += ' ' + name.name;
-  counters->where = "scan";
-  steps_.push_back(counters);
-  source = profiled(std::move(source), std::move(counters));
+  profile_.add_source(source);
+  std::string text = "scan";
+  for (const spl2::SourceName& name : names) text += ' ' + name.name;
+  source = profiled(std::move(source), profile_.add_step(std::move(text), "scan"));
   if (!ranged) return source;
   const TransformPtr range =
       make_time_range(options_.from_ns.value_or(std::numeric_limits<std::int64_t>::min()),
@@ -290,19 +273,12 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
   shard.remote = std::exchange(remote_groups_, nullptr);
   for (std::size_t i = 0; i < plan.transforms; ++i) {
     const spl2::Command& command = plan.commands[i].command;
-    TransformPtr transform =
-        unquoted_.watch(command, TRY(compile_transform(command, context(command, plan.shapes[i]))));
+    TransformPtr transform = hints_.watch_quotes(
+        command, TRY(compile_transform(command, context(command, plan.shapes[i]))));
     if (i < plan.scan.whole_filters)
       transform = unless_filtered(std::move(transform), i + 1 == plan.scan.whole_filters);
     shard.transforms.push_back(profiled(std::move(transform), step(command, "shard")));
-    if (command.name != "parse" && command.name != "rex" && !command.name.starts_with("unpack_"))
-      continue;
-    // Extracted values are not there yet for the watch at the start.
-    spl2::Pipeline readers;
-    for (std::size_t next = i + 1; next < plan.commands.size(); ++next)
-      if (!is_filter(readers.commands.emplace_back(plan.commands[next].command))) break;
-    if (TransformPtr values = watch_misread_values(readers, execution_.hints))
-      shard.transforms.push_back(std::move(values));
+    hints_.watch_extracted(plan, i, shard.transforms);
   }
   if (TransformPtr drop = searches_other_scans_ ? nullptr : drop_attached_values(plan))
     shard.transforms.push_back(std::move(drop));
@@ -371,10 +347,11 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
     OpenShard shard = TRY(open_shard(plan));
     // A view's columns are known, so with_view_states() has reported the missing ones.
     if (const bool reads_view = &pipeline != &searched; !reads_view) {
-      if (&written == query_->main.get()) watch_found_events(plan, shard);
-      watch_fields(pipeline, plan, shard);
-    } else if (TransformPtr values = watch_misread_values(pipeline, execution_.hints)) {
-      shard.transforms.insert(shard.transforms.begin(), std::move(values));
+      if (&written == query_->main.get())
+        hints_.watch_found_events(plan, main_shape(), ctes_.lookup(), shard);
+      hints_.watch_fields(pipeline, plan, ctes_.lookup(), is_reading_, shard);
+    } else {
+      hints_.watch_values(pipeline, shard.transforms);
     }
     Opened opened = TRY(open_parallel(plan, plan.transforms, std::move(shard), reader.filter));
     rows = std::move(opened.rows);
@@ -431,7 +408,7 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel_eventstats(
     const spl2::Command& command = plan.commands[next].command;
     TransformPtr transform = TRY(compile_transform(command, context(command, plan.shapes[next])));
     behind.transforms.push_back(
-        profiled(unquoted_.watch(command, std::move(transform)), step(command, "coordinator")));
+        profiled(hints_.watch_quotes(command, std::move(transform)), step(command, "coordinator")));
   }
   if (next < plan.commands.size() && is_aggregating(plan.commands[next].command))
     behind.stage =
@@ -498,8 +475,7 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
                                                     Execution& execution) {
     if (filter) request.filters.push_back(*filter);
     Result<SourcePtr> source = unmetered([&] { return open_(names, request, execution); });
-    const base::MutexLock lock(mutex_);
-    if (source) opened_.push_back(*source);
+    if (source) profile_.add_source(*source);
     return source;
   };
   readings_.push_back(std::make_unique<PipelineBuilder>(query_, options, open, execution_));
@@ -507,43 +483,6 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
   readings_.back()->series_ = reading.series;
   return readings_.back()->open_pipeline({sources, true, reading.commands, {}}, {reading.needed},
                                          {});
-}
-
-// Rows of a CTE have the fields that the query made.
-void PipelineBuilder::watch_fields(const spl2::Pipeline& pipeline, const Plan& plan,
-                                   OpenShard& shard) {
-  if (std::ranges::any_of(plan.sources, &spl2::SourceName::cte)) return;
-  if (TransformPtr values = watch_misread_values(pipeline, execution_.hints))
-    shard.transforms.insert(shard.transforms.begin(), std::move(values));
-  const ShapeOfCte cte = ctes_.lookup();
-  MissingFields missing(pipeline, Shape(), cte);
-  // Other nodes may have what this one lacks.
-  if (shard.remote != nullptr && !shard.remote->is_on_this_node()) {
-    if (&pipeline == query_->main.get()) unwatched_ = std::move(missing);
-    return;
-  }
-  // A reading that only counts skips the inputs of evals, which would seem to be missing.
-  const auto is_scanned = [&](const std::string& name) {
-    return plan.scan.all_fields || std::ranges::count(plan.scan.fields, name) > 0;
-  };
-  if (is_reading_ && !std::ranges::all_of(missing.names(), is_scanned)) return;
-  TransformPtr watch = missing.watch();
-  if (watch == nullptr) return;
-  shard.transforms.insert(shard.transforms.begin(), std::move(watch));
-  missing_.push_back(std::move(missing));
-}
-
-void PipelineBuilder::watch_found_events(const Plan& plan, OpenShard& shard) {
-  const std::size_t filters = FoundEvents::filters_of(plan);
-  if (filters == plan.commands.size()) return;
-  spl2::Pipeline behind;
-  for (std::size_t i = filters; i < plan.commands.size(); ++i)
-    behind.commands.push_back(plan.commands[i].command);
-  found_.emplace(plan, MissingFields(behind, plan.shapes[filters], ctes_.lookup()).names(),
-                 shard.remote != nullptr);
-  if (const Shape shape = main_shape(); shape.columns) found_->expect_columns(*shape.columns);
-  shard.transforms.insert(shard.transforms.begin() + static_cast<std::ptrdiff_t>(filters),
-                          found_->watch());
 }
 
 Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t i,
@@ -575,8 +514,8 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
   OperatorPtr made;
   if (is_transform(command)) {
     TransformPtr transform = TRY(compile_transform(command, compile_context));
-    made = make_transform_operator(std::move(input),
-                                   {unquoted_.watch(command, std::move(transform))}, execution_);
+    made = make_transform_operator(
+        std::move(input), {hints_.watch_quotes(command, std::move(transform))}, execution_);
   } else if (is_aggregating(command)) {
     made = make_aggregation(
         std::move(input), TRY(stage_at_level(query_->level, command, compile_context)), execution_);
@@ -628,88 +567,17 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
   return profiled(turns.output(std::move(made)), counters);
 }
 
-// --- Reports
-// -------------------------------------------------------------------------------------------
-
-Source::Progress PipelineBuilder::progress() const {
-  const base::MutexLock lock(mutex_);
-  Source::Progress sum;
-  for (const SourcePtr& source : opened_) {
-    const Source::Progress one = source->progress();
-    // Each reading of files goes over the same events.
-    sum.events = options_.newest_first ? sum.events + one.events : std::max(sum.events, one.events);
-    sum.bytes += one.bytes;
-    sum.bytes_total += one.bytes_total;
-    sum.has_ended = sum.has_ended || one.has_ended;
-  }
-  return sum;
-}
-
-void PipelineBuilder::see_result(const std::optional<EventBatch>& batch) {
-  if (unwatched_ && batch) result_.see(*batch);
-  if (found_ && batch) found_->see_result(*batch);
-  if (found_ && !batch) found_->end_result();
-  has_rows_ = has_rows_ || batch.has_value();
-  if (!has_rows_)
-    for (const std::string& hint : query_->hints_if_empty) execution_.hints.add(hint);
-}
-
-std::set<std::string> PipelineBuilder::known_fields() const {
-  std::set<std::string> known;
-  const base::MutexLock lock(mutex_);
-  for (const SourcePtr& source : opened_)
-    for (std::string& name : source->known_fields()) known.insert(std::move(name));
-  return known;
-}
-
 std::vector<std::string> PipelineBuilder::hints() const {
-  std::vector<std::string> hints = unquoted_.hints();
-  const bool lacks_quotes = !hints.empty();
+  if (readings_.empty()) return hints_.all({});
   // A reading that was begun and given up has seen less than the last one.
-  if (!readings_.empty())
-    for (std::string& hint :
-         (readings_.back()->series_ ? readings_.back() : readings_.front())->hints())
-      if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
-  std::set<std::string> known;
-  const auto has_unseen = [](const MissingFields& fields) { return !fields.missing({}).empty(); };
-  if (std::ranges::any_of(missing_, has_unseen)) known = known_fields();
-  std::set<std::string> told;
-  // Behind `head 0`, or in an empty file, nothing shows which fields there are.
-  const bool has_read = options_.newest_first || progress().events > 0;
-  for (const MissingFields& missing : missing_) {
-    if (!has_read) break;
-    std::vector<std::string> advice = missing.hints(known, !options_.newest_first, !lacks_quotes);
-    if (!advice.empty()) told.merge(missing.missing(known));
-    for (std::string& hint : advice)
-      if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
-  }
-  if (found_) found_->add_hints(told, hints);
-  return hints;
-}
-
-void PipelineBuilder::add_format_hints(std::vector<std::string>& hints) const {
-  if (unwatched_) {
-    // If the search finds events, a column of nulls is about them, and its own fields exist.
-    const FormatHints found(*query_, {}, result_.suspects(*query_->main, unwatched_->names()));
-    const EventBatch sample =
-        found.wants_sample() ? found.read_sample(options_, open_) : EventBatch();
-    if (sample.rows() > 0) return found.add(sample, hints);
-  }
-  std::set<std::string> suspects;
-  if (unwatched_ && result_.is_blank() && !unwatched_->names().empty())
-    suspects = unwatched_->missing(known_fields());
-  const FormatHints formats(*query_, hints, std::move(suspects));
-  if (!formats.wants_sample()) return;
-  if (options_.newest_first) return formats.add(formats.read_sample(options_, open_), hints);
-  const base::MutexLock lock(mutex_);
-  if (!opened_.empty()) formats.add(opened_.front()->first_events(), hints);
+  return hints_.all((readings_.back()->series_ ? readings_.back() : readings_.front())->hints());
 }
 
 std::vector<StepProfile> PipelineBuilder::profile() const {
   std::vector<StepProfile> profiles;
   for (const auto& reading : readings_)
     std::ranges::move(reading->profile(), std::back_inserter(profiles));
-  for (const StepCountersPtr& counters : steps_) profiles.push_back(read_profile(*counters));
+  std::ranges::move(profile_.steps(), std::back_inserter(profiles));
   return profiles;
 }
 

@@ -9,28 +9,15 @@
 #include <string>
 #include <vector>
 
-#include "platform/base/mutex.h"
 #include "query/engine/plan/plan.h"
 #include "query/engine/rows/batch_store.h"
-#include "query/engine/run/format_hints.h"
-#include "query/engine/run/found_events.h"
-#include "query/engine/run/missing_fields.h"
+#include "query/engine/run/open_shard.h"
 #include "query/engine/run/profile.h"
+#include "query/engine/run/query_hints.h"
 #include "query/engine/run/query_options.h"
 #include "query/engine/run/rereading.h"
-#include "query/engine/run/unquoted_values.h"
-#include "query/engine/stages/stage.h"
-#include "query/groups/remote_groups.h"
 
 namespace lynxdb::query {
-
-// What runs beside a source. Without a stage its rows go on as they are.
-struct OpenShard {
-  SourcePtr source;
-  RemoteGroups* remote = nullptr;  // Of the source.
-  std::vector<TransformPtr> transforms;
-  StagePtr stage;
-};
 
 // A deferred command, appendpipe or map.
 bool runs_nested_commands(const spl2::Command& command);
@@ -49,14 +36,16 @@ class PipelineBuilder {
   // any output, in text order, and also where the optimiser would never look. Errors have a place.
   Result<> check();
   Shape main_shape() const;
-  Source::Progress progress() const EXCLUDES(mutex_);
+  Source::Progress progress() const { return profile_.progress(); }
   std::vector<StepProfile> profile() const;
   // Each batch of the main pipeline's result, then nullopt: for hints().
-  void see_result(const std::optional<event::EventBatch>& batch);
+  void see_result(const std::optional<event::EventBatch>& batch) { hints_.see_result(batch); }
   // What only shows when rows have been read; Execution has the others.
-  std::vector<std::string> hints() const EXCLUDES(mutex_);
+  std::vector<std::string> hints() const;
   // See format_hints.h. Where a field is missing, it reads a few stored events again.
-  void add_format_hints(std::vector<std::string>& hints) const EXCLUDES(mutex_);
+  void add_format_hints(std::vector<std::string>& hints) const {
+    hints_.add_format_hints(open_, hints);
+  }
 
  private:
   using Sources = std::vector<spl2::SourceName>;
@@ -98,9 +87,6 @@ class PipelineBuilder {
   Result<OpenShard> open_shard(const Plan& plan);
   Result<OperatorPtr> add_rereading(const Plan& plan, std::size_t i, const FieldSet& needed);
   Result<OperatorPtr> open_reading(const Sources& sources, const Reading& reading);
-  void watch_fields(const spl2::Pipeline& pipeline, const Plan& plan, OpenShard& shard);
-  std::set<std::string> known_fields() const EXCLUDES(mutex_);
-  void watch_found_events(const Plan& plan, OpenShard& shard);
   Result<SourcePtr> open_source(const Plan& plan);
   Result<SourcePtr> open_stored(const Sources& names, const ScanRequest& request);
   Result<SourcePtr> open_cte(const std::string& name);
@@ -116,8 +102,7 @@ class PipelineBuilder {
   CompileContext context(const spl2::Command& command, const Shape& before) const;
   // The same of a plan's command, with what those behind it use of its rows.
   CompileContext context(const Plan& plan, std::size_t place) const;
-  StepCountersPtr step(const spl2::Command& command, std::string where,
-                       StepCountersPtr input = nullptr);
+  StepCountersPtr step(const spl2::Command& command, std::string where);
 
   const std::shared_ptr<const spl2::Query> query_;
   const CteShapes ctes_;
@@ -127,21 +112,13 @@ class PipelineBuilder {
   Execution& execution_;
   std::map<std::string, std::shared_ptr<BatchStore>> stores_;
   std::deque<spl2::Pipeline> bound_;  // Made by with_subsearch_results().
-  std::vector<StepCountersPtr> steps_;
   std::vector<std::unique_ptr<PipelineBuilder>> readings_;
   bool is_reading_ = false;                         // One of another builder's readings_.
   std::optional<std::vector<std::string>> series_;  // Reading::series
   std::shared_ptr<const ViewSchema> main_view_;     // Null: the main pipeline reads none.
-  UnquotedValues unquoted_;
-  bool has_rows_ = false;  // In the result so far.
-  std::optional<FoundEvents> found_;
-  std::optional<MissingFields> unwatched_;  // Of the main pipeline, if other nodes aggregate.
-  BlankResult result_;
-  std::vector<MissingFields> missing_;     // Of each pipeline that reads events.
-  RemoteGroups* remote_groups_ = nullptr;  // Of the source opened last.
-
-  mutable base::Mutex mutex_;
-  std::vector<SourcePtr> opened_ GUARDED_BY(mutex_);
+  RemoteGroups* remote_groups_ = nullptr;           // Of the source opened last.
+  QueryProfile profile_;
+  QueryHints hints_;
 };
 
 }  // namespace lynxdb::query

@@ -1,6 +1,8 @@
 #include "query/engine/run/profile.h"
 
+#include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace lynxdb::query {
 namespace {
@@ -77,6 +79,17 @@ class ProfiledSource final : public Source {
   StepCountersPtr counters_;
 };
 
+StepProfile read_profile(const StepCounters& counters) {
+  StepProfile profile{counters.text, counters.where, counters.rows_in, counters.rows_out,
+                      counters.busy_ns};
+  if (counters.input != nullptr) {
+    profile.rows_in = counters.input->rows_out;
+    const std::uint64_t below = counters.input->busy_ns;
+    profile.busy_ns = profile.busy_ns > below ? profile.busy_ns - below : 0;
+  }
+  return profile;
+}
+
 }  // namespace
 
 TransformPtr profiled(TransformPtr transform, StepCountersPtr counters) {
@@ -91,15 +104,49 @@ SourcePtr profiled(SourcePtr source, StepCountersPtr counters) {
   return std::make_shared<ProfiledSource>(std::move(source), std::move(counters));
 }
 
-StepProfile read_profile(const StepCounters& counters) {
-  StepProfile profile{counters.text, counters.where, counters.rows_in, counters.rows_out,
-                      counters.busy_ns};
-  if (counters.input != nullptr) {
-    profile.rows_in = counters.input->rows_out;
-    const std::uint64_t below = counters.input->busy_ns;
-    profile.busy_ns = profile.busy_ns > below ? profile.busy_ns - below : 0;
+StepCountersPtr QueryProfile::add_step(std::string text, std::string where) {
+  auto counters = std::make_shared<StepCounters>();
+  counters->text = std::move(text);
+  counters->where = std::move(where);
+  return steps_.emplace_back(std::move(counters));
+}
+
+std::vector<StepProfile> QueryProfile::steps() const {
+  std::vector<StepProfile> profiles;
+  for (const StepCountersPtr& counters : steps_) profiles.push_back(read_profile(*counters));
+  return profiles;
+}
+
+void QueryProfile::add_source(SourcePtr source) {
+  const base::MutexLock lock(mutex_);
+  opened_.push_back(std::move(source));
+}
+
+Source::Progress QueryProfile::progress() const {
+  const base::MutexLock lock(mutex_);
+  Source::Progress sum;
+  for (const SourcePtr& source : opened_) {
+    const Source::Progress one = source->progress();
+    sum.events = reads_store_ ? sum.events + one.events : std::max(sum.events, one.events);
+    sum.bytes += one.bytes;
+    sum.bytes_total += one.bytes_total;
+    sum.has_ended = sum.has_ended || one.has_ended;
   }
-  return profile;
+  return sum;
+}
+
+std::set<std::string> QueryProfile::known_fields() const {
+  std::set<std::string> known;
+  const base::MutexLock lock(mutex_);
+  for (const SourcePtr& source : opened_)
+    for (std::string& name : source->known_fields()) known.insert(std::move(name));
+  return known;
+}
+
+std::optional<EventBatch> QueryProfile::first_events() const {
+  const base::MutexLock lock(mutex_);
+  if (opened_.empty()) return std::nullopt;
+  return opened_.front()->first_events();
 }
 
 }  // namespace lynxdb::query

@@ -4,9 +4,12 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "platform/base/mutex.h"
 #include "query/execution/operator.h"
 
 namespace lynxdb::query {
@@ -36,6 +39,27 @@ TransformPtr profiled(TransformPtr transform, StepCountersPtr counters);
 OperatorPtr profiled(OperatorPtr op, StepCountersPtr counters);
 SourcePtr profiled(SourcePtr source, StepCountersPtr counters);
 
-StepProfile read_profile(const StepCounters& counters);
+// The steps and sources that a query has opened. Its steps belong to the query's thread; what
+// concerns sources is thread-safe.
+class QueryProfile {
+ public:
+  // `reads_store`: else each source goes over the same events of files.
+  explicit QueryProfile(bool reads_store) : reads_store_(reads_store) {}
+
+  StepCountersPtr add_step(std::string text, std::string where);
+  std::vector<StepProfile> steps() const;
+
+  void add_source(SourcePtr source) EXCLUDES(mutex_);
+  Source::Progress progress() const EXCLUDES(mutex_);
+  std::set<std::string> known_fields() const EXCLUDES(mutex_);
+  // Those of the first source, if there is one.
+  std::optional<event::EventBatch> first_events() const EXCLUDES(mutex_);
+
+ private:
+  const bool reads_store_;
+  std::vector<StepCountersPtr> steps_;
+  mutable base::Mutex mutex_;
+  std::vector<SourcePtr> opened_ GUARDED_BY(mutex_);
+};
 
 }  // namespace lynxdb::query
