@@ -119,10 +119,24 @@ RowMask without_hidden(const event::Field& field, const HiddenFields& hidden, Ro
   return rows;
 }
 
-RowMask rows_showing(const event::Field& field, std::span<const VisibleRows> parts) {
+// Values are not compared, since that would confirm a guess to whoever can log a line.
+RowMask without_second_names(const event::EventBatch& batch, std::string_view field,
+                             const HiddenFields& hidden, RowMask rows) {
+  for (const std::string& name : hidden.first_names(field)) {
+    const event::ColumnPtr* const column = batch.find(name);
+    if (column == nullptr) continue;
+    const RowMask shown = without_hidden({name, *column}, hidden, rows, 0);
+    rows.filter([&](std::size_t row) { return shown.test(row) || (*column)->is_null(row); });
+  }
+  return rows;
+}
+
+RowMask rows_showing(const event::EventBatch& batch, const event::Field& field,
+                     std::span<const VisibleRows> parts) {
   RowMask shown(field.column->size(), false);
   for (const VisibleRows& part : parts)
-    shown.unite(without_hidden(field, *part.hidden, part.rows, 0));
+    shown.unite(without_second_names(batch, field.name, *part.hidden,
+                                     without_hidden(field, *part.hidden, part.rows, 0)));
   return shown;
 }
 
@@ -205,6 +219,26 @@ HiddenFields::HiddenFields(std::span<const std::string> patterns) {
       patterns_.push_back(std::move(path));
   }
   for (const std::string& pattern : patterns_) globs_.push_back(field_glob(pattern));
+  for (const std::string_view prefix : event::kHitPrefixes) {
+    const std::string_view document = prefix.substr(0, prefix.size() - 1);
+    // Hiding a line or the source does not hide what was parsed from it.
+    const bool is_ordinary = holds_lines(document) || document == event::kSource;
+    const auto is_below = [&](const std::string& pattern) { return leads_into(pattern, document); };
+    if (is_ordinary ? std::ranges::any_of(patterns_, is_below)
+                    : effect_by_name(document) != Effect::kNone)
+      hit_prefixes_.push_back(prefix);
+  }
+}
+
+std::vector<std::string> HiddenFields::first_names(std::string_view field) const {
+  std::vector<std::string> names;
+  if (!has_first_names() || field == event::kTime || field == event::kIndex) return names;
+  while (field.starts_with(event::kLinePrefix)) field.remove_prefix(event::kLinePrefix.size());
+  for (const std::string_view prefix : hit_prefixes_) {
+    std::string name = std::string(prefix).append(field);
+    if (effect_by_name(name) != Effect::kNone) names.push_back(std::move(name));
+  }
+  return names;
 }
 
 HiddenFields::Effect HiddenFields::effect_on(std::string_view field) const {
@@ -217,6 +251,7 @@ HiddenFields::Effect HiddenFields::effect_on(std::string_view field) const {
     return Effect::kNone;
   Effect effect =
       std::max(effect_by_name(field), holds_lines(field) ? Effect::kLinesOnly : Effect::kNone);
+  if (!first_names(field).empty()) effect = std::max(effect, Effect::kInHitsOnly);
   if (field.starts_with("_source."))
     effect = std::max(effect, effect_by_name(event::name_in_hit(field)));
   while (field.starts_with(event::kLinePrefix)) {
@@ -236,7 +271,7 @@ bool HiddenFields::may_hide_spelling(std::string_view request) const {
     return event::is_spelled_as(name, request) ||
            event::is_spelled_as(std::string(event::kLinePrefix).append(name), request);
   };
-  return std::ranges::any_of(patterns_, may_hide) ||
+  return has_first_names() || std::ranges::any_of(patterns_, may_hide) ||
          std::ranges::any_of(event::kLineHolders, is_requested) ||
          std::ranges::any_of(event::kExportedLines, is_requested) || is_requested(event::kRaw) ||
          is_requested(event::kAttachedValues) || is_requested(event::kLabelNames);
@@ -261,7 +296,7 @@ event::EventBatch hide_fields(event::EventBatch batch, std::span<const VisibleRo
   const event::ColumnPtr names = found != nullptr ? *found : nullptr;
   std::vector<event::Field> fields;
   for (const event::Field& field : batch.fields()) {
-    const RowMask shown = rows_showing(field, parts);
+    const RowMask shown = rows_showing(batch, field, parts);
     if (!shown.any()) continue;
     fields.push_back(field);
     if (shown.count() < batch.rows()) fields.back().column = with_rows_shown(field.column, shown);

@@ -18,9 +18,10 @@ class HiddenFields {
  public:
   enum class Effect : std::uint8_t {
     kNone,
-    kLinesOnly,  // The field holds lines (event::kLineHolders). Those with a hidden field are
-                 // hidden.
-    kJsonOnly,   // A hidden path leads into the field, so its values that are JSON text are hidden.
+    kInHitsOnly,  // Hidden in the rows where one of its first_names() is.
+    kLinesOnly,   // The field holds lines (event::kLineHolders). Those with a hidden field are
+                  // hidden.
+    kJsonOnly,  // A hidden path leads into the field, so its values that are JSON text are hidden.
     kAll,
   };
 
@@ -31,6 +32,10 @@ class HiddenFields {
   bool empty() const { return patterns_.empty(); }
   // On a stored column. `_raw` and the columns that describe it count as hidden, unless empty().
   Effect effect_on(std::string_view field) const;
+  // A search hit's member `attributes.ssn` is also stored as `ssn`. Returns the longer names of
+  // `field` that may be hidden. hide_fields() needs their columns in the batch.
+  std::vector<std::string> first_names(std::string_view field) const;
+  bool has_first_names() const { return !hit_prefixes_.empty(); }
 
  private:
   Effect effect_by_name(std::string_view field) const;
@@ -38,6 +43,7 @@ class HiddenFields {
 
   std::vector<std::string> patterns_;
   std::vector<WildcardPattern> globs_;
+  std::vector<std::string_view> hit_prefixes_;  // Those below which something is hidden.
 };
 
 // Some rows of a batch, and what is hidden in them.

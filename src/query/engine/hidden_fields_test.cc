@@ -40,6 +40,25 @@ TEST(HiddenColumns, LeaveARowItsOwnLineOnlyIfSomePartHidesNothingInIt) {
   EXPECT_EQ((*shown.find("_raw"))->view(1).as_string(), "paid c2");
 }
 
+TEST(HiddenColumns, IncludeTheSecondNameOfAHitsMemberInThatHitOnly) {
+  for (const char* pattern : {"attributes.ssn", "attributes.*", "attributes", "*.ssn"}) {
+    SCOPED_TRACE(pattern);
+    const HiddenFields hidden(std::vector<std::string>{pattern});
+    EXPECT_NE(hidden.effect_on("ssn"), HiddenFields::Effect::kNone);
+    const std::vector<VisibleRows> parts = {{RowMask(2, true), &hidden}};
+    const event::EventBatch shown =
+        hide_fields(testing::batch_of_json(
+                        {R"({"attributes.ssn":"s1","ssn":"s1","n":1})", R"({"ssn":"s2","n":2})"}),
+                    parts, true);
+    EXPECT_EQ((*shown.find("_raw"))->view(0).as_string(), R"({"n":1})");
+    EXPECT_EQ((*shown.find("_raw"))->view(1).as_string(), R"({"n":2,"ssn":"s2"})");
+  }
+  for (const char* pattern : {"attributes.ssn", "message", "_source"})
+    EXPECT_EQ(HiddenFields(std::vector<std::string>{pattern}).effect_on("n"),
+              HiddenFields::Effect::kNone)
+        << pattern;
+}
+
 TEST(HiddenColumns, IncludeTheLinesFromWhichAHiddenFieldIsParsed) {
   const HiddenFields hidden(std::vector<std::string>{"card", "client_ip"});
   EXPECT_EQ(hidden.effect_on("line.card"), HiddenFields::Effect::kAll);

@@ -278,6 +278,19 @@ Result<> match_grants(std::span<const ScanGrant> grants, std::int64_t now_ns,
   return {};
 }
 
+void request_first_names(std::span<const CompiledGrant> grants, ScanRequest& request) {
+  for (const CompiledGrant& grant : grants) {
+    if (!grant.hidden.has_first_names()) continue;
+    for (const std::string& field : std::vector(request.fields)) {
+      // Which columns these bring is not known yet.
+      if (event::is_label_request(field) || event::is_spelling_request(field))
+        request.all_fields = true;
+      for (const std::string& name : grant.hidden.first_names(field))
+        request_whole_field(name, request);
+    }
+  }
+}
+
 // --- The source
 
 struct Restriction {
@@ -387,6 +400,7 @@ Result<SourcePtr> open_restricted(
       request.all_fields = restriction.rebuilds_raw;
       TRY(hidden.remove_from(request));
       TRY(match_grants(grants, now_ns, restriction.grants, request));
+      request_first_names(restriction.grants, request);
     }
   }
 

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,6 +30,24 @@ TEST(RestrictedScan, ShowsTheRowsOfAnyGrantWithThatGrantsFields) {
   EXPECT_EQ((*rows.find("_raw"))->view(0).as_string(), R"({"app":"pay"})");
   EXPECT_TRUE((*rows.find("card"))->is_null(0));
   EXPECT_EQ((*rows.find("card"))->view(1).as_string(), "c2");
+}
+
+TEST(RestrictedScan, ReadsAHitsMemberToHideItsSecondName) {
+  const auto open = [](const ScanRequest& request) -> Result<SourcePtr> {
+    event::EventBatch batch =
+        testing::batch_of_json({R"({"attributes.ssn":"s1","ssn":"s1"})", R"({"ssn":"s2"})"});
+    if (std::ranges::count(request.fields, "attributes.ssn") == 0) batch.remove("attributes.ssn");
+    return SourcePtr(std::make_unique<testing::BatchSource>(std::vector{batch}));
+  };
+  const std::vector<ScanGrant> grants = {{.hide = {"attributes.ssn"}}};
+  ScanRequest request;
+  request.all_fields = false;
+  request.fields = {"ssn"};
+  const event::EventBatch rows =
+      open_restricted(grants, request, 0, open).value()->next().value().value();
+  EXPECT_EQ(rows.field_count(), 1U);
+  EXPECT_TRUE((*rows.find("ssn"))->is_null(0));
+  EXPECT_EQ((*rows.find("ssn"))->view(1).as_string(), "s2");
 }
 
 TEST(RestrictedScan, RefusesNoGrantAndFiltersThatNameNoField) {

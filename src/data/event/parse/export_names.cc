@@ -102,8 +102,7 @@ bool may_hold_export(std::string_view name) {
 }
 
 std::string_view name_in_hit(std::string_view name) {
-  for (const std::string_view prefix :
-       {"_source.", "fields.", "message.", "map.", "attributes.", "content.", "properties."})
+  for (const std::string_view prefix : kHitPrefixes)
     if (name.starts_with(prefix)) return name.substr(prefix.size());
   return name;
 }

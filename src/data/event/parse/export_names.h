@@ -49,6 +49,10 @@ inline bool is_export(ExportSigns signs) {
 // Whether a name below this object may have a sign, or be an exported time or host.
 bool may_hold_export(std::string_view name);
 
+// Where search hits have their documents.
+inline constexpr std::array<std::string_view, 7> kHitPrefixes = {
+    "_source.", "fields.", "message.", "map.", "attributes.", "content.", "properties."};
+
 // `NAME` for `_source.NAME` and the like, which a search hit also has under that name.
 std::string_view name_in_hit(std::string_view name);
 
