@@ -32,10 +32,12 @@ class BlockIndex {
     std::uint64_t cost_bytes = 0;
     std::uint64_t reader = 0;  // That added it.
     bool is_protected = false;
-    std::uint64_t file_number = 0;               // On disk.
-    std::shared_ptr<const std::string> bytes{};  // In memory.
-    std::chrono::nanoseconds used_at{};          // In memory.
-    Object object{};                             // Set by add(); lives as long as the block.
+    std::uint64_t file_number = 0;  // On disk.
+    // In memory. A string's terminator would push a whole block into the allocator's next size
+    // class, which is a quarter larger.
+    std::shared_ptr<const std::vector<char>> bytes{};
+    std::chrono::nanoseconds used_at{};  // In memory.
+    Object object{};                     // Set by add(); lives as long as the block.
   };
   using Handle = std::list<Block>::iterator;
 

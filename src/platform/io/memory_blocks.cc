@@ -18,7 +18,8 @@ std::vector<MemoryBlocks::Piece> MemoryBlocks::read(Object object, ByteRange ran
   for (const auto block : index_.overlapping(object, range)) {
     index_.touch(block, reader);
     block->used_at = now_;
-    pieces.push_back({block->range.offset, block->bytes});
+    pieces.push_back(
+        {block->range.offset, {block->bytes->data(), block->bytes->size()}, block->bytes});
   }
   return pieces;
 }
@@ -43,14 +44,17 @@ std::uint64_t MemoryBlocks::write(Object object, std::uint64_t offset, std::stri
 void MemoryBlocks::keep(Object object, ByteRange range, std::string_view bytes,
                         std::uint64_t reader) {
   if (range.size > bytes_max_) return;
-  auto copy = std::make_shared<const std::string>(bytes);
+  const auto copy_of = [](std::string_view text) {
+    return std::make_shared<const std::vector<char>>(text.begin(), text.end());
+  };
+  auto copy = copy_of(bytes);
   const base::MutexLock lock(mutex_);
   // Another thread may have added some of it meanwhile.
   for (const ByteRange part : index_.missing(object, {range})) {
     const bool is_protected = index_.offer(object, part, part.size, reader);
     while (!index_.has_room(part.size)) index_.remove(index_.victim());
     if (part.size != range.size)
-      copy = std::make_shared<std::string>(bytes.substr(part.offset - range.offset, part.size));
+      copy = copy_of(bytes.substr(part.offset - range.offset, part.size));
     index_.add(object, {.range = part,
                         .cost_bytes = part.size,
                         .reader = reader,

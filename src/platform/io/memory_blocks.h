@@ -21,7 +21,8 @@ class MemoryBlocks {
   using Object = RangeCache::Object;
   struct Piece {
     std::uint64_t offset = 0;
-    std::shared_ptr<const std::string> bytes;
+    std::string_view bytes;
+    std::shared_ptr<const void> owner;  // Keeps `bytes` alive.
   };
 
   explicit MemoryBlocks(std::uint64_t bytes_max);

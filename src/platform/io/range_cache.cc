@@ -60,14 +60,14 @@ class RangeCache::Read {
     bytes.reserve(range.size);
     for (auto at = std::ranges::upper_bound(pieces_, range.offset, {}, piece_end);
          bytes.size() < range.size; ++at)
-      bytes.append(*at->bytes, range.offset + bytes.size() - at->offset, range.size - bytes.size());
+      bytes.append(at->bytes, range.offset + bytes.size() - at->offset, range.size - bytes.size());
     return bytes;
   }
 
  private:
   using Piece = MemoryBlocks::Piece;
 
-  static std::uint64_t piece_end(const Piece& piece) { return piece.offset + piece.bytes->size(); }
+  static std::uint64_t piece_end(const Piece& piece) { return piece.offset + piece.bytes.size(); }
 
   void take_from_memory() {
     for (const ByteRange range : missing_) {
@@ -83,7 +83,8 @@ class RangeCache::Read {
     for (const ByteRange range : missing_) {
       for (auto& [offset, bytes] : cache_.files_->read(object_, range, reader_)) {
         cache_.disk_hits_ += cache_.memory_->write(object_, offset, bytes, reader_);
-        add_found({offset, std::make_shared<const std::string>(std::move(bytes))});
+        const auto owner = std::make_shared<const std::string>(std::move(bytes));
+        add_found({offset, *owner, owner});
       }
     }
     update_missing();
@@ -99,9 +100,9 @@ class RangeCache::Read {
     if (observer_ != nullptr) observer_->set_waiting(false);
     TRY(done);
     for (const auto& flight : claim.own)
-      pieces_.push_back({flight->range.offset, {flight, &flight->bytes}});
+      pieces_.push_back({flight->range.offset, flight->bytes, flight});
     for (const auto& flight : claim.others)
-      if (!flight->bytes.empty()) add_found({flight->range.offset, {flight, &flight->bytes}});
+      if (!flight->bytes.empty()) add_found({flight->range.offset, flight->bytes, flight});
     update_missing();
     return {};
   }
