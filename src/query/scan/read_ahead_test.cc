@@ -205,6 +205,11 @@ TEST_F(Remote, RemovedSegmentsLeaveTheCacheOnceNoQueryUsesThem) {
   };
   for (std::uint64_t id = 1; id <= 3; ++id) open(id);
   auto held = open(4);
+  query::ResultCache& results = opener.results();
+  results.set_capacity(10'000);
+  results.find("q", {});
+  for (std::uint64_t id = 1; id <= 4; ++id)
+    results.store("q", std::to_string(id), std::make_shared<query::SegmentResult>(), id);
   metadata::Segments listed;
   listed.put(state_.segments.at(metadata::SegmentId(1)));
 
@@ -219,6 +224,8 @@ TEST_F(Remote, RemovedSegmentsLeaveTheCacheOnceNoQueryUsesThem) {
   opener.release_unlisted(listed);
   EXPECT_EQ(cache_->keys(), Keys{"segment1"});
   EXPECT_TRUE(watched.expired());
+  EXPECT_EQ(results.stats().entries, 1U);
+  EXPECT_NE(results.find("q", {"1"}).results[0], nullptr);
   EXPECT_EQ(*ask("| stats sum(n)", opener), "180 ");  // Still with the older manifest.
 }
 

@@ -169,7 +169,8 @@ Result<> SegmentGroups::fill(query::PartialAggregation& merged) {
       result = TRY(compute({&piece, 1}, threads, filling, parts_.counters));
     }
     parts_.opener.results().store(query_key_, piece.cache_key(),
-                                  std::make_shared<const query::SegmentResult>(std::move(result)));
+                                  std::make_shared<const query::SegmentResult>(std::move(result)),
+                                  piece.segment->id.value());
     return {};
   };
   TRY(in_parallel(misses_.size(), fill_one));

@@ -138,6 +138,7 @@ void SegmentOpener::close_all() {
 
 void SegmentOpener::release_unlisted(const metadata::Segments& listed) {
   std::vector<Open> released;  // Unmapping and removing files can be slow: not under the lock.
+  std::set<std::uint64_t> released_ids;
   {
     const base::MutexLock lock(mutex_);
     for (auto next = recent_.begin(); next != recent_.end();) {
@@ -149,9 +150,11 @@ void SegmentOpener::release_unlisted(const metadata::Segments& listed) {
                            std::ranges::any_of(open.readers, is_shared);
       if (is_used || listed.contains(entry->key)) continue;
       released.push_back(open);
+      released_ids.insert(entry->key.value());
       drop(entry);
     }
   }
+  results_.forget(released_ids);
   if (!forget_bytes_) return;
   for (const Open& open : released) forget_bytes_(open.object_key);
 }

@@ -70,6 +70,24 @@ TEST(ResultCache, EvictsTheLeastRecentlyUsedResult) {
   EXPECT_EQ(cache.stats().evictions, 1U);
 }
 
+TEST(ResultCache, ForgetsTheResultsOfRemovedSegmentsForEveryQuery) {
+  ResultCache cache;
+  cache.set_capacity(100'000);
+  for (const char* query : {"p", "q"}) {
+    cache.find(query, {});
+    cache.store(query, "a", result_of_size(10'000), 1);
+    cache.store(query, "b", result_of_size(100), 2);
+    cache.store(query, "period", result_of_size(100));
+  }
+  cache.forget({0, 1});
+  for (const char* query : {"p", "q"}) {
+    const auto results = cache.find(query, {"a", "b", "period"}).results;
+    EXPECT_TRUE(!results[0] && results[1] && results[2]);
+  }
+  EXPECT_EQ(cache.stats().entries, 4U);
+  EXPECT_LT(cache.stats().bytes, 10'000U);
+}
+
 TEST(ResultCache, StaysWithinItsLimitUnderConcurrentUse) {
   constexpr std::size_t kCapacity = 20'000;
   ResultCache cache;

@@ -45,17 +45,29 @@ ResultCache::Lookup ResultCache::find(const std::string& query,
   return lookup;
 }
 
-void ResultCache::store(const std::string& query, std::string_view segment,
-                        SegmentResultPtr result) {
+void ResultCache::store(const std::string& query, std::string_view segment, SegmentResultPtr result,
+                        std::optional<std::uint64_t> segment_id) {
   const std::string key = cached_query_key(query);
   const base::MutexLock lock(mutex_);
   const Item* const known = items_.use(key);
   if (known == nullptr) return;
   std::string result_key = cached_result_key(known->query_id, segment);
   if (items_.use(result_key) == nullptr)
-    insert(std::move(result_key), {.result = std::move(result)});
+    insert(std::move(result_key), {.result = std::move(result), .segment_id = segment_id});
   items_.use(key);
   evict();
+}
+
+void ResultCache::forget(const std::set<std::uint64_t>& segment_ids) {
+  if (segment_ids.empty()) return;
+  const base::MutexLock lock(mutex_);
+  for (auto next = items_.begin(); next != items_.end();) {
+    const auto entry = next++;
+    if (!entry->value.segment_id || !segment_ids.contains(*entry->value.segment_id)) continue;
+    items_.erase(entry);
+    --stats_.entries;
+  }
+  stats_.bytes = items_.cost();
 }
 
 ResultCache::Stats ResultCache::clear() {

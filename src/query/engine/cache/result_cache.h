@@ -1,10 +1,12 @@
 // The partial aggregates that queries computed from single segments. Segments never change, so
-// entries never go stale: those of deleted segments are just not asked for again.
+// entries never go stale: those of removed segments are only dropped to free their memory.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,9 +46,11 @@ class ResultCache {
   // 0, the initial capacity, turns the cache off.
   void set_capacity(std::size_t bytes) EXCLUDES(mutex_);
   Lookup find(const std::string& query, const std::vector<std::string>& segments) EXCLUDES(mutex_);
-  // Does nothing if the query has been evicted since find().
-  void store(const std::string& query, std::string_view segment, SegmentResultPtr result)
-      EXCLUDES(mutex_);
+  // Does nothing if the query has been evicted since find(). `segment_id` is for forget().
+  void store(const std::string& query, std::string_view segment, SegmentResultPtr result,
+             std::optional<std::uint64_t> segment_id = {}) EXCLUDES(mutex_);
+  // Drops the results of these segments. Visits every entry.
+  void forget(const std::set<std::uint64_t>& segment_ids) EXCLUDES(mutex_);
   // Returns the statistics from before.
   Stats clear() EXCLUDES(mutex_);
   Stats stats() const EXCLUDES(mutex_);
@@ -56,6 +60,7 @@ class ResultCache {
   struct Item {
     std::uint64_t query_id = 0;
     SegmentResultPtr result{};
+    std::optional<std::uint64_t> segment_id{};
   };
   using Items = base::Lru<std::string, Item, std::hash<std::string>>;
 
