@@ -53,10 +53,9 @@ def make(server: Any, root_file: Path) -> dict[str, str]:
 
 
 def check_as_definitions(server: Any, token: str) -> None:
-    """Applying their export changes nothing but the author, and so the trust, and the time."""
+    """Applying their export changes nothing."""
     def searches() -> list[dict[str, Any]]:
-        return [{**search, "author": "", "trusted": "", "updated_at": ""}
-                for search in call(server, token, "GET", "/queries")[1]["queries"]]
+        return call(server, token, "GET", "/queries")[1]["queries"]
 
     def exported() -> dict[str, str]:
         listed = call(server, token, "GET", "/definitions/savedsearch")[1]["definitions"]

@@ -74,8 +74,11 @@ void plan_put(const metadata::State& state, const Edit& request, const Definitio
   const metadata::RecordPtr before =
       find_definition(state, put.kind->name, put.name, put.kind->audience_for(request.audience));
   const bool resumes = before && auth::decode_ownership(before->ownership).is_paused;
-  const bool is_same = before && before->body == put.text && !resumes && !request.undrops &&
-                       (before->from_apply || !request.from_apply);
+  // An export holds colleagues' searches, which applying it must not sign or make prunable.
+  const bool takes_over =
+      before && request.from_apply && !before->from_apply && put.kind->name != kSearchKind.name;
+  const bool is_same =
+      before && before->body == put.text && !resumes && !request.undrops && !takes_over;
   const Change::Action action = is_same  ? Change::Action::kUnchanged
                                 : before ? Change::Action::kUpdate
                                          : Change::Action::kCreate;

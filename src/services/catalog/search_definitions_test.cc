@@ -120,6 +120,13 @@ TEST_F(SearchDefinitionsTest, PruningSparesSearchesThatWereLastSavedInAnotherWay
   for (const char* name : {"old", "new", "edited"}) EXPECT_NE(definition(name), nullptr) << name;
 }
 
+TEST_F(SearchDefinitionsTest, ApplyingAnExportLeavesUntouchedSearchesAlone) {
+  raise();
+  EXPECT_EQ(apply(old_text_)->changes.front().action, Change::Action::kUnchanged);
+  EXPECT_EQ(search("old"), old_);
+  EXPECT_FALSE(definition("old")->from_apply);
+}
+
 TEST_F(SearchDefinitionsTest, AForbiddenWriteOrAFullTableRefusesTheWholeApply) {
   raise();
   const auto refuse = [](const spl2::Command&) -> Result<> {
