@@ -287,7 +287,7 @@ bool searches_for_command_word(const StandardStreams& streams,
   Arguments search;
   auto operands = search_flags(search).parse(rest);
   const auto marks_command = [&](std::string_view flag) {
-    return is_among(flag.substr(0, flag.find('=')), declared.flags);
+    return is_among(flag.starts_with("--") ? flag.substr(0, flag.find('=')) : flag, declared.flags);
   };
   // Files and pipes have no indexes, so --index is the command's.
   if (!operands || search.help || search.index || std::ranges::any_of(rest, marks_command))
