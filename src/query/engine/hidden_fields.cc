@@ -9,6 +9,7 @@
 #include "data/event/parse/export_names.h"
 #include "data/event/parse/field_corrections.h"
 #include "data/event/parse/held_lines.h"
+#include "data/event/parse/host_names.h"
 #include "data/event/parse/label_column.h"
 #include "data/event/stream_marks.h"
 #include "query/expression/nodes/json_path.h"
@@ -119,14 +120,17 @@ RowMask without_hidden(const event::Field& field, const HiddenFields& hidden, Ro
   return rows;
 }
 
-// Values are not compared, since that would confirm a guess to whoever can log a line.
-RowMask without_second_names(const event::EventBatch& batch, std::string_view field,
+// An event that is no hit may have an unrelated field of the shorter name, so values are compared.
+RowMask without_second_names(const event::EventBatch& batch, const event::Field& field,
                              const HiddenFields& hidden, RowMask rows) {
-  for (const std::string& name : hidden.first_names(field)) {
+  for (const std::string& name : hidden.first_names(field.name)) {
     const event::ColumnPtr* const column = batch.find(name);
     if (column == nullptr) continue;
     const RowMask shown = without_hidden({name, *column}, hidden, rows, 0);
-    rows.filter([&](std::size_t row) { return shown.test(row) || (*column)->is_null(row); });
+    rows.filter([&](std::size_t row) {
+      return shown.test(row) || (*column)->is_null(row) || field.column->is_null(row) ||
+             !event::have_same_text((*column)->view(row), field.column->view(row));
+    });
   }
   return rows;
 }
@@ -135,7 +139,7 @@ RowMask rows_showing(const event::EventBatch& batch, const event::Field& field,
                      std::span<const VisibleRows> parts) {
   RowMask shown(field.column->size(), false);
   for (const VisibleRows& part : parts)
-    shown.unite(without_second_names(batch, field.name, *part.hidden,
+    shown.unite(without_second_names(batch, field, *part.hidden,
                                      without_hidden(field, *part.hidden, part.rows, 0)));
   return shown;
 }
@@ -233,11 +237,20 @@ HiddenFields::HiddenFields(std::span<const std::string> patterns) {
 std::vector<std::string> HiddenFields::first_names(std::string_view field) const {
   std::vector<std::string> names;
   if (!has_first_names() || field == event::kTime || field == event::kIndex) return names;
-  while (field.starts_with(event::kLinePrefix)) field.remove_prefix(event::kLinePrefix.size());
-  for (const std::string_view prefix : hit_prefixes_) {
-    std::string name = std::string(prefix).append(field);
-    if (effect_by_name(name) != Effect::kNone) names.push_back(std::move(name));
+  std::vector<std::string_view> members = {field};
+  while (field.starts_with(event::kLinePrefix)) {
+    field.remove_prefix(event::kLinePrefix.size());
+    members.push_back(field);
   }
+  if (field == event::kHost) {
+    members.insert(members.end(), event::kHostNames.begin() + 1, event::kHostNames.end());
+    members.emplace_back("_sourcehost");
+  }
+  for (const std::string_view prefix : hit_prefixes_)
+    for (const std::string_view member : members)
+      if (std::string name = std::string(prefix).append(member);
+          effect_by_name(name) != Effect::kNone)
+        names.push_back(std::move(name));
   return names;
 }
 
@@ -271,7 +284,17 @@ bool HiddenFields::may_hide_spelling(std::string_view request) const {
     return event::is_spelled_as(name, request) ||
            event::is_spelled_as(std::string(event::kLinePrefix).append(name), request);
   };
-  return has_first_names() || std::ranges::any_of(patterns_, may_hide) ||
+  const auto may_hide_member = [&](const std::string& pattern) {
+    const std::string_view member = event::name_in_hit(pattern);
+    if (member != pattern) return may_hide(std::string(member));
+    const WildcardPattern glob = field_glob(pattern);
+    return std::ranges::any_of(hit_prefixes_, [&](std::string_view prefix) {
+      prefix.remove_suffix(1);
+      return glob.matches(prefix) || leads_into(pattern, prefix);
+    });
+  };
+  return std::ranges::any_of(patterns_, may_hide) ||
+         (has_first_names() && std::ranges::any_of(patterns_, may_hide_member)) ||
          std::ranges::any_of(event::kLineHolders, is_requested) ||
          std::ranges::any_of(event::kExportedLines, is_requested) || is_requested(event::kRaw) ||
          is_requested(event::kAttachedValues) || is_requested(event::kLabelNames);

@@ -47,12 +47,17 @@ TEST(HiddenColumns, IncludeTheSecondNameOfAHitsMemberInThatHitOnly) {
     EXPECT_NE(hidden.effect_on("ssn"), HiddenFields::Effect::kNone);
     const std::vector<VisibleRows> parts = {{RowMask(2, true), &hidden}};
     const event::EventBatch shown =
-        hide_fields(testing::batch_of_json(
-                        {R"({"attributes.ssn":"s1","ssn":"s1","n":1})", R"({"ssn":"s2","n":2})"}),
+        hide_fields(testing::batch_of_json({R"({"attributes.ssn":"s1","ssn":"s1","n":1})",
+                                            R"({"attributes.ssn":"s3","ssn":"s2","n":2})"}),
                     parts, true);
     EXPECT_EQ((*shown.find("_raw"))->view(0).as_string(), R"({"n":1})");
     EXPECT_EQ((*shown.find("_raw"))->view(1).as_string(), R"({"n":2,"ssn":"s2"})");
   }
+  const HiddenFields all(std::vector<std::string>{"attributes"});
+  const std::vector<VisibleRows> row = {{RowMask(1, true), &all}};
+  const event::EventBatch hit = testing::batch_of_json(
+      {R"({"attributes.hostname":"h","host":"h","attributes.line.a":1,"line.a":1})"});
+  EXPECT_EQ(hide_fields(hit, row, false).field_count(), 0U);
   for (const char* pattern : {"attributes.ssn", "message", "_source"})
     EXPECT_EQ(HiddenFields(std::vector<std::string>{pattern}).effect_on("n"),
               HiddenFields::Effect::kNone)

@@ -283,7 +283,8 @@ void request_first_names(std::span<const CompiledGrant> grants, ScanRequest& req
     if (!grant.hidden.has_first_names()) continue;
     for (const std::string& field : std::vector(request.fields)) {
       // Which columns these bring is not known yet.
-      if (event::is_label_request(field) || event::is_spelling_request(field))
+      if ((event::is_label_request(field) || event::is_spelling_request(field)) &&
+          grant.hidden.effect_on(field) != HiddenFields::Effect::kNone)
         request.all_fields = true;
       for (const std::string& name : grant.hidden.first_names(field))
         request_whole_field(name, request);
