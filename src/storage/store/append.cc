@@ -272,6 +272,7 @@ void StoreImpl::written(std::span<const LogEntry> entries) {
   wake_workers();
   last_log_failure_ = kNever;
   const auto [ends, then] = tail_.written(entries);
+  wal_->applied();
   std::uint64_t recent = 0;
   for (const LogEntry& entry : entries) recent = std::max(recent, entry.recent_number);
   if (recent > 0) recent_.written(recent);

@@ -91,6 +91,7 @@ Result<> repeat_lost_removals(const StoreOptions& options, ReplicatedReplay& rep
     encode(WalRemoved{partition}, bytes);
     const WalWrite write{kRemovedRecord, partition, {}, bytes};
     TRY(wal.append(std::span(&write, 1)));
+    wal.applied();
     TRY(wal.sync());
     TRY(replay.visit(WalRemoved{partition}));
   }

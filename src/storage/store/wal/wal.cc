@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/random_id.h"
+#include "platform/base/rare_path.h"
 #include "platform/io/failed_sync.h"
 #include "storage/store/wal/sync_mark.h"
 #include "storage/store/wal/wal_files.h"
@@ -130,6 +131,9 @@ void Wal::note(std::span<const WalWrite> records, std::uint64_t begin_bytes) {
     const std::uint64_t end_bytes = begin_bytes + io::kRecordHeaderBytes + record.bytes.size();
     note_record(record, {current_.number, begin_bytes, end_bytes}, index_);
     begin_bytes = end_bytes;
+    const bool is_cut = record.type == kTruncatedRecord || record.type == kResetRecord ||
+                        record.type == kRemovedRecord;
+    if (is_cut) unapplied_file_ = std::min(unapplied_file_.load(), current_.number);
   }
 }
 
@@ -284,6 +288,10 @@ std::vector<WalFile> Wal::flushed_files(const OffsetEnds& flushed) const {
   std::vector<WalFile> found;
   for (const WalFile& file : closed_) {
     if (needed && file.number >= *needed) break;
+    if (file.number >= unapplied_file_) {
+      base::reached<"log: a trim spares a record that is not applied yet">();
+      break;
+    }
     found.push_back(file);
   }
   return found;

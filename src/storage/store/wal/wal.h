@@ -85,8 +85,11 @@ class Wal {
   std::optional<metadata::OffsetRange> offsets(metadata::PartitionId partition) const
       EXCLUDES(mutex_);
 
-  // The oldest files, as long as they hold nothing but batches below `flushed`; never the one that
-  // is written.
+  // The store has applied all that was appended. Until then, a trim would save the state from
+  // before a reset, truncation or removal, and remove its record.
+  void applied() { unapplied_file_ = kNoFile; }
+  // The oldest files, as long as they hold nothing but batches below `flushed` and other records
+  // that are applied(); never the one that is written.
   std::vector<WalFile> flushed_files(const OffsetEnds& flushed) const EXCLUDES(mutex_);
   // Where logs will start without these files: of partitions that lose batches.
   OffsetEnds starts_without(std::span<const WalFile> files) const EXCLUDES(mutex_);
@@ -113,6 +116,8 @@ class Wal {
   std::uint64_t newest_file_number() const EXCLUDES(mutex_);
 
  private:
+  static constexpr std::uint64_t kNoFile = UINT64_MAX;
+
   Wal(io::FileSystem& files, std::string directory, const WalOptions& options,
       std::vector<WalFile> closed, WalFile current, LogIndex index, io::RecordLogWriter writer,
       std::shared_ptr<io::File> sync_handle);
@@ -138,6 +143,7 @@ class Wal {
   std::atomic<std::uint64_t> synced_total_{0};
   std::atomic<std::uint64_t> size_bytes_{0};
   std::atomic<std::size_t> file_count_{0};
+  std::atomic<std::uint64_t> unapplied_file_{kNoFile};  // As WalFile::number.
 
   // The system tells only one of two syncs through the same handle that they failed.
   base::Mutex aside_mutex_;

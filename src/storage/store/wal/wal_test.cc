@@ -266,6 +266,22 @@ TEST(Wal, RemovesOnlyFilesWhoseBatchesAreAllFlushed) {
   EXPECT_THAT(open(disk).replayed, ElementsAre("b"));
 }
 
+TEST(Wal, KeepsTheFileOfACutUntilItIsApplied) {
+  for (const std::uint8_t type : {kTruncatedRecord, kResetRecord, kRemovedRecord}) {
+    io::FaultFileSystem disk;
+    const OpenWal log = open(disk);
+    const OffsetEnds flushed = {{PartitionId(0), 1}};
+    ASSERT_TRUE(append(*log.wal, 0, "a"));
+    ASSERT_TRUE(log.wal->rotate());
+    const WalWrite cut{type, PartitionId(1), {}, "cut"};
+    ASSERT_TRUE(log.wal->append({&cut, 1}));
+    ASSERT_TRUE(log.wal->rotate());
+    EXPECT_THAT(log.wal->flushed_files(flushed), SizeIs(1));
+    log.wal->applied();
+    EXPECT_THAT(log.wal->flushed_files(flushed), SizeIs(2));
+  }
+}
+
 TEST(Wal, DoesNotRotateAnEmptyFile) {
   io::FaultFileSystem disk;
   const OpenWal log = open(disk);
