@@ -67,7 +67,7 @@ Result<std::string> accepted_pin(const Session& session, const std::string& serv
                                 read_word("Trust it from now on? [y/N] ", false).starts_with('y')))
     return certificate->pin;
   return Error{ErrorCode::kUnavailable, "the certificate was not accepted",
-               "if the server printed the same SHA-256 at its start, add --yes"};
+               "if that is the SHA-256 of the server's certificate, add --yes"};
 }
 
 // Notes the certificates in `logins`, and asks whose key it is.

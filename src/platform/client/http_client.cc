@@ -87,7 +87,8 @@ struct HttpClient::Transfer {
               "if you know that it was replaced, run lynxdb logout --server URL and log in again"};
     const bool untrusted = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_ISSUER_ERROR;
     return {ErrorCode::kUnavailable, "cannot reach " + server + ": " + why,
-            untrusted ? "if you know the server, accept its certificate with --tls-skip-verify"
+            untrusted ? "if you know the server, accept its certificate once with `lynxdb login`, "
+                        "or pass --tls-skip-verify"
                       : "is the server running? specify another one with --server URL"};
   }
 };
