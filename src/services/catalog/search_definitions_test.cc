@@ -159,8 +159,11 @@ TEST_F(SearchDefinitionsTest, ASaveBetweenPlanAndCommitIsNotOverwrittenUnseen) {
 TEST_F(SearchDefinitionsTest, AnyNameAndQuerySurviveTheirDocument) {
   for (const std::string name : {"Fehler über 500", " a/b: #c ", "null", "'\"", "日本語", "~"})
     for (const std::string text : {"a\n---\n| b\n", " a\t\r\n\x01", "x=\"\\d\" # 'y'", "a\n  b"}) {
-      const metadata::SavedSearch saved{
-          .name = name, .query = text, .to = "17", .view = R"({"c":[]})", .dialect = "splunk"};
+      const metadata::SavedSearch saved{.name = name,
+                                        .query = text,
+                                        .to = "1767225600",
+                                        .view = R"({"c":[]})",
+                                        .dialect = "splunk"};
       const std::vector<SourceFile> files = {{"f", search_document(saved)}};
       const CheckedFiles checked = check_files(builtin_kinds(), files);
       ASSERT_EQ(checked.definitions.size(), 1U) << files[0].text;
