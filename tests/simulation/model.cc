@@ -170,8 +170,10 @@ Verdict Model::judge(const Reading& reading, const Leeway& leeway) const {
   for (EventId id = 0; id < events_.size(); ++id) {
     if (was_read[id] || may_be_absent(events_[id], reading) || leeway.may_lack(id)) continue;
     const Event& event = events_[id];
+    // A damaged log is not trusted in an election, even for the events that it kept.
     const bool has_two_bad_disks =
-        event.damaged_at != kNever && std::popcount(event.committed_by & event.lost_on) >= 2;
+        event.damaged_at != kNever && (event.committed_by & event.lost_on) != 0 &&
+        std::popcount(event.committed_by & (event.lost_on | event.id_on_bad_disks)) >= 2;
     if (event.flushed_at < reading.began_at || !(event.is_loss_accepted || has_two_bad_disks))
       return {"missing: " + describe(id)};
     verdict.stranded.push_back(id);

@@ -56,6 +56,15 @@ TEST_F(ModelTest, OnlyTheLossOfEveryCommittedCopyExcusesAnEvent) {
   EXPECT_THAT(read_at(4s, {}).violation, StartsWith("missing"));
 }
 
+TEST_F(ModelTest, AnEventThatOnlyADamagedLogKeptMayNeedSalvage) {
+  model_.events()[0].written_on = model_.events()[0].held_on = 0b011;
+  model_.note_bad_disk(0b001, {0b011});
+  model_.destroy_copy(0, 0b001, 3s);
+  EXPECT_THAT(read_at(4s, {}).violation, StartsWith("missing"));
+  model_.note_bad_disk(0b010, {0b011});
+  EXPECT_THAT(read_at(4s, {}).stranded, ElementsAre(0));
+}
+
 TEST_F(ModelTest, DamageBeforeASuccessfulRetryExcusesNothing) {
   model_.add({.index = "main", .time_ns = kStartWallNs, .sent_at = 1s});
   model_.destroy_copy(1, 0b011, 3s);
