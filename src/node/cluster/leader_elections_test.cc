@@ -110,6 +110,7 @@ TEST_F(Electing, AReportOfAnEarlierEpochIsNotCompared) {
 
 TEST_F(Electing, AKnownLossWaitsForAnOperator) {
   EXPECT_THAT(recover().error().suggestion, ::testing::HasSubstr("start one of n1, n2, n3"));
+  EXPECT_THAT(recover().error().suggestion, ::testing::HasSubstr("with an empty data_dir"));
   for (std::uint32_t id = 1; id <= 3; ++id) restart(id, id, 10);
   wait_out_patience();
   EXPECT_THAT(leaders(), ::testing::Each(0));

@@ -60,7 +60,9 @@ Error no_running_replica(const metadata::State& state, metadata::PartitionId par
             fmt::format("its replicas are on {}", fmt::join(names, ", "))};
   return {ErrorCode::kConflict,
           fmt::format("no node with a replica of partition {} is running", partition.value()),
-          fmt::format("start one of {}", fmt::join(names, ", "))};
+          fmt::format("start one of {}; if their disks are lost, start one under its name with an "
+                      "empty data_dir, and run this again",
+                      fmt::join(names, ", "))};
 }
 
 }  // namespace
