@@ -43,6 +43,8 @@ void World::remove_node(bool drains, base::Random& random) {
   if (machines_.size() >= kMachinesMax || state_->min_isr < 2) return;
   Machine* const machine = choose_for_metadata_loss(random);
   if (machine == nullptr) return;
+  // Another step may have lowered it while this one waited for its turn.
+  if (state_->min_isr < 2) return await_repair(*machine);
   journal_.trace("operator", "{} {}", drains ? "drains" : "replaces", machine->name());
   const auto retry = [&](const server::ClusterWish& wish, const std::function<bool()>& is_done) {
     for (int left = 200; left > 0 && !is_done(); --left) {
