@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <map>
+#include <vector>
 
+#include "consensus/replication/epoch_history.h"
 #include "consensus/replication/types.h"
 
 namespace lynxdb::replication {
@@ -13,6 +15,7 @@ struct Checkpoint {
   Offset committed = 0;   // The log was durable and committed below this offset.
   LeaderEpoch epoch = 0;  // Of the batch that ends there. It identifies the log's history.
   std::uint32_t losses_accepted = 0;
+  std::vector<EpochEnd> earlier{};  // Where the log's epochs before `epoch` end, oldest first.
 
   friend bool operator==(const Checkpoint&, const Checkpoint&) = default;
 };

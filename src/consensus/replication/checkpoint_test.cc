@@ -34,6 +34,20 @@ TEST(Checkpoint, DoesNotVouchForTheTailOfAnOlderEpoch) {
   EXPECT_TRUE(log.missing);
 }
 
+TEST(Checkpoint, RevealsATailWhoseTruncationWasLost) {
+  // Epoch 2 was committed up to 4, epoch 4 up to 8, and epoch 6 up to 20.
+  const Checkpoint checkpoint{20, 6, 0, {{2, 4}, {4, 8}}};
+  const auto abandoned = [&](Offset end, std::vector<EpochStart> epochs) {
+    return checked(checkpoint, {.log_end = end, .epochs = std::move(epochs)}).abandoned_from;
+  };
+  EXPECT_EQ(abandoned(10, {{2, 0}}), 4U);
+  EXPECT_EQ(abandoned(10, {{2, 0}, {3, 4}}), 4U);
+  EXPECT_EQ(abandoned(10, {{2, 0}, {4, 4}}), 8U);
+  EXPECT_EQ(abandoned(4, {{2, 0}}), std::nullopt);
+  EXPECT_EQ(abandoned(8, {{2, 0}, {4, 4}}), std::nullopt);
+  EXPECT_EQ(abandoned(10, {{2, 0}, {4, 4}, {6, 8}}), std::nullopt);
+}
+
 TEST(Checkpoint, IsIgnoredOnceTheLogHasBeenRewritten) {
   for (const Offset end : {Offset{10}, Offset{20}}) {
     const Restored log = checked({12, 2}, {.log_end = end, .epochs = {{2, 0}, {5, 4}}});

@@ -39,12 +39,14 @@ PartitionReplica::PartitionReplica(PartitionId id, const Options& options, const
       hw_(std::clamp(restored.high_watermark, restored.log_start, restored.log_end)),
       losses_(restored.losses_accepted),
       missing_(restored.missing),
+      abandoned_from_(restored.missing ? restored.abandoned_from : std::nullopt),
       fetch_id_(first_question) {}
 
 void PartitionReplica::apply(const Self& self, const metadata::State& state, Ready& out) {
   const metadata::PartitionState& row = state.partitions.at(id_);
   is_retired_ = false;
   flushed_ = std::max(flushed_, row.flushed_offset);
+  if (const auto from = std::exchange(abandoned_from_, std::nullopt)) discard_from(*from, out);
   forget_missing(self, row.copies);
   check_fork(self, row.copies, out);
   if (partition_epoch_ != row.partition_epoch) fetch_due_ = true;
@@ -99,14 +101,22 @@ void PartitionReplica::salvaged(Offset from, Ready& out) {
   if (!salvage_) return;
   LYNXDB_CHECK(log_start_ <= from && from <= salvage_->begin);
   salvage_.reset();
-  from < flushed_ ? reset(flushed_, {}, nullptr, out) : truncate(from, out);
+  discard_from(from, out);
   ask_anew();
+}
+
+void PartitionReplica::discard_from(Offset from, Ready& out) {
+  from < flushed_ ? reset(flushed_, {}, nullptr, out) : truncate(from, out);
 }
 
 Checkpoint PartitionReplica::checkpoint() const {
   if (missing_ && missing_->committed > durable_) return *missing_;
   const Offset committed = std::min(hw_, durable_);
-  return {committed, history_.epoch_before(committed), losses_};
+  Checkpoint checkpoint{committed, history_.epoch_before(committed), losses_};
+  const std::vector<EpochStart>& epochs = history_.entries();
+  for (std::size_t i = 1; i < epochs.size() && epochs[i].start < committed; ++i)
+    checkpoint.earlier.push_back({epochs[i - 1].epoch, epochs[i].start});
+  return checkpoint;
 }
 
 void PartitionReplica::begin_life(std::uint64_t first_question, Ready& out) {

@@ -25,6 +25,8 @@ struct Restored {
   Offset high_watermark = 0;
   std::uint32_t losses_accepted = 0;
   std::optional<Checkpoint> missing{};  // The log once reached it, and no longer does.
+  // With `missing`: from here on, the log has records that a later leader replaced.
+  std::optional<Offset> abandoned_from{};
 };
 
 // This node, now.
@@ -118,6 +120,7 @@ class PartitionReplica {
 
  private:
   // --- partition_replica.cc: roles and the log ---------------------------------------------------
+  void discard_from(Offset from, Ready& out);
   void forget_missing(const Self& self, const metadata::Replication& copies);
   void check_fork(const Self& self, const metadata::Replication& copies, Ready& out);
   void lead(const Self& self, Ready& out);
@@ -153,6 +156,7 @@ class PartitionReplica {
   Offset hw_;  // A lower bound of the true one: below it, this log is what was committed.
   std::uint32_t losses_;
   std::optional<Checkpoint> missing_;
+  std::optional<Offset> abandoned_from_;  // Until the first apply().
   std::optional<OffsetRange> salvage_;
   std::optional<metadata::LogFork> checked_fork_;
   bool is_retired_ = false;

@@ -669,6 +669,19 @@ TEST_F(Forked, AReplicaThatWasReplacedIsRemovedOnlyOnceItIsSalvaged) {
   EXPECT_THAT(lone.drain().removed, ElementsAre(kPartition));
 }
 
+TEST_F(Following, ACheckpointSaysWhereCommittedEpochsEnd) {
+  Lone lone = with({.log_end = 9, .epochs = {{1, 0}, {2, 4}}, .high_watermark = 6});
+  EXPECT_EQ(lone->checkpoints().at(kPartition), (Checkpoint{6, 2, 0, {{1, 4}}}));
+}
+
+TEST_F(Following, ADamagedLogLosesItsAbandonedTailAtOnce) {
+  cluster.set_isr({1, 3});
+  Lone lone =
+      with({.log_end = 9, .epochs = {{1, 0}}, .missing = Checkpoint{10, 2}, .abandoned_from = 4});
+  EXPECT_EQ(lone.status().log_end, 4U);
+  EXPECT_EQ(lone.status().known_committed, 10U);
+}
+
 TEST_F(Following, ALossOnTheDiskIsRememberedUntilTheReplicaIsInSync) {
   cluster.set_isr({1, 3});
   Lone lone = with({.log_end = 4, .epochs = {{2, 0}}, .missing = Checkpoint{10, 2}});

@@ -1,6 +1,8 @@
 #include "storage/store/checkpoint_file.h"
 
+#include <algorithm>
 #include <cstdint>
+#include <span>
 #include <utility>
 
 #include "platform/base/bytes.h"
@@ -12,6 +14,7 @@ namespace {
 
 constexpr std::string_view kCheckpointHeader = "LXHW\x01";  // The last byte is the version.
 constexpr std::uint64_t kCheckpointFileBytesMax = std::uint64_t{2} << 20U;  // 65,536 partitions.
+constexpr std::size_t kEarlierEntriesMax = 32'768;
 
 std::string checkpoint_path(const std::string& data_directory) {
   return data_directory + "/high-watermarks";
@@ -22,10 +25,18 @@ std::string checkpoint_path(const std::string& data_directory) {
 std::string encode_checkpoints(const replication::Checkpoints& checkpoints) {
   std::string bytes(kCheckpointHeader);
   for (const auto& [partition, checkpoint] : checkpoints) {
-    base::put_fixed(partition.value(), bytes);
-    base::put_fixed(checkpoint.committed, bytes);
-    base::put_fixed(checkpoint.epoch, bytes);
-    base::put_fixed(checkpoint.losses_accepted, bytes);
+    const auto put = [&](metadata::Offset end, metadata::LeaderEpoch epoch) {
+      base::put_fixed(partition.value(), bytes);
+      base::put_fixed(end, bytes);
+      base::put_fixed(epoch, bytes);
+      base::put_fixed(checkpoint.losses_accepted, bytes);
+    };
+    // 0.10.0 keeps a partition's last entry. All partitions' own entries must still fit the file.
+    const std::size_t room = kEarlierEntriesMax / checkpoints.size();
+    for (const replication::EpochEnd& earlier :
+         std::span(checkpoint.earlier).last(std::min(checkpoint.earlier.size(), room)))
+      put(earlier.end, earlier.epoch);
+    put(checkpoint.committed, checkpoint.epoch);
   }
   base::put_fixed(base::crc32c(bytes), bytes);
   return bytes;
@@ -43,8 +54,12 @@ Result<replication::Checkpoints> decode_checkpoints(std::string_view bytes) {
   base::ByteReader in(covered.substr(kCheckpointHeader.size()));
   while (in.remaining() > 0 && !in.failed()) {
     const metadata::PartitionId partition(in.fixed<std::uint32_t>());
-    checkpoints[partition] = {in.fixed<metadata::Offset>(), in.fixed<metadata::LeaderEpoch>(),
-                              in.fixed<std::uint32_t>()};
+    const auto [found, is_first] = checkpoints.try_emplace(partition);
+    replication::Checkpoint& checkpoint = found->second;
+    if (!is_first) checkpoint.earlier.push_back({checkpoint.epoch, checkpoint.committed});
+    checkpoint.committed = in.fixed<metadata::Offset>();
+    checkpoint.epoch = in.fixed<metadata::LeaderEpoch>();
+    checkpoint.losses_accepted = in.fixed<std::uint32_t>();
   }
   if (in.failed()) return Error{ErrorCode::kCorruption, "truncated entry"};
   return checkpoints;

@@ -9,7 +9,8 @@ namespace lynxdb::storage {
 namespace {
 
 replication::Checkpoints two_checkpoints() {
-  return {{metadata::PartitionId(0), {1ULL << 40U, 7, 1}}, {metadata::PartitionId(29), {3, 2, 0}}};
+  return {{metadata::PartitionId(0), {1ULL << 40U, 7, 1, {{2, 5}, {4, 9}}}},
+          {metadata::PartitionId(29), {3, 2, 0}}};
 }
 
 TEST(CheckpointFile, SurvivesAPowerLossAndIsEmptyBeforeTheFirstSave) {
@@ -19,6 +20,17 @@ TEST(CheckpointFile, SurvivesAPowerLossAndIsEmptyBeforeTheFirstSave) {
   ASSERT_TRUE(write_checkpoints(disk, "data", two_checkpoints()));
   disk.crash();
   EXPECT_EQ(read_checkpoints(disk, "data").value(), two_checkpoints());
+}
+
+TEST(CheckpointFile, KeepsTheNewestEpochsThatFit) {
+  replication::Checkpoints many;
+  for (std::uint32_t id = 0; id < 32'768; ++id)
+    many[metadata::PartitionId(id)] = {20, 7, 0, {{2, 5}, {3, 6}, {4, 9}}};
+  io::FaultFileSystem disk;
+  ASSERT_TRUE(disk.create_directories("data"));
+  ASSERT_TRUE(write_checkpoints(disk, "data", many));
+  EXPECT_EQ(read_checkpoints(disk, "data").value().at(metadata::PartitionId(9)),
+            (replication::Checkpoint{20, 7, 0, {{4, 9}}}));
 }
 
 TEST(CheckpointFile, RefusesEveryFlippedOrTruncatedByte) {
