@@ -6,6 +6,7 @@
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <span>
 #include <tuple>
 #include <utility>
@@ -167,22 +168,22 @@ Result<> add_search_changes(const metadata::State& state, const Edit& request, P
   const std::size_t others = records.size();
   std::vector<metadata::SavedSearch> signed_searches;
   // A plan ends with its deletes, which must make room first.
-  for (auto change = plan.changes.rbegin(); change != plan.changes.rend(); ++change) {
-    if (change->kind->name != kSearchKind.name || change->action == Change::Action::kUnchanged)
+  for (Change& change : std::views::reverse(plan.changes)) {
+    if (change.kind->name != kSearchKind.name || change.action == Change::Action::kUnchanged)
       continue;
     if (!presents_searches(state))
       return Error{ErrorCode::kUnavailable, "saved searches as definitions need feature level 10",
                    "use `lynxdb save` until all nodes are upgraded"};
-    metadata::SavedSearch search = TRY(changed_search(state, request, *change, now_ns));
+    metadata::SavedSearch search = TRY(changed_search(state, request, change, now_ns));
     metadata::Record text = search_text_record(state, search);
     const std::uint64_t expected = text.revision;
     if (request.handover == Edit::Handover::kNone) {
-      text.body = change->text;
+      text.body = change.text;
       text.from_apply = request.from_apply;
     }
-    add_search_change(search, change->action, {.record = std::move(text), .expected = expected},
+    add_search_change(search, change.action, {.record = std::move(text), .expected = expected},
                       records);
-    if (signs_search(request, *change)) signed_searches.push_back(std::move(search));
+    if (signs_search(request, change)) signed_searches.push_back(std::move(search));
   }
   if (records.size() == others) return {};
   const metadata::State after = TRY(apply_command(state, metadata::ChangeRecords{records}));
