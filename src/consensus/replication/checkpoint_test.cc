@@ -43,6 +43,9 @@ TEST(Checkpoint, RevealsATailWhoseTruncationWasLost) {
   EXPECT_EQ(abandoned(10, {{2, 0}}), 4U);
   EXPECT_EQ(abandoned(10, {{2, 0}, {3, 4}}), 4U);
   EXPECT_EQ(abandoned(10, {{2, 0}, {4, 4}}), 8U);
+  EXPECT_EQ(abandoned(10, {{2, 0}, {3, 3}}), 3U);
+  EXPECT_EQ(abandoned(30, {{2, 0}}), 4U);
+  EXPECT_TRUE(checked(checkpoint, {.log_end = 30, .epochs = {{2, 0}}}).missing);
   EXPECT_EQ(abandoned(4, {{2, 0}}), std::nullopt);
   EXPECT_EQ(abandoned(8, {{2, 0}, {4, 4}}), std::nullopt);
   EXPECT_EQ(abandoned(10, {{2, 0}, {4, 4}, {6, 8}}), std::nullopt);

@@ -92,6 +92,7 @@ bool PartitionReplica::retire(const Self& self, const metadata::PartitionState& 
   leader_.reset();
   leader_epoch_ = 0;
   is_retired_ = true;
+  abandoned_from_.reset();  // The log goes as a whole, and must not change while it is salvaged.
   check_fork(self, row.copies, out);
   return !salvage_;
 }
