@@ -202,9 +202,17 @@ Machine* World::choose_for_metadata_loss(base::Random& random) {
 
 void World::await_repair(Machine& machine) {
   changing_members_ |= machine.bit();
-  await(kNever, [&] { return !has_faults_ || (machine.is_serving() && is_settled()); });
-  // The repaired member is a voter again a moment after it has caught up.
-  await(5s, [this] { return !has_faults_; });
+  // The repaired member is a voter again a moment after it has caught up, if there is a leader
+  // then.
+  for (bool was_led = false; has_faults_ && !was_led;) {
+    await(kNever, [&] { return !has_faults_ || (machine.is_serving() && is_settled()); });
+    was_led = true;
+    await(5s, [&] {
+      const auto serving = std::ranges::count_if(members_, &Machine::is_serving);
+      was_led = was_led && 2 * serving > std::ssize(members_);
+      return !has_faults_;
+    });
+  }
   is_changing_members_ = false;
   changing_members_ = 0;
 }
