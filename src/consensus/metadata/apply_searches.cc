@@ -96,7 +96,7 @@ Result<> apply_carried_searches(State& state, std::span<const RecordChange> chan
       const std::string& id = std::get<DeleteSearch>(*command).id;
       if (state.searches.contains(id)) state.searches.erase(id);
     } else {
-      return conflict("the change of a saved search is not readable");
+      return conflict("cannot decode the change to a saved search");
     }
   }
   return {};

@@ -61,9 +61,9 @@ class SegmentOpener {
   bool is_open(const metadata::SegmentEntry& entry) const EXCLUDES(mutex_);
   // A removed file stays on disk for as long as its reader maps it.
   void close_all() EXCLUDES(mutex_);
-  // Closes the segments that are not among `listed`, and drops their cached bytes and results. A
-  // query can read another version of the metadata, so those in use, or opened since the last call,
-  // stay.
+  // Closes the open segments that are not among `listed`, and drops their cached bytes and results.
+  // A query can read another version of the metadata, so those in use, or opened since the last
+  // call, stay.
   void release_unlisted(const metadata::Segments& listed) EXCLUDES(mutex_);
   RemoteSegments* remote() const { return remote_; }
   // What queries have computed from these segments.

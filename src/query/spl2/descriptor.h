@@ -60,7 +60,7 @@ class Descriptor {
     kAll,
     kColumns,  // They count for known_columns(), but not as Context::made_fields.
     kNothing,
-    kInput,  // It takes the columns to be those of the command's input.
+    kInput,  // It assumes that the columns are unchanged.
   };
 
   virtual ~Descriptor() = default;

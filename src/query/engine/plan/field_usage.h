@@ -44,7 +44,7 @@ FieldSet fields_of(const spl2::SearchExpr& expr);  // With `_raw` when it search
 // The fields that `command` must get so that those in `needed` come out right behind it. May name
 // more than is read, never less.
 FieldSet fields_before(const spl2::Command& command, FieldSet needed);
-// The same of a command that declares `use`.
+// The same for a command that declares `use`.
 FieldSet declared_fields_before(const spl2::FieldUse& use, FieldSet needed);
 // Whether such a command may change a field that `read` depends on.
 bool declares_change(const spl2::FieldUse& use, const FieldSet& read);

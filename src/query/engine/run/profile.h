@@ -43,7 +43,7 @@ SourcePtr profiled(SourcePtr source, StepCountersPtr counters);
 // concerns sources is thread-safe.
 class QueryProfile {
  public:
-  // `reads_store`: else each source goes over the same events of files.
+  // Without `reads_store`, every source reads the same files again.
   explicit QueryProfile(bool reads_store) : reads_store_(reads_store) {}
 
   StepCountersPtr add_step(std::string text, std::string where);
