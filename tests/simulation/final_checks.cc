@@ -246,13 +246,26 @@ void World::check_erasure() {
   // Abandoned backups and reads hold it up for as long as their pins last.
   for (int round = 0; round < 2 && !await(40s, is_done); ++round) suspend_all(11min);
   // Each delete reads all unused objects of its index, so many of them take their time.
+  bool has_collected_orphans = false;
   for (std::size_t finished = 0; !await(2min, is_done);) {
     const std::size_t receipts = metadata::delete_receipts(*state_).size();
     if (std::exchange(finished, receipts) < receipts) continue;
-    const metadata::Delete entry = metadata::pending_deletes(*state_).front();
-    journal_.fail(fmt::format("delete {} stays in phase {}: {}", entry.id,
-                              static_cast<int>(entry.phase),
-                              metadata::delete_note(*state_, entry.id).problem));
+    const auto problem_of = [this](const metadata::Delete& entry) {
+      return metadata::delete_note(*state_, entry.id).problem;
+    };
+    const auto awaits_orphan = [&](const metadata::Delete& entry) {
+      return problem_of(entry).starts_with("the abandoned upload");
+    };
+    const std::vector<metadata::Delete> pending = metadata::pending_deletes(*state_);
+    if (std::ranges::any_of(pending, awaits_orphan) &&
+        !std::exchange(has_collected_orphans, true)) {
+      // The waiting delete is reported as a problem, so the cluster cannot be healthy meanwhile.
+      await_orphan_collection([this] { scheduler_.sleep(30s); });
+      continue;
+    }
+    journal_.fail(fmt::format("delete {} stays in phase {}: {}", pending.front().id,
+                              static_cast<int>(pending.front().phase),
+                              problem_of(pending.front())));
   }
   for (const metadata::Delete& receipt : metadata::delete_receipts(*state_)) {
     const std::size_t number = std::stoul(receipt.requested_by);
@@ -268,7 +281,7 @@ void World::check_erasure() {
 }
 
 // An orphan must be two hours old, and be found by two hourly listings.
-void World::check_garbage() {
+bool World::await_orphan_collection(const std::function<void()>& after_suspension) {
   std::set<std::string> unused;
   for (const auto& [key, object] : bucket_.objects())
     if (key.starts_with("segments/")) unused.insert(key);
@@ -277,19 +290,24 @@ void World::check_garbage() {
     std::erase_if(unused, [&](const std::string& key) { return !bucket_.objects().contains(key); });
     return unused.empty() ? "" : *unused.begin();
   };
-  if (leaked().empty()) return;
+  if (leaked().empty()) return false;
   // Each suspension may elect a leader that has not deleted before, and must wait first.
   const Time round = 2 * Time(members_.front()->config().storage.compaction_interval) +
                      storage::kLineageProbation + 5s;
   suspend_all(190min);
   for (int left = 6; !leaked().empty(); --left) {
     if (left == 0) journal_.fail("an object leaked: " + leaked());
-    await_recovery();
+    after_suspension();
     // With short pages, one listing can take many rounds.
     for (std::size_t before = 0; std::exchange(before, unused.size()) != unused.size();)
       await(round, [&] { return leaked().empty(); });
     if (!leaked().empty()) suspend_all(61min);
   }
+  return true;
+}
+
+void World::check_garbage() {
+  if (!await_orphan_collection([this] { await_recovery(); })) return;
   await_recovery();
   check_every_node();
   journal_.count("garbage checks");

@@ -170,6 +170,8 @@ class World {
   void ask_for_erasure_again();
   void check_erasure();
   void check_no_trace_of(EventId id, std::size_t deletion);
+  // False if there was no orphan.
+  bool await_orphan_collection(const std::function<void()>& after_suspension);
   void check_garbage();
   void check_backup(const Backup& backup);
   void check_rebuild();

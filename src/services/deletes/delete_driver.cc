@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <limits>
 #include <set>
 #include <string>
 #include <utility>
@@ -182,7 +183,14 @@ Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
   const storage::Erasure& erasure = parts_.store.erasure();
   if (entry.phase == DeletePhase::kPurging) {
     RowSelector selector(TRY(scan::DeleteMatcher::compile(entry.filter)));
-    return erasure.remove_unlisted(entry.filter.index, selector.match(), since);
+    metadata::DeleteFilter unbounded = entry.filter;
+    std::ranges::fill(unbounded.ends, std::numeric_limits<metadata::Offset>::max());
+    RowSelector at_any_offset(TRY(scan::DeleteMatcher::compile(unbounded)));
+    return erasure.remove_unlisted(entry.filter.index,
+                                   {.erased = selector.match(),
+                                    .at_any_offset = at_any_offset.match(),
+                                    .requested_ns = entry.filter.now_ns},
+                                   since);
   }
   TRY(parts_.metadata.forget_history(metadata::History::kShared));
   return erasure.forget_manifests(entry.cluster_id != parts_.metadata.state()->cluster_id);

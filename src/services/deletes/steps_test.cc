@@ -369,6 +369,39 @@ TEST(DeleteSteps, RemoveAbandonedUploadsAndUnreadableOrphans) {
   node.expect_erased();
 }
 
+// The upload of a flush that the node has not committed, with a match at its next offset.
+std::string upload_unflushed_match(ErasingNode& node) {
+  ErasingNode twin(NodeWithDelete::stored_events());
+  twin.flush({"hunter2-4"});
+  const metadata::StatePtr state = twin.metadata->state();
+  std::string key;
+  for (const auto& [id, segment] : state->segments) key = segment->object_key;
+  node.objects->put(key, twin.disk.contents("data/objects/" + key)).value();
+  return "data/objects/" + key;
+}
+
+TEST(DeleteSteps, WaitForTheCollectionOfAnUploadOfLostEvents) {
+  ErasingNode node(NodeWithDelete::stored_events());
+  const std::string upload = upload_unflushed_match(node);
+  node.pass(2s);
+  node.request_delete(node.filter_for());
+  EXPECT_FALSE(node.run_until(Phase::kScrubbing));
+  EXPECT_THAT(delete_note(*node.metadata->state(), "d").problem, HasSubstr("abandoned upload"));
+  EXPECT_THAT(node.files_with(), ::testing::Contains(upload));
+  node.pass(node.options.orphan_age);
+  ASSERT_TRUE(node.store->maintain_now());
+  ASSERT_TRUE(node.run_until(Phase::kDone));
+  EXPECT_THAT(node.files_with(), IsEmpty());
+  EXPECT_THAT(node.ids(), ElementsAre("a", "b", "c", "d", "e"));
+}
+
+TEST(DeleteSteps, NeitherAwaitNorRemoveAnUploadOfLaterEvents) {
+  NodeWithDelete node;
+  const std::string upload = upload_unflushed_match(node);
+  ASSERT_TRUE(node.run_until(Phase::kDone)) << node.problems();
+  EXPECT_THAT(node.files_with(), ElementsAre(upload));
+}
+
 TEST(DeleteSteps, ADamagedSegmentOrFilterStopsTheDeleteAndSaysWhy) {
   NodeWithDelete node;
   node.request_delete(node.filter_for("a | stats count"), {}, "invalid");

@@ -64,10 +64,18 @@ class Erasure {
   // False: it has none. Errors: kConflict if a merge or expiry took the segment first.
   Result<bool> rewrite(const metadata::SegmentEntry& segment, const MatchRows& match,
                        const Progress& progress) const;
-  // Removes the index's objects that have matching rows. No segment of version `since` or later may
+  struct Matches {
+    MatchRows erased;
+    // Events that were lost with their logs may have been uploaded. Their offsets were given out
+    // again, so only the age of the object tells them from events that came after the delete.
+    MatchRows at_any_offset;
+    std::int64_t requested_ns = 0;
+  };
+  // Removes the index's objects that have erased rows. No segment of version `since` or later may
   // have any, so these objects can never be committed, however new they are. Also removes the parts
-  // that views had replaced by then.
-  Result<> remove_unlisted(const std::string& index, const MatchRows& match,
+  // that views had replaced by then. Waits for the collection of earlier objects that match at
+  // other offsets: clocks may differ, so their age does not prove that they are unused.
+  Result<> remove_unlisted(const std::string& index, const Matches& matches,
                            const metadata::State& since) const;
   // Leaves only a snapshot of the current metadata in the object store.
   Result<> forget_manifests(bool includes_predecessors) const;
@@ -83,6 +91,8 @@ class Erasure {
   Result<> purge_log(const metadata::State& state, std::uint64_t sealed_at) const;
 
  private:
+  Result<> remove_unless_listed(const std::string& index, std::vector<std::string> keys) const;
+
   const Parts parts_;
 };
 

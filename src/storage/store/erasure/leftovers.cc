@@ -7,6 +7,7 @@
 
 #include "consensus/metadata/views.h"
 #include "platform/base/parallel.h"
+#include "platform/base/rare_path.h"
 #include "storage/store/compaction/garbage.h"
 #include "storage/store/erasure/erasure.h"
 #include "storage/store/manifest/manifest.h"
@@ -46,21 +47,40 @@ Result<bool> holds_erased_rows(const SegmentContext& context, const io::ObjectIn
   return erasure_waits("the unused object " + object.key + " is unreadable, and too new to remove");
 }
 
-// Appends the objects below `prefix` that have matching rows and are not among `listed`.
+struct Leftovers {
+  std::vector<std::string> erased;
+  std::vector<std::string> abandoned;
+};
+
+// The list that the object belongs in, if any.
+Result<std::vector<std::string>*> classify(const SegmentContext& context,
+                                           const io::ObjectInfo& object,
+                                           const Erasure::Matches& matches, Leftovers& found) {
+  // S3 gives times in whole seconds.
+  constexpr std::chrono::nanoseconds kPrecision = std::chrono::seconds(1);
+  if (TRY(holds_erased_rows(context, object, matches.erased))) return &found.erased;
+  if (object.modified_ns + kPrecision.count() < matches.requested_ns &&
+      TRY(holds_erased_rows(context, object, matches.at_any_offset)))
+    return &found.abandoned;
+  return nullptr;
+}
+
+// Adds the objects below `prefix` that have matching rows and are not among `listed`.
 Result<> find_unlisted_matches(const SegmentContext& context, const std::string& prefix,
                                const std::unordered_set<std::string_view>& listed,
-                               const MatchRows& match, std::vector<std::string>& keys) {
+                               const Erasure::Matches& matches, Leftovers& found) {
   for (std::string after;;) {
     const io::ObjectPage page = TRY(context.objects.list(prefix, after));
     std::vector<io::ObjectInfo> unlisted = page.objects;
     std::erase_if(unlisted, [&](const auto& object) { return listed.contains(object.key); });
-    const auto clear_if_clean = [&](std::size_t i) -> Result<> {
-      if (!TRY(holds_erased_rows(context, unlisted[i], match))) unlisted[i].key.clear();
+    std::vector<std::vector<std::string>*> lists(unlisted.size());
+    const auto search = [&](std::size_t i) -> Result<> {
+      lists[i] = TRY(classify(context, unlisted[i], matches, found));
       return {};
     };
-    TRY(base::run_in_parallel(unlisted.size(), kSegmentSearchesMax, clear_if_clean));
-    for (const io::ObjectInfo& object : unlisted)
-      if (!object.key.empty()) keys.push_back(object.key);
+    TRY(base::run_in_parallel(unlisted.size(), kSegmentSearchesMax, search));
+    for (std::size_t i = 0; i < unlisted.size(); ++i)
+      if (lists[i] != nullptr) lists[i]->push_back(unlisted[i].key);
     if (!page.more || page.objects.empty()) return {};
     after = page.objects.back().key;
   }
@@ -110,7 +130,7 @@ bool Erasure::is_in_charge() const {
   return !options.keeps_house || options.keeps_house();
 }
 
-Result<> Erasure::remove_unlisted(const std::string& index, const MatchRows& match,
+Result<> Erasure::remove_unlisted(const std::string& index, const Matches& matches,
                                   const metadata::State& since) const {
   if (const auto snapshot = TRY(parts_.garbage.oldest_snapshot());
       snapshot && *snapshot < since.version)
@@ -122,17 +142,26 @@ Result<> Erasure::remove_unlisted(const std::string& index, const MatchRows& mat
   const DeletionPermit owners = TRY(parts_.lease.permit_deletion());
   std::vector<std::string> writers = owners.predecessors;
   writers.push_back(owners.cluster_id);
-  std::vector<std::string> keys;
+  Leftovers found;
   const metadata::StatePtr before = parts_.metadata.state();
   const auto listed = listed_object_keys(*before, index);
   for (const std::string& writer : writers) {
     const std::string prefix =
         parts_.context.options.object_prefix + "/" + writer + "/" + index + "/";
-    TRY(find_unlisted_matches(parts_.context, prefix, listed, match, keys));
-    TRY(find_replaced_view_parts(parts_.context.objects, writer, since, keys));
+    TRY(find_unlisted_matches(parts_.context, prefix, listed, matches, found));
+    TRY(find_replaced_view_parts(parts_.context.objects, writer, since, found.erased));
   }
-  if (keys.empty()) return {};
+  TRY(remove_unless_listed(index, std::move(found.erased)));
+  if (found.abandoned.empty()) return {};
+  base::reached<"delete: waits for an abandoned upload">();
+  return Error{ErrorCode::kOverloaded,
+               "the abandoned upload " + found.abandoned.front() + " has matching events",
+               "unused objects are removed within about four hours"};
+}
 
+Result<> Erasure::remove_unless_listed(const std::string& index,
+                                       std::vector<std::string> keys) const {
+  if (keys.empty()) return {};
   const metadata::StatePtr now = parts_.metadata.state();
   const auto listed_now = listed_object_keys(*now, index);
   std::erase_if(keys, [&](const std::string& key) { return listed_now.contains(key); });
