@@ -204,7 +204,8 @@ class TemplateResolver {
     if (has_row_) join_dotted_name(node);
     if (node.kind == Kind::kLabel && std::ranges::count(kTemplateFields, node.text) == 0)
       return unsupported_in_template("field", "." + node.text);
-    if (is_field(node, kValueSlot)) parsed_.reads.push_back({.source = Source::kValue});
+    if (is_field(node, kValueSlot) || node.kind == Kind::kLabels)
+      parsed_.reads.push_back({.source = Source::kValue});
     if (is_row(node)) return note_column("", false);
     if (node.arguments.empty()) return {};
     if (is_row(node.arguments[0])) return note_column(literal_name(node), is_printed);

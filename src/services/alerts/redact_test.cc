@@ -93,6 +93,16 @@ TEST_F(RedactTest, LabelsStayWhileTheDeleteCanBeUndone) {
   EXPECT_EQ(state_.outbox.at(0).alerts.at(1).labels, labels);
 }
 
+TEST_F(RedactTest, ALabelKeepsTheValueThatItsAlertBeganWith) {
+  for (const char* text : {"{{ $value }}", "{{ with . }}{{ .Value }}{{ end }}"}) {
+    fire("refused");
+    rule_.labels.emplace("first", parse_template(text).value());
+    state_.alerts.at(0).labels["first"] = "1";
+    run(Redaction::kEverything, only_ann({{"message", "another line"}}));
+    EXPECT_EQ(state_.alerts.at(0).labels.at("first"), "1") << text;
+  }
+}
+
 TEST_F(RedactTest, ARecoveryKeepsTheFingerprintThroughFurtherDeletes) {
   fire("refused | stats count by user");
   const std::string original = std::to_string(hash_of(state_.alerts.at(1).labels));
