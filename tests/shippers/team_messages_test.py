@@ -46,7 +46,13 @@ def check_saves_name_their_team_and_are_audited(db):
     for words in ("apply", macro), ("save", "t", "a"):
         says(lynxdb(db, both, *words, "--team", "pya", fails=True), "the team 'pya'", "your teams are ops, pay")
     lynxdb(db, both, "apply", macro, "--team", "pay")
-    says(lynxdb(db, None, "definitions", "export", "all"), "other teams (ops, pay) are not included")
+    assert "restricted" not in says(lynxdb(db, None, "definitions", "export", "all"),
+                                    "other teams (ops, pay) are not included")
+    assert define_role(db, "loner", indexes=["own"], can=["read", "edit"]) == 200
+    loner = key_with(db, "loner")
+    lynxdb(db, loner, "apply", write(db, "l.yaml", "macro: lone\ndefinition: a=1\n"))
+    says(lynxdb(db, None, "definitions", "export", "all"), "restricted keys without a named team are not included")
+    assert "restricted" not in says(lynxdb(db, loner, "definitions", "export", "own"), "exported 1 ")
     assert "warning" not in says(lynxdb(db, None, "definitions", "export", "pay", "--team", "pay"), "exported 1 ")
     status, refusal = db.request("POST", "/api/v1/ingest", '{"n":1}', key_with(db, "shipper"))
     assert status == 403 and "?index=NAME" in str(refusal), refusal

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 #include <system_error>
@@ -103,12 +104,27 @@ std::set<std::string> owning_teams(const std::vector<std::string>& definitions) 
   return teams;
 }
 
+// Restricted callers whose roles name no team own their definitions too.
+std::set<std::string> unnamed_teams(const std::vector<std::string>& definitions) {
+  std::set<std::string> audiences;
+  for (const std::string& definition : definitions)
+    if (json_string_member(definition, "team").empty())
+      audiences.insert(json_string_member(definition, "audience"));
+  audiences.erase("");
+  return audiences;
+}
+
 // An export holds only the caller's own definitions, so that applying it changes no owner.
 void warn_of_other_teams(const Session& session, const std::vector<std::string>& exported) {
   const CallOutcome visible =
       get_from_server(session, for_team(session, "/api/v1/definitions?all=true"));
   if (!visible.data) return;
-  std::set<std::string> teams = owning_teams(listed_definitions(*visible.data));
+  const std::vector<std::string> all = listed_definitions(*visible.data);
+  if (!std::ranges::includes(unnamed_teams(exported), unnamed_teams(all)))
+    session.console.print(
+        "warning: the definitions of restricted keys without a named team are not included; export "
+        "them with such a key");
+  std::set<std::string> teams = owning_teams(all);
   for (const std::string& team : owning_teams(exported)) teams.erase(team);
   if (teams.empty()) return;
   session.console.print(
