@@ -32,6 +32,7 @@ void PlacementLoop::look() {
   if (!metadata_.leads() || state->cluster_id.empty()) {
     fenced_since_.clear();
     led_since_.clear();
+    single_replica_.clear();
     settled_ = {};
     return;
   }
@@ -49,7 +50,7 @@ void PlacementLoop::look() {
   const auto plan = plan_placement(*state, inputs.gone, options);
   if (plan.empty()) settled_ = inputs;
   for (const metadata::Command& command : plan) {
-    if (takes_too_soon(*state, command)) continue;
+    if (may_leave_only_the_dead(*state, command) || takes_too_soon(*state, command)) continue;
     const auto done = metadata_.propose(command);
     if (!done && done.error().code != ErrorCode::kConflict) return;
   }
@@ -73,6 +74,20 @@ void PlacementLoop::note_leaders(const metadata::State& state) {
     LedSince& led = led_since_[id];
     if (led.epoch != partition.leader_epoch) led = {partition.leader_epoch, base::steady_now()};
   }
+}
+
+// The replica that is to remain may be on a node that has just died. Once that node is fenced, the
+// partition has a new epoch and another plan.
+bool PlacementLoop::may_leave_only_the_dead(const metadata::State& state,
+                                            const metadata::Command& command) {
+  const auto* assign = std::get_if<metadata::AssignReplicas>(&command);
+  if (assign == nullptr || assign->replicas.size() != 1 ||
+      state.partitions.at(assign->partition).copies.replicas.size() < 2)
+    return false;
+  const WantedSince now{assign->partition_epoch, base::steady_now()};
+  WantedSince& wanted = single_replica_.try_emplace(assign->partition, now).first->second;
+  if (wanted.partition_epoch != now.partition_epoch) wanted = now;
+  return now.since < wanted.since + options_.keeps_copy * 3 / 2;
 }
 
 bool PlacementLoop::takes_too_soon(const metadata::State& state,

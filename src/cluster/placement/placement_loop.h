@@ -21,7 +21,8 @@ struct PlacementLoopOptions {
   // A node that was fenced for so long is not waited for.
   std::chrono::milliseconds gone_after{10'000};
   // A copy is not taken from a live node so soon after its partition's leader changed: until its
-  // lease is over, and it has heard of it, it may believe that it still leads.
+  // lease is over, and it has heard of it, it may believe that it still leads. This is also the
+  // time in which a dead node is fenced.
   std::chrono::milliseconds keeps_copy{6'000};
   // Gives PlacementOptions::badly_linked. Optional.
   std::function<std::set<metadata::NodeId>()> badly_linked{};
@@ -40,6 +41,10 @@ class PlacementLoop {
 
  private:
   using Clock = std::chrono::steady_clock;
+  struct WantedSince {
+    std::uint32_t partition_epoch = 0;
+    Clock::time_point since;
+  };
   struct LedSince {
     metadata::LeaderEpoch epoch = 0;
     Clock::time_point since;
@@ -60,12 +65,14 @@ class PlacementLoop {
   std::set<metadata::NodeId> gone(const metadata::State& state);
   void note_leaders(const metadata::State& state);
   bool takes_too_soon(const metadata::State& state, const metadata::Command& command) const;
+  bool may_leave_only_the_dead(const metadata::State& state, const metadata::Command& command);
 
   ClusterMetadata& metadata_;
   const PlacementLoopOptions options_;
   // The thread's; forgotten when this node does not lead.
   std::map<metadata::NodeId, Clock::time_point> fenced_since_;
   std::map<metadata::PartitionId, LedSince> led_since_;
+  std::map<metadata::PartitionId, WantedSince> single_replica_;
   Inputs settled_;  // Of the last empty plan.
 
   base::Mutex mutex_;
