@@ -23,6 +23,7 @@ using metadata::DeletePhase;
 constexpr std::chrono::seconds kRewriteTurn{2};
 // A turn may take this much longer for segments that have been searched already.
 constexpr std::chrono::seconds kRewriteOvertime{20};
+constexpr std::chrono::seconds kSearchIntervalMax{30};
 
 std::string driver_step_name(const metadata::Delete& entry) { return "delete " + entry.id; }
 
@@ -159,10 +160,7 @@ Result<Pace> DeleteDriver::sweep(const metadata::Delete& entry) {
   const std::vector<metadata::UncleanNode> unclean = unclean_nodes(*state, entry);
   if (!std::ranges::all_of(unclean, &metadata::UncleanNode::is_down)) return Pace::kWaiting;
   if (!unclean.empty() && sweep.was_done_early) return Pace::kIdle;
-  // First, because an upload that completes becomes a leftover.
-  if (!TRY(sweep.uploads.step(parts_.store.erasure().objects(), parts_.clock)))
-    return Pace::kWaiting;
-  TRY(remove_shared_leftovers(entry, *sweep.since));
+  if (!TRY(try_shared_leftovers(entry, sweep))) return Pace::kWaiting;
   sweep.was_done_early = true;
   if (!unclean.empty()) return Pace::kIdle;
   if (entry.phase == DeletePhase::kPurging) {
@@ -178,6 +176,24 @@ Result<Pace> DeleteDriver::sweep(const metadata::Delete& entry) {
   return Pace::kIdle;
 }
 
+// False while uploads are under way. A search lists the whole index, so a long wait repeats it less
+// and less often.
+Result<bool> DeleteDriver::try_shared_leftovers(const metadata::Delete& entry, Sweep& sweep) {
+  const base::Clock::Monotonic now = parts_.clock.monotonic();
+  if (sweep.wait && now < sweep.wait->retry_at) return sweep.wait->reason;
+  // First, because an upload that completes becomes a leftover.
+  if (!TRY(sweep.uploads.step(parts_.store.erasure().objects(), parts_.clock)))
+    return sweep.wait ? Result<bool>(sweep.wait->reason) : false;
+  const base::Clock::Monotonic began = sweep.wait ? sweep.wait->began : now;
+  sweep.wait.reset();
+  const Result<> removed = remove_shared_leftovers(entry, *sweep.since);
+  if (removed) return true;
+  if (removed.error().code == ErrorCode::kOverloaded)
+    sweep.wait = Sweep::Wait{removed.error(), began,
+                             std::min(now + (now - began) / 10, now + kSearchIntervalMax)};
+  return removed.error();
+}
+
 Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
                                                const metadata::State& since) {
   const storage::Erasure& erasure = parts_.store.erasure();
@@ -186,10 +202,12 @@ Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
     metadata::DeleteFilter unbounded = entry.filter;
     std::ranges::fill(unbounded.ends, std::numeric_limits<metadata::Offset>::max());
     RowSelector at_any_offset(TRY(scan::DeleteMatcher::compile(unbounded)));
+    // The deadline is corrected if the clock was ahead at the request.
+    const std::int64_t requested_ns = std::min(entry.filter.now_ns, entry.erase_at_ns);
     return erasure.remove_unlisted(entry.filter.index,
                                    {.erased = selector.match(),
                                     .at_any_offset = at_any_offset.match(),
-                                    .requested_ns = entry.filter.now_ns},
+                                    .requested_ns = requested_ns},
                                    since);
   }
   TRY(parts_.metadata.forget_history(metadata::History::kShared));

@@ -78,11 +78,19 @@ class DeleteDriver {
     metadata::StatePtr since;  // In which this node first saw it there.
     bool was_done_early = false;
     UploadSweep uploads{};
+    // The last search ended in a wait that can take hours, for a backup or an abandoned upload.
+    struct Wait {
+      Error reason;
+      base::Clock::Monotonic began;
+      base::Clock::Monotonic retry_at;
+    };
+    std::optional<Wait> wait{};
   };
 
   Result<Pace> advance(metadata::Delete entry);
   Result<Pace> rewrite_some(metadata::Delete entry);
   Result<Pace> sweep(const metadata::Delete& entry);
+  Result<bool> try_shared_leftovers(const metadata::Delete& entry, Sweep& sweep);
   Result<> remove_shared_leftovers(const metadata::Delete& entry, const metadata::State& since);
   Result<Pace> store(const metadata::Delete& before, const metadata::Delete& after);
   void report(const metadata::Delete& entry, const Result<>& outcome);

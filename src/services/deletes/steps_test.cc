@@ -395,11 +395,32 @@ TEST(DeleteSteps, WaitForTheCollectionOfAnUploadOfLostEvents) {
   EXPECT_THAT(node.ids(), ElementsAre("a", "b", "c", "d", "e"));
 }
 
-TEST(DeleteSteps, NeitherAwaitNorRemoveAnUploadOfLaterEvents) {
-  NodeWithDelete node;
+TEST(DeleteSteps, SearchLessOftenDuringALongWait) {
+  ErasingNode node(NodeWithDelete::stored_events());
   const std::string upload = upload_unflushed_match(node);
-  ASSERT_TRUE(node.run_until(Phase::kDone)) << node.problems();
-  EXPECT_THAT(node.files_with(), ElementsAre(upload));
+  node.pass(2s);
+  node.request_delete(node.filter_for());
+  EXPECT_FALSE(node.run_until(Phase::kScrubbing));
+  node.pass(1h);
+  node.step();
+  ASSERT_TRUE(node.disk.remove(upload));
+  EXPECT_FALSE(node.run_until(Phase::kScrubbing));
+  node.pass(5s);
+  EXPECT_TRUE(node.run_until(Phase::kDone));
+}
+
+// The store may round the object's time down, and the request's clock may have been ahead.
+TEST(DeleteSteps, NeitherAwaitNorRemoveAnUploadOfLaterEvents) {
+  for (const std::int64_t ahead_s : {0, 86'400}) {
+    ErasingNode node(NodeWithDelete::stored_events());
+    const std::string upload = upload_unflushed_match(node);
+    node.pass(1s);
+    metadata::DeleteFilter filter = node.filter_for();
+    filter.now_ns += ahead_s * testing::kSecond;
+    node.request_delete(filter);
+    ASSERT_TRUE(node.run_until(Phase::kDone)) << ahead_s;
+    EXPECT_THAT(node.files_with(), ElementsAre(upload));
+  }
 }
 
 TEST(DeleteSteps, ADamagedSegmentOrFilterStopsTheDeleteAndSaysWhy) {

@@ -33,6 +33,14 @@ Error erasure_waits_for_grace() {
       "if the previous cluster is gone for good, lower that setting and reload");
 }
 
+Error erasure_waits_for_collection(const std::string& key, const DeletionPermit& permit) {
+  base::reached<"delete: waits for an abandoned upload">();
+  const Error grace = erasure_waits_for_grace();
+  return {ErrorCode::kOverloaded, "the abandoned upload " + key + " has matching events",
+          permit.allows(key) ? "unused objects are usually removed within four hours"
+                             : grace.message + "; " + grace.suggestion};
+}
+
 Result<bool> holds_erased_rows(const SegmentContext& context, const io::ObjectInfo& object,
                                const MatchRows& match) {
   metadata::SegmentEntry entry;
@@ -153,10 +161,7 @@ Result<> Erasure::remove_unlisted(const std::string& index, const Matches& match
   }
   TRY(remove_unless_listed(index, std::move(found.erased)));
   if (found.abandoned.empty()) return {};
-  base::reached<"delete: waits for an abandoned upload">();
-  return Error{ErrorCode::kOverloaded,
-               "the abandoned upload " + found.abandoned.front() + " has matching events",
-               "unused objects are removed within about four hours"};
+  return erasure_waits_for_collection(found.abandoned.front(), owners);
 }
 
 Result<> Erasure::remove_unless_listed(const std::string& index,
