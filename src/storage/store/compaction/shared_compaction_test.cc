@@ -15,6 +15,7 @@
 
 #include "consensus/metadata/arrival.h"
 #include "consensus/replication/testing.h"
+#include "platform/base/mutex.h"
 #include "platform/base/runtime.h"
 #include "storage/store/compaction/compaction_plan.h"
 #include "storage/store/erasure/erasure.h"
@@ -31,9 +32,16 @@ class InterruptedReads final : public io::testing::ForwardingObjectStore {
 
  private:
   Result<> reading() override {
-    if (const auto run = std::exchange(before_read, {})) run();
+    if (const auto run = take_hook()) run();
     return {};
   }
+  // A merge reads its inputs in parallel.
+  std::function<void()> take_hook() {
+    const base::MutexLock lock(mutex_);
+    return std::exchange(before_read, {});
+  }
+
+  base::Mutex mutex_;
 };
 
 // Three stores with one metadata and one object store. The first takes the events and keeps house.
