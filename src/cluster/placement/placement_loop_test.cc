@@ -30,6 +30,7 @@ TEST(PlacementLoop, LeavesASingleReplicaOnlyAfterADeadNodeWouldBeFenced) {
   constexpr std::chrono::milliseconds kFenceTimeout{200};
   LeadingMetadata cluster(1);
   cluster.assign(0);
+  cluster.apply(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel});
   const PlacementLoop loop(cluster,
                            {.placement = {}, .interval = 5ms, .keeps_copy = kFenceTimeout});
   cluster.apply(metadata::SetReplication{2, 1});
