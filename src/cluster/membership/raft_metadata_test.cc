@@ -273,6 +273,16 @@ TEST_F(Cluster, WhoClaimsTheAddressOfARunningNodeIsRefused) {
   for (const std::size_t i : {0, 1, 2}) EXPECT_TRUE(members.is_member(nodes_[i]->raft_id())) << i;
 }
 
+// Some of these deadlines pass in the middle of the call.
+TEST_F(Cluster, ANodeWithoutAGroupSaysSoWheneverItsDeadlinePasses) {
+  start(0);
+  for (std::chrono::nanoseconds wait{0}; wait.count() < 500; wait += std::chrono::nanoseconds(10)) {
+    const auto waits = nodes_[0]->wait_formed(base::steady_now() + wait);
+    ASSERT_FALSE(waits);
+    EXPECT_NE(waits.error().message.find("belongs to no cluster yet"), std::string::npos);
+  }
+}
+
 TEST_F(Cluster, AFounderThatGaveWayWhileItWasGoneComesBackUnderANewId) {
   for (const std::size_t i : {0, 1, 2}) start(i);
   for (const std::size_t i : {0, 1, 2}) formed(i);
