@@ -47,6 +47,7 @@ void PlacementLoop::look() {
                       options.balances};
   if (inputs == settled_) return;
   note_leaders(*state);
+  forget_outdated_waits(*state);
   const auto plan = plan_placement(*state, inputs.gone, options);
   if (plan.empty()) settled_ = inputs;
   for (const metadata::Command& command : plan) {
@@ -76,17 +77,25 @@ void PlacementLoop::note_leaders(const metadata::State& state) {
   }
 }
 
-// The replica that is to remain may be on a node that has just died. Once that node is fenced, the
-// partition has a new epoch and another plan.
+void PlacementLoop::forget_outdated_waits(const metadata::State& state) {
+  std::erase_if(single_replica_, [&](const auto& entry) {
+    const metadata::PartitionState& partition = state.partitions.at(entry.first);
+    return partition.leader_epoch != entry.second.epoch || partition.copies.replicas.size() < 2 ||
+           state.replication_factor != entry.second.replication_factor;
+  });
+}
+
+// The replica that is to remain is the leader, whose node may have just died. Once that node is
+// fenced, the partition has another leader and another plan.
 bool PlacementLoop::may_leave_only_the_dead(const metadata::State& state,
                                             const metadata::Command& command) {
   const auto* assign = std::get_if<metadata::AssignReplicas>(&command);
   if (assign == nullptr || assign->replicas.size() != 1 ||
       state.partitions.at(assign->partition).copies.replicas.size() < 2)
     return false;
-  const WantedSince now{assign->partition_epoch, base::steady_now()};
-  WantedSince& wanted = single_replica_.try_emplace(assign->partition, now).first->second;
-  if (wanted.partition_epoch != now.partition_epoch) wanted = now;
+  const WantedSince now{state.partitions.at(assign->partition).leader_epoch,
+                        state.replication_factor, base::steady_now()};
+  const WantedSince& wanted = single_replica_.try_emplace(assign->partition, now).first->second;
   return now.since < wanted.since + options_.keeps_copy * 3 / 2;
 }
 

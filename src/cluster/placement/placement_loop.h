@@ -42,7 +42,8 @@ class PlacementLoop {
  private:
   using Clock = std::chrono::steady_clock;
   struct WantedSince {
-    std::uint32_t partition_epoch = 0;
+    metadata::LeaderEpoch epoch = 0;
+    std::uint32_t replication_factor = 0;
     Clock::time_point since;
   };
   struct LedSince {
@@ -65,6 +66,7 @@ class PlacementLoop {
   std::set<metadata::NodeId> gone(const metadata::State& state);
   void note_leaders(const metadata::State& state);
   bool takes_too_soon(const metadata::State& state, const metadata::Command& command) const;
+  void forget_outdated_waits(const metadata::State& state);
   bool may_leave_only_the_dead(const metadata::State& state, const metadata::Command& command);
 
   ClusterMetadata& metadata_;
