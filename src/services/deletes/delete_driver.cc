@@ -203,7 +203,8 @@ Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
     std::ranges::fill(unbounded.ends, std::numeric_limits<metadata::Offset>::max());
     RowSelector at_any_offset(TRY(scan::DeleteMatcher::compile(unbounded)));
     // The deadline is corrected if the clock was ahead at the request.
-    const std::int64_t requested_ns = std::min(entry.filter.now_ns, entry.erase_at_ns);
+    const std::int64_t requested_ns =
+        entry.filter.now_ns > parts_.clock.wall_ns() ? entry.erase_at_ns : entry.filter.now_ns;
     return erasure.remove_unlisted(entry.filter.index,
                                    {.erased = selector.match(),
                                     .at_any_offset = at_any_offset.match(),
