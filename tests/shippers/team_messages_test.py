@@ -48,11 +48,6 @@ def check_saves_name_their_team_and_are_audited(db):
     lynxdb(db, both, "apply", macro, "--team", "pay")
     assert "restricted" not in says(lynxdb(db, None, "definitions", "export", "all"),
                                     "other teams (ops, pay) are not included")
-    assert define_role(db, "loner", indexes=["own"], can=["read", "edit"]) == 200
-    loner = key_with(db, "loner")
-    lynxdb(db, loner, "apply", write(db, "l.yaml", "macro: lone\ndefinition: a=1\n"))
-    says(lynxdb(db, None, "definitions", "export", "all"), "restricted keys without a named team are not included")
-    assert "restricted" not in says(lynxdb(db, loner, "definitions", "export", "own"), "exported 1 ")
     assert "warning" not in says(lynxdb(db, None, "definitions", "export", "pay", "--team", "pay"), "exported 1 ")
     status, refusal = db.request("POST", "/api/v1/ingest", '{"n":1}', key_with(db, "shipper"))
     assert status == 403 and "?index=NAME" in str(refusal), refusal
@@ -113,6 +108,14 @@ def check_roles_are_listed_spared_and_deleted(db):
     assert "pay.intern" not in teams()
 
 
+def check_an_export_mentions_unnamed_teams(db):
+    assert define_role(db, "loner", indexes=["own"], can=["read", "edit", "alert"]) == 200
+    loner = key_with(db, "loner")
+    lynxdb(db, loner, "apply", write(db, "l.yaml", "macro: lone\ndefinition: a=1\n"))
+    says(lynxdb(db, None, "definitions", "export", "root"), "restricted keys without a named team are not included")
+    assert "restricted" not in says(lynxdb(db, loner, "definitions", "export", "own"), "exported 1 ")
+
+
 if __name__ == "__main__":
     run([check_saves_name_their_team_and_are_audited, check_a_members_first_search,
-         check_roles_are_listed_spared_and_deleted], keys=True)
+         check_roles_are_listed_spared_and_deleted, check_an_export_mentions_unnamed_teams], keys=True)
