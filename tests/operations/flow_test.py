@@ -8,6 +8,7 @@ import collections
 import datetime
 import itertools
 import json
+import os
 import random
 import statistics
 import subprocess
@@ -173,7 +174,10 @@ def compare(query, rows):
 
 
 def command_line(binary, *words):
-    done = subprocess.run([binary, *words], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
+    # With a server named, `explain` would ask it.
+    environment = {name: value for name, value in os.environ.items() if name != "LYNXDB_SERVER"}
+    done = subprocess.run([binary, *words], env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                          timeout=300)
     assert done.returncode == 0, (words, done.stderr)
     return done.stdout
 
