@@ -86,7 +86,8 @@ void PlacementLoop::forget_outdated_waits(const metadata::State& state) {
 }
 
 // The replica that is to remain is the leader, whose node may have just died. Once that node is
-// fenced, the partition has another leader and another plan.
+// fenced, the partition has another leader and another plan. The wait exceeds the fence timeout,
+// because the fence must also be committed.
 bool PlacementLoop::may_leave_only_the_dead(const metadata::State& state,
                                             const metadata::Command& command) {
   const auto* assign = std::get_if<metadata::AssignReplicas>(&command);

@@ -202,7 +202,7 @@ Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
     metadata::DeleteFilter unbounded = entry.filter;
     std::ranges::fill(unbounded.ends, std::numeric_limits<metadata::Offset>::max());
     RowSelector at_any_offset(TRY(scan::DeleteMatcher::compile(unbounded)));
-    // The deadline is corrected if the clock was ahead at the request.
+    // A request time in the future came from a wrong clock. Only the deadline was corrected since.
     const std::int64_t requested_ns =
         entry.filter.now_ns > parts_.clock.wall_ns() ? entry.erase_at_ns : entry.filter.now_ns;
     return erasure.remove_unlisted(entry.filter.index,
