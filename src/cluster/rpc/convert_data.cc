@@ -17,11 +17,14 @@ void put_at_rest(const NodeReport::LogAtRest& from, v1::LogAtRest& to) {
     entry.set_epoch(epoch.epoch);
     entry.set_start(epoch.start);
   }
+  to.mutable_lost_epoch()->set_epoch(from.lost_epoch.epoch);
+  to.mutable_lost_epoch()->set_start(from.lost_epoch.start);
 }
 
 // Nothing if the epochs do not ascend.
 std::optional<NodeReport::LogAtRest> read_at_rest(const v1::LogAtRest& from) {
   NodeReport::LogAtRest to{from.leader_epoch(), from.known_committed()};
+  to.lost_epoch = {from.lost_epoch().epoch(), from.lost_epoch().start()};
   for (const v1::EpochStart& epoch : from.epochs()) {
     if (!to.epochs.empty() && epoch.epoch() <= to.epochs.back().epoch) return std::nullopt;
     to.epochs.push_back({epoch.epoch(), epoch.start()});

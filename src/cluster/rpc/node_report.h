@@ -32,6 +32,7 @@ struct NodeReport {
     metadata::LeaderEpoch leader_epoch = 0;  // In which there is none.
     metadata::Offset known_committed = 0;
     std::vector<replication::EpochStart> epochs{};
+    replication::EpochStart lost_epoch{};
   };
   struct Copy {
     metadata::PartitionId partition;

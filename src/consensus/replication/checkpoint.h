@@ -17,6 +17,9 @@ struct Checkpoint {
   std::uint32_t losses_accepted = 0;
   std::vector<EpochEnd> earlier{};  // Where the log's epochs before `epoch` end, oldest first.
 
+  // `epoch` and where it began, or 0 if that was before the log's start.
+  EpochStart last_epoch() const { return {epoch, earlier.empty() ? 0 : earlier.back().end}; }
+
   friend bool operator==(const Checkpoint&, const Checkpoint&) = default;
 };
 

@@ -22,6 +22,17 @@ bool has_forked(const metadata::Replication& copies, NodeId node, const LogSumma
          std::max(log.end, log.known_committed) > fork->second.offset;
 }
 
+// Its log ends in records that a later leader replaced, as a replica knows that has lost the
+// replacements. Such a tail would hide that loss, and need not have a batch at the flushed offset.
+bool is_superseded(const metadata::PartitionState& row, const LogSummaries& logs,
+                   const LogSummary& log) {
+  return std::ranges::any_of(logs, [&](const auto& entry) {
+    const auto& [node, other] = entry;
+    return !has_forked(row.copies, node, other) && log.epochs.newest() < other.lost_epoch.epoch &&
+           log.end > std::max(other.lost_epoch.start, row.flushed_offset);
+  });
+}
+
 // Whether `log` holds all of `prefix` and more.
 bool extends(const LogSummary& log, const LogSummary& prefix, Offset flushed) {
   if (log.end <= std::max(prefix.end, flushed)) return false;
@@ -50,10 +61,11 @@ std::optional<NodeId> newest_log(const LogSummaries& logs, const NodeLoads& load
 // whose records were never committed.
 std::optional<NodeId> best_log(const metadata::PartitionState& row, const LogSummaries& logs,
                                const NodeLoads& load) {
-  const auto witness = newest_log(
-      logs, load, [&](NodeId node, const LogSummary&) { return is_witness(row.copies, node); });
+  const auto witness = newest_log(logs, load, [&](NodeId node, const LogSummary& log) {
+    return is_witness(row.copies, node) && !is_superseded(row, logs, log);
+  });
   const auto longer = newest_log(logs, load, [&](NodeId node, const LogSummary& log) {
-    return !has_forked(row.copies, node, log) &&
+    return !has_forked(row.copies, node, log) && !is_superseded(row, logs, log) &&
            (!witness || extends(log, logs.at(*witness), row.flushed_offset));
   });
   if (longer || witness) return longer ? longer : witness;

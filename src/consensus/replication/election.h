@@ -26,6 +26,7 @@ struct LogSummary {
   Offset known_committed = 0;  // Above `end` if the replica knows that it lost records.
   EpochHistory epochs{};
   bool end_in_doubt = false;  // A power loss or a torn write may have cut it short.
+  EpochStart lost_epoch{};    // Of the last committed record that it lost. Epoch 0: none.
 };
 
 using LogSummaries = std::map<NodeId, LogSummary>;  // Of running replicas.

@@ -132,6 +132,35 @@ TEST_F(Election, ALogThatIsKnownToBeShortNeedsAnOperator) {
   EXPECT_EQ(compare(logs).outcome, Outcome::kElected);
 }
 
+TEST_F(Election, ADeposedLeadersTailDoesNotStandInForLostEvents) {
+  leave_node_1_behind();
+  for (const std::uint32_t id : {2U, 3U}) cluster_.restart(id, false);
+  LogSummaries logs{{node(1), log_to(34)}, {node(2), log_to(5)}, {node(3), log_to(0, {})}};
+  logs[node(3)].known_committed = 23;
+  logs[node(3)].lost_epoch = {4, 9};
+  EXPECT_EQ(compare(logs).outcome, Outcome::kLogsAreShort);
+  EXPECT_EQ(compare(logs).best, node(2));
+  EXPECT_EQ(compare(logs).missing_events, 18U);
+
+  logs[node(1)] = log_to(9);
+  EXPECT_EQ(compare(logs).best, node(1));
+
+  logs[node(1)] = log_to(34);
+  cluster_.flush(0, 23);
+  EXPECT_EQ(compare(logs).outcome, Outcome::kElected);
+  EXPECT_EQ(compare(logs).best, node(2));
+}
+
+TEST_F(Election, AWitnessThatWentBackToAReplacedTailDoesNotLead) {
+  for (const std::uint32_t id : {1U, 2U}) cluster_.restart(id);
+  cluster_.restart(3, false);
+  LogSummaries logs{{node(1), log_to(34)}, {node(2), log_to(9)}, {node(3), log_to(0, {})}};
+  EXPECT_EQ(compare(logs).best, node(1));
+  logs[node(3)].known_committed = 23;
+  logs[node(3)].lost_epoch = {4, 9};
+  EXPECT_EQ(compare(logs).best, node(2));
+}
+
 TEST_F(Election, EmptyDisksInPlaceOfAllWitnessesNeedAnOperator) {
   leave_node_1_behind();
   for (const std::uint32_t id : {2U, 3U}) {

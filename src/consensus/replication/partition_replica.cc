@@ -138,7 +138,7 @@ void PartitionReplica::stop_leading(Ready& out) {
 }
 
 void PartitionReplica::lead(const Self& self, Ready& out) {
-  // Only after losses were accepted: what is flushed is not lost, and its offsets are taken.
+  // Only after disks have lost records: what is flushed is not lost, and its offsets are taken.
   if (log_end_ < flushed_) reset(flushed_, {}, nullptr, out);
   leading_.emplace(id_, self.id, log_end_, self.now);
   leader_ = self.id;
@@ -232,6 +232,7 @@ ReplicaStatus PartitionReplica::status() const {
           .durable = durable_,
           .high_watermark = hw_,
           .known_committed = std::max(hw_, missing_ ? missing_->committed : 0),
+          .lost_epoch = missing_ ? missing_->last_epoch() : EpochStart{},
           .epochs = leader_ ? std::vector<EpochStart>{} : history_.entries(),
           .flushed_offset = flushed_,
           .epoch_start = leading_ ? leading_->start() : 0,

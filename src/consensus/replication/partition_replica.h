@@ -50,6 +50,7 @@ struct ReplicaStatus {
   Offset durable = 0;
   Offset high_watermark = 0;
   Offset known_committed = 0;      // Above log_end if the disk has lost committed records.
+  EpochStart lost_epoch;           // Of the last of those records.
   std::vector<EpochStart> epochs;  // Only while the partition has no leader.
   Offset flushed_offset = 0;       // As the metadata applied here says.
   Offset epoch_start = 0;          // Leader: LESO.

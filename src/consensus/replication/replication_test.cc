@@ -692,6 +692,15 @@ TEST_F(Following, ALossOnTheDiskIsRememberedUntilTheReplicaIsInSync) {
   EXPECT_EQ(lone.status().known_committed, 0U);
 }
 
+TEST_F(Following, ADamagedReplicaReportsWhereTheEpochOfItsLostRecordsBegan) {
+  cluster.set_isr({1, 3});
+  Lone lone = with({.log_end = 2, .epochs = {{1, 0}}, .missing = Checkpoint{10, 2, 0, {{1, 4}}}});
+  EXPECT_EQ(lone.status().lost_epoch, (EpochStart{2, 4}));
+  cluster.set_isr({1, 2, 3});
+  lone.learn();
+  EXPECT_EQ(lone.status().lost_epoch, EpochStart{});
+}
+
 TEST_F(Leading, FromLevel9ADepartedReplicaHoldsUpCommitsUntilItIsReleased) {
   cluster.raise_level();
   cluster.fence(3);

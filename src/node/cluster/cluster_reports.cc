@@ -55,7 +55,7 @@ cluster::NodeReport own_report(const StoreMonitor& store, const cluster::Replica
         partition, copy.high_watermark, copy.log_end, {}, copy.last_epoch});
     for (const auto& [node, log_end] : copy.followers) entry.followers.push_back({node, log_end});
     if (!copy.leader && !copy.salvage)
-      entry.at_rest = {copy.leader_epoch, copy.known_committed, copy.epochs};
+      entry.at_rest = {copy.leader_epoch, copy.known_committed, copy.epochs, copy.lost_epoch};
     const auto known = view.state().partitions.find(partition);
     if (!copy.leads || known == view.state().partitions.end()) continue;
     entry.flushed_offset = known->second.flushed_offset;

@@ -94,6 +94,7 @@ replication::LogSummaries reported_logs(const metadata::State& state,
     if (replica->at_rest && replica->at_rest->leader_epoch == row.leader_epoch) {
       log.known_committed = replica->at_rest->known_committed;
       log.epochs = replication::EpochHistory(replica->at_rest->epochs);
+      log.lost_epoch = replica->at_rest->lost_epoch;
     } else if (report->second.knows_level < base::FeatureLevel::kLevel9) {
       log.epochs.begin(replica->last_epoch, 0);  // All that 0.9.0 reports.
     } else {

@@ -225,7 +225,10 @@ void World::hold_elections() {
       if (!node.core || entry.fenced || entry.epoch != node.epoch) continue;
       const auto log = node.core->status(id);
       if (log && log->leader_epoch == row.leader_epoch)
-        logs[replica] = {log->log_end, log->known_committed, EpochHistory(log->epochs)};
+        logs[replica] = {.end = log->log_end,
+                         .known_committed = log->known_committed,
+                         .epochs = EpochHistory(log->epochs),
+                         .lost_epoch = log->lost_epoch};
     }
     const ElectionResult result = compare_logs(*meta_, id, logs, true);
     if (result.outcome != ElectionResult::Outcome::kElected) continue;
