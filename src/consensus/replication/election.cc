@@ -22,15 +22,24 @@ bool has_forked(const metadata::Replication& copies, NodeId node, const LogSumma
          std::max(log.end, log.known_committed) > fork->second.offset;
 }
 
-// Its log ends in records that a later leader replaced, as a replica knows that has lost the
-// replacements. Such a tail would hide that loss, and need not have a batch at the flushed offset.
+// Where `log` ends without the records that a later leader replaced, according to the replicas that
+// have lost the replacements. Such a tail would hide that loss.
+Offset valid_end(const metadata::PartitionState& row, const LogSummaries& logs,
+                 const LogSummary& log) {
+  Offset end = log.end;
+  for (const auto& [node, other] : logs) {
+    const auto fork = row.copies.forks.find(node);
+    const bool may_be_abandoned =
+        fork != row.copies.forks.end() && fork->second.leader_epoch > other.lost_epoch.epoch;
+    if (!may_be_abandoned && log.epochs.newest() < other.lost_epoch.epoch)
+      end = std::min(end, std::max(other.lost_epoch.start, row.flushed_offset));
+  }
+  return end;
+}
+
 bool is_superseded(const metadata::PartitionState& row, const LogSummaries& logs,
                    const LogSummary& log) {
-  return std::ranges::any_of(logs, [&](const auto& entry) {
-    const auto& [node, other] = entry;
-    return !has_forked(row.copies, node, other) && log.epochs.newest() < other.lost_epoch.epoch &&
-           log.end > std::max(other.lost_epoch.start, row.flushed_offset);
-  });
+  return valid_end(row, logs, log) < log.end;
 }
 
 // Whether `log` holds all of `prefix` and more.
@@ -105,7 +114,7 @@ metadata::EpochStarts unflushed_epochs(const LogSummary& log, Offset flushed) {
 
 std::uint64_t missing_events(const metadata::PartitionState& row, const LogSummaries& logs,
                              NodeId leader) {
-  const Offset held = std::max(logs.at(leader).end, row.flushed_offset);
+  const Offset held = std::max(valid_end(row, logs, logs.at(leader)), row.flushed_offset);
   Offset committed = held;
   for (const auto& [node, log] : logs)
     if (!has_forked(row.copies, node, log)) committed = std::max(committed, log.known_committed);
@@ -136,20 +145,20 @@ ElectionResult compare_logs(const metadata::State& state, PartitionId partition,
 
 metadata::ElectLeaders::Election election_of(const metadata::State& state, PartitionId partition,
                                              const LogSummaries& logs, NodeId leader) {
-  metadata::ElectLeaders::Election election{
-      .partition = partition,
-      .partition_epoch = state.partitions.at(partition).partition_epoch,
-      .leader = leader,
-      .node_epoch = state.nodes.at(leader).epoch,
-      .log_end = logs.at(leader).end};
+  const metadata::PartitionState& row = state.partitions.at(partition);
+  metadata::ElectLeaders::Election election{.partition = partition,
+                                            .partition_epoch = row.partition_epoch,
+                                            .leader = leader,
+                                            .node_epoch = state.nodes.at(leader).epoch,
+                                            .log_end = logs.at(leader).end};
   if (state.feature_level >= base::FeatureLevel::kLevel10)
-    election.epochs =
-        unflushed_epochs(logs.at(leader), state.partitions.at(partition).flushed_offset);
+    election.epochs = unflushed_epochs(logs.at(leader), row.flushed_offset);
   for (const auto& [node, log] : logs) {
-    election.compared.push_back(node);
+    // A superseded log gets a fork instead, or it could win the next election.
+    if (!is_superseded(row, logs, log)) election.compared.push_back(node);
     election.suspects_loss = election.suspects_loss || log.end_in_doubt;
   }
-  const metadata::Replication& copies = state.partitions.at(partition).copies;
+  const metadata::Replication& copies = row.copies;
   const auto is_absent_witness = [&](NodeId node) {
     return is_witness(copies, node) && !logs.contains(node);
   };

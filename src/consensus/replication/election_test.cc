@@ -159,6 +159,51 @@ TEST_F(Election, AWitnessThatWentBackToAReplacedTailDoesNotLead) {
   logs[node(3)].known_committed = 23;
   logs[node(3)].lost_epoch = {4, 9};
   EXPECT_EQ(compare(logs).best, node(2));
+  EXPECT_EQ(compare(logs).outcome, Outcome::kLogsAreShort);
+  EXPECT_EQ(compare(logs).missing_events, 14U);
+  EXPECT_EQ(missing_events(cluster_.row(), logs, node(1)), 14U);
+}
+
+// The checkpoints of 0.10.0 do not say where their epoch began.
+TEST_F(Election, NeedsAnOperatorIfEveryLogMayBeSuperseded) {
+  leave_node_1_behind();
+  for (const std::uint32_t id : {2U, 3U}) cluster_.restart(id, false);
+  LogSummaries logs{{node(1), log_to(34)}, {node(2), log_to(5)}, {node(3), log_to(7)}};
+  logs[node(3)].known_committed = 23;
+  logs[node(3)].lost_epoch = {4, 0};
+  EXPECT_EQ(compare(logs).outcome, Outcome::kLogsAreShort);
+}
+
+TEST_F(Election, ASupersededLogDoesNotWinTheNextElectionEither) {
+  cluster_.flush(0, 23);
+  leave_node_1_behind();
+  for (const std::uint32_t id : {2U, 3U}) cluster_.restart(id, false);
+  LogSummaries logs{{node(1), log_to(34)}, {node(2), log_to(5)}, {node(3), log_to(0, {})}};
+  logs[node(3)].known_committed = 23;
+  logs[node(3)].lost_epoch = {4, 9};
+  cluster_.apply(
+      metadata::ElectLeaders{{election_of(cluster_.state(), kPartition, logs, node(2))}});
+  logs[node(2)] = log_to(23, {{cluster_.row().leader_epoch, 23}});
+  logs[node(3)] = log_to(23, {});
+  cluster_.set_isr({2, 3});
+  for (const std::uint32_t id : {1U, 2U, 3U}) cluster_.restart(id);
+  EXPECT_EQ(compare(logs).best, node(2));
+}
+
+TEST_F(Election, RecordsThatWereGivenUpSupersedeNothing) {
+  for (const std::uint32_t id : {3U, 2U, 1U}) cluster_.fence(id);
+  cluster_.restart(1);
+  auto accepted = election_of(cluster_.state(), kPartition, {{node(1), log_to(34)}}, node(1));
+  accepted.accepts_loss = true;
+  cluster_.apply(metadata::ElectLeaders{{accepted}});
+  cluster_.restart(2);
+  cluster_.set_isr({1, 2});
+  for (const std::uint32_t id : {1U, 2U, 3U}) cluster_.restart(id);
+  LogSummaries logs{{node(1), log_to(0, {})}, {node(2), log_to(34)}, {node(3), log_to(9)}};
+  logs[node(3)].known_committed = 23;
+  logs[node(3)].lost_epoch = {3, 9};
+  EXPECT_EQ(compare(logs).outcome, Outcome::kElected);
+  EXPECT_EQ(compare(logs).best, node(2));
 }
 
 TEST_F(Election, EmptyDisksInPlaceOfAllWitnessesNeedAnOperator) {

@@ -58,7 +58,7 @@ base::Problem waiting_problem(ElectionOutcome outcome, const PartitionGroup& gro
                                   kOverrideElection)};
   const std::string lost =
       outcome == ElectionOutcome::kLogsAreShort
-          ? fmt::format("at least {} acknowledged events are missing from every replica's log",
+          ? fmt::format("at least {} acknowledged events are missing from the best usable log",
                         group.missing_events)
           : "every node that acknowledged the newest events has lost its disk";
   return {.cause = "data_loss",

@@ -108,6 +108,16 @@ TEST_F(Electing, AReportOfAnEarlierEpochIsNotCompared) {
   EXPECT_EQ(recover(3).error().code, ErrorCode::kNotFound);
 }
 
+TEST_F(Electing, ALostEpochInAReportExposesASupersededTail) {
+  restart(1, 34);
+  restart(2, 5);
+  restart(3, 0, 23);
+  reports_[NodeId(3)].copies[0].at_rest->lost_epoch = {3, 9};
+  elections_.step();
+  EXPECT_THAT(leaders(), ::testing::ElementsAre(0, 1, 1));
+  EXPECT_THAT(recover(0, NodeId(1))->describe(true), ::testing::HasSubstr("14 or more"));
+}
+
 TEST_F(Electing, AKnownLossWaitsForAnOperator) {
   EXPECT_THAT(recover().error().suggestion, ::testing::HasSubstr("start one of n1, n2, n3"));
   EXPECT_THAT(recover().error().suggestion, ::testing::HasSubstr("with an empty data_dir"));
