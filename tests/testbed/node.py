@@ -46,7 +46,9 @@ class Node:
         advertise = "" if is_seed else f'  advertise: "{self.cluster.address_of(self)}"\n'
         settings = "".join(f"  {line}\n" for line in self.cluster.cluster_settings + self.settings)
         storage = "".join(f"  {line}\n" for line in self.cluster.storage_settings + self.storage_settings)
-        with open(os.path.join(self.directory, "config.yaml"), "w") as file:
+        path = os.path.join(self.directory, "config.yaml")
+        # A server that is starting would take a half-written file for the defaults.
+        with open(path + ".new", "w") as file:
             file.write(
                 f'listen: "{self.host}:{self.http_port}"\n'
                 f'data_dir: "{self.directory}/data"\n'
@@ -59,6 +61,7 @@ class Node:
                 f"storage:\n{storage}"
                 f"{self.cluster.other_settings}"
             )
+        os.replace(path + ".new", path)
 
     def start(self, *flags):
         assert self.process is None
