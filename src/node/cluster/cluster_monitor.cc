@@ -146,6 +146,7 @@ std::optional<server::ClusterStatus> ClusterMonitor::cluster() const {
       level_status(*state, look_ahead(*state, reports, metadata_.unregistered_members()));
   // Not only its own: the arrival of a third node also makes the second one a voter.
   if (has_pending_promotion(view)) status.awaited.emplace_back("a new voter's promotion");
+  if (has_pending_links(view, reports)) status.awaited.emplace_back("its links to the other nodes");
   if (!reports_.knows_time()) status.awaited.emplace_back("the agreed time");
   if (is_level_due(*state, reports, view.contacts, metadata_.unregistered_members()))
     status.awaited.emplace_back("the cluster's feature level");

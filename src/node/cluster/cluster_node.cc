@@ -243,6 +243,13 @@ void ClusterNode::watch_peers(const std::string& version) {
                                          copies_->set_refusing(nodes);
                                          membership_->set_refusing(std::move(nodes));
                                        }});
+  // Only now are there contacts to report.
+  copies_->leaders().set_reporter([this, report] {
+    cluster::NodeReport own = report();
+    for (const auto& [node, contact] : peers_->reports().contacts())
+      if (contact.is_silent) own.silent_nodes.insert(node);
+    return own;
+  });
 }
 
 void ClusterNode::reload(const config::ServerConfig& config) {

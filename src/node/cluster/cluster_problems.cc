@@ -241,6 +241,14 @@ bool has_pending_promotion(const ClusterView& view) {
   return change && change->kind == raft::MembershipChange::Kind::kPromote;
 }
 
+bool has_pending_links(const ClusterView& view, const ReportsByNode& reports) {
+  if (!view.links.broken.empty()) return true;
+  const NodeEntry* const own = metadata::find_node(view.state, view.own_name);
+  return own != nullptr && std::ranges::any_of(reports, [&](const auto& entry) {
+           return view.hears(entry.first) && entry.second.silent_nodes.contains(own->id);
+         });
+}
+
 std::vector<ClusterProblem> find_problems(const ClusterView& view) {
   std::vector<ClusterProblem> problems;
   const auto add = [&](std::optional<ClusterProblem> problem) {

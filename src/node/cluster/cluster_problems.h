@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "node/cluster/cluster_reports.h"
 #include "node/cluster/cluster_view.h"
 #include "server/metrics/cluster_status.h"
 
@@ -24,5 +25,8 @@ bool is_ready_for_restart(const ClusterView& view,
 // Some learner is about to become a voter. Its replicas can be in sync first, and stopping a voter
 // then may cost the quorum.
 bool has_pending_promotion(const ClusterView& view);
+// Some node that this one hears does not reach it yet, or their link has not proved stable. After a
+// restart at a new address, its replicas can be in sync first.
+bool has_pending_links(const ClusterView& view, const ReportsByNode& reports);
 
 }  // namespace lynxdb::node

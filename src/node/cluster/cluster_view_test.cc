@@ -242,6 +242,19 @@ TEST_F(ClusterViewTest, RemovedMembersDoNotCountTowardsPromotions) {
   EXPECT_FALSE(has_pending_promotion(view_));
 }
 
+TEST_F(ClusterViewTest, LinksArePendingUntilEveryRunningNodeReachesThisOne) {
+  create(3);
+  ReportsByNode reports;
+  reports[NodeId(2)].silent_nodes = {NodeId(3)};
+  EXPECT_FALSE(has_pending_links(view_, reports));
+  reports[NodeId(2)].silent_nodes = {NodeId(1)};
+  EXPECT_TRUE(has_pending_links(view_, reports));
+  view_.contacts[NodeId(2)] = silent_since(1000);  // Its last report no longer counts.
+  EXPECT_FALSE(has_pending_links(view_, reports));
+  view_.links.broken[NodeId(3)] = {.fault = cluster::LinkFault::kCut, .is_recovering = true};
+  EXPECT_TRUE(has_pending_links(view_, reports));
+}
+
 TEST_F(ClusterViewTest, ANodeThatStaysALearnerHoldsUpNoRestart) {
   create(2);
   view_.voters = std::set<std::uint64_t>{1};
