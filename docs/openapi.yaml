@@ -1844,7 +1844,7 @@ paths:
       summary: Readiness probe
       description: >-
         Like `/health`, but after a start it also returns 503 until the replicas have caught up, and for up to 20 seconds
-        more while the node awaits its vote, the agreed time or the cluster's feature level.
+        more while the node awaits its links, its vote, the agreed time or the cluster's feature level.
       security: []
       responses:
         "200": {$ref: "#/components/responses/Health"}
