@@ -62,7 +62,8 @@ TEST(QueryPool, RunsAFewAtATimeAndRefusesWhatTheQueueCannotHold) {
   Outcomes outcomes;
   QueryPool pool(3, 5);
   for (int i = 0; i < 20; ++i) pool.submit(outcomes.job());
-  ASSERT_TRUE(wait_until([&] { return pool.running() == 3; }));
+  ASSERT_TRUE(wait_until([&] { return outcomes.running_max >= 3; }));
+  EXPECT_EQ(pool.running(), 3U);
   EXPECT_EQ(pool.waiting(), 5U);
   EXPECT_EQ(outcomes.refused, 12);
   EXPECT_EQ(outcomes.last, QueryJob::Refusal::kQueueFull);
