@@ -10,7 +10,7 @@ def _reserved_ports():
     """Ports that no other test takes, even while their node is down. An abstract socket reserves each block
     until this process ends."""
     reservations = []
-    blocks = range(10000, 28000, PORTS_PER_BLOCK)  # The browser tests have those above.
+    blocks = range(10000, 28000, PORTS_PER_BLOCK)  # The C++ and browser tests have those above.
     for i in range(len(blocks)):
         first = blocks[(os.getpid() + i) % len(blocks)]
         reservation = socket.socket(socket.AF_UNIX)

@@ -41,7 +41,7 @@ inline int reserve_ports(std::uint32_t first) {
 // could take it first, and be mistaken for this one's. Thread-safe.
 inline std::uint16_t free_port() {
   constexpr std::uint32_t kFirst = 28'000;  // tests/testbed reserves those below.
-  constexpr std::uint32_t kCount = 4'000;
+  constexpr std::uint32_t kCount = 2'000;   // The browser tests have those above.
   constexpr std::uint32_t kBlock = 50;
   static base::Mutex mutex;
   static std::uint32_t next = static_cast<std::uint32_t>(::getpid()) % kCount * kBlock;

@@ -20,10 +20,10 @@ process.on("exit", () => {
 
 let nextPort = process.pid * 97;
 
-/** Above the ports of the cluster tests, and below those of outgoing connections. */
+/** Above the ports of the other tests, and below those of outgoing connections. */
 export async function freePort(): Promise<number> {
   for (;;) {
-    const port = 28_000 + (nextPort++ % 4_000);
+    const port = 30_000 + (nextPort++ % 2_700);
     const probe = createServer().listen(port, "127.0.0.1");
     if (await once(probe, "listening").catch(() => false)) {
       await once(probe.close(), "close");
