@@ -22,18 +22,21 @@ bool has_forked(const metadata::Replication& copies, NodeId node, const LogSumma
          std::max(log.end, log.known_committed) > fork->second.offset;
 }
 
+// It has lost committed records, and no election since then has left them behind.
+bool has_lost_records(const metadata::Replication& copies, NodeId node, const LogSummary& log) {
+  const auto fork = copies.forks.find(node);
+  return log.lost_epoch.epoch != 0 &&
+         (fork == copies.forks.end() || fork->second.leader_epoch <= log.lost_epoch.epoch);
+}
+
 // Where `log` ends without the records that a later leader replaced, according to the replicas that
 // have lost the replacements. Such a tail would hide that loss.
 Offset valid_end(const metadata::PartitionState& row, const LogSummaries& logs,
                  const LogSummary& log) {
   Offset end = log.end;
-  for (const auto& [node, other] : logs) {
-    const auto fork = row.copies.forks.find(node);
-    const bool may_be_abandoned =
-        fork != row.copies.forks.end() && fork->second.leader_epoch > other.lost_epoch.epoch;
-    if (!may_be_abandoned && log.epochs.newest() < other.lost_epoch.epoch)
+  for (const auto& [node, other] : logs)
+    if (has_lost_records(row.copies, node, other) && log.epochs.newest() < other.lost_epoch.epoch)
       end = std::min(end, std::max(other.lost_epoch.start, row.flushed_offset));
-  }
   return end;
 }
 
@@ -117,7 +120,8 @@ std::uint64_t missing_events(const metadata::PartitionState& row, const LogSumma
   const Offset held = std::max(valid_end(row, logs, logs.at(leader)), row.flushed_offset);
   Offset committed = held;
   for (const auto& [node, log] : logs)
-    if (!has_forked(row.copies, node, log)) committed = std::max(committed, log.known_committed);
+    if (!has_forked(row.copies, node, log) || has_lost_records(row.copies, node, log))
+      committed = std::max(committed, log.known_committed);
   return committed - held;
 }
 

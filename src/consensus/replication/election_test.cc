@@ -190,6 +190,18 @@ TEST_F(Election, ASupersededLogDoesNotWinTheNextElectionEither) {
   EXPECT_EQ(compare(logs).best, node(2));
 }
 
+TEST_F(Election, RecordsThatAReplicaLostAfterItsForkCountAsMissing) {
+  cluster_.fence(3);
+  for (const std::uint32_t id : {1U, 2U}) cluster_.restart(id);
+  LogSummaries logs{{node(1), log_to(5)}, {node(2), log_to(5)}};
+  cluster_.apply(
+      metadata::ElectLeaders{{election_of(cluster_.state(), kPartition, logs, node(2))}});
+  logs[node(3)] = {.known_committed = 23, .lost_epoch = {cluster_.row().leader_epoch, 5}};
+  EXPECT_EQ(missing_events(cluster_.row(), logs, node(2)), 18U);
+  logs[node(3)].lost_epoch = {2, 0};
+  EXPECT_EQ(missing_events(cluster_.row(), logs, node(2)), 0U);
+}
+
 TEST_F(Election, RecordsThatWereGivenUpSupersedeNothing) {
   for (const std::uint32_t id : {3U, 2U, 1U}) cluster_.fence(id);
   cluster_.restart(1);
