@@ -185,7 +185,7 @@ void put(const NodeReport& from, v1::ReportReply& to) {
     to.mutable_trouble()->set_message(from.trouble->error.message);
     to.mutable_trouble()->set_suggestion(from.trouble->error.suggestion);
   }
-  for (const metadata::NodeId node : from.silent_nodes) to.add_silent_nodes(node.value());
+  for (const metadata::NodeId node : from.unreached_nodes) to.add_unreached_nodes(node.value());
   for (const base::Problem& problem : from.problems) {
     v1::ProblemReport& report = *to.add_problems();
     report.set_cause(problem.cause);
@@ -249,7 +249,7 @@ NodeReport read(const v1::ReportReply& from) {
          .is_cluster_wide = report.is_cluster_wide(),
          .blocks_restart = report.blocks_restart()});
   }
-  for (const std::uint32_t node : from.silent_nodes()) to.silent_nodes.emplace(node);
+  for (const std::uint32_t node : from.unreached_nodes()) to.unreached_nodes.emplace(node);
   to.end_in_doubt = from.end_in_doubt();
   for (const v1::CopyReport& report : from.copies()) {
     NodeReport::Copy& copy = to.copies.emplace_back();

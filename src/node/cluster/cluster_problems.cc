@@ -245,7 +245,7 @@ bool has_pending_links(const ClusterView& view, const ReportsByNode& reports) {
   if (!view.links.broken.empty()) return true;
   const NodeEntry* const own = metadata::find_node(view.state, view.own_name);
   return own != nullptr && std::ranges::any_of(reports, [&](const auto& entry) {
-           return view.hears(entry.first) && entry.second.silent_nodes.contains(own->id);
+           return view.hears(entry.first) && entry.second.unreached_nodes.contains(own->id);
          });
 }
 

@@ -245,9 +245,9 @@ TEST_F(ClusterViewTest, RemovedMembersDoNotCountTowardsPromotions) {
 TEST_F(ClusterViewTest, LinksArePendingUntilEveryRunningNodeReachesThisOne) {
   create(3);
   ReportsByNode reports;
-  reports[NodeId(2)].silent_nodes = {NodeId(3)};
+  reports[NodeId(2)].unreached_nodes = {NodeId(3)};
   EXPECT_FALSE(has_pending_links(view_, reports));
-  reports[NodeId(2)].silent_nodes = {NodeId(1)};
+  reports[NodeId(2)].unreached_nodes = {NodeId(1)};
   EXPECT_TRUE(has_pending_links(view_, reports));
   view_.contacts[NodeId(2)] = silent_since(1000);  // Its last report no longer counts.
   EXPECT_FALSE(has_pending_links(view_, reports));
