@@ -139,7 +139,7 @@ class CurlTransfer {
     if (!transfer_.login_options.empty())
       set(CURLOPT_LOGIN_OPTIONS, transfer_.login_options.c_str());
     // A relay's certificate is often self-signed, so optional TLS is tried only for a password.
-    const curl_usessl optional_tls = receiver.username.empty() ? CURLUSESSL_NONE : CURLUSESSL_TRY;
+    const auto optional_tls = receiver.username.empty() ? CURLUSESSL_NONE : CURLUSESSL_TRY;
     set(CURLOPT_USE_SSL, static_cast<long>(receiver.requires_tls ? CURLUSESSL_ALL : optional_tls));
     set(CURLOPT_MAIL_FROM, ("<" + from + ">").c_str());
     for (const std::string& recipient : transfer_.recipients) list_.add("<" + recipient + ">");
