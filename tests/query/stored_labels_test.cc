@@ -308,7 +308,9 @@ class RandomLogs {
     }
     reading.query += fmt::format(" {} {}", kind, fmt::join(terms, " or "));
     const auto any = std::make_shared<RE2>(fmt::format("({})", fmt::join(regexes, ")|(")));
-    reading.keeps_line = [any](std::string_view line) { return RE2::PartialMatch(line, *any); };
+    reading.keeps_line = [any](std::string_view line) {
+      return RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), *any);
+    };
     return reading;
   }
 

@@ -37,13 +37,14 @@ class RegexComparison {
 
   // How we differ from RE2 on this text, or "". Requires is_valid().
   std::string difference(std::string_view text) {
-    const bool matches = re2::RE2::PartialMatch(text, reference_);
+    const re2::StringPiece piece(text.data(), text.size());
+    const bool matches = re2::RE2::PartialMatch(piece, reference_);
     if (ascii_words_->matches(text) != matches) return "matches()";
     if (matches && automaton_ != nullptr && !automaton_accepts(text)) return "the automaton";
     std::string found =
         first_wrong_match(*ascii_words_, text, [&](std::size_t start, Groups& groups) {
           std::vector<re2::StringPiece> pieces(groups.size());
-          if (!reference_.Match(text, start, text.size(), re2::RE2::UNANCHORED, pieces.data(),
+          if (!reference_.Match(piece, start, text.size(), re2::RE2::UNANCHORED, pieces.data(),
                                 static_cast<int>(pieces.size())))
             return false;
           for (std::size_t i = 0; i < pieces.size(); ++i)
