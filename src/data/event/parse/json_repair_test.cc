@@ -102,6 +102,8 @@ TEST(JsonRepair, GivesStrictJson) {
   testing::JsonLineGenerator lines(17);
   JsonRepair repair;
   simdjson::dom::parser parser;
+  // Newer versions of simdjson have a separate error for this.
+  const auto too_big = parser.parse(simdjson::padded_string(std::string(30, '1'))).error();
   int repaired = 0;
   for (std::uint32_t i = 0; i < 20'000; ++i) {
     const std::string line = lines.damaged(lines.damaged(lines.line(i % 500)));
@@ -112,7 +114,7 @@ TEST(JsonRepair, GivesStrictJson) {
     // simdjson knows neither numbers beyond a float nor half surrogates.
     const auto error = parser.parse(simdjson::padded_string(strict)).error();
     const bool has_half = line.find("\\ud") != std::string::npos;
-    ASSERT_TRUE(error == simdjson::SUCCESS || error == simdjson::NUMBER_ERROR ||
+    ASSERT_TRUE(error == simdjson::SUCCESS || error == simdjson::NUMBER_ERROR || error == too_big ||
                 (has_half && error == simdjson::STRING_ERROR))
         << line << strict;
   }
