@@ -114,14 +114,16 @@ suite(
         await me.page.goBack();
         await me.click("Close the event");
         assert.equal(await me.query(), "stock");
-        await me.page.route("**/api/v1/query", async (route) => {
+        // A slow query becomes a job, which has the meta inside its data.
+        const results = /\/api\/v1\/query($|\/jobs\/)/;
+        await me.page.route(results, async (route) => {
           const { data } = await (await route.fetch()).json();
-          const missing = [{ reason: "node-2 is down", partitions: [1] }];
-          await route.fulfill({ json: { data, meta: { partial: true, missing } } });
+          const meta = { partial: true, missing: [{ reason: "node-2 is down", partitions: [1] }] };
+          await route.fulfill({ json: { data: { ...data, meta }, meta } });
         });
         await me.press("f");
         await comesToMatch(statusOf(me), /^4 events .* may be missing: node-2 is down\.$/);
-        await me.page.unroute("**/api/v1/query");
+        await me.page.unroute(results);
       },
       { query: "stock", options: DARK_AND_NARROW },
     );
