@@ -155,6 +155,7 @@ class World {
 
   // final_checks.cc
   static Result<std::vector<server::ClusterProblem>> problems_of(Machine& machine);
+  static std::ptrdiff_t voters_known_to(Machine& machine);
   static bool reports(Machine& machine, std::string_view cause);
   static bool reaches_leader(Machine& machine);
   bool has_lost_quorum();
