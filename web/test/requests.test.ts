@@ -123,7 +123,7 @@ suite(
         });
         await me.press("f");
         await comesToMatch(statusOf(me), /^4 events .* may be missing: node-2 is down\.$/);
-        await me.page.unroute(results);
+        await me.page.unrouteAll({ behavior: "wait" });
       },
       { query: "stock", options: DARK_AND_NARROW },
     );
