@@ -32,7 +32,15 @@ void ViewModel::observe(const ViewStatus& status, Time now) {
 
 void ViewModel::note_read(const ViewReading& read) {
   if (!read.status.is_built || read.reading.began_at <= built_at_) return;
-  for (const EventId id : read.reading.events) first_read_at_.emplace(id, read.reading.ended_at);
+  for (const EventId id : read.reading.events)
+    if (first_read_at_.emplace(id, read.reading.ended_at).second) lacked_at_[id] = last_read_at_;
+  last_read_at_ = std::max(last_read_at_, read.reading.began_at);
+}
+
+// A rebuild counts expired events that have become visible again.
+bool ViewModel::counted_only_after(EventId id, Time moment) const {
+  const auto lacked = lacked_at_.find(id);
+  return lacked != lacked_at_.end() && lacked->second >= moment;
 }
 
 // Of an event that may be gone by the time of the reading.
@@ -45,7 +53,7 @@ bool ViewModel::may_have_gone_uncounted(const Model& model, EventId id,
   const auto first_read = first_read_at_.find(id);
   if (first_read != first_read_at_.end() && first_read->second < reading.began_at) return false;
   return event.sent_at <= built_at_ && model.may_be_gone(event, built_at_) &&
-         (options_.source == nullptr ||
+         (options_.source == nullptr || options_.source->counted_only_after(id, built_at_) ||
           options_.source->may_have_gone_uncounted(model, id, reading));
 }
 

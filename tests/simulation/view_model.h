@@ -57,12 +57,15 @@ class ViewModel {
   };
 
   bool may_have_gone_uncounted(const Model& model, EventId id, const Reading& reading) const;
+  bool counted_only_after(EventId id, Time moment) const;
   bool may_lack(const Model& model, EventId id, const ViewReading& read) const;
 
   const Options options_;
   Time built_at_ = kNever;
   std::vector<Lapse> lapses_;
   std::map<EventId, Time> first_read_at_;
+  std::map<EventId, Time> lacked_at_;  // When the last read before that one began.
+  Time last_read_at_{};
 };
 
 }  // namespace lynxdb::simulation

@@ -52,6 +52,18 @@ TEST_F(ViewModelTest, AViewInheritsTheHistoryOfItsSource) {
   EXPECT_THAT(judge(child, 4h, {}), StartsWith("missing"));
 }
 
+TEST_F(ViewModelTest, AViewInheritsOnlyWhatItsSourceHadCountedByThen) {
+  view_.observe({}, 2h);
+  ViewModel earlier({.source = &view_});
+  ViewModel later({.source = &view_});
+  earlier.observe({}, 3h);
+  view_.note_read({{4h, 4h, 4h, {}}});
+  view_.note_read({{5h, 5h, 5h, {0}}});
+  later.observe({}, 6h);
+  EXPECT_EQ(judge(earlier, 7h, {}), "");
+  EXPECT_THAT(judge(later, 7h, {}), StartsWith("missing"));
+}
+
 TEST_F(ViewModelTest, AResumedViewCatchesUpWithWhatRemains) {
   view_.observe({.paused_at = 0s}, 0s);
   EXPECT_EQ(judge(view_, 4s, {}, {.paused_at = 0s}), "");
