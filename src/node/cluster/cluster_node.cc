@@ -247,7 +247,7 @@ void ClusterNode::watch_peers(const std::string& version) {
   copies_->leaders().set_reporter([this, report] {
     cluster::NodeReport own = report();
     for (const auto& [node, contact] : peers_->reports().contacts())
-      if (contact.missed_ms) own.unreached_nodes.insert(node);
+      if (contact.is_unreached()) own.unreached_nodes.insert(node);
     return own;
   });
 }

@@ -23,6 +23,10 @@ struct Contact {
   bool is_starting = false;               // It answers, and has not opened its copies yet.
   std::optional<storage::Trouble> trouble;
   std::vector<base::Problem> problems{};
+
+  // The last question got no report. A node also seems to start while only its greeting gets
+  // through, since that has a connection of its own.
+  bool is_unreached() const { return missed_ms || is_starting; }
 };
 using ContactsByNode = std::map<metadata::NodeId, Contact>;
 

@@ -20,6 +20,18 @@ TEST(Contacts, ANodeIsSilentOnceItHasNotAnsweredForLong) {
   EXPECT_FALSE(contacts.all().at(kNode).is_silent);
 }
 
+TEST(Contacts, ANodeIsUnreachedFromItsFirstMissUntilItReportsAgain) {
+  Contacts contacts(std::chrono::milliseconds(6000));
+  contacts.answered(kNode, 1000, {});
+  EXPECT_FALSE(contacts.all().at(kNode).is_unreached());
+  contacts.missed(kNode, 2000);
+  EXPECT_TRUE(contacts.all().at(kNode).is_unreached());
+  contacts.starts(kNode, 3000);
+  EXPECT_TRUE(contacts.all().at(kNode).is_unreached());
+  contacts.answered(kNode, 4000, {});
+  EXPECT_FALSE(contacts.all().at(kNode).is_unreached());
+}
+
 TEST(Contacts, WhoSleptBlamesNobody) {
   Contacts contacts(std::chrono::milliseconds(6000));
   contacts.answered(kNode, 1000, {});
