@@ -37,10 +37,16 @@ void ViewModel::note_read(const ViewReading& read) {
   last_read_at_ = std::max(last_read_at_, read.reading.began_at);
 }
 
-// A rebuild counts expired events that have become visible again.
-bool ViewModel::counted_only_after(EventId id, Time moment) const {
+bool ViewModel::backfill_may_miss(const Model& model, EventId id) const {
+  const Event& event = model.events()[id];
+  return event.sent_at <= built_at_ && model.may_be_gone(event, built_at_);
+}
+
+// A rebuild counts expired events that have become visible again. A read may also lack a counted
+// event, while a delete hides it.
+bool ViewModel::counted_only_after(const Model& model, EventId id, Time moment) const {
   const auto lacked = lacked_at_.find(id);
-  return lacked != lacked_at_.end() && lacked->second >= moment;
+  return backfill_may_miss(model, id) && lacked != lacked_at_.end() && lacked->second >= moment;
 }
 
 // Of an event that may be gone by the time of the reading.
@@ -52,8 +58,8 @@ bool ViewModel::may_have_gone_uncounted(const Model& model, EventId id,
     if (may_follow(event, lapse.from) && event.sent_at <= lapse.until) return true;
   const auto first_read = first_read_at_.find(id);
   if (first_read != first_read_at_.end() && first_read->second < reading.began_at) return false;
-  return event.sent_at <= built_at_ && model.may_be_gone(event, built_at_) &&
-         (options_.source == nullptr || options_.source->counted_only_after(id, built_at_) ||
+  return backfill_may_miss(model, id) &&
+         (options_.source == nullptr || options_.source->counted_only_after(model, id, built_at_) ||
           options_.source->may_have_gone_uncounted(model, id, reading));
 }
 

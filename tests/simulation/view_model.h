@@ -57,7 +57,8 @@ class ViewModel {
   };
 
   bool may_have_gone_uncounted(const Model& model, EventId id, const Reading& reading) const;
-  bool counted_only_after(EventId id, Time moment) const;
+  bool backfill_may_miss(const Model& model, EventId id) const;
+  bool counted_only_after(const Model& model, EventId id, Time moment) const;
   bool may_lack(const Model& model, EventId id, const ViewReading& read) const;
 
   const Options options_;

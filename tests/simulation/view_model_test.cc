@@ -64,6 +64,15 @@ TEST_F(ViewModelTest, AViewInheritsOnlyWhatItsSourceHadCountedByThen) {
   EXPECT_THAT(judge(later, 7h, {}), StartsWith("missing"));
 }
 
+TEST_F(ViewModelTest, AViewInheritsWhatItsSourceHadCountedButDidNotShow) {
+  view_.observe({}, 3s);
+  ViewModel child({.source = &view_});
+  child.observe({}, 3h);
+  view_.note_read({{4h, 4h, 4h, {}}});
+  view_.note_read({{5h, 5h, 5h, {0}}});
+  EXPECT_THAT(judge(child, 7h, {}), StartsWith("missing"));
+}
+
 TEST_F(ViewModelTest, AResumedViewCatchesUpWithWhatRemains) {
   view_.observe({.paused_at = 0s}, 0s);
   EXPECT_EQ(judge(view_, 4s, {}, {.paused_at = 0s}), "");
