@@ -190,11 +190,8 @@ Machine* World::choose_for_metadata_loss(base::Random& random) {
   const auto is_calm = [this] { return !is_changing_members_ && is_settled(); };
   // Repeated elections can put off the promotion of a repaired member, and one of two voters is no
   // minority.
-  const auto has_voters = [this] {
-    return members_.size() < 3 || voters_known_to(*members_.front()) >= 3;
-  };
   await(kNever, [&] {
-    return !has_faults_ || (is_calm() && why_unhealthy().empty() && has_voters() && is_calm());
+    return !has_faults_ || (is_calm() && why_unhealthy().empty() && has_all_voters() && is_calm());
   });
   if (!has_faults_ || members_.size() < 3 || state_->feature_level < base::FeatureLevel::kLevel9)
     return nullptr;
@@ -206,13 +203,14 @@ Machine* World::choose_for_metadata_loss(base::Random& random) {
   return &chosen;
 }
 
-std::ptrdiff_t World::voters_known_to(Machine& machine) {
-  const auto voters = machine.request<std::ptrdiff_t>(5s, [](Node& node) {
+bool World::has_all_voters() {
+  if (members_.size() < 3) return true;
+  const auto voters = members_.front()->request<std::ptrdiff_t>(5s, [](Node& node) {
     const auto status = node.api->monitor.cluster();
     return Result<std::ptrdiff_t>(
         status ? std::ranges::count(status->nodes, true, &server::ClusterNodeStatus::is_voter) : 0);
   });
-  return voters ? *voters : 0;
+  return voters && *voters >= 3;
 }
 
 void World::await_repair(Machine& machine) {

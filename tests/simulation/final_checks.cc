@@ -181,6 +181,12 @@ void World::check_every_node() {
   if (plan_.has_views) check_views();
 }
 
+// A cluster with two voters is healthy, so only this notices a promotion that never comes.
+void World::check_voters() {
+  if (!await(2min, [this] { return has_all_voters(); }))
+    journal_.fail("a recovered cluster has fewer than three voters");
+}
+
 // A corrected clock, or time that passed while no node ran, may look like a jump and hold expiry.
 void World::check_expiry() {
   if (plan_.has_clock_jumps() || suspended_for_ > Time(0)) await_accepted_clock();

@@ -92,6 +92,7 @@ void World::run(const std::set<std::size_t>& skipped_steps) {
   check_every_node();
   check_expiry();
   check_erasure();
+  check_voters();
   run_drill();
   if (plan_.checks_garbage) check_garbage();
   if (plan_.rebuilds) check_rebuild();

@@ -155,7 +155,7 @@ class World {
 
   // final_checks.cc
   static Result<std::vector<server::ClusterProblem>> problems_of(Machine& machine);
-  static std::ptrdiff_t voters_known_to(Machine& machine);
+  bool has_all_voters();
   static bool reports(Machine& machine, std::string_view cause);
   static bool reaches_leader(Machine& machine);
   bool has_lost_quorum();
@@ -166,6 +166,7 @@ class World {
   std::string what_is_wrong();
   void follow_recovery_guide();
   void check_every_node();
+  void check_voters();
   void check_expiry();
   bool is_erasing() const;
   void ask_for_erasure_again();
