@@ -18,6 +18,8 @@ using std::chrono::steady_clock;
 
 constexpr const char* kQuery = "/api/v1/query";
 constexpr const char* kStream = "/api/v1/query/stream";
+// Reads every row in order, so that the planner neither drops a sort nor stops at the row limit.
+constexpr const char* kToTheEnd = " | streamstats count AS row | stats max(row)";
 
 class QueryCancel : public ::testing::Test {
  protected:
@@ -74,6 +76,12 @@ class QueryCancel : public ::testing::Test {
   void await_run(RawClient& client, const std::string& query) {
     send(client, kQuery, query);
     EXPECT_EQ(client.read_response().status, 200) << query;
+  }
+  steady_clock::duration time_of(const std::string& query) {
+    const auto began = steady_clock::now();
+    RawClient patient = server_.client();
+    await_run(patient, query + kToTheEnd);
+    return steady_clock::now() - began;
   }
   // The server has noticed that the client is gone when only the one who asks is there.
   void await_alone() {
@@ -172,23 +180,25 @@ TEST_F(QueryCancel, StopsAStreamThatNobodyReadsWithTheServer) {
 
 // In the middle of what each operator does, a third into a full run of it.
 TEST_F(QueryCancel, EndsEveryOperatorInItsMiddle) {
-  ASSERT_NO_FATAL_FAILURE(ingest(20'000, 2, 20));
+  // The server looks for a closed connection every 20 ms, so the queries must take several times as
+  // long, also on a fast machine.
+  for (int events = 20'000; events <= 320'000; events *= 2) {
+    ASSERT_NO_FATAL_FAILURE(ingest(events, 2, 20));
+    if (std::min(time_of("| sort text, n"), time_of("| sort n, text")) >= milliseconds(60)) break;
+  }
   int left_in_the_middle = 0;
   std::vector<std::int64_t> took_ms;
   for (const char* query :
        {"| sort text, n", "| stats values(text), avg(n) by k, n",
         "| rex \"id=(?P<id>[0-9]+)\" | dedup id", "| eventstats avg(n) by text",
-        "| streamstats window=50 avg(n) by k", "| join k [stats dc(text) by k, n]",
+        "| streamstats window=50 avg(n) by k", "| join n [stats dc(text) by k, n]",
         "| transaction text | stats count", "| top 5 text by k", "| table n | append [sort text]",
         "| fillnull | reverse", "| timechart span=1s avg(n) by k"}) {
     SCOPED_TRACE(query);
-    const auto began = steady_clock::now();
-    RawClient patient = server_.client();
-    ASSERT_NO_FATAL_FAILURE(await_run(patient, std::string(query) + " | stats count"));
-    const auto full = steady_clock::now() - began;
+    const auto full = time_of(query);
 
     RawClient client = server_.client();
-    send(client, kQuery, query);
+    send(client, kQuery, query + std::string(kToTheEnd));
     std::this_thread::sleep_for(full / 3);
     if (server_.metric("queries_running") == 1) ++left_in_the_middle;
     const auto left = steady_clock::now();
