@@ -35,7 +35,9 @@ class SteadyWriters(c.Writers):
     """As many events in a minute on any machine: what is there is read again and again."""
 
     def __init__(self, cluster, **options):
-        super().__init__(cluster, retry=c.OUTAGE, pause=0.5, bursts=False, **options)
+        # The early releases exceed this test's small flush threshold for a moment, such as after replaying their log.
+        retry = c.OUTAGE | c.BACKPRESSURE if release.COMMITS[origin.commit] <= 7 else c.OUTAGE
+        super().__init__(cluster, retry=retry, pause=0.5, bursts=False, **options)
 
 
 class Collectors(SteadyWriters):
