@@ -35,9 +35,7 @@ class SteadyWriters(c.Writers):
     """As many events in a minute on any machine: what is there is read again and again."""
 
     def __init__(self, cluster, **options):
-        # The early releases exceed this test's small flush threshold for a moment, such as after replaying their log.
-        retry = c.OUTAGE | c.BACKPRESSURE if release.COMMITS[origin.commit] <= 7 else c.OUTAGE
-        super().__init__(cluster, retry=retry, pause=0.5, bursts=False, **options)
+        super().__init__(cluster, retry=c.OUTAGE, pause=0.5, bursts=False, **options)
 
 
 class Collectors(SteadyWriters):
@@ -126,7 +124,9 @@ class Upgrade:
         try:
             self.cluster.start()
             self.await_level()
-            self.writers = self.make_writers(self.cluster).__enter__()
+            writers = self.make_writers(self.cluster)
+            writers.retry = self.expected_refusals()
+            self.writers = writers.__enter__()
             self.readers = Readers(self.cluster, self.writers).__enter__()
             self.check()
         except BaseException:
@@ -143,12 +143,18 @@ class Upgrade:
         finally:
             self.cluster.__exit__(*error)
 
+    def expected_refusals(self):
+        """Real early releases exceed the small flush threshold for a moment, such as after replaying their log."""
+        runs_early_release = release.COMMITS[origin.commit] <= 7 and origin.path in self.runs.values()
+        return c.OUTAGE | c.BACKPRESSURE if runs_early_release else c.OUTAGE
+
     def restart(self, node, binary, wipes=False):
         """Stops it in order and starts `binary` on its data."""
         node.stop(PATIENCE)
         if wipes:
             node.wipe()
         self.cluster.binary = self.runs[node] = binary
+        self.writers.retry = self.expected_refusals()
         node.start()
         self.cluster.await_whole(seconds=PATIENCE)
 
