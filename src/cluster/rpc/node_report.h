@@ -71,7 +71,7 @@ struct NodeReport {
   base::FeatureLevel wants_level = base::kNewestFeatureLevel;  // No more, says its owner.
   std::optional<storage::Trouble> trouble{};                   // Why it takes no events.
   std::vector<base::Problem> problems{};
-  std::set<metadata::NodeId> unreached_nodes{};  // They did not answer its last question.
+  std::set<metadata::NodeId> unreached_nodes{};  // They sent no report when it last asked.
   // How far that is ahead of the clock of the node that asked: for that node to work out.
   std::int64_t clock_ahead_ns = 0;
 };
