@@ -146,6 +146,11 @@ std::vector<ByteRange> BlockFiles::missing(Object object,
   return index_.missing(object, ranges);
 }
 
+void BlockFiles::refresh(Object object, const std::vector<ByteRange>& ranges) {
+  const base::MutexLock lock(mutex_);
+  index_.refresh(object, ranges);
+}
+
 bool BlockFiles::admit(Object object, BlockIndex::Block& block) {
   if (block.cost_bytes > options_.bytes_max) return false;
   const base::MutexLock lock(mutex_);

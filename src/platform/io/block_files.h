@@ -42,6 +42,8 @@ class BlockFiles {
                                                           std::uint64_t reader) EXCLUDES(mutex_);
   std::vector<ByteRange> missing(Object object, const std::vector<ByteRange>& ranges) const
       EXCLUDES(mutex_);
+  // See BlockIndex::refresh().
+  void refresh(Object object, const std::vector<ByteRange>& ranges) EXCLUDES(mutex_);
   // Best effort: a full or failing disk only means that the block is not kept.
   void write(Object object, std::uint64_t offset, std::string_view bytes, std::uint64_t reader)
       EXCLUDES(mutex_);

@@ -110,6 +110,11 @@ void BlockIndex::touch(Handle block, std::uint64_t reader) {
   }
 }
 
+void BlockIndex::refresh(Object object, const std::vector<ByteRange>& ranges) {
+  for (const ByteRange range : ranges)
+    for (const auto block : overlapping(object, range)) touch(block, block->reader);
+}
+
 void BlockIndex::remove(Handle block) {
   const auto blocks = objects_.find({block->object.key, block->object.size_bytes});
   blocks->second.by_end.erase(end_of(block->range));

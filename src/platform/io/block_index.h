@@ -57,6 +57,8 @@ class BlockIndex {
   // The same, as the least recently used block.
   void add_oldest(Object object, Block block);
   void touch(Handle block, std::uint64_t reader);
+  // Makes the blocks of these ranges the last of their lists to be evicted, but protects none.
+  void refresh(Object object, const std::vector<ByteRange>& ranges);
   void remove(Handle block);
 
   bool has_room(std::uint64_t cost_bytes) const;

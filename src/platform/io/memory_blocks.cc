@@ -30,6 +30,11 @@ std::vector<ByteRange> MemoryBlocks::missing(Object object,
   return index_.missing(object, ranges);
 }
 
+void MemoryBlocks::refresh(Object object, const std::vector<ByteRange>& ranges) {
+  const base::MutexLock lock(mutex_);
+  index_.refresh(object, ranges);
+}
+
 std::uint64_t MemoryBlocks::write(Object object, std::uint64_t offset, std::string_view bytes,
                                   std::uint64_t reader) {
   constexpr std::uint64_t kStep = RangeCache::kBlockBytes;

@@ -31,6 +31,8 @@ class MemoryBlocks {
   std::vector<Piece> read(Object object, ByteRange range, std::uint64_t reader) EXCLUDES(mutex_);
   std::vector<ByteRange> missing(Object object, const std::vector<ByteRange>& ranges) const
       EXCLUDES(mutex_);
+  // See BlockIndex::refresh().
+  void refresh(Object object, const std::vector<ByteRange>& ranges) EXCLUDES(mutex_);
   // Keeps the parts that it lacks. Returns the number of blocks that the bytes span.
   std::uint64_t write(Object object, std::uint64_t offset, std::string_view bytes,
                       std::uint64_t reader) EXCLUDES(mutex_);

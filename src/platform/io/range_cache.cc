@@ -203,6 +203,13 @@ std::uint64_t RangeCache::missing_bytes(Object object, std::span<const ByteRange
   return bytes;
 }
 
+void RangeCache::refresh(Object object, std::span<const ByteRange> ranges) {
+  const std::vector<ByteRange> pages = pages_of(ranges, object.size_bytes);
+  memory_->refresh(object, pages);
+  if (const auto rest = memory_->missing(object, pages); !rest.empty())
+    files_->refresh(object, rest);
+}
+
 std::uint64_t RangeCache::buffer_bytes() const {
   return buffers_in_memory(limits_) || is_loading() ? limits_.memory_bytes : limits_.disk_bytes;
 }

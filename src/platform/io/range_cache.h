@@ -105,6 +105,9 @@ class RangeCache {
   // What that would ask for now.
   std::vector<ByteRange> requests_for(Object object, std::span<const ByteRange> ranges) const;
   std::uint64_t missing_bytes(Object object, std::span<const ByteRange> ranges) const;
+  // For a reader that will soon need these ranges: what is here of them is kept as long as if it
+  // had just been fetched. This does not count as a use.
+  void refresh(Object object, std::span<const ByteRange> ranges);
   // The size of the tier in which the bytes of a long scan wait between fetch() and read().
   std::uint64_t buffer_bytes() const;
 

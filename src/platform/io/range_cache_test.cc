@@ -272,6 +272,29 @@ TEST_F(CacheScans, LongOnesSpareWhatIsReusedAndThoseThatFitBecomeWarm) {
   }
 }
 
+TEST_F(CacheScans, RefreshedBlocksLastAsLongAsNewOnes) {
+  for (const auto limits :
+       {RangeCache::Limits{20 * kPage, 0}, RangeCache::Limits{0, kDiskTierBytes}}) {
+    limits_ = limits;
+    reopen();
+    const ByteRange all{0, kPage};
+    const auto has = [&](const char* key) {
+      return cache_->missing_bytes({key, kPage}, {&all, 1}) == 0;
+    };
+    // The tier holds 20 objects, and protects the first ten.
+    scan(0, 20);
+    cache_->refresh({"10", kPage}, {&all, 1});
+    cache_->refresh({"99", kPage}, {&all, 1});
+    EXPECT_FALSE(has("99"));
+    scan(20, 9);
+    EXPECT_TRUE(has("10"));
+    EXPECT_FALSE(has("19"));
+    scan(29, 1);
+    EXPECT_FALSE(has("10"));
+    EXPECT_TRUE(has("0"));
+  }
+}
+
 TEST_F(CacheScans, ALongOneStopsWritingToTheDisk) {
   limits_ = {kDiskTierBytes, kDiskTierBytes};
   reopen();

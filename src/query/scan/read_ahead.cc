@@ -229,7 +229,15 @@ void ReadAhead::plan(std::span<const std::uint32_t> upcoming, Part part) {
   if (!lacks(upcoming.front(), part)) return;
   const BatchPtr batch = gather(upcoming, part);
   if (part == Part::kFirst) choose_access(*batch);
-  const std::uint64_t bytes_each = batch->missing_bytes / batch->units.size();
+  // Cached bytes take room too, and must last until they are read. Once evicted, each row group
+  // would be fetched by itself, and evict the next one.
+  const io::RangeCache::Object object = object_of(units_[upcoming.front()]);
+  cache_.refresh(object, batch->columns);
+  if (batch->asks_indexes) cache_.refresh(object, batch->indexes);
+  std::uint64_t column_bytes = 0;
+  for (const io::ByteRange& range : batch->columns) column_bytes += range.size;
+  const std::uint64_t bytes_each =
+      std::max(batch->missing_bytes, column_bytes) / batch->units.size();
   for (const std::uint32_t i : batch->units) {
     Item& item = items_[i];
     if (!item.first) item.first = batch;

@@ -52,7 +52,7 @@ class ReadAhead {
   struct Item {
     BatchPtr first{};  // Null until it is planned.
     BatchPtr rest{};
-    std::uint64_t bytes = 0;  // That were fetched for it, or will be, and are not read yet.
+    std::uint64_t bytes = 0;  // That wait for it in the cache, or will, and are not read yet.
     Access access = Access::kWithIndexes;
     bool is_scanned = false;
   };

@@ -404,6 +404,25 @@ TEST_F(Remote, ManyScansShareWhatMayWaitInTheCache) {
   EXPECT_EQ(remote_->ahead_bytes_share(), remote_->ahead_bytes_max());
 }
 
+TEST_F(Remote, KeepsCachedBytesUntilItReadsThem) {
+  constexpr int kSegments = 48;
+  flushed(events(1'000, 1, 400, 1'000), 16, kSegments);
+  const std::uint64_t stored_bytes = kSegments * state_.segments.begin()->second->size_bytes;
+  const std::string query = "| stats max(noise), sum(n)";
+  const std::string expected = *ask(query, local_);
+  // In a cache that is just too small, each fetch evicts what the scan needs next.
+  for (const std::uint64_t percent : {40, 96, 98}) {
+    SCOPED_TRACE(percent);
+    restart(stored_bytes * percent / 100);
+    EXPECT_EQ(ask(query), expected);
+    const std::uint64_t cold_requests = requests_;
+    for (int run = 0; run < 3; ++run) {
+      EXPECT_EQ(ask(query), expected);
+      EXPECT_LE(requests_, cold_requests);
+    }
+  }
+}
+
 TEST_F(Remote, EndsItsRequestsWithTheQuery) {
   flushed(events(1'000, 1, 10), 100, 30);
   store_.hold_until(kThreadsAhead, [this] { cancellation_.cancel(); });
