@@ -112,7 +112,8 @@ void BlockIndex::touch(Handle block, std::uint64_t reader) {
 
 void BlockIndex::refresh(Object object, const std::vector<ByteRange>& ranges) {
   for (const ByteRange range : ranges)
-    for (const auto block : overlapping(object, range)) touch(block, block->reader);
+    for (const auto block : overlapping(object, range))
+      if (!block->is_protected) probation_.splice(probation_.begin(), probation_, block);
 }
 
 void BlockIndex::remove(Handle block) {

@@ -57,7 +57,7 @@ class BlockIndex {
   // The same, as the least recently used block.
   void add_oldest(Object object, Block block);
   void touch(Handle block, std::uint64_t reader);
-  // Makes the blocks of these ranges the last of their lists to be evicted, but protects none.
+  // Makes the unprotected blocks of these ranges the last of those to be evicted.
   void refresh(Object object, const std::vector<ByteRange>& ranges);
   void remove(Handle block);
 

@@ -206,8 +206,10 @@ std::uint64_t RangeCache::missing_bytes(Object object, std::span<const ByteRange
 void RangeCache::refresh(Object object, std::span<const ByteRange> ranges) {
   const std::vector<ByteRange> pages = pages_of(ranges, object.size_bytes);
   memory_->refresh(object, pages);
-  if (const auto rest = memory_->missing(object, pages); !rest.empty())
-    files_->refresh(object, rest);
+  // If scans wait on the disk, they can push a block out of memory before it is read.
+  const std::vector<ByteRange> on_disk =
+      buffers_in_memory(limits_) ? memory_->missing(object, pages) : pages;
+  if (!on_disk.empty()) files_->refresh(object, on_disk);
 }
 
 std::uint64_t RangeCache::buffer_bytes() const {

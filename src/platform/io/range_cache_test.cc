@@ -295,6 +295,18 @@ TEST_F(CacheScans, RefreshedBlocksLastAsLongAsNewOnes) {
   }
 }
 
+TEST_F(CacheScans, ARefreshedBlockOutlastsItsCopyInASmallMemoryTier) {
+  limits_ = {4 * kPage, kDiskTierBytes};
+  reopen();
+  const ByteRange all{0, kPage};
+  // Objects 10 to 19 are unprotected on the disk. The last two are also in memory.
+  scan(0, 20);
+  for (int i = 10; i < 19; ++i) cache_->refresh({std::to_string(i), kPage}, {&all, 1});
+  scan(20, 3);
+  EXPECT_EQ(cache_->missing_bytes({"18", kPage}, {&all, 1}), 0U);
+  EXPECT_EQ(cache_->missing_bytes({"19", kPage}, {&all, 1}), kPage);
+}
+
 TEST_F(CacheScans, ALongOneStopsWritingToTheDisk) {
   limits_ = {kDiskTierBytes, kDiskTierBytes};
   reopen();

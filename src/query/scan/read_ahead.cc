@@ -236,14 +236,15 @@ void ReadAhead::plan(std::span<const std::uint32_t> upcoming, Part part) {
   if (batch->asks_indexes) cache_.refresh(object, batch->indexes);
   std::uint64_t column_bytes = 0;
   for (const io::ByteRange& range : batch->columns) column_bytes += range.size;
-  const std::uint64_t bytes_each =
-      std::max(batch->missing_bytes, column_bytes) / batch->units.size();
+  const std::uint64_t missing_each = batch->missing_bytes / batch->units.size();
+  const std::uint64_t columns_each = column_bytes / batch->units.size();
   for (const std::uint32_t i : batch->units) {
     Item& item = items_[i];
     if (!item.first) item.first = batch;
     if (batch->has_rest) item.rest = batch;
-    item.bytes += bytes_each;
-    bytes_ += bytes_each;
+    // The columns of a rest include those of the first part, which are already counted.
+    const std::uint64_t bytes = std::max(item.bytes + missing_each, columns_each);
+    bytes_ += bytes - std::exchange(item.bytes, bytes);
   }
   if (batch->missing_bytes == 0) {
     batch->result.emplace();

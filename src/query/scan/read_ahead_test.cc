@@ -418,6 +418,7 @@ TEST_F(Remote, KeepsCachedBytesUntilItReadsThem) {
     const std::uint64_t cold_requests = requests_;
     for (int run = 0; run < 3; ++run) {
       EXPECT_EQ(ask(query), expected);
+      EXPECT_GT(requests_, 0U);
       EXPECT_LE(requests_, cold_requests);
     }
   }
