@@ -20,6 +20,7 @@ import tempfile
 
 # Newest first, with their feature levels. `data/` has a directory for each of them.
 COMMITS = {
+    "13276d3f0bef765b23fb43ff8b8df98b9db06185": 10,
     "34ed11bc6f07dff4e1a8098aa6fc214ed4bdf8e5": 9,
     "af30c4efde7de09314bf2113808cd703221cfcb9": 8,
     "06bad06cbb32b9c2f4ccf1cf575eca52553f1370": 7,

@@ -3,6 +3,9 @@
 // so nodes of two versions run side by side. The level rises by one command once all nodes know the
 // next one, and never falls. A single node's data directory has a level, too.
 //
+// Nothing is served below the floor: an older store is raised to it at start. Only decoders, log
+// replay, stored query texts and that migration may name a lower level, and scripts/lint checks it.
+//
 // Whoever adds a command, a field of the state, a version of a format or a rule of the query
 // language gives it the next level that no release has (docs/formats/README.md).
 #pragma once
@@ -13,38 +16,24 @@
 
 namespace lynxdb::base {
 
+// docs/formats/README.md lists what each level stores.
 enum class FeatureLevel : std::uint32_t {
-  kFirst = 1,  // Of clusters that know no levels.
-  // RaiseFeatureLevel; the state and parts of queries name their level. In searches status>=500 is
-  // about numbers: a text that is none does not fit.
-  kLevels = 2,
-  // Parts of queries may name time zones and the field `_level`. Searches find words that JSON
-  // writes with escapes. In regular expressions \w knows all letters. Floats keep the fraction
-  // digits that they had in text. For max, text that is no number does not count beside other
-  // values. Deviations know squares beyond the range of a float. A timechart without a span or a
-  // start of its time range takes a span that fits its events.
-  kReadableLogs = 3,
-  // The state holds API keys. Segments say where their rows stood in the log, which a live tail
-  // needs. Nodes read patterns, facets and spotlight, and times such as `@d in Europe/Berlin`.
-  kKeys = 4,
-  // The state holds saved searches. Nodes know haspattern(), more spellings of `_level`, and its
-  // scale in min and max. The function max passes over text that is no number, and sums over ids
-  // such as 1234e56. patterns reads `body`, and spotlight compares templates.
-  kSavedSearches = 5,
-  // dc counts exactly up to a million values, and nodes know estdc.
-  kExactCounts = 6,
-  // Segments store hexadecimal ids in upper case as bytes, too.
-  kUpperCaseIds = 7,
-  // New rules for an event's host and for joining lines. Word searches also read the fields that
-  // shippers send beside the line.
-  kShipperEvents = 8,
-  // Release 0.10.0. docs/formats/README.md lists what it adds.
-  kLevel9 = 9,
-  // Release 0.11.0, likewise.
-  kLevel10 = 10,
+  kFirst = 1,          // 0.1.0, and every state before its first RaiseFeatureLevel.
+  kLevels = 2,         // 0.2.0
+  kReadableLogs = 3,   // 0.3.0
+  kKeys = 4,           // 0.4.0
+  kSavedSearches = 5,  // 0.5.0
+  kExactCounts = 6,    // 0.6.0 and 0.7.0
+  kUpperCaseIds = 7,   // 0.8.0
+  kShipperEvents = 8,  // 0.9.0
+  kLevel9 = 9,         // 0.10.0
+  kLevel10 = 10,       // 0.11.0
+  kLevel11 = 11,       // 0.12.0
 };
 
-inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kLevel10;
+// The level of the latest release, which is the only one that runs beside this version.
+inline constexpr FeatureLevel kFloorFeatureLevel = FeatureLevel::kLevel10;
+inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kLevel11;
 
 constexpr std::uint32_t number_of(FeatureLevel level) { return static_cast<std::uint32_t>(level); }
 
