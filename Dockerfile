@@ -1,4 +1,4 @@
-# docker build -t lynxdb:0.11.0 .
+# docker build -t lynxdb:0.12.0 .
 # See docs/guide/docker.md.
 
 FROM debian:12 AS build

@@ -14,7 +14,7 @@ x-settings: &settings
   LYNXDB_STORAGE_S3_FORCE_PATH_STYLE: "true"
 
 x-node: &node
-  image: lynxdb:0.11.0
+  image: lynxdb:0.12.0
   pull_policy: never
   read_only: true
   tmpfs: [/tmp]
