@@ -19,7 +19,6 @@ from cluster import Cluster, await_true
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "upgrade"))
 import release  # noqa: E402
-from testbed.old_releases import OldReleaseCluster  # noqa: E402
 
 HANG = 3_600_000
 DEADLINE = 30
@@ -261,7 +260,7 @@ def one_server_reports_a_hung_sync(binary):
 
 
 def leaders_of_the_last_release_take_over(binary):
-    with OldReleaseCluster(binary) as cluster:
+    with c.Cluster(binary) as cluster:
         cluster.binary = release.NEWEST.binary_or_stand_in(binary, cluster.directory)
         start(cluster)
         slow, witness = cluster.metadata_follower(0), cluster.metadata_follower(1)

@@ -8,7 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from testbed import OUTAGE, Cluster, Writers, await_true, check_exact
-from upgrade.release import RELEASES
+from upgrade.release import NEWEST
 
 PAUSE_SECONDS = 0.6  # Enough for a node to let the sender's next request wait.
 
@@ -100,9 +100,8 @@ def test_each_request_of_a_group_gets_its_own_answer(deploy):
 
 
 def test_a_rolling_upgrade_from_the_release(binary, enter):
-    release = RELEASES["34ed11b"]
-    release.build()
-    cluster = enter(Cluster(release.path))
+    NEWEST.build()
+    cluster = enter(Cluster(NEWEST.path))
     cluster.start()
     with Agents(cluster) as agents:
         cluster.binary = binary

@@ -72,6 +72,8 @@ class Guard(unittest.TestCase):
 
 
 class Lint(Project):
+    EXEMPT = "scripts/lint\nsrc/old.h\nsrc/platform/base/feature_level.h\n"
+
     def failing_tools(self, *options):
         result = self.call("scripts/lint", *options)
         self.assertIn("checked ", result.stdout, result.stderr)
@@ -91,11 +93,13 @@ class Lint(Project):
     def setUp(self):
         super().setUp()
         (self.root / "scripts").mkdir()
-        for name in ("scripts/lint", ".clang-tidy", ".clang-format"):
+        (self.root / "src/platform/base").mkdir(parents=True)
+        for name in ("scripts/lint", ".clang-tidy", ".clang-format", "src/platform/base/feature_level.h"):
             shutil.copy(ROOT / name, self.root / name)
         self.write("src/old.h", "int   OldName();\n")
         self.write("old.py", "import os\n")
-        self.write("scripts/unlinted_files.txt", "# Old.\nold.py\nscripts/lint\nsrc/old.h\n")
+        self.write("scripts/unlinted_files.txt", "# Old.\nold.py\n" + self.EXEMPT)
+        self.write("scripts/old_level_files.txt", "")
         self.write("build/release/compile_commands.json", json.dumps(
             [{"file": f"{self.root}/src/new.cc", "command": "clang++-19 -std=c++20 -o new.o -c src/new.cc"}]))
         self.write(".gitignore", "/cache\n/tests/upgrade\n")
@@ -138,7 +142,25 @@ class Lint(Project):
 
         (self.root / "old.py").rename(self.root / "moved.py")
         self.assertIn("lists old.py, which is gone", self.call("scripts/lint").stderr)
-        self.write("scripts/unlinted_files.txt", "moved.py\nscripts/lint\nsrc/old.h\n")
+        self.write("scripts/unlinted_files.txt", "moved.py\n" + self.EXEMPT)
+        self.assertEqual(self.failing_tools(), [])
+
+    def test_only_listed_files_name_a_level_below_the_floor(self):
+        for text, tools in [
+            ("level < base::FeatureLevel::kLevel9", ["feature levels"]),
+            ("level == FeatureLevel::kFirst", ["feature levels"]),
+            ("level < base::FeatureLevel{8}", ["feature levels"]),
+            ("static_cast<FeatureLevel>(3)", ["feature levels"]),
+            ("using enum base::FeatureLevel;", ["feature levels"]),
+            ("level < base::FeatureLevel::kLevel11", []),
+            ("base::FeatureLevel{11} > base::kFloorFeatureLevel", []),
+        ]:
+            self.write("src/old.h", text)
+            self.assertEqual(self.failing_tools(), tools, text)
+
+        self.write("scripts/old_level_files.txt", "src/old.h  # A decoder.\n")
+        self.assertEqual(self.failing_tools(), ["feature levels"])
+        self.write("src/old.h", "FeatureLevel::kKeys")
         self.assertEqual(self.failing_tools(), [])
 
 

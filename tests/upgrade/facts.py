@@ -31,10 +31,10 @@ def is_same(got, expected):
 
 
 def level_of(node):
-    """Its cluster's feature level. Binaries that say none are of the first."""
+    """Its cluster's feature level."""
     status, body = node.request("GET", "/api/v1/cluster/status")
     assert status == 200, (status, body[:300])
-    return json.loads(body)["data"].get("feature_level", 1)
+    return json.loads(body)["data"]["feature_level"]
 
 
 def as_json(event):
@@ -95,7 +95,7 @@ class Facts:
             found[tuple(event[field] for field in fields)].append(event)
         return sorted(found.items(), key=lambda item: [(isinstance(key, str), key) for key in item[0]])
 
-    def questions(self, level):
+    def questions(self):
         """(query, rows)"""
         newest = self.events[::-1]
         yield "stats count", [{"count": len(self.events)}]
@@ -120,10 +120,8 @@ class Facts:
         yield 'search "request 0000" code>=500 | table n, message', [
             {"n": row["n"], "message": row["message"]} for row in newest
             if "request 0000" in row["message"] and row["code"] >= 500]
-        # From level 2 on a text that is no number is not compared with one.
-        fitting = (500, "none") if level == 1 else (500,)
         yield "search size>=100 | stats count by size", [
-            {"size": size, "count": len(rows)} for (size,), rows in self.groups("size") if size in fitting]
+            {"size": size, "count": len(rows)} for (size,), rows in self.groups("size") if size == 500]
         yield "where n % 7 = 3 | sort -ms, n | head 10 | table n, ms", [
             {"n": row["n"], "ms": row["ms"]}
             for row in sorted(self.events, key=lambda row: (-row["ms"], row["n"])) if row["n"] % 7 == 3][:10]
@@ -136,8 +134,8 @@ class Facts:
             {"user": user, "count": count}
             for user, count in sorted(users.items(), key=lambda item: (-item[1], item[0]))[:5]]
 
-    def check(self, nodes, level):
-        for text, expected in self.questions(level):
+    def check(self, nodes):
+        for text, expected in self.questions():
             for node in nodes:
                 got = node.query(f"FROM facts | {text}", 300)
                 assert is_same(got, expected), (

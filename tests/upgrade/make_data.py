@@ -28,8 +28,7 @@ import peer_tls
 import release
 import roles_and_teams
 import views
-from facts import Facts, level_of
-from testbed.old_releases import OldReleaseCluster
+from facts import Facts
 
 DATA = os.path.join(stored.HERE, "data")
 START = 1791849600  # 2026-10-13T00:00:00Z
@@ -167,7 +166,7 @@ class Story:
 
     def write(self, name, directory, server, questions=(), **more):
         """After `directory` was packed: the archive must not know of the questions."""
-        self.facts.check([server], level_of(server))
+        self.facts.check([server])
         with open(os.path.join(DATA, release.NEWEST.name, name + ".json"), "w") as file:
             lines = [json.dumps({"ask": text, "answer": ask(server, text)}, ensure_ascii=False)
                      for text in [*QUESTIONS, *questions]]
@@ -238,7 +237,7 @@ def lengthen_metadata(server, storage):
         done = has_snapshot()
         server.stop()
         server.start(*storage, more=[f"indexes: {{{expire}}}"])
-        server.request("POST", "/api/v1/retention/skip-grace")  # Older releases have no grace period.
+        server.request("POST", "/api/v1/retention/skip-grace")
         c.await_true("indexes that are gone", lambda: b"expired-" not in server.request("GET", "/api/v1/indexes")[1],
                      PATIENCE)
         server.stop()
@@ -315,7 +314,7 @@ def with_backup(binary):
                     has_views=True)
 
 
-class FixedCluster(OldReleaseCluster):
+class FixedCluster(c.Cluster):
     """On addresses of their own: where an archive is opened again, nobody else is met there."""
 
     def machine(self, number):

@@ -1,5 +1,5 @@
-"""A cluster of a released binary that goes over to this one and back, node by node, while clients
-write and ask. Run: node_by_node.py BINARY [--from RELEASE] [--stand-in] [--metadata etcd] [TEST...]"""
+"""A cluster of the latest release that goes over to this one and back, node by node, while clients
+write and ask. Run: node_by_node.py BINARY [--stand-in] [--metadata etcd] [TEST...]"""
 
 import json
 import sys
@@ -10,18 +10,15 @@ import release
 from stored import PATIENCE, Alone, await_flushed
 
 import cluster as c
-import cluster_port
 import peer_tls
 from facts import Facts, level_of
-from testbed.old_releases import OldReleaseCluster
 
-origin = release.NEWEST  # What is upgraded; --from names another one.
 uses_stand_in = False
 scratch = tempfile.TemporaryDirectory(prefix="lynxdb-upgrade-")
 
 
 def old_binary(binary: str) -> str:
-    return (origin.stand_in if uses_stand_in else origin.binary_or_stand_in)(binary, scratch.name)
+    return (release.NEWEST.stand_in if uses_stand_in else release.NEWEST.binary_or_stand_in)(binary, scratch.name)
 
 
 def newest_level(binary: str) -> int:
@@ -110,9 +107,8 @@ class Upgrade:
         self.make_writers = writers
         self.old, self.new = old_binary(binary), binary
         self.level = newest_level(self.old)  # Of the cluster, as it has to be.
-        self.cluster = OldReleaseCluster(self.old, cluster_settings=[f"partition_count: {partitions}"])
+        self.cluster = c.Cluster(self.old, cluster_settings=[f"partition_count: {partitions}"])
         if holds_level:
-            # The first release does not know it, and would refuse it in the file.
             self.cluster.environment["LYNXDB_CLUSTER_FEATURE_LEVEL_MAX"] = str(self.level)
         # Some events are in segments and some in memory at any time.
         self.cluster.storage_settings[1:] = ['flush_idle_timeout: "3s"', 'flush_threshold: "600kb"']
@@ -124,9 +120,7 @@ class Upgrade:
         try:
             self.cluster.start()
             self.await_level()
-            writers = self.make_writers(self.cluster)
-            writers.retry = self.expected_refusals()
-            self.writers = writers.__enter__()
+            self.writers = self.make_writers(self.cluster).__enter__()
             self.readers = Readers(self.cluster, self.writers).__enter__()
             self.check()
         except BaseException:
@@ -143,18 +137,12 @@ class Upgrade:
         finally:
             self.cluster.__exit__(*error)
 
-    def expected_refusals(self):
-        """Real early releases exceed the small flush threshold for a moment, such as after replaying their log."""
-        runs_early_release = release.COMMITS[origin.commit] <= 7 and origin.path in self.runs.values()
-        return c.OUTAGE | c.BACKPRESSURE if runs_early_release else c.OUTAGE
-
     def restart(self, node, binary, wipes=False):
         """Stops it in order and starts `binary` on its data."""
         node.stop(PATIENCE)
         if wipes:
             node.wipe()
         self.cluster.binary = self.runs[node] = binary
-        self.writers.retry = self.expected_refusals()
         node.start()
         self.cluster.await_whole(seconds=PATIENCE)
 
@@ -165,18 +153,17 @@ class Upgrade:
         self.cluster.await_whole(seconds=PATIENCE)
         self.writers.await_more(100, PATIENCE)
         self.facts.add(nodes)
-        self.facts.check(nodes, self.level)
+        self.facts.check(nodes)
         count = c.check_exact(self.writers, nodes)
         self.readers.check()
         levels = [level_of(node) for node in nodes]
         assert levels == [self.level] * len(nodes), f"feature levels {levels} instead of {self.level}"
-        if self.has_tls():
-            peer_tls.check_closed(nodes)
+        peer_tls.check_closed(nodes)
         leader = self.cluster.metadata_leader()
         words = ["new" if self.runs[node] == self.new else "old" for node in nodes]
         print(f"  {', '.join(words)}; {leader.name} leads the metadata: {count} events", flush=True)
 
-    def go_over(self, before_last=lambda: None):
+    def go_over(self):
         """One after the other, so that old nodes lead new ones and new nodes old ones."""
         first = self.cluster.metadata_follower(0)
         self.restart(first, self.new)
@@ -188,55 +175,32 @@ class Upgrade:
         if self.cluster.metadata_leader() is last:
             self.restart(last, self.old)
         self.check()
-        before_last()
         self.restart(last, self.new)
-
-    def has_tls(self):
-        return self.level >= peer_tls.FIRST_LEVEL
-
-    def hold_plain_connection(self):
-        """To an upgraded node, which has to accept it as long as an old one runs."""
-        node = next(node for node in self.cluster.nodes if self.runs[node] == self.new)
-        assert node.status()["tls"] == "pending"
-        connection = cluster_port.connect(node)
-        assert connection
-        self.stranger = threading.Thread(target=cluster_port.hold, args=(connection,), daemon=True)
-        self.stranger.start()
 
     def await_level(self):
         c.await_true(f"feature level {self.level} on all nodes", lambda: all(
             level_of(node) == self.level for node in self.cluster.nodes), PATIENCE)
 
     def rise(self):
-        """Until the cluster has the level of the new nodes, which may be that of the old ones."""
+        """Until the cluster has the level of the new nodes."""
         self.level = newest_level(self.new)
         self.await_level()
-        c.await_true("the switch to TLS", lambda: all(
-            (node.status() or {}).get("tls") == "automatic" for node in self.cluster.nodes), PATIENCE)
-        peer_tls.check_closed(self.cluster.nodes)
 
 
 def goes_over(binary):
-    with Upgrade(binary) as run:
-        if run.has_tls():
-            keys = peer_tls.key_digests(run.cluster.nodes)
-            run.go_over()
-            run.rise()
-            peer_tls.check(run.cluster.nodes, keys)
-        else:
-            run.go_over(before_last=run.hold_plain_connection)
-            run.rise()
-            run.stranger.join(10)
-            assert not run.stranger.is_alive(), "a plain connection has outlived the switch to TLS"
+    with Upgrade(binary, writers=Collectors) as run:
+        keys = peer_tls.key_digests(run.cluster.nodes)
+        run.go_over()
+        run.rise()
+        peer_tls.check(run.cluster.nodes, keys)
         run.check()
 
 
 def replaces_nodes_during_the_upgrade(binary):
-    """Either version joins with an empty disk. The cluster port is open only if the old level has no TLS."""
+    """Either version joins with an empty disk."""
     with Upgrade(binary) as run:
         one, other, _ = run.cluster.nodes
         run.restart(one, run.new, wipes=True)
-        assert one.status()["tls"] == ("automatic" if run.has_tls() else "pending")
         run.check()
         run.restart(other, run.old, wipes=True)
         run.check()
@@ -301,14 +265,6 @@ def goes_back_before_the_last_node_went_over(binary):
         run.check()
 
 
-def a_new_cluster_held_at_level_8_is_no_upgraded_one(binary):
-    """An upgraded store would keep the legacy names of sources."""
-    with c.Cluster(binary, cluster_settings=["partition_count: 3", "feature_level_max: 8"]) as cluster:
-        cluster.start()
-        c.await_true("a line of the log", lambda: any(
-            "the new cluster starts at feature level 8" in node.log_text() for node in cluster.nodes), 10)
-
-
 def one_server_goes_over_and_back(binary):
     """Without a cluster; back as long as the level is held."""
     old = old_binary(binary)
@@ -321,9 +277,9 @@ def one_server_goes_over_and_back(binary):
             server.start('flush_idle_timeout: "500ms"')
             assert level_of(server) == level, level_of(server)
             if facts.events:
-                facts.check([server], level)
+                facts.check([server])
             facts.add([server])
-            facts.check([server], level)
+            facts.check([server])
             await_flushed(server)
             facts.add([server])
             server.stop()
@@ -338,16 +294,11 @@ def one_server_goes_over_and_back(binary):
 
 
 if __name__ == "__main__":
-    if "--from" in sys.argv:
-        at = sys.argv.index("--from")
-        origin = release.RELEASES[sys.argv[at + 1]]
-        del sys.argv[at:at + 2]
     if "--stand-in" in sys.argv:
         uses_stand_in = True
         sys.argv.remove("--stand-in")
     c.run_tests({function.__name__: function for function in [
         one_server_goes_over_and_back,
-        a_new_cluster_held_at_level_8_is_no_upgraded_one,
         goes_over,
         replaces_nodes_during_the_upgrade,
         keeps_256_partitions,

@@ -7,8 +7,6 @@ import stored  # noqa: F401 (puts tests/cluster on the path)
 
 import cluster_port
 
-FIRST_LEVEL = 9
-
 
 def key_file(node):
     return Path(node.directory, "data", "trust", "key.pem")
