@@ -1,5 +1,7 @@
 #include "platform/base/error.h"
 
+#include <algorithm>
+
 namespace lynxdb::base {
 
 std::string_view to_string(ErrorCode code) {
@@ -51,7 +53,17 @@ Error Error::caused_by(ErrorCause why) && {
 
 Error Error::in(std::string_view where) && {
   message.insert(0, std::string(where) + ": ");
+  places_bytes_ += static_cast<std::uint32_t>(where.size() + 2);
   return std::move(*this);
+}
+
+Error Error::at_line(std::size_t number) && {
+  line = static_cast<std::uint32_t>(number);
+  return std::move(*this).in("line " + std::to_string(number));
+}
+
+std::string_view Error::reason() const {
+  return std::string_view(message).substr(std::min<std::size_t>(places_bytes_, message.size()));
 }
 
 Error too_new(std::string_view what) {

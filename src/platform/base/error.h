@@ -2,6 +2,7 @@
 // case, no full stop) and, where there is one, a suggestion (what the user can do).
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -26,13 +27,18 @@ enum class ErrorCode {
 };
 
 // Particular failures that callers act on. Unlike the message, a cause survives rewording and
-// Error::in(). The numbers travel between nodes.
+// Error::in(). The numbers travel between nodes: never reuse one, and treat an unknown one, or none
+// from an older node, as any other failure with that code.
 enum class ErrorCause : std::uint8_t {
   kNone = 0,
   kNotLeader = 1,      // The metadata command was certainly not taken.
   kMissingObject = 2,  // The object store lacks an object that the metadata lists.
   kBatchIdReused = 3,
   kNoTenant = 4,
+  kSilentPeer = 5,            // A cluster cannot form or decide, and some node did not answer.
+  kUntrustedCertificate = 6,  // A server's TLS certificate failed verification.
+  kUnconfirmedWrite = 7,      // A query writes, and the request did not allow that.
+  kDamagedSegment = 8,        // The message names the segment.
 };
 
 // "invalid_argument", "parse", ...
@@ -61,10 +67,20 @@ struct Error {
   std::string message;
   std::string suggestion{};        // May be empty.
   std::optional<TextSpan> span{};  // Of the request's text, when that is where it went wrong.
+  std::uint32_t line = 0;          // Set by at_line(); 0 otherwise.
 
   // The same error seen from one layer up: "segment 42: bad footer checksum".
   Error in(std::string_view where) &&;
+  // The same error at a line of a document, counted from 1: "line 3: unknown key".
+  Error at_line(std::size_t number) &&;
   Error caused_by(ErrorCause why) &&;
+
+  // The message without the places that in() and at_line() put before it, for a caller that names
+  // the place itself. Meaningless once `message` has been edited.
+  std::string_view reason() const;
+
+ private:
+  std::uint32_t places_bytes_ = 0;
 };
 
 // `what` is of a format that only newer versions of LynxDB know: nothing is damaged.
