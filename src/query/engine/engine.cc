@@ -38,7 +38,6 @@ struct RunningQuery::Impl {
     execution.now_ns = options.now_ns;
     execution.threads = options.threads;
     execution.cpu = options.cpu;
-    execution.skips_costly_searches = options.skips_costly_searches;
     if (options.timeout)
       execution.cancellation.set_deadline(std::chrono::steady_clock::now() + *options.timeout);
   }

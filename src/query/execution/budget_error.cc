@@ -5,21 +5,12 @@
 #include "query/execution/interrupted.h"
 
 namespace lynxdb::query {
-namespace {
-
-constexpr std::string_view kTooComplex = "is too complex for a text of";
-
-}  // namespace
 
 Error costly_search(std::size_t pattern_bytes, std::size_t text_bytes) {
   return {ErrorCode::kInvalidArgument,
-          fmt::format("a regular expression of {} bytes {} {} bytes", pattern_bytes, kTooComplex,
-                      text_bytes),
+          fmt::format("a regular expression of {} bytes is too complex for a text of {} bytes",
+                      pattern_bytes, text_bytes),
           "use smaller repeat counts and fewer groups, or shorten the text first"};
-}
-
-bool is_costly_search(const Error& error) {
-  return error.message.find(kTooComplex) != std::string::npos;
 }
 
 Error out_of_memory(const base::MemoryBudget& budget, std::string_view command) {

@@ -14,7 +14,5 @@ Error out_of_memory(const base::MemoryBudget& budget, std::string_view command);
 
 // kInvalidArgument. It does not quote the pattern, which may be part of a role's filter.
 Error costly_search(std::size_t pattern_bytes, std::size_t text_bytes);
-// Also recognises the error of another node.
-bool is_costly_search(const Error& error);
 
 }  // namespace lynxdb::query

@@ -81,8 +81,7 @@ struct Execution {
   std::size_t threads = 1;           // Workers for the parallel part.
   CpuShare* cpu = nullptr;           // Null: they take no turns with those of other queries.
   LookupSession* lookups = nullptr;  // Null while a query is only checked.
-  // See QueryOptions::skip_costly_searches. Whoever adds a filter that must be exact clears it.
-  std::atomic<bool> skips_costly_searches{false};
+};
 };
 
 inline constexpr std::size_t kBatchRows =

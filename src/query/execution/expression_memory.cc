@@ -83,12 +83,6 @@ bool fail_query(Error error) {
   return meter != nullptr;
 }
 
-bool may_skip_costly_search() {
-  if (query_scopes.memory != nullptr) return query_scopes.memory->execution_.skips_costly_searches;
-  const AllocationMeter* const meter = AllocationMeter::current();
-  return meter != nullptr && meter->execution().skips_costly_searches;
-}
-
 const Cancellation& current_cancellation() {
   static const Cancellation kNever;
   if (query_scopes.memory != nullptr) return query_scopes.memory->execution_.cancellation;

@@ -42,7 +42,6 @@ class ExpressionMemory {
   friend bool interrupted_now();
   friend bool interrupted_before(std::size_t steps);
   friend bool fail_query(Error error);
-  friend bool may_skip_costly_search();
   friend const Cancellation& current_cancellation();
   friend bool fits_as_value(std::size_t bytes);
   bool take(std::size_t bytes);

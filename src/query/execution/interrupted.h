@@ -20,9 +20,6 @@ bool interrupted_before(std::size_t steps);
 // Ends the query that this thread works for with `error`. False if there is none.
 bool fail_query(Error error);
 
-// Whether the query that this thread works for goes on without a search that is too costly.
-bool may_skip_costly_search();
-
 // Of the query of this thread's scope; without one it never says stop.
 const Cancellation& current_cancellation();
 

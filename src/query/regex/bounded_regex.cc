@@ -130,7 +130,6 @@ bool BoundedRegex::find(std::string_view text, std::span<std::string_view> group
                         std::size_t start) const {
   const Outcome outcome = search(text, groups, start);
   if (outcome != Outcome::kTooCostly) return outcome == Outcome::kMatch;
-  if (may_skip_costly_search()) return false;
   return !fail_query(costly_search(pattern().size(), text.size())) && run(text, groups, start);
 }
 

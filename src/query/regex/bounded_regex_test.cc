@@ -91,14 +91,6 @@ TEST_F(CostlySearch, FailsTheQueryWhereNoErrorCanBeReturned) {
   EXPECT_THAT(scope.check("where").error().message, HasSubstr("too complex"));
 }
 
-TEST_F(CostlySearch, FindsNothingInAQueryThatSkipsIt) {
-  execution.skips_costly_searches = true;
-  ExpressionMemory scope(execution);
-  EXPECT_FALSE(regex->find(text));
-  EXPECT_TRUE(regex->find("abx"));
-  EXPECT_TRUE(scope.check("where").has_value());
-}
-
 TEST_F(CostlySearch, RunsToItsEndOutsideAQuery) {
   text[6000] = 'x';
   EXPECT_FALSE(regex->try_find(text).has_value());

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "query/engine/plan/delete_filter.h"
-#include "query/execution/spill.h"
 #include "query/scan/unit_filter.h"
 #include "query/scan/unit_ranges.h"
 #include "query/scan/unit_reader.h"
@@ -62,13 +61,6 @@ Result<> DeleteMatcher::keep_matches(const Unit& unit, query::Execution& executi
       lies_beyond_window(footer, *below_ends_.window) || skip_row_group(footer, group, request_)) {
     mask.keep_stretch(0, 0);
     return {};
-  }
-  if (execution.skips_costly_searches) {
-    // A skipped search could bring a deleted event back.
-    query::Execution exact(execution.memory.limit_bytes(), execution.spill, &execution.cancellation,
-                           &execution.memory);
-    exact.cpu = execution.cpu;
-    return keep_matches(unit, exact, mask);
   }
   // A reader of its own, because the query's may hold only parts of texts.
   static const storage::ReadView no_view(nullptr, {}, {}, {0, {}}, nullptr);

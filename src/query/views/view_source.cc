@@ -143,8 +143,6 @@ class ViewSource final : public query::Source {
         continue;
       if (auto filter = TRY(KeyFilter::make(*layout_, entry.filter)))
         key_filters_.push_back(*std::move(filter));
-      // A skipped search could bring a deleted group back.
-      if (!key_filters_.empty()) execution_.skips_costly_searches = false;
       for (std::size_t i = 0; i < layout_->keys.size(); ++i) stored_fields_.insert(key_field(i));
       execution_.hints.add(fmt::format(
           "view '{}' is being corrected after a delete, and may still count deleted events",

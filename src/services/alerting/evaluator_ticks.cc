@@ -108,7 +108,6 @@ Result<> Evaluator::try_evaluate(const Job& job, bool is_slow) {
   if (takes_turns) runner.options.cpu = &cpu;
   const Steady::time_point began = Steady::now();
   TickResult result = TRY(reader_.read_tick(*view, runner, rule, request));
-  result.rows.skipped_lines |= runner.has_skipped_searches;
   const Steady::duration took = Steady::now() - began;
   const base::MutexLock lock(mutex_);
   counters_.evaluation_time += took;
@@ -128,10 +127,9 @@ void Evaluator::apply(RuleSlot& slot, std::int64_t tick_ns, TickResult result) {
         {.event = "gap", .detail = "a partition was recovered without its last events"});
   if (result.rows.skipped_lines) ++counters_.skipped_samples;
   if (result.rows.skipped_lines && !slot.skips_samples)
-    step.history.push_back(
-        {.event = "gap",
-         .detail = "some lines were not counted because they have __error__ or are too long for a "
-                   "regular expression; `lynxdb alerts test` gives the details"});
+    step.history.push_back({.event = "gap",
+                            .detail = "some lines were not counted because they have __error__; "
+                                      "`lynxdb alerts test` gives the details"});
   slot.skips_samples = result.rows.skipped_lines;
   if (!step.rule.is_event_rule()) note_late_events(step, tick_ns, result.late_times);
   state.late_events += result.too_late;

@@ -9,7 +9,6 @@
 
 #include "query/engine/engine.h"
 #include "query/engine/parse_query.h"
-#include "query/execution/budget_error.h"
 #include "query/logql/labels/labels.h"
 #include "services/alerts/evidence.h"
 #include "services/alerts/logql_rule.h"
@@ -243,26 +242,15 @@ Result<> Runner::run(const Scan& scan, const RowVisitor& visit) const {
   bounded.from_ns = scan.from_ns;
   bounded.to_ns = scan.to_ns;
   const auto tree = std::make_shared<const spl2::Query>(std::get<spl2::Query>(std::move(parsed)));
-  bool has_visited = false;
-  const auto attempt = [&]() -> Result<> {
-    const auto running = TRY(query::start(
-        tree, bounded,
-        [&](const auto& names, query::ScanRequest request, query::Execution& execution) {
-          request.window = scan.log;
-          return open(names, request, execution);
-        }));
-    while (const std::optional<EventBatch> batch = TRY(running->next())) {
-      has_visited |= batch->rows() > 0;
-      for (std::size_t row = 0; row < batch->rows(); ++row) visit(*batch, row);
-    }
-    return {};
-  };
-  Result<> exact = attempt();
-  if (exact || !may_skip_lines || has_visited || !query::is_costly_search(exact.error()))
-    return exact;
-  bounded.skip_costly_searches();
-  has_skipped_searches = true;
-  return attempt();
+  const auto running = TRY(
+      query::start(tree, bounded,
+                   [&](const auto& names, query::ScanRequest request, query::Execution& execution) {
+                     request.window = scan.log;
+                     return open(names, request, execution);
+                   }));
+  while (const std::optional<EventBatch> batch = TRY(running->next()))
+    for (std::size_t row = 0; row < batch->rows(); ++row) visit(*batch, row);
+  return {};
 }
 
 Result<Rows> read_window(const Runner& runner, const Rule& rule, std::int64_t tick_ns,

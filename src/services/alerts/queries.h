@@ -30,10 +30,7 @@ struct Runner {
   spl2::ParseOptions parsing{};
   query::QueryOptions options{};
   query::OpenSource open{};
-  // See run_window(). It also lets run() skip regular expressions that are too costly for an event.
-  // A test of a rule reports these errors instead.
-  bool may_skip_lines = false;
-  mutable bool has_skipped_searches = false;
+  bool may_skip_lines = false;  // See run_window(). A test of a rule reports the error instead.
 
   using RowVisitor = std::function<void(const event::EventBatch& batch, std::size_t row)>;
   Result<> run(const Scan& scan, const RowVisitor& visit) const;

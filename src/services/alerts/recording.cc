@@ -71,8 +71,7 @@ class SeriesCollector {
     if (values_.empty() && skipped_ > 0)
       return Error{ErrorCode::kInvalidArgument, "a value of the result is not a number",
                    "convert it with tonumber()"};
-    return TickSamples{std::move(values_),
-                       skipped_ + (skipped_lines || runner.has_skipped_searches ? 1 : 0)};
+    return TickSamples{std::move(values_), skipped_ + (skipped_lines ? 1 : 0)};
   }
 
   // The keys that split a series, being empty in one row and missing in another.

@@ -1,17 +1,17 @@
 #include "services/materializer/event_scans.h"
 
+#include <functional>
 #include <utility>
 
 #include "platform/base/runtime.h"
 #include "query/engine/shard.h"
-#include "query/execution/budget_error.h"
 
 namespace lynxdb::materializer {
 namespace {
 
-Result<> scan_once(const std::shared_ptr<queries::QueryView>& events, query::QueryOptions options,
-                   const views::Layout& root, const views::EventScan& scan,
-                   const views::TakeGroups& take) {
+Result<> scan_pinned_events(const std::shared_ptr<queries::QueryView>& events,
+                            query::QueryOptions options, const views::Layout& root,
+                            const views::EventScan& scan, const views::TakeGroups& take) {
   std::vector<spl2::SourceName> indexes;
   for (const std::string& index : events->indexes())
     if (root.reads(index)) indexes.push_back({.name = index, .span = {}});
@@ -29,7 +29,7 @@ Result<> scan_once(const std::shared_ptr<queries::QueryView>& events, query::Que
                         query::Execution& execution) {
     request.window = scan.window;
     request.level = shard.level;
-    if (!options.skips_costly_searches) request.shard_text = shard.shard_text;
+    request.shard_text = shard.shard_text;
     request.query_from_ns = options.from_ns;
     request.query_to_ns = options.to_ns;
     return events->open(indexes, request, execution);
@@ -43,43 +43,27 @@ Result<> scan_once(const std::shared_ptr<queries::QueryView>& events, query::Que
   return taken;
 }
 
-Result<> scan_pinned_events(const std::shared_ptr<queries::QueryView>& events,
-                            query::QueryOptions options, const SkippedSearches& skipped,
-                            const views::Layout& root, const views::EventScan& scan,
-                            const views::TakeGroups& take) {
-  // Groups are taken only after all events were read, so a failed scan has given none.
-  Result<> exact = scan_once(events, options, root, scan, take);
-  if (exact || !query::is_costly_search(exact.error())) return exact;
-  options.skip_costly_searches();
-  TRY(scan_once(events, std::move(options), root, scan, take));
-  if (skipped) skipped(root, exact.error());
-  return {};
-}
-
 Result<> scan_view_events(queries::EventReader& reader, query::QueryOptions options,
-                          const SkippedSearches& skipped, const views::Layout& root,
-                          const views::EventScan& scan, const views::TakeGroups& take) {
+                          const views::Layout& root, const views::EventScan& scan,
+                          const views::TakeGroups& take) {
   queries::ViewOptions wanted{.wanted_from = scan.window.from,
                               .hidden = &scan.hidden,
                               .includes_expired = scan.includes_expired,
                               .border = scan.border};
   if (options.timeout) wanted.deadline = base::steady_now() + *options.timeout;
   const std::shared_ptr<queries::QueryView> events = TRY(reader.view_with(wanted));
-  return scan_pinned_events(events, std::move(options), skipped, root, scan, take);
+  return scan_pinned_events(events, std::move(options), root, scan, take);
 }
 
 }  // namespace
 
-views::ScanEvents event_scans(queries::EventReader& reader, query::QueryOptions options,
-                              SkippedSearches skipped) {
-  return std::bind_front(scan_view_events, std::ref(reader), std::move(options),
-                         std::move(skipped));
+views::ScanEvents event_scans(queries::EventReader& reader, query::QueryOptions options) {
+  return std::bind_front(scan_view_events, std::ref(reader), std::move(options));
 }
 
-views::ScanEvents scans_of(std::shared_ptr<queries::QueryView> events, query::QueryOptions options,
-                           SkippedSearches skipped) {
-  return std::bind_front(scan_pinned_events, std::move(events), std::move(options),
-                         std::move(skipped));
+views::ScanEvents scans_of(std::shared_ptr<queries::QueryView> events,
+                           query::QueryOptions options) {
+  return std::bind_front(scan_pinned_events, std::move(events), std::move(options));
 }
 
 }  // namespace lynxdb::materializer

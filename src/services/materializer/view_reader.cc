@@ -12,12 +12,6 @@
 namespace lynxdb::materializer {
 namespace {
 
-SkippedSearches as_hint(query::Hints& hints) {
-  return [&hints](const views::Layout& /*root*/, const Error& first) {
-    hints.add("the view treats some events as not matching, because " + first.message);
-  };
-}
-
 class EventsAndViews final : public queries::QueryView {
  public:
   EventsAndViews(std::shared_ptr<queries::QueryView> events, queries::QueryService& queries,
@@ -38,11 +32,10 @@ class EventsAndViews final : public queries::QueryView {
       execution.hints.add(fmt::format("'{0}' is a view; FROM {0}* reads the index of that name",
                                       names.front().name));
     const query::QueryOptions options = options_within(execution);
-    return open_pinned_view(
-        queries_.reader(), options,
-        {*state(), found->view, found->layout, log_end(), now_.earliest_ns(), segments_,
-         event_scans(queries_.reader(), options, as_hint(execution.hints))},
-        request, execution);
+    return open_pinned_view(queries_.reader(), options,
+                            {*state(), found->view, found->layout, log_end(), now_.earliest_ns(),
+                             segments_, event_scans(queries_.reader(), options)},
+                            request, execution);
   }
 
   std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
@@ -124,7 +117,7 @@ Result<query::SourcePtr> open_pinned_view(queries::EventReader& reader,
                     read.view.name));
     return views::open_view_source(read, request, execution);
   }
-  const views::ScanEvents unstored = scans_of(pinned->events, options, as_hint(execution.hints));
+  const views::ScanEvents unstored = scans_of(pinned->events, options);
   const auto events = [&](const views::Layout& root, const views::EventScan& scan,
                           const views::TakeGroups& take) {
     return (scan.includes_expired ? unstored : read.events)(root, scan, take);

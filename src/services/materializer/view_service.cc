@@ -17,12 +17,6 @@ namespace {
 constexpr std::uint64_t kSampledEvents = 1'000'000;
 constexpr std::chrono::seconds kSampleTimeout{5};
 
-void log_skipped_searches(const base::Log& log, const views::Layout& root, const Error& first) {
-  log(base::Severity::kWarning,
-      fmt::format("a view treats some events as not matching, because {}; its query is {:.200}",
-                  first.message, root.shard_text));
-}
-
 }  // namespace
 
 ViewService::ViewService(Parts parts) : parts_(std::move(parts)) {}
@@ -47,8 +41,7 @@ void ViewService::start() {
     problem_check_ =
         parts_.problems->add_scoped(std::bind_front(&ViewService::report_problems, this));
   const auto events = [this](const auto&... arguments) {
-    return event_scans(parts_.queries.reader(), scan_options(),
-                       std::bind_front(log_skipped_searches, parts_.log))(arguments...);
+    return event_scans(parts_.queries.reader(), scan_options())(arguments...);
   };
   const std::size_t memory_bytes = parts_.queries.limits().memory_bytes_max;
   // A part that is too large to read back would fail every later step.

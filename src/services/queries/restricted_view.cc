@@ -37,11 +37,6 @@ std::string source_filter(std::span<const std::string> patterns) {
   return "| where match(_source, " + exact_names_regex(patterns) + ")";
 }
 
-// `=~` and `!~` are the only regular expressions of a search.
-bool may_filter_by_regex(const auth::RolePtr& role) {
-  return role->where.find('~') != std::string::npos;
-}
-
 // What the caller's roles show of these indexes, each of which it may read. One role that covers
 // them all gives just its own `where`, so that the scan is the same as with a typed filter.
 std::vector<query::ScanGrant> scan_grants(const auth::Rights& rights,
@@ -107,9 +102,6 @@ class RestrictedView final : public QueryView {
       return view_->open(allowed, scan, execution);
     };
     if (!caller_.is_bound()) return open(request);
-    // Behind NOT, a skipped search would show an event that the role hides.
-    if (std::ranges::any_of(caller_.rights().grants(), may_filter_by_regex))
-      execution.skips_costly_searches = false;
     const auto open_visible = [&]() -> Result<query::SourcePtr> {
       const auto is_whole = [this](const spl2::SourceName& index) {
         return caller_.sees_whole(index.name);

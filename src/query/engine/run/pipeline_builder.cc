@@ -328,8 +328,6 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
   request_attached_values(plan, searches_other_scans_);
   request_view_states(plan);
   if (options_.describes_shards) describe_shard(plan, options_);
-  // Other nodes get no filters then, and would count events that do not pass.
-  if (options_.skips_costly_searches && plan.scan.rows_wanted == 0) plan.scan.passing_wanted = 0;
   // A reading may have a filter that other nodes are not told of.
   if (options_.describes_shards && !is_reading_) describe_limit(plan);
   // Fields that are read behind each command: what subsearches must deliver.

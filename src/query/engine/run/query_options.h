@@ -52,15 +52,6 @@ struct QueryOptions {
   // the same events and fields.
   ResultCache* result_cache = nullptr;
   std::function<std::string()> cache_scope{};
-  bool skips_costly_searches = false;
-
-  // Lets a regular expression that is too costly for a text find nothing, instead of failing the
-  // query. Other nodes and the cache know no such mode, so the query then does all its work itself.
-  void skip_costly_searches() {
-    skips_costly_searches = true;
-    describes_shards = false;
-    result_cache = nullptr;
-  }
 };
 
 // Opens what a pipeline reads (never CTEs: the engine runs those itself). Called once per pipeline
