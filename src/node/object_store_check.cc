@@ -26,9 +26,7 @@ constexpr const char* kAdvice = "check the `storage` settings and the network";
 
 // Without the name of that object, which says nothing to anybody.
 Error for_people(Error error) {
-  const std::string what = std::string(kObject) + ": ";
-  if (const std::size_t at = error.message.find(what); at != std::string::npos)
-    error.message.erase(0, at + what.size());
+  error.message = std::string(error.reason());
   if (error.suggestion.empty()) error.suggestion = kAdvice;
   return error;
 }

@@ -102,6 +102,7 @@ Result<FormingDecision> decide_forming(const Introduction& own,
     return decision;
   }
   const std::size_t majority = answers.size() / 2 + 1;
+  if (!silent.empty()) decision.cause = ErrorCause::kSilentPeer;
   if (!own.cluster_id.empty()) {
     decision.why = "its Raft files are gone: waiting for a node of cluster " + own.cluster_id +
                    "; if most nodes have lost their metadata, see `lynxdb cluster recover`";

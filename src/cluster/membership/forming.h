@@ -42,7 +42,8 @@ Result<> check_no_twin(const Introduction& own, const SeedAnswer& answer);
 struct FormingDecision {
   enum class Kind : std::uint8_t { kWait, kFound, kJoin };
   Kind kind = Kind::kWait;
-  std::string why;  // For the log.
+  std::string why;                       // For the log.
+  ErrorCause cause = ErrorCause::kNone;  // Of the wait.
   // This node's place among the founders' seeds; kNobody when it is none of them, or when those it
   // joins have another list, in which the place is somebody else's.
   raft::NodeId founder;

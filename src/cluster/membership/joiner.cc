@@ -89,16 +89,17 @@ void Joiner::form() {
   auto decision = decide_forming(host_.introduction(), answers);
   if (!decision) return host_.give_up(decision.error());
   if (!unusable_.empty() && decision->kind != FormingDecision::Kind::kJoin)
-    return host_.note(why_not_admitted(answers));
+    return host_.note(why_not_admitted(answers), ErrorCause::kNone);
   Result<> done;
   switch (decision->kind) {
     case FormingDecision::Kind::kWait:
-      return host_.note(decision->why);
+      return host_.note(decision->why, decision->cause);
     case FormingDecision::Kind::kFound:
       for (const SeedAnswer& answer : answers)
         if (!answer.introduction && options_.may_be_member(answer.address))
           return host_.note("waiting for seeds: " + answer.address +
-                            " is running, but there is no TLS connection to it yet");
+                                " is running, but there is no TLS connection to it yet",
+                            ErrorCause::kNone);
       done = found_group(*decision);
       break;
     case FormingDecision::Kind::kJoin:
@@ -107,8 +108,9 @@ void Joiner::form() {
   }
   if (done) return;
   const Error& error = done.error();
-  if (is_not_leader(error)) return host_.note(why_not_admitted(answers));
-  host_.note(error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion));
+  if (is_not_leader(error)) return host_.note(why_not_admitted(answers), ErrorCause::kNone);
+  host_.note(error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion),
+             error.cause);
 }
 
 Result<> Joiner::found_group(const FormingDecision& decision) {

@@ -38,8 +38,9 @@ class Joiner {
     virtual std::vector<SeedAnswer> ask_seeds() = 0;
     virtual Result<> remember_cluster(const std::string& cluster_id) = 0;
     virtual void adopt(raft::NodeId raft_id, std::shared_ptr<RaftGroup> group) = 0;
-    virtual void note(const std::string& why) = 0;  // Why there is no group yet.
-    virtual void give_up(const Error& error) = 0;   // Also called on the group's threads.
+    // Why there is no group yet.
+    virtual void note(const std::string& why, ErrorCause cause) = 0;
+    virtual void give_up(const Error& error) = 0;  // Also called on the group's threads.
   };
   Joiner(Host& host, io::FileSystem& files, const RaftMetadataOptions& options, PeerLinks& links,
          MemberAddresses& addresses)

@@ -197,13 +197,13 @@ Result<metadata::StatePtr> RaftMetadata::wait_formed(Deadline deadline) {
       const base::MutexLock lock(mutex_);
       if (given_up_) return *given_up_;
       if (stopping_) return Error{ErrorCode::kCancelled, "this node is stopping"};
-      if (is_late && group == nullptr) return no_group(waiting_for_);
+      if (is_late && group == nullptr) return no_group(waiting_for_).caused_by(waiting_cause_);
     }
     if (group == nullptr) {
       (void)pause(kLeaderPause);
       continue;
     }
-    if (is_late) return Error{ErrorCode::kUnavailable, what_is_missing(*group)};
+    if (is_late) return what_is_missing(*group);
     auto state = group->wait_beyond(seen, std::min(deadline, in(milliseconds(100))));
     seen = state->version;
     if (!state->cluster_id.empty() && group->view().members.is_member(raft_id())) return state;

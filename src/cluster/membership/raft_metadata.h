@@ -148,7 +148,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers, priva
   std::vector<SeedAnswer> ask_seeds() override { return ask(seeds_); }
   Result<> remember_cluster(const std::string& cluster_id) override EXCLUDES(mutex_);
   void adopt(raft::NodeId raft_id, std::shared_ptr<RaftGroup> group) override EXCLUDES(mutex_);
-  void note(const std::string& why) override EXCLUDES(mutex_);
+  void note(const std::string& why, ErrorCause cause) override EXCLUDES(mutex_);
   void give_up(const Error& error) override EXCLUDES(mutex_);
 
   // --- The tending thread ------------------------------------------------------------------------
@@ -165,7 +165,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers, priva
     std::string text;
   };
   Majority find_majority(const RaftGroup& group) const;
-  std::string what_is_missing(const RaftGroup& group) const;
+  Error what_is_missing(const RaftGroup& group) const;
   void meet(const std::vector<raft::NodeId>& others, const std::vector<SeedAnswer>& answers);
   void meet_unknown_members(const std::vector<SeedAnswer>& answers);
   void create_cluster(RaftGroup& group, const metadata::State& state);
@@ -196,6 +196,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers, priva
   raft::NodeId raft_id_ GUARDED_BY(mutex_);
   std::shared_ptr<RaftGroup> group_ GUARDED_BY(mutex_);
   std::string waiting_for_ GUARDED_BY(mutex_);
+  ErrorCause waiting_cause_ GUARDED_BY(mutex_) = ErrorCause::kNone;
   std::optional<Error> given_up_ GUARDED_BY(mutex_);
   // The last Raft message of each member that is_silent() was asked about.
   std::map<raft::NodeId, std::chrono::steady_clock::time_point> heard_at_ GUARDED_BY(mutex_);

@@ -97,18 +97,23 @@ RaftMetadata::Majority RaftMetadata::find_majority(const RaftGroup& group) const
 }
 
 // Why a member that has begun does not go on.
-std::string RaftMetadata::what_is_missing(const RaftGroup& group) const {
+Error RaftMetadata::what_is_missing(const RaftGroup& group) const {
+  const auto waiting = [](std::string why) {
+    return Error{ErrorCode::kUnavailable, std::move(why)};
+  };
   const std::string leader = leader_address();
   if (!leader.empty() && group.state()->cluster_id.empty())
-    return "waiting for the node at " + leader + " to create the cluster";
+    return waiting("waiting for the node at " + leader + " to create the cluster");
   if (const auto known = problem(); known && !known->suggestion.empty())
-    return known->message + "; " + known->suggestion;
-  if (!leader.empty()) return "catching up with the metadata of the leader at " + leader;
-  if (group.view().members.voters.empty()) return "waiting to hear from the metadata leader";
+    return waiting(known->message + "; " + known->suggestion).caused_by(known->cause);
+  if (!leader.empty()) return waiting("catching up with the metadata of the leader at " + leader);
+  if (group.view().members.voters.empty())
+    return waiting("waiting to hear from the metadata leader");
   const Majority majority = find_majority(group);
   if (majority.is_there)
-    return "enough nodes are running: waiting for them to elect a metadata leader";
-  return "waiting for the other nodes of its cluster: " + majority.text;
+    return waiting("enough nodes are running: waiting for them to elect a metadata leader");
+  return waiting("waiting for the other nodes of its cluster: " + majority.text)
+      .caused_by(ErrorCause::kSilentPeer);
 }
 
 std::optional<Error> RaftMetadata::problem() const {

@@ -234,9 +234,10 @@ void RaftMetadata::note_leader(const RaftView& view) {
   quorum_problem_.reset();
 }
 
-void RaftMetadata::note(const std::string& why) {
+void RaftMetadata::note(const std::string& why, ErrorCause cause) {
   {
     const base::MutexLock lock(mutex_);
+    waiting_cause_ = cause;
     if (waiting_for_ == why) return;
     waiting_for_ = why;
   }

@@ -73,7 +73,7 @@ Result<> Membership::start(Options options) {
 }
 
 // Whoever founds the cluster looks first at what the object store holds, and the others wait.
-server::StartStage Membership::forming_stage(std::string why) const {
+server::StartStage Membership::forming_stage(const Error& obstacle) const {
   const AutomaticTls::Admission admission = automatic_tls_ == nullptr
                                                 ? AutomaticTls::Admission{.is_published = true}
                                                 : automatic_tls_->admission();
@@ -87,8 +87,9 @@ server::StartStage Membership::forming_stage(std::string why) const {
                                   objects_check_.name(), error.message,
                                   error.suggestion.empty() ? "" : "; ", error.suggestion)};
   }
+  std::string why = obstacle.message;
   if (!admission.obstacle.empty()) why += "; " + admission.obstacle;
-  if (tls_ == nullptr && !config_.cluster.auto_tls && why.find("no answer") != std::string::npos)
+  if (tls_ == nullptr && !config_.cluster.auto_tls && obstacle.cause == ErrorCause::kSilentPeer)
     why += "; cluster.tls.auto is false here, so nodes that use TLS will not answer";
   if (!silence) return {.waits_for = "cluster", .reason = std::move(why)};
   return {.waits_for = "object_store",
@@ -132,7 +133,7 @@ Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_st
   while (true) {
     auto state = await_admission();
     if (state || state.error().code != ErrorCode::kUnavailable) return state;
-    const server::StartStage stage = forming_stage(state.error().message);
+    const server::StartStage stage = forming_stage(state.error());
     waits(stage);
     if (must_stop()) return Error{ErrorCode::kCancelled, "stopped while waiting for its cluster"};
     if (base::steady_now() < report) continue;

@@ -71,8 +71,8 @@ class Membership {
   Result<> start(Options options);
   // Waits a moment. Errors: as form(), and kUnavailable if it has to wait longer.
   Result<metadata::StatePtr> await_admission();
-  // Of a node whose cluster is not there because of `why`.
-  server::StartStage forming_stage(std::string why) const;
+  // Of a node whose cluster is not there because of `obstacle`.
+  server::StartStage forming_stage(const Error& obstacle) const;
 
   const config::ServerConfig& config_;
   const Environment& environment_;

@@ -21,7 +21,8 @@ std::vector<server::ClusterProblem> reported_problems(const ClusterView& view) {
                      .since_ns = problem.since_ns,
                      .message = is_shared ? problem.message : node + ": " + problem.message,
                      .advice = problem.advice,
-                     .blocks_restart = problem.blocks_restart});
+                     .blocks_restart = problem.blocks_restart,
+                     .report = is_shared ? "" : problem.message});
     }
   };
   add(view.own_name, view.own_problems);
@@ -38,12 +39,11 @@ std::string joined_messages(const std::vector<server::ClusterProblem>& problems)
   };
   std::vector<Clause> clauses;
   for (const server::ClusterProblem& problem : problems) {
-    const std::string prefix = problem.node + ": ";
-    if (!problem.message.starts_with(prefix)) {
+    if (problem.report.empty()) {
       clauses.push_back({"", problem.message});
       continue;
     }
-    const std::string_view text = std::string_view(problem.message).substr(prefix.size());
+    const std::string_view text = problem.report;
     const auto same = std::ranges::find(clauses, text, &Clause::text);
     if (same == clauses.end() || same->nodes.empty()) {
       clauses.push_back({problem.node, text});

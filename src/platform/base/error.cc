@@ -53,17 +53,19 @@ Error Error::caused_by(ErrorCause why) && {
 
 Error Error::in(std::string_view where) && {
   message.insert(0, std::string(where) + ": ");
-  places_bytes_ += static_cast<std::uint32_t>(where.size() + 2);
+  place_bytes_ = static_cast<std::uint32_t>(where.size() + 2);
+  line = 0;
   return std::move(*this);
 }
 
 Error Error::at_line(std::size_t number) && {
-  line = static_cast<std::uint32_t>(number);
-  return std::move(*this).in("line " + std::to_string(number));
+  Error placed = std::move(*this).in("line " + std::to_string(number));
+  placed.line = static_cast<std::uint32_t>(number);
+  return placed;
 }
 
 std::string_view Error::reason() const {
-  return std::string_view(message).substr(std::min<std::size_t>(places_bytes_, message.size()));
+  return std::string_view(message).substr(std::min<std::size_t>(place_bytes_, message.size()));
 }
 
 Error too_new(std::string_view what) {

@@ -39,6 +39,7 @@ enum class ErrorCause : std::uint8_t {
   kUntrustedCertificate = 6,  // A server's TLS certificate failed verification.
   kUnconfirmedWrite = 7,      // A query writes, and the request did not allow that.
   kDamagedSegment = 8,        // The message names the segment.
+  kNoQuorum = 9,              // Too few voters still have the metadata.
 };
 
 // "invalid_argument", "parse", ...
@@ -67,7 +68,7 @@ struct Error {
   std::string message;
   std::string suggestion{};        // May be empty.
   std::optional<TextSpan> span{};  // Of the request's text, when that is where it went wrong.
-  std::uint32_t line = 0;          // Set by at_line(); 0 otherwise.
+  std::uint32_t line = 0;          // Of at_line(), unless in() came after it.
 
   // The same error seen from one layer up: "segment 42: bad footer checksum".
   Error in(std::string_view where) &&;
@@ -75,12 +76,12 @@ struct Error {
   Error at_line(std::size_t number) &&;
   Error caused_by(ErrorCause why) &&;
 
-  // The message without the places that in() and at_line() put before it, for a caller that names
-  // the place itself. Meaningless once `message` has been edited.
+  // The message as it was before the latest in() or at_line(), for a caller that names the place
+  // itself. Meaningless once `message` has been edited.
   std::string_view reason() const;
 
  private:
-  std::uint32_t places_bytes_ = 0;
+  std::uint32_t place_bytes_ = 0;
 };
 
 // `what` is of a format that only newer versions of LynxDB know: nothing is damaged.

@@ -58,6 +58,22 @@ TEST(Result, EachLayerAddsWhere) {
   EXPECT_EQ(std::move(error).in("segment 42").message, "segment 42: bad footer checksum");
 }
 
+TEST(Error, KeepsItsLineAndItsReasonApartFromTheMessage) {
+  const Error plain{ErrorCode::kParse, "line 9: looks like a place"};
+  EXPECT_EQ(plain.line, 0U);
+  EXPECT_EQ(plain.reason(), plain.message);
+
+  const Error placed = Error(plain).at_line(3);
+  EXPECT_EQ(placed.message, "line 3: line 9: looks like a place");
+  EXPECT_EQ(placed.line, 3U);
+  EXPECT_EQ(placed.reason(), plain.message);
+
+  // The line is one of another document than the caller's.
+  const Error wrapped = Error(placed).in("macro 'a: b'");
+  EXPECT_EQ(wrapped.line, 0U);
+  EXPECT_EQ(wrapped.reason(), placed.message);
+}
+
 TEST(Result, ACauseSurvivesAddedContext) {
   Error error{ErrorCode::kUnavailable, "ask elsewhere"};
   EXPECT_EQ(error.cause, ErrorCause::kNone);

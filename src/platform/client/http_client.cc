@@ -85,11 +85,17 @@ struct HttpClient::Transfer {
     if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
       return {ErrorCode::kUnavailable, server + " presents a different certificate than at login",
               "if you know that it was replaced, run lynxdb logout --server URL and log in again"};
-    const bool untrusted = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_ISSUER_ERROR;
-    return {ErrorCode::kUnavailable, "cannot reach " + server + ": " + why,
-            untrusted ? "if you know the server, accept its certificate once with `lynxdb login`, "
-                        "or pass --tls-skip-verify"
-                      : "is the server running? specify another one with --server URL"};
+    Error unreached{ErrorCode::kUnavailable, "cannot reach " + server + ": " + why,
+                    "is the server running? specify another one with --server URL"};
+    const bool is_rejected =
+        code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_ISSUER_ERROR;
+    if (is_rejected)
+      unreached.suggestion =
+          "if you know the server, accept its certificate once with `lynxdb login`, or pass "
+          "--tls-skip-verify";
+    if (is_rejected || code == CURLE_SSL_CACERT_BADFILE)
+      unreached.cause = ErrorCause::kUntrustedCertificate;
+    return unreached;
   }
 };
 

@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "platform/base/utf8.h"
-#include "platform/config/yaml_mistakes.h"
 
 namespace lynxdb::config {
 namespace {
@@ -111,10 +110,9 @@ Result<std::vector<YamlSetting>> parse_settings(const std::string& path, const s
     if (!root.IsMap()) return wrong(path, 1, "expected `key: value` lines");
     TRY(Flattener(path, settings).add_map(root, "", 0));
   } catch (const YAML::Exception& e) {
-    const int line = e.mark.line;
-    Error error = wrong(path, line < 0 ? 1 : static_cast<std::size_t>(line) + 1, e.msg);
-    error.suggestion = yaml_syntax_remedy(e.msg);
-    return error;
+    return wrong(path, static_cast<std::size_t>(std::max(e.mark.line, 0)) + 1,
+                 "invalid YAML: " + e.msg + " (column " +
+                     std::to_string(std::max(e.mark.column, 0) + 1) + ")");
   }
   return settings;
 }
@@ -125,13 +123,8 @@ Result<> read_yaml_settings(const std::string& path,
                             const std::function<Result<>(const YamlSetting&)>& add) {
   const std::string text = TRY(read_file(path));
   TRY(check_utf8(path, text));
-  const auto add_all = [&]() -> Result<> {
-    for (const YamlSetting& setting : TRY(parse_settings(path, text))) TRY(add(setting));
-    return {};
-  };
-  const Result<> added = add_all();
-  if (added) return {};
-  return explain_yaml_error(added.error(), text, path + ":");
+  for (const YamlSetting& setting : TRY(parse_settings(path, text))) TRY(add(setting));
+  return {};
 }
 
 }  // namespace lynxdb::config

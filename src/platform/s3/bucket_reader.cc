@@ -10,6 +10,7 @@
 #include "platform/s3/curl_client.h"
 #include "platform/s3/iso_time.h"
 #include "platform/s3/profile_file.h"
+#include "platform/s3/service_errors.h"
 
 namespace lynxdb::s3 {
 namespace {
@@ -50,7 +51,7 @@ Error reader_error(const S3Client& client, const S3Response& response, bool is_l
             : "the credentials need s3:GetObject, and kms:Decrypt if the object has a KMS key";
   } else if (code.empty() && response.http.status / 100 == 4 && is_listing) {
     error.suggestion = "this does not look like an S3 service; check AWS_ENDPOINT_URL";
-  } else if (error.suggestion.find("storage.") != std::string::npos) {
+  } else if (is_about_settings(response.http, response.error)) {
     error.suggestion = "check the bucket's name, the credentials, AWS_REGION and AWS_ENDPOINT_URL";
   }
   return error;

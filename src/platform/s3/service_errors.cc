@@ -34,6 +34,7 @@ std::string suggestion_for(const ServiceError& error, int status) {
   if (code == "RequestTimeTooSkewed") {
     return "this machine's clock and the service's differ: set the clock (NTP)";
   }
+  // S3 says AccessDenied for these two as well; only its prose tells them apart.
   if (code.starts_with("KMS") || error.message.find("kms:") != std::string::npos) {
     return "check storage.s3_sse_kms_key_id; the credentials need kms:GenerateDataKey and "
            "kms:Decrypt on that key";
@@ -90,6 +91,13 @@ Advice advice_for(int status, std::string_view code) {
   if (code.empty() && (status == 400 || status == 403)) return Advice::kRenewCredentials;
   if (status >= 500 || status == 429 || status == 408) return Advice::kRepeat;
   return is_one_of(code, kBusy) ? Advice::kRepeat : Advice::kAccept;
+}
+
+bool is_about_settings(const HttpResponse& response, const ServiceError& error) {
+  const bool is_refused = response.status == 403 && error.code != "SignatureDoesNotMatch" &&
+                          error.code != "RequestTimeTooSkewed" &&
+                          !is_one_of(error.code, kStaleCredentials);
+  return is_refused || error.code == "NoSuchBucket" || is_elsewhere(response, error);
 }
 
 Error error_of_service(const HttpResponse& response, const ServiceError& error,

@@ -20,6 +20,9 @@ enum class Advice {
 // `code` is empty when the answer had no body, as to HEAD.
 Advice advice_for(int status, std::string_view code);
 
+// Whether the suggestion of error_of_service() names the server's `storage` settings.
+bool is_about_settings(const HttpResponse& response, const ServiceError& error);
+
 // Of a status of 300 and above.
 Error error_of_service(const HttpResponse& response, const ServiceError& error,
                        const Address& address);

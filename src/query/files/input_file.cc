@@ -20,8 +20,8 @@ constexpr int kPollMs = 50;
 constexpr int kPipeBytes = 1 << 20;
 
 Error open_failure(const std::string& path, int code) {
-  return {code == ENOENT ? ErrorCode::kNotFound : ErrorCode::kIo,
-          "cannot open " + path + ": " + std::strerror(code)};
+  return Error{code == ENOENT ? ErrorCode::kNotFound : ErrorCode::kIo, std::strerror(code)}.in(
+      "cannot open " + path);
 }
 
 Error directory_failure(const std::string& path) {
@@ -102,7 +102,7 @@ InputFile::~InputFile() {
 }
 
 Error InputFile::failure(const char* what) const {
-  return {ErrorCode::kIo, std::string(what) + " " + name_ + ": " + std::strerror(errno)};
+  return Error{ErrorCode::kIo, std::strerror(errno)}.in(std::string(what) + " " + name_);
 }
 
 Result<std::size_t> InputFile::read_at(std::uint64_t offset, std::span<char> out) const {

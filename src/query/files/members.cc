@@ -95,8 +95,7 @@ Result<> ListedMembers::open_next_file() {
   // A file that a pattern has found may be called "-".
   auto file = InputFile::open(!listed.is_named && listed.path == "-" ? "./-" : listed.path);
   if (!file.has_value() && !listed.is_named) {
-    const std::string& message = file.error().message;
-    skipped_.add_unreadable(listed.path, message.substr(message.rfind(": ") + 2));
+    skipped_.add_unreadable(listed.path, file.error().reason());
     return {};
   }
   file_ = TRY(std::move(file));

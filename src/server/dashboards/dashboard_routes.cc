@@ -110,11 +110,8 @@ Result<Response> dashboard_response(const Request& request, const DashboardText&
 
 // Editors get the line as a number, too.
 Response dashboard_failure(const Error& error) {
-  constexpr std::string_view kPrefix = "line ";
   ApiError api = api_error(error);
-  if (error.message.starts_with(kPrefix))
-    api.more = "\"line\":" +
-               error.message.substr(kPrefix.size(), error.message.find(':') - kPrefix.size());
+  if (error.line != 0) api.more = fmt::format("\"line\":{}", error.line);
   return error_response(api);
 }
 

@@ -20,7 +20,10 @@
 namespace lynxdb::server {
 namespace {
 
-constexpr std::string_view kConfirmWriteAdvice = "send the header X-Allow-Writes: true";
+Error unconfirmed_write(std::string what) {
+  return Error{ErrorCode::kConflict, std::move(what), "send the header X-Allow-Writes: true"}
+      .caused_by(ErrorCause::kUnconfirmedWrite);
+}
 
 // What keeps a request from writing, apart from its permissions.
 struct WriteConsent {
@@ -36,9 +39,8 @@ struct WriteConsent {
            what + ", but the query depends on " + part + " that someone with other rights stored",
            std::move(remedy)});
     if (trust == auth::Trust::kUnknown && !is_given)
-      return Error{ErrorCode::kConflict,
-                   what + ", and the query depends on " + part + " whose author is unknown",
-                   std::string(kConfirmWriteAdvice)};
+      return unconfirmed_write(what + ", and the query depends on " + part +
+                               " whose author is unknown");
     return {};
   }
 
@@ -116,8 +118,7 @@ class ConsentingWriter final : public lookups::Writer, public queries::TableGuar
                        "check its text and write it into the query, or become its author: save the "
                        "search again, or run `lynxdb definitions adopt KIND NAME`"));
     // A link can put any query in the page.
-    if (is_from_browser_ && !consent_.is_given)
-      return Error{ErrorCode::kConflict, what, std::string(kConfirmWriteAdvice)};
+    if (is_from_browser_ && !consent_.is_given) return unconfirmed_write(what);
     return {};
   }
 
@@ -209,7 +210,7 @@ std::shared_ptr<lookups::Writer> make_query_writer(Api& api, const Request& requ
 }
 
 bool is_unconfirmed_write(const Error& error) {
-  return error.code == ErrorCode::kConflict && error.suggestion == kConfirmWriteAdvice;
+  return error.cause == ErrorCause::kUnconfirmedWrite;
 }
 
 }  // namespace lynxdb::server

@@ -55,6 +55,7 @@ struct ClusterProblem {
   std::string message;  // For people: who and what, since when.
   std::string advice;   // What to do about it.
   bool blocks_restart = true;
+  std::string report{};  // If `node` reported it itself: the message without the node's name.
 };
 
 struct ClusterPartitionStatus {

@@ -98,12 +98,9 @@ Result<catalog::Definition> define_view(const ViewSettings& settings, const std:
                                      (before.may_drop_history && query == before.query)});
   Result<catalog::Definition> definition = catalog::read_definition(
       {&catalog::kViewKind, 1}, {text == view_yaml(before) ? stored : text});
-  if (!definition) {
-    std::string& message = definition.error().message;  // The client wrote no lines.
-    if (message.starts_with("line ")) message.erase(0, message.find(": ") + 2);
-  } else if (settings.has_partition_by) {
+  if (!definition) return catalog::without_line(definition.error());  // The client wrote none.
+  if (settings.has_partition_by)
     definition->warnings.emplace_back("partition_by has no effect: views are stored by time");
-  }
   return definition;
 }
 

@@ -12,6 +12,7 @@ namespace lynxdb::alerts {
 namespace {
 
 constexpr const char* kFingerprintName = "_fingerprint";
+constexpr const char* kRedactedDelivery = "a delivery failed; a delete removed the details";
 constexpr const char* kRedactedError = "see `lynxdb alerts history`";
 
 // The others have only fixed texts, or were fully redacted by an earlier delete.
@@ -75,14 +76,9 @@ Labels redacted_labels(const Rule& rule, const Alert& alert, const Labels& colum
   return labels;
 }
 
-// A receiver may echo the message when it refuses it. The status code is safe to keep.
-void redact_delivery_error(std::string& error) {
-  const std::size_t status = std::min(error.find("HTTP "), error.find("SMTP "));
-  if (status != std::string::npos) error.resize(std::min(error.size(), status + 8));
-}
-
 void redact_errors(const Rule& rule, State& state) {
-  for (auto& [receiver, error] : state.delivery_errors) redact_delivery_error(error);
+  // A receiver may echo the message when it refuses it.
+  for (auto& [receiver, error] : state.delivery_errors) error = kRedactedDelivery;
   if (!state.error.empty()) state.error = kRedactedError;
   const Labels annotations = broken_alert(rule, {.error = kRedactedError}).annotations;
   for (Notice& notice : state.outbox)

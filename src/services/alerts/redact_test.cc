@@ -131,7 +131,7 @@ TEST_F(RedactTest, ErrorsLoseWhatTheyQuote) {
   state_.delivery_errors = {{"ops", "gave up retrying: HTTP 503: cannot take secret"}};
   run(Redaction::kEverything, {});
   EXPECT_THAT(all_text(), Not(HasSubstr("secret")));
-  EXPECT_EQ(state_.delivery_errors.at("ops"), "gave up retrying: HTTP 503");
+  EXPECT_EQ(state_.delivery_errors.at("ops"), "a delivery failed; a delete removed the details");
   EXPECT_EQ(state_.outbox.at(1).kind, Notice::Kind::kBroken);
 }
 

@@ -12,7 +12,6 @@
 #include "platform/base/stop_scope.h"
 #include "platform/base/suggest.h"
 #include "platform/base/utf8.h"
-#include "platform/config/yaml_mistakes.h"
 #include "services/catalog/kinds/alerts.h"
 #include "services/catalog/kinds/loki_groups.h"
 #include "services/catalog/list_items.h"
@@ -43,11 +42,8 @@ Result<std::string> read_name(const Kind& kind, const Node& root, const Node& no
   return name;
 }
 
-// "line 3: ..." becomes "PATH:3: ...", which editors can jump to.
+// Editors can jump to "PATH:3: ...".
 std::string located(std::string_view path, std::size_t line, std::string_view message) {
-  constexpr std::string_view kPrefix = "line ";
-  if (message.starts_with(kPrefix))
-    return fmt::format("{}:{}", path, message.substr(kPrefix.size()));
   return fmt::format("{}:{}: {}", path, line, message);
 }
 
@@ -59,18 +55,31 @@ Error too_many_of(const Kind& kind, std::string_view path, std::size_t line) {
           "apply fewer"};
 }
 
+// Where a definition begins. The line is 0 if it came alone, and not from a file.
+struct Origin {
+  const SourceFile& file;
+  std::size_t line = 0;
+};
+
 Result<Definition> checked_definition(const Kind& kind, Node root, const Node& name,
-                                      std::string text, const SourceFile& file) {
+                                      std::string text, const Origin& origin) {
+  const SourceFile& file = origin.file;
   if (!file.dialect.empty() && kind.name == kAlertsKind.name) set_default_dialect(file, root, text);
   // Keys may have been added to it.
   if (text.size() > kDocumentBytesMax) return parse_document(text, root.line).error();
   Definition definition{&kind, TRY(read_name(kind, root, name)), std::move(text)};
-  TRY(kind.check(root, definition.warnings));
+  Warnings warnings;
+  TRY(kind.check(root, warnings));
+  for (const Warning& warning : warnings)
+    definition.warnings.push_back(
+        origin.line == 0
+            ? warning.message()
+            : located(file.path, warning.line == 0 ? origin.line : warning.line, warning.text));
   return definition;
 }
 
 Result<Definition> read_list_item(const Kind& kind, const Node& root, std::string text,
-                                  const SourceFile& file) {
+                                  const Origin& origin) {
   const Node* const found = root.find(kind.list_key);
   if (found == nullptr)
     return root.error(fmt::format("expected a `{}:` line", kind.list_key), "check the indentation");
@@ -80,20 +89,20 @@ Result<Definition> read_list_item(const Kind& kind, const Node& root, std::strin
                       "start each item with `- name:`; `lynxdb apply` takes files with several");
   const Node* const name = list.children.front().find("name");
   if (name == nullptr) return list.children.front().error("'name' is missing", "add `name: NAME`");
-  return checked_definition(kind, root, *name, std::move(text), file);
+  return checked_definition(kind, root, *name, std::move(text), origin);
 }
 
 Result<Definition> read_whole_document(Kinds kinds, const DocumentText& document,
-                                       const SourceFile& file) {
+                                       const Origin& origin) {
   const Node root = TRY(parse_document(document.text, document.first_line));
   for (const Node& member : root.children) {
     const auto kind = std::ranges::find(kinds, member.key, &Kind::name);
     if (kind == kinds.end()) continue;
-    return checked_definition(*kind, root, member, std::string(document.text), file);
+    return checked_definition(*kind, root, member, std::string(document.text), origin);
   }
   for (const Kind& kind : kinds)
     if (!kind.list_key.empty() && root.find(kind.list_key) != nullptr)
-      return read_list_item(kind, root, std::string(document.text), file);
+      return read_list_item(kind, root, std::string(document.text), origin);
   if (root.find("apiVersion") != nullptr)
     return root.error("this is a Kubernetes object, not a definition",
                       "save the rules under its `data` or `spec` in a file of their own");
@@ -112,7 +121,6 @@ std::string remedy_for_repeated(const Definition& definition) {
 struct FoundDefinition {
   std::size_t line;
   Result<Definition> definition;
-  std::size_t last_line = SIZE_MAX;
 };
 
 // One definition, or one for each item of a kind's list.
@@ -130,13 +138,13 @@ std::vector<FoundDefinition> read_definitions(Kinds kinds, const DocumentText& d
     std::vector<ListItem> items = split_list_items(document, kind.list_key, kind.file_keys);
     if (std::ranges::any_of(items, names_its_kind)) continue;
     for (ListItem& item : items)
-      found.push_back({item.line, item.root
-                                      ? read_list_item(kind, *item.root, std::move(item.text), file)
-                                      : item.root.error()});
+      found.push_back({item.line, item.root ? read_list_item(kind, *item.root, std::move(item.text),
+                                                             {file, item.line})
+                                            : item.root.error()});
   }
-  for (std::size_t at = 1; at < found.size(); ++at) found[at - 1].last_line = found[at].line - 1;
   if (found.empty())
-    found.push_back({document.first_line, read_whole_document(kinds, document, file)});
+    found.push_back(
+        {document.first_line, read_whole_document(kinds, document, {file, document.first_line})});
   return found;
 }
 
@@ -150,10 +158,7 @@ Result<const Kind*> find_kind(Kinds kinds, std::string_view name) {
 }
 
 Result<Definition> read_definition(Kinds kinds, const DocumentText& document) {
-  Result<Definition> definition = read_whole_document(kinds, document, {});
-  if (definition) return definition;
-  return config::explain_yaml_error(definition.error(), document.text, "line ",
-                                    {.text_first = document.first_line});
+  return read_whole_document(kinds, document, {SourceFile{}});
 }
 
 Error abandoned_request() { return {ErrorCode::kCancelled, "the request was abandoned"}; }
@@ -171,7 +176,6 @@ CheckedFiles check_files(Kinds kinds, std::span<const SourceFile> files) {
       return Error{ErrorCode::kInvalidArgument,
                    first->first + " is already defined at " + first->second,
                    remedy_for_repeated(definition)};
-    for (std::string& warning : definition.warnings) warning = located(path, found.line, warning);
     checked.definitions.push_back(std::move(definition));
     return {};
   };
@@ -186,11 +190,11 @@ CheckedFiles check_files(Kinds kinds, std::span<const SourceFile> files) {
         }
         const Result<> added = add(file.path, found);
         if (added) continue;
-        const Error error = config::explain_yaml_error(
-            added.error(), document.text, "line ",
-            {.text_first = document.first_line, .first = found.line, .last = found.last_line});
+        const Error& error = added.error();
         checked.errors.emplace_back(ErrorCode::kInvalidArgument,
-                                    located(file.path, found.line, error.message),
+                                    error.line == 0
+                                        ? located(file.path, found.line, error.message)
+                                        : located(file.path, error.line, error.reason()),
                                     error.suggestion);
         if (checked.errors.size() == kErrorsMax) return checked;
       }

@@ -17,7 +17,6 @@
 
 #include "platform/base/suggest.h"
 #include "platform/base/utf8.h"
-#include "platform/config/yaml_mistakes.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -192,8 +191,16 @@ Result<> Node::allow_keys(std::initializer_list<std::string_view> names) const {
 }
 
 Error Node::error(std::string_view message, std::string remedy) const {
-  return Error{ErrorCode::kInvalidArgument, fmt::format("line {}: {}", line, message),
-               std::move(remedy)};
+  return Error{ErrorCode::kInvalidArgument, std::string(message), std::move(remedy)}.at_line(line);
+}
+
+std::string Warning::message() const {
+  return line == 0 ? text : fmt::format("line {}: {}", line, text);
+}
+
+Error without_line(const Error& error) {
+  if (error.line == 0) return error;
+  return {error.code, std::string(error.reason()), error.suggestion};
 }
 
 Result<Node> parse_document(std::string_view text, std::size_t first_line) {
@@ -213,9 +220,8 @@ Result<Node> parse_document(std::string_view text, std::size_t first_line) {
     }
   } catch (const YAML::Exception& failure) {
     place.line = builder.line_at(failure.mark);
-    return config::explain_yaml_error(
-        place.error("invalid YAML: " + failure.msg, config::yaml_syntax_remedy(failure.msg)), text,
-        "line ", {.text_first = first_line});
+    return place.error(fmt::format("invalid YAML: {} (column {})", failure.msg,
+                                   std::max(failure.mark.column, 0) + 1));
   }
   return builder.take_root();
 }

@@ -14,7 +14,16 @@ namespace lynxdb::catalog {
 
 inline constexpr std::size_t kDocumentBytesMax = std::size_t{64} << 10U;
 
-// All errors are kInvalidArgument, and begin with "line N: ".
+// Something about a valid document that its author should know.
+struct Warning {
+  std::string text;
+  std::size_t line = 0;  // 0: it is about the whole document.
+
+  std::string message() const;  // "line 3: TEXT", or TEXT.
+};
+using Warnings = std::vector<Warning>;
+
+// All errors are kInvalidArgument, and have a line (Error::at_line).
 struct Node {
   enum class Type : std::uint8_t { kNull, kScalar, kList, kMap };
 
@@ -31,6 +40,9 @@ struct Node {
   Result<> allow_keys(std::initializer_list<std::string_view> names) const;
   Error error(std::string_view message, std::string remedy = {}) const;
 };
+
+// The same error without its line, for a document that the user did not write.
+Error without_line(const Error& error);
 
 // Parses one document from any bytes, with bounded size, depth and alias expansion.
 Result<Node> parse_document(std::string_view text, std::size_t first_line = 1);

@@ -55,7 +55,7 @@ struct Kind {
   auth::Permission read = auth::Permission::kMonitor;
   auth::Permission write = auth::Permission::kCluster;
   // Validates a document, including its name, without a server. Appends any warnings.
-  Result<> (*check)(const Node& document, std::vector<std::string>& warnings) = nullptr;
+  Result<> (*check)(const Node& document, Warnings& warnings) = nullptr;
   // Optional. Runs on the server whenever definitions of this kind would change, dry runs included,
   // and must have no side effects. An error refuses the whole request.
   Result<Effects> (*preview)(const Proposal& proposal) = nullptr;

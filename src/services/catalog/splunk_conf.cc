@@ -164,8 +164,10 @@ class ConfConverter {
   void add_if_valid(const Stanza& stanza, const std::string& what, const std::string& members) {
     const std::string document = "---\n" + members;
     const Result<Definition> definition = read_definition(builtin_kinds(), {document});
-    if (!definition)
-      return reject(stanza, what, definition.error().message, definition.error().suggestion);
+    if (!definition) {
+      const Error error = without_line(definition.error());
+      return reject(stanza, what, error.message, error.suggestion);
+    }
     // Names that differ only in invalid bytes become the same one.
     if (!added_.insert(fmt::format("{} {}", definition->kind->name, definition->name)).second)
       return reject(stanza, what, "its name is already taken", "save the file as UTF-8");
@@ -174,10 +176,6 @@ class ConfConverter {
 
   void reject(const Stanza& stanza, const std::string& what, std::string_view why,
               std::string_view remedy) {
-    // That line is one of the generated document.
-    if (const std::size_t colon = why.find(": ");
-        why.starts_with("line ") && colon != std::string_view::npos)
-      why.remove_prefix(colon + 2);
     skip(stanza, what, why, remedy.empty() ? "correct or remove it" : remedy);
     ++report_.invalid_stanzas;
   }

@@ -7,13 +7,13 @@
 
 namespace lynxdb::catalog::testing {
 
-inline Result<> check_note(const Node& document, std::vector<std::string>& warnings) {
+inline Result<> check_note(const Node& document, Warnings& warnings) {
   TRY(document.allow_keys({"note", "text"}));
-  if (document.find("text") == nullptr) warnings.emplace_back("the note is empty");
+  if (document.find("text") == nullptr) warnings.push_back({"the note is empty"});
   return {};
 }
 
-inline Result<> check_limit(const Node& document, std::vector<std::string>& /*warnings*/) {
+inline Result<> check_limit(const Node& document, Warnings& /*warnings*/) {
   return document.allow_keys({"limit"});
 }
 

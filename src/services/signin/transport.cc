@@ -39,11 +39,11 @@ Result<client::Response> HttpTransport::send(const Call& call) {
   const base::MutexLock lock(mutex_);
   calling_.erase(&http);
   if (response) return response;
-  const std::string& why = response.error().message;
-  return Error{ErrorCode::kUnavailable, "the call to the provider failed: " + why,
-               why.find("certificate") == std::string::npos
-                   ? "try again later; API keys work without the provider"
-                   : "name the authority of its certificate in auth.oidc.ca_file"};
+  return Error{ErrorCode::kUnavailable,
+               "the call to the provider failed: " + response.error().message,
+               response.error().cause == ErrorCause::kUntrustedCertificate
+                   ? "name the authority of its certificate in auth.oidc.ca_file"
+                   : "try again later; API keys work without the provider"};
 }
 
 void HttpTransport::stop() {

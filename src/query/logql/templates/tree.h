@@ -54,7 +54,7 @@ struct Tree {
   std::size_t slot_count = 0;
 };
 
-// Errors: kParse, with the offset in the message.
+// Errors: kParse, with the offset in `span` and before the reason().
 Result<Tree> parse_tree(std::string_view text);
 
 }  // namespace lynxdb::logql::templates

@@ -392,10 +392,10 @@ Result<Tree> parse_tree(std::string_view text) {
     return template_error("the template is longer than 64 KiB", "split it into several stages");
   TreeParser parser(text);
   auto tree = parser.tree();
-  if (!tree)
-    return std::move(tree).error().in(
-        fmt::format("at byte {} of the template", text.size() - parser.bytes_left()));
-  return tree;
+  if (tree) return tree;
+  const auto offset = static_cast<std::uint32_t>(text.size() - parser.bytes_left());
+  tree.error().span = base::TextSpan{.offset = offset};
+  return std::move(tree).error().in(fmt::format("at byte {} of the template", offset));
 }
 
 }  // namespace lynxdb::logql::templates

@@ -144,9 +144,9 @@ Result<> read_rule_timing(const RuleKeys& keys, Rule& rule) {
   return {};
 }
 
-void warn_about_rule(const Node& node, const Rule& rule, std::vector<std::string>& warnings) {
+void warn_about_rule(const Node& node, const Rule& rule, Warnings& warnings) {
   const auto warn = [&](const std::string& text) {
-    warnings.push_back(node.error(fmt::format("rule {}: {}", rule.name, text)).message);
+    warnings.push_back({fmt::format("rule {}: {}", rule.name, text), node.line});
   };
   for (const std::string& hint : alerts::rule_warnings(rule)) warn(hint);
   if (rule.notify.empty() && !rule.is_recording()) warn("no `notify`, so it will send no messages");
@@ -284,7 +284,7 @@ Result<Node> group_of(const Node& document) {
   return group;
 }
 
-Result<std::vector<Rule>> read_rules(const Node& document, std::vector<std::string>& warnings,
+Result<std::vector<Rule>> read_rules(const Node& document, Warnings& warnings,
                                      const QueryDefinitionsPtr& definitions,
                                      std::size_t query_bytes_max) {
   const Node group = TRY(group_of(document));
@@ -313,7 +313,7 @@ Result<std::vector<Rule>> read_rules(const Node& document, std::vector<std::stri
 
 Result<std::vector<Rule>> read_rules(std::string_view text, const QueryDefinitionsPtr& definitions,
                                      std::size_t query_bytes_max) {
-  std::vector<std::string> warnings;
+  Warnings warnings;
   return read_rules(TRY(parse_document(text)), warnings, definitions, query_bytes_max);
 }
 

@@ -22,8 +22,7 @@ Result<Node> group_of(const Node& document);
 // With null `definitions`, a query that calls macros is not checked, and its rule cannot be run.
 // Errors: kInvalidArgument, with a line and a remedy; kOutOfBudget once the expanded queries exceed
 // `query_bytes_max` together; kCancelled once base::must_stop().
-Result<std::vector<alerts::Rule>> read_rules(const Node& document,
-                                             std::vector<std::string>& warnings,
+Result<std::vector<alerts::Rule>> read_rules(const Node& document, Warnings& warnings,
                                              const QueryDefinitionsPtr& definitions = nullptr,
                                              std::size_t query_bytes_max = SIZE_MAX);
 // Of a stored definition.

@@ -81,12 +81,12 @@ Result<> read_index(const Node& document, retention::Rules& rules) {
   return {};
 }
 
-Result<> check_index(const Node& document, std::vector<std::string>& warnings) {
+Result<> check_index(const Node& document, Warnings& warnings) {
   retention::Rules rules;
   TRY(read_index(document, rules));
   if (const Node* const period = document.find("retention"))
     if (const std::string warning = retention::period_warning(period->text); !warning.empty())
-      warnings.push_back("retention " + warning);
+      warnings.push_back({"retention " + warning});
   return {};
 }
 

@@ -94,10 +94,11 @@ Result<Definition> read_ruler_group(std::string_view body, LokiPlace& place) {
   document.children.push_back(
       {.type = Node::Type::kList, .key = "groups", .children = {std::move(group)}});
   // The tree still has the line numbers of the body, which the stored text does not.
-  std::vector<std::string> warnings;
+  Warnings warnings;
   TRY(kAlertsKind.check(document, warnings));
   Definition definition = TRY(read_definition(builtin_kinds(), {ruler_yaml(document)}));
-  definition.warnings = std::move(warnings);
+  definition.warnings.clear();
+  for (const Warning& warning : warnings) definition.warnings.push_back(warning.message());
   return definition;
 }
 

@@ -111,18 +111,18 @@ void add_if_readable(const Kind& kind, std::string_view text, spl2::Definitions&
     static_cast<void>(add_query_definition(kind, *document, definitions));
 }
 
-Result<> check_macro(const Node& document, std::vector<std::string>& warnings) {
+Result<> check_macro(const Node& document, Warnings& warnings) {
   spl2::Definitions definitions;
   TRY(add_macro(document, definitions));
   const spl2::Macro& macro = definitions.macros.begin()->second.front();
   for (const std::string& name : macro.parameters)
     if (macro.text.find("$" + name + "$") == std::string::npos)
       warnings.push_back(
-          document.find("args")->error(fmt::format("the definition has no ${}$", name)).message);
+          {fmt::format("the definition has no ${}$", name), document.find("args")->line});
   return {};
 }
 
-Result<> check_event_type(const Node& document, std::vector<std::string>& /*warnings*/) {
+Result<> check_event_type(const Node& document, Warnings& /*warnings*/) {
   spl2::Definitions definitions;
   TRY(add_event_type(document, definitions));
   const Node& search = *document.find("search");
@@ -134,7 +134,7 @@ Result<> check_event_type(const Node& document, std::vector<std::string>& /*warn
                       "an event type is one search, without commands or subsearches");
 }
 
-Result<> check_tag(const Node& document, std::vector<std::string>& /*warnings*/) {
+Result<> check_tag(const Node& document, Warnings& /*warnings*/) {
   spl2::Definitions definitions;
   return add_tag(document, definitions);
 }

@@ -27,7 +27,7 @@ Result<std::optional<std::uint64_t>> read_quota_bytes(const Node& document, std:
   return std::optional(*bytes);
 }
 
-Result<> check_key(const Node& document, std::vector<std::string>& /*warnings*/) {
+Result<> check_key(const Node& document, Warnings& /*warnings*/) {
   TRY(document.allow_keys({"key", "ingest_rate", "daily_bytes", "max_queries", "over_limit"}));
   const Node& name = *document.find("key");
   if (name.text.find('*') < name.text.size() - 1)

@@ -28,7 +28,7 @@ Result<> check_search_name(std::string_view name) {
 }
 
 // The query's meaning depends on stored macros and searches, so only a server parses it.
-Result<> check_search_document(const Node& document, std::vector<std::string>& /*warnings*/) {
+Result<> check_search_document(const Node& document, Warnings& /*warnings*/) {
   const metadata::SavedSearch search = TRY(read_search(document));
   if (search.query.find_first_not_of(" \t\r\n") == std::string::npos)
     return document.error("'query' is missing", "add `query: TEXT`");
