@@ -62,14 +62,11 @@ std::vector<std::string> exposure_warnings(const config::ServerConfig& config,
              ? "set auth.mode to enforce once `lynxdb keys refused` lists no legitimate clients"
              : "set auth.enabled, at first with auth.mode observe, which cuts nobody off"));
   const config::ClusterConfig& cluster = config.cluster;
-  const bool is_held = cluster.feature_level_max != 0 && cluster.feature_level_max < 9;
-  if (config.auth.enabled && cluster.enabled && !cluster.tls.enabled &&
-      (!cluster.auto_tls || is_held) && !is_local_host(cluster.listen.host))
-    warnings.push_back(
-        "keys do not protect the cluster port " + config::address_text(cluster.listen) +
-        (cluster.auto_tls ? " below feature level 9: remove cluster.feature_level_max"
-                          : ": enable cluster.tls.auto") +
-        ", or let only the nodes reach it");
+  if (config.auth.enabled && cluster.enabled && !cluster.tls.enabled && !cluster.auto_tls &&
+      !is_local_host(cluster.listen.host))
+    warnings.push_back("keys do not protect the cluster port " +
+                       config::address_text(cluster.listen) +
+                       ": enable cluster.tls.auto, or let only the nodes reach it");
   const config::SignInConfig::Oidc& oidc = config.auth.sign_in.oidc;
   if (config.auth.enabled && !oidc.issuer.empty())
     for (const std::string& url : {oidc.issuer, oidc.redirect_url})

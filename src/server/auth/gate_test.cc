@@ -309,9 +309,6 @@ TEST(Exposure, IsToldForEachOpenWayIn) {
   EXPECT_EQ(warnings(":1"), 1U);
   config.cluster.enabled = true;
   EXPECT_EQ(warnings(":1"), 1U);
-  config.cluster.feature_level_max = 8;
-  EXPECT_EQ(warnings(":1"), 2U);
-  config.cluster.feature_level_max = 0;
   config.cluster.auto_tls = false;
   EXPECT_EQ(warnings(":1"), 2U);
   config.cluster.tls.enabled = true;

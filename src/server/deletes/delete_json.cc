@@ -110,8 +110,6 @@ std::string delete_json(const metadata::State& state, const metadata::Delete& en
       out.member("views",
                  "views that group by a list: buckets with expired events still count a deleted "
                  "event under the list's other elements");
-    if (!state.nodes.empty() && state.feature_level < base::FeatureLevel::kLevel9)
-      out.member("old_nodes", "alert states and queued alert messages, if a node runs 0.9.0");
     out.end_object();
   }
   out.end_object();

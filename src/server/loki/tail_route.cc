@@ -92,7 +92,6 @@ Result<tails::TailQuery> read_loki_tail(Api& api, const Request& request,
                                         const LokiParameters& parameters) {
   constexpr std::int64_t kHourNs = 3'600'000'000'000;
   const spl2::ParseOptions options = api.queries.parse_options("");
-  if (options.level < base::FeatureLevel::kLevel9) return query::logql_unavailable();
   tails::TailQuery tail;
   tail.text = parameters.get("query");
   const std::int64_t since_ns = TRY(parameters.duration_ns("since", kHourNs));

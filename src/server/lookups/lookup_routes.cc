@@ -93,8 +93,7 @@ Result<LookupTable> table_to_upload(Api& api, const Request& request) {
       std::ranges::any_of(metadata::lookup_tables(records), [&](const LookupTable& other) {
         return other.is_shared && other.name == table.name && other.audience != table.audience;
       });
-  // Only a team may share, and there are no teams below that level.
-  TRY(catalog::check_sharing(base::FeatureLevel::kLevel9, table.audience, is_taken));
+  TRY(catalog::check_sharing(table.audience, is_taken));
   return table;
 }
 

@@ -81,13 +81,5 @@ TEST_F(SearchRoutes, BoundKeysShareSearchesOnlyWithThoseBoundAlike) {
   EXPECT_EQ(at(root_, "DELETE", "/" + member(own, "id")).status, 204);
 }
 
-class SearchesAtAnOldLevel : public testing::ApiTest {};
-
-TEST_F(SearchesAtAnOldLevel, AreNotProposed) {
-  const auto refused = ask_post("/api/v1/queries", R"({"name":"a","q":"a"})");
-  EXPECT_EQ(refused.status, 503);
-  EXPECT_THAT(refused.body, ::testing::HasSubstr("feature level 5"));
-}
-
 }  // namespace
 }  // namespace lynxdb::server

@@ -160,11 +160,8 @@ Result<> Evaluator::check_redacted() const {
     return waits(slot == nullptr ? deletes_.record_error
                                  : "rule " + state_name(*slot->rule) + " is not redacted yet");
   }
-  // Below level 9, the evaluating node may run a version that never writes the record.
   const std::string evaluator = chosen_node(*state);
-  const bool expects_record =
-      evaluator == parts_.node_name || state->feature_level >= base::FeatureLevel::kLevel9;
-  if (expects_record && !state->records.list(alerts::kStateKind).empty() &&
+  if (!state->records.list(alerts::kStateKind).empty() &&
       !std::ranges::includes(redacted_deletes(state->records), erasing))
     return waits(evaluator.empty() ? "no query node is available to redact them"
                                    : evaluator + " has not redacted them yet");

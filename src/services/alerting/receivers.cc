@@ -22,8 +22,7 @@ Receivers::Receivers(Parts parts, const config::ClusterConfig& cluster)
       messenger_(parts.messenger),
       dispatcher_({.clock = &parts.clock,
                    .log = std::move(parts.log),
-                   .may_send = std::move(parts.may_send),
-                   .names_tenants = std::move(parts.names_tenants)}),
+                   .may_send = std::move(parts.may_send)}),
       tests_(kReceiverTestThreads, kReceiverTestsWaitingMax) {
   parts.messenger.handle<GetReceivers>(
       [this](const GetReceivers&) { return ReceiverReply{report()}; });

@@ -28,7 +28,6 @@ class Receivers {
     std::string node_name;
     // See notify::DispatcherOptions. Called from the first reload() until stop().
     std::function<bool()> may_send;
-    std::function<bool()> names_tenants{};
   };
 
   Receivers(Parts parts, const config::ClusterConfig& cluster);

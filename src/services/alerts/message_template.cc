@@ -168,7 +168,6 @@ class TemplateResolver {
     const auto found = std::ranges::find(functions, name, &go::Function::name);
     if (found == functions.end()) return unsupported_in_template("function", name);
     node.function = has_row_ && name == kHumanizeColumn.name ? &kHumanizeColumn : &*found;
-    parsed_.needs_level_10 |= is_level_10_function(name);
     if (const Result<> counted = go::check_argument_count(*found, node.arguments.size()); !counted)
       return Error{ErrorCode::kInvalidArgument, counted.error().message,
                    "a value that is piped in counts as the last argument"};
@@ -344,7 +343,6 @@ Result<Template> parse_template(std::string_view text, TemplateData data) {
   std::optional<go::Tree> tree = has_row ? translate_placeholders(text) : std::nullopt;
   const bool is_placeholders = tree.has_value();
   if (!tree) tree = TRY(parse_alert_tree(text, has_row));
-  parsed.needs_level_10 = has_row && !is_placeholders;
   TRY(TemplateResolver(parsed, has_row).resolve(tree->statements, true));
   const auto program = std::make_shared<const TemplateProgram>(TemplateProgram{
       .tree = *std::move(tree), .has_row = has_row, .is_placeholders = is_placeholders});

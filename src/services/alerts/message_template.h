@@ -30,7 +30,6 @@ struct Template {
 
   std::string text{};  // As written.
   std::vector<Read> reads{};
-  bool needs_level_10 = false;
   // Null if `text` has no action.
   std::function<std::string(const Labels& labels, const Labels& row, std::string_view value)>
       program{};

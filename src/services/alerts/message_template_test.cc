@@ -45,7 +45,6 @@ TEST(RowTemplate, HasTheWholeLanguage) {
            {"{{ $row := $labels }}{{ len $row }}", "2"},
            {"{{ print $row.line }}", "{{ $row.ms }} %d"}}) {
     EXPECT_EQ(for_row(text), expected) << text;
-    EXPECT_TRUE(parse_template(text).value().needs_level_10) << text;
   }
   EXPECT_EQ(for_row(R"([{{ $value }}{{ humanize $value }}] {{ printf "%.1f" $value }})", ""),
             "[] NaN");
@@ -102,14 +101,6 @@ TEST(RowTemplate, IsBounded) {
   EXPECT_THAT(for_row(loops), ::testing::HasSubstr("too much work"));
   EXPECT_THAT(for_row(R"({{ printf "%999999s" $row.ms }})"), ::testing::HasSubstr("too much work"));
   EXPECT_EQ(for_row(R"({{ printf "%9999s" $row.ms }})"), std::string(2045, ' ') + "…");
-}
-
-TEST(SeriesTemplate, NeedsLevel10OnlyForItsFunctions) {
-  const auto is_new = [](std::string_view text) {
-    return parse_template(text, TemplateData::kSeries).value().needs_level_10;
-  };
-  EXPECT_FALSE(is_new(R"({{ $row := $value }}{{ $row | printf "%.1f" }} toTime)"));
-  EXPECT_TRUE(is_new("{{ if $value }}{{ toTime $value }}{{ end }}"));
 }
 
 }  // namespace

@@ -183,12 +183,6 @@ std::span<const go::Function> prometheus_functions() {
   return functions;
 }
 
-bool is_level_10_function(std::string_view name) {
-  constexpr std::array<std::string_view, 7> kNames = {
-      "graphLink", "parseDuration", "safeHtml", "stripDomain", "tableLink", "toFloat", "toTime"};
-  return std::ranges::count(kNames, name) > 0;
-}
-
 constinit const go::Function kHumanizeColumn = {"humanize", "a", humanize_column};
 
 }  // namespace lynxdb::alerts

@@ -217,7 +217,7 @@ Result<bool> run_window(const Runner& runner, const Rule& rule, std::int64_t tic
   // Such a line fails the query before its first row.
   Result<bool> strict = run();
   if (strict.has_value() || strict.error().code != ErrorCode::kInvalidArgument ||
-      !runner.may_skip_lines || scope.level < base::FeatureLevel::kLevel10)
+      !runner.may_skip_lines)
     return strict;
   if (scan.text.empty() || TRY(parses_no_line(runner, *rule.query.logql, scan))) return strict;
   scope.skips_errors = true;

@@ -102,11 +102,11 @@ TEST(MessageTemplate, InsertsValuesWithoutExpandingThem) {
       "{{ $value }}|😀|1.235M250m|");
 }
 
-TEST(MessageTemplate, AnythingElseIsRefusedOrNeedsLevel10) {
+TEST(MessageTemplate, AnythingElseIsAGoTemplateOrRefused) {
   for (const char* text : {"{{ range $labels }}", "{{ $value", "{{}}"})
     EXPECT_FALSE(parse_template(text)) << text;
   for (const char* text : {"{{ .Labels.x }}", "{{ $labels }}", "{{ $value | printf \"%d\" }}"})
-    EXPECT_TRUE(parse_template(text).value().needs_level_10) << text;
+    EXPECT_TRUE(parse_template(text)) << text;
 }
 
 }  // namespace

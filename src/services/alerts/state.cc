@@ -50,7 +50,6 @@ State initial_state(const Rule& rule, std::int64_t now_ns, query::LogPosition lo
 std::string encode_state(const State& state) {
   FieldWriter writer;
   writer(state);
-  // Roles and recording rules need feature level 9.
   if (!state.reads.empty() || state.dropped_ticks > 0) writer(state.reads);
   if (state.dropped_ticks > 0) writer(state.dropped_ticks, state.dropped_ns);
   std::string bytes(1 + ZSTD_compressBound(writer.out.size()), kStateVersion);

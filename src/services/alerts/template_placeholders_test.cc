@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "services/alerts/message_template.h"
+#include "services/alerts/template_placeholders.h"
 
 namespace lynxdb::alerts {
 namespace {
@@ -182,7 +183,7 @@ class OldTemplates {
 void expect_as_released(const std::string& text, const OldInput& input, const OldOutput& old) {
   const Result<Template> parsed = parse_template(text);
   ASSERT_TRUE(parsed) << parsed.error().message;
-  EXPECT_FALSE(parsed->needs_level_10);
+  EXPECT_TRUE(text.find("{{") == std::string::npos || translate_placeholders(text));
   EXPECT_EQ(render(*parsed, input.labels, input.row, input.value), old.text);
   OldOutput noted;
   for (const Template::Read& read : parsed->reads) {
@@ -205,8 +206,7 @@ TEST(TemplatePlaceholders, RandomOnesRenderAsReleased) {
       ++accepted;
       expect_as_released(text, input, *old);
     } else {
-      const Result<Template> parsed = parse_template(text);
-      EXPECT_TRUE(!parsed || parsed->needs_level_10);
+      EXPECT_TRUE(!parse_template(text) || !translate_placeholders(text));
     }
   }
   EXPECT_GT(accepted, kSeeds / 2);

@@ -33,7 +33,7 @@ struct Visibility {
   // shared, then what teams have. Nullopt: the name does not refer to that one.
   std::optional<std::size_t> rank(std::string_view audience, bool is_shared) const;
 
-  // Empty if it sees all, and the audience for a bound key, as 0.9.0 expects.
+  // Empty if it sees all, and the audience for a bound key.
   std::string encode() const;
   // Any bytes.
   static Visibility decode(std::string_view text);

@@ -45,10 +45,6 @@ void Authority::set_mode(Mode mode) {
     // Another node may have been first.
     if (awaits_first_key()) options_.catch_up();
   }
-  if (!keys_.is_available())
-    options_.log(base::Severity::kWarning,
-                 "there is no key yet: the first one is created at feature level 4, once all nodes "
-                 "run this version and cluster.feature_level_max holds none back");
   key_thread_.start([this] {
     maintain();
     return kInterval;
@@ -60,14 +56,12 @@ void Authority::set_mode(Mode mode) {
 }
 
 bool Authority::awaits_first_key() const {
-  return mode_ != Mode::kOff && keys_.is_available() && options_.metadata.state()->keys.empty();
+  return mode_ != Mode::kOff && options_.metadata.state()->keys.empty();
 }
 
 Result<> Authority::check_defined(const std::vector<std::string>& names) const {
   if (names.empty()) return {};
   if (options_.catch_up) options_.catch_up();  // Another node may just have stored the role.
-  // Keyring::create() has the better message for this.
-  if (options_.metadata.state()->feature_level < base::FeatureLevel::kLevel9) return {};
   const RoleSetPtr all = roles();
   for (const std::string& name : names)
     if (!all->contains(name))

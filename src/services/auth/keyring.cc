@@ -114,10 +114,6 @@ std::vector<ApiKeyPtr> Keyring::list() const {
   return oldest_first(*metadata_.state(), [](const ApiKey& key) { return !is_session(key); });
 }
 
-bool Keyring::is_available() const {
-  return metadata_.state()->feature_level >= base::FeatureLevel::kKeys;
-}
-
 IssuedKey Keyring::issue(ApiKey key, std::string_view id_mark) const {
   constexpr std::int64_t kMillisecondNs = 1'000'000;
   std::string token = make_token();
@@ -129,8 +125,6 @@ IssuedKey Keyring::issue(ApiKey key, std::string_view id_mark) const {
 }
 
 Result<> Keyring::propose(const metadata::Command& command) {
-  // An older node would stop at a command that it does not know.
-  if (!is_available()) return Error{ErrorCode::kUnavailable, "API keys need feature level 4"};
   Result<metadata::StatePtr> done = metadata_.propose(command);
   if (done) return {};
   Error error = std::move(done).error();
@@ -140,13 +134,6 @@ Result<> Keyring::propose(const metadata::Command& command) {
 }
 
 Result<> Keyring::store(const metadata::CreateKey& command) {
-  if (command.key.scope == metadata::KeyScope::kAlerts &&
-      metadata_.state()->feature_level < base::FeatureLevel::kShipperEvents)
-    return Error{ErrorCode::kUnavailable, "the scope alerts needs feature level 8",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
-  if (command.key.uses_roles() && metadata_.state()->feature_level < base::FeatureLevel::kLevel9)
-    return Error{ErrorCode::kUnavailable, "roles need feature level 9",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   if (is_full(*metadata_.state()))
     if (const std::vector<ApiKeyPtr> open = sessions(); !open.empty()) TRY(end(*open.front()));
   return propose(command);

@@ -42,8 +42,6 @@ class Keyring {
   metadata::ApiKeyPtr find(std::string_view token) const;
   // Oldest first, and without sessions.
   std::vector<metadata::ApiKeyPtr> list() const;
-  // Whether the feature level allows keys.
-  bool is_available() const;
 
   // Of `wanted` count name, description, scope, is_root, indexes, sources, roles and expires_ns.
   // Errors: kInvalidArgument, kConflict (too many keys), kUnavailable.

@@ -12,7 +12,6 @@ namespace {
 class MuteMetadata final : public metadata::MetadataStore {
  public:
   Result<metadata::StatePtr> propose(const metadata::Command& command) override {
-    ++proposals;
     state_ = std::make_shared<metadata::State>(TRY(apply_command(*state_, command)));
     return Error{ErrorCode::kTimeout, "no answer"};
   }
@@ -23,22 +22,13 @@ class MuteMetadata final : public metadata::MetadataStore {
     return state_;
   }
 
-  int proposals = 0;
-
  private:
   metadata::StatePtr state_ = std::make_shared<metadata::State>(metadata::created());
 };
 
-TEST(Keyring, ProposesNothingThatOlderNodesCannotRead) {
-  MuteMetadata metadata;
-  EXPECT_EQ(Keyring(metadata, base::real_clock()).create({.name = "a"}).error().code,
-            ErrorCode::kUnavailable);
-  EXPECT_EQ(metadata.proposals, 0);
-}
-
 TEST(Keyring, FindsItsFirstKeyStoredAfterALostAnswer) {
   MuteMetadata metadata;
-  (void)metadata.propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kKeys});
+  (void)metadata.propose(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel});
   Keyring keys(metadata, base::real_clock());
   const IssuedKey mine = keys.draft_root();
   EXPECT_EQ(keys.store_root(mine.key, true).error().code, ErrorCode::kUnavailable);

@@ -63,7 +63,7 @@ class SessionTest : public ::testing::Test, public metadata::MetadataStore {
  protected:
   SessionTest() {
     LYNXDB_CHECK(propose(metadata::CreateCluster{"c", 1}).has_value());
-    LYNXDB_CHECK(propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kKeys}).has_value());
+    LYNXDB_CHECK(propose(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel}).has_value());
   }
 
   Result<metadata::StatePtr> propose(const metadata::Command& command) override {

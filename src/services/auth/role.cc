@@ -28,8 +28,7 @@ RoleSetPtr RoleCache::current() const {
   const base::MutexLock lock(mutex_);
   const metadata::StatePtr state = metadata_.state();
   const std::uint64_t revision = state->records.revision(kRoleKindName);
-  if (revision == revision_ || !parse_ || state->feature_level < base::FeatureLevel::kLevel9)
-    return roles_;
+  if (revision == revision_ || !parse_) return roles_;
   revision_ = revision;
   roles_ = std::make_shared<const RoleSet>(read_roles(state->records, parse_, *roles_));
   return roles_;

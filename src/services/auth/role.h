@@ -67,7 +67,7 @@ class RoleCache {
   RoleCache(const metadata::MetadataStore& metadata, Parser parse)
       : metadata_(metadata), parse_(std::move(parse)) {}
 
-  // Never null. Empty below feature level 9.
+  // Never null.
   RoleSetPtr current() const EXCLUDES(mutex_);
 
  private:

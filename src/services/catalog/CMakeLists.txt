@@ -6,7 +6,7 @@ lynxdb_module(catalog NO_TSAN
           kinds.cc kinds/index.cc
           list_items.cc kinds/alerts.cc kinds/alert_rules.cc kinds/loki_groups.cc
           kinds/pipeline.cc kinds/quota.cc kinds/retired_views.cc kinds/role.cc kinds/view.cc
-          role_changes.cc kinds/tracing.cc switches.cc computed_names.cc
+          role_changes.cc kinds/tracing.cc switches.cc
   TESTS   definition_test.cc edit_test.cc kinds_test.cc kinds/alerts_test.cc kinds/dashboard_test.cc
           kinds/loki_groups_test.cc kinds/role_test.cc kinds/view_test.cc ownership_test.cc role_changes_test.cc
           search_definitions_test.cc

@@ -23,9 +23,7 @@ namespace {
 
 using metadata::RecordChange;
 
-std::string signed_ownership(const metadata::State& state, const Edit& request,
-                             const Change& change, std::int64_t now_ns) {
-  if (state.feature_level < base::FeatureLevel::kLevel9) return "";
+std::string signed_ownership(const Edit& request, const Change& change, std::int64_t now_ns) {
   const auth::Access without_keys(nullptr);
   const auth::Access& editor = request.editor == nullptr ? without_keys : *request.editor;
   auth::Ownership owner = auth::decode_ownership(change.before ? change.before->ownership : "");
@@ -43,7 +41,7 @@ Result<> check_shareable(const metadata::State& state, const Kind& kind,
   const auto has_the_name = [&](const metadata::RecordPtr& other) {
     return other->name == record.name && other->audience != record.audience && is_shared(*other);
   };
-  return check_sharing(state.feature_level, record.audience,
+  return check_sharing(record.audience,
                        std::ranges::any_of(stored_definitions(state, kind.name), has_the_name));
 }
 
@@ -54,11 +52,9 @@ Result<Change> plan_handover(const metadata::State& state, const Edit& request,
   if (!before) return missing_definition(*target.kind, target.name);
   Change change{Change::Action::kUpdate, target.kind, target.name, before, before->body};
   if (request.handover == Edit::Handover::kAdopt) {
-    change.ownership = signed_ownership(state, request, change, now_ns);
+    change.ownership = signed_ownership(request, change, now_ns);
     change.reason = "you become its author";
-    if (!change.ownership.empty()) return change;
-    return Error{ErrorCode::kUnavailable, "authors need feature level 9",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+    return change;
   }
   auth::Ownership owner = auth::decode_ownership(before->ownership);
   const bool shares = request.handover == Edit::Handover::kShare;
@@ -83,7 +79,7 @@ void plan_put(const metadata::State& state, const Edit& request, const Definitio
                                 : before ? Change::Action::kUpdate
                                          : Change::Action::kCreate;
   Change& change = plan.changes.emplace_back(Change{action, put.kind, put.name, before, put.text});
-  if (!is_same) change.ownership = signed_ownership(state, request, change, now_ns);
+  if (!is_same) change.ownership = signed_ownership(request, change, now_ns);
   if (resumes) change.reason = "its paused rules run again, with you as their author";
   if (before && request.undrops) change.reason = "the dropped one takes its place";
   plan.warnings.insert(plan.warnings.end(), put.warnings.begin(), put.warnings.end());
@@ -208,9 +204,6 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
 // So that a dry run fails where the change would.
 Result<> check_command(const metadata::MetadataStore& store,
                        std::span<const RecordChange> records) {
-  if (store.state()->feature_level < base::FeatureLevel::kShipperEvents)
-    return Error{ErrorCode::kUnavailable, "definitions need feature level 8",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   std::string bytes;
   put_record_changes(records, bytes);
   if (bytes.size() < store.command_bytes_max()) return {};
@@ -221,7 +214,6 @@ Result<> check_command(const metadata::MetadataStore& store,
 
 void add_versions(const metadata::MetadataStore& store, const metadata::State& state, Plan& plan,
                   std::vector<RecordChange>& records) {
-  if (state.feature_level < base::FeatureLevel::kLevel9) return;
   std::vector<metadata::RecordPtr> replaced;
   for (const Change& change : plan.changes)
     if (change.before && change.before->body != change.text) replaced.push_back(change.before);

@@ -99,7 +99,7 @@ Result<> SearchShelf::check_shareable(const metadata::SavedSearch& search) const
   bool is_taken = false;
   for (const auto& [id, other] : state->searches)
     if (id != search.id && other->name == search.name && is_shared_search(*other)) is_taken = true;
-  return check_sharing(state->feature_level, search.audience, is_taken);
+  return check_sharing(search.audience, is_taken);
 }
 
 Result<> SearchShelf::remove(const metadata::SavedSearch& search) {

@@ -29,10 +29,7 @@ metadata::RecordPtr find_visible(std::span<const metadata::RecordPtr> records,
   return best;
 }
 
-Result<> check_sharing(base::FeatureLevel level, std::string_view audience, bool is_taken) {
-  if (level < base::FeatureLevel::kLevel9)
-    return Error{ErrorCode::kUnavailable, "sharing needs feature level 9",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+Result<> check_sharing(std::string_view audience, bool is_taken) {
   if (audience.empty()) return {};
   if (auth::team_of(audience).empty())
     return Error{ErrorCode::kForbidden, "only teams and unrestricted keys can share",

@@ -6,7 +6,6 @@
 #include <string_view>
 
 #include "consensus/metadata/records.h"
-#include "platform/base/feature_level.h"
 #include "platform/base/result.h"
 #include "services/auth/access.h"
 
@@ -19,8 +18,8 @@ metadata::RecordPtr find_visible(std::span<const metadata::RecordPtr> records,
                                  std::string_view name, const auth::Visibility& visibility);
 
 // Whether `audience` can share something. `is_taken`: another audience shares the same name, which
-// only unrestricted callers may override. Errors: kUnavailable, kForbidden, kConflict.
-Result<> check_sharing(base::FeatureLevel level, std::string_view audience, bool is_taken);
+// only unrestricted callers may override. Errors: kForbidden, kConflict.
+Result<> check_sharing(std::string_view audience, bool is_taken);
 
 // That a role has this team, so that a mistyped name hides nothing. Errors: kNotFound.
 Result<> check_team_exists(const metadata::Records& records, std::string_view audience);

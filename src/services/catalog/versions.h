@@ -1,5 +1,5 @@
-// The earlier texts of definitions, from feature level 9 on. Each is a record of its own. They
-// never hold up a change: the oldest make room. A rebuild, a restore and an erasure drop them all.
+// The earlier texts of definitions. Each is a record of its own. They never hold up a change: the
+// oldest make room. A rebuild, a restore and an erasure drop them all.
 #pragma once
 
 #include <cstddef>

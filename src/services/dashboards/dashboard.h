@@ -43,7 +43,6 @@ struct Panel {
   bool compare = false;  // With the previous period.
 
   bool is_text() const { return type == "text"; }
-  bool has_signals() const { return thresholds.is_set() || sparkline || compare; }
   friend bool operator==(const Panel&, const Panel&) = default;
 };
 

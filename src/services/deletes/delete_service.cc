@@ -22,10 +22,6 @@ Error delete_is_past_undo(const metadata::Delete& entry) {
           (entry.is_undone ? " was undone" : " can no longer be undone: erasure has begun")};
 }
 
-bool knows_delete_flags(const metadata::State& state) {
-  return state.feature_level >= base::FeatureLevel::kLevel10;
-}
-
 }  // namespace
 
 DeleteService::DeleteService(Parts parts) : parts_(std::move(parts)) {
@@ -62,9 +58,6 @@ void DeleteService::stop() {
 Result<metadata::StatePtr> DeleteService::check_allowed() const {
   catch_up();
   metadata::StatePtr state = parts_.metadata.state();
-  if (state->feature_level < base::FeatureLevel::kShipperEvents)
-    return Error{ErrorCode::kUnavailable, "deleting events needs feature level 8",
-                 "finish upgrading all nodes; `lynxdb cluster status` shows what is blocking it"};
   if (state->records.list(metadata::kDeletesKind).size() >= metadata::kPendingDeletesMax)
     return Error{ErrorCode::kConflict,
                  fmt::format("at most {} deletes can be pending", metadata::kPendingDeletesMax),
@@ -92,8 +85,8 @@ Result<metadata::Delete> DeleteService::add(Request request) {
       request.is_immediate
           ? due_now_ns(entry.filter.now_ns)
           : parts_.now().latest_ns() + std::chrono::nanoseconds(metadata::kDeleteUndoTime).count();
-  entry.is_immediate = request.is_immediate && knows_delete_flags(**flushed);
-  entry.is_uncounted = !request.matched_events && knows_delete_flags(**flushed);
+  entry.is_immediate = request.is_immediate;
+  entry.is_uncounted = !request.matched_events;
   auto stored = change_records(parts_.metadata, {put_delete(entry)});
   if (stored) return entry;
   Error error = std::move(stored).error();
@@ -151,7 +144,7 @@ Result<DeleteService::Change> DeleteService::erase_now(const std::string& id) {
   if (entry.is_undone) return delete_is_past_undo(entry);
   if (entry.phase != metadata::DeletePhase::kHidden) return Change{entry, false};
   entry.erase_at_ns = due_now_ns(entry.erase_at_ns);
-  entry.is_immediate = knows_delete_flags(*parts_.metadata.state());
+  entry.is_immediate = true;
   TRY(change_records(parts_.metadata, {update_delete(before, entry)}));
   return Change{entry, true};
 }

@@ -11,13 +11,6 @@ namespace {
 
 constexpr std::chrono::seconds kSnapshotFlushTimeout{45};
 
-// 0.9.0 nodes compare pins with the wall clock.
-std::int64_t pin_time_ns(const ServiceParts& parts) {
-  const retention::Now now = parts.now();
-  return parts.metadata.state()->feature_level < base::FeatureLevel::kLevel9 ? now.latest_ns()
-                                                                             : now.trusted_ns;
-}
-
 }  // namespace
 
 Result<> catch_up_metadata(const ServiceParts& parts) {
@@ -28,12 +21,9 @@ Result<> catch_up_metadata(const ServiceParts& parts) {
 
 Result<backup::Manifest> begin_snapshot(const ServiceParts& parts, const std::string& id) {
   TRY(catch_up_metadata(parts));
-  if (parts.metadata.state()->feature_level < base::FeatureLevel::kShipperEvents)
-    return Error{ErrorCode::kConflict, "backups need feature level 8",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   const std::int64_t created_ns = parts.clock.wall_ns();
   TRY(parts.flush(kSnapshotFlushTimeout));
-  const auto pinned = TRY(backup::pin_snapshot(parts.metadata, id, pin_time_ns(parts)));
+  const auto pinned = TRY(backup::pin_snapshot(parts.metadata, id, parts.now().trusted_ns));
   backup::Manifest manifest{created_ns, *pinned};
   for (const auto& [hash, key] : pinned->keys)
     if (auth::is_session(*key)) manifest.state.keys.erase(hash);
@@ -42,7 +32,7 @@ Result<backup::Manifest> begin_snapshot(const ServiceParts& parts, const std::st
 
 Result<> extend_snapshot(const ServiceParts& parts, const std::string& id) {
   TRY(catch_up_metadata(parts));
-  return backup::renew_pin(parts.metadata, id, pin_time_ns(parts));
+  return backup::renew_pin(parts.metadata, id, parts.now().trusted_ns);
 }
 
 Result<std::string> read_snapshot_object(const ServiceParts& parts, const std::string& id,

@@ -95,14 +95,9 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
               return metering::RateHistory::Counts{ingester.counters().events,
                                                    queries.counters().started};
             }),
-      receivers(
-          {messenger, parts.clock, parts.log, parts.node_name,
-           [this] { return evaluator.may_send(); },
-           // Or an alert could fire under one tenant and resolve under another, from an older node.
-           [this] {
-             return parts.metadata.state()->feature_level >= base::FeatureLevel::kLevel10;
-           }},
-          config.cluster),
+      receivers({messenger, parts.clock, parts.log, parts.node_name,
+                 [this] { return evaluator.may_send(); }},
+                config.cluster),
       evaluator({parts.metadata, queries, receivers.dispatcher(), parts.sink, authority.audit(),
                  parts.clock, parts.node_name, parts.catch_up, parts.log}),
       rule_lists(evaluator, messenger, parts.catch_up),

@@ -290,9 +290,6 @@ Result<Outcome> skip_grace(RetentionManager& manager, const ChangeRequest& reque
     finalize_drops(snapshot, request.pattern, outcome);
     if (std::string text = disagreement_text(snapshot.wanted); !text.empty())
       outcome.warnings.push_back(std::move(text));
-    if (snapshot.state->feature_level < base::FeatureLevel::kShipperEvents)
-      outcome.warnings.emplace_back(
-          "below feature level 8 this applies only to this node, until it restarts");
     return outcome;
   });
 }

@@ -16,10 +16,6 @@ constexpr const char* kHistoryName = "history";
 constexpr const char* kRestoreKind = "_restore";
 constexpr std::size_t kUnauditedMax = 1000;
 
-bool has_records(const metadata::State& state) {
-  return state.feature_level >= base::FeatureLevel::kShipperEvents;
-}
-
 // A final drop stays due until its segments are gone.
 std::int64_t next_due_ns(const Snapshot& snapshot) {
   constexpr std::int64_t kRecheckNs = 5'000'000'000;
@@ -85,7 +81,6 @@ metadata::StatePtr RetentionManager::refresh() {
                                  records.revision(kHistoryKind),
                                  records.revision(kRestoreKind),
                                  records.revision(metadata::kDropsKind),
-                                 number_of(state->feature_level),
                                  state->nodes.size(),
                                  state->next_node_id.value()};
   if (derived_.key.empty() || derived_.key.front() != key.front())
@@ -169,15 +164,11 @@ std::vector<std::string> RetentionManager::warnings() {
 }
 
 // Whatever running time is not recorded before a crash looks like a jump afterwards.
-bool RetentionManager::is_time_due(const ClockReading& reading,
-                                   const metadata::State& state) const {
+bool RetentionManager::is_time_due(const ClockReading& reading) const {
   constexpr std::chrono::seconds kInterval{60};
   constexpr std::chrono::seconds kIntervalAfterJump{2};
-  constexpr std::chrono::minutes kFollowerInterval{5};
   if (!reading.age) return true;
-  // A leader that runs 0.9.0 records no time.
-  if (!options_.leads())
-    return state.feature_level < base::FeatureLevel::kLevel9 && *reading.age >= kFollowerInterval;
+  if (!options_.leads()) return false;
   if (reading.time.has_jump()) return *reading.age >= kIntervalAfterJump;
   const std::chrono::nanoseconds step(reading.time.trusted_ns - reading.expected.trusted_ns);
   return *reading.age + step >= kInterval || *reading.age >= kInterval;
@@ -186,7 +177,7 @@ bool RetentionManager::is_time_due(const ClockReading& reading,
 bool RetentionManager::is_due() {
   const metadata::StatePtr current = state();
   const ClockReading reading = clock_.read(*current);
-  if (is_time_due(reading, *current) || is_news(reading.expected, reading.time)) return true;
+  if (is_time_due(reading) || is_news(reading.expected, reading.time)) return true;
   const base::MutexLock lock(mutex_);
   refresh();
   if (reading.time.has_jump() || jump_) return true;  // Keeps the notice current.
@@ -208,7 +199,7 @@ Snapshot RetentionManager::stored_snapshot() {
   snapshot.now_ns = reading.wall_ns;
   snapshot.expected_time = reading.expected;
   snapshot.set_time(reading.time, is_known && !reading.fault);
-  snapshot.is_time_due = is_time_due(reading, *snapshot.state);
+  snapshot.is_time_due = is_time_due(reading);
   if (reading.fault) snapshot.fault = reading.fault;
   snapshot.visible = visible_.of(snapshot.state);
   if (auto drops = index_drops(*snapshot.state))
@@ -255,25 +246,18 @@ Result<> RetentionManager::change(const std::function<Result<>(Snapshot&)>& edit
 Result<> RetentionManager::store(const Snapshot& before, Snapshot& after) {
   const metadata::State& state = *before.state;
   std::vector<metadata::RecordChange> changes = after.definitions;
-  const bool stores_time = after.is_time_due || is_news(after.expected_time, after.time);
-  if (stores_time && has_records(state)) {
+  if (after.is_time_due || is_news(after.expected_time, after.time)) {
     std::ranges::move(put_trusted_time(state, after.time), std::back_inserter(changes));
     std::ranges::move(adjust_deadlines(after), std::back_inserter(changes));
   }
   if (after.drops != before.drops) changes.push_back(put_drops(state, after.drops));
   const metadata::RecordPtr record = state.records.find(kHistoryKind, kHistoryName);
-  if (has_records(state) && (record == nullptr || after.history != before.history))
+  if (record == nullptr || after.history != before.history)
     changes.push_back({.record = {.kind = kHistoryKind,
                                   .name = kHistoryName,
                                   .body = encode_history(after.history)},
                        .expected = record == nullptr ? 0 : record->revision});
   if (!changes.empty()) clock_.read(*TRY(change_records(options_.metadata, std::move(changes))));
-  if (stores_time && !has_records(state)) clock_.keep(after.time);
-  if (!has_records(state) && after.history != before.history) {
-    const base::MutexLock lock(mutex_);
-    unstored_ = after.history;
-    derived_version_.reset();
-  }
   return {};
 }
 

@@ -1,6 +1,5 @@
 // Supplies a node's retention policy and keeps its history in the metadata. Every node records its
-// own configuration there, with compare-and-set. Below feature level 8 the history stays in memory,
-// and other nodes' settings come from their reports. It also supplies and records trusted time.
+// own configuration there, with compare-and-set. It also supplies and records trusted time.
 #pragma once
 
 #include <chrono>
@@ -95,7 +94,7 @@ class RetentionManager {
   void derive(const metadata::State& state) REQUIRES(mutex_);
   Snapshot stored_snapshot() EXCLUDES(mutex_);
   bool is_due() EXCLUDES(mutex_);
-  bool is_time_due(const ClockReading& reading, const metadata::State& state) const;
+  bool is_time_due(const ClockReading& reading) const;
   void settle_time(Snapshot& snapshot) const;
   Result<> store(const Snapshot& before, Snapshot& after) EXCLUDES(mutex_);
   void report_changes(const Snapshot& before, const Snapshot& after) EXCLUDES(audit_mutex_);

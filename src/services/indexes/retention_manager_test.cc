@@ -47,7 +47,7 @@ class RetentionManagerTest : public ::testing::Test {
     create.cluster_id = "test";
     create.partition_count = 1;
     EXPECT_TRUE(metadata_.propose(create));
-    EXPECT_TRUE(metadata_.propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kShipperEvents}));
+    EXPECT_TRUE(metadata_.propose(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel}));
   }
 
   void restart(std::string_view rules, bool is_new = false) {

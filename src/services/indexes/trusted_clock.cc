@@ -86,11 +86,6 @@ ClockReading TrustedClock::read(const metadata::State& state) {
   return reading;
 }
 
-void TrustedClock::keep(const retention::TrustedTime& time) {
-  const base::MutexLock lock(mutex_);
-  start_from(Origin::kRecord, time);
-}
-
 void TrustedClock::adopt(const metadata::State& state) {
   metadata::RecordPtr record = state.records.find(kClockKind, kRunningName);
   if (record == nullptr) record = state.records.find(kClockKind, kDurableName);

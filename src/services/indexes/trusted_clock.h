@@ -39,8 +39,6 @@ class TrustedClock {
 
   // Call it every second or so: running time counts from when a record is first seen.
   ClockReading read(const metadata::State& state) EXCLUDES(mutex_);
-  // Stands in for a record below feature level 8.
-  void keep(const retention::TrustedTime& time) EXCLUDES(mutex_);
 
  private:
   enum class Origin : std::uint8_t { kNone, kEvents, kLastRun, kRecord };

@@ -451,36 +451,6 @@ TEST_F(Maintaining, TheGapsOfAFailingViewAreBounded) {
   EXPECT_EQ(missed().value().to_ns, kFirstHour + kHour);
 }
 
-TEST(ViewInput, ALeaderAtTheFirstLevelRecordsThePositionsOfEventsFromLevel8) {
-  for (const bool is_from_level_8 : {false, true}) {
-    storage::testing::TestNode node;
-    node.open().value();
-    event::EventBatch batch = storage::testing::events({"a"});
-    if (is_from_level_8) batch.set(event::kAttachedNames, event::Column::nulls(1));
-    node.store->append_and_wait(storage::testing::request(batch)).value();
-    node.store->flush_now().value();
-    const auto reader = segment::SegmentReader::open(
-        storage::object_source(*node.objects, *node.metadata->state()->segments.begin()->second));
-    EXPECT_EQ(std::ranges::count(reader.value()->field_names(0), segment::kLogOffset) > 0,
-              is_from_level_8);
-  }
-}
-
-TEST(ViewInput, AFlushWithoutPositionsThatOutlastsAnUpgradeStartsABackfill) {
-  storage::testing::TestNode node;
-  node.open().value();
-  node.store->append_and_wait(storage::testing::request(storage::testing::events({"a"}))).value();
-  node.outage.is_down = true;
-  ASSERT_FALSE(node.store->flush_now());
-  node.metadata->propose(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel}).value();
-  const metadata::View view{
-      .name = "v", .current = {.queries = {"stats count"}, .phase = metadata::ViewPhase::kReady}};
-  change_records(*node.metadata, {put_view(view)}).value();
-  node.outage.is_down = false;
-  node.store->flush_now().value();
-  EXPECT_TRUE(stored_views(node.metadata->state()->records)->front().next);
-}
-
 TEST_F(Maintaining, AQueryHasTheEventsThatAreStoredAndExpireWhileItRuns) {
   settle();
   add(1, "a");

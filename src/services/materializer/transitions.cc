@@ -28,8 +28,8 @@ void begin_from_events(const metadata::State& state, const HidingDeletes& hiding
     if (!can_be_undone(entry)) version.applied.insert(id);
 }
 
-void begin_from_history(const metadata::State& state, const ViewVersion& donor,
-                        const HidingDeletes& hiding, ViewVersion& version) {
+void begin_from_history(const ViewVersion& donor, const HidingDeletes& hiding,
+                        ViewVersion& version) {
   if (donor.phase == ViewPhase::kNew) return;
   version.phase = ViewPhase::kBackfilling;
   version.checkpoint = donor.checkpoint;
@@ -39,7 +39,7 @@ void begin_from_history(const metadata::State& state, const ViewVersion& donor,
   version.history_queries = donor.queries;
   version.history = donor.parts;
   version.history_skipped = donor.skipped;
-  if (donor.phase == ViewPhase::kBackfilling && state.feature_level >= base::FeatureLevel::kLevel10)
+  if (donor.phase == ViewPhase::kBackfilling)
     version.history_skipped.push_back(
         {.from_ns = donor.cursor_ns, .to_ns = INT64_MAX, .ends = donor.checkpoint});
 }
@@ -88,7 +88,7 @@ Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::Sta
     if (const auto record = state.records.find(metadata::kViewStateKind, view.source_view)) {
       const metadata::View parent = TRY(metadata::decode_view(*record));
       if (!parent.next && parent.current.phase == ViewPhase::kReady)
-        begin_from_history(state, parent.current, hiding, view.current);
+        begin_from_history(parent.current, hiding, view.current);
       else if (!parent.error.empty())
         return Error{ErrorCode::kUnavailable, "its source view '" + parent.name + "' is failing",
                      "repair that view first"};
@@ -104,7 +104,7 @@ Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::Sta
   // The new version would have to repeat a correction, so it waits for one unless that is stuck.
   if (view.next && view.next->phase == ViewPhase::kNew && view.current.history.empty() &&
       (view.current.phase != ViewPhase::kCorrecting || !view.error.empty()))
-    begin_from_history(state, view.current, hiding, *view.next);
+    begin_from_history(view.current, hiding, *view.next);
   if (view.next) TRY(begin_correction(hiding, false, *view.next));
   if (view.next && view.next->phase == ViewPhase::kReady) {
     view.current = *std::exchange(view.next, std::nullopt);

@@ -139,7 +139,6 @@ Result<bool> VersionUpdate::sweep(std::int64_t span_ns) {
 }
 
 void VersionUpdate::note_skipped(const Skipped& skipped) const {
-  if (state.feature_level < base::FeatureLevel::kLevel10) return;
   for (const metadata::SkippedEvents& entry : skipped) add_skipped(entry, {}, version.skipped);
 }
 

@@ -10,16 +10,13 @@
 namespace lynxdb::messages {
 namespace {
 
-// Release 0.10.0 sends this only for views, but answers it in the same way.
 using CatchUp = EmptyMessage<30, Ack>;
 
 constexpr std::chrono::milliseconds kBarrierRetryPause{50};
 
 Result<> ask_to_catch_up(const LivePeer& peer, const std::string& follow_up,
                          base::SteadyTime deadline) {
-  const Result<std::string> reply = peer.send(encode_with_type(CatchUp()), deadline);
-  // Releases before 0.10.0 do not know the message, and cannot be waited for.
-  if (!reply && reply.error().code != ErrorCode::kCorruption) return reply.error();
+  TRY(peer.send(encode_with_type(CatchUp()), deadline));
   if (!follow_up.empty()) TRY(peer.send(follow_up, deadline));
   return {};
 }

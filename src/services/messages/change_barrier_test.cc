@@ -111,17 +111,5 @@ TEST_F(ChangeBarrierTest, SendsTheBytesThatRelease010Understands) {
   EXPECT_EQ(sent, std::string("\x1e\0\0\0\0\0", 6));
 }
 
-TEST_F(ChangeBarrierTest, AnOlderNodeHandlesOnlyTheFollowUp) {
-  Messenger older;
-  int follow_ups = 0;
-  older.handle<FollowUp>([&](const FollowUp&) {
-    ++follow_ups;
-    return Ack();
-  });
-  peers_ = {peer_at("b", older)};
-  EXPECT_THAT(barrier().await_nodes(FollowUp()), IsEmpty());
-  EXPECT_EQ(follow_ups, 1);
-}
-
 }  // namespace
 }  // namespace lynxdb::messages

@@ -59,8 +59,7 @@ struct DispatcherOptions {
   std::chrono::milliseconds resend_interval = std::chrono::minutes(1);
   std::size_t queue_messages_max = 2500;  // Of each receiver: one from every rule fits.
   std::size_t queue_bytes_max = std::size_t{16} << 20U;
-  // Asked for each request, from any thread. While it is false, none has X-Scope-OrgID.
-  std::function<bool()> names_tenants{};
+};
 };
 
 class Heartbeat;

@@ -321,16 +321,6 @@ TEST_F(DispatcherTest, OneTenantsFailureIsReportedAndDoesNotDelayTheOthers) {
   EXPECT_GT(status().last_success_ns, 0);
 }
 
-TEST_F(DispatcherTest, NamesNoTenantUntilAllNodesDo) {
-  options_.names_tenants = [this] { return !server_.requests().empty(); };
-  start(ReceiverType::kAlertmanager);
-  for (const char* id : {"a", "b"})
-    ASSERT_TRUE(send({.id = id, .rule = "r", .alerts = {{.tenant = "t"}}}));
-  ASSERT_TRUE(server_.await_requests(2));
-  EXPECT_THAT(server_.requests()[0].head, testing::Not(testing::HasSubstr("X-Scope-OrgID")));
-  EXPECT_THAT(server_.requests()[1].head, testing::HasSubstr("X-Scope-OrgID: t"));
-}
-
 TEST_F(DispatcherTest, ResendsFiringAlertsWithTheirSamplesUntilTheyResolve) {
   options_.resend_interval = 10ms;
   start(ReceiverType::kAlertmanager);

@@ -132,8 +132,7 @@ Verdict Sender::send_to(const config::ReceiverConfig& receiver, const std::strin
     transfer.timeout = time_limit_.value_or(timeout_);
   if (receiver.type == ReceiverType::kWebhook)
     transfer.headers.push_back("Idempotency-Key: " + message_id);
-  if (!tenant.empty() && takes_tenant(receiver) &&
-      (!options_.names_tenants || options_.names_tenants())) {
+  if (!tenant.empty() && takes_tenant(receiver)) {
     if (std::ranges::any_of(tenant, [](unsigned char c) { return c < ' '; }))
       return {Verdict::Action::kRefused, "a rule's tenant has a control character; rename it"};
     transfer.headers.push_back("X-Scope-OrgID: " + tenant);

@@ -40,9 +40,7 @@ class JobScan {
     std::vector<query::SegmentSize> segments = view_.segments(names, request);
     for (const query::SegmentSize& segment : segments) rows_total_ += segment.rows;
     context_.activity().set_rows_total(rows_total_);
-    // Older nodes would read more than the time range of a round.
-    if (request.level < base::FeatureLevel::kKeys || !has_one_scan || segments.empty())
-      return view_.open(names, request, execution);
+    if (!has_one_scan || segments.empty()) return view_.open(names, request, execution);
     context_.activity().set_rows_done(0);
     if (request.any_order && aggregates_events(*work_.query))
       return open_rounds(names, request, std::move(segments), execution);

@@ -75,9 +75,6 @@ Result<> LookupStore::check_readable(const metadata::LookupTable& table,
 Result<> LookupStore::check_available() const {
   if (parts_.objects == nullptr)
     return Error{ErrorCode::kConflict, "this server has no object store"};
-  if (parts_.metadata.state()->feature_level < base::FeatureLevel::kShipperEvents)
-    return Error{ErrorCode::kConflict, "lookup tables need feature level 8",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   return {};
 }
 
@@ -104,11 +101,9 @@ Result<> LookupStore::describe(const lookups::TableObjectBuilder& built, std::st
   table.updated_ns = parts_.clock.wall_ns();
   if (author.caller != nullptr && author.caller->key() != nullptr)
     table.updated_by = author.caller->key()->name;
-  if (parts_.metadata.state()->feature_level >= base::FeatureLevel::kLevel9) {
-    const auth::Access access(author.caller.get());
-    table.ownership = encode_ownership(
-        access.sign("", {.reads = is_result ? access.reads() : ""}, table.updated_ns));
-  }
+  const auth::Access access(author.caller.get());
+  table.ownership = encode_ownership(
+      access.sign("", {.reads = is_result ? access.reads() : ""}, table.updated_ns));
   std::uint64_t total_bytes = table.size_bytes;
   for (const auto& other : metadata::lookup_tables(parts_.metadata.state()->records))
     if (other.audience == table.audience && other.name != table.name)

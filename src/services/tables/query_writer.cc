@@ -81,9 +81,6 @@ class QueryWriter final : public lookups::Writer {
                    fmt::format("'{}' is not a valid index name", command.index)};
     if (batch_id_.size() > kKeyBytesMax)
       return Error{ErrorCode::kInvalidArgument, "the Idempotency-Key is longer than 256 bytes"};
-    if (ingester_.rules().is_legacy)
-      return Error{ErrorCode::kConflict, "collect needs feature level 8",
-                   "finish upgrading all nodes"};
     return {};
   }
 

@@ -58,9 +58,6 @@ class TailSession : TailParts {
   };
 
   Result<> begin() {
-    if (service.reader().feature_level() < base::FeatureLevel::kKeys)
-      return Error{ErrorCode::kUnavailable, "a live tail needs feature level 4",
-                   "lynxdb cluster status shows what is blocking that level"};
     const ViewPtr view = TRY(views.whole_view());
     const query::LogPosition end = view->log_end();
     cursor_ = query.resume.value_or(TailCursor{.window = {query::LogPosition(end.size()), end},

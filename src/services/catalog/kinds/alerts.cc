@@ -14,7 +14,6 @@
 #include "services/auth/access.h"
 #include "services/auth/audience.h"
 #include "services/auth/reads.h"
-#include "services/catalog/computed_names.h"
 #include "services/catalog/kinds/loki_groups.h"
 #include "services/catalog/kinds/role.h"
 
@@ -135,41 +134,10 @@ Result<> check_rule_roles(const Proposal& proposal, const auth::RoleSet& roles,
   return {};
 }
 
-// Older nodes could not read the group, and one of them may be the evaluator.
-Result<> check_rule_level(const Proposal& proposal, const metadata::Record& group,
-                          const std::vector<alerts::Rule>& rules) {
-  if (proposal.state.feature_level >= base::FeatureLevel::kLevel9) return {};
-  const Node document = TRY(parse_document(group.body));
-  const auto is_new = [](const alerts::Rule& rule) {
-    return rule.query.logql != nullptr || rule.is_recording();
-  };
-  const bool has_file_keys = document.find("groups") != nullptr && document.children.size() > 1;
-  if (!has_file_keys && !loki_place_of(document) && std::ranges::none_of(rules, is_new) &&
-      TRY(group_of(document)).find("write_to") == nullptr)
-    return {};
-  return Error{ErrorCode::kUnavailable,
-               fmt::format("the rules '{}' need feature level 9", group.name),
-               "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
-}
-
-Result<> check_template_level(const Proposal& proposal, const alerts::Rule& rule) {
-  if (proposal.state.feature_level >= base::FeatureLevel::kLevel10) return {};
-  for (const auto* templates : {&rule.labels, &rule.annotations})
-    for (const auto& [name, text] : *templates)
-      if (text.needs_level_10)
-        return Error{ErrorCode::kUnavailable,
-                     fmt::format("the template of '{}' in rule {} needs feature level 10", name,
-                                 state_name(rule)),
-                     "use only placeholders such as {{ $value }}, or upgrade all nodes; "
-                     "`lynxdb cluster status` shows what is blocking that level"};
-  return {};
-}
-
 // A new rule gets its cursor in the command that stores it, so it sees every event that is
 // acknowledged afterwards. If the log cannot be reached now, the evaluator sets it later.
 Result<Effects> preview_alerts(const Proposal& proposal) {
   TRY(check_rule_count(proposal));
-  TRY(check_computed_names(proposal, kAlertsKind));
   TRY(check_expanded_rules(proposal));
   Effects effects;
   std::optional<Result<query::LogPosition>> log_end;
@@ -183,9 +151,7 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
     if (record->revision <= proposal.state.records.revision()) continue;
     TRY(check_rule_roles(proposal, roles, *record, effects));
     const std::vector<alerts::Rule> rules = TRY(read_rules(record->body, definitions));
-    TRY(check_rule_level(proposal, *record, rules));
     for (const alerts::Rule& rule : rules) {
-      TRY(check_template_level(proposal, rule));
       TRY(check_receivers(proposal, rule));
       warn_about_view_buckets(stored_views, rule, effects);
       receivers.insert(rule.notify.begin(), rule.notify.end());

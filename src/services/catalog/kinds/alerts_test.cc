@@ -44,29 +44,6 @@ TEST(AlertRules, OnlyLabelsThatATemplateNamesAreWarnedAbout) {
               ::testing::ElementsAre(HasSubstr("there is no label 'k8s.pod'")));
 }
 
-TEST(AlertRules, TemplatesThatOlderNodesCannotReadNeedLevel10) {
-  io::FaultFileSystem disk;
-  const config::ServerConfig settings;
-  const auto store = metadata::LocalMetadata::open(disk, {"meta"}).value();
-  store->propose(metadata::CreateCluster{"test"}).value();
-  const auto refusal = [&](const std::string& keys) -> std::string {
-    const Definition group{&kAlertsKind, "g", "alerts: g\nrules:\n- {alert: A, " + keys + "}"};
-    const auto plan = edit(*store, [] { return Result<>(); }, {.puts = {group}}, settings, 1);
-    return plan ? "" : plan.error().message;
-  };
-  const std::string logql = R"(dialect: logql, expr: 'count_over_time({a="b"}[1m])', )";
-  const std::vector<std::string> newer = {"expr: x, labels: {a: '{{ print $value }}'}",
-                                          "expr: x, annotations: {a: '{{ title $row.b }}'}",
-                                          logql + "labels: {a: '{{ toTime $value }}'}"};
-  store->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9}).value();
-  EXPECT_EQ(refusal("expr: x, labels: {a: '{{ humanize $row.b-c }}'}"), "");
-  EXPECT_EQ(refusal(logql + "labels: {a: '{{ print $value }}'}"), "");
-  for (const std::string& keys : newer)
-    EXPECT_EQ(refusal(keys), "the template of 'a' in rule g/A needs feature level 10");
-  store->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel10}).value();
-  for (const std::string& keys : newer) EXPECT_EQ(refusal(keys), "");
-}
-
 TEST(AlertRules, GroupsMayShareAnchorsOrUseFlowStyle) {
   for (
       const char* text :

@@ -261,23 +261,6 @@ Result<> check_dashboard(const Node& document, std::vector<std::string>& warning
   return {};
 }
 
-// Older nodes could not read a dashboard in LogQL, or one with signals.
-Result<Effects> preview_dashboards(const Proposal& proposal) {
-  TRY(check_switch_spellings(proposal, kDashboardKind, {"below", "sparkline", "compare"}));
-  if (proposal.state.feature_level >= base::FeatureLevel::kLevel9) return Effects{};
-  for (const metadata::RecordPtr& record : proposal.after.list(kDashboardKind.name)) {
-    const Result<Dashboard> dashboard = read_dashboard(record->body);
-    if (dashboard && dashboard->dialect == spl2::Dialect::kLogql)
-      return Error{ErrorCode::kUnavailable, "a dashboard in LogQL needs feature level 9",
-                   "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
-    if (dashboard && std::ranges::any_of(dashboard->panels, &Panel::has_signals))
-      return Error{ErrorCode::kUnavailable,
-                   "thresholds, sparkline and compare need feature level 9",
-                   "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
-  }
-  return Effects{};
-}
-
 // The comment lines above lines[index]. Deeper ones may be part of the text before.
 std::string comment_above(std::span<const std::string_view> lines, std::size_t index) {
   if (index >= lines.size()) return "";
@@ -301,7 +284,6 @@ const Kind kDashboardKind = {.name = "dashboard",
                              .read = auth::Permission::kQuery,
                              .write = auth::Permission::kEdit,
                              .check = check_dashboard,
-                             .preview = preview_dashboards,
                              .is_shareable = true};
 
 Result<Dashboard> read_dashboard(std::string_view text) {

@@ -7,7 +7,6 @@
 #include "data/event/common_fields.h"
 #include "ingest/pipelines/condition.h"
 #include "ingest/pipelines/step.h"
-#include "services/catalog/computed_names.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -132,7 +131,6 @@ Result<> check_pipeline(const Node& root, std::vector<std::string>& warnings) {
 }
 
 Result<Effects> preview_pipelines(const Proposal& proposal) {
-  TRY(check_computed_names(proposal, kPipelineKind));
   if (proposal.after.list(kPipelineKind.name).size() <= pipelines::kPipelinesMax) return Effects{};
   return Error{ErrorCode::kConflict,
                fmt::format("there can be at most {} pipelines", pipelines::kPipelinesMax),

@@ -48,9 +48,7 @@ RetiredViews::RetiredViews(const Proposal& proposal, Effects& effects)
 
 bool RetiredViews::keep(metadata::View view, std::string definition) {
   const std::int64_t grace_ns = proposal_.config.storage.deletion_grace.count();
-  if (proposal_.state.feature_level < base::FeatureLevel::kLevel10 || grace_ns <= 0 ||
-      view.current.phase < metadata::ViewPhase::kReady)
-    return false;
+  if (grace_ns <= 0 || view.current.phase < metadata::ViewPhase::kReady) return false;
   std::uint64_t rows = 0;
   for (const metadata::ViewPart& part : view.current.parts) rows += part.rows;
   const std::string grace = base::duration_text(grace_ns);

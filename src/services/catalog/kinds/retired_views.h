@@ -23,7 +23,7 @@ class RetiredViews {
   RetiredViews(const Proposal& proposal, Effects& effects);
 
   // Keeps a view that is shrunk, or dropped with that `definition`. The edit must be conditional on
-  // its revision. False below feature level 10, without a grace period, or if it is not built yet.
+  // its revision. False without a grace period, or if it is not built yet.
   bool keep(metadata::View view, std::string definition = {});
   // Replaces `view`, which may be new, with a dropped one that had `query`. False if there is none.
   bool undrop(metadata::View& view, std::string_view query);

@@ -17,7 +17,6 @@
 #include "query/engine/restricted_scan.h"
 #include "services/auth/access.h"
 #include "services/auth/rights.h"
-#include "services/catalog/computed_names.h"
 #include "services/catalog/role_changes.h"
 
 namespace lynxdb::catalog {
@@ -218,10 +217,6 @@ Result<> check_no_new_members(const Proposal& proposal) {
 }
 
 Result<Effects> preview_roles(const Proposal& proposal) {
-  if (proposal.state.feature_level < base::FeatureLevel::kLevel9)
-    return Error{ErrorCode::kUnavailable, "roles need feature level 9",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
-  TRY(check_computed_names(proposal, kRoleKind));
   if (proposal.editor != nullptr && !proposal.editor->manages_all_roles())
     TRY(check_no_new_members(proposal));
   Effects effects;

@@ -151,14 +151,5 @@ TEST_F(RoleTest, NobodyGrantsMoreThanTheyHave) {
   }
 }
 
-TEST_F(RoleTest, RolesNeedLevel9) {
-  metadata::State state;
-  const config::ServerConfig config{};
-  state.feature_level = base::FeatureLevel::kShipperEvents;
-  EXPECT_FALSE(kRoleKind.preview({state, state.records, config}));
-  state.feature_level = base::FeatureLevel::kLevel9;
-  EXPECT_TRUE(kRoleKind.preview({state, state.records, config}));
-}
-
 }  // namespace
 }  // namespace lynxdb::catalog

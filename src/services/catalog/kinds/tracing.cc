@@ -24,17 +24,9 @@ Result<> check_tracing(const Node& document, std::vector<std::string>& /*warning
   return {};
 }
 
-Result<Effects> preview_tracing(const Proposal& proposal) {
-  if (proposal.state.feature_level >= base::FeatureLevel::kLevel9) return Effects{};
-  return Error{ErrorCode::kUnavailable, "tracing tools need feature level 9",
-               "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
-}
-
 }  // namespace
 
-const Kind kTracingKind = {.name = "tracing",
-                           .read = auth::Permission::kQuery,
-                           .check = check_tracing,
-                           .preview = preview_tracing};
+const Kind kTracingKind = {
+    .name = "tracing", .read = auth::Permission::kQuery, .check = check_tracing};
 
 }  // namespace lynxdb::catalog

@@ -16,7 +16,6 @@
 #include "platform/retention/history.h"
 #include "platform/retention/period.h"
 #include "query/views/matching.h"
-#include "services/catalog/computed_names.h"
 #include "services/catalog/kinds/index.h"
 #include "services/catalog/kinds/retired_views.h"
 #include "services/catalog/switches.h"
@@ -264,14 +263,9 @@ void drop_view_state(const Proposal& proposal, const metadata::Record& record,
 }
 
 Result<Effects> preview_views(const Proposal& proposal) {
-  if (proposal.state.feature_level < views::kViewLevel)
-    return Error{ErrorCode::kUnavailable, "views need feature level 9",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   if (proposal.after.list(kViewKind.name).size() > kViewsMax)
     return Error{ErrorCode::kConflict, fmt::format("there can be at most {} views", kViewsMax),
                  "combine views that have the same filter"};
-  TRY(check_computed_names(proposal, kViewKind));
-  TRY(check_switch_spellings(proposal, kViewKind, {"paused", "shared", "drop_history"}));
   Effects effects;
   RetiredViews retired(proposal, effects);
   for (const metadata::RecordPtr& record : proposal.after.list(kViewKind.name)) {

@@ -14,11 +14,11 @@ namespace lynxdb::catalog {
 namespace {
 
 struct ViewKind : ::testing::Test {
-  ViewKind() { store->propose(metadata::CreateCluster{"test"}).value(); }
-
-  void upgrade(base::FeatureLevel level = base::FeatureLevel::kLevel9) const {
-    store->propose(metadata::RaiseFeatureLevel{level}).value();
+  ViewKind() {
+    store->propose(metadata::CreateCluster{"test"}).value();
+    store->propose(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel}).value();
   }
+
   static Definition view(const std::string& name, const std::string& rest = "stats count") {
     return {&kViewKind, name, "view: " + name + "\nquery: " + rest};
   }
@@ -35,22 +35,10 @@ struct ViewKind : ::testing::Test {
   std::unique_ptr<metadata::LocalMetadata> store = *metadata::LocalMetadata::open(disk, {"meta"});
 };
 
-TEST_F(ViewKind, NeedsLevel9) {
-  upgrade(base::FeatureLevel::kShipperEvents);
-  EXPECT_EQ(refusal({.puts = {view("mv_a")}}), "views need feature level 9");
-  EXPECT_TRUE(stored().empty());
-  upgrade();
-  EXPECT_EQ(refusal({.puts = {view("mv_a")}}), "");
-}
-
-TEST_F(ViewKind, TakesOtherSpellingsOfBooleansFromLevel10AsDashboardsDo) {
+TEST_F(ViewKind, TakesOtherSpellingsOfBooleansAsDashboardsDo) {
   const Definition shared = view("mv_a", "stats count\nshared: True\npaused: NO");
   const std::string text = "dashboard: d\npanels:\n- query: stats count\n  sparkline: on";
   const Definition board{&kDashboardKind, "d", text};
-  upgrade();
-  for (const Definition& definition : {shared, board})
-    EXPECT_THAT(refusal({.puts = {definition}}), ::testing::HasSubstr("needs feature level 10"));
-  upgrade(base::FeatureLevel::kLevel10);
   ASSERT_EQ(refusal({.puts = {shared, board}}), "");
   EXPECT_TRUE(stored().at(0).is_shared);
   EXPECT_EQ(stored().at(0).paused_ns, 0);
@@ -59,25 +47,11 @@ TEST_F(ViewKind, TakesOtherSpellingsOfBooleansFromLevel10AsDashboardsDo) {
               ::testing::HasSubstr("invalid shared 'maybe'"));
 }
 
-TEST_F(ViewKind, TakesNoFunctionThatOlderNodesLack) {
-  const Definition seconds = view("mv_a", "stats avg(toseconds(took))");
-  upgrade();
-  EXPECT_EQ(refusal({.puts = {seconds}}), "toseconds in 'mv_a' needs feature level 10");
-  upgrade(base::FeatureLevel::kLevel10);
-  EXPECT_EQ(refusal({.puts = {seconds}}), "");
-}
-
-TEST_F(ViewKind, TakesComputedFieldsFromLevel10) {
-  const Definition errors = view("mv_a", "_error=true | stats count");
-  upgrade();
-  EXPECT_EQ(refusal({.puts = {errors}}), "_error in 'mv_a' needs feature level 10");
-  EXPECT_EQ(refusal({.puts = {view("mv_b", "stats count by has_error, _errors")}}), "");
-  upgrade(base::FeatureLevel::kLevel10);
-  EXPECT_EQ(refusal({.puts = {errors}}), "");
+TEST_F(ViewKind, TakesComputedFieldsAndToseconds) {
+  EXPECT_EQ(refusal({.puts = {view("mv_a", "_error=true | stats avg(toseconds(took))")}}), "");
 }
 
 TEST_F(ViewKind, AllowsAHundredViews) {
-  upgrade();
   Edit hundred;
   for (int i = 0; i < 100; ++i) hundred.puts.push_back(view("mv_" + std::to_string(i)));
   EXPECT_EQ(refusal(hundred), "");
@@ -87,7 +61,6 @@ TEST_F(ViewKind, AllowsAHundredViews) {
 }
 
 TEST_F(ViewKind, AForcedChangeWithNothingToRebuildLeavesNoConsent) {
-  upgrade();
   ASSERT_EQ(refusal({.puts = {view("mv_a")}}), "");
   ASSERT_EQ(refusal({.puts = {view("mv_a", "stats sum(n)\ndrop_history: true")}}), "");
   EXPECT_FALSE(stored().front().may_drop_history);
@@ -119,16 +92,7 @@ struct ViewGrace : ViewKind {
   std::int64_t now_ns = 1;
 };
 
-TEST_F(ViewGrace, NothingIsKeptBelowLevel10) {
-  upgrade();
-  build(view("mv_a"), 1);
-  EXPECT_TRUE(apply({.puts = {view("mv_a", "stats count\nmax_groups: 5")}}).is_destructive);
-  apply({.deletes = {view("mv_a")}});
-  EXPECT_TRUE(stored().empty());
-}
-
 TEST_F(ViewGrace, OnlyAnUndropRevivesAndReachesEveryDroppedView) {
-  upgrade(base::FeatureLevel::kLevel10);
   for (const std::uint64_t history : {1U, 2U, 3U}) {
     apply({.puts = {view("mv_a")}});
     EXPECT_TRUE(live().current.parts.empty());
@@ -143,7 +107,6 @@ TEST_F(ViewGrace, OnlyAnUndropRevivesAndReachesEveryDroppedView) {
 }
 
 TEST_F(ViewGrace, AStackedViewComesBackAfterItsSource) {
-  upgrade(base::FeatureLevel::kLevel10);
   const Definition top = view("mv_a", "FROM mv_base | stats sum(count)");
   build(view("mv_base"), 1);
   build(top, 2);
@@ -155,7 +118,6 @@ TEST_F(ViewGrace, AStackedViewComesBackAfterItsSource) {
 }
 
 TEST_F(ViewGrace, RaisingMaxGroupsPartWayStillKeepsTheFullHistory) {
-  upgrade(base::FeatureLevel::kLevel10);
   build(view("mv_a"), 50);
   build(view("mv_a", "stats count\nmax_groups: 5"), 6);
   build(view("mv_a", "stats count\nmax_groups: 20"), 21);
@@ -165,7 +127,6 @@ TEST_F(ViewGrace, RaisingMaxGroupsPartWayStillKeepsTheFullHistory) {
 }
 
 TEST_F(ViewGrace, GoingBackUndoesForcedQueriesWhichThenNeedForceAgain) {
-  upgrade(base::FeatureLevel::kLevel10);
   build(view("mv_a"), 1);
   build(view("mv_a", "a=1 | stats count\ndrop_history: true"), 2);
   build(view("mv_a", "a=2 | stats count\ndrop_history: true"), 3);
@@ -176,7 +137,6 @@ TEST_F(ViewGrace, GoingBackUndoesForcedQueriesWhichThenNeedForceAgain) {
 }
 
 TEST_F(ViewGrace, ConsentOutlastsOnlyAHarmlessChangeOfTheSource) {
-  upgrade(base::FeatureLevel::kLevel10);
   build(view("mv_base", "stats count by a"), 1);
   build(view("mv_a", "FROM mv_base | stats sum(count) by a"), 2);
   apply({.puts = {view("mv_a", "FROM mv_base | stats sum(count)\ndrop_history: true")}});
@@ -193,7 +153,6 @@ TEST_F(ViewGrace, ConsentOutlastsOnlyAHarmlessChangeOfTheSource) {
 }
 
 TEST_F(ViewGrace, TheOldestHistoryMakesRoomWithAWarning) {
-  upgrade(base::FeatureLevel::kLevel10);
   for (std::uint64_t i = 0; i <= kViewsMax; ++i) {
     build(view("mv_a"), i);
     EXPECT_EQ(apply({.deletes = {view("mv_a")}}).warnings.size(), i / kViewsMax);
