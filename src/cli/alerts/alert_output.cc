@@ -1,8 +1,8 @@
-#include <simdjson.h>
 
 #include "cli/alerts/alert_actions.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
+#include "platform/base/json.h"
 #include "query/output/terminal_text.h"
 
 namespace lynxdb::cli {
@@ -33,20 +33,14 @@ std::vector<std::string> alert_items(std::string_view object, std::string_view n
 }
 
 std::vector<std::string> alert_strings(std::string_view object, std::string_view name) {
-  std::vector<std::string> strings = alert_items(object, name);
-  for (std::string& item : strings) item = json_string_member("{\"s\":" + item + "}", "s");
-  return strings;
+  return base::Json(object)[name].texts();
 }
 
 std::string alert_labels_text(std::string_view object, std::string_view omitted) {
-  simdjson::dom::parser parser;
-  simdjson::dom::object labels;
-  if (parser.parse(object.data(), object.size())["labels"].get(labels) != simdjson::SUCCESS)
-    return "";
   std::string text;
-  for (const auto [name, element] : labels)
-    if (std::string_view value; name != omitted && element.get(value) == simdjson::SUCCESS)
-      text.append(text.empty() ? "" : " ").append(name).append("=").append(value);
+  for (const base::Json& label : base::Json(object)["labels"].members())
+    if (label.name() != omitted && label.is_string())
+      text.append(text.empty() ? "" : " ").append(label.name()).append("=").append(label.text());
   return text;
 }
 

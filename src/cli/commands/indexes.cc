@@ -8,6 +8,7 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
+#include "platform/base/json.h"
 #include "platform/base/percent_encoding.h"
 
 namespace lynxdb::cli {
@@ -49,7 +50,7 @@ std::vector<std::string> index_answer_list(std::string_view object, std::string_
 
 void print_index_warnings(const Session& session, std::string_view object) {
   for (const std::string& warning : index_answer_list(object, "warnings"))
-    session.console.hint(json_string_member("{\"text\":" + warning + "}", "text"));
+    session.console.hint(base::Json(warning).text());
 }
 
 int list_indexes(const Session& session) {

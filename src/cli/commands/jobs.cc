@@ -13,6 +13,7 @@
 #include "cli/terminal/screen.h"
 #include "data/event/json_writer.h"
 #include "platform/base/backoff.h"
+#include "platform/base/json.h"
 #include "platform/base/percent_encoding.h"
 #include "platform/base/units.h"
 #include "platform/client/address.h"
@@ -141,7 +142,7 @@ void report_job_meta(const Session& session, const std::string& meta) {
   if (member(meta, "partial") == "true")
     session.console.print("warning: the result is missing events that are unreachable");
   for (const std::string& hint : json_elements(member(meta, "hints")))
-    session.console.hint(json_string_member(R"({"text":)" + hint + "}", "text"));
+    session.console.hint(base::Json(hint).text());
 }
 
 int show_job(const Session& session, const std::string& id) {

@@ -11,6 +11,7 @@
 
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
+#include "platform/base/json.h"
 #include "query/output/number_text.h"
 #include "query/output/terminal_text.h"
 #include "query/output/utf8.h"
@@ -36,8 +37,7 @@ std::string visible_text(std::string_view text, std::string_view kept = "") {
 
 std::string panel_cell_text(const std::string& json) {
   if (json == "null") return "-";
-  return json.starts_with('"') ? visible_text(json_string_member("{\"v\":" + json + "}", "v"))
-                               : json;
+  return json.starts_with('"') ? visible_text(base::Json(json).text()) : json;
 }
 
 std::optional<double> cell_number(const std::string& json) {

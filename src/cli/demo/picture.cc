@@ -1,10 +1,10 @@
 #include "cli/demo/picture.h"
 
 #include <fmt/format.h>
-#include <simdjson.h>
 
 #include <algorithm>
 
+#include "platform/base/json.h"
 #include "query/output/number_text.h"
 #include "query/output/utf8.h"
 
@@ -12,25 +12,11 @@ namespace lynxdb::cli {
 namespace {
 
 using output::with_thousands_separators;
-using simdjson::dom::element;
 
-std::string text_at(element object, const char* name) {
-  std::string_view text;
-  return object[name].get(text) == simdjson::SUCCESS ? std::string(text) : std::string();
-}
-
-std::uint64_t number_at(element object, const char* name) {
-  std::uint64_t number = 0;
-  return object[name].get(number) == simdjson::SUCCESS ? number : 0;
-}
-
-std::string cell_text(element cell) {
-  std::string_view text;
-  if (cell.get(text) == simdjson::SUCCESS) return std::string(text);
-  double number = 0;
-  if (cell.type() == simdjson::dom::element_type::DOUBLE && cell.get(number) == simdjson::SUCCESS)
-    return fmt::format("{:.1f}", number);
-  return simdjson::minify(cell);
+std::string cell_text(const base::Json& cell) {
+  if (cell.is_number() && cell.source().find_first_of(".eE") != std::string_view::npos)
+    return fmt::format("{:.1f}", cell.number());
+  return cell.text(cell.compact());
 }
 
 void add_line(std::string& text, std::string_view line, std::size_t width) {
@@ -94,50 +80,37 @@ TablePicture node_table(const std::vector<NodePicture>& nodes) {
 }  // namespace
 
 std::optional<ClusterPicture> read_cluster_picture(std::string_view json) {
-  simdjson::dom::parser parser;
-  element data;
-  if (parser.parse(simdjson::padded_string(json)).at_key("data").get(data) != simdjson::SUCCESS)
-    return std::nullopt;
+  const base::Json data = base::Json(json)["data"];
+  if (!data["nodes"].is_array()) return std::nullopt;
   ClusterPicture picture;
-  simdjson::dom::array nodes;
-  if (data["nodes"].get(nodes) != simdjson::SUCCESS) return std::nullopt;
-  picture.status = text_at(data, "status");
-  const std::string meta_leader = text_at(data, "meta_leader");
-  if (element partitions; data["partitions"].get(partitions) == simdjson::SUCCESS) {
-    picture.partitions = number_at(partitions, "total");
-    picture.leaderless = number_at(partitions, "leaderless");
-    picture.under_replicated = number_at(partitions, "under_replicated");
-  }
-  for (const element node : nodes) {
-    const std::string name = text_at(node, "node_id");
+  picture.status = data["status"].text();
+  const std::string meta_leader = data["meta_leader"].text();
+  picture.partitions = data["partitions"]["total"].count().value_or(0);
+  picture.leaderless = data["partitions"]["leaderless"].count().value_or(0);
+  picture.under_replicated = data["partitions"]["under_replicated"].count().value_or(0);
+  for (const base::Json& node : data["nodes"].items()) {
+    const std::string name = node["node_id"].text();
     picture.nodes.push_back({.name = name,
-                             .url = text_at(node, "http_address"),
-                             .state = text_at(node, "state"),
+                             .url = node["http_address"].text(),
+                             .state = node["state"].text(),
                              .leads_metadata = name == meta_leader,
-                             .partitions_led = number_at(node, "partitions_led"),
-                             .partitions_followed = number_at(node, "partitions_followed"),
-                             .lag_events = number_at(node, "lag_events")});
+                             .partitions_led = node["partitions_led"].count().value_or(0),
+                             .partitions_followed = node["partitions_followed"].count().value_or(0),
+                             .lag_events = node["lag_events"].count().value_or(0)});
   }
   std::ranges::sort(picture.nodes, {}, &NodePicture::name);
   return picture;
 }
 
 std::optional<TablePicture> read_table_picture(std::string_view json) {
-  simdjson::dom::parser parser;
-  element data;
-  simdjson::dom::array columns;
-  simdjson::dom::array rows;
-  if (parser.parse(simdjson::padded_string(json)).at_key("data").get(data) != simdjson::SUCCESS ||
-      data["columns"].get(columns) != simdjson::SUCCESS ||
-      data["rows"].get(rows) != simdjson::SUCCESS)
-    return std::nullopt;
+  const base::Json data = base::Json(json)["data"];
+  if (!data["columns"].is_array() || !data["rows"].is_array()) return std::nullopt;
   TablePicture table;
-  for (const element column : columns) table.columns.push_back(cell_text(column));
-  for (const element row : rows) {
-    simdjson::dom::array cells;
-    if (row.get(cells) != simdjson::SUCCESS) return std::nullopt;
+  table.columns = data["columns"].texts();
+  for (const base::Json& row : data["rows"].items()) {
+    if (!row.is_array()) return std::nullopt;
     auto& texts = table.rows.emplace_back();
-    for (const element cell : cells) texts.push_back(cell_text(cell));
+    for (const base::Json& cell : row.items()) texts.push_back(cell_text(cell));
   }
   return table;
 }

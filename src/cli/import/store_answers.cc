@@ -1,13 +1,12 @@
 #include "cli/import/store_answers.h"
 
-#include <simdjson.h>
-
 #include <algorithm>
 #include <charconv>
 #include <utility>
 
 #include "data/event/value.h"
 #include "data/input/json_members.h"
+#include "platform/base/json.h"
 #include "platform/client/server_error.h"
 
 namespace lynxdb::cli::answers {
@@ -52,12 +51,8 @@ std::vector<std::string_view> elements(std::string_view array) {
 
 std::string text(std::string_view string) {
   if (string.size() < 2 || !string.starts_with('"')) return {};
-  std::string_view decoded = string.substr(1, string.size() - 2);
-  simdjson::dom::parser parser;
-  if (decoded.find('\\') != std::string_view::npos &&
-      parser.parse(string.data(), string.size(), true).get(decoded) != simdjson::SUCCESS)
-    return {};
-  return std::string(decoded);
+  if (string.find('\\') != std::string_view::npos) return base::Json(string).text();
+  return std::string(string.substr(1, string.size() - 2));
 }
 
 Result<std::int64_t> natural(std::string_view number) {

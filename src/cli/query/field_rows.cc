@@ -1,10 +1,10 @@
 #include "cli/query/field_rows.h"
 
-#include <simdjson.h>
-
 #include <string>
 #include <utility>
 #include <vector>
+
+#include "platform/base/json.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -33,15 +33,9 @@ std::string json_array(ValueView list) {
 
 // `a (3)`; what is no such object stays as it is.
 std::string counted_value(const std::string& entry) {
-  simdjson::dom::parser parser;
-  simdjson::dom::element object;
-  std::string_view value;
-  std::uint64_t count = 0;
-  if (parser.parse(simdjson::padded_string(entry)).get(object) != simdjson::SUCCESS ||
-      object["value"].get(value) != simdjson::SUCCESS ||
-      object["count"].get(count) != simdjson::SUCCESS)
-    return entry;
-  return std::string(value) + " (" + std::to_string(count) + ")";
+  const base::Json object(entry);
+  if (!object["value"].is_string() || !object["count"].count()) return entry;
+  return object["value"].text() + " (" + object["count"].compact() + ")";
 }
 
 Value readable(ValueView list) {

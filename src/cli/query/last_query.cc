@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <simdjson.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -13,6 +12,7 @@
 
 #include "cli/user_files.h"
 #include "data/event/value.h"
+#include "platform/base/json.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -59,10 +59,8 @@ std::string to_json(const std::string& text, const Arguments& arguments) {
   return json + "]}\n";
 }
 
-std::optional<std::string> member(simdjson::dom::element object, const char* name) {
-  std::string_view text;
-  if (object[name].get(text) != simdjson::SUCCESS) return std::nullopt;
-  return std::string(text);
+std::optional<std::string> member(const base::Json& object, const char* name) {
+  return object[name].is_string() ? std::optional(object[name].text()) : std::nullopt;
 }
 
 }  // namespace
@@ -80,12 +78,9 @@ Result<LastQuery> remembered_query() {
   if (path.empty() || !file) return Error{ErrorCode::kNotFound, "no query was run yet"};
   std::ostringstream content;
   content << file.rdbuf();
-  simdjson::dom::parser parser;
-  simdjson::dom::element root;
+  const base::Json root(content.str());
   LastQuery last;
-  if (parser.parse(simdjson::padded_string(content.str())).get(root) != simdjson::SUCCESS ||
-      !member(root, "query"))
-    return Error{ErrorCode::kCorruption, path + " cannot be read"};
+  if (!member(root, "query")) return Error{ErrorCode::kCorruption, path + " cannot be read"};
   last.text = *member(root, "query");
   last.since = member(root, "since");
   last.from = member(root, "from");
@@ -98,11 +93,8 @@ Result<LastQuery> remembered_query() {
   last.source = member(root, "source");
   last.sourcetype = member(root, "sourcetype");
   if (const auto names = member(root, "time_fields")) last.time_fields = {*names};
-  last.lines = root["lines"].error() == simdjson::SUCCESS;
-  simdjson::dom::array files;
-  if (root["files"].get(files) == simdjson::SUCCESS)
-    for (const simdjson::dom::element name : files)
-      if (std::string_view text; name.get(text) == simdjson::SUCCESS) last.files.emplace_back(text);
+  last.lines = root["lines"].is_true();
+  last.files = root["files"].texts();
   return last;
 }
 

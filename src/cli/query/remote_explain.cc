@@ -1,5 +1,4 @@
 // The plan of a query as a server sees it (remote_query.h).
-#include <simdjson.h>
 
 #include "cli/exit_code.h"
 #include "cli/query/explain_query.h"

@@ -1,7 +1,5 @@
 #include "cli/query/remote_fields.h"
 
-#include <simdjson.h>
-
 #include <algorithm>
 #include <array>
 #include <string>
@@ -14,6 +12,7 @@
 #include "cli/query/remote_range.h"
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
+#include "platform/base/json.h"
 #include "platform/base/percent_encoding.h"
 #include "platform/base/suggest.h"
 #include "platform/client/address.h"
@@ -23,42 +22,16 @@ namespace lynxdb::cli {
 namespace {
 
 using Parameters = std::vector<std::pair<std::string, std::string>>;
-using simdjson::dom::element;
 
 // All columns, so that every row has them.
-std::string row_of(element field) {
+std::string row_of(const base::Json& field) {
   constexpr std::array<const char*, 10> kColumns = {
       "name", "type", "count", "coverage", "min", "max", "avg", "p50", "p99", "top_values"};
   std::string row = "{";
-  for (const char* column : kColumns) {
-    element value;
-    row += "\"" + std::string(column) + "\":";
-    row += field[column].get(value) == simdjson::SUCCESS ? simdjson::minify(value) : "null";
-    row += ",";
-  }
+  for (const char* column : kColumns)
+    row += "\"" + std::string(column) + "\":" + field[column].compact("null") + ",";
   row.back() = '}';
   return row;
-}
-
-struct FieldRow {
-  std::string name;
-  std::string row;
-};
-
-std::vector<FieldRow> rows_of(const std::string& data) {
-  std::vector<FieldRow> rows;
-  simdjson::dom::parser parser;
-  element root;
-  simdjson::dom::array fields;
-  if (parser.parse(simdjson::padded_string(data)).get(root) != simdjson::SUCCESS ||
-      root["fields"].get(fields) != simdjson::SUCCESS)
-    return rows;
-  for (const element field : fields) {
-    std::string_view name;
-    if (field["name"].get(name) == simdjson::SUCCESS)
-      rows.push_back({std::string(name), row_of(field)});
-  }
-  return rows;
 }
 
 Result<Parameters> parameters(const Session& session) {
@@ -100,12 +73,12 @@ int run_remote_fields(const Session& session) {
       get_from_server(session, client::with_parameters("/api/v1/fields", *all));
   if (!outcome.data) return outcome.exit_code;
   std::vector<std::string> names;
-  const std::vector<FieldRow> found = rows_of(*outcome.data);
-  for (const FieldRow& field : found) names.push_back(field.name);
+  const std::vector<base::Json> found = base::Json(*outcome.data)["fields"].items();
+  for (const base::Json& field : found) names.push_back(field["name"].text());
   const auto wanted = wanted_fields(session.arguments, names);
   std::vector<std::string> rows;
-  for (const FieldRow& field : found)
-    if (wanted(field.name)) rows.push_back(field.row);
+  for (const base::Json& field : found)
+    if (wanted(field["name"].text())) rows.push_back(row_of(field));
   if (const auto sampled = json_member(*outcome.data, "sampled_events"))
     session.console.hint("the fields are those of the newest " + *sampled +
                          " events, and the numbers are estimates; for older ones, narrow "

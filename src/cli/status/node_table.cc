@@ -32,20 +32,20 @@ constexpr std::array<NodeColumn, 14> kNodeColumns = {{{"NODE", 0},
 using NodeCells = std::array<std::string, kNodeColumns.size()>;
 
 std::string state_cell(const Json& node, std::int64_t now_ns) {
-  std::string state = node["state"].string();
-  const std::optional<std::int64_t> heard_ns = node["last_heard"].time_ns();
+  std::string state = printable(node["state"]);
+  const std::optional<std::int64_t> heard_ns = time_ns_of(node["last_heard"]);
   if (state != "silent" || !heard_ns) return state;
   return state + " " + readable_seconds(static_cast<double>(now_ns - *heard_ns) / 1e9);
 }
 
 std::string roles_cell(const Json& node) {
   std::vector<std::string> roles;
-  for (const Json& role : node["roles"].items()) roles.push_back(role.string());
+  for (const Json& role : node["roles"].items()) roles.push_back(printable(role));
   return roles.size() == 3 ? "all" : joined(roles, ",");
 }
 
 std::string uploads_cell(const Json& uploads) {
-  if (!uploads.exists()) return "";
+  if (!uploads.has_value()) return "";
   if (uploads["pending"].number() == 0) return "0";
   return readable_count(uploads["pending"].number()) + " (" +
          readable_bytes(uploads["pending_bytes"].number()) + ")";
@@ -53,12 +53,12 @@ std::string uploads_cell(const Json& uploads) {
 
 NodeCells cells_of(const Json& node, std::int64_t now_ns) {
   const auto shown = [&](std::string_view name, std::string (*format)(double)) {
-    return node[name].exists() ? format(node[name].number()) : "";
+    return node[name].has_value() ? format(node[name].number()) : "";
   };
   const double disk_bytes = node["disk"]["total_bytes"].number();
-  return {node["node_id"].string(),
+  return {printable(node["node_id"]),
           state_cell(node, now_ns),
-          node["zone"].string(),
+          printable(node["zone"]),
           roles_cell(node),
           shown("partitions_led", readable_count),
           shown("partitions_followed", readable_count),
@@ -70,8 +70,8 @@ NodeCells cells_of(const Json& node, std::int64_t now_ns) {
           shown("wal_bytes", readable_bytes),
           shown("certificate_days_left",
                 [](double days) { return days < 0 ? "expired" : readable_count(days) + "d"; }),
-          node["version"].string(),
-          node["http_address"].string()};
+          printable(node["version"]),
+          printable(node["http_address"])};
 }
 
 }  // namespace

@@ -5,10 +5,8 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <cstdlib>
 #include <ctime>
 
-#include "cli/remote/server_call.h"
 #include "query/output/number_text.h"
 #include "query/output/terminal_text.h"
 #include "query/output/utf8.h"
@@ -24,27 +22,15 @@ std::string scaled(double value, double step, const std::array<std::string_view,
 
 }  // namespace
 
-Json Json::operator[](std::string_view name) const {
-  return Json(json_member(text_, name).value_or(""));
-}
-
-std::vector<Json> Json::items() const {
-  std::vector<Json> items;
-  for (std::string& item : json_elements(text_)) items.emplace_back(std::move(item));
-  return items;
-}
-
-double Json::number() const { return std::strtod(text_.c_str(), nullptr); }
-
-std::string Json::string() const {
+std::string printable(const Json& string) {
   std::string visible;
-  output::append_visible_text(json_string_member("{\"v\":" + text_ + "}", "v"), "", visible);
+  output::append_visible_text(string.text(), "", visible);
   return visible;
 }
 
-std::optional<std::int64_t> Json::time_ns() const {
+std::optional<std::int64_t> time_ns_of(const Json& string) {
   std::tm parts{};
-  const std::string text = string();
+  const std::string text = string.text();
   if (::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts) == nullptr) return std::nullopt;
   constexpr std::int64_t kSecondsMax = 9'000'000'000;
   return std::clamp<std::int64_t>(::timegm(&parts), 0, kSecondsMax) * 1'000'000'000;

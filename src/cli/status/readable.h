@@ -6,28 +6,17 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
+
+#include "platform/base/json.h"
 
 namespace lynxdb::cli::status {
 
-// A JSON value. Members that are missing or of another type read as empty, so that servers of
-// other versions can be shown.
-class Json {
- public:
-  explicit Json(std::string text = "") : text_(std::move(text)) {}
+using base::Json;
 
-  Json operator[](std::string_view name) const;
-  std::vector<Json> items() const;
-  bool exists() const { return !text_.empty() && text_ != "null"; }
-  bool is_true() const { return text_ == "true"; }
-  double number() const;
-  std::string string() const;  // With control characters escaped.
-  std::optional<std::int64_t> time_ns() const;
-
- private:
-  std::string text_;
-};
+// Of a string, with control characters escaped.
+std::string printable(const Json& string);
+std::optional<std::int64_t> time_ns_of(const Json& string);
 
 std::string readable_bytes(double bytes);      // "1.5 GB"
 std::string readable_count(double count);      // "12,345", "12.3M"

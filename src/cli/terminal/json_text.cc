@@ -1,29 +1,27 @@
 // The parts of server_call.h that take JSON apart.
-#include <simdjson.h>
+
+#include <algorithm>
 
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "cli/terminal/result_output.h"
 #include "data/event/value.h"
+#include "platform/base/json.h"
 
 namespace lynxdb::cli {
 namespace {
 
-using simdjson::dom::element;
+using base::Json;
 
 // An answer that is nested more deeply is shown as JSON from there on.
 constexpr int kDepthMax = 16;
 
-std::string shown(element value) {
-  std::string_view text;
-  if (value.get(text) == simdjson::SUCCESS) return std::string(text);
-  return simdjson::minify(value);
-}
+std::string shown(const Json& value) { return value.is_string() ? value.text() : value.compact(); }
 
-bool is_flat(simdjson::dom::array list) {
-  for (const element item : list)
-    if (item.is_object() || item.is_array()) return false;
-  return true;
+bool is_flat(const Json& value) {
+  return !value.is_object() && std::ranges::none_of(value.items(), [](const Json& item) {
+    return item.is_object() || item.is_array();
+  });
 }
 
 // Control characters of the server must not reach a terminal.
@@ -32,13 +30,11 @@ void append_line(std::string& out, std::string_view line) {
   out += '\n';
 }
 
-void outline(element value, int depth, std::string& out);
+void outline(const Json& value, int depth, std::string& out);
 
-void outline_member(std::string_view name, element value, int depth, std::string& out) {
+void outline_member(std::string_view name, const Json& value, int depth, std::string& out) {
   const std::string indent(static_cast<std::size_t>(depth) * 2, ' ');
-  simdjson::dom::array list;
-  const bool is_list = value.get(list) == simdjson::SUCCESS;
-  if (depth >= kDepthMax || (!value.is_object() && (!is_list || is_flat(list)))) {
+  if (depth >= kDepthMax || is_flat(value)) {
     append_line(out, indent + std::string(name) + ": " + shown(value));
     return;
   }
@@ -46,76 +42,49 @@ void outline_member(std::string_view name, element value, int depth, std::string
   outline(value, depth + 1, out);
 }
 
-void outline(element value, int depth, std::string& out) {
-  simdjson::dom::object object;
-  simdjson::dom::array list;
-  const std::string indent(static_cast<std::size_t>(depth) * 2, ' ');
-  if (value.get(object) == simdjson::SUCCESS) {
-    for (const auto [name, member] : object) outline_member(name, member, depth, out);
-  } else if (value.get(list) == simdjson::SUCCESS) {
-    std::size_t number = 0;
-    for (const element item : list) outline_member(std::to_string(++number), item, depth, out);
-  } else {
-    append_line(out, indent + shown(value));
-  }
+void outline(const Json& value, int depth, std::string& out) {
+  for (const Json& member : value.members()) outline_member(member.name(), member, depth, out);
+  std::size_t number = 0;
+  for (const Json& item : value.items()) outline_member(std::to_string(++number), item, depth, out);
 }
 
 // {"a":{"b":1}} as {"a.b":1}.
-void flatten(element value, const std::string& name, int depth, std::string& out) {
-  simdjson::dom::object object;
-  if (depth < kDepthMax && value.get(object) == simdjson::SUCCESS) {
-    for (const auto [member, below] : object) {
-      std::string path = name.empty() ? "" : name + ".";
-      path += member;
-      flatten(below, path, depth + 1, out);
-    }
+void flatten(const Json& value, const std::string& name, int depth, std::string& out) {
+  if (depth < kDepthMax && value.is_object()) {
+    const std::string prefix = name.empty() ? "" : name + ".";
+    for (const Json& member : value.members())
+      flatten(member, prefix + std::string(member.name()), depth + 1, out);
     return;
   }
   out += out.empty() ? '{' : ',';
   event::append_json_string(name, out);
-  out += ":" + std::string(simdjson::minify(value));
+  out += ":" + value.compact();
 }
 
 }  // namespace
 
 std::optional<std::string> json_member(std::string_view object, std::string_view name) {
-  simdjson::dom::parser parser;
-  element root;
-  element member;
-  if (parser.parse(simdjson::padded_string(object)).get(root) != simdjson::SUCCESS ||
-      root[name].get(member) != simdjson::SUCCESS)
-    return std::nullopt;
-  return simdjson::minify(member);
+  const Json member = Json(object)[name];
+  return member.is_missing() ? std::nullopt : std::optional(member.compact());
 }
 
 std::string json_string_member(std::string_view object, std::string_view name) {
-  simdjson::dom::parser parser;
-  element root;
-  std::string_view text;
-  if (parser.parse(simdjson::padded_string(object)).get(root) != simdjson::SUCCESS ||
-      root[name].get(text) != simdjson::SUCCESS)
-    return {};
-  return std::string(text);
+  return Json(object)[name].text();
 }
 
 std::vector<std::string> json_elements(std::string_view json) {
   std::vector<std::string> elements;
-  simdjson::dom::parser parser;
-  element root;
-  simdjson::dom::array list;
-  if (parser.parse(simdjson::padded_string(json)).get(root) != simdjson::SUCCESS ||
-      root.get(list) != simdjson::SUCCESS)
-    return elements;
-  for (const element item : list) elements.push_back(simdjson::minify(item));
+  for (const Json& item : Json(json).items()) elements.push_back(item.compact());
   return elements;
 }
 
 std::string json_outline(std::string_view json) {
-  simdjson::dom::parser parser;
-  element root;
+  const Json root(json);
   std::string out;
-  if (parser.parse(simdjson::padded_string(json)).get(root) == simdjson::SUCCESS)
+  if (root.is_object() || root.is_array())
     outline(root, 0, out);
+  else if (!root.is_missing())
+    append_line(out, shown(root));
   return out;
 }
 
@@ -131,11 +100,8 @@ int print_object(const Session& session, const std::string& json) {
                        options->format == output::OutputFormat::kNdjson;
   if (for_people) return print_data(session.console, json_outline(json)) ? kExitOk : kExitFailure;
   if (as_json) return print_data(session.console, json + "\n") ? kExitOk : kExitFailure;
-  simdjson::dom::parser parser;
-  element root;
   std::string row;
-  if (parser.parse(simdjson::padded_string(json)).get(root) == simdjson::SUCCESS)
-    flatten(root, "", 0, row);
+  if (const Json root(json); !root.is_missing()) flatten(root, "", 0, row);
   return print_rows(session, {row.empty() ? "{}" : row + "}"});
 }
 

@@ -8,9 +8,13 @@
 #include <vector>
 
 #include "data/event/value.h"
+#include "platform/base/json.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::event {
+
+// Numbers read as they do in events. Null for objects and arrays.
+Value scalar_value(const base::Json& json);
 
 struct JsonMember {
   std::string name;

@@ -3,6 +3,6 @@ lynxdb_module(client
   SOURCES address.cc certificate.cc event_source.cc gzip.cc http_client.cc retry.cc row_stream.cc server_error.cc
   TESTS   address_test.cc retry_test.cc row_stream_test.cc server_error_test.cc
   DEPS    base config curl
-  LIBS    simdjson::simdjson OpenSSL::Crypto PkgConfig::DEFLATE)
+  LIBS    OpenSSL::Crypto PkgConfig::DEFLATE)
 
 lynxdb_compile_apart(server_error_test.cc)

@@ -1,55 +1,31 @@
 #include "platform/client/row_stream.h"
 
-#include <simdjson.h>
-
 #include <utility>
+
+#include "platform/base/json.h"
 
 namespace lynxdb::client {
 namespace {
 
-using simdjson::dom::element;
-
 constexpr std::string_view kMeta = R"({"__meta":)";
 constexpr std::string_view kError = R"({"__error":)";
 
-std::optional<std::uint64_t> count_of(element object, const char* name) {
-  std::uint64_t count = 0;
-  if (object[name].get(count) != simdjson::SUCCESS) return std::nullopt;
-  return count;
-}
-
-std::vector<std::string> hints_of(element meta) {
-  std::vector<std::string> hints;
-  simdjson::dom::array list;
-  if (meta["hints"].get(list) != simdjson::SUCCESS) return hints;
-  for (const element hint : list) {
-    std::string_view text;
-    if (hint.get(text) == simdjson::SUCCESS) hints.emplace_back(text);
-  }
-  return hints;
-}
-
-std::string partial_of(element meta) {
-  bool is_partial = false;
-  if (meta["partial"].get(is_partial) != simdjson::SUCCESS || !is_partial) return {};
+std::string partial_of(const base::Json& meta) {
+  if (!meta["partial"].is_true()) return {};
   std::string text = "the result is missing events that are unreachable";
-  simdjson::dom::array missing;
-  if (meta["missing"].get(missing) != simdjson::SUCCESS) return text;
   std::string_view separator = ": ";
-  for (const element part : missing) {
-    std::string_view reason;
-    simdjson::dom::array partitions;
-    if (part["reason"].get(reason) != simdjson::SUCCESS ||
-        part["partitions"].get(partitions) != simdjson::SUCCESS)
-      continue;
+  for (const base::Json& part : meta["missing"].items()) {
+    if (!part["reason"].is_string() || !part["partitions"].is_array()) continue;
+    const std::string reason = part["reason"].text();
+    const std::size_t partitions = part["partitions"].items().size();
     text += separator;
     separator = "; ";
-    if (partitions.size() == 0) {
+    if (partitions == 0) {
       text += reason;
       continue;
     }
-    text.append("the newest of ").append(std::to_string(partitions.size()));
-    text.append(partitions.size() == 1 ? " partition (" : " partitions (").append(reason) += ')';
+    text.append("the newest of ").append(std::to_string(partitions));
+    text.append(partitions == 1 ? " partition (" : " partitions (").append(reason) += ')';
   }
   return text;
 }
@@ -92,19 +68,15 @@ Result<> RowStream::take_line(std::string_view line) {
 Result<StreamEnd> RowStream::end() {
   if (!rest_.empty()) TRY(take_line(std::exchange(rest_, {})));
   const Error cut{ErrorCode::kIo, "the server's response was cut off: rows are missing"};
-  simdjson::dom::parser parser;
-  element last;
-  if (!held_ || parser.parse(simdjson::padded_string(*held_)).get(last) != simdjson::SUCCESS)
-    return cut;
+  const base::Json last(held_.value_or(""));
   StreamEnd end;
-  if (element meta; last["__meta"].get(meta) == simdjson::SUCCESS && meta.is_object()) {
-    end.total = count_of(meta, "total");
-    if (meta["scanned_withheld"].error() != simdjson::SUCCESS)
-      end.scanned = count_of(meta, "scanned");
-    end.hints = hints_of(meta);
+  if (const base::Json meta = last["__meta"]; meta.is_object()) {
+    end.total = meta["total"].count();
+    if (meta["scanned_withheld"].is_missing()) end.scanned = meta["scanned"].count();
+    end.hints = meta["hints"].texts();
     end.partial = partial_of(meta);
-  } else if (element error; last["__error"].get(error) == simdjson::SUCCESS) {
-    failure_ = read_error_object(simdjson::minify(error), 0);
+  } else if (!last["__error"].is_missing()) {
+    failure_ = read_error_object(last["__error"].source(), 0);
   } else {
     return cut;
   }

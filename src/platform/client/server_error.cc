@@ -1,35 +1,22 @@
 #include "platform/client/server_error.h"
 
-#include <simdjson.h>
-
 #include <algorithm>
 #include <array>
 #include <utility>
 
+#include "platform/base/json.h"
+
 namespace lynxdb::client {
 namespace {
 
-using simdjson::dom::element;
-
-std::string text_of(element object, const char* name) {
-  std::string_view text;
-  return object[name].get(text) == simdjson::SUCCESS ? std::string(text) : "";
-}
-
-std::optional<std::size_t> number_of(element object, const char* name) {
-  std::uint64_t number = 0;
-  if (object[name].get(number) != simdjson::SUCCESS) return std::nullopt;
-  return static_cast<std::size_t>(number);
-}
-
-ServerError error_of(element object, int status) {
+ServerError error_of(const base::Json& object, int status) {
   ServerError error;
   error.status = status;
-  error.code = text_of(object, "code");
-  error.message = text_of(object, "message");
-  error.suggestion = text_of(object, "suggestion");
-  error.position = number_of(object, "position");
-  error.length = number_of(object, "length").value_or(0);
+  error.code = object["code"].text();
+  error.message = object["message"].text();
+  error.suggestion = object["suggestion"].text();
+  error.position = object["position"].count();
+  error.length = object["length"].count().value_or(0);
   return error;
 }
 
@@ -52,11 +39,7 @@ bool is_one_of(std::string_view word, std::initializer_list<std::string_view> wo
 }  // namespace
 
 ServerError read_error_object(std::string_view json, int status) {
-  simdjson::dom::parser parser;
-  element object;
-  if (parser.parse(simdjson::padded_string(json)).get(object) == simdjson::SUCCESS &&
-      object.is_object())
-    return error_of(object, status);
+  if (const base::Json object(json); object.is_object()) return error_of(object, status);
   ServerError error;
   error.status = status;
   error.message = "the server reports an error that cannot be read";
@@ -64,13 +47,8 @@ ServerError read_error_object(std::string_view json, int status) {
 }
 
 ServerError read_server_error(const Response& response) {
-  simdjson::dom::parser parser;
-  element body;
-  element object;
-  const bool has_envelope =
-      parser.parse(simdjson::padded_string(response.body)).get(body) == simdjson::SUCCESS &&
-      body["error"].get(object) == simdjson::SUCCESS && object.is_object();
-  if (!has_envelope) return error_of_status(response);
+  const base::Json object = base::Json(response.body)["error"];
+  if (!object.is_object()) return error_of_status(response);
   ServerError error = error_of(object, response.status);
   if (error.message.empty()) error.message = error_of_status(response).message;
   return error;

@@ -9,5 +9,4 @@ lynxdb_module(elastic NO_TSAN
           query/lucene_regex.cc query/query_dsl.cc query/query_string.cc query/sort_keys.cc
           query/object_members.cc query/text_patterns.cc
   TESTS   search_test.cc query/dates_test.cc
-  DEPS    base event spl2 expression
-  LIBS    simdjson::simdjson)
+  DEPS    base event spl2 expression)

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <simdjson.h>
 
 #include <algorithm>
 #include <cmath>
 
 #include "data/event/value.h"
+#include "platform/base/json.h"
 
 namespace lynxdb::elastic {
 namespace {
@@ -16,36 +16,18 @@ constexpr std::size_t kJsonDepthMax = 64;
 // Elements carry the name of their array, and a long one must not multiply.
 constexpr std::size_t kElementNameBytesMax = 32;
 
-Json tree_of(simdjson::dom::element element, std::string_view name) {
-  using Type = simdjson::dom::element_type;
-  Json json{.name = std::string(name)};
-  switch (element.type()) {
-    case Type::OBJECT: {
-      json.kind = Json::Kind::kObject;
-      const simdjson::dom::object members = element.get_object().value_unsafe();
-      for (const auto [key, value] : members) json.children.push_back(tree_of(value, key));
-      break;
-    }
-    case Type::ARRAY: {
-      json.kind = Json::Kind::kArray;
-      const simdjson::dom::array elements = element.get_array().value_unsafe();
-      for (const simdjson::dom::element each : elements)
-        json.children.push_back(tree_of(each, name.substr(0, kElementNameBytesMax)));
-      break;
-    }
-    case Type::STRING:
-      json.kind = Json::Kind::kString;
-      json.scalar = element.get_string().value_unsafe();
-      break;
-    case Type::NULL_VALUE:
-      break;
-    case Type::DOUBLE:
-      json.kind = Json::Kind::kNumber;
-      event::append_float(element.get_double().value_unsafe(), json.scalar);
-      break;
-    default:
-      json.kind = element.is_bool() ? Json::Kind::kBool : Json::Kind::kNumber;
-      json.scalar = simdjson::minify(element);
+Json tree_of(const base::Json& value, std::string_view name) {
+  Json json{.kind = value.kind(), .name = std::string(name), .scalar = value.text()};
+  for (const base::Json& member : value.members())
+    json.children.push_back(tree_of(member, member.name()));
+  for (const base::Json& item : value.items())
+    json.children.push_back(tree_of(item, name.substr(0, kElementNameBytesMax)));
+  if (value.is_bool() || value.is_number()) json.scalar = value.source();
+  // 1e2 and 100.0 are one term. Integers keep all their digits.
+  if (value.is_number() && json.scalar.find_first_of(".eE") != std::string::npos &&
+      std::isfinite(value.number(NAN))) {
+    json.scalar.clear();
+    event::append_float(value.number(), json.scalar);
   }
   return json;
 }
@@ -57,17 +39,9 @@ Error must_be(const Json& json, std::string_view what) {
 }  // namespace
 
 Result<Json> Json::parse(std::string_view text) {
-  const simdjson::padded_string padded(text);
-  simdjson::dom::parser parser;
-  simdjson::dom::element root;
-  simdjson::error_code error = parser.allocate(text.size(), kJsonDepthMax);
-  if (error == simdjson::SUCCESS) error = parser.parse(padded).get(root);
-  if (error == simdjson::DEPTH_ERROR)
-    return invalid(fmt::format("the request is nested more than {} levels deep", kJsonDepthMax));
-  if (error != simdjson::SUCCESS)
-    return invalid(
-        fmt::format("the request is not valid JSON: {}", simdjson::error_message(error)));
-  return tree_of(root, "request");
+  const Result<base::Json> root = base::Json::parse(text, {.depth_max = kJsonDepthMax});
+  if (!root) return invalid("the request is " + root.error().message);
+  return tree_of(*root, "request");
 }
 
 const Json* Json::find(std::string_view member) const {

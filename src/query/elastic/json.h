@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/base/json.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::elastic {
@@ -20,7 +21,7 @@ inline Error invalid(std::string message, std::string suggestion = "") {
 
 // All errors are kInvalidArgument, and name the value.
 struct Json {
-  enum class Kind : std::uint8_t { kNull, kBool, kNumber, kString, kArray, kObject };
+  using Kind = base::Json::Kind;
 
   Kind kind = Kind::kNull;
   std::string name{};    // Of a member; elements have that of their array.

@@ -38,8 +38,8 @@ Result<BatchRequest::Query> read_batch_query(std::string_view json, std::size_t 
 
 Result<std::vector<BatchRequest::Query>> read_batch_queries(std::string_view json) {
   std::vector<BatchRequest::Query> queries;
-  for (const std::string_view element : TRY(read_json_list(json, "queries", kBatchQueriesMax))) {
-    Result<BatchRequest::Query> query = read_batch_query(element, queries.size());
+  for (const base::Json& element : TRY(read_json_list(json, "queries", kBatchQueriesMax))) {
+    Result<BatchRequest::Query> query = read_batch_query(element.source(), queries.size());
     if (!query) return std::move(query).error().in(fmt::format("queries[{}]", queries.size()));
     if (std::ranges::count(queries, query->id, &BatchRequest::Query::id) > 0)
       return Error{ErrorCode::kInvalidArgument, "two queries have the id '" + query->id + "'"};

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "data/event/json_object.h"
-#include "data/event/parse/json_reader.h"
 #include "platform/base/ascii.h"
 
 namespace lynxdb::server {
@@ -26,10 +25,7 @@ Result<std::vector<event::JsonMember>> read_named_values(std::string_view json,
                fmt::format("{} must be an object with at most {} members", what, max)};
 }
 
-Result<spl2::Literal> read_json_literal(std::string_view json, std::string_view what) {
-  const auto wrapped =
-      event::read_json_object(fmt::format(R"({{"v":{}}})", json), event::RepeatedMember::kRefused);
-  const event::Value value = wrapped ? wrapped->front().value : event::Value();
+Result<spl2::Literal> read_json_literal(const event::Value& value, std::string_view what) {
   if (value.type() == event::Type::kString) return spl2::Literal(value.as_string());
   if (value.type() == event::Type::kInt) return spl2::Literal(value.as_int());
   if (value.type() == event::Type::kFloat) return spl2::Literal(value.as_float());
@@ -40,21 +36,12 @@ Result<spl2::Literal> read_json_literal(std::string_view json, std::string_view 
 
 }  // namespace
 
-Result<std::vector<std::string_view>> read_json_list(std::string_view json, std::string_view what,
-                                                     std::size_t size_max) {
-  const Error invalid{ErrorCode::kInvalidArgument,
-                      fmt::format("{} must be a list with at most {} elements", what, size_max)};
-  event::JsonReader in(json);
-  if (!in.take('[')) return invalid;
-  std::vector<std::string_view> elements;
-  for (in.skip_spaces(); !in.take(']'); in.skip_spaces()) {
-    if (!elements.empty() && !in.take(',')) return invalid;
-    in.skip_spaces();
-    const char* const begin = in.position();
-    if (!in.skip_value() || elements.size() == size_max) return invalid;
-    elements.emplace_back(begin, in.position());
-  }
-  return elements;
+Result<std::vector<base::Json>> read_json_list(std::string_view json, std::string_view what,
+                                               std::size_t size_max) {
+  const auto list = base::Json::parse(json, {.children_max = size_max});
+  if (list && list->is_array()) return list->items();
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("{} must be a list with at most {} elements", what, size_max)};
 }
 
 Result<spl2::Variables> read_variables(std::string_view json) {
@@ -67,7 +54,7 @@ Result<spl2::Variables> read_variables(std::string_view json) {
                    "use letters, digits and underscores, without the $"};
     if (member.json.size() > kVariableBytesMax)
       return Error{ErrorCode::kInvalidArgument, what + " is longer than 4 KB"};
-    variables[member.name] = TRY(read_json_literal(member.json, what));
+    variables[member.name] = TRY(read_json_literal(member.value, what));
   }
   return variables;
 }
@@ -78,12 +65,16 @@ Result<dashboards::Filters> read_filters(std::string_view json) {
     if (member.name.empty())
       return Error{ErrorCode::kInvalidArgument, "a filter needs the name of a field"};
     const std::string what = "filter '" + member.name + "'";
-    std::vector<std::string_view> values = {member.json};
-    if (member.json.starts_with('['))
-      values = TRY(read_json_list(member.json, what, kFilterValuesMax));
-    for (const std::string_view value : values)
+    const auto add = [&](const event::Value& value, std::string_view source) -> Result<> {
       filters[member.name].push_back(
-          value == "null" ? spl2::Literal() : TRY(read_json_literal(value, "a value of " + what)));
+          source == "null" ? spl2::Literal() : TRY(read_json_literal(value, "a value of " + what)));
+      return {};
+    };
+    if (!member.json.starts_with('['))
+      TRY(add(member.value, member.json));
+    else
+      for (const base::Json& item : TRY(read_json_list(member.json, what, kFilterValuesMax)))
+        TRY(add(event::scalar_value(item), item.source()));
   }
   return filters;
 }

@@ -5,4 +5,4 @@ lynxdb_module(auth
   TESTS   ../../ingest/core/testing/memory_sink.cc audit_log_test.cc keyring_test.cc person_test.cc token_test.cc
           access_test.cc ownership_test.cc reads_test.cc rights_test.cc role_test.cc
   DEPS    base config event ingest metadata
-  LIBS    OpenSSL::Crypto absl::strings simdjson::simdjson)
+  LIBS    OpenSSL::Crypto absl::strings)

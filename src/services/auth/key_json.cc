@@ -1,7 +1,5 @@
 #include "services/auth/key_json.h"
 
-#include <simdjson.h>
-
 #include <algorithm>
 #include <array>
 #include <vector>
@@ -9,6 +7,7 @@
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
 #include "data/event/time/time_expression.h"
+#include "platform/base/json.h"
 #include "services/auth/permission.h"
 
 namespace lynxdb::auth {
@@ -24,17 +23,10 @@ Result<std::string> key_text(const event::JsonMember& member) {
 }
 
 Result<std::vector<std::string>> key_patterns(const event::JsonMember& member) {
-  simdjson::dom::parser parser;
-  simdjson::dom::array array;
-  if (parser.parse(member.json).get(array) != simdjson::SUCCESS)
+  const base::Json list(member.json);
+  if (!list.is_array() || !std::ranges::all_of(list.items(), &base::Json::is_string))
     return must_be(member, "a list of names");
-  std::vector<std::string> patterns;
-  for (const simdjson::dom::element element : array) {
-    std::string_view pattern;
-    if (element.get(pattern) != simdjson::SUCCESS) return must_be(member, "a list of names");
-    patterns.emplace_back(pattern);
-  }
-  return patterns;
+  return list.texts();
 }
 
 Result<std::int64_t> key_end(const event::JsonMember& member, std::int64_t now_ns) {

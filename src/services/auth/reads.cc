@@ -1,13 +1,12 @@
 #include "services/auth/reads.h"
 
-#include <simdjson.h>
-
 #include <algorithm>
 #include <iterator>
 #include <set>
 #include <utility>
 
 #include "data/event/json_writer.h"
+#include "platform/base/json.h"
 #include "services/auth/audience.h"
 #include "services/auth/permission.h"
 
@@ -18,24 +17,14 @@ using GrantList = std::pair<std::string_view, std::vector<std::string> Role::*>;
 constexpr GrantList kGrantLists[] = {
     {"indexes", &Role::indexes}, {"sources", &Role::sources}, {"hide", &Role::hide}};
 
-bool read_grant_list(simdjson::dom::element element, std::vector<std::string>& items) {
-  simdjson::dom::array array;
-  if (element.get(array) != simdjson::SUCCESS) return false;
-  for (const simdjson::dom::element item : array) {
-    std::string_view text;
-    if (item.get(text) != simdjson::SUCCESS) return false;
-    items.emplace_back(text);
+bool read_grant_member(const base::Json& member, Role& grant) {
+  for (const auto& [name, list] : kGrantLists) {
+    if (member.name() != name) continue;
+    grant.*list = member.texts();
+    return member.is_array() && (grant.*list).size() == member.items().size();
   }
-  return true;
-}
-
-bool read_grant_member(std::string_view key, simdjson::dom::element value, Role& grant) {
-  for (const auto& [name, list] : kGrantLists)
-    if (key == name) return read_grant_list(value, grant.*list);
-  std::string_view text;
-  if (key != "where" || value.get(text) != simdjson::SUCCESS) return false;
-  grant.where = text;
-  return true;
+  grant.where = member.text();
+  return member.name() == "where" && member.is_string();
 }
 
 // A filter on a field that `wider` hides would tell its holder which rows have the value.
@@ -120,17 +109,15 @@ std::string encode_reads(std::span<const Role> grants) {
 }
 
 std::optional<std::vector<Role>> decode_reads(std::string_view reads) {
-  simdjson::dom::parser parser;
-  simdjson::dom::array array;
-  if (parser.parse(reads.data(), reads.size()).get(array) != simdjson::SUCCESS) return std::nullopt;
+  const base::Json list(reads);
+  if (!list.is_array()) return std::nullopt;
   std::vector<Role> grants;
-  for (const simdjson::dom::element element : array) {
-    simdjson::dom::object object;
-    if (element.get(object) != simdjson::SUCCESS) return std::nullopt;
+  for (const base::Json& object : list.items()) {
+    if (!object.is_object()) return std::nullopt;
     Role& grant = grants.emplace_back();
     grant.abilities = {Ability::kRead};
-    for (const simdjson::dom::key_value_pair member : object)
-      if (!read_grant_member(member.key, member.value, grant)) return std::nullopt;
+    for (const base::Json& member : object.members())
+      if (!read_grant_member(member, grant)) return std::nullopt;
   }
   return grants;
 }

@@ -1,5 +1,6 @@
 #include "services/mcp/protocol.h"
 
+#include <absl/strings/escaping.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,8 +10,7 @@
 
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
-#include "data/event/parse/json_containers.h"
-#include "data/event/parse/json_reader.h"
+#include "platform/base/json.h"
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "services/mcp/tools.h"
@@ -93,18 +93,7 @@ std::string tool_result(const ToolCall& call, std::string_view text, bool is_err
 
 // The form in which a client may send any Mcp-Name.
 std::string encoded_header(std::string_view text) {
-  constexpr std::string_view kBase64 =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string encoded = "=?base64?";
-  for (std::size_t at = 0; at < text.size(); at += 3) {
-    const std::string_view group = text.substr(at, 3);
-    unsigned bits = 0;
-    for (std::size_t i = 0; i < 3; ++i)
-      bits = bits << 8U | (i < group.size() ? static_cast<unsigned char>(group[i]) : 0U);
-    for (std::size_t i = 0; i < 4; ++i)
-      encoded += i <= group.size() ? kBase64[bits >> (18 - 6 * i) & 63U] : '=';
-  }
-  return encoded + "?=";
+  return "=?base64?" + absl::Base64Escape({text.data(), text.size()}) + "?=";
 }
 
 class Request {
@@ -229,26 +218,18 @@ Message read_batch(std::string_view text, std::string_view server_version,
   if (!version.empty() && version != "2025-03-26" && version != "2024-11-05")
     return error_reply("", 400, kInvalidRequest,
                        "this protocol version has no batches; send one message at a time");
-  std::vector<std::string_view> parts;
-  event::JsonReader in(text);
-  const bool is_array = event::read_json_elements(in, [&] {
-    const char* const begin = in.position();
-    if (!in.skip_value()) return false;
-    parts.emplace_back(begin, in.position());
-    return parts.size() <= kBatchMessagesMax;
-  });
-  if (parts.size() > kBatchMessagesMax || (is_array && parts.empty()))
+  const auto parts = base::Json::parse(text, {.children_max = kBatchMessagesMax});
+  if (parts ? parts->items().empty() : parts.error().code == ErrorCode::kOutOfBudget)
     return error_reply("", 400, kInvalidRequest,
                        fmt::format("a batch must have 1 to {} messages", kBatchMessagesMax));
-  if (!is_array || !in.at_end())
-    return error_reply("", 400, kParseError, "the batch is not a valid JSON array");
+  if (!parts) return error_reply("", 400, kParseError, "the batch is not a valid JSON array");
   Batch batch;
-  for (const std::string_view part : parts) {
-    Message message = read_single(part, server_version, nullptr, true);
+  for (const base::Json& part : parts->items()) {
+    Message message = read_single(part.source(), server_version, nullptr, true);
     if (auto* reply = std::get_if<Reply>(&message))
       batch.replies.push_back(std::move(reply->json));
     else if (auto* call = std::get_if<ToolCall>(&message))
-      batch.calls.push_back({std::move(*call), std::string(part)});
+      batch.calls.push_back({std::move(*call), std::string(part.source())});
     else
       batch.notifications.push_back(std::get<Notification>(std::move(message)));
   }

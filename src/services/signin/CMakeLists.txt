@@ -3,4 +3,4 @@ lynxdb_module(signin
   SOURCES answers.cc claims.cc json.cc provider.cc signature.cc transport.cc
   TESTS   claims_test.cc provider_test.cc signature_test.cc
   DEPS    base client
-  LIBS    OpenSSL::Crypto absl::strings simdjson::simdjson)
+  LIBS    OpenSSL::Crypto absl::strings)

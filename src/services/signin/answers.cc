@@ -11,30 +11,28 @@ bool is_one_word(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }
 
-Result<std::string> endpoint(simdjson::dom::object discovery, std::string_view name,
-                             bool is_needed) {
-  const std::string_view url = text_of(discovery, name);
+Result<std::string> endpoint(const base::Json& discovery, std::string_view name, bool is_needed) {
+  std::string url = discovery[name].text();
   if (url.empty() && !is_needed) return std::string();
-  const bool may_be_plain = text_of(discovery, "issuer").starts_with("http://");
+  const bool may_be_plain = discovery["issuer"].text().starts_with("http://");
   if (is_one_word(url) && url.find('#') == std::string_view::npos &&
       (url.starts_with("https://") || (may_be_plain && url.starts_with("http://"))))
-    return std::string(url);
+    return url;
   return Error{ErrorCode::kParse, "the provider's " + std::string(name) + " '" + shown(url) +
                                       "' is not an https address"};
 }
 
-bool lists(simdjson::dom::object discovery, std::string_view name, std::string_view value) {
+bool lists(const base::Json& discovery, std::string_view name, std::string_view value) {
   return std::ranges::count(texts_of(discovery[name]), value) > 0;
 }
 
 }  // namespace
 
 Result<Endpoints> read_discovery(std::string_view json, std::string_view issuer) {
-  const Document document = TRY(Document::read(json, "the provider's configuration"));
-  const simdjson::dom::object root = document.root();
-  if (text_of(root, "issuer") != issuer)
+  const base::Json root = TRY(read_object(json, "the provider's configuration"));
+  if (root["issuer"].text() != issuer)
     return Error{ErrorCode::kParse,
-                 "the provider calls itself '" + shown(text_of(root, "issuer")) + "'",
+                 "the provider calls itself '" + shown(root["issuer"].text()) + "'",
                  "auth.oidc.issuer must be exactly that, with or without the last slash"};
   Endpoints found;
   found.authorization = TRY(endpoint(root, "authorization_endpoint", true));
@@ -45,19 +43,16 @@ Result<Endpoints> read_discovery(std::string_view json, std::string_view issuer)
   constexpr std::string_view kMethods = "token_endpoint_auth_methods_supported";
   found.wants_secret_in_form =
       lists(root, kMethods, "client_secret_post") && !lists(root, kMethods, "client_secret_basic");
-  if (root["authorization_response_iss_parameter_supported"].get(found.names_itself) !=
-      simdjson::SUCCESS)
-    found.names_itself = false;
+  found.names_itself = root["authorization_response_iss_parameter_supported"].is_true();
   return found;
 }
 
 Result<Tokens> read_tokens(int status, std::string_view json) {
   const std::string what = "the provider's answer to the code (" + std::to_string(status) + ")";
-  const Document document = TRY(Document::read(json, what));
-  const simdjson::dom::object root = document.root();
-  if (!text_of(root, "error").empty())
-    return refusal_of_provider(text_of(root, "error"), text_of(root, "error_description"));
-  Tokens tokens{std::string(text_of(root, "id_token")), std::string(text_of(root, "access_token"))};
+  const base::Json root = TRY(read_object(json, what));
+  if (!root["error"].text().empty())
+    return refusal_of_provider(root["error"].text(), root["error_description"].text());
+  Tokens tokens{root["id_token"].text(), root["access_token"].text()};
   if (status != 200 || tokens.id.empty())
     return Error{ErrorCode::kParse, what + " has no ID token"};
   if (!is_one_word(tokens.access))

@@ -6,28 +6,14 @@
 
 namespace lynxdb::signin {
 
-Result<Document> Document::read(std::string_view json, std::string_view what) {
-  Document document;
-  if (json.empty() ||
-      document.parser_->parse(json.data(), json.size()).get(document.root_) != simdjson::SUCCESS)
-    return Error{ErrorCode::kParse, std::string(what) + " is not a JSON object"};
-  return document;
+Result<base::Json> read_object(std::string_view json, std::string_view what) {
+  Result<base::Json> object = base::Json::parse(json, {.refuses_lone_surrogates = true});
+  if (object && object->is_object()) return object;
+  return Error{ErrorCode::kParse, std::string(what) + " is not a JSON object"};
 }
 
-std::string_view text_of(simdjson::dom::object object, std::string_view name) {
-  std::string_view text;
-  return object[name].get(text) == simdjson::SUCCESS ? text : "";
-}
-
-std::vector<std::string> texts_of(simdjson::simdjson_result<simdjson::dom::element> value) {
-  std::string_view text;
-  if (value.get(text) == simdjson::SUCCESS) return {std::string(text)};
-  std::vector<std::string> texts;
-  simdjson::dom::array list;
-  if (value.get(list) != simdjson::SUCCESS) return texts;
-  for (const simdjson::dom::element item : list)
-    if (item.get(text) == simdjson::SUCCESS) texts.emplace_back(text);
-  return texts;
+std::vector<std::string> texts_of(const base::Json& value) {
+  return value.is_string() ? std::vector{value.text()} : value.texts();
 }
 
 std::string to_base64url(std::string_view bytes) {

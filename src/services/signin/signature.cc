@@ -60,8 +60,8 @@ BigNumber big_number(std::string_view bytes) {
   return BigNumber(BN_bin2bn(unsigned_bytes(bytes), static_cast<int>(bytes.size()), nullptr));
 }
 
-std::string key_part(simdjson::dom::object jwk, std::string_view name) {
-  return from_base64url(text_of(jwk, name)).value_or("");
+std::string key_part(const base::Json& jwk, std::string_view name) {
+  return from_base64url(jwk[name].text()).value_or("");
 }
 
 PublicKey key_of_parts(const char* type, const KeyParts& parts) {
@@ -74,7 +74,7 @@ PublicKey key_of_parts(const char* type, const KeyParts& parts) {
   return PublicKey(key);
 }
 
-PublicKey rsa_key(simdjson::dom::object jwk) {
+PublicKey rsa_key(const base::Json& jwk) {
   const BigNumber modulus = big_number(key_part(jwk, "n"));
   const BigNumber exponent = big_number(key_part(jwk, "e"));
   const KeyParts parts(OSSL_PARAM_BLD_new());
@@ -86,7 +86,7 @@ PublicKey rsa_key(simdjson::dom::object jwk) {
   return key_of_parts("RSA", parts);
 }
 
-PublicKey curve_key(simdjson::dom::object jwk, const Algorithm& algorithm) {
+PublicKey curve_key(const base::Json& jwk, const Algorithm& algorithm) {
   std::string point = "\4";  // Uncompressed.
   for (const char* name : {"x", "y"}) {
     const std::string coordinate = key_part(jwk, name);
@@ -105,7 +105,7 @@ PublicKey curve_key(simdjson::dom::object jwk, const Algorithm& algorithm) {
 }
 
 // Null when it is malformed or too weak.
-PublicKey public_key(simdjson::dom::object jwk, const Algorithm& algorithm) {
+PublicKey public_key(const base::Json& jwk, const Algorithm& algorithm) {
   if (algorithm.key_type == "RSA") return rsa_key(jwk);
   if (algorithm.key_type == "EC") return curve_key(jwk, algorithm);
   const std::string x = key_part(jwk, "x");
@@ -144,25 +144,23 @@ bool verifies(const PublicKey& key, const Algorithm& algorithm, std::string_view
                           unsigned_bytes(text), text.size()) == 1;
 }
 
-bool is_meant_for(simdjson::dom::object jwk, const Algorithm& algorithm, std::string_view key_id) {
+bool is_meant_for(const base::Json& jwk, const Algorithm& algorithm, std::string_view key_id) {
   const auto allows = [&](std::string_view member, std::string_view value) {
-    return text_of(jwk, member).empty() || text_of(jwk, member) == value;
+    return jwk[member].text().empty() || jwk[member].text() == value;
   };
-  return text_of(jwk, "kty") == algorithm.key_type && text_of(jwk, "crv") == algorithm.curve &&
+  return jwk["kty"].text() == algorithm.key_type && jwk["crv"].text() == algorithm.curve &&
          allows("use", "sig") && allows("alg", algorithm.name) &&
-         (key_id.empty() || text_of(jwk, "kid") == key_id);
+         (key_id.empty() || jwk["kid"].text() == key_id);
 }
 
 Result<std::vector<PublicKey>> keys_for(std::string_view key_set, const Algorithm& algorithm,
                                         std::string_view key_id) {
-  const Document set = TRY(Document::read(key_set, "the provider's key set"));
-  simdjson::dom::array all;
-  if (set.root()["keys"].get(all) != simdjson::SUCCESS)
+  const base::Json set = TRY(read_object(key_set, "the provider's key set"));
+  if (!set["keys"].is_array())
     return Error{ErrorCode::kParse, "the provider's key set has no list of keys"};
   std::vector<PublicKey> keys;
-  for (const simdjson::dom::element item : all) {
-    simdjson::dom::object jwk;
-    if (item.get(jwk) != simdjson::SUCCESS || !is_meant_for(jwk, algorithm, key_id)) continue;
+  for (const base::Json& jwk : set["keys"].items()) {
+    if (!is_meant_for(jwk, algorithm, key_id)) continue;
     if (PublicKey key = public_key(jwk, algorithm)) keys.push_back(std::move(key));
     if (keys.size() == kKeysTriedMax) break;
   }
@@ -174,10 +172,10 @@ Result<std::vector<PublicKey>> keys_for(std::string_view key_set, const Algorith
   return keys;
 }
 
-Result<const Algorithm*> algorithm_of(simdjson::dom::object header) {
-  if (header["crit"].error() == simdjson::SUCCESS)
+Result<const Algorithm*> algorithm_of(const base::Json& header) {
+  if (!header["crit"].is_missing())
     return Error{ErrorCode::kForbidden, "the ID token needs extensions (crit)"};
-  const std::string_view name = text_of(header, "alg");
+  const std::string name = header["alg"].text();
   const auto* found = std::ranges::find(kAlgorithms, name, &Algorithm::name);
   if (found != kAlgorithms.end()) return found;
   return Error{ErrorCode::kForbidden, "the ID token is signed with '" + shown(name) + "'",
@@ -194,9 +192,9 @@ Result<std::string> check_token(std::string_view token, std::string_view key_set
   const auto payload = from_base64url(token.substr(first + 1, last - first - 1));
   const auto signature = from_base64url(token.substr(last + 1));
   if (!header_json || !payload || !signature) return malformed;
-  const Document header = TRY(Document::read(*header_json, "the header of the ID token"));
-  const Algorithm* algorithm = TRY(algorithm_of(header.root()));
-  const auto keys = TRY(keys_for(key_set, *algorithm, text_of(header.root(), "kid")));
+  const base::Json header = TRY(read_object(*header_json, "the header of the ID token"));
+  const Algorithm* algorithm = TRY(algorithm_of(header));
+  const auto keys = TRY(keys_for(key_set, *algorithm, header["kid"].text()));
   for (const PublicKey& key : keys)
     if (verifies(key, *algorithm, token.substr(0, last), *signature)) return *payload;
   return Error{ErrorCode::kForbidden, "the signature of the ID token is wrong"};
