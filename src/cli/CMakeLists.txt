@@ -61,7 +61,7 @@ lynxdb_module(cli
           terminal/log_line_writer.cc terminal/progress_line.cc terminal/result_output.cc terminal/screen.cc
           terminal/server_log.cc terminal/terminal.cc
           terminal/event_lines.cc terminal/lead_lines.cc terminal/line_prefix.cc terminal/styled_line.cc
-  TESTS   app_test.cc arguments/flags_test.cc
+  TESTS   arguments/flags_test.cc
           demo/picture_test.cc
           diff/compared_rows_test.cc
           import/log_store_test.cc resume/resumable_reader_test.cc

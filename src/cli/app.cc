@@ -1,14 +1,11 @@
 #include "cli/app.h"
 
-#include <poll.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 #include <algorithm>
-#include <cerrno>
+#include <array>
 #include <climits>
 #include <csignal>
 #include <optional>
-#include <ranges>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -34,6 +31,7 @@ constexpr std::string_view kWelcome =
 // What the arguments ask for: a command, and the arguments without its name.
 struct Request {
   const Command* command = nullptr;
+  std::string word;  // That named the command, if one did.
   std::vector<std::string> arguments;
   std::optional<std::string> query;  // Overrides the positionals: bare `lynxdb` with data.
   std::string hint;
@@ -107,36 +105,6 @@ bool reads_as_query(std::span<const std::string> arguments, std::size_t position
          command_position(arguments.subspan(position + 1)).has_value();
 }
 
-bool is_among(std::string_view word, std::string_view list) {
-  return std::ranges::any_of(std::views::split(list, ' '), [&](const auto& listed) {
-    return word == std::string_view(listed.begin(), listed.end());
-  });
-}
-
-// Waits for the first byte or the end, and consumes nothing.
-bool is_standard_input_empty() {
-  char first = 0;
-  if (const off_t offset = ::lseek(STDIN_FILENO, 0, SEEK_CUR); offset >= 0)
-    return ::pread(STDIN_FILENO, &first, 1, offset) == 0;
-  pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
-  while (::poll(&input, 1, -1) < 0)
-    if (errno != EINTR) return false;
-  int waiting_bytes = 0;
-  return ::ioctl(STDIN_FILENO, FIONREAD, &waiting_bytes) == 0 && waiting_bytes == 0;
-}
-
-// Schedulers often pass an empty pipe. Searching it would succeed, and look like a clean check.
-Result<> check_verify_has_input(std::span<const std::string> arguments, std::size_t position) {
-  const bool has_files =
-      has_input({}, arguments) || command_position(arguments.subspan(position + 1));
-  if (has_files || !is_standard_input_empty()) return {};
-  return Error{
-      ErrorCode::kInvalidArgument,
-      "nothing was verified: with piped input, 'verify' is a search, and the input is empty",
-      "to check the stored data, add --server URL or </dev/null; to search, write `lynxdb query "
-      "verify`"};
-}
-
 std::vector<std::string_view> all_command_names() {
   std::vector<std::string_view> names;
   for (const Command* command : commands()) names.push_back(command->name);
@@ -144,15 +112,13 @@ std::vector<std::string_view> all_command_names() {
   return names;
 }
 
-// The commands that a similar word is taken for a typo of. Logs are full of words like the others.
-std::vector<std::string_view> names_for_typos() {
-  std::vector<std::string_view> names;
-  for (const Command* command : commands())
-    if (!command->search_word &&
-        !is_among(command->name, "login logout tail top jobs saved save run"))
-      names.push_back(command->name);
-  return names;
-}
+// `lynxdb ingst app.log` is a typo. Only these names are considered, because logs are full of words
+// that resemble the others, such as "deleted" and "key".
+constexpr auto kNamesForTypos = std::to_array<std::string_view>(
+    {"query",  "shell",      "watch",   "diff",    "count",    "sample", "last",
+     "fields", "formats",    "indexes", "explain", "examples", "ingest", "import",
+     "server", "status",     "health",  "cluster", "config",   "doctor", "demo",
+     "bench",  "completion", "version", "help"});
 
 // No command word: `lynxdb --help`, `lynxdb --version`, data on standard input, or nothing at all.
 Request without_command(const StandardStreams& streams, std::vector<std::string> arguments) {
@@ -192,16 +158,16 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   if (!position) return without_command(streams, std::move(arguments));
   const std::string word = arguments[*position];
   Request request;
-  if (!searches_for_command_word(streams, arguments)) request.command = find_command(word);
+  request.command = find_command(word);
   if (request.command != nullptr) {
+    request.word = word;
     arguments.erase(arguments.begin() + static_cast<std::ptrdiff_t>(*position));
     request.arguments = std::move(arguments);
     return request;
   }
-  if (word == kVerifyCommand.name) TRY(check_verify_has_input(arguments, *position));
   const auto unbuilt = unbuilt_commands();
   const bool is_unbuilt = std::ranges::find(unbuilt, word) != unbuilt.end();
-  const auto nearest = word == "export" ? std::nullopt : base::suggest(word, names_for_typos());
+  const auto nearest = word == "export" ? std::nullopt : base::suggest(word, kNamesForTypos);
   // `lynxdb ingst app.log` is no search for "ingst".
   const bool is_query = has_input(streams, arguments) ||
                         (!nearest && has_file_behind(arguments, *position)) ||
@@ -230,6 +196,7 @@ Console::Options console_options(const Arguments& arguments, const StandardStrea
 }
 
 Result<> prepare(Session& session, const Request& request) {
+  session.command_word = request.word;
   FlagSet flags;
   declare_global_flags(flags, session.arguments);
   request.command->declare_flags(flags, session.arguments);
@@ -271,39 +238,6 @@ void hint_at_file(const Session& session, const Command& command) {
 }
 
 }  // namespace
-
-bool searches_for_command_word(const StandardStreams& streams,
-                               std::span<const std::string> arguments) {
-  const std::optional<std::size_t> position = command_position(arguments);
-  if (!position) return false;
-  const std::string& word = arguments[*position];
-  const Command* const command = find_command(word);
-  if (command == nullptr || !command->search_word) return false;
-  const SearchWord& declared = *command->search_word;
-  if (word != command->name && !declared.includes_alias) return false;
-
-  std::vector<std::string> rest(arguments.begin(), arguments.end());
-  rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(*position));
-  Arguments search;
-  auto operands = search_flags(search).parse(rest);
-  const auto marks_command = [&](std::string_view flag) {
-    return is_among(flag.starts_with("--") ? flag.substr(0, flag.find('=')) : flag, declared.flags);
-  };
-  // Files and pipes have no indexes, so --index is the command's.
-  if (!operands || search.help || search.index || std::ranges::any_of(rest, marks_command))
-    return false;
-
-  search.positionals = *std::move(operands);
-  if (search.positionals.empty()) return has_input(streams, arguments);
-  const std::string& first = search.positionals.front();
-  if (is_among(first, declared.actions)) return false;
-  const bool is_behind_dashes = !command_position(rest);
-  if (is_behind_dashes ? !has_input(streams, arguments)
-                       : declared.owns_paths != nullptr && declared.owns_paths(search))
-    return false;
-  // Of `-f * error`, a shell may make `-f app.log cache error`.
-  return names_file(first) || looks_like_path(first) || (!search.files.empty() && names_file(word));
-}
 
 int run(std::vector<std::string> arguments) {
   Session session;

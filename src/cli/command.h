@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstddef>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,19 +10,6 @@
 #include "cli/session.h"
 
 namespace lynxdb::cli {
-
-// Declares that a command's name is also a word to search for, as in `lynxdb backup app.log`, and
-// what marks the command instead. searches_for_command_word() (app.h) applies it. The lists are
-// separated by spaces.
-struct SearchWord {
-  // Operands that are the command's even if a file has that name.
-  std::string_view actions{};
-  // Whether the positionals are the command's although the first is a path. They are not empty.
-  bool (*owns_paths)(const Arguments& as_search) = nullptr;
-  // Flags that mark the command although a search takes them too.
-  std::string_view flags = "--server --profile -p";
-  bool includes_alias = false;
-};
 
 struct Command {
   std::string_view name;
@@ -35,7 +21,6 @@ struct Command {
   bool reads_settings;  // Works with the configuration; the others work whatever is in it.
   // How many words stand before the names of files (file_words.h); 0: it takes no files there.
   std::size_t words_before_files = 0;
-  std::optional<SearchWord> search_word{};  // Without it, the name is always the command.
 };
 
 extern const Command kQueryCommand;
@@ -116,7 +101,7 @@ std::string command_help(const Command& command);
 // All commands with their summaries.
 std::string overview_help();
 
-// Reports a wrong number of arguments, with the usage or where files belong, and gives kExitUsage.
+// Reports arguments that the command does not take, with its usage, and gives kExitUsage.
 int wrong_arguments(const Session& session, const Command& command, std::string_view message);
 
 }  // namespace lynxdb::cli

@@ -176,14 +176,14 @@ std::string overview_help() {
 }
 
 int wrong_arguments(const Session& session, const Command& command, std::string_view message) {
-  std::string hint = "usage: " + call_text(command) + " [flags]";
-  // `lynxdb status app.log` was meant as grep takes it.
+  session.console.error(message, "usage: " + call_text(command) + " [flags]");
+  const bool takes_logs = command.words_before_files > 0 || &command == &kIngestCommand ||
+                          &command == &kImportCommand || &command == &kFormatsCommand;
   const std::vector<std::string>& words = session.arguments.positionals;
-  if (std::error_code ignored; command.arguments.empty() && !words.empty() &&
-                               std::filesystem::is_regular_file(words.front(), ignored))
-    hint = "to search the file for this word: lynxdb query " + std::string(command.name) + " " +
-           words.front();
-  session.console.error(message, hint);
+  if (std::error_code ignored;
+      !takes_logs && !words.empty() && std::filesystem::is_regular_file(words.front(), ignored))
+    session.console.hint("to search the file for this word: lynxdb query " + session.command_word +
+                         " " + words.front());
   return kExitUsage;
 }
 

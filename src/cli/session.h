@@ -12,6 +12,7 @@
 namespace lynxdb::cli {
 
 struct Session {
+  std::string command_word;  // As typed: a name, an alias or nothing.
   Arguments arguments;
   config::Settings settings;
   StandardStreams streams;

@@ -23,8 +23,12 @@ constexpr const char* kForeignDataAdvice =
     "or `lynxdb cluster recover` on a node of that cluster that has kept its disk; "
     "if the store is meant to be shared, run `lynxdb cluster share-store`";
 
-// Describes the data of one other cluster, or returns "" if none has any.
-Result<std::string> describe_foreign_data(io::ObjectStore& objects, const std::string& own_id) {
+struct OtherCluster {
+  std::string id{};    // Empty if no other cluster has any data.
+  std::string data{};  // "3 events"
+};
+
+Result<OtherCluster> find_foreign_data(io::ObjectStore& objects, const std::string& own_id) {
   std::vector<storage::ManifestInfo> others = TRY(storage::list_manifests(objects));
   std::erase_if(others, [&](const auto& manifest) { return manifest.cluster_id == own_id; });
   // A rebuilt cluster is newer than its source, and is the one to name.
@@ -32,16 +36,16 @@ Result<std::string> describe_foreign_data(io::ObjectStore& objects, const std::s
   for (const storage::ManifestInfo& other : others) {
     const Result<metadata::State> state = storage::read_manifest(objects, other);
     if (!state && state.error().code == ErrorCode::kCorruption)
-      return fmt::format("a damaged manifest of cluster {}", other.cluster_id);
+      return OtherCluster{other.cluster_id, "a damaged manifest"};
     if (!state) return state.error();
     if (is_unused(*state)) continue;
     std::uint64_t events = 0;
     for (const auto& [name, index] : state->segments.indexes()) events += index.rows;
-    if (events == 0) return fmt::format("definitions of cluster {}", other.cluster_id);
-    return fmt::format("{} event{} of cluster {}", events, events == 1 ? "" : "s",
-                       other.cluster_id);
+    if (events == 0) return OtherCluster{other.cluster_id, "definitions"};
+    return OtherCluster{other.cluster_id,
+                        fmt::format("{} event{}", events, events == 1 ? "" : "s")};
   }
-  return std::string();
+  return OtherCluster{};
 }
 
 std::string foreign_data_message(const std::string& what) {
@@ -82,21 +86,22 @@ Result<> ForeignData::refresh() {
     return {};
   }
   if (inspected_ && clock_.monotonic() - *inspected_ < kInspectionInterval) return {};
-  const Result<std::string> what = describe_foreign_data(objects_, cluster_id_);
-  if (!what) {
+  const Result<OtherCluster> other = find_foreign_data(objects_, cluster_id_);
+  if (!other) {
     if (!inspected_)
-      report(foreign_data_message("another cluster's manifest") + " (" + what.error().message + ")",
-             *marked_ns);
-    return what.error();
+      report(
+          foreign_data_message("another cluster's manifest") + " (" + other.error().message + ")",
+          "", *marked_ns);
+    return other.error();
   }
-  if (what->empty()) {
+  if (other->id.empty()) {
     settle();
     return storage::remove_newcomer_mark(objects_, cluster_id_);
   }
-  if (!inspected_)
-    log_(base::Severity::kWarning, foreign_data_message(*what) + "; " + kForeignDataAdvice);
+  const std::string message = foreign_data_message(other->data + " of cluster " + other->id);
+  if (!inspected_) log_(base::Severity::kWarning, message + "; " + kForeignDataAdvice);
   inspected_ = clock_.monotonic();
-  report(foreign_data_message(*what), *marked_ns);
+  report(message, other->id, *marked_ns);
   return {};
 }
 
@@ -112,14 +117,15 @@ void ForeignData::check(std::vector<base::Problem>& out) {
   if (problem_) out.push_back(*problem_);
 }
 
-void ForeignData::report(std::string message, std::int64_t since_ns) {
+void ForeignData::report(std::string message, std::string other_id, std::int64_t since_ns) {
   const base::MutexLock lock(mutex_);
   if (is_settled_) return;
   problem_ = {.cause = "foreign_data",
               .message = std::move(message),
               .advice = kForeignDataAdvice,
               .since_ns = since_ns,
-              .is_cluster_wide = true};
+              .is_cluster_wide = true,
+              .remedy = {"rebuild", std::move(other_id)}};
 }
 
 void ForeignData::settle() {

@@ -39,7 +39,7 @@ class ForeignData {
 
  private:
   void check(std::vector<base::Problem>& out) EXCLUDES(mutex_);
-  void report(std::string message, std::int64_t since_ns) EXCLUDES(mutex_);
+  void report(std::string message, std::string other_id, std::int64_t since_ns) EXCLUDES(mutex_);
   void settle() EXCLUDES(mutex_);
 
   io::ObjectStore& objects_;

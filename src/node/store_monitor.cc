@@ -73,12 +73,16 @@ void write_pending_deletes(metrics::MetricsText& out, const metadata::State& sta
 }
 
 void add_history_conflict(const metadata::State& state, std::vector<base::Problem>& out) {
-  if (auto conflict = storage::history_conflict(state))
-    out.push_back({.cause = "history_conflict",
-                   .message = std::move(conflict->message),
-                   .advice = std::move(conflict->suggestion),
-                   .is_cluster_wide = true,
-                   .is_from_metadata = true});
+  std::optional<Error> conflict = storage::history_conflict(state);
+  if (!conflict) return;
+  const storage::LineageRecord lineage = storage::lineage_of(state).value();
+  const bool is_contested = lineage.standing == storage::Standing::kContested;
+  out.push_back({.cause = "history_conflict",
+                 .message = std::move(conflict->message),
+                 .advice = std::move(conflict->suggestion),
+                 .is_cluster_wide = true,
+                 .is_from_metadata = true,
+                 .remedy = {is_contested ? "claim" : "claim_or_recover", lineage.link.token}});
 }
 
 void add_retention_problems(indexes::RetentionManager& retention, std::vector<base::Problem>& out) {
@@ -282,7 +286,7 @@ std::vector<server::ClusterProblem> StoreMonitor::problems() const {
                    found->error.suggestion});
   for (const base::Problem& problem : node_problems())
     all.push_back({problem.cause, sources_.node_name, problem.since_ns, problem.message,
-                   problem.advice, problem.blocks_restart});
+                   problem.advice, problem.blocks_restart, problem.remedy});
   return all;
 }
 

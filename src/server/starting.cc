@@ -19,6 +19,7 @@ Response health_response(const StartStage& stage) {
   event::JsonWriter out(response.body);
   out.begin_object().member("status", "starting").member("reason", stage.reason);
   out.member("waits_for", stage.waits_for);
+  if (!stage.remedy.empty()) out.member("remedy", stage.remedy);
   if (stage.done) out.member("progress", *stage.done);
   out.end_object();
   response.body += '\n';

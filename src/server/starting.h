@@ -15,6 +15,7 @@ struct StartStage {
   std::string waits_for;            // A word for machines: "cluster", "log", ...
   std::string reason;               // For people: what it waits for, and how far it is.
   std::optional<double> done = {};  // How much of it, 0 to 1, where that is known.
+  std::string remedy = {};          // As base::Remedy::action, if waiting may not be enough.
 };
 
 // Thread-safe.

@@ -231,6 +231,8 @@ Error FlagSet::unknown(std::string_view name) const {
   const bool is_long = name.starts_with("--");
   if (const auto nearest = is_long ? base::suggest(name.substr(2), known) : std::nullopt)
     error.suggestion = "did you mean --" + *nearest + "?";
+  else if (name == "-f")
+    error.suggestion = "to search a file, write lynxdb query 'QUERY' FILE";
   else if (name == "-i")
     error.suggestion = "searches ignore case already";
   else if (name == "-c")

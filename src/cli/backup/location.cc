@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <utility>
 
-#include "cli/arguments/file_words.h"
 #include "node/storage_options.h"
 #include "platform/config/server_config.h"
 #include "platform/io/local_object_store.h"
@@ -75,12 +74,6 @@ Result<BackupLocation> open_backup_location(const Session& session, const std::s
                            : backup::Repository::open(**store, base::real_clock());
   if (!repository) return std::move(repository).error().in(text);
   return BackupLocation{*std::move(store), *repository};
-}
-
-bool names_backup_location(const Arguments& arguments) {
-  const std::string& word = arguments.positionals.front();
-  return word.starts_with(kS3Scheme) || word.starts_with(kFileScheme) || !names_file(word) ||
-         io::posix().status(word + "/" + std::string(backup::kRepositoryMarker)).has_value();
 }
 
 void declare_location_flags(FlagSet& flags, Arguments& arguments) {

@@ -22,10 +22,6 @@ Result<BackupLocation> open_backup_location(const Session& session, const std::s
 Result<std::unique_ptr<io::ObjectStore>> open_bucket(const Session& session,
                                                      const std::string& path);
 
-// Whether the first positional is a URL, a backup directory or missing, rather than a log to
-// search.
-bool names_backup_location(const Arguments& arguments);
-
 // --endpoint and --region.
 void declare_location_flags(FlagSet& flags, Arguments& arguments);
 

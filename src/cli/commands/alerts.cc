@@ -68,15 +68,11 @@ std::optional<std::string> misplaced_alert_flag(const AlertAction& action, Argum
 
 int unknown_alert_action(const Session& session, const std::string& word) {
   std::vector<std::string_view> names;
-  std::string expected = "expected one of:";
-  for (const AlertAction& action : kAlertActions) {
-    names.push_back(action.name);
-    expected.append(" ").append(action.name);
-  }
+  for (const AlertAction& action : kAlertActions) names.push_back(action.name);
   const auto nearest = base::suggest(word, names);
-  session.console.error("unknown action '" + word + "'",
-                        nearest ? "did you mean " + *nearest + "?" : expected);
-  return kExitUsage;
+  return wrong_arguments(
+      session, kAlertsCommand,
+      "unknown action '" + word + "'" + (nearest ? ": did you mean " + *nearest + "?" : ""));
 }
 
 int run_alerts_command(const Session& session) {
@@ -94,10 +90,6 @@ int run_alerts_command(const Session& session) {
   return kExitUsage;
 }
 
-bool names_alert_action(const Arguments& arguments) {
-  return std::ranges::count(kAlertActions, arguments.positionals.front(), &AlertAction::name) > 0;
-}
-
 }  // namespace
 
 const Command kAlertsCommand = {
@@ -107,7 +99,6 @@ const Command kAlertsCommand = {
     .summary = "show, silence and test alert rules",
     .declare_flags = declare_alerts_flags,
     .run = run_alerts_command,
-    .reads_settings = true,
-    .search_word = SearchWord{.owns_paths = names_alert_action}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

@@ -56,10 +56,6 @@ int run_apply_command(const Session& session) {
                             apply_request_body(*loaded));
 }
 
-bool names_what_to_apply(const Arguments& arguments) {
-  return names_definitions(arguments.positionals.front());
-}
-
 }  // namespace
 
 const Command kApplyCommand = {.name = "apply",
@@ -68,8 +64,6 @@ const Command kApplyCommand = {.name = "apply",
                                .summary = "create or update definitions from files",
                                .declare_flags = declare_apply_flags,
                                .run = run_apply_command,
-                               .reads_settings = true,
-                               .search_word = SearchWord{.owns_paths = names_what_to_apply,
-                                                         .flags = "--server --profile -p --yes"}};
+                               .reads_settings = true};
 
 }  // namespace lynxdb::cli

@@ -307,8 +307,6 @@ const Command kBackupCommand = {.name = "backup",
                                 .summary = "back up a server or cluster to S3 or a directory",
                                 .declare_flags = declare_backup_flags,
                                 .run = run_backup,
-                                .reads_settings = true,
-                                .search_word = SearchWord{.actions = "create list verify delete",
-                                                          .owns_paths = names_backup_location}};
+                                .reads_settings = true};
 
 }  // namespace lynxdb::cli

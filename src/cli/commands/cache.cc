@@ -27,7 +27,6 @@ const Command kCacheCommand = {.name = "cache",
                                .summary = "show or empty a node's result cache",
                                .declare_flags = declare_cache_flags,
                                .run = run_cache,
-                               .reads_settings = true,
-                               .search_word = SearchWord{.actions = "stats clear"}};
+                               .reads_settings = true};
 
 }  // namespace lynxdb::cli

@@ -181,7 +181,6 @@ const Command kDashboardsCommand = {
     .summary = "list dashboards, or print one from a server or from log files",
     .declare_flags = declare_dashboards_flags,
     .run = run_dashboards,
-    .reads_settings = true,
-    .search_word = SearchWord{.actions = "list show", .includes_alias = true}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

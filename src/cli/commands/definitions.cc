@@ -239,8 +239,6 @@ const Command kDefinitionsCommand = {
     .summary = "list, export, check, delete, share or restore definitions",
     .declare_flags = declare_definitions_flags,
     .run = run_definitions_command,
-    .reads_settings = true,
-    .search_word =
-        SearchWord{.actions = "list export check", .flags = "--server --profile -p --yes"}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

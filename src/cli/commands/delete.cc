@@ -133,9 +133,7 @@ const Command kDeleteCommand = {.name = "delete",
                                 .summary = "hide the events that match a filter, then erase them",
                                 .declare_flags = declare_delete_flags,
                                 .run = run_delete,
-                                .reads_settings = true,
-                                // It needs --index, so --server alone does not mark it.
-                                .search_word = SearchWord{.flags = ""}};
+                                .reads_settings = true};
 
 const Command kDeletesCommand = {.name = "deletes",
                                  .alias = "",
@@ -143,7 +141,6 @@ const Command kDeletesCommand = {.name = "deletes",
                                  .summary = "list, follow or undo deletes",
                                  .declare_flags = declare_deletes_flags,
                                  .run = run_deletes,
-                                 .reads_settings = true,
-                                 .search_word = SearchWord{}};
+                                 .reads_settings = true};
 
 }  // namespace lynxdb::cli

@@ -146,7 +146,6 @@ Check check_cluster_tls(const std::string& tls) {
   return {"cluster_tls", Verdict::kOk, "the cluster port requires mutual TLS"};
 }
 
-// Servers that report failures_survived also probe the links between their nodes.
 void check_redundancy(const std::string& cluster, std::vector<Check>& checks) {
   const auto survived = json_member(cluster, "failures_survived");
   if (!survived || json_elements(json_member(cluster, "nodes").value_or("[]")).size() < 2) return;

@@ -72,7 +72,7 @@ std::string request_body(const Arguments& arguments, const std::string& name) {
                *own.expires);
   for (const auto& [member, lists] :
        {std::pair("indexes", &own.indexes), {"sources", &own.sources}, {"roles", &own.key_roles}}) {
-    if (lists == &own.key_roles && lists->empty()) continue;  // 0.9.0 does not know it.
+    if (lists == &own.key_roles && lists->empty()) continue;  // Even [] ends the default scope.
     out.name(member).begin_array();
     for (const std::string& list : *lists) {
       const std::vector<std::string> patterns = config::split_list(list);
@@ -169,12 +169,11 @@ std::optional<std::string> find_active_key(const Session& session, std::vector<s
   return std::nullopt;
 }
 
-// Gives the number of groups. A 0.9.0 server has neither the route nor authors.
+// Gives the number of groups.
 Result<std::size_t> preview_key_rules(const Session& session, const std::string& key_path) {
   client::HttpClient client(TRY(client_options(session)));
   const client::Response response =
       TRY(client.send({.path = key_path + "/rules", .total_max = std::chrono::seconds(30)}));
-  if (response.status == 404) return std::size_t{0};
   if (!response.ok())
     return Error{ErrorCode::kUnavailable, client::read_server_error(response).message};
   const std::vector<std::string> groups = json_elements(
@@ -341,8 +340,6 @@ const Command kKeysCommand = {.name = "keys",
                               .summary = "manage API keys and sign-in sessions",
                               .declare_flags = declare_keys_flags,
                               .run = run_keys_command,
-                              .reads_settings = true,
-                              // It needs an action, so --server alone does not mark it.
-                              .search_word = SearchWord{.flags = ""}};
+                              .reads_settings = true};
 
 }  // namespace lynxdb::cli

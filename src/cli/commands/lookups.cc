@@ -160,7 +160,6 @@ const Command kLookupsCommand = {
     .summary = "list, download, upload or delete a server's lookup tables",
     .declare_flags = declare_lookups_flags,
     .run = run_lookups_command,
-    .reads_settings = true,
-    .search_word = SearchWord{.actions = "list get put delete"}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

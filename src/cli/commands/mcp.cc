@@ -50,8 +50,7 @@ std::optional<std::string> forward_mcp_call(client::HttpClient& client, const mc
   if (!response) return call.failure(response.error().message, response.error().suggestion);
   if (json_member(response->body, "jsonrpc")) return response->body;
   if (response->ok() || response->status == 404)
-    return call.failure(client.server() + " does not serve MCP",
-                        "check --server; it must run LynxDB 0.9.0 or later");
+    return call.failure(client.server() + " does not serve MCP", "check --server");
   const client::ServerError error = client::read_server_error(*response);
   return call.failure(error.message, response->status == 401
                                          ? "set LYNXDB_TOKEN or run lynxdb login, then restart"
@@ -104,8 +103,7 @@ class McpBridge {
     });
   }
 
-  // Its calls are forwarded one by one, which older servers accept too. They share one reply, so
-  // they cannot be cancelled.
+  // Its calls are forwarded one by one. They share one reply, so they cannot be cancelled.
   void start(const mcp::Batch& batch) {
     for (const mcp::Notification& notification : batch.notifications) cancel(notification);
     Running* const running = batch.calls.empty() ? nullptr : add_running();
@@ -171,7 +169,6 @@ const Command kMcpCommand = {
     .summary = "give AI assistants read-only tools (Model Context Protocol)",
     .declare_flags = declare_mcp_flags,
     .run = run_mcp,
-    .reads_settings = true,
-    .search_word = SearchWord{.flags = "--server --profile"}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

@@ -156,10 +156,6 @@ int run_mv_command(const Session& session) {
   return action->run(session);
 }
 
-bool names_mv_action(const Arguments& arguments) {
-  return std::ranges::count(kMvActions, arguments.positionals.front(), &MvAction::word) > 0;
-}
-
 }  // namespace
 
 const Command kMvCommand = {
@@ -171,7 +167,6 @@ const Command kMvCommand = {
     .summary = "create, list or change a server's materialised views",
     .declare_flags = declare_mv_flags,
     .run = run_mv_command,
-    .reads_settings = true,
-    .search_word = SearchWord{.owns_paths = names_mv_action}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

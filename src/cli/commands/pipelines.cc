@@ -213,12 +213,6 @@ void declare_pipelines_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
-// A directory named `test` may be what is searched.
-bool names_pipelines_to_test(const Arguments& arguments) {
-  const std::vector<std::string>& words = arguments.positionals;
-  return words.size() > 1 && words[0] == "test" && names_definitions(words[1]);
-}
-
 }  // namespace
 
 const Command kPipelinesCommand = {
@@ -228,7 +222,6 @@ const Command kPipelinesCommand = {
     .summary = "show what ingest pipelines have done, or test them on a log file",
     .declare_flags = declare_pipelines_flags,
     .run = run_pipelines,
-    .reads_settings = true,
-    .search_word = SearchWord{.owns_paths = names_pipelines_to_test}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

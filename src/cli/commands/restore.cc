@@ -169,12 +169,6 @@ void declare_restore_flags(FlagSet& flags, Arguments& arguments) {
   declare_location_flags(flags, arguments);
 }
 
-// A restore from an unmounted disk must not pass as a search of an empty directory.
-bool names_what_to_restore(const Arguments& arguments) {
-  const auto status = io::posix().status(arguments.positionals.front());
-  return names_backup_location(arguments) || (arguments.config && status && status->is_directory);
-}
-
 }  // namespace
 
 const Command kRestoreCommand = {.name = "restore",
@@ -183,7 +177,6 @@ const Command kRestoreCommand = {.name = "restore",
                                  .summary = "copy a backup into a new server or cluster",
                                  .declare_flags = declare_restore_flags,
                                  .run = run_restore,
-                                 .reads_settings = true,
-                                 .search_word = SearchWord{.owns_paths = names_what_to_restore}};
+                                 .reads_settings = true};
 
 }  // namespace lynxdb::cli

@@ -144,7 +144,6 @@ const Command kShippersCommand = {
     .summary = "show who is sending logs, and what was refused and why",
     .declare_flags = declare_shippers_flags,
     .run = run_shippers,
-    .reads_settings = true,
-    .search_word = SearchWord{}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

@@ -80,17 +80,13 @@ class Follower {
   // Comes back after whatever ends the connection, once it has had one. Errors: of the output.
   Result<int> run(const std::string& path) {
     while (true) {
-      const Result<client::Response> response = connect(has_batches_ ? path + "&batch=true" : path);
+      const Result<client::Response> response = connect(path + "&batch=true");
       TRY(written_);
       if (exit_code_) return *exit_code_;
       std::string why = response ? "the server ended the stream" : response.error().message;
       if (!response && !was_connected_) return int{report_failure(console_, response.error())};
       if (response && !response->ok()) {
         const client::ServerError error = client::read_server_error(*response);
-        // Servers before version 0.5.
-        if (error.message.starts_with("unknown parameter 'batch'") &&
-            std::exchange(has_batches_, false))
-          continue;
         const bool may_pass =
             response->status == 503 ||
             (was_connected_ && (response->status >= 500 || response->status == 429));
@@ -158,7 +154,6 @@ class Follower {
   std::string last_id_;
   Result<> written_;
   std::optional<int> exit_code_;
-  bool has_batches_ = true;
   bool was_connected_ = false;
   bool is_away_ = false;
 };

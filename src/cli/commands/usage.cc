@@ -148,7 +148,6 @@ const Command kUsageCommand = {
     .summary = "show stored bytes by index, source, key or pattern, and quotas",
     .declare_flags = declare_usage_flags,
     .run = run_usage,
-    .reads_settings = true,
-    .search_word = SearchWord{}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

@@ -110,12 +110,7 @@ Result<> repair_from_copy(const Session& session, RetryingClient& api,
   segment.recoverable_events = 0;
   segment.action = "would repair";
   if (session.arguments.dry_run) return {};
-  Result<> repaired = upload_replacement(api, repository, copy, segment);
-  if (repaired || !segment.is_of_view()) return repaired;
-  // Servers before 0.11.0 refuse view parts, which must not hold up the other repairs.
-  segment.action = "failed";
-  session.console.error(repaired.error());
-  return {};
+  return upload_replacement(api, repository, copy, segment);
 }
 
 Result<> repair_from_backups(const Session& session, RetryingClient& api,
@@ -265,7 +260,6 @@ const Command kVerifyCommand = {
     .summary = "check and repair segments, lookup tables and view parts",
     .declare_flags = declare_verify_flags,
     .run = run_verify,
-    .reads_settings = true,
-    .search_word = SearchWord{.owns_paths = names_backup_location}};
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

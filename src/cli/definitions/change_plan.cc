@@ -93,17 +93,6 @@ bool confirms_apply(const Session& session, const std::string& plan) {
   return false;
 }
 
-// `target` ends with ? or &. A delete is tied to the previewed revision, because 0.9.0 accepts
-// `plan` only for an apply.
-CallOutcome commit_plan(const Session& session, std::string_view method, const std::string& target,
-                        const std::string& body, const std::string& plan) {
-  const std::vector<std::string> changes = apply_plan_items(plan, "changes");
-  if (method == "DELETE" && changes.size() == 1)
-    return ask_server_if_unchanged(session, method, target + "dry_run=false",
-                                   json_member(changes.front(), "revision").value_or("0"));
-  return ask_server(session, method, target + "plan=" + json_string_member(plan, "plan"), body);
-}
-
 }  // namespace
 
 int preview_and_commit(const Session& session, std::string_view method, const std::string& path,
@@ -118,7 +107,8 @@ int preview_and_commit(const Session& session, std::string_view method, const st
     return kExitFailure;
   if (!arguments.dry_run) {
     if (!confirms_apply(session, plan)) return kExitFailure;
-    outcome = commit_plan(session, method, target, body, plan);
+    outcome =
+        ask_server(session, method, target + "plan=" + json_string_member(plan, "plan"), body);
     if (!outcome.data) return outcome.exit_code;
     const std::vector<std::string> shown = apply_plan_items(plan, "warnings");
     for (const std::string& quoted : apply_plan_items(*outcome.data, "warnings"))

@@ -9,7 +9,6 @@
 #include <system_error>
 #include <utility>
 
-#include "cli/arguments/file_words.h"
 #include "platform/base/text.h"
 #include "query/spl2/dialect.h"
 #include "services/catalog/splunk_conf.h"
@@ -19,12 +18,9 @@ namespace {
 
 constexpr std::size_t kDefinitionFilesBytesMax = std::size_t{4} << 20U;
 
-bool has_yaml_extension(std::string_view path) {
-  return path.ends_with(".yaml") || path.ends_with(".yml");
-}
-
 bool is_definition_path(const std::string& path) {
-  return has_yaml_extension(path) || path.ends_with(".json") || catalog::is_splunk_conf(path);
+  return path.ends_with(".yaml") || path.ends_with(".yml") || path.ends_with(".json") ||
+         catalog::is_splunk_conf(path);
 }
 
 Error unreadable_definitions(const std::string& path, const std::error_code& why) {
@@ -114,23 +110,6 @@ std::optional<DefinitionFiles> load_definitions(const Console& console,
   if (!checked.errors.empty()) return std::nullopt;
   return DefinitionFiles{std::move(finder.files), std::move(checked.definitions),
                          report.invalid_stanzas};
-}
-
-bool names_definitions(const std::string& word) {
-  std::error_code ignored;
-  if (has_yaml_extension(word) || catalog::is_splunk_conf(word) ||
-      std::filesystem::is_directory(word, ignored))
-    return true;
-  if (!names_file(word)) return !std::filesystem::path(word).has_extension();
-  if (!word.ends_with(".json") || !std::filesystem::is_regular_file(word, ignored)) return false;
-  // Logs are JSON too. A definition is one object that is valid, or begins with its kind.
-  const Result<std::string> text = read_definition_file(word);
-  if (!text) return false;
-  const catalog::Kinds kinds = catalog::builtin_kinds();
-  const Result<catalog::Node> root = catalog::parse_document(*text);
-  return root && !root->children.empty() &&
-         (find_kind(kinds, root->children.front().key) ||
-          check_files(kinds, std::vector{catalog::SourceFile{word, *text}}).errors.empty());
 }
 
 }  // namespace lynxdb::cli

@@ -27,7 +27,4 @@ std::optional<DefinitionFiles> load_definitions(const Console& console,
 // Errors: kInvalidArgument, also for a file that is too large.
 Result<std::string> read_definition_file(const std::string& path);
 
-// Tells `lynxdb apply indexes.yaml` from the search `lynxdb apply app.log`.
-bool names_definitions(const std::string& word);
-
 }  // namespace lynxdb::cli

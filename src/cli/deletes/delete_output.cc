@@ -37,7 +37,7 @@ std::string delete_progress_text(const status::Json& entry) {
   return text;
 }
 
-// Of the list `name`. Empty if it has no views, or the server is too old to have any.
+// Of the list `name`. Empty if it has no views.
 std::string delete_views_text(const std::string& object, const std::string& name,
                               const std::string& title) {
   if (json_member(object, name) == "null")

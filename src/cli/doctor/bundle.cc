@@ -143,7 +143,7 @@ std::string shareable_metrics(const std::string& metrics) {
 
 std::string shareable_status(std::string_view json) {
   constexpr std::string_view kShareable =
-      "cluster_id status cause node_id since effect meta_leader metadata_hash "
+      "cluster_id status cause remedy node_id since effect meta_leader metadata_hash "
       "feature_level_held_by tls address http_address roles zone state last_heard version leader "
       "isr elr replicas";
   std::string kept;

@@ -27,11 +27,22 @@ TEST(Doctor, SettlesOwnershipBeforeItGivesAnythingUp) {
   EXPECT_EQ(command_for(R"({"cause":"damaged_segments"},{"cause":"taken_over"})"),
             "cluster reclaim ab12");
   EXPECT_EQ(command_for(R"({"cause":"salvaged_events"},
-                           {"cause":"history_conflict","advice":"`lynxdb cluster claim 0f --yes`"})"),
+                           {"cause":"history_conflict","remedy":"claim","remedy_id":"0f; rm"})"),
             "cluster claim 0f --yes");
-  EXPECT_EQ(command_for(
-                R"({"cause":"history_conflict","advice":"cluster recover, or cluster claim 0f"})"),
-            "doctor");
+  EXPECT_EQ(
+      command_for(R"({"cause":"history_conflict","remedy":"claim_or_recover","remedy_id":"0f"})"),
+      "doctor");
+  EXPECT_EQ(command_for(R"({"cause":"foreign_data","remedy":"rebuild","remedy_id":"0f"})"),
+            "cluster rebuild 0f --with-keys");
+  EXPECT_EQ(command_for(R"({"cause":"damaged_segments"},{"cause":"history_conflict"})"), "doctor");
+}
+
+TEST(Doctor, FollowsTheRemedyAndNotTheWording) {
+  EXPECT_EQ(command_for(R"({"cause":"replicas_awaited","remedy":"recover_partition"})"),
+            "cluster recover-partition all --accept-loss");
+  EXPECT_EQ(command_for(R"({"cause":"cut_off","remedy":"recover"})"), "doctor");
+  EXPECT_TRUE(repair_running_server({.health = R"({"remedy":"recover"})"}, false));
+  EXPECT_FALSE(repair_running_server({.health = R"({"reason":"run cluster recover now"})"}, false));
 }
 
 TEST(Doctor, ProposesNothingForWhatPassesByItself) {

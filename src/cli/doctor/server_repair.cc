@@ -13,61 +13,61 @@ namespace {
 using node::Repair;
 using status::Json;
 
-// The first one with that cause whose advice contains `advised`.
-Json problem_with(const Json& cluster, std::string_view cause, std::string_view advised = "") {
+// The first one whose `member` has that value.
+Json problem_with(const Json& cluster, std::string_view member, std::string_view value) {
   for (const Json& problem : cluster["problems"].items())
-    if (problem["cause"].string() == cause &&
-        problem["advice"].string().find(advised) != std::string::npos)
-      return problem;
+    if (problem[member].string() == value) return problem;
   return Json();
 }
 
-// The id that follows `marker`. It goes into a command, so nothing else gets through.
-std::string id_after(const Json& text, std::string_view marker) {
-  const std::string all = text.string();
-  const std::size_t found = all.find(marker);
-  if (found == std::string::npos) return "";
-  const std::string rest = all.substr(found + marker.size());
-  return rest.substr(0, rest.find_first_not_of("0123456789abcdef"));
+// It goes into a command, so nothing but hex digits gets through.
+std::string safe_id(const Json& id) {
+  const std::string text = id.string();
+  return text.substr(0, text.find_first_not_of("0123456789abcdef"));
 }
 
 std::optional<Repair> ownership_repair(const Json& cluster) {
-  if (problem_with(cluster, "taken_over").exists())
-    return node::takeover_repair(id_after(cluster["cluster_id"], ""));
-  constexpr const char* kClaim = "cluster claim ";
-  if (const Json found = problem_with(cluster, "history_conflict", kClaim); found.exists()) {
-    const std::string claim = kClaim + id_after(found["advice"], kClaim) + " --yes";
-    // After a rollback, a claim would give up everything since the snapshot.
-    if (found["advice"].string().find("cluster recover") != std::string::npos)
-      return Repair{.problem = found["message"].string(),
-                    .before = "if a clone wrote that history, stop it and run `lynxdb " + claim +
-                              "` instead; otherwise export the newest events and stop all nodes",
-                    .command = "doctor"};
-    return Repair{.problem = found["message"].string(),
+  if (problem_with(cluster, "cause", "taken_over").exists())
+    return node::takeover_repair(safe_id(cluster["cluster_id"]));
+  Json found = problem_with(cluster, "cause", "history_conflict");
+  if (!found.exists()) found = problem_with(cluster, "cause", "foreign_data");
+  if (!found.exists()) return std::nullopt;
+  const std::string problem = found["message"].string();
+  const std::string remedy = found["remedy"].string();
+  const std::string id = safe_id(found["remedy_id"]);
+  const std::string claim = "cluster claim " + id + " --yes";
+  if (remedy == "claim")
+    return Repair{.problem = problem,
                   .before = "make sure that this is the copy to keep, and stop the other",
                   .command = claim,
                   .loses = "events and changes that only the other copy has"};
-  }
-  if (const Json found = problem_with(cluster, "foreign_data"); found.exists())
+  // After a rollback, a claim would give up everything since the snapshot.
+  if (remedy == "claim_or_recover")
+    return Repair{.problem = problem,
+                  .before = "if a clone wrote that history, stop it and run `lynxdb " + claim +
+                            "` instead; otherwise export the newest events and stop all nodes",
+                  .command = "doctor"};
+  if (remedy == "rebuild")
     return Repair{
-        .problem = found["message"].string(),
+        .problem = problem,
         .before =
             "if the store is meant to be shared, run `lynxdb cluster share-store` instead, "
             "and if a node of that cluster has kept its disk, run doctor there; otherwise "
             "export any new events, stop all nodes and move their data_dir aside",
-        .command = "cluster rebuild " + id_after(found["message"], "of cluster ") + " --with-keys",
+        .command = "cluster rebuild " + id + " --with-keys",
         .loses = "what this new cluster has received, and what the old one had not flushed",
         .after = "start all nodes"};
-  return std::nullopt;
+  // No other repair is safe while it is unclear whose data this is.
+  return Repair{.problem = problem, .before = found["advice"].string(), .command = "doctor"};
 }
 
 std::optional<Repair> replica_repair(const Json& cluster, const Json& listed) {
-  for (const char* cause : {"replicas_awaited", "data_loss"}) {
-    const Json found = problem_with(cluster, cause, "recover-partition");
-    if (!found.exists()) continue;
-    const std::string advice = found["advice"].string();
+  if (const Json found = problem_with(cluster, "remedy", "recover_partition"); found.exists()) {
+    const char* first = found["cause"].string() == "data_loss"
+                            ? "check that each node runs on its own, current data_dir"
+                            : "start the nodes that are awaited";
     return Repair{.problem = found["message"].string(),
-                  .before = advice.substr(0, advice.find(';')) + "; go on only if that fails",
+                  .before = fmt::format("{}; go on only if that fails", first),
                   .command = "cluster recover-partition all --accept-loss",
                   .loses =
                       "unflushed events that no running replica has, unless a node returns "
@@ -79,7 +79,7 @@ std::optional<Repair> replica_repair(const Json& cluster, const Json& listed) {
   for (const Json& file : listed["salvage"].items())
     if (file["state"].string() == "kept")
       salvaged = file["node"].string() + " keeps events that were lost from their partitions";
-  if (const Json found = problem_with(cluster, "salvaged_events"); found.exists())
+  if (const Json found = problem_with(cluster, "cause", "salvaged_events"); found.exists())
     salvaged = found["message"].string();
   if (salvaged)
     return Repair{.problem = *salvaged,
@@ -143,10 +143,8 @@ std::optional<Repair> repair_running_server(const ServerAnswers& server, bool ha
   const Json cluster(server.cluster);
   if (auto repair = ownership_repair(cluster)) return repair;
   // A node that is still starting answers nothing but /health.
-  const std::string reason = Json(server.health)["reason"].string();
-  constexpr const char* kRecover = "cluster recover ";
-  if (reason.find(kRecover) != std::string::npos ||
-      problem_with(cluster, "cut_off", kRecover).exists())
+  if (Json(server.health)["remedy"].string() == "recover" ||
+      problem_with(cluster, "remedy", "recover").exists())
     return Repair{.problem = "too few nodes have the cluster's metadata",
                   .before =
                       "start every node that has kept its disk; if that does not help, stop "
@@ -158,7 +156,7 @@ std::optional<Repair> repair_running_server(const ServerAnswers& server, bool ha
   if (const Json page(server.segments); !page["problems"].items().empty())
     return object_repair(page, has_backup);
   for (const char* cause : {"damaged_segments", "unreadable_segment", "compaction_blocked"})
-    if (const Json found = problem_with(cluster, cause); found.exists())
+    if (const Json found = problem_with(cluster, "cause", cause); found.exists())
       return Repair{.problem = found["message"].string(),
                     .command = has_backup ? fmt::format("verify --repair {}", node::kBackupLocation)
                                           : "verify",

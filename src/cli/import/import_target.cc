@@ -14,8 +14,10 @@ namespace lynxdb::cli {
 namespace {
 
 // Why events were rejected from a push or bulk request that was otherwise stored; else empty.
-std::string rejection_in(const client::Response& response) {
-  if (response.status == 400 && response.body.find(" entries were refused") != std::string::npos)
+std::string rejection_in(const client::Response& response, bool is_push) {
+  // Loki's protocol reports rejected entries with 400, in plain text.
+  if (is_push && response.status == 400 && response.header("x-lynxdb-error").empty() &&
+      response.header("content-type").starts_with("text/plain"))
     return response.body.substr(0, response.body.find('\n'));
   const auto items = answers::elements(answers::at(response.body, {"items"}));
   if (!response.ok() || items.empty()) return {};
@@ -83,9 +85,10 @@ std::optional<FollowDelivery::Failure> ImportTarget::attempt(const LogStore& sto
     request.body = body = client::gzip(body);
     request.headers.emplace_back("Content-Encoding", "gzip");
   }
+  const bool is_push = request.path.starts_with("/loki/");
   const Result<client::Response> response = send(std::move(request));
   if (!response.has_value()) return FollowDelivery::Failure{.reason = response.error().message};
-  const std::string rejection = rejection_in(*response);
+  const std::string rejection = rejection_in(*response, is_push);
   if (!rejection.empty() && ++warnings_ <= 10) options_.warn(rejection);
   if (response->ok() || !rejection.empty()) return std::nullopt;
   std::string reason = client::read_server_error(*response).message;

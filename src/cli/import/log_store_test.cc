@@ -63,6 +63,49 @@ TEST(LogStore, TreatsPartialAnswersAsOutages) {
             ErrorCode::kUnavailable);
 }
 
+// Answers with `status` while more than `limit_max` entries are asked for.
+struct LimitedLoki {
+  Result<std::int64_t> read() {
+    Result<std::int64_t> end_ns = std::int64_t{0};
+    while (end_ns && *end_ns == 0)
+      end_ns = store->read({0, kMillisecondNs}, [](std::string_view) { return Result<>(); });
+    return end_ns;
+  }
+
+  client::Response answer(const client::Request& request) {
+    limits.push_back(std::stoi(request.path.substr(request.path.find("limit=") + 6)));
+    if (limits.back() > limit_max) return {.status = status, .body = "any words"};
+    return {.status = 200, .body = R"({"data":{"result":[]}})"};
+  }
+
+  int status = 0;
+  int limit_max = 0;
+  std::vector<int> limits{};
+  std::unique_ptr<LogStore> store = loki_store(
+      {.fetch = [this](const client::Request& request) { return answer(request); }, .match = "x"});
+};
+
+TEST(LogStore, AsksLokiForLessAfterARefusalAndLaterForMore) {
+  for (const int status : {400, 413, 500}) {
+    LimitedLoki loki{.status = status, .limit_max = 2000};
+    ASSERT_TRUE(loki.read());
+    EXPECT_EQ(loki.limits, (std::vector{5000, 2500, 1250}));
+    loki.limit_max = 5000;
+    for (int slice = 0; slice < 100; ++slice) ASSERT_TRUE(loki.read());
+    EXPECT_EQ(loki.limits.back(), 5000);
+  }
+}
+
+TEST(LogStore, KeepsLokisLimitIfALowerOneDoesNotHelp) {
+  for (const int status : {400, 401, 429, 500, 503, 504}) {
+    LimitedLoki loki{.status = status};
+    EXPECT_FALSE(loki.read());
+    loki.limit_max = 5000;
+    ASSERT_TRUE(loki.read());
+    EXPECT_EQ(loki.limits.back(), 5000) << status;
+  }
+}
+
 TEST(LogStore, TakesOnlyWholeAnswersAndEntriesWithinTheSlice) {
   const std::string answer =
       R"({"data":{"result":[{"stream":{"a":"b"},"values":[["1","in"],["1000000","out"]]}]}})";

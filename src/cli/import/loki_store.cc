@@ -17,6 +17,7 @@ namespace lynxdb::cli {
 namespace {
 
 constexpr int kSplitDepthMax = 32;
+constexpr std::size_t kEntriesMax = 5000;
 
 // The views are JSON, and borrow from a response.
 struct LokiEntry {
@@ -115,6 +116,8 @@ class LokiStore final : public LogStore {
       if (!TRY(read_query(selector, period, emit))) return period.from_ns;
     if (period.to_ns == cut_ns_) width_ns_ -= width_ns_ / 4;  // So that the next slice fits.
     if (fullest_ < limit_ / 2) width_ns_ = std::min(width_ns_ * 2, kDayInNs);
+    // A passing failure must not lower the limit for good.
+    if (++slices_ % 32 == 0) limit_ = std::min(limit_ * 2, kEntriesMax);
     return period.to_ns;
   }
 
@@ -128,10 +131,12 @@ class LokiStore final : public LogStore {
   }
 
  private:
-  Result<std::string> get(const std::string& route, const client::Headers& parameters) const {
-    std::string body = TRY(answers::body_of(
+  Result<std::string> get(const std::string& route, const client::Headers& parameters) {
+    Result<client::Response> response =
         options_.fetch({.path = client::with_parameters("/loki/api/v1/" + route, parameters),
-                        .headers = {{"X-Loki-Response-Encoding-Flags", "categorize-labels"}}})));
+                        .headers = {{"X-Loki-Response-Encoding-Flags", "categorize-labels"}}});
+    status_ = response ? response->status : 0;
+    std::string body = TRY(answers::body_of(std::move(response)));
     if (const std::string_view warnings = answers::at(body, {"warnings"});
         warnings.find("partial") != std::string_view::npos)
       return Error{ErrorCode::kUnavailable,
@@ -139,7 +144,7 @@ class LokiStore final : public LogStore {
     return body;
   }
 
-  Result<std::string> get_lines(const std::string& query, Period period, std::size_t limit) const {
+  Result<std::string> get_lines(const std::string& query, Period period, std::size_t limit) {
     return get("query_range", {{"query", query},
                                {"start", answers::iso_time(period.from_ns)},
                                {"end", answers::iso_time(period.to_ns)},
@@ -183,6 +188,7 @@ class LokiStore final : public LogStore {
       queries.pop_back();
       const Result<std::string> body = get_lines(query, period, limit_);
       if (!body.has_value()) return ask_for_less(body.error());
+      answered_limit_ = limit_;
       const std::vector<LokiEntry> entries = TRY(entries_of(*body));
       fullest_ = std::max(fullest_, entries.size());
       if (entries.size() < limit_) {
@@ -209,15 +215,16 @@ class LokiStore final : public LogStore {
     return true;
   }
 
+  // Loki and its proxies refuse an answer that is too large with one of several statuses, which
+  // other failures have too. So the limit is lowered on trial, and restored if that does not help.
   Result<bool> ask_for_less(const Error& error) {
-    const auto says = [&](const char* text) {
-      return error.message.find(text) != std::string::npos;
-    };
-    if (limit_ >= 4 && (error.code == ErrorCode::kOutOfBudget || says("max entries limit") ||
-                        says("larger than max"))) {
+    const bool may_be_too_large = error.code == ErrorCode::kOutOfBudget ||
+                                  error.code == ErrorCode::kInvalidArgument || status_ == 500;
+    if (may_be_too_large && limit_ >= 4) {
       limit_ /= 2;
       return false;
     }
+    limit_ = answered_limit_;
     width_ns_ = std::max(width_ns_ / 2, kMillisecondNs);  // In case the query was too costly.
     return error;
   }
@@ -241,7 +248,10 @@ class LokiStore final : public LogStore {
   std::int64_t day_end_ns_ = 0;
   std::int64_t width_ns_ = kHourInNs;
   std::int64_t cut_ns_ = 0;  // The latest end of a slice that was too full.
-  std::size_t limit_ = 5000;
+  std::size_t limit_ = kEntriesMax;
+  std::size_t answered_limit_ = kEntriesMax;  // Of the last query that succeeded.
+  std::size_t slices_ = 0;
+  int status_ = 0;           // Of the last response; 0 if there was none.
   std::size_t fullest_ = 0;  // Entries in the slice's largest answer.
 };
 

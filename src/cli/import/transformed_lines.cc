@@ -71,14 +71,13 @@ Result<spl2::Query> parse_transform(const std::string& given) {
   const std::size_t begin = std::min(given.find_first_not_of(" \t\r\n"), given.size());
   const bool has_pipe = given[begin] == '|';
   const std::string text = given.substr(has_pipe ? begin + 1 : begin);
-  const bool is_search =
-      !has_pipe && (begins_with_search(text) ||
-                    is_newer_command(text.substr(0, text.find_first_of(" \t\r\n|"))));
+  const std::string word = text.substr(0, text.find_first_of(" \t\r\n|"));
+  const bool is_search = !has_pipe && (begins_with_search(text) || is_newer_command(word));
   auto parsed = spl2::parse((is_search ? "| search " : "| ") + text);
   using Errors = std::vector<spl2::ParseError>;
   if (const auto* errors = std::get_if<Errors>(&parsed);
       errors != nullptr && !has_pipe && !text.starts_with("not ") &&
-      errors->at(0).message.starts_with("unknown command") && errors->at(0).span.offset == 2 &&
+      !spl2::is_command(spl2::to_lower(word)) && errors->at(0).span.offset == 2 &&
       (errors->at(0).suggestion.empty() || is_newer_command(errors->at(0).suggestion)))
     parsed = spl2::parse("| search " + text);
   if (const auto* errors = std::get_if<Errors>(&parsed))

@@ -135,7 +135,8 @@ client::Request BatchSender::request_for(const LineBatch& batch, std::string& en
   if (compress_) encoded = client::gzip(is_bundle ? encoded : batch.body);
   client::Request request;
   request.method = "POST";
-  request.path = "/api/v1/ingest/raw";
+  // Not a header: if a proxy dropped that, the bundle would be stored as plain lines.
+  request.path = is_bundle ? "/api/v1/ingest/raw?format=files" : "/api/v1/ingest/raw";
   request.headers = options_.labels;
   request.headers.emplace_back("Content-Type", "text/plain");
   if (batch.written_ns) {
@@ -149,7 +150,6 @@ client::Request BatchSender::request_for(const LineBatch& batch, std::string& en
   request.headers.emplace_back("X-LynxDB-Batch-Id", !batch.id.empty() ? batch.id
                                                     : batch_id_       ? batch_id_(batch)
                                                                       : new_batch_id());
-  if (is_bundle) request.headers.emplace_back("X-Format", "files");
   if (compress_) request.headers.emplace_back("Content-Encoding", "gzip");
   request.body = compress_ || is_bundle ? std::string_view(encoded) : std::string_view(batch.body);
   return request;

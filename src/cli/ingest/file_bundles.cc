@@ -3,29 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <bit>
 #include <utility>
 
 #include "platform/base/random_id.h"
 
 namespace lynxdb::cli {
-
-bool FileBundles::takes_next() {
-  constexpr std::size_t kFirstQuestion = 4;
-  // A busy server is asked again, less and less often.
-  if (!is_supported_ && ++offered_ >= kFirstQuestion && std::has_single_bit(offered_)) {
-    client::Request request;
-    request.method = "POST";
-    request.path = "/api/v1/ingest/raw";
-    request.headers = {{"X-Format", "files"}, {"Content-Type", "text/plain"}};
-    request.total_max = std::chrono::seconds(5);
-    const Result<client::Response> response = client::HttpClient(client_).send(request);
-    // Success alone may come through a proxy that drops the header.
-    if (response.has_value() && (response->ok() || response->status == 400))
-      is_supported_ = response->body.find("the body has no files") != std::string::npos;
-  }
-  return is_supported_.value_or(false);
-}
 
 Result<> FileBundles::add(File file) {
   constexpr std::size_t kFilesMax = 1000;

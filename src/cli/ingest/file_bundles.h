@@ -26,16 +26,11 @@ class FileBundles {
   // that has lost files.
   using Send = std::function<Result<>(client::Headers, LineBatch, std::uint64_t bundle)>;
 
-  FileBundles(client::HttpClient::Options client, BundleJournal& journal, std::size_t lines_max,
-              Send send)
-      : client_(std::move(client)),
-        journal_(journal),
-        lines_max_(lines_max),
-        send_(std::move(send)) {}
+  FileBundles(BundleJournal& journal, std::size_t lines_max, Send send)
+      : journal_(journal), lines_max_(lines_max), send_(std::move(send)) {}
 
-  // Whether to add the next small file. The first few go alone, and all do if the server is too
-  // old. Once true, it stays true, because a bundle can only be retried as a bundle.
-  bool takes_next();
+  // Whether to add the next small file. The first three go alone.
+  bool takes_next() { return ++offered_ > 3; }
   // A file of an earlier bundle waits for the others of that one.
   Result<> add(File file);
   // Sends the new files.
@@ -46,12 +41,10 @@ class FileBundles {
  private:
   Result<> send(std::vector<File> files);
 
-  const client::HttpClient::Options client_;
   BundleJournal& journal_;
   const std::size_t lines_max_;
   const Send send_;
   std::size_t offered_ = 0;
-  std::optional<bool> is_supported_;
   std::vector<File> files_;
   std::size_t lines_ = 0;
   std::size_t bytes_ = 0;

@@ -86,14 +86,10 @@ Result<client::Headers> labels_of(const Session& session, const std::string& pat
 
 // A file that two places hold is sent once.
 Result<query::Listing> files_to_send(const std::vector<std::string>& places) {
-  Result<query::Listing> listing = query::list_places(places);
-  if (!listing.has_value()) {
-    constexpr std::string_view kCannotOpen = "cannot open";
-    std::string& message = listing.error().message;
-    if (message.starts_with(kCannotOpen)) message.replace(0, kCannotOpen.size(), "cannot read");
-  } else if (places.size() > 1) {
+  query::Listing listing = TRY(query::list_places(places));
+  if (places.size() > 1) {
     std::set<std::string> seen;
-    std::erase_if(listing->files, [&](const auto& file) { return !seen.insert(file.path).second; });
+    std::erase_if(listing.files, [&](const auto& file) { return !seen.insert(file.path).second; });
   }
   return listing;
 }
@@ -106,7 +102,7 @@ class Ingest {
       : session_(session),
         console_(session.console),
         pipeline_(client, reporting_delays(sender)),
-        bundles_(client, bundle_journal_, lines_max, std::bind_front(&Ingest::send_bundle, this)),
+        bundles_(bundle_journal_, lines_max, std::bind_front(&Ingest::send_bundle, this)),
         lines_max_(lines_max),
         convert_(convert) {}
 

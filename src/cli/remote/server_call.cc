@@ -27,23 +27,21 @@ Result<milliseconds> time_limit(const Session& session) {
 }
 
 Result<client::Response> send(const Session& session, std::string_view method,
-                              const std::string& path, std::string_view body,
-                              const std::string& revision) {
+                              const std::string& path, std::string_view body) {
   client::Request request;
   request.method = method;
   request.path = path;
   request.body = body;
   if (!body.empty()) request.headers.emplace_back("Content-Type", "application/json");
-  if (!revision.empty()) request.headers.emplace_back("If-Match", '"' + revision + '"');
   request.total_max = TRY(time_limit(session));
   client::HttpClient client(TRY(client_options(session)));
   return client.send(request);
 }
 
 CallOutcome call(const Session& session, std::string_view method, const std::string& path,
-                 std::string_view body, std::string_view query, const std::string& revision = "") {
+                 std::string_view body, std::string_view query) {
   CallOutcome outcome;
-  const Result<client::Response> response = send(session, method, path, body, revision);
+  const Result<client::Response> response = send(session, method, path, body);
   if (!response.has_value()) {
     outcome.exit_code = report_failure(session.console, response.error());
     if (outcome.exit_code == kExitOtherTimeout && !query.empty()) outcome.exit_code = kExitTimeout;
@@ -64,11 +62,6 @@ CallOutcome call(const Session& session, std::string_view method, const std::str
 }
 
 }  // namespace
-
-CallOutcome ask_server_if_unchanged(const Session& session, std::string_view method,
-                                    const std::string& path, const std::string& revision) {
-  return call(session, method, path, "", "", revision);
-}
 
 std::string team_suffix(std::string_view object) {
   const std::string team = json_string_member(object, "team");

@@ -27,10 +27,6 @@ CallOutcome get_from_server(const Session& session, const std::string& path,
 CallOutcome ask_server(const Session& session, std::string_view method, const std::string& path,
                        std::string_view body = "", std::string_view query = "");
 
-// As ask_server, without a body. The server refuses it unless what it changes has that revision.
-CallOutcome ask_server_if_unchanged(const Session& session, std::string_view method,
-                                    const std::string& path, const std::string& revision);
-
 // " for the team NAME" if the JSON object has a `team`, else empty.
 std::string team_suffix(std::string_view object);
 // `path`, with the parameter for --team if that was given.

@@ -27,15 +27,13 @@ Result<std::string> jobs_directory(const Session& session, std::string_view kind
 Result<std::chrono::nanoseconds> ask_dedup_window(const client::HttpClient::Options& to) {
   const client::Response reply = TRY(client::HttpClient(to).send(
       {.path = "/api/v1/shippers?limit=1", .total_max = std::chrono::seconds(10)}));
-  if (reply.status == 429 || reply.status >= 500)
-    return Error{ErrorCode::kUnavailable,
-                 fmt::format("cannot ask /api/v1/shippers whether a retry is safe: status {}",
-                             reply.status)};
   const auto meta = json_member(reply.body, "meta");
-  const auto window =
-      base::parse_duration_setting(json_string_member(meta.value_or(""), "dedup_window"));
-  // Older servers do not report it.
-  return window.has_value() ? std::chrono::nanoseconds(*window) : std::chrono::hours(24);
+  if (const auto window =
+          base::parse_duration_setting(json_string_member(meta.value_or(""), "dedup_window")))
+    return std::chrono::nanoseconds(*window);
+  return Error{
+      ErrorCode::kUnavailable,
+      fmt::format("cannot ask /api/v1/shippers whether a retry is safe: status {}", reply.status)};
 }
 
 }  // namespace

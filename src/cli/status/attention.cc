@@ -18,33 +18,17 @@ void add_texts(const Json& list, std::string_view prefix, AttentionItems& items)
 }
 
 void add_health(const Json& status, AttentionItems& items) {
-  const Json cluster = status["cluster"];
-  const std::vector<Json> problems =
-      (status["problems"].exists() ? status : cluster)["problems"].items();
-  for (const Json& problem : problems)
+  bool has_store_problem = false;
+  for (const Json& problem : status["problems"].items()) {
     items.push_back(joined({problem["message"].string(), problem["advice"].string()}, ": "));
-  // In a cluster the reason mostly repeats the problems; keep the clauses that say something else.
-  const std::string known = joined(items, "; ") + "; " + cluster["effect"].string();
-  const std::string reason = status["health_reason"].string();
-  AttentionItems rest;
-  for (std::size_t at = 0; at < reason.size();) {
-    const std::size_t end = std::min(reason.find("; ", at), reason.size());
-    const std::string clause = reason.substr(at, end - at);
-    const auto is_listed = [&](const std::string& text) {
-      return known.find(text.substr(0, text.find(": "))) != std::string::npos;
-    };
-    // A problem that several nodes share follows the list of their names.
-    const std::size_t colon = clause.find(": ");
-    const bool is_known = is_listed(clause) || clause.starts_with("first: ") ||
-                          (colon != std::string::npos && clause.find(", ") < colon &&
-                           is_listed(clause.substr(colon + 2)));
-    if (problems.empty() || !is_known) rest.push_back(clause);
-    at = end + 2;
+    has_store_problem |= problem["cause"].string() == "object_store";
   }
-  if (!rest.empty()) items.push_back(joined(rest, "; "));
-  const std::string upload_problem = status["uploads"]["problem"].string();
-  if (joined(items, "; ").find(upload_problem) == std::string::npos)
-    items.push_back("uploads are failing: " + upload_problem);
+  // If there are problems, the reason is their summary.
+  if (items.empty() && status["health_reason"].exists())
+    items.push_back(status["health_reason"].string());
+  if (const std::string why = status["uploads"]["problem"].string();
+      !why.empty() && !has_store_problem)
+    items.push_back("uploads are failing: " + why);
 }
 
 void add_certificate(const Json& days, const std::string& name, AttentionItems& items) {

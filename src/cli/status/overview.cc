@@ -35,7 +35,6 @@ bool is_cluster(const Json& cluster) { return cluster["nodes"].items().size() > 
 
 std::string tolerance_of(const Json& cluster) {
   const Json failures = cluster["failures_survived"];
-  if (!failures.exists()) return "";  // From 0.10.0 or earlier.
   if (failures.number() == 0) return ", none to spare";
   return ", can lose " + readable_count(failures.number()) + " more";
 }

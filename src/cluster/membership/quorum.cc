@@ -35,7 +35,8 @@ std::optional<Error> quorum_problem(std::span<const VoterStatus> voters) {
         ErrorCode::kUnavailable,
         "the metadata of " + in_doubt.front() + " is behind the manifest in the object store",
         "start the other nodes; if their data is lost, stop that node and run `lynxdb "
-        "cluster recover --config FILE` on it"};
+        "cluster recover --config FILE` on it"}
+        .caused_by(ErrorCause::kNoQuorum);
   const bool all_take_part = silent.empty() && emptied.empty();
   if (ready >= needed || all_take_part || (emptied.empty() && in_doubt.empty()))
     return std::nullopt;
@@ -53,7 +54,8 @@ std::optional<Error> quorum_problem(std::span<const VoterStatus> voters) {
   if (can_return)
     advice =
         fmt::format("start {}; if the data there is lost, {}", fmt::join(silent, ", "), advice);
-  return Error{ErrorCode::kUnavailable, std::move(message), std::move(advice)};
+  return Error{ErrorCode::kUnavailable, std::move(message), std::move(advice)}.caused_by(
+      ErrorCause::kNoQuorum);
 }
 
 }  // namespace lynxdb::cluster

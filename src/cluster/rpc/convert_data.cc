@@ -194,6 +194,8 @@ void put(const NodeReport& from, v1::ReportReply& to) {
     report.set_since_ns(problem.since_ns.value_or(0));
     report.set_is_cluster_wide(problem.is_cluster_wide);
     report.set_blocks_restart(problem.blocks_restart);
+    report.set_remedy(problem.remedy.action);
+    report.set_remedy_id(problem.remedy.id);
   }
   to.set_end_in_doubt(from.end_in_doubt);
   for (const NodeReport::Copy& copy : from.copies) {
@@ -247,7 +249,8 @@ NodeReport read(const v1::ReportReply& from) {
          .advice = report.advice(),
          .since_ns = report.since_ns() == 0 ? std::nullopt : std::optional(report.since_ns()),
          .is_cluster_wide = report.is_cluster_wide(),
-         .blocks_restart = report.blocks_restart()});
+         .blocks_restart = report.blocks_restart(),
+         .remedy = {report.remedy(), report.remedy_id()}});
   }
   for (const std::uint32_t node : from.unreached_nodes()) to.unreached_nodes.emplace(node);
   to.end_in_doubt = from.end_in_doubt();

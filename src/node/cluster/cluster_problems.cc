@@ -198,6 +198,7 @@ std::optional<ClusterProblem> lost_touch(const ClusterView& view) {
   }
   if (known) problem.message += " (" + known->message + ")";
   if (known && !known->suggestion.empty()) problem.advice = known->suggestion;
+  if (known && known->cause == ErrorCause::kNoQuorum) problem.remedy = {"recover"};
   return problem;
 }
 

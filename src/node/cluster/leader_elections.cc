@@ -55,7 +55,8 @@ base::Problem waiting_problem(ElectionOutcome outcome, const PartitionGroup& gro
                                    "acknowledged events",
                                    stalled, group.nodes()),
             .advice = fmt::format("start {}; if that is impossible, {}", group.nodes(),
-                                  kOverrideElection)};
+                                  kOverrideElection),
+            .remedy = {"recover_partition"}};
   const std::string lost =
       outcome == ElectionOutcome::kLogsAreShort
           ? fmt::format("at least {} acknowledged events are missing from the best usable log",
@@ -65,7 +66,8 @@ base::Problem waiting_problem(ElectionOutcome outcome, const PartitionGroup& gro
           .message = fmt::format("{}: {}", stalled, lost),
           .advice = fmt::format("check that each node runs on its own, current data_dir; "
                                 "otherwise {}",
-                                kOverrideElection)};
+                                kOverrideElection),
+          .remedy = {"recover_partition"}};
 }
 
 std::map<metadata::NodeId, std::size_t> partitions_led(const metadata::State& state) {

@@ -91,7 +91,10 @@ server::StartStage Membership::forming_stage(const Error& obstacle) const {
   if (!admission.obstacle.empty()) why += "; " + admission.obstacle;
   if (tls_ == nullptr && !config_.cluster.auto_tls && obstacle.cause == ErrorCause::kSilentPeer)
     why += "; cluster.tls.auto is false here, so nodes that use TLS will not answer";
-  if (!silence) return {.waits_for = "cluster", .reason = std::move(why)};
+  if (!silence)
+    return {.waits_for = "cluster",
+            .reason = std::move(why),
+            .remedy = obstacle.cause == ErrorCause::kNoQuorum ? "recover" : ""};
   return {.waits_for = "object_store",
           .reason = fmt::format("the cluster cannot be created or joined before {} answers: {}; {}",
                                 objects_check_.name(), silence->error.message,

@@ -22,6 +22,7 @@ std::vector<server::ClusterProblem> reported_problems(const ClusterView& view) {
                      .message = is_shared ? problem.message : node + ": " + problem.message,
                      .advice = problem.advice,
                      .blocks_restart = problem.blocks_restart,
+                     .remedy = problem.remedy,
                      .report = is_shared ? "" : problem.message});
     }
   };

@@ -31,6 +31,14 @@
 
 namespace lynxdb::base {
 
+// The repair that a problem's advice describes, for programs such as `lynxdb doctor`.
+struct Remedy {
+  std::string action{};  // A stable word, listed in docs/guide/monitoring.md. Empty if none.
+  std::string id{};      // What the action applies to, if it needs that.
+
+  bool operator==(const Remedy&) const = default;
+};
+
 struct Problem {
   std::string cause;    // A stable snake_case word. It is a metric label, so no ids or numbers.
   std::string message;  // Lower case, no full stop. The node's name is added when it is shown.
@@ -42,6 +50,7 @@ struct Problem {
   bool blocks_restart = false;
   // Every node finds it by itself, in the metadata. It is not sent, so it ends without delay.
   bool is_from_metadata = false;
+  Remedy remedy{};
 
   bool operator==(const Problem&) const = default;
 };

@@ -36,7 +36,10 @@ Response answer_loki(const Request& /*request*/, const ingest::RecordsOutcome& o
 }
 
 Response refuse_loki(const Request& /*request*/, const ApiError& error) {
-  return loki_response(protocols::loki::http_status(error.status), one_line(error));
+  Response response = loki_response(protocols::loki::http_status(error.status), one_line(error));
+  // Tells a refused request from rejected entries, since Loki's status for both is 400.
+  response.headers.add("X-LynxDB-Error", std::string(error.code));
+  return response;
 }
 
 Response readiness(const Api& api) {

@@ -82,6 +82,8 @@ void write_problems(event::JsonWriter& out, const std::vector<ClusterProblem>& p
     if (problem.since_ns) out.member("since", event::ValueView::timestamp(*problem.since_ns));
     out.member("message", problem.message);
     if (!problem.advice.empty()) out.member("advice", problem.advice);
+    if (!problem.remedy.action.empty()) out.member("remedy", problem.remedy.action);
+    if (!problem.remedy.id.empty()) out.member("remedy_id", problem.remedy.id);
     out.end_object();
   }
   out.end_array();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "data/event/json_writer.h"
+#include "platform/base/problems.h"
 #include "platform/metrics/metrics_text.h"
 #include "server/metrics/feature_level_status.h"
 
@@ -55,6 +56,7 @@ struct ClusterProblem {
   std::string message;  // For people: who and what, since when.
   std::string advice;   // What to do about it.
   bool blocks_restart = true;
+  base::Remedy remedy{};
   std::string report{};  // If `node` reported it itself: the message without the node's name.
 };
 
