@@ -94,17 +94,15 @@ Result<QuotedTemplate> with_quoted_functions(std::string_view text, bool has_row
   return quoted;
 }
 
-// The offset that leads the parser's message is one in the quoted text.
-Error template_syntax_error(std::string message, const QuotedTemplate& quoted) {
-  constexpr std::string_view kLead = "at byte ";
-  std::string place;
-  if (message.starts_with(kLead)) {
-    const auto action = quoted.actions.lower_bound(std::stoul(message.substr(kLead.size())));
-    if (action != quoted.actions.end()) place = " at " + shortened(action->second, 80);
-    message.erase(0, message.find(": ") + 2);
-  }
-  return {ErrorCode::kInvalidArgument, fmt::format("invalid template{}: {}", place, message),
-          message.find("$row is not") != std::string::npos
+// The error's offset is one in the quoted text, which the user never saw.
+Error template_syntax_error(const Error& error, const QuotedTemplate& quoted, bool has_row) {
+  const auto found =
+      error.span ? quoted.actions.lower_bound(error.span->offset) : quoted.actions.end();
+  const std::string_view action =
+      found == quoted.actions.end() ? std::string_view() : found->second;
+  const std::string place = action.empty() ? "" : " at " + shortened(action, 80);
+  return {ErrorCode::kInvalidArgument, fmt::format("invalid template{}: {}", place, error.reason()),
+          !has_row && action.find("$row") != std::string_view::npos
               ? "a LogQL rule has no columns; use $labels.NAME or $value"
               : R"(write it like {{ $labels.pod }}, {{ index $labels "user-agent" }}, )"
                 R"({{ $value | printf "%.1f" }} or {{ if $labels.pod }}text{{ end }})"};
@@ -113,7 +111,7 @@ Error template_syntax_error(std::string message, const QuotedTemplate& quoted) {
 Result<go::Tree> parse_alert_tree(std::string_view text, bool has_row) {
   const QuotedTemplate quoted = TRY(with_quoted_functions(text, has_row));
   Result<go::Tree> tree = go::parse_tree(quoted.text);
-  if (!tree) return template_syntax_error(tree.error().message, quoted);
+  if (!tree) return template_syntax_error(tree.error(), quoted, has_row);
   const auto first = tree->statements.begin();
   tree->statements.erase(first, first + std::ssize(kTemplateFields) + (has_row ? 1 : 0));
   return tree;

@@ -104,12 +104,11 @@ Result<metadata::RecordChange> edit_definition(const metadata::Records& records,
   }
   change.record.body = yaml_line("index", name) + lines;
   const catalog::Node document = TRY(catalog::parse_document(change.record.body));
-  if (auto checked = catalog::kIndexKind.check(document, warnings); !checked) {
-    // The line number refers to text that the user never saw.
-    Error error = std::move(checked).error();
-    error.message.erase(0, error.message.find(": ") + 2);
-    return error;
-  }
+  // Line numbers refer to text that the user never saw.
+  catalog::Warnings noted;
+  if (auto checked = catalog::kIndexKind.check(document, noted); !checked)
+    return catalog::without_line(checked.error());
+  for (catalog::Warning& warning : noted) warnings.push_back(std::move(warning.text));
   if (stored != nullptr && stored->from_apply)
     warnings.emplace_back("these settings came from `lynxdb apply`, which will overwrite them");
   return change;

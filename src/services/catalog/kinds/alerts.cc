@@ -20,7 +20,7 @@
 namespace lynxdb::catalog {
 namespace {
 
-Result<> check_alerts(const Node& document, std::vector<std::string>& warnings) {
+Result<> check_alerts(const Node& document, Warnings& warnings) {
   TRY(read_rules(document, warnings));
   return {};
 }

@@ -234,7 +234,7 @@ Error panel_query_error(const Node& node, const std::string& message, const std:
 }
 
 Result<> check_panel_query(const Node& node, const spl2::ParseOptions& options,
-                           std::vector<std::string>& warnings) {
+                           Warnings& warnings) {
   auto parsed = query::parse_query(node.text, options);
   // With macros, it is checked each time that it runs.
   if (!std::holds_alternative<spl2::Query>(parsed) && spl2::calls_undefined(node.text, options))
@@ -246,12 +246,11 @@ Result<> check_panel_query(const Node& node, const spl2::ParseOptions& options,
     return node.error("a panel cannot run '" + write->name + "', which writes data", "remove it");
   if (const Result<> checked = query::check(query, {}); !checked)
     return panel_query_error(node, checked.error().message, checked.error().suggestion);
-  for (const spl2::Hint& hint : query->hints)
-    warnings.push_back(fmt::format("line {}: {}", node.line, hint.message));
+  for (const spl2::Hint& hint : query->hints) warnings.push_back({hint.message, node.line});
   return {};
 }
 
-Result<> check_dashboard(const Node& document, std::vector<std::string>& warnings) {
+Result<> check_dashboard(const Node& document, Warnings& warnings) {
   const Dashboard dashboard = TRY(read_dashboard_tree(document));
   const spl2::ParseOptions options{.variables = dashboard.default_variables(),
                                    .dialect = dashboard.dialect};

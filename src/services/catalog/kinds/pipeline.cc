@@ -100,19 +100,19 @@ Result<> compiled_at(const Node& node, const Result<T>& compiled) {
   return node.error(compiled.error().message, compiled.error().suggestion);
 }
 
-void warn_of_computed_field(const Node& node, const std::string& text,
-                            std::vector<std::string>& warnings) {
+void warn_of_computed_field(const Node& node, const std::string& text, Warnings& warnings) {
   const std::string_view name = event::computed_field_in(text);
   if (name.empty()) return;
-  warnings.push_back(fmt::format(
-      "line {}: a pipeline reads only an event's own {}, never the computed one; use {} instead",
-      node.line, name,
-      name == event::kComputedError     ? "`_level>=error OR status>=500`"
-      : name == event::kComputedService ? "the shipper's field, such as `service`,"
-                                        : "`message` or `_raw`"));
+  warnings.push_back(
+      {fmt::format(
+           "a pipeline reads only an event's own {}, never the computed one; use {} instead", name,
+           name == event::kComputedError     ? "`_level>=error OR status>=500`"
+           : name == event::kComputedService ? "the shipper's field, such as `service`,"
+                                             : "`message` or `_raw`"),
+       node.line});
 }
 
-Result<> check_pipeline(const Node& root, std::vector<std::string>& warnings) {
+Result<> check_pipeline(const Node& root, Warnings& warnings) {
   const pipelines::Spec spec = TRY(read_pipeline_tree(root));
   if (const Node* const match = root.find("match")) {
     TRY(compiled_at(*match, pipelines::Condition::compile(spec.match, 0)));
@@ -125,7 +125,7 @@ Result<> check_pipeline(const Node& root, std::vector<std::string>& warnings) {
     TRY(compiled_at(node, pipelines::make_step(step, {.only_checks = true})));
     warn_of_computed_field(node, step.when + " " + step.text, warnings);
     if (step.kind == StepSpec::Kind::kDrop && step.when == "*" && spec.match.empty())
-      warnings.push_back(fmt::format("line {}: this drops every event", node.line));
+      warnings.push_back({"this drops every event", node.line});
   }
   return {};
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <set>
 #include <span>
@@ -13,7 +14,6 @@
 #include "data/event/common_fields.h"
 #include "data/event/event_batch.h"
 #include "platform/base/index_name.h"
-#include "platform/config/yaml_mistakes.h"
 #include "query/engine/restricted_scan.h"
 #include "services/auth/access.h"
 #include "services/auth/rights.h"
@@ -38,12 +38,35 @@ Result<std::string> read_role_name(const Node& node, std::string_view punctuatio
   return name;
 }
 
+struct Lookalike {
+  std::string_view bytes;
+  std::string_view name;
+};
+
+constexpr auto kFalseSpaces = std::to_array<Lookalike>({{"\u00A0", "a no-break space (U+00A0)"},
+                                                        {"\u202F", "a no-break space (U+202F)"},
+                                                        {"\u2007", "a no-break space (U+2007)"},
+                                                        {"\u2002", "an en space (U+2002)"},
+                                                        {"\u2003", "an em space (U+2003)"},
+                                                        {"\u2009", "a thin space (U+2009)"},
+                                                        {"\u200B", "a zero-width space (U+200B)"},
+                                                        {"\u200C", "a non-joiner (U+200C)"},
+                                                        {"\u200D", "a zero-width joiner (U+200D)"},
+                                                        {"\u200E", "a direction mark (U+200E)"},
+                                                        {"\u200F", "a direction mark (U+200F)"},
+                                                        {"\u2060", "a word joiner (U+2060)"},
+                                                        {"\u00AD", "a soft hyphen (U+00AD)"},
+                                                        {"\u3000", "a wide space (U+3000)"},
+                                                        {"\uFEFF", "a byte order mark (U+FEFF)"}});
+
 // Text copied from a document brings such characters. They would become part of a name or value,
 // which then hides or excludes nothing.
 std::string_view lookalike_name(std::string_view text) {
   for (const std::string_view quote : {"\u201C", "\u201D", "\u201E", "\u2018", "\u2019", "\u00AB"})
     if (text.starts_with(quote)) return "a typographic quote";
-  return config::false_space_name(text);
+  for (const Lookalike& space : kFalseSpaces)
+    if (text.starts_with(space.bytes)) return space.name;
+  return {};
 }
 
 // Inside a name they can be meant, as in a spreadsheet's column. `name` is not empty.
@@ -170,27 +193,26 @@ Result<auth::Role> read_role_document(const Node& document) {
   return role;
 }
 
-Result<> check_role_definition(const Node& document, std::vector<std::string>& warnings) {
+Result<> check_role_definition(const Node& document, Warnings& warnings) {
   const auth::Role role = TRY(read_role_document(document));
   if (role.is_filtered() && role.can(auth::Ability::kIngest))
     warnings.push_back(
-        document.error("`where` and `hide` limit reading only; this role can send any event")
-            .message);
+        {"`where` and `hide` limit reading only; this role can send any event", document.line});
   if (const std::string_view name = event::computed_field_in(role.where); !name.empty()) {
     const std::string text = fmt::format(
         "a computed {} never lets this role read an event; name the shipper's fields", name);
-    warnings.push_back(document.find("where")->error(text).message);
+    warnings.push_back({text, document.find("where")->line});
   }
   for (const std::string& name : role.hide) {
     if (std::ranges::count(event::kComputedFields, name) > 0) {
       const std::string text =
           fmt::format("'{}' is still computed from other fields; hide those instead", name);
-      warnings.push_back(document.find("hide")->error(text).message);
+      warnings.push_back({text, document.find("hide")->line});
     }
     if (name.find(' ') == std::string::npos) continue;
     const std::string text = fmt::format(
         "'{}' hides one field with a space in its name; separate fields with commas", name);
-    warnings.push_back(document.find("hide")->error(text).message);
+    warnings.push_back({text, document.find("hide")->line});
   }
   return {};
 }

@@ -50,10 +50,10 @@ class RoleTest : public ::testing::Test {
 
 TEST_F(RoleTest, AMissingCommaInHideGetsAWarning) {
   const auto document = parse_document("role: r\ncan: [read]\nhide: [card pin, email]");
-  std::vector<std::string> warnings;
+  Warnings warnings;
   ASSERT_TRUE(kRoleKind.check(*document, warnings));
-  EXPECT_THAT(warnings,
-              ::testing::ElementsAre(::testing::HasSubstr("line 3: 'card pin' hides one")));
+  ASSERT_EQ(warnings.size(), 1U);
+  EXPECT_THAT(warnings[0].message(), ::testing::HasSubstr("line 3: 'card pin' hides one"));
 }
 
 TEST_F(RoleTest, MistakesAreRefusedWithTheirLine) {

@@ -6,7 +6,7 @@
 namespace lynxdb::catalog {
 namespace {
 
-Result<> check_tracing(const Node& document, std::vector<std::string>& /*warnings*/) {
+Result<> check_tracing(const Node& document, Warnings& /*warnings*/) {
   const std::string example = "for example, url: https://jaeger.example.com/trace/{trace_id}";
   TRY(document.allow_keys({"tracing", "url"}));
   const Node* const node = document.find("url");

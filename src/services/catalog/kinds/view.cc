@@ -39,14 +39,14 @@ Result<ViewDefinition> stored_view_definition(const metadata::Record& record) {
   return read_view_definition(TRY(parse_document(record.body)));
 }
 
-Result<> check_view(const Node& document, std::vector<std::string>& warnings) {
+Result<> check_view(const Node& document, Warnings& warnings) {
   const ViewDefinition definition = TRY(read_view_definition(document));
   if (const auto parsed = views::parse_view_query(definition.query); !parsed)
     return document.find("query")->error(parsed.error().message, parsed.error().suggestion);
   if (!definition.name.starts_with("mv_"))
-    warnings.emplace_back("start a view's name with mv_, so that it cannot clash with an index");
+    warnings.push_back({"start a view's name with mv_, so that it cannot clash with an index"});
   if (const std::string warning = retention::period_warning(definition.retention); !warning.empty())
-    warnings.push_back("retention " + warning);
+    warnings.push_back({"retention " + warning});
   return {};
 }
 
