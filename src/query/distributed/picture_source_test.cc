@@ -190,7 +190,6 @@ class FakeNodes final : public Nodes {
   metadata::Segments stored;
   query::CpuShare* cpu = nullptr;  // Of the node that is asked.
   bool makes_groups = true;        // False: rows come where groups could.
-  base::FeatureLevel level = base::kNewestFeatureLevel;
 
  private:
   base::Mutex mutex_;
@@ -274,7 +273,7 @@ Result<Rows> over_nodes(const std::string& text, FakeNodes& nodes, bool partial 
         if (!nodes.makes_groups) request.shard_text.clear();
         return open_picture(picture, names, request, execution);
       },
-      true, std::min(level, nodes.level), nodes.cpu);
+      true, level, nodes.cpu);
 }
 
 Rows in_one_place(const std::string& text, FakeNodes& nodes) {
@@ -487,45 +486,19 @@ TEST(PictureSource, OnlyWhatAQueryNeedsTravels) {
   EXPECT_EQ(nodes.requested.front().scan.shard_text, "search level=error | stats count by host");
 }
 
-TEST(PictureSource, OlderNodesAreNotAskedForTheValuesOfGroups) {
-  const std::string text = "| stats values(host) by level";
-  FakeNodes nodes;
-  ASSERT_TRUE(over_nodes(text, nodes).has_value());
-  EXPECT_NE(nodes.requested.front().scan.shard_text, "");
-  nodes.requested.clear();
-  EXPECT_EQ(*over_nodes(text, nodes, false, base::FeatureLevel::kSavedSearches),
-            in_one_place(text));
-  EXPECT_EQ(nodes.requested.front().scan.shard_text, "");
-}
-
-TEST(PictureSource, OlderNodesAreToldOfNoTimeZones) {
-  const std::string text = R"(| timechart span=1d tz="Europe/Berlin" count)";
-  FakeNodes nodes;
-  const auto rows = over_nodes(text, nodes);
-  ASSERT_TRUE(rows.has_value()) << rows.error().message;
-  EXPECT_EQ(nodes.requested.front().scan.shard_text, text.substr(2));
-
-  nodes.requested.clear();
-  nodes.level = base::FeatureLevel::kLevels;
-  EXPECT_EQ(*over_nodes(text, nodes), *rows);
-  EXPECT_EQ(nodes.requested.front().scan.shard_text, "");
-}
-
-TEST(PictureSource, WhatOlderNodesDoNotKnowIsDoneHere) {
-  for (const std::string text : {"_level=error | stats count by host", "| stats count by _level",
-                                 "_level=error | head 3 | table n"}) {
-    FakeNodes nodes;
-    const auto rows = over_nodes(text, nodes, false, base::FeatureLevel::kKeys);
-    ASSERT_TRUE(rows.has_value()) << text << ": " << rows.error().message;
-    EXPECT_EQ(*rows, in_one_place(text)) << text;
-    for (const ShareRequest& request : nodes.requested) {
-      EXPECT_EQ(request.scan.filter_text, "") << text;
-      EXPECT_EQ(request.scan.shard_text, "") << text;
+TEST(PictureSource, NodesAreSentAllThatTheFloorKnowsAtTheLevelOfTheQuery) {
+  for (const std::string text :
+       {"stats values(host) by level", R"(timechart span=1d tz="Europe/Berlin" count)",
+        "search _level=error | stats count by _service", "stats sum(toseconds(n))"}) {
+    for (const auto level :
+         {spl2::kViewLevel, base::kFloorFeatureLevel, base::kNewestFeatureLevel}) {
+      FakeNodes nodes;
+      EXPECT_EQ(over_nodes("| " + text, nodes, false, level).value(), in_one_place("| " + text))
+          << text;
+      EXPECT_EQ(nodes.requested.front().scan.shard_text, text);
+      EXPECT_EQ(nodes.requested.front().scan.level, level);
     }
   }
-  FakeNodes nodes;
-  ASSERT_TRUE(over_nodes("_level=error | stats count", nodes).has_value());
-  EXPECT_EQ(nodes.requested.front().scan.shard_text, "search _level=error | stats count");
 }
 
 TEST(PictureSource, OfTheNewestFewThatPassNoMoreTravel) {
@@ -542,18 +515,6 @@ TEST(PictureSource, OfTheFirstFewOfASortNoMoreTravel) {
     nodes.store_segments();
     EXPECT_EQ(*over_nodes(text, nodes), in_one_place(text, nodes));
     EXPECT_EQ(nodes.rows_sent, 2U * 7U) << text;
-  }
-}
-
-TEST(PictureSource, NodesThatIgnoreTheSortAreReadOnWhereTheyStopped) {
-  const std::string text = "n>=0 | sort -host | head 900 | table n";
-  FakeNodes nodes;
-  nodes.store_segments();
-  nodes.level = base::FeatureLevel::kSavedSearches;
-  for (const std::size_t frames : {0U, 1U, 2U}) {
-    nodes.dies_after[2] = frames;
-    EXPECT_EQ(*over_nodes(text, nodes), in_one_place(text, nodes)) << frames;
-    EXPECT_EQ(nodes.requested.front().scan.filter_text, "search n>=0");
   }
 }
 

@@ -76,7 +76,7 @@ bool overlaps(const std::vector<std::string>& a, const std::vector<std::string>&
 }
 
 ShareRequest request_of(const ScanTask& task, const Share& share) {
-  // Older nodes do not know patterns, so each index is named.
+  // A request carries no patterns, so each index is named.
   const storage::ReadView& view = task.picture->local();
   storage::RetentionBorder border{view.border().all_ns, {}};
   for (const std::string& index : task.indexes)

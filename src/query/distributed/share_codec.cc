@@ -6,15 +6,16 @@
 #include "consensus/metadata/segment_codec.h"
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
+#include "query/spl2/stored_rules.h"
 
 namespace lynxdb::distributed {
 namespace {
 
 using base::ByteReader;
 
-constexpr std::uint8_t kShareVersion = 2;
-// Of requests whose texts follow the rules of a later level than the first, which they name.
-constexpr std::uint8_t kLeveledVersion = 3;
+constexpr std::uint8_t kFrameVersion = 2;
+// Of requests.
+constexpr std::uint8_t kPlainVersion = 3;
 // The same with a window of the logs at its end.
 constexpr std::uint8_t kWindowVersion = 4;
 // Version 3 with the use of the result cache at its end.
@@ -136,17 +137,13 @@ Error malformed(std::string_view what) {
 
 std::string encode(const ShareRequest& request) {
   const auto& window = request.scan.window;
-  const bool is_leveled = window || request.scan.level != base::FeatureLevel::kFirst;
-  const bool uses_cache = !window && request.cache != query::CacheUse::kOff &&
-                          request.scan.level >= base::FeatureLevel::kShipperEvents;
-  const bool is_heavy =
-      !window && request.is_heavy && request.scan.level >= base::FeatureLevel::kLevel9;
+  const bool uses_cache = !window && request.cache != query::CacheUse::kOff;
+  const bool is_heavy = !window && request.is_heavy;
   std::string out(1, static_cast<char>(window       ? kWindowVersion
                                        : is_heavy   ? kHeavyVersion
                                        : uses_cache ? kCacheVersion
-                                       : is_leveled ? kLeveledVersion
-                                                    : kShareVersion));
-  if (is_leveled) base::put_varint(number_of(request.scan.level), out);
+                                                    : kPlainVersion));
+  base::put_varint(number_of(request.scan.level), out);
   base::put_fixed(request.now_ns, out);
   put_scan(request.scan, out);
   metadata::put_strings(request.indexes, out);
@@ -165,10 +162,12 @@ Result<ShareRequest> decode_share_request(std::string_view bytes) {
   constexpr std::string_view kWhat = "a part of a query";
   ByteReader in = TRY(opened(bytes, kWhat));
   const auto version = in.fixed<std::uint8_t>();
-  if (version < kShareVersion || version > kHeavyVersion) return of_another_version(kWhat);
-  base::FeatureLevel level = base::FeatureLevel::kFirst;
-  if (version >= kLeveledVersion) level = static_cast<base::FeatureLevel>(metadata::read_u32(in));
-  if (!in.failed()) TRY(check_known(level));
+  if (version < kPlainVersion || version > kHeavyVersion) return of_another_version(kWhat);
+  const auto level = static_cast<base::FeatureLevel>(metadata::read_u32(in));
+  if (in.failed()) return malformed(kWhat);
+  // Only the texts of views travel at a level below the floor.
+  if (level < spl2::kViewLevel) return of_another_version(kWhat);
+  TRY(check_known(level));
   ShareRequest request;
   request.now_ns = in.fixed<std::int64_t>();
   request.scan = read_scan(in);
@@ -181,15 +180,10 @@ Result<ShareRequest> decode_share_request(std::string_view bytes) {
   request.memory_bytes = in.varint();
   if (version == kWindowVersion) request.scan.window = read_window(in);
   request.is_heavy = version == kHeavyVersion;
-  if (request.is_heavy) {
+  if (request.is_heavy || version == kCacheVersion) {
     request.cache = static_cast<query::CacheUse>(in.fixed<std::uint8_t>());
-    if (request.cache > query::CacheUse::kAtOnce || level < base::FeatureLevel::kLevel9) in.fail();
-  }
-  if (version == kCacheVersion) {
-    request.cache = static_cast<query::CacheUse>(in.fixed<std::uint8_t>());
-    if (request.cache == query::CacheUse::kOff || request.cache > query::CacheUse::kAtOnce ||
-        level < base::FeatureLevel::kShipperEvents)
-      in.fail();
+    if (request.cache > query::CacheUse::kAtOnce) in.fail();
+    if (request.cache == query::CacheUse::kOff && !request.is_heavy) in.fail();
   }
   if (in.remaining() > 0) {
     for (std::size_t left = metadata::read_count(in); left > 0 && !in.failed(); --left)
@@ -201,7 +195,7 @@ Result<ShareRequest> decode_share_request(std::string_view bytes) {
 }
 
 std::string encode_frame(FrameKind kind, std::string_view payload) {
-  std::string out(1, static_cast<char>(kShareVersion));
+  std::string out(1, static_cast<char>(kFrameVersion));
   out.reserve(payload.size() + 2 + sizeof(std::uint32_t));
   out.push_back(static_cast<char>(kind));
   out.append(payload);
@@ -211,7 +205,7 @@ std::string encode_frame(FrameKind kind, std::string_view payload) {
 Result<Frame> decode_frame(std::string_view bytes) {
   constexpr std::string_view kWhat = "an answer";
   ByteReader in = TRY(opened(bytes, kWhat));
-  if (in.fixed<std::uint8_t>() != kShareVersion) return of_another_version(kWhat);
+  if (in.fixed<std::uint8_t>() != kFrameVersion) return of_another_version(kWhat);
   const auto kind = in.fixed<std::uint8_t>();
   if (in.failed() || kind < static_cast<std::uint8_t>(FrameKind::kRows) ||
       kind > static_cast<std::uint8_t>(FrameKind::kEnd))
@@ -219,22 +213,17 @@ Result<Frame> decode_frame(std::string_view bytes) {
   return Frame{static_cast<FrameKind>(kind), in.take(in.remaining())};
 }
 
-std::string encode(const ShareReport& report, base::FeatureLevel level) {
+std::string encode(const ShareReport& report) {
   std::string out;
   base::put_varint(report.rows_read, out);
   base::put_varint(report.bytes_read, out);
   for (const std::uint64_t skipped : report.segments_skipped) base::put_varint(skipped, out);
   for (const std::uint64_t skipped : report.row_groups_skipped) base::put_varint(skipped, out);
   metadata::put_strings(report.hints, out);
-  if (level < base::FeatureLevel::kExactCounts) return out;
   for (const std::uint64_t count :
-       {report.fetch_requests, report.fetch_bytes, report.fetch_cache_hits, report.fetch_wait_us})
+       {report.fetch_requests, report.fetch_bytes, report.fetch_cache_hits, report.fetch_wait_us,
+        report.segments_cached, report.segments_summarized, report.row_groups_skipped_by_keys})
     base::put_varint(count, out);
-  const bool has_sections = level >= base::FeatureLevel::kLevel10;
-  if (has_sections || report.segments_cached > 0) base::put_varint(report.segments_cached, out);
-  if (!has_sections) return out;
-  base::put_varint(report.segments_summarized, out);
-  base::put_varint(report.row_groups_skipped_by_keys, out);
   return out;
 }
 
@@ -246,10 +235,10 @@ Result<ShareReport> decode_share_report(std::string_view bytes) {
   for (std::uint64_t& skipped : report.segments_skipped) skipped = in.varint();
   for (std::uint64_t& skipped : report.row_groups_skipped) skipped = in.varint();
   report.hints = metadata::read_strings(in);
-  if (in.remaining() > 0)
-    for (std::uint64_t* count : {&report.fetch_requests, &report.fetch_bytes,
-                                 &report.fetch_cache_hits, &report.fetch_wait_us})
-      *count = in.varint();
+  for (std::uint64_t* count : {&report.fetch_requests, &report.fetch_bytes,
+                               &report.fetch_cache_hits, &report.fetch_wait_us})
+    *count = in.varint();
+  // Nodes of 0.11.0 leave out the rest when they answer for a view.
   if (in.remaining() > 0) report.segments_cached = in.varint();
   if (in.remaining() > 0) {
     report.segments_summarized = in.varint();

@@ -27,8 +27,8 @@ struct ShareRequest {
   storage::RetentionBorder border{};
   std::vector<metadata::SegmentPtr> segments;
   std::uint64_t memory_bytes = 0;                 // That the query may use on one node.
-  query::CacheUse cache = query::CacheUse::kOff;  // Sent from level 8 on, and not with a window.
-  // The query has left the light lane. Sent from level 9 on, and not with a window.
+  query::CacheUse cache = query::CacheUse::kOff;  // Not sent with a window.
+  // The query has left the light lane. Not sent with a window.
   bool is_heavy = false;
 };
 
@@ -39,13 +39,12 @@ struct ShareReport {
   std::uint64_t segments_skipped[event::kSkips] = {};
   std::uint64_t row_groups_skipped[event::kSkips] = {};
   std::vector<std::string> hints;
-  // As in event::ScanCounters; from FeatureLevel::kExactCounts on.
+  // As in event::ScanCounters.
   std::uint64_t fetch_requests = 0;
   std::uint64_t fetch_bytes = 0;
   std::uint64_t fetch_cache_hits = 0;
   std::uint64_t fetch_wait_us = 0;
-  std::uint64_t segments_cached = 0;  // Below level 10, sent unless it is 0.
-  // From level 10 on.
+  std::uint64_t segments_cached = 0;
   std::uint64_t segments_summarized = 0;
   std::uint64_t row_groups_skipped_by_keys = 0;
 };
@@ -65,8 +64,7 @@ std::string encode_frame(FrameKind kind, std::string_view payload);
 // Takes any bytes. Errors: kCorruption.
 Result<Frame> decode_frame(std::string_view bytes);
 
-// `level`: of the request.
-std::string encode(const ShareReport& report, base::FeatureLevel level);
+std::string encode(const ShareReport& report);
 Result<ShareReport> decode_share_report(std::string_view bytes);
 
 }  // namespace lynxdb::distributed

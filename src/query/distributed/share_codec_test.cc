@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "query/spl2/stored_rules.h"
+
 namespace lynxdb::distributed {
 namespace {
 
@@ -53,14 +55,15 @@ TEST(ShareCodec, ARequestComesBackAsItWas) {
   EXPECT_EQ(encode(*got), encode(sent));
 }
 
-TEST(ShareCodec, OlderNodesGetTheVersionThatTheyKnow) {
+TEST(ShareCodec, ARequestNamesItsLevel) {
   ShareRequest request = full_request();
-  request.scan.level = base::FeatureLevel::kFirst;
-  EXPECT_EQ(encode(request)[0], 2);
-  EXPECT_EQ(decode_share_request(encode(request))->scan.level, base::FeatureLevel::kFirst);
-  request.scan.level = base::FeatureLevel::kLevels;
-  EXPECT_EQ(encode(request)[0], 3);
-  EXPECT_EQ(decode_share_request(encode(request))->scan.level, base::FeatureLevel::kLevels);
+  EXPECT_TRUE(encode(request).starts_with("\x03\x0a"));
+  for (const auto level : {spl2::kViewLevel, base::kFloorFeatureLevel, base::kNewestFeatureLevel}) {
+    request.scan.level = level;
+    EXPECT_EQ(decode_share_request(encode(request)).value().scan.level, level);
+  }
+  request.scan.level = base::FeatureLevel::kShipperEvents;
+  EXPECT_EQ(decode_share_request(encode(request)).error().code, ErrorCode::kCorruption);
   request.scan.level = static_cast<base::FeatureLevel>(99);
   EXPECT_EQ(decode_share_request(encode(request)).error().code, ErrorCode::kTooNew);
 }
@@ -75,19 +78,15 @@ TEST(ShareCodec, AWindowFollowsWhatVersion3Has) {
   EXPECT_EQ(encode(decode_share_request(bytes).value()), bytes);
 }
 
-TEST(ShareCodec, AHeavyQuerySaysSoFromLevel9On) {
+TEST(ShareCodec, AHeavyQuerySaysSo) {
   ShareRequest request = full_request();
-  request.scan.level = base::FeatureLevel::kShipperEvents;
-  const std::string old = encode(request);
+  const std::string plain = encode(request);
   request.is_heavy = true;
-  EXPECT_EQ(encode(request), old);
-
-  request.scan.level = base::FeatureLevel::kLevel9;
   for (const query::CacheUse cache : {query::CacheUse::kOff, query::CacheUse::kAtOnce}) {
     request.cache = cache;
     const std::string bytes = encode(request);
     EXPECT_EQ(bytes.substr(0, bytes.size() - 4),
-              "\x06\x09" + old.substr(2, old.size() - 6) + static_cast<char>(cache));
+              '\6' + plain.substr(1, plain.size() - 5) + static_cast<char>(cache));
     const auto got = decode_share_request(bytes);
     ASSERT_TRUE(got.has_value());
     EXPECT_TRUE(got->is_heavy);
@@ -126,7 +125,9 @@ TEST(ShareCodec, AReportComesBackAsItWas) {
   report.fetch_requests = 7;
   report.fetch_wait_us = 20'000;
   report.segments_cached = 3;
-  const std::string bytes = encode(report, base::FeatureLevel::kShipperEvents);
+  report.segments_summarized = 4;
+  report.row_groups_skipped_by_keys = 900;
+  const std::string bytes = encode(report);
   const auto got = decode_share_report(bytes);
   ASSERT_TRUE(got.has_value());
   EXPECT_EQ(got->rows_read, 5U);
@@ -135,27 +136,16 @@ TEST(ShareCodec, AReportComesBackAsItWas) {
   EXPECT_EQ(got->fetch_requests, 7U);
   EXPECT_EQ(got->fetch_wait_us, 20'000U);
   EXPECT_EQ(got->segments_cached, 3U);
+  EXPECT_EQ(got->segments_summarized, 4U);
+  EXPECT_EQ(got->row_groups_skipped_by_keys, 900U);
   EXPECT_FALSE(decode_share_report(bytes + "x").has_value());
 }
 
-TEST(ShareCodec, AReportCountsSummariesAndKeysFromLevel10On) {
-  ShareReport report;
-  report.segments_summarized = 4;
-  report.row_groups_skipped_by_keys = 900;
-  const auto got = decode_share_report(encode(report, base::FeatureLevel::kLevel10));
-  ASSERT_TRUE(got.has_value());
-  EXPECT_EQ(got->segments_summarized, 4U);
-  EXPECT_EQ(got->row_groups_skipped_by_keys, 900U);
-  EXPECT_EQ(encode(report, base::FeatureLevel::kLevel9), std::string(15, '\0'));
-}
-
-TEST(ShareCodec, AReportTellsOlderNodesNothingOfTheObjectStore) {
-  ShareReport report;
-  report.fetch_requests = 7;
-  const std::string bytes = encode(report, base::FeatureLevel::kSavedSearches);
-  EXPECT_EQ(bytes, std::string(11, '\0'));
-  EXPECT_TRUE(decode_share_report(bytes).has_value());
-  EXPECT_EQ(encode(report, base::FeatureLevel::kExactCounts), bytes + std::string("\7\0\0\0", 4));
+TEST(ShareCodec, ReadsTheShorterReportsThatThePreviousReleaseSendsForAView) {
+  const std::string counts = std::string(11, '\0') + std::string("\7\0\0\0", 4);
+  EXPECT_EQ(decode_share_report(counts).value().fetch_requests, 7U);
+  EXPECT_EQ(decode_share_report(counts + '\3').value().segments_cached, 3U);
+  EXPECT_FALSE(decode_share_report(counts.substr(0, 11)).has_value());
 }
 
 }  // namespace

@@ -154,7 +154,7 @@ Result<> ShareRunner::send_rows(Running& running, const cluster::ShareOutput& ou
   }
   ShareReport report = report_of(running.counters);
   report.hints = execution.hints.list();
-  (void)out.send(encode_frame(FrameKind::kEnd, encode(report, running.request.scan.level)));
+  (void)out.send(encode_frame(FrameKind::kEnd, encode(report)));
   return {};
 }
 
@@ -200,7 +200,7 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
   if (!wanted) return Error{ErrorCode::kCancelled, "nobody wants the groups"};
   ShareReport report = report_of(running.counters);
   report.hints = std::move(hints);
-  (void)out.send(encode_frame(FrameKind::kEnd, encode(report, running.request.scan.level)));
+  (void)out.send(encode_frame(FrameKind::kEnd, encode(report)));
   return {};
 }
 

@@ -116,7 +116,7 @@ struct ScanRequest {
   // canonical, "" when there is nothing of that kind.
   std::string filter_text{};
   std::string shard_text{};
-  base::FeatureLevel level = base::kNewestFeatureLevel;  // Whose rules these texts follow.
+  base::FeatureLevel level = base::kFloorFeatureLevel;  // Whose rules these texts follow.
   // With shard_text: the bounds that the query was given, which its commands may look at.
   std::optional<std::int64_t> query_from_ns{};
   std::optional<std::int64_t> query_to_ns{};

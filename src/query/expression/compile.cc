@@ -127,9 +127,8 @@ class Compiler {
       case ExprKind::kCompare:
         return make_compare(expr.op, std::move(args[0]), std::move(args[1]), now_ns_);
       case ExprKind::kArithmetic:
-        return expr.op == Op::kConcat
-                   ? make_concat(std::move(args[0]), std::move(args[1]))
-                   : make_arithmetic(expr.op, args[0], args[1], expr.has_level_8_rules);
+        return expr.op == Op::kConcat ? make_concat(std::move(args[0]), std::move(args[1]))
+                                      : make_arithmetic(expr.op, args[0], args[1], expr.rules);
       case ExprKind::kCoalesce:
         return make_coalesce(std::move(args));
       case ExprKind::kIn:
@@ -143,8 +142,7 @@ class Compiler {
       case ExprKind::kIsNull:
         return make_is_null(std::move(args[0]), expr.negated);
       case ExprKind::kRegex:
-        return placed(make_regex_match(std::move(args[0]), std::move(args[1]),
-                                       {.negated = expr.negated, .ascii_words = expr.ascii_words}),
+        return placed(make_regex_match(std::move(args[0]), std::move(args[1]), expr.negated),
                       expr.args[1]->span);
       case ExprKind::kLiteral:
       case ExprKind::kField:
@@ -169,9 +167,7 @@ class Compiler {
     if (args.size() < function->arguments_min || args.size() > function->arguments_max)
       return wrong_count(*function, args.size());
     return function->build(std::move(args), {.now_ns = now_ns_,
-                                             .ascii_words = expr.ascii_words,
-                                             .text_is_largest = expr.text_is_largest,
-                                             .has_level_8_rules = expr.has_level_8_rules,
+                                             .rules = expr.rules,
                                              .as_splunk = expr.as_splunk,
                                              .written = expr.args});
   }

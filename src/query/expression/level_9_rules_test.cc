@@ -1,5 +1,5 @@
-// Results that feature level 9 corrects. Below it they stay those of 0.9.0, whose nodes may compute
-// other parts of the same query.
+// Results that feature level 9 corrects. A delete that was stored at level 8 keeps the earlier
+// ones (spl2/stored_rules.h).
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -27,15 +27,13 @@ TEST(Level9Rules, ApplyOnlyFromThatLevelOn) {
     std::string before;
     std::string after;
   };
-  const Change changes[] = {
-      {"now() - 1768472940", R"("1970-01-01T00:01:00Z")", "60"},
-      {R"(strftime(1768471207123 / 1000, "%3N"))", R"("122")", R"("123")"},
-      {R"(cidrmatch("10.0.0.0/8", "::ffff:10.1.2.3"))", "false", "true"},
-      {R"(cidrmatch("::ffff:10.0.0.0/104", "10.1.2.3"))", "false", "true"},
-      {R"(ipmask("255.0.0.0", "::ffff:10.1.2.3"))", "null", R"("10.0.0.0")"},
-      {R"(printf("%'d", 1234))", "null", R"("1,234")"},
-      {R"(spath("<a>x</a>", "a"))", "null", R"("x")"},
-      {"splunk_tostring(true)", "the splunk_ functions need feature level 9", R"("True")"}};
+  const Change changes[] = {{"now() - 1768472940", R"("1970-01-01T00:01:00Z")", "60"},
+                            {R"(strftime(1768471207123 / 1000, "%3N"))", R"("122")", R"("123")"},
+                            {R"(cidrmatch("10.0.0.0/8", "::ffff:10.1.2.3"))", "false", "true"},
+                            {R"(cidrmatch("::ffff:10.0.0.0/104", "10.1.2.3"))", "false", "true"},
+                            {R"(ipmask("255.0.0.0", "::ffff:10.1.2.3"))", "null", R"("10.0.0.0")"},
+                            {R"(printf("%'d", 1234))", "null", R"("1,234")"},
+                            {R"(spath("<a>x</a>", "a"))", "null", R"("x")"}};
   for (const auto& [expression, before, after] : changes) {
     EXPECT_EQ(result_at(base::FeatureLevel::kShipperEvents, expression), before) << expression;
     EXPECT_EQ(result_at(base::FeatureLevel::kLevel9, expression), after) << expression;

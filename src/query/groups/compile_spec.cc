@@ -9,7 +9,6 @@
 #include "query/execution/error_place.h"
 #include "query/expression/compile.h"
 #include "query/groups/compile_context.h"
-#include "query/groups/keys/overflow_escape.h"
 #include "query/groups/keys/view_keys.h"
 
 namespace lynxdb::query {
@@ -21,8 +20,7 @@ Result<AggregationSpec> compile_spec(std::span<const spl2::Aggregate> aggregates
   spec.command = command;
   spec.newest_first = context.newest_first;
   spec.keeps_repeats = std::ranges::any_of(by, &spl2::ByKey::keeps_repeats);
-  spec.overflows = !by.empty() &&
-                   (by.front().output == kViewTimeKey || by.front().output == kEscapingViewTimeKey);
+  spec.overflows = !by.empty() && by.front().output == kViewTimeKey;
   for (const spl2::ByKey& key : by)
     spec.keys.push_back(
         {TRY(compile(*key.expr, context.now_ns, context.upstream_columns)), key.output, key.span});

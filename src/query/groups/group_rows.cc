@@ -33,8 +33,7 @@ GroupInputs::GroupInputs(const AggregationSpec& spec, const event::EventBatch& b
     : size(batch.rows()), weights(event::find_weights(batch)), sequence(batch.sequence()) {
   keys.reserve(spec.keys.size());
   for (const AggregationSpec::Key& key : spec.keys) keys.push_back(key.expr->evaluate(batch));
-  if (spec.overflows && spec.keys.front().output == kEscapingViewTimeKey)
-    std::ranges::transform(keys, keys.begin(), escape_overflow_keys);
+  if (spec.overflows) std::ranges::transform(keys, keys.begin(), escape_overflow_keys);
   for (const AggregationSpec::Call& call : spec.calls) {
     arguments.push_back(call.argument ? call.argument->evaluate(batch) : nullptr);
     if (!time && needs_time(call.aggregate)) time = resolve_field(batch, event::kTime);

@@ -95,10 +95,9 @@ constexpr int kMappedBits = IpAddress::kMappedPrefixBits;
 
 // The address as networks of that kind and length spell it, or nullopt if they cannot hold it. As
 // in cidrmatch(), plain IPv4 is not in ::ffff:0:0/96 or a wider network.
-std::optional<IpAddress> spelled_for(FixedPart part, const IpAddress& address, bool maps_ipv4) {
+std::optional<IpAddress> spelled_for(FixedPart part, const IpAddress& address) {
   if (part.kind == family_of(address)) return address;
-  if (!maps_ipv4 || (part.kind == PartKind::kIpv6 && part.length <= kMappedBits))
-    return std::nullopt;
+  if (part.kind == PartKind::kIpv6 && part.length <= kMappedBits) return std::nullopt;
   if (part.kind == PartKind::kIpv6) return address.mapped();
   return address.is_mapped_ipv4() ? std::optional(address.unmapped()) : std::nullopt;
 }
@@ -109,23 +108,21 @@ int prefix_bits_for(FixedPart part, const IpAddress& address) {
   return part.length + (part.kind == PartKind::kIpv4 ? kMappedBits : -kMappedBits);
 }
 
-bool matches_network(std::string_view cell, std::string_view text, bool maps_ipv4) {
+bool matches_network(std::string_view cell, std::string_view text) {
   const std::optional<IpNetwork> network = base::parse_ip_network(cell);
   std::optional<IpAddress> address = base::parse_ip_address(text);
   if (!network || !address) return false;
-  address = spelled_for(part_of_network(*network), *address, maps_ipv4);
+  address = spelled_for(part_of_network(*network), *address);
   return address && network->contains(*address);
 }
 
 // Matches one event at a time, for patterns and lists.
 class RowProbe {
  public:
-  RowProbe(const KeyMatcher& matcher, std::span<const ColumnPtr> columns, std::uint64_t max,
-           bool maps_ipv4)
+  RowProbe(const KeyMatcher& matcher, std::span<const ColumnPtr> columns, std::uint64_t max)
       : matcher_(matcher),
         columns_(columns),
         max_(max),
-        maps_ipv4_(maps_ipv4),
         driver_(driving_pattern(matcher.modes)),
         values_(columns.size()) {}
 
@@ -158,7 +155,7 @@ class RowProbe {
     const bool is_cidr = matcher_.modes[driver_] == MatchMode::kCidr;
     const std::optional<IpAddress> address = is_cidr ? base::parse_ip_address(text) : std::nullopt;
     for (const FixedPart part : matcher_.parts) {
-      const auto spelled = address ? spelled_for(part, *address, maps_ipv4_) : std::nullopt;
+      const auto spelled = address ? spelled_for(part, *address) : std::nullopt;
       if (is_cidr ? !spelled : part.length > text.size()) continue;
       key_.resize(exact_bytes);
       is_cidr ? append_fixed_part(part, *spelled, key_) : append_fixed_part(part, text, key_);
@@ -184,8 +181,7 @@ class RowProbe {
       if (!is_pattern(matcher_.modes[i]) || (is_cidr && i == driver_)) continue;
       const std::string_view cell = query::text_of(matcher_.patterns[i]->view(row), cell_text_);
       const std::string_view text = query::text_of(values_[i], value_text_);
-      if (!(is_cidr ? matches_network(cell, text, maps_ipv4_)
-                    : base::matches_wildcards(cell, text)))
+      if (!(is_cidr ? matches_network(cell, text) : base::matches_wildcards(cell, text)))
         return false;
     }
     return true;
@@ -200,7 +196,6 @@ class RowProbe {
   const KeyMatcher& matcher_;
   const std::span<const ColumnPtr> columns_;
   const std::uint64_t max_;
-  const bool maps_ipv4_;
   const std::size_t driver_;
   std::vector<ValueView> values_;
   std::vector<std::pair<int, std::uint32_t>> found_;  // Rank and row.
@@ -264,17 +259,17 @@ KeyBlock encode_keys(std::span<const MatchMode> modes, std::span<const ColumnPtr
 }
 
 Result<Matches> KeyMatcher::match(std::span<const ColumnPtr> values, std::uint64_t matches_max,
-                                  base::MemoryBudget& budget, bool maps_ipv4) const {
+                                  base::MemoryBudget& budget) const {
   const event::Column& first = *values.front();
   if (values.size() == 1 && first.kind() == event::Kind::kDictionary &&
       first.dictionary()->size() < first.size())
-    return TRY(match({&first.dictionary(), 1}, matches_max, budget, maps_ipv4)).expanded(first);
+    return TRY(match({&first.dictionary(), 1}, matches_max, budget)).expanded(first);
   const bool is_exact =
       std::ranges::none_of(modes, is_pattern) && std::ranges::none_of(values, holds_lists);
   const auto entries = is_exact ? exact_entries(*this, values) : std::vector<std::uint32_t>();
   Matches matches(first.size());
   base::MemoryReservation memory(budget);
-  RowProbe probe(*this, values, matches_max, maps_ipv4);
+  RowProbe probe(*this, values, matches_max);
   std::vector<std::uint32_t> rows;
   for (std::size_t row = 0; row < first.size(); ++row) {
     std::uint32_t entry = is_exact ? entries[row] : 0;

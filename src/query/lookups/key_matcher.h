@@ -46,10 +46,9 @@ struct KeyMatcher {
   std::vector<event::ColumnPtr> patterns;  // For each mode: the table's column if is_pattern().
 
   // `values` has a column for each mode. Matches are in table order, longest network prefix first.
-  // `maps_ipv4`: see spl2::LookupCommand.
   // Errors: kOutOfBudget. It may end early once query::interrupted().
   Result<Matches> match(std::span<const event::ColumnPtr> values, std::uint64_t matches_max,
-                        base::MemoryBudget& budget, bool maps_ipv4 = true) const;
+                        base::MemoryBudget& budget) const;
 };
 
 }  // namespace lynxdb::lookups

@@ -62,9 +62,8 @@ bool read_local_number(std::string_view text, NumberStyle style, std::string& pl
 
 Result<Matches> match_with_local_numbers(const KeyMatcher& matcher,
                                          std::span<const event::ColumnPtr> values,
-                                         std::uint64_t matches_max, base::MemoryBudget& budget,
-                                         bool maps_ipv4) {
-  Matches matches = TRY(matcher.match(values, matches_max, budget, maps_ipv4));
+                                         std::uint64_t matches_max, base::MemoryBudget& budget) {
+  Matches matches = TRY(matcher.match(values, matches_max, budget));
   if (std::ranges::all_of(matcher.modes, is_pattern)) return matches;
   // `1,125` fits both styles. Most tables have decimal points.
   for (const NumberStyle style : {NumberStyle::kDecimalPoint, NumberStyle::kDecimalComma}) {
@@ -74,7 +73,7 @@ Result<Matches> match_with_local_numbers(const KeyMatcher& matcher,
     for (std::size_t i = 0; i < values.size(); ++i)
       keys.push_back(is_pattern(matcher.modes[i]) ? event::take(values[i], rows)
                                                   : plain_numbers(*values[i], rows, style));
-    const Matches more = TRY(matcher.match(keys, matches_max, budget, maps_ipv4));
+    const Matches more = TRY(matcher.match(keys, matches_max, budget));
     for (std::size_t i = 0; i < rows.size(); ++i)
       if (!more.of(i).empty()) matches.set(rows[i], more.of(i));
   }

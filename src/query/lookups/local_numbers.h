@@ -24,7 +24,6 @@ bool read_local_number(std::string_view text, NumberStyle style, std::string& pl
 // KeyMatcher::match(), but strings with a comma that match nothing are tried again as such numbers.
 Result<Matches> match_with_local_numbers(const KeyMatcher& matcher,
                                          std::span<const event::ColumnPtr> values,
-                                         std::uint64_t matches_max, base::MemoryBudget& budget,
-                                         bool maps_ipv4);
+                                         std::uint64_t matches_max, base::MemoryBudget& budget);
 
 }  // namespace lynxdb::lookups

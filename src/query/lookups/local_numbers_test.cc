@@ -24,7 +24,7 @@ std::string rows_matching(const std::string& csv, const std::vector<std::string>
   for (const std::string& key : keys) column.append_string(key);
   const std::vector<event::ColumnPtr> values = {column.finish()};
   const Matches matches =
-      match_with_local_numbers(index->matcher, values, 100, query.execution.memory, true).value();
+      match_with_local_numbers(index->matcher, values, 100, query.execution.memory).value();
   std::string found;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     for (const std::uint32_t row : matches.of(i)) found += std::to_string(row);

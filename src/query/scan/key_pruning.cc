@@ -113,7 +113,6 @@ class KeyCompiler {
   }
 
   KeyQuery of_word(const spl2::SearchExpr& expr) {
-    if (!expr.finds_escaped) return of_pieces(expr.values.front().pieces);
     return keys::any_of(
         key_queries(query::written_forms(expr.values.front(), base::LetterCase::kIgnoreAscii),
                     [&](const auto& form) { return of_pieces(form.pieces); }));

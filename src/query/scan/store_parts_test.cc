@@ -11,7 +11,7 @@ namespace {
 // Segment i + 1 holds offset i, at time i. Summaries end at offsets 588 and 1688.
 storage::ReadView view_of_2200_segments() {
   metadata::State state = metadata::created();
-  state.feature_level = base::FeatureLevel::kShipperEvents;
+  state.feature_level = base::kFloorFeatureLevel;
   for (const std::int64_t begin : {0, 1100}) {
     metadata::CommitFlush flush = metadata::flush_of(begin, begin + 1100, {});
     for (std::int64_t i = begin; i < begin + 1100; ++i) {

@@ -15,6 +15,7 @@
 
 #include "platform/base/error.h"
 #include "platform/base/feature_level.h"
+#include "query/spl2/stored_rules.h"
 
 namespace lynxdb::spl2 {
 
@@ -71,16 +72,10 @@ using ExprPtr = std::shared_ptr<const Expr>;
 struct Expr {
   ExprKind kind = ExprKind::kLiteral;
   Op op = Op::kNone;
-  bool negated = false;  // NOT IN, NOT LIKE, IS NOT NULL, !~ ...
-  // Of kRegex and kCall: \w of regular expressions is [0-9A-Za-z_]. So at the first two levels.
-  bool ascii_words = false;
-  // Of max(): text that is no number is larger than numbers. So at the first four levels.
-  bool text_is_largest = false;
-  // Below level 9: a time minus any number is a time, epoch seconds are not rounded, IPv4-mapped
-  // addresses are only IPv6, spath() reads no XML, and printf() has fewer conversions.
-  bool has_level_8_rules = false;
+  bool negated = false;    // NOT IN, NOT LIKE, IS NOT NULL, !~ ...
   bool as_splunk = false;  // Of kCall: Splunk's variant of the function (splunk_variants.h).
-  std::string name{};      // Field name, or function name in lower case.
+  StoredRules rules{};
+  std::string name{};  // Field name, or function name in lower case.
   Literal literal{};
   std::vector<ExprPtr> args{};
   Span span{};
@@ -129,10 +124,6 @@ struct SearchExpr {
   std::vector<SearchPattern> values{};  // One, or the list of IN.
   std::vector<SearchPtr> args{};
   Span span{};
-  // f<v and so on where v is a number: texts that are none do not fit. Not so at the first level.
-  bool orders_numbers = false;
-  // Of text terms: they are also found as JSON writes them. Not so at the first two levels.
-  bool finds_escaped = false;
   // Of kTerm: any character but a letter or digit ends it, and it may have wildcards.
   bool is_word = false;
   ExprPtr condition{};  // Of kCondition.
@@ -151,8 +142,7 @@ struct Aggregate {
   double percentile = 0;  // For perc: 0 to 100.
   ExprPtr argument;       // Null for count without argument. A lone kField, or any expression.
   bool counts_condition = false;  // count(EXPR), count(eval(EXPR)): rows where argument is true.
-  base::FeatureLevel level = base::kNewestFeatureLevel;  // Whose rules it follows.
-  std::string output;                                    // AS name, or the default name.
+  std::string output;             // AS name, or the default name.
   Span span;
   bool of_levels = false;  // The argument holds levels: min and max follow their scale.
   bool as_splunk = false;  // Splunk's variant of the aggregate (splunk_variants.h).
@@ -332,7 +322,6 @@ struct RexCommand {
   std::vector<std::string> groups;
   std::uint64_t max_match = 1;
   Span regex_span;
-  bool ascii_words = false;  // As Expr::ascii_words.
 };
 struct FillnullCommand {
   Literal value = std::int64_t{0};
@@ -380,7 +369,6 @@ struct LookupCommand {
   std::vector<Key> keys;
   std::vector<Output> outputs;  // At least one of each.
   std::string version;          // Of a stored table, once the query has opened it.
-  bool maps_ipv4 = true;        // CIDR takes ::ffff:a.b.c.d for a.b.c.d. Not below level 9.
 
   bool has_globs() const;
   std::vector<std::string> fields() const;  // That it sets, apart from the globs.
@@ -455,7 +443,6 @@ struct RegexCommand {
   bool negated = false;
   std::string regex;
   Span regex_span;
-  bool ascii_words = false;  // As Expr::ascii_words.
 };
 struct ReverseCommand {};
 struct UnrollCommand {
@@ -466,8 +453,7 @@ struct PatternsCommand {
   std::uint64_t similar = 5;
   std::int64_t previous_ns = 0;
   std::vector<std::string> by;
-  std::string zone{};      // Whose days `previous` counts; empty: UTC.
-  bool reads_body = true;  // Not below feature level 5.
+  std::string zone{};  // Whose days `previous` counts; empty: UTC.
 
   // An event's message is the first of these that it has.
   std::vector<std::string> text_fields() const;
@@ -579,7 +565,8 @@ struct Query {
   std::vector<Hint> hints;
   std::vector<std::string> hints_if_empty;               // Advice for when the query gives no rows.
   base::FeatureLevel level = base::kNewestFeatureLevel;  // Whose rules the tree follows.
-  base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Nodes below it cannot read the text.
+  // Nodes below it cannot read the text, so the coordinator runs such commands itself.
+  base::FeatureLevel needs = base::kFloorFeatureLevel;
   // Unless null, the spans in the tree refer to its text, not to what was written.
   std::shared_ptr<const Expansion> expansion{};
   // It also reads this far before its time range, as the first windows of LogQL do.

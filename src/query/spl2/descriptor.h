@@ -67,8 +67,8 @@ class Descriptor {
 
   // Parses to the same command. Other nodes receive this text, so a released form must not change.
   virtual std::string text() const = 0;
-  // Nodes below this level cannot parse text().
-  virtual base::FeatureLevel level() const = 0;
+  // Nodes below this level cannot parse text(). A new command or option must override it.
+  virtual base::FeatureLevel level() const { return base::kFloorFeatureLevel; }
   virtual Traits traits() const = 0;
   virtual FieldUse fields() const { return {}; }
   // Whether it stands first and takes the place of the pipeline's source. Its input is then null.

@@ -101,9 +101,6 @@ constexpr std::array kFunctions{
     Signature{"json_delete", 2, kAny},
     Signature{"json_remove", 2, 2},
     Signature{"json_merge", 2, 2},
-};
-
-constexpr std::array kFunctionsOfLevel8{
     Signature{"printf", 1, kAny},
     Signature{"urldecode", 1, 1},
     Signature{"urlencode", 1, 1},
@@ -157,9 +154,6 @@ constexpr std::array kFunctionsOfLevel8{
     Signature{"json_set_exact", 3, kAny},
     Signature{"json_append", 3, kAny},
     Signature{"json_extend", 3, kAny},
-};
-
-constexpr std::array kFunctionsOfLevel10{
     Signature{"toseconds", 1, 1},
     Signature{"tobytes", 1, 1},
 };
@@ -240,20 +234,8 @@ std::optional<double> percentile_of(std::string_view name) {
 
 const Signature* find_function(std::string_view name) {
   name = without_variant_prefix(name);
-  using Table = std::span<const Signature>;
-  for (const Table table :
-       {Table(kFunctions), Table(kFunctionsOfLevel8), Table(kFunctionsOfLevel10)})
-    if (const auto found = std::ranges::find(table, name, &Signature::name); found != table.end())
-      return &*found;
-  return nullptr;
-}
-
-bool is_function_of_level_8(std::string_view name) {
-  return std::ranges::count(kFunctionsOfLevel8, name, &Signature::name) > 0;
-}
-
-bool is_function_of_level_10(std::string_view name) {
-  return std::ranges::count(kFunctionsOfLevel10, name, &Signature::name) > 0;
+  const auto found = std::ranges::find(kFunctions, name, &Signature::name);
+  return found == kFunctions.end() ? nullptr : &*found;
 }
 
 std::optional<NumberStyle> number_style(std::string_view name) {
@@ -295,8 +277,6 @@ std::optional<AggregateName> find_aggregate(std::string_view name) {
 std::vector<std::string_view> function_names() {
   std::vector<std::string_view> names;
   for (const Signature& signature : kFunctions) names.push_back(signature.name);
-  for (const Signature& signature : kFunctionsOfLevel8) names.push_back(signature.name);
-  for (const Signature& signature : kFunctionsOfLevel10) names.push_back(signature.name);
   return names;
 }
 

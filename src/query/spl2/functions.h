@@ -26,10 +26,6 @@ struct Signature {
 // By name in lower case; null if there is none.
 const Signature* find_function(std::string_view name);
 
-// Whether nodes below feature level 8 lack it.
-bool is_function_of_level_8(std::string_view name);
-bool is_function_of_level_10(std::string_view name);
-
 // The second argument of tostring(), in any case.
 enum class NumberStyle : std::uint8_t { kCommas, kHex, kBinary, kDuration };
 std::optional<NumberStyle> number_style(std::string_view name);

@@ -55,17 +55,11 @@ std::vector<ParseError> in_text_order(std::vector<ParseError> errors) {
   return errors;
 }
 
-// Older nodes take `items{}.sku` for a plain name.
-bool may_name_array(std::string_view text) {
-  return text.find("{}") != std::string_view::npos || text.find("}.") != std::string_view::npos;
-}
-
 std::variant<Query, std::vector<ParseError>> parse_expanded(std::string_view text,
                                                             const ParseOptions& options,
                                                             const Expansion* expansion) {
   Context context(text, options);
   context.expansion = expansion;
-  if (may_name_array(text)) context.needs = base::FeatureLevel::kShipperEvents;
   Query query;
   query.level = options.level;
   while (at_cte(context.cursor) && !context.full()) parse_cte(context, query);

@@ -20,8 +20,7 @@ namespace lynxdb::spl2 {
 using Variables = std::map<std::string, Literal, std::less<>>;
 
 struct ParseOptions {
-  // Of the cluster that answers: its nodes have to mean the same by the same text. Where the
-  // language's rules changed, the tree says which one holds.
+  // Of the store that answers, or of a stored text (stored_rules.h).
   base::FeatureLevel level = base::kNewestFeatureLevel;
   // Time zone of whatever in the query could name one and does not; empty: UTC.
   std::string zone{};
@@ -35,7 +34,7 @@ struct ParseOptions {
   // For plans that are only shown: `savedsearch` and `use` may name what is not defined.
   bool allows_undefined = false;
   // The text is a part of a query that a node printed. What its parser spells out (`_level>=warn`
-  // as a list) is spelled out already, or else meant as older versions read it.
+  // as a list) is spelled out already.
   bool is_from_node = false;
   std::size_t query_bytes_max = 256U << 10U;
   std::size_t nesting_max = 128;     // Parentheses, brackets, calls.

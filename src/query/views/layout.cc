@@ -14,7 +14,6 @@
 #include "query/engine/transforms/field_names.h"
 #include "query/expression/buckets/time_bucket.h"
 #include "query/groups/aggregates/stored_states.h"
-#include "query/groups/keys/overflow_escape.h"
 #include "query/groups/keys/view_keys.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
@@ -184,11 +183,12 @@ Result<> check_reads_parent_keys(const Layout& layout) {
   return invalid_view("a view on a view can filter, compute and group only by that view's keys");
 }
 
-Result<std::string> view_shard_text(const Layout& layout, std::string_view time_key) {
+Result<std::string> view_shard_text(const Layout& layout) {
   spl2::StatsCommand stats{layout.states, layout.keys};
   const bool keeps_repeats = std::ranges::any_of(layout.keys, &spl2::ByKey::keeps_repeats);
-  stats.by.insert(stats.by.begin(),
-                  {bucket_expr(layout.buckets), std::string(time_key), {}, keeps_repeats});
+  stats.by.insert(
+      stats.by.begin(),
+      {bucket_expr(layout.buckets), std::string(query::kViewTimeKey), {}, keeps_repeats});
   for (std::size_t i = 0; i < stats.aggregates.size(); ++i)
     stats.aggregates[i].output = fmt::format("_view_state_{}", i);
   spl2::Pipeline pipeline;
@@ -310,8 +310,7 @@ Result<LayoutPtr> make_layout(const spl2::Pipeline& pipeline, LayoutPtr parent) 
   if (layout.parent) {
     TRY(check_reads_parent_keys(layout));
   } else {
-    layout.shard_text = TRY(view_shard_text(layout, query::kViewTimeKey));
-    layout.escaping_shard_text = TRY(view_shard_text(layout, query::kEscapingViewTimeKey));
+    layout.shard_text = TRY(view_shard_text(layout));
   }
   return std::make_shared<const Layout>(std::move(layout));
 }

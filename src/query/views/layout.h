@@ -11,11 +11,11 @@
 
 #include "data/event/time/time_zone.h"
 #include "query/engine/plan/view_states.h"
+#include "query/spl2/stored_rules.h"
 
 namespace lynxdb::views {
 
-// Stored queries and states follow this level's rules, whatever the cluster's level is.
-inline constexpr base::FeatureLevel kViewLevel = base::FeatureLevel::kLevel9;
+using spl2::kViewLevel;
 
 struct TimeRange {
   std::int64_t from_ns = std::numeric_limits<std::int64_t>::min();
@@ -53,7 +53,6 @@ struct Layout : query::ViewSchema {
   std::vector<spl2::Aggregate> states{};
   // Without a parent: a query fragment whose groups have the bucket, the keys and the states.
   std::string shard_text{};
-  std::string escaping_shard_text{};  // From feature level 10 on; see overflow_escape.h.
 
   const Layout& root() const { return parent == nullptr ? *this : parent->root(); }
   // Patterns never match the server's own indexes.

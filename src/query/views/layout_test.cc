@@ -3,8 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "query/engine/run/shard_text.h"
 #include "query/groups/aggregates/stored_states.h"
 #include "query/spl2/parser.h"
+#include "query/spl2/printer.h"
 #include "query/views/key_filter.h"
 #include "query/views/matching.h"
 
@@ -93,6 +95,15 @@ TEST(ViewKeyFilter, NeedsEveryFieldAsAnUnchangedKey) {
   EXPECT_FALSE(decides("FROM * | stats count by user", "| search user=a"));
   EXPECT_FALSE(decides("| stats count by user", "| search user=a secret"));
   EXPECT_FALSE(decides("| eval user=other | stats count by user", "| search user=a"));
+}
+
+TEST(ViewLayout, KeepsTheRulesOfItsLevelOnEveryNode) {
+  const std::string text = "| convert dur2sec(took) | stats sum(took)";
+  const std::string sent = make_layout(std::vector{text}).value()->shard_text;
+  EXPECT_EQ(sent.find("toseconds"), std::string::npos) << sent;
+  EXPECT_EQ(spl2::to_text(*query::read_shard_text(sent, kViewLevel).value().main), sent);
+  const auto query = std::get<spl2::Query>(spl2::parse(text));
+  EXPECT_NE(spl2::to_text(query).find("toseconds"), std::string::npos);
 }
 
 }  // namespace

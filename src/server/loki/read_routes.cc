@@ -38,7 +38,6 @@ constexpr std::pair<std::string_view, LokiEndpoint> kLokiEndpoints[] = {
 Result<std::string> call_loki_endpoint(LokiEndpoint endpoint, queries::QueryContext& context,
                                        const Request& request, const LokiParameters& parameters) {
   query::LogqlScope scope = TRY(loki_scope(request, context.limits().logql));
-  scope.level = context.parse_options().level;
   context.set_partial_results(false);  // Loki's clients have no way to show what is missing.
   return endpoint({context, request, parameters, std::move(scope)});
 }

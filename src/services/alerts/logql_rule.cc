@@ -99,7 +99,7 @@ void collect_typed_labels(const logql::LabelFilter& filter,
 }  // namespace
 
 query::LogqlScope LogqlRule::scope(const spl2::ParseOptions& parsing) const {
-  query::LogqlScope made{.options = parsing.logql, .level = parsing.level};
+  query::LogqlScope made{.options = parsing.logql};
   if (tenant) made.tenants = std::vector{*tenant};
   if (tenant == kOnlyLokiTenant) made.tenants = {*tenant, ""};
   return made;

@@ -21,7 +21,7 @@ Result<> scan_pinned_events(const std::shared_ptr<queries::QueryView>& events,
   if (scan.range.from_ns != INT64_MIN) options.from_ns = scan.range.from_ns;
   if (scan.range.to_ns != INT64_MAX) options.to_ns = scan.range.to_ns;
   query::ScanRequest shard;
-  shard.shard_text = root.escaping_shard_text;
+  shard.shard_text = root.shard_text;
   shard.level = views::kViewLevel;
   const auto open = [&](const auto& /*names*/, query::ScanRequest request,
                         query::Execution& execution) {

@@ -566,16 +566,4 @@ std::optional<std::int64_t> parse_time(std::string_view text, std::string_view f
   return reader.result();
 }
 
-bool has_extended_codes(std::string_view format) {
-  constexpr std::string_view kBasicCodes = "YymdejHIMSpfLNaAbBuwVZzsFTDRc%";
-  for (std::size_t at = format.find('%'); at != std::string_view::npos && at + 1 < format.size();
-       at = format.find('%', at + 2)) {
-    const std::string_view code = format.substr(at + 1, 2);
-    const bool is_basic = kBasicCodes.find(code[0]) != std::string_view::npos || code == "3N" ||
-                          code == "6N" || code == "9N";
-    if (!is_basic || code == "s%") return true;
-  }
-  return false;
-}
-
 }  // namespace lynxdb::event

@@ -26,7 +26,4 @@ void append_time(std::int64_t ns, std::string_view format, std::string& out,
 std::optional<std::int64_t> parse_time(std::string_view text, std::string_view format,
                                        const TimeZone& zone = {});
 
-// Whether nodes below feature level 8 read or write this format differently.
-bool has_extended_codes(std::string_view format);
-
 }  // namespace lynxdb::event

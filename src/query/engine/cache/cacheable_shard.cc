@@ -88,8 +88,7 @@ bool take_time_bound(const spl2::SearchExpr& term, std::int64_t now_ns, Cacheabl
   if (term.kind != spl2::SearchKind::kCompare || term.field != event::kTime ||
       term.op == spl2::Op::kEq || term.op == spl2::Op::kNe)
     return false;
-  const auto times =
-      order_condition(term.op, term.values.front(), now_ns, term.orders_numbers)->timestamps();
+  const auto times = order_condition(term.op, term.values.front(), now_ns)->timestamps();
   if (!times) return false;
   shard.from_ns = std::max(shard.from_ns, times->low);
   if (times->high < shard.to_ns) shard.to_ns = times->high + 1;

@@ -28,8 +28,6 @@ namespace {
 template <typename T, spl2::Traits kTraits>
 class CoreDescriptor : public CommandDescriptor, public spl2::DescribedArguments<T> {
  public:
-  // Their parsers raise the level that a query needs, option by option.
-  base::FeatureLevel level() const final { return base::FeatureLevel::kFirst; }
   spl2::Traits traits() const override { return kTraits; }
 
  protected:

@@ -106,7 +106,6 @@ class DescribeDescriptor final : public CommandDescriptor {
   std::string text() const override {
     return names_.empty() ? "describe" : "describe " + spl2::join_names(names_);
   }
-  base::FeatureLevel level() const override { return base::FeatureLevel::kShipperEvents; }
   spl2::Traits traits() const override { return spl2::UsualTraits::kAggregates; }
   Visible visible_to_parser() const override { return Visible::kColumns; }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }

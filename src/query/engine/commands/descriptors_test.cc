@@ -17,12 +17,14 @@
 #include "query/engine/engine.h"
 #include "query/engine/explain.h"
 #include "query/engine/plan/command_descriptor.h"
+#include "query/engine/run/shard_text.h"
 #include "query/execution/testing/batch_builder.h"
 #include "query/expression/nodes/field.h"
 #include "query/spl2/command_table.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/printing/name_printer.h"
+#include "query/spl2/syntax/context.h"
 #include "query/spl2/test_parsing.h"
 
 namespace lynxdb::query {
@@ -150,7 +152,7 @@ TEST(Descriptors, PrintTextThatParsesToTheSameCommand) {
 }
 
 // As 0.9.0 prints them, which its nodes must be able to read.
-TEST(Descriptors, KeepTheirReleasedTextAndLevel) {
+TEST(Descriptors, KeepTheirReleasedText) {
   constexpr std::pair<std::string_view, std::string_view> kReleased[] = {
       {"| trace", "trace trace_id=trace_id span_id=span_id"},
       {"| sessionize by a, b maxspan=2h", "sessionize maxpause=30m maxspan=2h by a, b"},
@@ -163,9 +165,8 @@ TEST(Descriptors, KeepTheirReleasedTextAndLevel) {
   for (const auto& [written, printed] : kReleased) {
     const spl2::Query query = spl2::query_of(written);
     EXPECT_EQ(spl2::to_text(query.main->commands.back()), printed);
-    EXPECT_EQ(base::number_of(query.needs), 8U) << written;
+    EXPECT_EQ(query.needs, base::kFloorFeatureLevel) << written;
   }
-  EXPECT_EQ(base::number_of(spl2::query_of("| trendline sma2(a)").needs), 1U);
 }
 
 // As 0.10.0 prints them. Their parsers are in query/spl2.
@@ -306,6 +307,30 @@ spl2::Query with_undeclared(std::string_view text, spl2::Traits traits) {
       command.node = spl2::DescriptorCommand{std::make_shared<UndeclaredCommand>(traits)};
   query.main = std::make_shared<const spl2::Pipeline>(std::move(pipeline));
   return query;
+}
+
+TEST(Descriptors, RaiseTheLevelThatAQueryNeeds) {
+  const spl2::ParseOptions options;
+  spl2::Context context("", options);
+  std::vector<spl2::Command> commands;
+  EXPECT_EQ(context.needs, base::kFloorFeatureLevel);
+  spl2::append_descriptor(context, commands, "undeclared",
+                          std::make_shared<UndeclaredCommand>(spl2::UsualTraits::kSetsFields));
+  EXPECT_EQ(context.needs, base::kNewestFeatureLevel);
+}
+
+TEST(Descriptors, AreNotSentToNodesBelowTheLevelThatTheyNeed) {
+  const auto sent = [](const spl2::Query& query) {
+    Plan plan =
+        make_plan(*query.main, FieldSet::everything(), {}, 0, [](const auto&) { return Shape(); });
+    plan.scan.level = base::kNewestFeatureLevel;
+    describe_shard(plan, {});
+    return plan.scan.shard_text;
+  };
+  EXPECT_EQ(sent(spl2::query_of("| explode a | stats count by a")), "explode a | stats count by a");
+  const spl2::Query beyond = spl2::query_of("| iplocation a | stats count by City");
+  EXPECT_GT(beyond.needs, base::kNewestFeatureLevel);
+  EXPECT_EQ(sent(beyond), "");
 }
 
 TEST(DescriptorDefaults, PruneNoFieldsAndMoveNoFilters) {

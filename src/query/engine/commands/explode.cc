@@ -118,7 +118,6 @@ class ExplodeDescriptor final : public CommandDescriptor {
   explicit ExplodeDescriptor(std::vector<std::string> lists) : lists_(std::move(lists)) {}
 
   std::string text() const override { return "explode " + spl2::join_names(lists_); }
-  base::FeatureLevel level() const override { return base::FeatureLevel::kShipperEvents; }
   spl2::Traits traits() const override { return spl2::UsualTraits::kMultipliesRows; }
   // The members of objects become fields, so the output is unknown.
   spl2::FieldUse fields() const override { return {.reads = lists_}; }

@@ -90,7 +90,6 @@ class PackDescriptor final : public CommandDescriptor {
     }
     return fmt::format("pack_json{} into {}", names, spl2::list_name(command_.target));
   }
-  base::FeatureLevel level() const override { return base::FeatureLevel::kShipperEvents; }
   spl2::Traits traits() const override { return spl2::UsualTraits::kSetsFields; }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
 

@@ -126,7 +126,6 @@ class SessionizeDescriptor final : public CommandDescriptor {
     if (command_.maxspan_ns) result += " maxspan=" + base::duration_text(*command_.maxspan_ns);
     return result + " by " + spl2::join_names(command_.by);
   }
-  base::FeatureLevel level() const override { return base::FeatureLevel::kShipperEvents; }
   spl2::Traits traits() const override { return spl2::UsualTraits::kAnnotates; }
   Visible visible_to_parser() const override { return Visible::kNothing; }
 

@@ -217,7 +217,6 @@ class TraceDescriptor final : public CommandDescriptor {
         spl2::list_name(command_.span_id),
         command_.parent_id.empty() ? "" : " parent_id=" + spl2::list_name(command_.parent_id));
   }
-  base::FeatureLevel level() const override { return base::FeatureLevel::kShipperEvents; }
   spl2::Traits traits() const override { return spl2::UsualTraits::kReorders; }
   Visible visible_to_parser() const override { return Visible::kNothing; }
 

@@ -89,7 +89,6 @@ class TrendlineDescriptor final : public CommandDescriptor {
     return fmt::format("trendline {}{}({}) AS {}", command_.kind, command_.period,
                        spl2::list_name(command_.field), spl2::list_name(command_.output));
   }
-  base::FeatureLevel level() const override { return base::FeatureLevel::kFirst; }
   spl2::Traits traits() const override { return spl2::UsualTraits::kAnnotates; }
   Visible visible_to_parser() const override { return Visible::kColumns; }
 

@@ -159,7 +159,6 @@ class UnpackDescriptor final : public CommandDescriptor {
       result += fmt::format(" {}={}", name, spl2::in_quotes(value));
     return command_.zone.empty() ? result : result + " tz=" + spl2::in_quotes(command_.zone);
   }
-  base::FeatureLevel level() const override { return base::FeatureLevel::kShipperEvents; }
   spl2::Traits traits() const override { return spl2::UsualTraits::kSetsFields; }
   bool is_repeatable(bool has_stored_time) const override { return has_stored_time; }
   bool is_costly() const override { return true; }

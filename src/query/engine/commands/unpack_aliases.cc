@@ -57,7 +57,6 @@ bool add_regex_parse(spl2::Context& context, spl2::RexCommand rex, const UnpackO
     merge.assignments.push_back({target, out.call("coalesce", std::move(choices)), out.span()});
   }
   rex.field = modifiers.field;
-  rex.ascii_words = has_ascii_words(context);
   out.add("rex", rex);
   if (is_direct) return true;
   out.add("eval", std::move(merge));
@@ -186,9 +185,6 @@ bool parse_spath_command(spl2::Context& context, std::string_view word,
     context.cursor.accept(',');
   }
   const bool has_attribute = path.find("{@") != std::string::npos;
-  if (has_attribute && !context.has_level_9())
-    return context.fail(out.span(), "spath reads XML from feature level 9 on",
-                        R"re(rex "name=\"(?<name>[^\"]*)")re");
   if (path.empty() && input == "_raw" && !context.made_fields.contains(input)) {
     context.hint(
         out.span(),
@@ -198,7 +194,7 @@ bool parse_spath_command(spl2::Context& context, std::string_view word,
   } else {
     const std::string& target = output.empty() ? path : output;
     spl2::ExprPtr value =
-        context.has_level_9() && (context.splunk() || has_attribute)
+        context.splunk() || has_attribute
             ? out.call("spath", {out.field(input), out.value(path)})
             : out.call("json_extract", {out.field(input), out.value(spath_as_json_path(path))});
     // Splunk leaves the field alone where the path is missing.

@@ -47,7 +47,6 @@ class ViewDescriptor final : public CommandDescriptor {
            (command_.name.empty() ? "" : " " + spl2::in_quotes(command_.name)) +
            (command_.retention ? " retention=" + spl2::in_quotes(*command_.retention) : "");
   }
-  base::FeatureLevel level() const override { return base::FeatureLevel::kLevel9; }
   spl2::Traits traits() const override {
     spl2::Traits traits = spl2::UsualTraits::kReshapes;
     if (command_.writes() && !answer_) traits.effect = spl2::Traits::Effect::kWrites;

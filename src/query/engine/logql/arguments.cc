@@ -77,18 +77,13 @@ bool parse_logql_command(spl2::Context& context, std::string_view word, std::siz
         return read_logql_option(context, name, arguments);
       }))
     return false;
-  const Result<LogqlCommandPtr> made =
-      context.has_level_9() ? make(std::move(arguments)) : logql_unavailable();
+  if (std::ranges::count(known, "level") > 0) arguments.options["level"] = kLogqlLevelOption;
+  const Result<LogqlCommandPtr> made = make(std::move(arguments));
   if (!made)
     return context.fail(context.cursor.span_from(start), made.error().message,
                         made.error().suggestion);
   append_descriptor(context, commands, std::string(word), *made);
   return true;
-}
-
-Error logql_unavailable() {
-  return {ErrorCode::kInvalidArgument, "LogQL needs feature level 9",
-          "finish upgrading every node of the cluster"};
 }
 
 }  // namespace lynxdb::query

@@ -19,6 +19,10 @@
 
 namespace lynxdb::query {
 
+// Commands that take the option `level` always print this value, whatever the store's level is.
+// Without it, nodes of 0.11.0 would derive labels by older rules.
+inline constexpr std::int64_t kLogqlLevelOption = 10;
+
 struct LogqlArguments {
   using List = std::vector<std::string>;
 
@@ -39,11 +43,6 @@ struct LogqlArguments {
   }
   std::int64_t number(std::string_view name) const { return value_or<std::int64_t>(name, 0); }
 
-  // Whose rules the command follows: 9 unless it has `level=10`.
-  base::FeatureLevel level() const {
-    return number("level") >= 10 ? base::FeatureLevel::kLevel10 : base::FeatureLevel::kLevel9;
-  }
-
   std::string text() const;
 };
 
@@ -52,7 +51,6 @@ class LogqlCommand : public CommandDescriptor {
   explicit LogqlCommand(LogqlArguments arguments) : arguments_(std::move(arguments)) {}
 
   std::string text() const final { return arguments_.text(); }
-  base::FeatureLevel level() const override { return arguments_.level(); }
   Visible visible_to_parser() const final { return Visible::kNothing; }
   const LogqlArguments& arguments() const { return arguments_; }
 
@@ -68,8 +66,5 @@ bool parse_logql_command(spl2::Context& context, std::string_view word, std::siz
                          std::initializer_list<std::string_view> known,
                          Result<LogqlCommandPtr> (*make)(LogqlArguments),
                          std::vector<spl2::Command>& commands);
-
-// For a cluster that is still below level 9.
-Error logql_unavailable();
 
 }  // namespace lynxdb::query

@@ -146,7 +146,6 @@ class LogqlCollapseCommand final : public LogqlCommand {
     return LogqlCommandPtr(std::make_shared<LogqlCollapseCommand>(std::move(given)));
   }
 
-  base::FeatureLevel level() const override { return base::FeatureLevel::kLevel10; }
   spl2::Traits traits() const override { return spl2::UsualTraits::kReshapes; }
   // Only for checking: a running query uses make_logql_collapse().
   Result<OperatorPtr> build_operator(OperatorPtr input, const CompileContext& /*context*/,

@@ -6,7 +6,6 @@
 #include <memory>
 #include <utility>
 
-#include "query/engine/logql/arguments.h"
 #include "query/logql/series/slices.h"
 #include "query/logql/syntax/parser.h"
 #include "query/spl2/expansion/expansion.h"
@@ -21,7 +20,6 @@ spl2::Span span_of_all(std::string_view text) {
 }
 
 Result<spl2::Query> translated_query(std::string_view text, spl2::ParseOptions options) {
-  if (options.level < base::FeatureLevel::kLevel9) return logql_unavailable();
   if (text.size() > options.query_bytes_max)
     return Error{ErrorCode::kParse,
                  fmt::format("the query is longer than {} bytes", options.query_bytes_max), "",

@@ -43,8 +43,7 @@ Result<EntryReader> EntryReader::make(const LogqlArguments& arguments, Options o
        .wanted = reader.pipeline_->labels_read(),
        .stream_labels = arguments.value_or("labels", logql::default_stream_labels()),
        .only_stream_labels = parts->options.only_stream_labels,
-       .identifies = arguments.number("identify") != 0,
-       .level = arguments.level()});
+       .identifies = arguments.number("identify") != 0});
   parts->label_fields = parts->labels->fields();
   return reader;
 }

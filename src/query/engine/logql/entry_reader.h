@@ -25,8 +25,8 @@ class EntryReader {
     bool only_stream_labels = false;
   };
 
-  // Of a command whose texts are the selector and the stages, and which may have `labels`,
-  // `level` and `identify`.
+  // Of a command whose texts are the selector and the stages, and which may have `labels` and
+  // `identify`.
   static Result<EntryReader> make(const LogqlArguments& arguments, Options options);
   // The same with its templates' clock set.
   Result<EntryReader> at(std::int64_t now_ns) const;

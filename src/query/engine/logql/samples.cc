@@ -142,9 +142,8 @@ class LogqlSamplesCommand final : public LogqlCommand {
   }
 
   std::optional<WeightedSampling> weighted() const {
-    // Summaries count the bytes of lines by the rules of level 10.
     if (!reader_.stages_read_only_labels() || sampling_.identifies ||
-        sampling_.summary > logql::Summary::kSum || level() < base::FeatureLevel::kLevel10)
+        sampling_.summary > logql::Summary::kSum)
       return std::nullopt;
     WeightedSampling needs{.reads_line_bytes = sampling_.counts_bytes,
                            .finds_replays = sampling_.period_ns > 0};

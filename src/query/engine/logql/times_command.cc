@@ -65,7 +65,6 @@ class LogqlTimesCommand final : public LogqlCommand {
     return LogqlCommandPtr(std::make_shared<LogqlTimesCommand>(std::move(given), std::move(ends)));
   }
 
-  base::FeatureLevel level() const override { return base::FeatureLevel::kLevel10; }
   spl2::Traits traits() const override { return spl2::UsualTraits::kFilter; }
   spl2::FieldUse fields() const override {
     const std::vector<std::string> reads{std::string(event::kTime)};

@@ -57,11 +57,9 @@ std::string candidates_text(const logql::LogQuery& query, const LogqlScope& scop
 
 LogqlArguments pipeline_command(std::string word, std::span<const logql::Matcher> selector,
                                 std::span<const logql::Stage> stages, const LogqlScope& scope) {
-  LogqlArguments command{std::move(word),
-                         {logql::to_text(selector), logql::to_text(stages)},
-                         {{"labels", stream_labels_of(scope)}}};
-  if (scope.level >= base::FeatureLevel::kLevel10) command.options["level"] = std::int64_t{10};
-  return command;
+  return {std::move(word),
+          {logql::to_text(selector), logql::to_text(stages)},
+          {{"labels", stream_labels_of(scope)}, {"level", kLogqlLevelOption}}};
 }
 
 // Here its mistakes still have their place in the user's text.
@@ -115,8 +113,7 @@ Result<std::string> range_scan_text(const logql::RangeScan& scan, std::size_t nu
   if (scan.is_result) samples.options["series_max"] = series_max_of(scope);
   if (aggregation.unwrap) set_unwrap_options(*aggregation.unwrap, samples);
   const std::string bounds = times(aggregation, samples);
-  const bool collapses =
-      scope.level >= base::FeatureLevel::kLevel10 && is_changed_by_copies(aggregation);
+  const bool collapses = is_changed_by_copies(aggregation);
   constexpr std::int64_t kPeriodsPerRange = 16;
   if (collapses) samples.options["period"] = aggregation.range_ns / kPeriodsPerRange + 1;
   return fmt::format("{} | {} {}", candidates_text(logs, scope, bounds), samples.text(),
@@ -185,7 +182,7 @@ Result<std::string> logql_entries_text(const logql::LogQuery& query, const Logql
 
 Result<std::string> logql_identified_entries_text(const logql::LogQuery& query,
                                                   const LogqlScope& scope) {
-  return entries_text(query, scope, scope.level >= base::FeatureLevel::kLevel10 ? "identify" : "");
+  return entries_text(query, scope, "identify");
 }
 
 Result<std::string> logql_streams_text(const std::vector<logql::Matcher>& selector,
@@ -238,7 +235,7 @@ Result<LogqlSeriesQuery> logql_series_query(const logql::Expr& expr, const logql
 }
 
 Result<std::string> logql_dialect_text(const logql::Expr& expr, const spl2::ParseOptions& options) {
-  const LogqlScope scope{.options = options.logql, .level = options.level};
+  const LogqlScope scope{.options = options.logql};
   if (const auto* query = std::get_if<logql::LogQuery>(&expr.node))
     return TRY(entries_text(*query, scope, "built_ins")) + " | logql_fields";
   const std::vector<logql::RangeScan> scans = logql::plan_scans(expr);

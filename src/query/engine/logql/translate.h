@@ -1,5 +1,5 @@
 // LogQL as SPL2 text, so that it runs wherever SPL2 does (docs/decisions/045-logql.md). The texts
-// need feature level 9, and hold no time range: their caller supplies it.
+// hold no time range: their caller supplies it.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "platform/base/feature_level.h"
 #include "platform/base/result.h"
 #include "query/logql/series/series.h"
 #include "query/logql/syntax/ast.h"
@@ -27,8 +26,7 @@ struct LogqlScope {
   spl2::LogqlOptions options{};
   // Only events whose `tenant` is one of these, where "" stands for none. Nullopt: all events.
   std::optional<std::vector<std::string>> tenants{};
-  base::FeatureLevel level = base::kNewestFeatureLevel;
-  bool skips_errors = false;  // Metric queries leave out lines with an error label. From level 10.
+  bool skips_errors = false;  // Metric queries leave out lines with an error label.
 };
 
 // The events that pass `query`, unchanged. Row by row.
@@ -38,7 +36,7 @@ Result<std::string> logql_events_text(const logql::LogQuery& query, const LogqlS
 // labels and their classes. Row by row, so that `head`, `sort` or a live tail can follow. The
 // selector may be empty, also for logql_streams_text().
 Result<std::string> logql_entries_text(const logql::LogQuery& query, const LogqlScope& scope);
-// The same with kLogqlIdentity, from feature level 10.
+// The same with kLogqlIdentity.
 Result<std::string> logql_identified_entries_text(const logql::LogQuery& query,
                                                   const LogqlScope& scope);
 

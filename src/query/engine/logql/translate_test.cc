@@ -1,5 +1,6 @@
 // Translated LogQL gives the right rows in the engine, is pushed down and can be cached.
 #include "query/engine/logql/translate.h"
+#include "query/spl2/printer.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -330,8 +331,18 @@ TEST_F(LogqlEngine, KeepsThePlaceOfAMistakeInTheDialect) {
   EXPECT_FALSE(run("level=error | stats count"));
   EXPECT_FALSE(run(R"(rate({app="a"}[1m] offset -1m))"));
   EXPECT_FALSE(std::holds_alternative<spl2::Query>(spl2::parse("error", parsing_)));
-  parsing_.level = base::FeatureLevel::kShipperEvents;
-  EXPECT_EQ(rows(R"({app="a"})"), Texts{"LogQL needs feature level 9"});
+}
+
+// Nodes of 0.11.0 read a command without the option by older rules, and know no higher value.
+TEST(LogqlCommands, AlwaysPrintLevel10) {
+  for (const std::string word : {"logql_filter", "logql_entries", "logql_samples"}) {
+    const std::string command = word + R"( "{}" "")";
+    for (const char* option : {"", " level=9", " level=10", " level=11"}) {
+      const auto query = std::get<spl2::Query>(spl2::parse("| " + command + option));
+      EXPECT_EQ(spl2::to_text(query.main->commands.back()), command + " level=10");
+      EXPECT_EQ(query.needs, base::kFloorFeatureLevel);
+    }
+  }
 }
 
 TEST_F(LogqlEngine, RefusesCommandsThatWereTypedWrongly) {

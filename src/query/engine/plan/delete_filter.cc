@@ -1,5 +1,7 @@
 #include "query/engine/plan/delete_filter.h"
 
+#include <fmt/format.h>
+
 #include <memory>
 #include <utility>
 #include <variant>
@@ -51,7 +53,7 @@ Result<> check_delete_query(const spl2::Query& query, std::int64_t now_ns) {
   return {};
 }
 
-// Runs a filter as nodes below level 10 do, which compute no `_error`, `_service` or `_message`.
+// Runs a filter with `_error`, `_service` and `_message` as ordinary fields.
 class OnOwnFields final : public Transform {
  public:
   explicit OnOwnFields(TransformPtr keep) : keep_(std::move(keep)) {}
@@ -80,16 +82,13 @@ Result<std::string> print_delete_filter(const spl2::Query& query, const std::str
   spl2::Pipeline pipeline;
   pipeline.commands = query.main->commands;
   std::string text = pipeline.commands.empty() ? "| search *" : spl2::to_text(pipeline);
-  if (const std::string field(event::computed_field_in(text));
-      level < base::FeatureLevel::kLevel10 && !field.empty())
-    return invalid_delete_filter(field + " in a delete needs feature level 10",
-                                 "name the stored fields until all nodes are upgraded");
   const Result<spl2::Query> again = read_shard_text(text, level);
   if (!again || (!pipeline.commands.empty() && spl2::to_text(*again->main) != text))
     return invalid_delete_filter("this filter cannot be stored", "write it in a simpler way");
-  if (again->needs == base::FeatureLevel::kLevel10 && level < again->needs)
-    return invalid_delete_filter("a function in this delete needs feature level 10",
-                                 "upgrade all nodes first");
+  if (again->needs > level)
+    return invalid_delete_filter(
+        fmt::format("this filter needs feature level {}", base::number_of(again->needs)),
+        "upgrade all nodes first");
   TRY(plan_delete_filter(text, level, now_ns));
   return text;
 }
@@ -104,9 +103,10 @@ Result<ScanRequest> plan_delete_filter(const std::string& text, base::FeatureLev
   plan.scan = scan_request(plan.commands, FieldSet(), now_ns);
   plan.scan.level = level;
   request_attached_values(plan, /*is_needed_behind=*/false);
-  // A delete from before the upgrade must not take more events than it did.
+  if (spl2::StoredRules(level).delete_computes_fields()) return std::move(plan.scan);
+  // An older delete must not take more events than it did.
   for (ScanFilter& filter : plan.scan.filters)
-    if (level < base::FeatureLevel::kLevel10 && !event::computed_field_in(filter.text).empty())
+    if (!event::computed_field_in(filter.text).empty())
       filter = {.fields = filter.fields,
                 .keep = std::make_shared<OnOwnFields>(filter.keep),
                 .text = filter.text};

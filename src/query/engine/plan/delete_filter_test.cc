@@ -11,9 +11,9 @@ namespace lynxdb::query {
 namespace {
 
 std::string deleted_events(const std::string& filter, base::FeatureLevel level) {
-  event::EventBatch rows =
-      testing::batch_of_json({R"({"n":"a","_error":"x","_service":"shop","_message":"m"})",
-                              R"({"n":"b","service":"shop","status":503,"msg":"m"})"});
+  event::EventBatch rows = testing::batch_of_json(
+      {R"({"n":"a","_error":"x","_service":"shop","_message":"m","ip":"10.0.0.1"})",
+       R"({"n":"b","service":"shop","status":503,"msg":"m","ip":"::ffff:10.0.0.2"})"});
   const ScanRequest request = plan_delete_filter(filter, level, 0).value();
   for (const ScanFilter& each : request.filters) rows = each.keep->apply(rows).value();
   std::string names;
@@ -27,6 +27,16 @@ TEST(DeleteFilter, ComputesNoFieldsIfItIsOlderThanThey) {
                              "| where isnotnull(_message)", R"(| regex _message="m")"}) {
     EXPECT_EQ(deleted_events(filter, base::FeatureLevel::kLevel9), "a") << filter;
     EXPECT_EQ(deleted_events(filter, base::FeatureLevel::kLevel10), "ab") << filter;
+  }
+}
+
+TEST(DeleteFilter, KeepsTheRulesOfLevel8) {
+  for (const char* filter :
+       {R"(| where cidrmatch("10.0.0.0/8", ip))", R"(| search ip<<="10.0.0.0/8")",
+        R"(| where n="a" OR printf("%'d", status)="503")"}) {
+    EXPECT_EQ(deleted_events(filter, base::FeatureLevel::kShipperEvents), "a") << filter;
+    EXPECT_EQ(deleted_events(filter, base::kFloorFeatureLevel), "ab") << filter;
+    EXPECT_EQ(deleted_events(filter, base::kNewestFeatureLevel), "ab") << filter;
   }
 }
 

@@ -36,7 +36,7 @@ std::optional<RegexTree> tree_of_test(const spl2::Expr& test, const std::string&
     return test.kind == spl2::ExprKind::kCall && test.name == name;
   };
   if (test.kind == spl2::ExprKind::kRegex || calls("match"))
-    return parse_regex(pattern, test.ascii_words);
+    return parse_regex(pattern, /*ascii_words=*/false);
   if (test.kind == spl2::ExprKind::kLike || calls("like")) return LikePattern(pattern).tree();
   if (test.kind == spl2::ExprKind::kILike || calls("ilike"))
     return LikePattern(pattern, true).tree();
@@ -148,7 +148,7 @@ class FieldUses {
   }
 
   void add(const spl2::RegexCommand& regex) {
-    match(regex.field, parse_regex(regex.regex, regex.ascii_words));
+    match(regex.field, parse_regex(regex.regex, /*ascii_words=*/false));
   }
 
   // False for commands that make no groups, and for those that read fields in ways of their own.
@@ -175,7 +175,7 @@ class FieldUses {
     } else if (const auto* regex = std::get_if<spl2::RegexCommand>(&command.node)) {
       add(*regex);
     } else if (const auto* rex = std::get_if<spl2::RexCommand>(&command.node)) {
-      match(rex->field, parse_regex(rex->regex, rex->ascii_words));
+      match(rex->field, parse_regex(rex->regex, /*ascii_words=*/false));
     } else if (const auto* eval = std::get_if<spl2::EvalCommand>(&command.node)) {
       for (const auto& assignment : eval->assignments) add(*assignment.expr);
     } else {
@@ -217,11 +217,9 @@ class FieldUses {
 
   void add_words(const spl2::SearchExpr& expr) {
     const bool ignore_case = expr.kind == spl2::SearchKind::kText;
-    std::vector<spl2::SearchPattern> forms = {expr.values.front()};
-    if (expr.finds_escaped) {
-      forms = written_forms(expr.values.front(), ignore_case ? base::LetterCase::kIgnoreAscii
-                                                             : base::LetterCase::kExact);
-    }
+    std::vector<spl2::SearchPattern> forms =
+        written_forms(expr.values.front(),
+                      ignore_case ? base::LetterCase::kIgnoreAscii : base::LetterCase::kExact);
     for (spl2::SearchPattern& form : forms) {
       form.pieces.emplace(form.pieces.begin());
       form.pieces.emplace_back();
@@ -318,7 +316,6 @@ spl2::Expr as_condition(const spl2::RegexCommand& regex) {
   const spl2::Expr field{.kind = spl2::ExprKind::kField, .name = regex.field};
   const spl2::Expr pattern{.literal = regex.regex};
   return {.kind = spl2::ExprKind::kRegex,
-          .ascii_words = regex.ascii_words,
           .args = {std::make_shared<spl2::Expr>(field), std::make_shared<spl2::Expr>(pattern)}};
 }
 

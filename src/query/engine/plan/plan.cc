@@ -60,15 +60,11 @@ namespace {
 
 // Aggregates whose result says nothing about the order of rows.
 bool ignores_order(const spl2::Aggregate& aggregate) {
-  static constexpr std::array<std::string_view, 13> kNames{
-      "avg",   "count", "dc",     "estdc", "max", "min", "perc",
-      "range", "stdev", "stdevp", "sum",   "var", "varp"};
-  if (aggregate.function.starts_with("per_")) return true;
-  // Older nodes have never sent the states of these.
-  static constexpr std::array<std::string_view, 3> kFromLevel6{"mode", "sumsq", "values"};
-  return std::ranges::count(kNames, aggregate.function) > 0 ||
-         (aggregate.level >= base::FeatureLevel::kExactCounts &&
-          std::ranges::count(kFromLevel6, aggregate.function) > 0);
+  static constexpr std::array<std::string_view, 16> kNames{
+      "avg",   "count", "dc",     "estdc", "max",   "min",    "mode", "perc",
+      "range", "stdev", "stdevp", "sum",   "sumsq", "values", "var",  "varp"};
+  return aggregate.function.starts_with("per_") ||
+         std::ranges::count(kNames, aggregate.function) > 0;
 }
 
 bool all_ignore_order(const std::vector<spl2::Aggregate>& aggregates) {

@@ -198,7 +198,7 @@ void narrow(const spl2::SearchExpr& search, std::int64_t now_ns, ScanRequest& re
       search.op == spl2::Op::kEq || search.op == spl2::Op::kNe)
     return;
   const std::optional<IntRange> times =
-      order_condition(search.op, search.values.front(), now_ns, false)->timestamps();
+      order_condition(search.op, search.values.front(), now_ns)->timestamps();
   if (!times) return;
   request.from_ns = std::max(request.from_ns, times->low);
   if (times->high < request.to_ns) request.to_ns = times->high + 1;

@@ -42,7 +42,6 @@ void describe_term(const spl2::SearchExpr& expr, RowCondition& condition) {
   // A line end in the term itself would be taken for one between its forms.
   const auto has_line_end = [](const auto& piece) { return piece.find('\n') != piece.npos; };
   const bool has_lines = std::ranges::any_of(pieces, has_line_end);
-  if (has_lines && !expr.finds_escaped) return;
   condition.subject = event::kRaw;
   condition.literals = literal_sets(required_literals(expr));
   condition.literals_decide =
@@ -161,8 +160,7 @@ RowCondition row_condition(const spl2::SearchExpr& expr, std::int64_t now_ns) {
   if (expr.kind == kCompare && expr.op == spl2::Op::kNe) describe_failing(expr, condition);
   if (expr.kind == kCompare && expr.field == event::kTime && expr.op != spl2::Op::kEq &&
       expr.op != spl2::Op::kNe)
-    condition.times =
-        order_condition(expr.op, expr.values.front(), now_ns, expr.orders_numbers)->timestamps();
+    condition.times = order_condition(expr.op, expr.values.front(), now_ns)->timestamps();
   return condition;
 }
 

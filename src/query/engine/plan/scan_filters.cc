@@ -35,9 +35,8 @@ std::vector<std::string> list_of(const std::set<std::string>& fields) {
 std::optional<IntRange> ints_of(const spl2::SearchExpr& expr, std::int64_t now_ns) {
   if (expr.kind != spl2::SearchKind::kCompare || expr.op == spl2::Op::kNe) return std::nullopt;
   const spl2::SearchPattern& value = expr.values.front();
-  return expr.op == spl2::Op::kEq
-             ? equals_condition(value, now_ns)->ints()
-             : order_condition(expr.op, value, now_ns, expr.orders_numbers)->ints();
+  return expr.op == spl2::Op::kEq ? equals_condition(value, now_ns)->ints()
+                                  : order_condition(expr.op, value, now_ns)->ints();
 }
 
 // Nesting is bounded by the parser.
@@ -89,7 +88,7 @@ std::optional<IntRange> ints_of(const spl2::Expr& expr, std::int64_t now_ns) {
     return std::nullopt;
   }
   number.pieces = {number.text};
-  return order_condition(left ? expr.op : mirrored(expr.op), number, now_ns, true)->ints();
+  return order_condition(left ? expr.op : mirrored(expr.op), number, now_ns)->ints();
 }
 
 // Null: it is none for a source.

@@ -75,7 +75,7 @@ class LookupTransform final : public Transform {
     for (const auto& key : command_.keys) values.push_back(resolve_field(batch, key.field));
     const lookups::Matches matches =
         index_ ? TRY(lookups::match_with_local_numbers(index_->matcher, values, command_.max,
-                                                       execution_.memory, command_.maps_ipv4))
+                                                       execution_.memory))
                : lookups::Matches(batch.rows());
     if (fields_.size() > 1 && has_gaps_in_lists(matches))
       execution_.hints.add(

@@ -87,7 +87,9 @@ class ValueWatch final : public Transform {
 
  private:
   void collect(const spl2::SearchExpr& search) {
-    if (search.orders_numbers && event::parse_number(search.values.front().text))
+    const bool is_order = search.kind == spl2::SearchKind::kCompare && search.op != spl2::Op::kEq &&
+                          search.op != spl2::Op::kNe;
+    if (is_order && search.field != event::kTime && event::parse_number(search.values.front().text))
       numbers_.insert(search.field);
     if ((search.field == "source" || search.field == "_source") && search.op == spl2::Op::kEq)
       source_ = search.values.front().text;

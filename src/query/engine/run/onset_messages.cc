@@ -170,7 +170,7 @@ Result<> read_occurrences(const spl2::PatternsCommand& command, const Rereading&
   std::string message;
   for (const std::string& name : fields)
     message += spl2::to_text(spl2::Expr{.kind = spl2::ExprKind::kField, .name = name}) + ", ";
-  // Whether `patterns` has read inner messages depends on the feature level.
+  // Without a field, `patterns` has read inner messages.
   const std::string_view inner = command.field.empty() ? "_message" : "null";
   std::string condition;
   Stretch range{INT64_MAX, INT64_MIN};

@@ -20,7 +20,6 @@
 #include "query/engine/run/rows_behind.h"
 #include "query/engine/run/series_first.h"
 #include "query/engine/run/shard_text.h"
-#include "query/engine/stages/messages.h"
 #include "query/engine/stages/timechart_span.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/allocation_meter.h"
@@ -75,16 +74,6 @@ void request_time_for_range(ScanRequest& request, bool is_stored) {
     return;
   ++request.whole_filters;
   request.only_filtered_by.emplace_back(event::kTime);
-}
-
-// All nodes must make the same templates, whatever their release.
-Result<StagePtr> stage_at_level(base::FeatureLevel level, const spl2::Command& command,
-                                const CompileContext& context) {
-  if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node))
-    return make_facets_stage(*facets, context, level);
-  const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
-  if (patterns == nullptr) return compile_stage(command, context);
-  return make_patterns_stage(*patterns, context, level);
 }
 
 // Files end where their events end, not now.
@@ -283,8 +272,8 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
   if (TransformPtr drop = searches_other_scans_ ? nullptr : drop_attached_values(plan))
     shard.transforms.push_back(std::move(drop));
   if (!plan.partial_aggregation) return shard;
-  shard.stage = TRY(stage_at_level(query_->level, plan.commands[plan.transforms].command,
-                                   context(plan, plan.transforms)));
+  shard.stage =
+      TRY(compile_stage(plan.commands[plan.transforms].command, context(plan, plan.transforms)));
   return shard;
 }
 
@@ -409,8 +398,7 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel_eventstats(
         profiled(hints_.watch_quotes(command, std::move(transform)), step(command, "coordinator")));
   }
   if (next < plan.commands.size() && is_aggregating(plan.commands[next].command))
-    behind.stage =
-        TRY(stage_at_level(query_->level, plan.commands[next].command, context(plan, next)));
+    behind.stage = TRY(compile_stage(plan.commands[next].command, context(plan, next)));
   Opened opened = TRY(open_parallel(plan, next, std::move(behind), filter));
   opened.rows = make_after(std::move(keeping), std::move(opened.rows));
   return opened;
@@ -515,8 +503,8 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     made = make_transform_operator(
         std::move(input), {hints_.watch_quotes(command, std::move(transform))}, execution_);
   } else if (is_aggregating(command)) {
-    made = make_aggregation(
-        std::move(input), TRY(stage_at_level(query_->level, command, compile_context)), execution_);
+    made = make_aggregation(std::move(input), TRY(compile_stage(command, compile_context)),
+                            execution_);
   } else if (is_logql_collapse(command)) {
     made = make_logql_collapse(std::move(input), rereading(plan, i, FieldSet::everything()));
   } else if (const CommandDescriptor* descriptor = find_descriptor(command)) {

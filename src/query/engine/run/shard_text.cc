@@ -4,14 +4,12 @@
 #include <utility>
 #include <variant>
 
-#include "data/event/common_fields.h"
 #include "platform/base/shortcuts.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/plan/scan_filters.h"
 #include "query/engine/plan/store_shortcuts.h"
 #include "query/engine/run/command_compiler.h"
 #include "query/engine/transforms/transforms.h"
-#include "query/expression/nodes/level.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
 
@@ -30,26 +28,17 @@ Result<spl2::Query> read_shard_text(const std::string& text, base::FeatureLevel 
 
 namespace {
 
-bool reads_level(const spl2::Command& command) {
-  const FieldSet read = fields_before(command, FieldSet());
-  return read.all() ? spl2::to_text(command).find(kLevelField) != std::string::npos
-                    : read.names().contains(std::string(kLevelField));
-}
-
 // The commands as text, or "" when reading it again would not give the same: rewriting may make
 // trees that nobody can write. Nor is there one where nodes of `level` would not understand it.
 std::string text_of(const PlannedCommands& commands, std::size_t count, base::FeatureLevel level) {
   if (count == 0) return {};
-  // Older nodes derive `_level` from fewer fields, or not at all.
-  for (std::size_t i = 0; i < count && level < base::FeatureLevel::kSavedSearches; ++i)
-    if (reads_level(commands[i].command)) return {};
   spl2::Pipeline pipeline;
   for (std::size_t i = 0; i < count; ++i) pipeline.commands.push_back(commands[i].command);
   std::string text = spl2::to_text(pipeline);
-  if (level < base::FeatureLevel::kLevel10 && !event::computed_field_in(text).empty()) return {};
   const auto again = read_shard_text(text, base::kNewestFeatureLevel);
   if (!again || !again->ctes.empty() || !again->main->sources.empty()) return {};
-  if (again->needs > level) return {};
+  // A view's level is below the floor, which every node has.
+  if (again->needs > std::max(level, base::kFloorFeatureLevel)) return {};
   return spl2::to_text(*again->main) == text ? text : std::string();
 }
 
@@ -70,7 +59,7 @@ void describe_shard(Plan& plan, const QueryOptions& options) {
 
 void describe_limit(Plan& plan) {
   ScanRequest& scan = plan.scan;
-  if (!scan.limit || scan.limit->order.empty() || scan.level < base::FeatureLevel::kExactCounts ||
+  if (!scan.limit || scan.limit->order.empty() ||
       std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
     return;
   const auto end = std::ranges::find_if(plan.commands, [](const PlannedCommand& planned) {

@@ -20,8 +20,7 @@ Result<spl2::Query> read_shard_text(const std::string& text, base::FeatureLevel 
 // Fills in ScanRequest::filter_text, shard_text and what belongs to it.
 void describe_shard(Plan& plan, const QueryOptions& options);
 
-// Where the scan has a limit with an order, lets filter_text go on to the `head` or `tail`. Nodes
-// that don't know this stop reading at the first command that is no filter.
+// Where the scan has a limit with an order, lets filter_text go on to the `head` or `tail`.
 void describe_limit(Plan& plan);
 
 // Sets the filters and the limit that filter_text says. Errors: kInvalidArgument, it is no such

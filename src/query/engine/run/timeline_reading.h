@@ -1,5 +1,5 @@
 // Reads the events for `spotlight` without a condition: all of them, or a sample that thins out
-// frequent messages and keeps rare ones. The readings are plain SPL2 that older nodes can run.
+// frequent messages and keeps rare ones. The readings are plain SPL2.
 #pragma once
 
 #include <string>

@@ -103,18 +103,8 @@ TEST(Aggregates, MaxLeavesOutTextBesideOtherValues) {
             R"j({"m":"10"})j");
 }
 
-TEST(Aggregates, MaxOfTextFollowsTheLevelOfTheCluster) {
-  const auto column = event::Column::mixed({event::Value::integer(12), event::Value::string("-")});
-  spl2::Aggregate aggregate;
-  aggregate.function = "max";
-  for (const auto level : {base::FeatureLevel::kLevels, base::FeatureLevel::kReadableLogs}) {
-    aggregate.level = level;
-    const auto states = make_states(aggregate);
-    states->resize(1);
-    states->update(std::vector<std::uint32_t>(2), column.get(), {});
-    EXPECT_EQ(states->current(0), level == base::FeatureLevel::kLevels ? event::Value::string("-")
-                                                                       : event::Value::integer(12));
-  }
+TEST(Aggregates, MaxPrefersANumberToText) {
+  EXPECT_EQ(only("max(x) AS m", {R"j({"x":12})j", R"j({"x":"-"})j"}), R"j({"m":12})j");
 }
 
 TEST(Aggregates, DeviationsKnowLargeValues) {

@@ -96,11 +96,8 @@ TEST(Estimates, PercentilesSayHowFarOffTheyMayBe) {
   }
 }
 
-spl2::Aggregate aggregate_at(base::FeatureLevel level, const std::string& call) {
-  spl2::ParseOptions options;
-  options.level = level;
-  const auto query = std::get<spl2::Query>(spl2::parse("| stats " + call, options));
-  EXPECT_LE(query.needs, level);
+spl2::Aggregate parsed_aggregate(const std::string& call) {
+  const auto query = std::get<spl2::Query>(spl2::parse("| stats " + call));
   return std::get<spl2::StatsCommand>(query.main->commands.back().node).aggregates.front();
 }
 
@@ -117,7 +114,7 @@ std::unique_ptr<AggregateStates> states_of(const spl2::Aggregate& aggregate, std
 }
 
 TEST(Estimates, DistinctCountsAreEstimatedBeyondAMillionAndSaySo) {
-  const spl2::Aggregate dc = aggregate_at(base::kNewestFeatureLevel, "dc(u)");
+  const spl2::Aggregate dc = parsed_aggregate("dc(u)");
   const std::vector<std::uint32_t> same{0};
   const auto states = states_of(dc, 0, 950'000);
   states->merge(*states_of(dc, 900'000, 100'000), same);
@@ -131,21 +128,14 @@ TEST(Estimates, DistinctCountsAreEstimatedBeyondAMillionAndSaySo) {
   EXPECT_THAT(hints.list(), ElementsAre(HasSubstr("above 1000000 are estimates")));
 }
 
-// Nodes of older levels know no estdc, and refuse sets of more than 10,000 hashes.
-TEST(Estimates, BelowTheirLevelNodesAreSentWhatTheyKnow) {
-  const auto bytes_at = [](base::FeatureLevel level, const char* call) {
+TEST(Estimates, TravelAsRegistersAndExactCountsAsHashes) {
+  const auto bytes_of = [](const char* call) {
     std::string bytes;
-    states_of(aggregate_at(level, call), 0, kBeyondOldLimit)->encode(0, bytes);
+    states_of(parsed_aggregate(call), 0, kBeyondOldLimit)->encode(0, bytes);
     return bytes;
   };
-  constexpr auto kOld = base::FeatureLevel::kSavedSearches;
-  constexpr auto kNew = base::FeatureLevel::kExactCounts;
-  EXPECT_EQ(spl2::to_text(aggregate_at(kOld, "estdc(u) AS n")), "dc(u) AS n");
-  EXPECT_EQ(spl2::to_text(aggregate_at(kNew, "estdc(u) AS n")), "estdc(u) AS n");
-  const std::string registers = bytes_at(kOld, "dc(u)");
-  EXPECT_EQ(registers.size(), 1 + (1U << 17U));
-  EXPECT_TRUE(bytes_at(kNew, "estdc(u)") == registers);
-  const std::string hashes = bytes_at(kNew, "dc(u)");
+  EXPECT_EQ(bytes_of("estdc(u)").size(), 1 + (1U << 17U));
+  const std::string hashes = bytes_of("dc(u)");
   EXPECT_TRUE(hashes.starts_with("\x85\x52"));  // 10,501
   EXPECT_EQ(hashes.size(), 2U + 8 * kBeyondOldLimit);
 }

@@ -44,6 +44,6 @@ event::EventBatch count_values(const std::string& name, const event::EventBatch&
 
 // spotlight with rank=true.
 Result<StagePtr> make_ranking_stage(const spl2::FacetsCommand& command,
-                                    const CompileContext& context, bool reads_inner);
+                                    const CompileContext& context);
 
 }  // namespace lynxdb::query

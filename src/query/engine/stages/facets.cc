@@ -38,7 +38,6 @@ struct FacetCounter {
   ExpressionPtr condition{};
   std::set<std::string> left_out{};
   std::vector<std::string> message_fields{};
-  bool reads_inner = false;
 
   std::vector<EventBatch> operator()(const EventBatch& batch) const {
     const auto selected =
@@ -61,7 +60,7 @@ struct FacetCounter {
     std::vector<bool> has_message(batch.rows());
     for (const std::string& name : message_fields)
       add(template_facet(name), templates_in(batch, name, has_message));
-    if (reads_inner && !message_fields.empty())
+    if (!message_fields.empty())
       add(template_facet(std::string(event::kComputedMessage)),
           inner_templates_in(batch, message_fields));
     return out;
@@ -140,14 +139,7 @@ EventBatch count_values(const std::string& name, const EventBatch& rows,
 }
 
 Result<StagePtr> make_stage(const spl2::FacetsCommand& command, const CompileContext& context) {
-  return make_facets_stage(command, context, base::FeatureLevel::kSavedSearches);
-}
-
-Result<StagePtr> make_facets_stage(const spl2::FacetsCommand& command,
-                                   const CompileContext& context, base::FeatureLevel level) {
-  const bool reads_inner = level >= base::FeatureLevel::kLevel10;
-  if (command.mode != spl2::SpotlightMode::kPlain)
-    return make_ranking_stage(command, context, reads_inner);
+  if (command.mode != spl2::SpotlightMode::kPlain) return make_ranking_stage(command, context);
   AggregationSpec spec;
   spec.command = command.condition ? "spotlight" : "facets";
   spec.keys = {TRY(field_key("value", {}))};
@@ -161,7 +153,6 @@ Result<StagePtr> make_facets_stage(const spl2::FacetsCommand& command,
     counter.condition->collect_fields(counter.left_out);
   }
   if (command.has_templates) counter.message_fields = spl2::PatternsCommand().text_fields();
-  counter.reads_inner = reads_inner;
   spec.prepare = std::move(counter);
   spec.keys.insert(spec.keys.begin(), TRY(field_key("field", {})));
   spec.keys_by_text = 1;

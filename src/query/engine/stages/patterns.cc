@@ -21,13 +21,6 @@ const std::string kTemplateField = "template" + kMessageField;
 }  // namespace
 
 Result<StagePtr> make_stage(const spl2::PatternsCommand& command, const CompileContext& context) {
-  return make_patterns_stage(command, context, base::FeatureLevel::kSavedSearches);
-}
-
-Result<StagePtr> make_patterns_stage(const spl2::PatternsCommand& command,
-                                     const CompileContext& context, base::FeatureLevel level) {
-  const bool splits = level >= base::FeatureLevel::kShipperEvents;
-  const bool reads_inner = level >= base::FeatureLevel::kLevel10 && command.field.empty();
   AggregationSpec spec;
   spec.command = "patterns";
   const std::vector<std::string> columns = command.columns();
@@ -44,14 +37,14 @@ Result<StagePtr> make_patterns_stage(const spl2::PatternsCommand& command,
                 TRY(field_call("min", "_time", "first_seen")),
                 TRY(field_call("max", "_time", "last_seen")),
                 TRY(field_call("newest", kMessageField, "sample"))};
-  spec.prepare = [fields = command.text_fields(), splits, reads_inner](EventBatch batch) {
-    const std::vector<event::ColumnPtr> texts =
-        reads_inner ? std::vector{compute_field(batch, event::kComputedMessage)}
-                    : resolve_fields(batch, fields);
+  spec.prepare = [field = command.field](EventBatch batch) {
+    const std::vector<event::ColumnPtr> texts{field.empty()
+                                                  ? compute_field(batch, event::kComputedMessage)
+                                                  : resolve_field(batch, field)};
     const event::ColumnPtr messages = messages_of(texts);
     const event::ColumnPtr templates = templates_of(messages);
     batch.set(kMessageField, messages);
-    batch.set(kTemplateField, splits ? with_root_exceptions(templates, texts) : templates);
+    batch.set(kTemplateField, with_root_exceptions(templates, texts));
     return std::vector{std::move(batch)};
   };
   return make_finishing_stage(

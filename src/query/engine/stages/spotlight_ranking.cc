@@ -84,7 +84,6 @@ struct StratifiedCounter {
   std::shared_ptr<const AggregationSpec> by_value;
   std::shared_ptr<CrowdedFields> crowded;
   ExpressionPtr condition;
-  bool reads_inner = false;
   std::set<std::string> left_out{};
   std::shared_ptr<EventSampler> sampler = std::make_shared<EventSampler>();
   std::vector<std::string> message_fields = spl2::PatternsCommand().text_fields();
@@ -128,7 +127,7 @@ struct StratifiedCounter {
     }
     const auto is_left_out = [&](const std::string& name) { return left_out.contains(name); };
     if (const std::string name(event::kComputedMessage);
-        reads_inner && !is_left_out(name) && std::ranges::none_of(message_fields, is_left_out))
+        !is_left_out(name) && std::ranges::none_of(message_fields, is_left_out))
       add(template_facet(name), inner_templates_in(batch, message_fields));
     add(std::string(kRootExceptionFacet), root_exceptions_of(batch, message_fields));
     return columns;
@@ -158,7 +157,7 @@ struct StratifiedCounter {
 }  // namespace
 
 Result<StagePtr> make_ranking_stage(const spl2::FacetsCommand& command,
-                                    const CompileContext& context, bool reads_inner) {
+                                    const CompileContext& context) {
   // Without a condition the stage never runs, and is made only to check the query.
   if (!command.condition) return make_stage(spl2::FacetsCommand(), context);
   AggregationSpec spec;
@@ -171,8 +170,7 @@ Result<StagePtr> make_ranking_stage(const spl2::FacetsCommand& command,
       .fields = command.fields,
       .by_value = std::make_shared<const AggregationSpec>(spec),
       .crowded = std::make_shared<CrowdedFields>(command.max_values),
-      .condition = TRY(compile(*command.condition, context.now_ns, context.upstream_columns)),
-      .reads_inner = reads_inner};
+      .condition = TRY(compile(*command.condition, context.now_ns, context.upstream_columns))};
   counter.condition->collect_fields(counter.left_out);
   if (counter.left_out.contains(std::string(kLevelField)))
     counter.left_out.insert(level_fields().begin(), level_fields().end());

@@ -73,9 +73,6 @@ std::optional<spl2::TimeSpan> timechart_span(const spl2::TimechartCommand& comma
                                              std::int64_t to_ns) {
   if (command.span) return command.span;
   if (from_ns) return span_for(static_cast<double>(to_ns) - static_cast<double>(*from_ns), command);
-  // Nodes of older versions count hours.
-  if (command.aggregates.front().level < base::FeatureLevel::kReadableLogs)
-    return spl2::TimeSpan{.ns = 3600 * event::kNsPerSecond, .months = 0, .text = "1h"};
   return std::nullopt;
 }
 

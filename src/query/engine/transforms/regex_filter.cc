@@ -48,7 +48,7 @@ class RegexTransform final : public Transform {
 }  // namespace
 
 Result<TransformPtr> make_regex(const spl2::RegexCommand& command) {
-  RegexPtr regex = TRY(Regex::compile(command.regex, command.ascii_words));
+  RegexPtr regex = TRY(Regex::compile(command.regex));
   return TransformPtr(
       std::make_shared<RegexTransform>(command.field, command.negated, std::move(regex)));
 }

@@ -67,12 +67,9 @@ TEST(Rex, TellsEmptyCapturesFromMissingOnesAmongEqualNeighbours) {
                   R"({"d":"a","f":"/a1"})", R"({"d":"","f":"/1"})", R"({"d":null,"f":"-"})"));
 }
 
-// So that all nodes of a query give one answer while some of them are older.
-TEST(Rex, WordsHaveLettersBeyondAsciiFromTheThirdLevelOn) {
-  const auto kept = [](const std::string& text, base::FeatureLevel level) {
-    spl2::ParseOptions options;
-    options.level = level;
-    const auto parsed = spl2::parse("FROM main | " + text, options);
+TEST(Rex, WordsHaveLettersBeyondAscii) {
+  const auto kept = [](const std::string& text) {
+    const auto parsed = spl2::parse("FROM main | " + text);
     const spl2::Query& query = std::get<spl2::Query>(parsed);
     CompileContext context;
     const TransformPtr transform = *compile_transform(query.main->commands.back(), context);
@@ -82,12 +79,10 @@ TEST(Rex, WordsHaveLettersBeyondAsciiFromTheThirdLevelOn) {
        {R"(regex f="^\w$")", R"(where f =~ "^\w$")", R"(where match(f, "^\w$"))",
         R"(where match(f, none ?? "^\w$"))", R"(where mvfind(f, "^\w$") = 0)",
         R"(where replace(f, "\w", "x") = "x")"}) {
-    EXPECT_THAT(kept(text, base::FeatureLevel::kLevels), ElementsAre()) << text;
-    EXPECT_THAT(kept(text, base::FeatureLevel::kReadableLogs), ElementsAre(R"({"f":"é"})")) << text;
+    EXPECT_THAT(kept(text), ElementsAre(R"({"f":"é"})")) << text;
   }
   const std::string rex = R"q(rex field=f "(?<w>\w)")q";
-  EXPECT_THAT(kept(rex, base::FeatureLevel::kLevels), ElementsAre(R"({"f":"é","w":null})"));
-  EXPECT_THAT(kept(rex, base::FeatureLevel::kReadableLogs), ElementsAre(R"({"f":"é","w":"é"})"));
+  EXPECT_THAT(kept(rex), ElementsAre(R"({"f":"é","w":"é"})"));
 }
 
 TEST(Rex, MaxMatchGivesLists) {

@@ -53,9 +53,9 @@ ScalarConditionPtr equals_condition(const spl2::SearchPattern& value, std::int64
 ScalarConditionPtr any_of_condition(std::span<const spl2::SearchPattern> values,
                                     std::int64_t now_ns);
 // f<v and so on: numbers by value, timestamps by time, everything else by case-folded text; not
-// where `orders_numbers` (of SearchExpr) and v is a number.
+// where v is a number.
 ScalarConditionPtr order_condition(spl2::Op op, const spl2::SearchPattern& value,
-                                   std::int64_t now_ns, bool orders_numbers);
+                                   std::int64_t now_ns);
 ScalarConditionPtr like_condition(const spl2::SearchPattern& value);
 
 }  // namespace lynxdb::query

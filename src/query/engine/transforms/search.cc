@@ -51,10 +51,7 @@ void collect_literals(const spl2::SearchExpr& expr, std::vector<std::string>& ou
   }
   if (!is_text(expr.kind)) return;
   for (const std::string& piece : expr.values.front().pieces)
-    if (!piece.empty() && expr.finds_escaped)
-      add_literals(piece, out);
-    else if (!piece.empty())
-      out.push_back(piece);
+    if (!piece.empty()) add_literals(piece, out);
 }
 
 }  // namespace

@@ -251,20 +251,16 @@ class AnyOfCondition final : public ScalarCondition {
 
 class OrderCondition final : public ScalarCondition {
  public:
-  OrderCondition(spl2::Op op, const spl2::SearchPattern& value, std::int64_t now_ns,
-                 bool orders_numbers)
+  OrderCondition(spl2::Op op, const spl2::SearchPattern& value, std::int64_t now_ns)
       : op_(op),
         folded_(fold_ascii(value.text)),
         number_(number_of(value)),
-        time_(time_of(value, now_ns)),
-        orders_numbers_(orders_numbers && number_) {}
+        time_(time_of(value, now_ns)) {}
 
   bool text(std::string_view text) const override {
-    if (number_) {
-      const std::optional<ValueView> number = event::parse_number(text);
-      if (number && !number->is_null()) return fits(op_, compare_numbers(*number, *number_));
-    }
-    return !orders_numbers_ && fits(op_, compare_folded(text, folded_));
+    if (!number_) return fits(op_, compare_folded(text, folded_));
+    const std::optional<ValueView> number = event::parse_number(text);
+    return number && !number->is_null() && fits(op_, compare_numbers(*number, *number_));
   }
 
   bool number(ValueView number) const override {
@@ -292,7 +288,6 @@ class OrderCondition final : public ScalarCondition {
   std::string folded_;
   std::optional<ValueView> number_;
   std::optional<std::int64_t> time_;
-  bool orders_numbers_;
 };
 
 class LikeCondition final : public ScalarCondition {
@@ -320,8 +315,8 @@ ScalarConditionPtr any_of_condition(std::span<const spl2::SearchPattern> values,
 }
 
 ScalarConditionPtr order_condition(spl2::Op op, const spl2::SearchPattern& value,
-                                   std::int64_t now_ns, bool orders_numbers) {
-  return std::make_unique<OrderCondition>(op, value, now_ns, orders_numbers);
+                                   std::int64_t now_ns) {
+  return std::make_unique<OrderCondition>(op, value, now_ns);
 }
 
 ScalarConditionPtr like_condition(const spl2::SearchPattern& value) {

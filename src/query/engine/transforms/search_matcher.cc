@@ -128,8 +128,8 @@ bool matches_anything(const spl2::SearchPattern& pattern) {
 SearchMatcherPtr compare_matcher(const spl2::SearchExpr& expr, std::int64_t now_ns) {
   const spl2::SearchPattern& value = expr.values.front();
   if (expr.op != spl2::Op::kEq && expr.op != spl2::Op::kNe)
-    return std::make_shared<FieldMatcher>(
-        expr.field, order_condition(expr.op, value, now_ns, expr.orders_numbers), false);
+    return std::make_shared<FieldMatcher>(expr.field, order_condition(expr.op, value, now_ns),
+                                          false);
   const bool negated = expr.op == spl2::Op::kNe;
   if (!negated && matches_anything(value)) return std::make_shared<PresenceMatcher>(expr.field);
   return std::make_shared<FieldMatcher>(expr.field, equals_condition(value, now_ns), negated);
@@ -147,7 +147,6 @@ std::vector<SearchMatcherPtr> matchers_of(const std::vector<spl2::SearchPtr>& ar
 // A word or phrase in any way in which it may be written.
 SearchMatcherPtr term_matcher(const spl2::SearchExpr& expr, TextTerm term) {
   const spl2::SearchPattern& pattern = expr.values.front();
-  if (!expr.finds_escaped) return text_matcher(pattern, term);
   std::vector<SearchMatcherPtr> matchers;
   for (const spl2::SearchPattern& form :
        written_forms(pattern, term == TextTerm::kExactCase ? base::LetterCase::kExact

@@ -159,28 +159,8 @@ TEST(SearchField, ARangeWithANumberIsAboutNumbers) {
   EXPECT_THAT(rows_matching("status>\"a\"", rows), ElementsAre(1, 3));
 }
 
-// Older rules hold so that all nodes of a query give one answer while some of them are older.
-std::vector<std::uint32_t> rows_matching_at(base::FeatureLevel level, const std::string& text,
-                                            const std::vector<std::string>& lines) {
-  spl2::ParseOptions options;
-  options.level = level;
-  const auto parsed = spl2::parse("FROM main | search " + text, options);
-  const spl2::Query& query = std::get<spl2::Query>(parsed);
-  const auto& search = std::get<spl2::SearchCommand>(query.main->commands.back().node);
-  const event::EventBatch batch = batch_of_json(lines);
-  RowMask mask(batch.rows(), true);
-  make_matcher(*search.expr, kNow)->filter(batch, mask);
-  return mask.selected();
-}
-
-TEST(SearchField, AtTheFirstLevelSuchARangeTakesTextsToo) {
-  const std::vector<std::string> rows = {R"({"status":503})", R"({"status":"error"})"};
-  EXPECT_THAT(rows_matching_at(base::FeatureLevel::kFirst, "status>=500", rows), ElementsAre(0, 1));
-}
-
-TEST(SearchText, WordsWithEscapesAreFoundFromTheThirdLevelOn) {
+TEST(SearchText, WordsWithEscapesAreFound) {
   const std::vector<std::string> rows = {R"({"_raw":"a\\/x"})", R"({"_raw":"a/x"})"};
-  EXPECT_THAT(rows_matching_at(base::FeatureLevel::kLevels, "a/x", rows), ElementsAre(1));
   EXPECT_THAT(rows_matching("a/x", rows), ElementsAre(0, 1));
 }
 

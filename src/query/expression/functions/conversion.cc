@@ -124,8 +124,8 @@ Result<ExpressionPtr> build_tostring(FunctionArguments arguments, const Function
 }
 
 Result<ExpressionPtr> build_printf(FunctionArguments arguments, const FunctionContext& context) {
-  const auto row = [is_extended = !context.has_level_8_rules](Arguments values,
-                                                              ColumnBuilder& out) {
+  const auto row = [is_extended = context.rules.has_extended_printf()](Arguments values,
+                                                                       ColumnBuilder& out) {
     append_text_or_null(printed(event::text(values[0]), values.subspan(1), is_extended), out);
   };
   return make_call(std::move(arguments), {.row = row});

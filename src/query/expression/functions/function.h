@@ -16,9 +16,7 @@ namespace lynxdb::query {
 // What a function may need to know when it is compiled.
 struct FunctionContext {
   std::int64_t now_ns = 0;
-  bool ascii_words = false;                  // spl2::Expr::ascii_words
-  bool text_is_largest = false;              // spl2::Expr::text_is_largest
-  bool has_level_8_rules = false;            // spl2::Expr::has_level_8_rules
+  spl2::StoredRules rules{};
   bool as_splunk = false;                    // spl2::Expr::as_splunk
   std::span<const spl2::ExprPtr> written{};  // The arguments as the query has them.
 

@@ -53,8 +53,8 @@ void append_found(const event::Value& found, event::ColumnBuilder& out) {
 Result<ExpressionPtr> build_spath(FunctionArguments arguments, const FunctionContext& context) {
   const std::optional<event::Value> written = constant_argument(arguments, 1);
   const std::optional<JsonPath> constant = written ? splunk_path(*written) : std::nullopt;
-  const auto row = [constant, reads_xml = !context.has_level_8_rules](RowValues values,
-                                                                      event::ColumnBuilder& out) {
+  const auto row = [constant, reads_xml = context.rules.spath_reads_xml()](
+                       RowValues values, event::ColumnBuilder& out) {
     const std::string_view text = json_argument(values[0]);
     if (reads_xml && looks_like_xml(text))
       return append_found(extract_xml(text, event::text(single(values[1]))), out);

@@ -279,7 +279,7 @@ Result<ExpressionPtr> build_pow(FunctionArguments arguments, const FunctionConte
 // Text that is no number counts only where there is nothing else, as for the aggregates.
 template <int Sign>
 Result<ExpressionPtr> build_extreme(FunctionArguments arguments, const FunctionContext& context) {
-  const bool text_first = !context.text_is_largest && !context.as_splunk && Sign > 0;
+  const bool text_first = !context.as_splunk && Sign > 0;
   const auto compare = [text_first](ValueView a, ValueView b) {
     return text_first ? compare_text_first(a, b) : event::sort_compare(a, b);
   };

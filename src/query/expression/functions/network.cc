@@ -114,7 +114,7 @@ ExpressionPtr match_networks(const std::vector<Network>& networks, ExpressionPtr
 }
 
 Result<ExpressionPtr> build_cidrmatch(FunctionArguments arguments, const FunctionContext& context) {
-  const bool maps_ipv4 = !context.has_level_8_rules;
+  const bool maps_ipv4 = context.rules.maps_ipv4();
   if (const auto value = constant_argument(arguments, 0); value && !value->is_null()) {
     const std::vector<Network> literal = parse_networks(*value, maps_ipv4);
     const bool lacks_one = value->type() == event::Type::kString &&
@@ -139,7 +139,7 @@ Result<ExpressionPtr> build_ipmask(FunctionArguments arguments, const FunctionCo
       mask && !base::parse_ipv4(event::text(*mask)))
     return context.at_argument(0, {ErrorCode::kInvalidArgument, "ipmask(): invalid IPv4 mask",
                                    "ipmask(\"255.255.255.0\", client_ip)"});
-  const auto row = [maps_ipv4 = !context.has_level_8_rules](Arguments values, ColumnBuilder& out) {
+  const auto row = [maps_ipv4 = context.rules.maps_ipv4()](Arguments values, ColumnBuilder& out) {
     const std::optional<std::uint32_t> mask = base::parse_ipv4(event::text(values[0]));
     std::optional<base::IpAddress> address = base::parse_ip_address(event::text(values[1]));
     if (maps_ipv4 && address) address = address->unmapped();

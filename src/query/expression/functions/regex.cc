@@ -27,20 +27,19 @@ Result<RegexPtr> constant_regex(const FunctionArguments& arguments, std::size_t 
                                 const FunctionContext& context) {
   const std::optional<Value> pattern = constant_argument(arguments, i);
   if (!pattern || pattern->is_null()) return RegexPtr();
-  return context.at_argument(i, Regex::compile(event::text(*pattern), context.ascii_words));
+  return context.at_argument(i, Regex::compile(event::text(*pattern)));
 }
 
 // Patterns that vary by row: each thread keeps its last one.
-RegexPtr computed_regex(ValueView pattern, bool ascii_words) {
+RegexPtr computed_regex(ValueView pattern) {
   thread_local RegexCache cache;
   std::string scratch;
-  return cache.shared(text_of(pattern, scratch), ascii_words);
+  return cache.shared(text_of(pattern, scratch));
 }
 
 Result<ExpressionPtr> build_match(FunctionArguments arguments, const FunctionContext& context) {
-  return context.at_argument(
-      1, make_regex_match(std::move(arguments[0]), std::move(arguments[1]),
-                          {.negated = false, .ascii_words = context.ascii_words}));
+  return context.at_argument(1, make_regex_match(std::move(arguments[0]), std::move(arguments[1]),
+                                                 /*negated=*/false));
 }
 
 void replace_in(const RegexReplacement& replacement, ValueView value, ColumnBuilder& out) {
@@ -64,9 +63,8 @@ Result<ExpressionPtr> build_replace(FunctionArguments arguments, const FunctionC
       replace_in(*replacement, values[0], out);
     };
   } else {
-    function.row = [literal, ascii_words = context.ascii_words](Arguments values,
-                                                                ColumnBuilder& out) {
-      const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1], ascii_words);
+    function.row = [literal](Arguments values, ColumnBuilder& out) {
+      const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1]);
       if (regex == nullptr) return out.append_null();
       replace_in(RegexReplacement(regex, event::text(values[2])), values[0], out);
     };
@@ -87,9 +85,8 @@ ValueView find_element(const Regex& regex, ValueView list) {
 
 Result<ExpressionPtr> build_mvfind(FunctionArguments arguments, const FunctionContext& context) {
   const RegexPtr literal = TRY(constant_regex(arguments, 1, context));
-  const auto row = [literal, ascii_words = context.ascii_words](Arguments values,
-                                                                ColumnBuilder& out) {
-    const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1], ascii_words);
+  const auto row = [literal](Arguments values, ColumnBuilder& out) {
+    const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1]);
     out.append(regex != nullptr ? find_element(*regex, values[0]) : ValueView());
   };
   return make_call(std::move(arguments), {.row = row, .lists = ListMode::kWhole});

@@ -54,8 +54,7 @@ Result<ExpressionPtr> build_sed(FunctionArguments arguments, const FunctionConte
     CompiledSedStep& compiled = steps->emplace_back();
     compiled.step = std::move(step);
     if (compiled.step.regex.empty()) continue;
-    compiled.regex =
-        TRY(context.at_argument(1, Regex::compile(compiled.step.regex, context.ascii_words)));
+    compiled.regex = TRY(context.at_argument(1, Regex::compile(compiled.step.regex)));
     compiled.replacement.emplace(compiled.regex, compiled.step.replacement);
   }
   const auto row = [steps](std::span<const event::ValueView> values, event::ColumnBuilder& out) {

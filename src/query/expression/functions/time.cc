@@ -46,7 +46,7 @@ Result<ExpressionPtr> build_now(FunctionArguments, const FunctionContext& contex
 // Reads the first argument of a function as a time.
 struct TimeArgument {
   explicit TimeArgument(const FunctionContext& context)
-      : now_ns(context.now_ns), rounds(!context.has_level_8_rules) {}
+      : now_ns(context.now_ns), rounds(context.rules.rounds_epoch_seconds()) {}
 
   std::optional<std::int64_t> operator()(ValueView value) const {
     if (rounds && value.type() == event::Type::kFloat)

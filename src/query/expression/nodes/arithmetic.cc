@@ -273,9 +273,9 @@ ColumnPtr apply(Op op, const Side& a, const Side& b, std::size_t rows, TimeOpera
 
 class Arithmetic final : public Expression {
  public:
-  Arithmetic(Op op, ExpressionPtr a, ExpressionPtr b, bool has_level_8_rules)
+  Arithmetic(Op op, ExpressionPtr a, ExpressionPtr b, spl2::StoredRules rules)
       : op_(op), a_(std::move(a)), b_(std::move(b)) {
-    if (has_level_8_rules)
+    if (!rules.subtracts_epoch_times())
       operand_ = TimeOperand::kDuration;
     else if (is_written_number(a_) || is_written_number(b_))
       operand_ = TimeOperand::kConstant;
@@ -336,8 +336,8 @@ class Negate final : public Expression {
 
 }  // namespace
 
-ExpressionPtr make_arithmetic(Op op, ExpressionPtr a, ExpressionPtr b, bool has_level_8_rules) {
-  return std::make_shared<Arithmetic>(op, std::move(a), std::move(b), has_level_8_rules);
+ExpressionPtr make_arithmetic(Op op, ExpressionPtr a, ExpressionPtr b, spl2::StoredRules rules) {
+  return std::make_shared<Arithmetic>(op, std::move(a), std::move(b), rules);
 }
 
 ExpressionPtr make_concat(ExpressionPtr a, ExpressionPtr b) {

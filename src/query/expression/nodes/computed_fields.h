@@ -25,7 +25,7 @@ const std::vector<std::string>& computed_from(std::string_view name);
 // of any level.
 spl2::SearchPtr with_own_fields(const spl2::SearchExpr& search);
 
-// While it lives, the three names are ordinary fields in this thread, as on nodes below level 10.
+// While it lives, the three names are ordinary fields in this thread.
 class OwnFieldsOnly {
  public:
   OwnFieldsOnly();

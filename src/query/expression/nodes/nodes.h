@@ -39,7 +39,7 @@ ExpressionPtr make_is_null(ExpressionPtr value, bool negated);
 
 ExpressionPtr make_compare(spl2::Op op, ExpressionPtr a, ExpressionPtr b, std::int64_t now_ns);
 ExpressionPtr make_arithmetic(spl2::Op op, ExpressionPtr a, ExpressionPtr b,
-                              bool has_level_8_rules);
+                              spl2::StoredRules rules);
 ExpressionPtr make_concat(ExpressionPtr a, ExpressionPtr b);
 ExpressionPtr make_negate(ExpressionPtr value);
 // The first that is not null.
@@ -50,12 +50,7 @@ ExpressionPtr make_in(std::vector<ExpressionPtr> args, bool negated, std::int64_
 ExpressionPtr make_between(std::vector<ExpressionPtr> args, bool negated, std::int64_t now_ns);
 
 ExpressionPtr make_like(ExpressionPtr value, ExpressionPtr pattern, bool ignore_case, bool negated);
-struct RegexMatchRule {
-  bool negated = false;
-  bool ascii_words = false;  // spl2::Expr::ascii_words
-};
 // Error: kInvalidArgument for a literal pattern that is no regex.
-Result<ExpressionPtr> make_regex_match(ExpressionPtr value, ExpressionPtr pattern,
-                                       RegexMatchRule rule);
+Result<ExpressionPtr> make_regex_match(ExpressionPtr value, ExpressionPtr pattern, bool negated);
 
 }  // namespace lynxdb::query

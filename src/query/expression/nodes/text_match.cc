@@ -124,10 +124,8 @@ class Like final : public MatchNode {
 
 class RegexMatch final : public MatchNode {
  public:
-  RegexMatch(ExpressionPtr value, ExpressionPtr pattern, RegexPtr literal, RegexMatchRule rule)
-      : MatchNode(std::move(value), std::move(pattern), rule.negated),
-        literal_(std::move(literal)),
-        ascii_words_(rule.ascii_words) {}
+  RegexMatch(ExpressionPtr value, ExpressionPtr pattern, RegexPtr literal, bool negated)
+      : MatchNode(std::move(value), std::move(pattern), negated), literal_(std::move(literal)) {}
 
   ColumnPtr evaluate(const EventBatch& batch) const override {
     if (literal_) {
@@ -138,7 +136,7 @@ class RegexMatch final : public MatchNode {
     RegexCache regexes;
     std::string scratch;
     return evaluate_rows(batch, [&](std::string_view pattern, ValueView value) {
-      const Regex* regex = regexes.get(pattern, ascii_words_);
+      const Regex* regex = regexes.get(pattern);
       if (regex == nullptr) return kUnknown;
       return match_value(
           value, [&](std::string_view text) { return regex->matches(text); }, scratch);
@@ -147,7 +145,6 @@ class RegexMatch final : public MatchNode {
 
  private:
   RegexPtr literal_;
-  bool ascii_words_;
 };
 
 }  // namespace
@@ -157,14 +154,12 @@ ExpressionPtr make_like(ExpressionPtr value, ExpressionPtr pattern, bool ignore_
   return std::make_shared<Like>(std::move(value), std::move(pattern), ignore_case, negated);
 }
 
-Result<ExpressionPtr> make_regex_match(ExpressionPtr value, ExpressionPtr pattern,
-                                       RegexMatchRule rule) {
+Result<ExpressionPtr> make_regex_match(ExpressionPtr value, ExpressionPtr pattern, bool negated) {
   RegexPtr literal;
   if (const auto constant = constant_value(*pattern))
-    if (const auto text = pattern_text(*constant))
-      literal = TRY(Regex::compile(*text, rule.ascii_words));
-  return ExpressionPtr(
-      std::make_shared<RegexMatch>(std::move(value), std::move(pattern), std::move(literal), rule));
+    if (const auto text = pattern_text(*constant)) literal = TRY(Regex::compile(*text));
+  return ExpressionPtr(std::make_shared<RegexMatch>(std::move(value), std::move(pattern),
+                                                    std::move(literal), negated));
 }
 
 }  // namespace lynxdb::query

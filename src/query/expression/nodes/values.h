@@ -32,7 +32,7 @@ std::optional<std::int64_t> rounded_timestamp_of_seconds(double seconds);
 
 // What a number means that is subtracted from a timestamp.
 enum class TimeOperand : std::uint8_t {
-  kDuration,  // Seconds to go back, whatever their number. So below feature level 9.
+  kDuration,  // Seconds to go back, whatever their number. See spl2::StoredRules.
   kData,      // A point in time from 1e8 (1973, or 3 years), as wherever epochs are recognised.
   kConstant,  // A point in time from 9e8 (1998, or 28 years), since `10*365*86400` is a duration.
 };

@@ -205,21 +205,18 @@ std::size_t Regex::after(std::string_view text, std::string_view match) {
   return end;
 }
 
-RegexPtr RegexCache::shared(std::string_view pattern, bool ascii_words) {
-  if (!filled_ || pattern != pattern_ || ascii_words != ascii_words_) {
-    Result<RegexPtr> compiled = Regex::compile(pattern, ascii_words);
+RegexPtr RegexCache::shared(std::string_view pattern) {
+  if (!filled_ || pattern != pattern_) {
+    Result<RegexPtr> compiled = Regex::compile(pattern);
     regex_ = compiled ? *std::move(compiled) : nullptr;
     pattern_ = pattern;
-    ascii_words_ = ascii_words;
     // The cache may outlive a query that was stopped.
     filled_ = regex_ != nullptr || current_cancellation().check().has_value();
   }
   return regex_;
 }
 
-const Regex* RegexCache::get(std::string_view pattern, bool ascii_words) {
-  return shared(pattern, ascii_words).get();
-}
+const Regex* RegexCache::get(std::string_view pattern) { return shared(pattern).get(); }
 
 RegexReplacement::RegexReplacement(RegexPtr regex, std::string_view replacement)
     : regex_(std::move(regex)) {

@@ -39,7 +39,7 @@ class Regex {
     std::optional<bool> is_ascii;
   };
 
-  // `ascii_words`: \w is [0-9A-Za-z_], as below feature level 3.
+  // `ascii_words`: \w is [0-9A-Za-z_], as in RE2 and LogQL.
   // Error: kInvalidArgument, "invalid regex: missing closing )" and the like; or that of the
   // thread's query, if it must stop.
   static Result<RegexPtr> compile(std::string_view pattern, bool ascii_words = false);
@@ -89,12 +89,11 @@ class Regex {
 class RegexCache {
  public:
   // Null for a pattern that does not compile.
-  const Regex* get(std::string_view pattern, bool ascii_words);
-  RegexPtr shared(std::string_view pattern, bool ascii_words);
+  const Regex* get(std::string_view pattern);
+  RegexPtr shared(std::string_view pattern);
 
  private:
   std::string pattern_;
-  bool ascii_words_ = false;
   RegexPtr regex_;
   bool filled_ = false;
 };

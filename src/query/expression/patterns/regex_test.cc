@@ -109,9 +109,6 @@ TEST(Regex, WordsMayBeThoseOfAscii) {
   EXPECT_EQ(first("user=(?<u>\\w+)", "user=José", true), "user=Jos");
   EXPECT_EQ(first("\\w+", "éa", true), "a");
   EXPECT_EQ(first("[\\w]+|x", "éa", true), "a");
-  RegexCache cache;
-  EXPECT_TRUE(cache.get("^\\w$", false)->matches("é"));
-  EXPECT_FALSE(cache.get("^\\w$", true)->matches("é"));
 }
 
 TEST(Regex, SaysWhatIsWrong) {

@@ -28,24 +28,14 @@ StatesPtr make_count(const spl2::Aggregate& aggregate) {
   return make_count_states(aggregate.counts_condition ? CountWhat::kTrue : CountWhat::kValues);
 }
 
-StatesPtr make_dc(const spl2::Aggregate& aggregate) {
-  const bool is_exact = aggregate.level >= base::FeatureLevel::kExactCounts;
-  return make_dc_states(is_exact ? kExactDistinctMax : kGroupValuesMax, true);
-}
-
 template <StatesPtr (*kMake)()>
 StatesPtr plain(const spl2::Aggregate&) {
   return kMake();
 }
 
-// Whether it follows the rules that aggregates have from that level on.
-bool has_level_3_rules(const spl2::Aggregate& aggregate) {
-  return aggregate.level >= base::FeatureLevel::kReadableLogs;
-}
-
 template <Variance kVariance>
 StatesPtr variance(const spl2::Aggregate& aggregate) {
-  return make_variance_states(kVariance, has_level_3_rules(aggregate), aggregate.as_splunk);
+  return make_variance_states(kVariance, aggregate.as_splunk);
 }
 
 constexpr std::array kFamilies = {
@@ -58,11 +48,9 @@ constexpr std::array kFamilies = {
     Family{"per_day", plain<make_sum_states>},
     Family{"avg", plain<make_avg_states>},
     Family{"min", [](const spl2::Aggregate& a) { return make_min_states(a.of_levels); }},
-    Family{"max",
-           [](const spl2::Aggregate& a) {
-             return make_max_states(!has_level_3_rules(a), a.of_levels);
-           }},
-    Family{"dc", make_dc, true},
+    Family{"max", [](const spl2::Aggregate& a) { return make_max_states(a.of_levels); }},
+    Family{"dc", [](const spl2::Aggregate&) { return make_dc_states(kExactDistinctMax, true); },
+           true},
     Family{"estdc", [](const spl2::Aggregate&) { return make_dc_states(kGroupValuesMax, false); },
            true},
     Family{"values", [](const spl2::Aggregate& a) { return make_values_states(a.as_splunk); }},
@@ -114,10 +102,10 @@ event::ColumnPtr AggregateStates::finish(Hints& hints) const {
 }
 
 bool can_share_states(const spl2::Aggregate& a, const spl2::Aggregate& b) {
-  return a.function == "perc" && b.function == "perc" && a.level == b.level &&
-         a.argument != nullptr && b.argument != nullptr &&
-         a.argument->kind == spl2::ExprKind::kField && b.argument->kind == spl2::ExprKind::kField &&
-         a.argument->name == b.argument->name && !reads_stored_states(a);
+  return a.function == "perc" && b.function == "perc" && a.argument != nullptr &&
+         b.argument != nullptr && a.argument->kind == spl2::ExprKind::kField &&
+         b.argument->kind == spl2::ExprKind::kField && a.argument->name == b.argument->name &&
+         !reads_stored_states(a);
 }
 
 StatesPtr make_shared_states(const spl2::Aggregate& aggregate, const AggregateStates& owner) {
@@ -128,9 +116,7 @@ StatesPtr make_states(const spl2::Aggregate& aggregate) {
   if (reads_stored_states(aggregate)) return make_merging_states(aggregate);
   const Family* family = find(aggregate.function);
   LYNXDB_CHECK(family != nullptr);
-  StatesPtr states = family->make(aggregate);
-  states->set_skips_names(aggregate.level >= base::FeatureLevel::kSavedSearches);
-  return states;
+  return family->make(aggregate);
 }
 
 }  // namespace lynxdb::query

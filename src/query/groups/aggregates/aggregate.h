@@ -64,13 +64,6 @@ class AggregateStates {
 
   virtual std::size_t groups() const = 0;
   virtual std::size_t memory_bytes() const = 0;
-
-  // Whether text such as "1234e56" is a name, not a number to compute with. Set before any update.
-  bool skips_names() const { return skips_names_; }
-  void set_skips_names(bool skips) { skips_names_ = skips; }
-
- private:
-  bool skips_names_ = true;
 };
 
 // Fresh states for the aggregate; `aggregate.argument` is evaluated by the caller. The function
@@ -97,7 +90,7 @@ bool needs_order(const spl2::Aggregate& aggregate);
 
 // At most this many values per group are kept exactly or listed (docs/guide/aggregates.md).
 inline constexpr std::size_t kGroupValuesMax = 10'000;
-// dc counts this many exactly, from FeatureLevel::kExactCounts on.
+// dc counts this many exactly.
 inline constexpr std::size_t kExactDistinctMax = 1'000'000;
 
 }  // namespace lynxdb::query

@@ -73,8 +73,8 @@ ColumnPtr words(std::mt19937& random) {
 std::vector<StatesPtr> all_states() {
   std::vector<StatesPtr> all;
   all.push_back(make_min_states(false));
-  all.push_back(make_max_states(false, false));
-  all.push_back(make_variance_states(Variance::kVariance, true));
+  all.push_back(make_max_states(false));
+  all.push_back(make_variance_states(Variance::kVariance));
   all.push_back(make_dc_states(1'000'000, false));
   all.push_back(make_dc_states(100, false));
   all.push_back(make_values_states());

@@ -16,14 +16,12 @@ StatesPtr make_count_states(CountWhat what);
 StatesPtr make_sum_states();
 StatesPtr make_avg_states();
 StatesPtr make_sumsq_states();
-// `wide`: squares beyond the range of a float count, too; states are encoded in another way.
 // `one_is_zero`: a sample of one value gives 0 instead of null.
-StatesPtr make_variance_states(Variance variance, bool wide, bool one_is_zero = false);
+StatesPtr make_variance_states(Variance variance, bool one_is_zero = false);
 // `of_levels`: see spl2::Aggregate.
 StatesPtr make_min_states(bool of_levels);
-// `text_counts`: text that is no number is larger than everything else. Otherwise it counts only
-// where there is nothing else.
-StatesPtr make_max_states(bool text_counts, bool of_levels);
+// Text that is no number counts only where there is nothing else.
+StatesPtr make_max_states(bool of_levels);
 StatesPtr make_range_states();
 // Exact up to `exact_max` values of a group. With `hints` the user is told of estimates.
 StatesPtr make_dc_states(std::size_t exact_max, bool hints);

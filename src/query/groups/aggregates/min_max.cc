@@ -69,7 +69,7 @@ std::int64_t extreme(std::span<const std::int64_t> values) {
 template <bool kMax>
 class MinMaxStates final : public ScalarStates {
  public:
-  MinMaxStates(bool text_first, bool of_levels) : text_first_(text_first), of_levels_(of_levels) {}
+  explicit MinMaxStates(bool of_levels) : of_levels_(of_levels) {}
 
   void resize(std::size_t groups) override { store_.resize(groups); }
 
@@ -158,10 +158,7 @@ class MinMaxStates final : public ScalarStates {
   void consider_whole_text(std::size_t group, std::string_view text) {
     if (store_.cell(group).type == Type::kNull || !is_no_number(text))
       return consider(group, ValueView::string(text));
-    if (!holds_no_number(group)) {
-      if (kMax && !text_first_) keep(group, ValueView::string(text));
-      return;
-    }
+    if (!holds_no_number(group)) return;
     const int order = text.compare(store_.text(group));
     if (kMax ? order > 0 : order < 0) keep(group, ValueView::string(text));
   }
@@ -191,11 +188,10 @@ class MinMaxStates final : public ScalarStates {
     keep(group, value);
   }
 
-  int compare(ValueView a, ValueView b) const {
-    return text_first_ ? compare_text_first(a, b) : sort_compare(a, b);
+  static int compare(ValueView a, ValueView b) {
+    return kMax ? compare_text_first(a, b) : sort_compare(a, b);
   }
 
-  const bool text_first_;
   const bool of_levels_;
   ScalarStore store_;
 };
@@ -203,10 +199,10 @@ class MinMaxStates final : public ScalarStates {
 }  // namespace
 
 StatesPtr make_min_states(bool of_levels) {
-  return std::make_unique<MinMaxStates<false>>(false, of_levels);
+  return std::make_unique<MinMaxStates<false>>(of_levels);
 }
-StatesPtr make_max_states(bool text_counts, bool of_levels) {
-  return std::make_unique<MinMaxStates<true>>(!text_counts, of_levels);
+StatesPtr make_max_states(bool of_levels) {
+  return std::make_unique<MinMaxStates<true>>(of_levels);
 }
 
 }  // namespace lynxdb::query

@@ -139,7 +139,7 @@ class PercentileStates final : public ScalarStates {
                            if (!state.add_in_place(value)) [[unlikely]]
                              add_and_account(state, value);
                          };
-    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
+    visit_numbers(*argument, origin.first, groups.size(), add, add);
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {

@@ -86,7 +86,7 @@ class RangeStates final : public ScalarStates {
       ahead.at(i);
       states_[groups[i]].add(v);
     };
-    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
+    visit_numbers(*argument, origin.first, groups.size(), add, add);
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {

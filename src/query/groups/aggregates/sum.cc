@@ -60,7 +60,7 @@ class SumStates final : public ScalarStates {
       ahead.at(i);
       add(states_[groups[i]], v);
     };
-    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add_row, add_row);
+    visit_numbers(*argument, origin.first, groups.size(), add_row, add_row);
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {
@@ -127,7 +127,7 @@ class SumStates final : public ScalarStates {
       add_times(states_[groups[i]], v,
                 static_cast<std::uint64_t>(origin.weights[origin.first + i]));
     };
-    visit_numbers(argument, origin.first, groups.size(), skips_names(), add_row, add_row);
+    visit_numbers(argument, origin.first, groups.size(), add_row, add_row);
   }
 
   template <typename V>

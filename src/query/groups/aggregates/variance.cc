@@ -59,7 +59,7 @@ struct State {
   double max = 0;
   ExactSum sum;
   ExactSum squares;
-  std::unique_ptr<ExactSum> far_squares;  // Null while there are none, and unless `wide`.
+  std::unique_ptr<ExactSum> far_squares;  // Null while there are none.
 
   std::size_t heap_bytes() const {
     const std::size_t far = far_squares ? sizeof(ExactSum) + far_squares->heap_bytes() : 0;
@@ -71,18 +71,18 @@ struct State {
     return *far_squares;
   }
 
-  void add(std::int64_t v, bool) {
+  void add(std::int64_t v) {
     widen(static_cast<double>(v), static_cast<double>(v));
     ++count;
     sum.add(v);
     squares.add_square(v);
   }
 
-  void add(double v, bool wide) {
+  void add(double v) {
     widen(v, v);
     ++count;
     sum.add(v);
-    if (wide && std::fabs(v) >= kFar)
+    if (std::fabs(v) >= kFar)
       far().add_square(std::ldexp(v, -kFarExponent));
     else
       squares.add_square(v);
@@ -106,8 +106,8 @@ struct State {
 
 class VarianceStates final : public ScalarStates {
  public:
-  VarianceStates(Variance variance, bool wide, bool one_is_zero)
-      : variance_(variance), wide_(wide), one_is_zero_(one_is_zero) {}
+  VarianceStates(Variance variance, bool one_is_zero)
+      : variance_(variance), one_is_zero_(one_is_zero) {}
 
   void resize(std::size_t groups) override { states_.resize(groups); }
 
@@ -121,7 +121,7 @@ class VarianceStates final : public ScalarStates {
       if (are_many && i + kRowsAhead < groups.size()) prefetch(groups.subspan(i));
       add_one(states_[groups[i]], v);
     };
-    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
+    visit_numbers(*argument, origin.first, groups.size(), add, add);
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {
@@ -158,7 +158,6 @@ class VarianceStates final : public ScalarStates {
     put_float(state.max, out);
     state.sum.encode(out);
     state.squares.encode(out);
-    if (!wide_) return;
     out.push_back(state.far_squares ? 1 : 0);
     if (state.far_squares) state.far_squares->encode(out);
   }
@@ -171,7 +170,7 @@ class VarianceStates final : public ScalarStates {
       state.max = TRY(get_float(bytes));
       TRY(state.sum.decode(bytes));
       TRY(state.squares.decode(bytes));
-      if (wide_ && TRY(get_varint(bytes)) != 0) TRY(state.far().decode(bytes));
+      if (TRY(get_varint(bytes)) != 0) TRY(state.far().decode(bytes));
     }
     heap_bytes_ += state.heap_bytes();
     states_.push_back(std::move(state));
@@ -199,7 +198,7 @@ class VarianceStates final : public ScalarStates {
   template <typename Number>
   void add_one(State& state, Number v) {
     const std::size_t before = state.heap_bytes();
-    state.add(v, wide_);
+    state.add(v);
     heap_bytes_ += state.heap_bytes() - before;
   }
 
@@ -253,7 +252,6 @@ class VarianceStates final : public ScalarStates {
   }
 
   const Variance variance_;
-  const bool wide_;
   const bool one_is_zero_;
   std::vector<State> states_;
   std::size_t heap_bytes_ = 0;
@@ -261,8 +259,8 @@ class VarianceStates final : public ScalarStates {
 
 }  // namespace
 
-StatesPtr make_variance_states(Variance variance, bool wide, bool one_is_zero) {
-  return std::make_unique<VarianceStates>(variance, wide, one_is_zero);
+StatesPtr make_variance_states(Variance variance, bool one_is_zero) {
+  return std::make_unique<VarianceStates>(variance, one_is_zero);
 }
 
 }  // namespace lynxdb::query

@@ -59,10 +59,9 @@ void scalar_or_elements(event::ValueView value, std::size_t i, F&& f) {
 }
 
 // "1234e56" is a commit: a number with an exponent has a point or a sign.
-inline event::ValueView number_in(event::ValueView value, bool skips_names) {
+inline event::ValueView number_in(event::ValueView value) {
   const event::ValueView n = event::to_number(value);
-  if (n.type() != event::Type::kFloat || value.type() != event::Type::kString || !skips_names)
-    return n;
+  if (n.type() != event::Type::kFloat || value.type() != event::Type::kString) return n;
   const std::string_view text = value.as_string();
   const bool is_name = text.find_first_of(".+-") == std::string_view::npos &&
                        text.find_first_of("eE") != std::string_view::npos;
@@ -112,11 +111,11 @@ void visit_values(const event::Column& column, std::size_t first, std::size_t co
 }
 
 // on_int(i, std::int64_t) and on_float(i, double): numbers and what stands for one (numeric
-// strings, bools as 1/0, timestamps as epoch seconds); other text is skipped, and with
-// `skips_names` also digits around an `e`.
+// strings, bools as 1/0, timestamps as epoch seconds); other text is skipped, and so
+// are digits around an `e`.
 template <typename OnInt, typename OnFloat>
 void visit_numbers(const event::Column& column, std::size_t first, std::size_t count,
-                   bool skips_names, OnInt&& on_int, OnFloat&& on_float) {
+                   OnInt&& on_int, OnFloat&& on_float) {
   using event::Kind;
   if (column.kind() == Kind::kInt)
     return visit_internal::non_null(column, column.int_values(), first, count, on_int);
@@ -131,14 +130,14 @@ void visit_numbers(const event::Column& column, std::size_t first, std::size_t c
     const event::Column& texts = *column.dictionary();
     std::vector<event::ValueView> numbers(texts.size());
     for (std::size_t code = 0; code < texts.size(); ++code)
-      numbers[code] = visit_internal::number_in(texts.view(code), skips_names);
+      numbers[code] = visit_internal::number_in(texts.view(code));
     return visit_internal::non_null(column, column.codes(), first, count,
                                     [&](std::size_t i, std::uint32_t code) {
                                       visit_internal::number(i, numbers[code], on_int, on_float);
                                     });
   }
   const auto on_value = [&](std::size_t i, event::ValueView value) {
-    visit_internal::number(i, visit_internal::number_in(value, skips_names), on_int, on_float);
+    visit_internal::number(i, visit_internal::number_in(value), on_int, on_float);
   };
   const auto on_text = [&](std::size_t i, std::string_view text) {
     if (!event::visit_plain_decimal(

@@ -8,7 +8,7 @@
 namespace lynxdb::query {
 
 // The name of the first key in a view's shard text, by which every node recognises it.
-inline constexpr std::string_view kViewTimeKey = "_view_time";
+inline constexpr std::string_view kViewTimeKey = "_view_time_escaping";
 // Every key of the group that takes whatever exceeds a view's limits.
 inline constexpr std::string_view kOverflowKey = "(overflow)";
 // For an event with lists in several keys.

@@ -175,10 +175,8 @@ class StoredBatchLabels final : public BatchLabels {
   const QueriedShape& shape_of(std::size_t row) {
     const std::uint32_t list = names_.list_of_row[row];
     if (shapes_[list] == nullptr)
-      shapes_[list] =
-          queried_shape(stored_shape(names_.lists[list], batch_, query_->options.stream_labels,
-                                     query_->options.level),
-                        *query_);
+      shapes_[list] = queried_shape(
+          stored_shape(names_.lists[list], batch_, query_->options.stream_labels), *query_);
     return *shapes_[list];
   }
 
@@ -214,7 +212,7 @@ class StoredBatchLabels final : public BatchLabels {
     if (levels_ == nullptr) levels_ = query::derive_level(batch_);
     const std::string_view level = text_at(*levels_, row, Lists::kSkip);
     if (level.empty() && !shape.level_word.empty()) return shape.level_word;
-    if (level.empty() || (shape.has_bare_warn && level == "warn")) return "unknown";
+    if (level.empty()) return "unknown";
     return level == "fatal" && is_critical(row) ? "critical" : level;
   }
 

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "data/event/event_batch.h"
-#include "platform/base/feature_level.h"
 #include "query/logql/labels/labels.h"
 #include "query/logql/syntax/ast.h"
 
@@ -47,7 +46,6 @@ class EventLabels {
     std::vector<std::string> stream_labels{};  // Of events that have none recorded.
     bool only_stream_labels = false;           // No metadata is wanted.
     bool identifies = false;
-    base::FeatureLevel level = base::kNewestFeatureLevel;  // All nodes must see the same labels.
   };
   static std::shared_ptr<const EventLabels> make(Options options);
   virtual ~EventLabels() = default;

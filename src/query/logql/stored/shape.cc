@@ -1,5 +1,4 @@
 #include "query/logql/stored/shape.h"
-#include "query/expression/nodes/level.h"
 
 #include <algorithm>
 #include <set>
@@ -15,8 +14,7 @@ namespace {
 
 class ShapeBuilder {
  public:
-  ShapeBuilder(const event::EventBatch& batch, base::FeatureLevel level)
-      : batch_(batch), has_level_10_(level >= base::FeatureLevel::kLevel10) {}
+  explicit ShapeBuilder(const event::EventBatch& batch) : batch_(batch) {}
 
   StoredShape build(std::string_view names, std::span<const std::string> stream_labels) {
     event::for_each_entry(names, [this](std::string_view entry) {
@@ -28,16 +26,11 @@ class ShapeBuilder {
       const std::string_view name = shape_.has_classes ? pushed_name(field, "metadata.") : field;
       add(label_name_of(name), field, &LabelPlace::metadata);
     });
-    // A level that came beside the line counts.
-    if (shape_.has_bare_warn)
-      shape_.has_bare_warn = std::ranges::none_of(
-          query::level_fields(),
-          [this](const std::string& field) { return placed_.contains(field); });
     if (!shape_.has_classes)
       for (const std::string& entry : stream_labels) add_setting(entry);
     add_service_name();
-    if (has_level_10_ && !shape_.has_classes && is_otlp()) add_otlp_labels(stream_labels);
-    shape_.may_be_envelope = has_level_10_ && !shape_.has_classes && placed_.empty();
+    if (!shape_.has_classes && is_otlp()) add_otlp_labels(stream_labels);
+    shape_.may_be_envelope = !shape_.has_classes && placed_.empty();
     return std::move(shape_);
   }
 
@@ -57,8 +50,7 @@ class ShapeBuilder {
     if (kind == kSourceLabel) add(std::string(kSourceName), text, &LabelPlace::stream);
     if (kind == kClasses) shape_.has_classes = true;
     if (kind == kRebuilt) shape_.is_rebuilt = true;
-    if (kind == kBareWarn) shape_.has_bare_warn = !has_level_10_;
-    if (kind == kLevelWord && has_level_10_) shape_.level_word = text;
+    if (kind == kLevelWord) shape_.level_word = text;
     if (kind == kSpacing) shape_.spacing = text;
     if (kind == kLineEnd) shape_.line_end = text;
   }
@@ -78,8 +70,7 @@ class ShapeBuilder {
     const std::vector<std::string> fields = fields_of_setting(entry);
     for (const bool is_attached : {true, false})
       for (const std::string& field : fields)
-        if ((has_level_10_ && placed_.contains(field)) == is_attached)
-          add(label, field, &LabelPlace::stream);
+        if (placed_.contains(field) == is_attached) add(label, field, &LabelPlace::stream);
   }
 
   // The protocol is not stored, but its names tell.
@@ -110,7 +101,7 @@ class ShapeBuilder {
   }
 
   void add_service_fields() {
-    if (!has_level_10_ || shape_.has_classes) return;
+    if (shape_.has_classes) return;
     for (const std::string_view field : event::kServiceFields)
       add(std::string(kServiceName), field, &LabelPlace::stream);
   }
@@ -135,7 +126,6 @@ class ShapeBuilder {
   }
 
   const event::EventBatch& batch_;
-  const bool has_level_10_;
   StoredShape shape_;
   std::set<std::string_view> placed_;
 };
@@ -143,8 +133,8 @@ class ShapeBuilder {
 }  // namespace
 
 StoredShape stored_shape(std::string_view names, const event::EventBatch& batch,
-                         std::span<const std::string> stream_labels, base::FeatureLevel level) {
-  return ShapeBuilder(batch, level).build(names, stream_labels);
+                         std::span<const std::string> stream_labels) {
+  return ShapeBuilder(batch).build(names, stream_labels);
 }
 
 }  // namespace lynxdb::logql

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "data/event/event_batch.h"
-#include "platform/base/feature_level.h"
 
 namespace lynxdb::logql {
 
@@ -24,9 +23,8 @@ struct LabelPlace {
 // Borrows from the batch.
 struct StoredShape {
   std::map<std::string, LabelPlace, std::less<>> labels{};
-  bool has_classes = false;  // They were recorded at ingest.
-  bool is_rebuilt = false;   // Different lines may then look the same.
-  bool has_bare_warn = false;
+  bool has_classes = false;      // They were recorded at ingest.
+  bool is_rebuilt = false;       // Different lines may then look the same.
   bool may_be_envelope = false;  // See line_envelope.h.
   std::string_view level_word{};
   std::string_view spacing{};
@@ -35,6 +33,6 @@ struct StoredShape {
 
 // `names` is a value of event::kAttachedNames. Fields that the batch lacks are left out.
 StoredShape stored_shape(std::string_view names, const event::EventBatch& batch,
-                         std::span<const std::string> stream_labels, base::FeatureLevel level);
+                         std::span<const std::string> stream_labels);
 
 }  // namespace lynxdb::logql

@@ -94,8 +94,7 @@ bool parse_arguments(Context& context, const AggregateName& name, Aggregate& agg
   const bool condition =
       was_eval || (aggregate.argument && aggregate.argument->kind != ExprKind::kField);
   aggregate.counts_condition = name.canonical == "count" && aggregate.argument && condition;
-  aggregate.of_levels = aggregate.argument && holds_levels(context, *aggregate.argument) &&
-                        context.options.level >= base::FeatureLevel::kSavedSearches;
+  aggregate.of_levels = aggregate.argument && holds_levels(context, *aggregate.argument);
   aggregate.output = call_text(written);
   return true;
 }
@@ -119,18 +118,9 @@ bool parse_aggregate_call(Context& context, AggregateTerm& term, const Aggregate
                      : aggregate.as_splunk ? plain
                                            : std::string_view(name));
   if (!known) return fail_unknown(context, name, cursor.span(start, end), call_end > start, before);
-  if (aggregate.as_splunk && !allows_splunk_variant(context, cursor.span(start, end))) return false;
   cursor.seek(end);
   aggregate.function = known->canonical;
   aggregate.percentile = known->percentile.value_or(0);
-  aggregate.level = context.options.level;
-  if (name == "estdc") {
-    // Below that level dc estimates in the same way, and all nodes know it.
-    if (aggregate.level < base::FeatureLevel::kExactCounts)
-      aggregate.function = "dc";
-    else
-      context.needs = std::max(context.needs, base::FeatureLevel::kExactCounts);
-  }
   if (call_end == start && known->canonical == "count") {
     aggregate.output = name;
     return true;
@@ -146,8 +136,7 @@ bool parse_aggregate_call(Context& context, AggregateTerm& term, const Aggregate
   if (!field) return parse_arguments(context, *known, aggregate, start);
   aggregate.argument = std::make_shared<const Expr>(
       Expr{.kind = ExprKind::kField, .name = field->name, .span = field->span});
-  aggregate.of_levels = holds_levels(context, *aggregate.argument) &&
-                        context.options.level >= base::FeatureLevel::kSavedSearches;
+  aggregate.of_levels = holds_levels(context, *aggregate.argument);
   aggregate.output = fmt::format("{}({})", name, field->name);
   if (field->glob) term.kind = AggregateTerm::Kind::kWildcard;
   return true;
@@ -256,12 +245,9 @@ bool parse_keys_until(Context& context, std::string_view keyword, std::vector<By
 // In Splunk, a row whose key is the list a, a counts twice.
 void mark_repeating_keys(Context& context, std::string_view command, AggregateClause& clause) {
   const bool has_option = command == "stats" || command == "chart" || command == "timechart";
-  if (!has_option || !context.has_level_9() || clause.dedups_keys.value_or(!context.splunk()))
-    return;
-  for (ByKey& key : clause.by) {
+  if (!has_option || clause.dedups_keys.value_or(!context.splunk())) return;
+  for (ByKey& key : clause.by)
     key.keeps_repeats = key.expr->kind != ExprKind::kField || key.expr->name != "_time";
-    if (key.keeps_repeats) context.needs = std::max(context.needs, base::FeatureLevel::kLevel9);
-  }
 }
 
 bool fail_without_aggregate(Context& context, std::string_view command,

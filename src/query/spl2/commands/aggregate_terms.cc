@@ -98,7 +98,6 @@ class TermLowering {
 
   bool check_command(const Aggregate& aggregate) {
     if (!aggregate.function.starts_with("per_")) return true;
-    context_.needs = std::max(context_.needs, base::FeatureLevel::kShipperEvents);
     if (command_ == "timechart") return true;
     return context_.fail(aggregate.span,
                          fmt::format("{}() works only in timechart", aggregate.function),

@@ -102,7 +102,7 @@ class Convert {
     if (function == "mktime") return epoch_of_text(std::move(time));
     if (function == "rmcomma") return number_in(field, ",", "");
     if (function == "rmunit") return number_in(field, R"(^\s*([-+]?[\d.]+).*)", "$1");
-    if (function == "dur2sec" && context_.options.level >= base::FeatureLevel::kLevel10)
+    if (function == "dur2sec" && context_.rules().dur2sec_reads_units())
       return out_.call("coalesce", {seconds_in(field), out_.call("toseconds", {field})});
     if (function == "dur2sec" || function == "mstime") return seconds_in(field);
     if (function == "memk") return kilobytes_in(field);

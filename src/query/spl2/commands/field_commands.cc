@@ -64,7 +64,6 @@ bool parse_computed_assignment(Context& context, std::string_view name, Rewriter
   if (!context.cursor.accept('=')) return context.fail_here("expected '='");
   ExprPtr value = parse_expression(context);
   if (!value) return false;
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
   out.add("eval", SetFieldCommand{std::string(name), std::move(joined), std::move(value)});
   return true;
 }
@@ -142,7 +141,6 @@ void set_bare_regex(Context& context, RexCommand& command) {
 
 // rex writes the named groups of its regex.
 bool find_groups(Context& context, RexCommand& command) {
-  command.ascii_words = has_ascii_words(context);
   if (context.splunk()) command.regex = pcre_as_re2(command.regex);
   if (context.splunk() && command.max_match == 1)
     command.regex = without_outer_lookaround(command.regex);
@@ -273,7 +271,7 @@ bool parse_rex_command(Context& context, std::string_view, std::vector<Command>&
 
 bool parse_fillnull_command(Context& context, std::string_view, std::vector<Command>& commands) {
   FillnullCommand command;
-  command.fills_empty = !context.splunk() || !context.has_level_9();
+  command.fills_empty = !context.splunk();
   std::vector<FieldName> fields;
   do {
     while (at_option(context))

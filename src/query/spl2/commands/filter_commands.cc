@@ -42,7 +42,6 @@ bool add_negative_lookahead(Context& context, const RegexCommand& command,
                {out.call("match", {field, out.value(parts.required)}), out.value(true)});
   const ExprPtr matches = out.call("mvmap", {field, out.call("case", std::move(cases))});
   out.where(out.call(command.negated ? "isnull" : "isnotnull", {matches}));
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
   return true;
 }
 
@@ -87,7 +86,6 @@ bool parse_regex_command(Context& context, std::string_view, std::vector<Command
   const std::size_t start = cursor.position();
   if (!read_text(context, command.regex)) return false;
   command.regex_span = cursor.span_from(start);
-  command.ascii_words = has_ascii_words(context);
   if (context.splunk()) {
     command.regex = pcre_as_re2(command.regex);
     if (const std::optional<NegativeLookahead> parts = split_negative_lookahead(command.regex))

@@ -14,7 +14,6 @@ namespace {
 bool read_bucket_option(Context& context, const std::string& name, TimechartCommand& command) {
   constexpr std::int64_t kMonthNs = 30 * 86'400'000'000'000;
   constexpr std::uint64_t kBinsMax = 50'000;
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
   if (name == "fixedrange") return read_bool(context, command.fills_range);
   if (name == "partial") return read_bool(context, command.keeps_partial);
   if (name == "bins") {
@@ -35,7 +34,6 @@ bool read_timechart_option(Context& context, TimechartCommand& command, Aggregat
   if (*name == "bins" || *name == "minspan" || *name == "fixedrange" || *name == "partial")
     return read_bucket_option(context, *name, command);
   if (*name == "nullstr" || *name == "otherstr") {
-    context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
     return read_text(context, *name == "nullstr" ? command.null_name : command.other_name);
   }
   if (*name == "dedup_splitvals") return read_bool(context, clause.dedups_keys.emplace());

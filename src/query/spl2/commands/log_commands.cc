@@ -59,7 +59,6 @@ bool read_options_and_names(Context& context, std::string_view command,
   }
   std::set<std::string> seen;
   std::erase_if(names, [&](const std::string& name) { return !seen.insert(name).second; });
-  context.needs = std::max(context.needs, base::FeatureLevel::kKeys);
   return true;
 }
 
@@ -82,7 +81,6 @@ bool set_spotlight_mode(Context& context, Span span, bool is_ranked, bool is_ons
     return context.fail(span, "onset takes at most one field, which holds the message");
   if (!is_ranked && !is_onset) return true;
   if (is_onset && !allows_rereading(context)) return false;
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
   command.mode = is_onset ? SpotlightMode::kOnset : SpotlightMode::kRanked;
   command.since = since;
   command.zone = context.options.zone;
@@ -102,7 +100,6 @@ bool parse_leads(Context& context, std::vector<Command>& commands) {
                               command.fields) ||
       !set_spotlight_mode(context, span, false, true, since, command))
     return false;
-  context.needs = std::max(context.needs, base::FeatureLevel::kLevel9);
   commands.push_back({.node = std::move(command), .name = "spotlight"});
   return true;
 }
@@ -111,9 +108,8 @@ bool parse_leads(Context& context, std::vector<Command>& commands) {
 
 std::vector<std::string> PatternsCommand::text_fields() const {
   if (!field.empty()) return {field};
-  std::vector<std::string> names;
-  for (const std::string_view name : event::kMessageFields)
-    if (reads_body || (name != "body" && name != "Body")) names.emplace_back(name);
+  std::vector<std::string> names(std::begin(event::kMessageFields),
+                                 std::end(event::kMessageFields));
   names.emplace_back("_raw");
   return names;
 }
@@ -141,7 +137,6 @@ bool parse_patterns_command(Context& context, std::string_view word,
                             std::vector<Command>& commands) {
   PatternsCommand command;
   command.zone = zone_of_days(context, commands);
-  command.reads_body = context.options.level >= base::FeatureLevel::kSavedSearches;
   const auto read_option = [&](const std::string& name) {
     if (name == "similar") return read_number_into(context, command.similar, 1'000'000);
     if (name == "previous")
@@ -189,8 +184,7 @@ bool parse_facets_command(Context& context, std::string_view word, std::vector<C
                           : read_rest({"limit", "max_values"})) ||
       !set_spotlight_mode(context, span, is_ranked, is_onset, since, command))
     return false;
-  command.has_templates = command.condition && command.fields.empty() &&
-                          context.options.level >= base::FeatureLevel::kSavedSearches;
+  command.has_templates = command.condition && command.fields.empty();
   commands.push_back({.node = std::move(command), .name = std::string(word)});
   return true;
 }

@@ -78,7 +78,6 @@ bool read_lookup_key(Context& context, LookupCommand& command) {
   if (has_mode && !cursor.accept(')')) return context.fail_here("expected )");
   if (!read_event_field(context, key.column, key.field)) return false;
   command.keys.push_back(std::move(key));
-  command.maps_ipv4 = context.has_level_9();
   return context.allows_names(command.keys.size());
 }
 
@@ -181,9 +180,7 @@ bool parse_lookup_command(Context& context, std::string_view, std::vector<Comman
         "lookup TABLE column AS field OUTPUT other_column");
   if (command.outputs.empty()) command.outputs.push_back({"*", "*", is_flow, true});
   // Other nodes can run it only once the coordinator has chosen a stored version.
-  context.needs =
-      std::max(context.needs,
-               command.version.empty() ? kOnlyOnCoordinator : base::FeatureLevel::kShipperEvents);
+  if (command.version.empty()) context.needs = std::max(context.needs, kOnlyOnCoordinator);
   commands.push_back({.node = std::move(command), .name = "lookup"});
   return true;
 }

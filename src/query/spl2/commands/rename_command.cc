@@ -52,7 +52,6 @@ class RenameParser {
                            "rename old_* AS new_*");
     flush();
     commands_.push_back({.node = GlobRenameCommand{pair.from, pair.to}, .name = "rename"});
-    context_.needs = std::max(context_.needs, base::FeatureLevel::kShipperEvents);
     return true;
   }
 

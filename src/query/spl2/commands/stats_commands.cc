@@ -139,8 +139,7 @@ bool parse_streamstats_command(Context& context, std::string_view word,
       std::ranges::count(context.seen_options, "global") == 0)
     context.hint(clause.by.front().span,
                  "each group has its own window; global=true shares one, as Splunk does");
-  if (context.splunk() && context.has_level_9() && command.reset_on_change && !command.by.empty())
-    command.use_null = false;
+  if (context.splunk() && command.reset_on_change && !command.by.empty()) command.use_null = false;
   command.is_global = command.is_global && command.window > 0 && !command.by.empty();
   commands.push_back({.node = std::move(command), .name = "streamstats"});
   add_computed_fields(context, clause, commands);

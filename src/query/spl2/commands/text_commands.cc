@@ -21,7 +21,7 @@ bool add_tokenized(Context& context, Rewriter& out, const std::string& name,
   const std::string regex = with_first_group_named(
       context.splunk() ? pcre_as_re2(tokenizer.text) : tokenizer.text, kTokens);
   if (!check_regex(context, regex, tokenizer.span)) return false;
-  out.add("rex", RexCommand{name, regex, {kTokens}, 0, tokenizer.span, has_ascii_words(context)});
+  out.add("rex", RexCommand{name, regex, {kTokens}, 0, tokenizer.span});
   out.eval(name, out.call("coalesce", {out.field(kTokens), out.field(name)}));
   out.remove({kTokens});
   return true;
@@ -98,7 +98,6 @@ bool add_sed_command(Context& context, const RexCommand& rex, std::vector<Comman
     for (const SedStep& step : *steps) text = sed_as_replace(out, text, step);
   } else {
     text = out.call("sed", {text, out.value(rex.regex)});
-    context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
   }
   out.eval(rex.field, std::move(text));
   return true;

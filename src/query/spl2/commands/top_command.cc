@@ -35,7 +35,7 @@ class Top {
   }
 
  private:
-  // For limit=0, which older nodes do not read.
+  // For limit=0.
   static constexpr std::uint64_t kAll = 1'000'000'000'000;
 
   struct Column {

@@ -24,7 +24,7 @@ class TransactionParser {
       : context_(context), cursor_(context.cursor), out_(context, commands) {}
 
   bool parse() {
-    command_.as_splunk = context_.splunk() && context_.has_level_9();
+    command_.as_splunk = context_.splunk();
     while (!context_.at_command_end()) {
       if (!(at_option(context_) ? read_option() : read_fields())) return false;
       cursor_.accept(',');
@@ -174,7 +174,7 @@ class TransactionParser {
     const bool has_syntax =
         raw->find('=') != std::string_view::npos || raw->find(" OR ") != std::string_view::npos;
     if (context_.splunk() && has_syntax) return read_search(unescape(*raw), start, condition);
-    SearchExpr phrase{.kind = SearchKind::kText, .finds_escaped = finds_escaped_text(context_)};
+    SearchExpr phrase{.kind = SearchKind::kText};
     phrase.values.push_back(quoted_pattern(*raw));
     if (is_all(phrase.values[0])) phrase = {.kind = SearchKind::kAll};
     phrase.span = cursor_.span_from(start);

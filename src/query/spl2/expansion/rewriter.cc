@@ -88,7 +88,7 @@ std::string replacement_of_text(std::string_view text) {
 
 ExprPtr Rewriter::node(Expr expr) const {
   expr.span = span_;
-  expr.has_level_8_rules = !context_.has_level_9();
+  expr.rules = context_.rules();
   for (const ExprPtr& arg : expr.args) expr.height = std::max(expr.height, arg->height + 1);
   return std::make_shared<const Expr>(std::move(expr));
 }
@@ -100,10 +100,7 @@ ExprPtr Rewriter::field(std::string name) const {
 ExprPtr Rewriter::value(Literal literal) const { return node({.literal = std::move(literal)}); }
 
 ExprPtr Rewriter::call(std::string name, std::vector<ExprPtr> args) const {
-  return node({.kind = ExprKind::kCall,
-               .ascii_words = has_ascii_words(context_),
-               .name = std::move(name),
-               .args = std::move(args)});
+  return node({.kind = ExprKind::kCall, .name = std::move(name), .args = std::move(args)});
 }
 
 ExprPtr Rewriter::binary(ExprPtr left, Op op, ExprPtr right) const {
@@ -123,7 +120,6 @@ ExprPtr Rewriter::replaced(ExprPtr text, std::string regex, std::string replacem
 Aggregate Rewriter::aggregate(std::string function, ExprPtr argument, std::string output) const {
   return {.function = std::move(function),
           .argument = std::move(argument),
-          .level = context_.options.level,
           .output = std::move(output),
           .span = span_};
 }

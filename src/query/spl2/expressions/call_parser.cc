@@ -101,8 +101,6 @@ void add_zone(Context& context, Expr& call) {
     Expr zone{.kind = ExprKind::kLiteral, .literal = context.options.zone, .span = call.span};
     call.args.push_back(std::make_shared<const Expr>(std::move(zone)));
   }
-  if (call.args.size() > kZone)
-    context.needs = std::max(context.needs, base::FeatureLevel::kReadableLogs);
 }
 
 void translate_regex_argument(Expr& call) {
@@ -167,11 +165,10 @@ ExprPtr parse_call(Context& context, std::size_t name_end) {
   const NestingGuard guard(context);
   if (!guard.allowed()) return nullptr;
   const std::size_t start = cursor.position();
-  Expr call{.kind = ExprKind::kCall, .ascii_words = has_ascii_words(context)};
+  Expr call{.kind = ExprKind::kCall};
   call.name = to_lower(cursor.text().substr(start, name_end - start));
   if (call.name == "ifnull") call.name = "coalesce";
   if (const std::string_view plain = without_variant_prefix(call.name); plain != call.name) {
-    if (!allows_splunk_variant(context, cursor.span(start, name_end))) return nullptr;
     call.name = std::string(plain);
     call.as_splunk = true;
   }
@@ -186,10 +183,6 @@ ExprPtr parse_call(Context& context, std::size_t name_end) {
   if (context.splunk()) translate_regex_argument(call);
   if (!check_call(context, call)) return nullptr;
   add_zone(context, call);
-  call.text_is_largest = context.options.level < base::FeatureLevel::kSavedSearches;
-  if (call.name == "template") context.needs = std::max(context.needs, base::FeatureLevel::kKeys);
-  if (call.name == "haspattern")
-    context.needs = std::max(context.needs, base::FeatureLevel::kSavedSearches);
   call.call_text = call_text(cursor.text().substr(start, cursor.position() - start));
   return finish_call(context, std::move(call), start);
 }
@@ -199,10 +192,6 @@ bool check_regex(Context& context, std::string_view regex, Span span) {
   if (!problem && context.options.regex_problem) problem = context.options.regex_problem(regex);
   if (!problem) return true;
   return context.fail(span, *std::move(problem));
-}
-
-bool has_ascii_words(const Context& context) {
-  return context.options.level < base::FeatureLevel::kReadableLogs;
 }
 
 }  // namespace lynxdb::spl2

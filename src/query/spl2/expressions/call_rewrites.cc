@@ -21,32 +21,6 @@ const std::string* literal_string(const ExprPtr& expr) {
   return std::get_if<std::string>(&expr->literal);
 }
 
-// Whether nodes below feature level 8 lack the function, or this use of it.
-bool is_call_of_level_8(const Expr& call) {
-  const std::size_t count = call.args.size();
-  if (call.name == "tostring") return count > 1;
-  if (call.name == "avg" || call.name == "sum") return count > 1;
-  if (call.name == "json_extract") return count != 2;
-  if (call.name == "cidrmatch") {
-    const std::string* networks = literal_string(call.args[0]);
-    return networks == nullptr || networks->find(',') != std::string::npos;
-  }
-  if (call.name == "strftime" || call.name == "strptime") {
-    const std::string* format = literal_string(call.args[1]);
-    return format == nullptr || event::has_extended_codes(*format);
-  }
-  return is_function_of_level_8(call.name);
-}
-
-void note_call_level(Context& context, Expr& call) {
-  if (call.kind != ExprKind::kCall) return;
-  choose_variant(context, call);
-  if (is_call_of_level_8(call))
-    context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
-  if (is_function_of_level_10(call.name))
-    context.needs = std::max(context.needs, base::FeatureLevel::kLevel10);
-}
-
 void collect_field_names(const Expr& expr, std::set<std::string>& names) {
   if (expr.kind == ExprKind::kField) names.insert(expr.name);
   for (const ExprPtr& arg : expr.args) collect_field_names(*arg, names);
@@ -170,14 +144,13 @@ class CallRewriter {
   }
 
   // Splunk snaps in the user's zone. Writing it into the time expression carries it to cache keys
-  // and to older nodes, which already read that form.
+  // and to other nodes.
   std::optional<ExprPtr> relative_time_in_zone() const {
     const std::string* text = literal_string(args_[1]);
     if (context_.options.zone.empty()) return std::nullopt;
     if (text != nullptr && (text->find('@') == std::string::npos || names_zone(*text) ||
                             !event::try_time_expression(*text, 0)))
       return std::nullopt;
-    context_.needs = std::max(context_.needs, base::FeatureLevel::kKeys);
     const std::string suffix = " in " + context_.options.zone;
     if (text != nullptr) return out_.call(call_.name, {args_[0], out_.value(*text + suffix)});
     // A computed expression that names a zone keeps it.
@@ -209,7 +182,7 @@ class CallRewriter {
 
 ExprPtr CallBuilder::checked(Expr expr) const {
   if (std::ranges::count(expr.args, nullptr) > 0) return nullptr;
-  note_call_level(context_, expr);
+  if (expr.kind == ExprKind::kCall) choose_variant(context_, expr);
   return finish(context_, std::move(expr), start_);
 }
 
@@ -218,10 +191,7 @@ ExprPtr CallBuilder::node(ExprKind kind, std::vector<ExprPtr> args, Op op) const
 }
 
 ExprPtr CallBuilder::call(std::string name, std::vector<ExprPtr> args) const {
-  return checked({.kind = ExprKind::kCall,
-                  .ascii_words = has_ascii_words(context_),
-                  .name = std::move(name),
-                  .args = std::move(args)});
+  return checked({.kind = ExprKind::kCall, .name = std::move(name), .args = std::move(args)});
 }
 
 ExprPtr CallBuilder::field(std::string name) const {
@@ -235,7 +205,7 @@ ExprPtr CallBuilder::value(Literal literal) const {
 ExprPtr finish_call(Context& context, Expr call, std::size_t start) {
   const std::optional<ExprPtr> rewritten = CallRewriter(context, call, start).rewrite();
   if (!rewritten) {
-    note_call_level(context, call);
+    choose_variant(context, call);
     return finish(context, std::move(call), start);
   }
   if (*rewritten == nullptr) return nullptr;

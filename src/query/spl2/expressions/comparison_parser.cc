@@ -162,8 +162,7 @@ ExprPtr parse_symbol(Context& context, ExprPtr left, std::size_t start) {
   const char c = cursor.at(position);
   if ((c == '=' || c == '!') && cursor.at(position + 1) == '~') {
     cursor.seek(position + 2);
-    Expr node{
-        .kind = ExprKind::kRegex, .negated = c == '!', .ascii_words = has_ascii_words(context)};
+    Expr node{.kind = ExprKind::kRegex, .negated = c == '!'};
     return parse_two_sided(context, std::move(node), std::move(left), start);
   }
   const Cursor::Operator found = cursor.comparison_at(position);

@@ -34,7 +34,7 @@ bool fold_negation(Expr& node) {
 
 ExprPtr finish(Context& context, Expr node, std::size_t start) {
   node.span = context.cursor.span_from(start);
-  node.has_level_8_rules = !context.has_level_9();
+  node.rules = context.rules();
   fold_negation(node);
   for (const ExprPtr& arg : node.args) node.height = std::max(node.height, arg->height + 1);
   if (node.height > kTreeHeightMax)

@@ -29,9 +29,6 @@ std::optional<std::string> parse_string(Context& context);
 // Reports look-around and back-references in a literal regex.
 bool check_regex(Context& context, std::string_view regex, Span span);
 
-// Whether \w of regular expressions is [0-9A-Za-z_] (Expr::ascii_words).
-bool has_ascii_words(const Context& context);
-
 inline constexpr std::size_t kTreeHeightMax = 1000;
 
 }  // namespace lynxdb::spl2

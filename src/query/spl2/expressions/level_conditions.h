@@ -1,5 +1,5 @@
 // Conditions on levels, spelled out as lists: `_level>=warn` is `_level IN (warn, error, fatal)`.
-// Scans, the live tail and nodes of older versions then need to know nothing of the scale.
+// Scans and the live tail then need to know nothing of the scale.
 #pragma once
 
 #include "query/spl2/ast.h"

@@ -7,7 +7,7 @@
 namespace lynxdb::spl2 {
 namespace {
 
-TEST(LevelConditions, AreSpelledOutOnceAtEveryFeatureLevel) {
+TEST(LevelConditions, AreSpelledOutOnce) {
   const std::pair<const char*, const char*> cases[] = {
       {"_level>=warn", "search _level IN (warn, error, fatal)"},
       {"_level>fatal", "search NOT *"},
@@ -17,25 +17,20 @@ TEST(LevelConditions, AreSpelledOutOnceAtEveryFeatureLevel) {
       {"where _level NOT BETWEEN info AND warn", R"(where _level NOT IN ("info", "warn"))"},
   };
   for (const auto& [query, list] : cases) {
-    EXPECT_EQ(to_text(std::get<Query>(parse(query, {.level = base::FeatureLevel::kKeys}))), list);
+    EXPECT_EQ(canonical(query), list);
     EXPECT_EQ(canonical(list), list);
   }
 }
 
-TEST(LevelConditions, WhatAnOlderNodeAsksIsReadAsItMeantIt) {
+TEST(LevelConditions, WhatANodeAsksIsTakenAsItStands) {
   for (const char* text : {"search _level>=warn | search earliest=-1h", "search _time>12:30",
                            R"(where _level = "WARN")"})
     EXPECT_EQ(to_text(std::get<Query>(parse(text, {.is_from_node = true}))), text);
 }
 
-TEST(LevelConditions, MaxChangesWithTheFeatureLevel) {
-  for (const auto level : {base::FeatureLevel::kKeys, base::FeatureLevel::kSavedSearches}) {
-    const Query query = std::get<Query>(
-        parse("stats max(_level), sum(max(a, b))", {.level = level, .is_from_node = true}));
-    const auto& aggregates = std::get<StatsCommand>(query.main->commands[0].node).aggregates;
-    EXPECT_EQ(aggregates[0].of_levels, level != base::FeatureLevel::kKeys);
-    EXPECT_EQ(aggregates[1].argument->text_is_largest, level == base::FeatureLevel::kKeys);
-  }
+TEST(LevelConditions, MaxFollowsTheScaleOnOtherNodesToo) {
+  const Query query = std::get<Query>(parse("stats max(_level)", {.is_from_node = true}));
+  EXPECT_TRUE(std::get<StatsCommand>(query.main->commands[0].node).aggregates[0].of_levels);
 }
 
 }  // namespace

@@ -61,7 +61,7 @@ class SearchCondition {
   ExprPtr words(const SearchExpr& search) const {
     constexpr std::string_view kBreaker = R"([\x00-\x20,;\[\]{}()<>|!?"'])";
     if (is_all(search.values.front())) return out_.value(true);
-    std::string regex = regex_of_wildcards(search.values.front(), search.finds_escaped);
+    std::string regex = regex_of_wildcards(search.values.front(), true);
     if (search.is_word) {
       const auto is_letter = [](char c) { return base::is_alpha(c) || is_digit(c); };
       const std::string& text = search.values.front().text;
@@ -71,8 +71,6 @@ class SearchCondition {
       regex = fmt::format("(^|{0}){1}({0}|$)", kBreaker, regex);
     }
     regex.insert(0, search.kind == SearchKind::kCase ? "(?s)" : "(?is)");
-    if (context_.options.level < base::FeatureLevel::kShipperEvents)
-      return matches(event::kRaw, regex);
     return out_.node(ExprKind::kOr,
                      {matches(event::kRaw, regex), matches(event::kAttachedValues, regex)});
   }

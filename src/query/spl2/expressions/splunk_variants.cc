@@ -41,23 +41,13 @@ std::string_view without_variant_prefix(std::string_view name) {
   return has_variant ? rest : name;
 }
 
-bool allows_splunk_variant(Context& context, Span span) {
-  if (context.has_level_9()) return true;
-  return context.fail(span, "the splunk_ functions need feature level 9",
-                      "leave out the prefix, or finish the upgrade");
+void choose_variant(const Context& context, Expr& call) {
+  if (context.splunk() && differs_in_splunk(context, call)) call.as_splunk = true;
 }
 
-void choose_variant(Context& context, Expr& call) {
-  if (context.splunk() && context.has_level_9() && differs_in_splunk(context, call))
-    call.as_splunk = true;
-  if (call.as_splunk) context.needs = std::max(context.needs, base::FeatureLevel::kLevel9);
-}
-
-void choose_variant(Context& context, Aggregate& aggregate) {
-  if (context.splunk() && context.has_level_9() &&
-      std::ranges::count(kVariantAggregates, aggregate.function) > 0)
+void choose_variant(const Context& context, Aggregate& aggregate) {
+  if (context.splunk() && std::ranges::count(kVariantAggregates, aggregate.function) > 0)
     aggregate.as_splunk = true;
-  if (aggregate.as_splunk) context.needs = std::max(context.needs, base::FeatureLevel::kLevel9);
 }
 
 std::string missing_date_format(std::string_view format) {

@@ -1,6 +1,5 @@
 // Functions and aggregates that give another result in Splunk. In the dialect, calls of them are
 // marked `as_splunk`, and such calls print as `splunk_NAME(...)`, which any dialect reads back.
-// They need feature level 9; below it the dialect has the ordinary ones.
 #pragma once
 
 #include <string>
@@ -16,12 +15,9 @@ inline constexpr std::string_view kSplunkVariantPrefix = "splunk_";
 // NAME of `splunk_NAME` if it has such a variant. Other names are returned as they are.
 std::string_view without_variant_prefix(std::string_view name);
 
-// For a name that was written with the prefix. False, with an error recorded, below level 9.
-bool allows_splunk_variant(Context& context, Span span);
-
-// These choose the variant in Splunk's dialect, and raise context.needs if it is used.
-void choose_variant(Context& context, Expr& call);
-void choose_variant(Context& context, Aggregate& aggregate);
+// These choose the variant in Splunk's dialect.
+void choose_variant(const Context& context, Expr& call);
+void choose_variant(const Context& context, Aggregate& aggregate);
 
 // Splunk's strptime() takes a missing year, or a missing date, from the current time. Gives the
 // format of that part with a space after it, or "" if `format` lacks neither.

@@ -85,8 +85,6 @@ TEST(HabitHints, FieldsHaveNoDotInFront) {
 // Nodes of the last release must be able to read what they are sent.
 TEST(HabitHints, SplunkCommandsStandForOlderOnes) {
   EXPECT_EQ(canonical("| chart estdc(u) AS n over a"), canonical("stats estdc(u) AS n by a"));
-  EXPECT_EQ(query_of("eval a = tostring(b, \"hex\")").needs, base::FeatureLevel::kShipperEvents);
-  EXPECT_EQ(query_of("eval a = tostring(b)").needs, base::FeatureLevel::kFirst);
 }
 
 TEST(HabitHints, ATimeOfDayBelongsToItsDate) {

@@ -99,7 +99,6 @@ class SplunkRows {
         const std::string& name = helpers.emplace_back(fmt::format("_order{}", helpers.size()));
         eval.assignments.push_back({name, out_.call("sortkey", {out_.field(key.field)}), key.span});
         keys.push_back({name, key.descending, key.span});
-        context_.needs = std::max(context_.needs, base::FeatureLevel::kShipperEvents);
       }
       keys.push_back(std::move(key));
     }

@@ -64,9 +64,6 @@ class SearchParser {
     return spl2::condition_follows(cursor_, position);
   }
   SearchPtr finish(SearchExpr node, std::size_t start);
-  SearchExpr text_term(SearchKind kind) const {
-    return {.kind = kind, .finds_escaped = finds_escaped_text(context_)};
-  }
 
   Context& context_;
   Cursor& cursor_;
@@ -241,11 +238,10 @@ SearchPtr SearchParser::parse_phrase() {
 // Splunk finds only whole words, unless there is a star at that end.
 SearchPtr SearchParser::finish_text(SearchPattern pattern, std::size_t start) {
   if (is_all(pattern)) return finish({.kind = SearchKind::kAll}, start);
-  SearchExpr node = text_term(SearchKind::kText);
+  SearchExpr node{.kind = SearchKind::kText};
   if (context_.splunk() && !(pattern.pieces.front().empty() && pattern.pieces.back().empty())) {
     node.kind = SearchKind::kTerm;
     node.is_word = pattern.quoted = true;
-    context_.needs = std::max(context_.needs, base::FeatureLevel::kShipperEvents);
   }
   node.values.push_back(std::move(pattern));
   return finish(std::move(node), start);
@@ -330,7 +326,7 @@ SearchPattern SearchParser::read_bare(std::size_t start, std::size_t run_end) {
 SearchPtr SearchParser::parse_breaker_call(SearchKind kind, std::size_t name_length) {
   const std::size_t start = cursor_.position();
   cursor_.seek(start + name_length + 1);
-  SearchExpr node = text_term(kind);
+  SearchExpr node{.kind = kind};
   std::optional<SearchPattern> value = parse_value(false, !context_.splunk());
   if (!value) return nullptr;
   // TERM("x*", word) is how the words of Splunk's dialect are written without it.
@@ -348,7 +344,6 @@ SearchPtr SearchParser::parse_breaker_call(SearchKind kind, std::size_t name_len
     const std::string regex = fmt::format("(?s){}", regex_of_pattern(*value));
     return regex_term(context_, "_raw", regex, cursor_.span_from(start));
   }
-  if (node.is_word) context_.needs = std::max(context_.needs, base::FeatureLevel::kShipperEvents);
   node.values.push_back(*std::move(value));
   if (!cursor_.accept(')')) return context_.fail_here("expected ')'");
   return finish(std::move(node), start);
@@ -417,13 +412,9 @@ SearchPtr SearchParser::parse_symbol(std::string field, std::size_t start, Curso
   if (field == "_time" && op.op != Op::kEq && op.op != Op::kNe)
     value = plain_time(with_time_of_day(*std::move(value)), start);
   SearchExpr node{.kind = SearchKind::kCompare, .op = op.op, .field = std::move(field)};
-  if (node.field == "_time" && names_zone(value->text))
-    context_.needs = std::max(context_.needs, base::FeatureLevel::kKeys);
   if (node.field == "sourcetype" && op.op == Op::kEq)
     context_.hint(cursor_.span_from(start), "sourcetype= filters the label _sourcetype of events");
   node.values.push_back(*std::move(value));
-  node.orders_numbers =
-      op.op != Op::kEq && op.op != Op::kNe && context_.options.level >= base::FeatureLevel::kLevels;
   return finish_condition(std::move(node), start);
 }
 
@@ -577,10 +568,6 @@ bool condition_follows(const Cursor& cursor, std::size_t position) {
   if (equal_ignoring_case(word, "in")) return cursor.at(value) == '(';
   const bool quoted = cursor.at(value) == '"' || cursor.at(value) == '\'';
   return word == "LIKE" || (quoted && equal_ignoring_case(word, "like"));
-}
-
-bool finds_escaped_text(const Context& context) {
-  return context.options.level >= base::FeatureLevel::kReadableLogs;
 }
 
 SearchPtr parse_search(Context& context, bool leading) {

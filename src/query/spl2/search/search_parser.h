@@ -25,9 +25,6 @@ std::variant<SearchPtr, ParseError> parse_search_text(std::string_view text,
 // Does a condition on a field go on at `position`, behind its name: an operator, IN (, LIKE "?
 bool condition_follows(const Cursor& cursor, std::size_t position);
 
-// Whether text terms are looked for as JSON writes them, too (SearchExpr::finds_escaped).
-bool finds_escaped_text(const Context& context);
-
 // End of the bare word or value at `position`.
 std::size_t search_run_end(const Context& context, std::size_t position, bool in_list);
 

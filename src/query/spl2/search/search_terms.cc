@@ -26,9 +26,8 @@ ExprPtr term_operand(Expr node, Span span) {
 
 SearchPtr condition_term(Context& context, const std::string& field, const std::string& text,
                          Expr condition) {
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
   condition.height = 2;
-  condition.has_level_8_rules = !context.has_level_9();
+  condition.rules = context.rules();
   const Span span = condition.span;
   SearchPattern value{{text}, text, true};
   return shared_term({.kind = SearchKind::kCondition,
@@ -82,7 +81,6 @@ SearchPtr regex_term(Context& context, const std::string& field, const std::stri
   if (!check_regex(context, regex, span)) return nullptr;
   return condition_term(context, field, regex,
                         {.kind = ExprKind::kRegex,
-                         .ascii_words = has_ascii_words(context),
                          .args = {term_operand({.kind = ExprKind::kField, .name = field}, span),
                                   term_operand({.literal = regex}, span)},
                          .span = span});

@@ -59,11 +59,11 @@ struct Context {
   std::vector<std::string> cte_names;
   std::size_t nesting = 0;
   std::size_t subsearches = 0;
-  std::size_t rereads = 0;                                // compare and context.
-  std::size_t brackets = 0;                               // Open `[`.
-  std::string command;                                    // The word that is parsed.
-  std::vector<std::string> seen_options;                  // Of the command that is parsed.
-  base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Query::needs
+  std::size_t rereads = 0;                              // compare and context.
+  std::size_t brackets = 0;                             // Open `[`.
+  std::string command;                                  // The word that is parsed.
+  std::vector<std::string> seen_options;                // Of the command that is parsed.
+  base::FeatureLevel needs = base::kFloorFeatureLevel;  // Query::needs
   bool in_cte = false;            // `;` and a new statement's line end the pipeline.
   bool starts_pipeline = false;   // Nothing comes before the command that is parsed.
   bool reads_aggregates = false;  // The expression is that of `stats eval(...)`.
@@ -82,7 +82,7 @@ struct Context {
   Failure fail_here(std::string message, std::string suggestion = {});
   void hint(Span span, std::string message);
   bool splunk() const { return dialect == Dialect::kSplunk; }
-  bool has_level_9() const { return options.level >= base::FeatureLevel::kLevel9; }
+  StoredRules rules() const { return StoredRules(options.level); }
   bool full() const { return errors.size() >= kErrorsMax; }
 
   // False, with an error recorded, when a command has more than that many names of a kind.

@@ -53,7 +53,6 @@ std::optional<FieldName> read_quoted_glob(Context& context) {
   }
   if (!has_quotes || !field.glob) return std::nullopt;
   context.cursor = ahead;
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
   field.span = ahead.span_from(start);
   return field;
 }

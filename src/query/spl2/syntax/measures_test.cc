@@ -66,16 +66,5 @@ TEST(Measures, AFieldHoldsWhatMostOfItsTextsAre) {
   EXPECT_EQ(vote({}), Measure::kNone);
 }
 
-TEST(Measures, AreNotLeftToOlderNodes) {
-  using enum base::FeatureLevel;
-  EXPECT_EQ(query_of("eval a = toseconds(b)").needs, kLevel10);
-  EXPECT_EQ(query_of("stats sum(tobytes(b))").needs, kLevel10);
-  const auto converted = [](base::FeatureLevel level) {
-    return to_text(std::get<Query>(parse("| convert dur2sec(a)", {.level = level})));
-  };
-  EXPECT_THAT(converted(kLevel10), ::testing::HasSubstr("toseconds"));
-  EXPECT_THAT(converted(kLevel9), ::testing::Not(::testing::HasSubstr("toseconds")));
-}
-
 }  // namespace
 }  // namespace lynxdb::spl2

@@ -144,7 +144,6 @@ bool read_zone(Context& context, std::string& zone) {
 
 void complete_zone(Context& context, std::string& zone) {
   if (zone.empty()) zone = context.options.zone;
-  if (!zone.empty()) context.needs = std::max(context.needs, base::FeatureLevel::kReadableLogs);
 }
 
 std::optional<TimeSpan> read_time_span(Context& context) {

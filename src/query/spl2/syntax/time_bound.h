@@ -12,7 +12,6 @@ namespace lynxdb::spl2 {
 // UTC. Nullopt for what is no time.
 std::optional<std::string> time_bound(std::string_view written, const std::string& zone);
 
-// Nodes below feature level 4 cannot read such a time.
 inline bool names_zone(std::string_view time) {
   return time.find(" in ") != std::string_view::npos;
 }
