@@ -28,7 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   (void)follow::classify_name(name, name.substr(0, name.size() / 2));
   LYNXDB_CHECK(follow::rotation_scheme("/l/" + std::string(name), "/l/a.log").starts_with("/l/"));
 
-  const follow::Layout layout = follow::layout_of(bytes, "log", lynxdb::input::Kinds::kAll);
+  const follow::Layout layout = follow::layout_of(bytes, "log", {});
   for (std::string_view rest = bytes; !rest.empty();) {
     const follow::Cut cut =
         follow::cut_events({.bytes = rest,

@@ -66,6 +66,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_lines(text, {.text = text, .is_all = true, .is_named_table = true});
   check_lines(text, {.text = text, .is_all = true, .is_frozen = true});
   check_lines(text, {.text = text.substr(0, size / 2)});
+  for (const char* name : {"GB18030", "UTF-16"}) {
+    check_lines(text,
+                {.text = text, .is_all = true, .encoding = input::Encoding::named(name).value()});
+    (void)input::decode_labelled(text, name);
+  }
   (void)convert(input::table_shape(text, std::nullopt), text, 1000);
   // They take much memory to begin with.
   if (text.starts_with("BZh"))

@@ -29,6 +29,7 @@ void declare_input_flags(FlagSet& flags, Arguments& arguments) {
               "input format (json, syslog, clf, raw) or a label for the events");
   flags.toggle("--lines", arguments.lines,
                "treat each line as one event; do not join stack traces");
+  declare_encoding_flag(flags, arguments);
   declare_time_field_flag(flags, arguments);
   flags.value("--lookup-dir", "DIR", arguments.lookup_directory,
               "directory of the CSV files for lookups (default: the current one)");
@@ -37,6 +38,11 @@ void declare_input_flags(FlagSet& flags, Arguments& arguments) {
               "start of the time range (15m, -1d or a date)");
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "only events before this time");
+}
+
+void declare_encoding_flag(FlagSet& flags, Arguments& arguments) {
+  flags.value("--encoding", "NAME", arguments.encoding,
+              "encoding of the logs, such as GBK or Shift_JIS (default UTF-8)");
 }
 
 void declare_time_field_flag(FlagSet& flags, Arguments& arguments) {

@@ -34,6 +34,7 @@ class Arguments {
   std::optional<std::string> index;
   std::optional<std::string> source;
   std::optional<std::string> sourcetype;
+  std::optional<std::string> encoding;
   bool lines = false;
   std::vector<std::string> time_fields;
   std::optional<std::string> lookup_directory;
@@ -85,8 +86,9 @@ class Arguments {
 };
 
 void declare_global_flags(FlagSet& flags, Arguments& arguments);
-// --file, --sourcetype, --time-field, --since, --from, --to.
+// --file, --sourcetype, --encoding, --time-field, --since, --from, --to.
 void declare_input_flags(FlagSet& flags, Arguments& arguments);
+void declare_encoding_flag(FlagSet& flags, Arguments& arguments);
 void declare_time_field_flag(FlagSet& flags, Arguments& arguments);
 // Of commands that run several queries over the same events: --source, --timeout, --max-memory,
 // --tz beside those.

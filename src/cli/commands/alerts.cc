@@ -30,7 +30,7 @@ constexpr auto kAlertActions = std::to_array<AlertAction>({
     {"unsilence", "ID", 1, 1, "", remove_silence},
     {"receivers", "", 0, 0, "", list_receivers},
     {"test", "RULES [LOG_FILE...]", 1, kAnyOperands,
-     "--since --from --to --expect --sourcetype --tz --dialect ", test_alert_rules},
+     "--since --from --to --expect --sourcetype --encoding --tz --dialect ", test_alert_rules},
     {"test-receiver", "NAME", 1, 1, "", test_receiver},
 });
 
@@ -47,6 +47,7 @@ void declare_alerts_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--dry-run", arguments.dry_run, "silence: only show how many alerts it would mute");
   flags.value("--expect", "FILE", own.expect, "test: fail unless the result equals this file");
   flags.value("--sourcetype", "FORMAT", arguments.sourcetype, "test: format of the log files");
+  flags.value("--encoding", "NAME", arguments.encoding, "test: encoding of the log files");
   flags.value("--dialect", "NAME", arguments.dialect, "test: language of rules that name none");
   declare_zone_flag(flags, arguments);
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");

@@ -19,6 +19,7 @@ namespace {
 void declare_formats_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--sourcetype", "NAME", arguments.sourcetype,
               "input format (json, syslog, clf, raw) or a label for the events");
+  declare_encoding_flag(flags, arguments);
 }
 
 std::string_view packing_of(query::Compression compression) {
@@ -68,13 +69,15 @@ std::string sourcetypes_in(const event::EventBatch& batch) {
   return text;
 }
 
-Result<std::string> description(query::Member& file, event::ParserOptions parser) {
+Result<std::string> description(query::Member& file, event::ParserOptions parser,
+                                const input::Encoding& encoding) {
   constexpr std::size_t kExampleBytesMax = 300;
   std::string text = file.name + "\n  form         " + std::string(packing_of(file.compression));
   std::string trouble;
   query::ShapeOptions options{.kinds = query::kinds_of(parser.format),
                               .name = file.name,
-                              .tell = [&trouble](std::string what) { trouble = std::move(what); }};
+                              .tell = [&trouble](std::string what) { trouble = std::move(what); },
+                              .encoding = encoding};
   std::unique_ptr<query::ByteStream> input = file.take_bytes();
   query::Beginning beginning = TRY(query::read_beginning(*input, options));
   text += input::description(beginning.shape) + "\n";
@@ -82,8 +85,10 @@ Result<std::string> description(query::Member& file, event::ParserOptions parser
   const auto lines = std::make_shared<std::string>(TRY(first_lines(*input)));
   const std::size_t size = lines->size();
   lines->append(event::EventParser::kPaddingBytes, '\0');
-  const query::TextChunk chunk =
-      query::in_utf8({.owner = lines, .lines = std::string_view(*lines).substr(0, size)});
+  bool met_invalid = false;
+  const query::TextChunk chunk = query::in_utf8(
+      {.owner = lines, .lines = std::string_view(*lines).substr(0, size)}, &met_invalid);
+  if (met_invalid && trouble.empty()) trouble = input::invalid_bytes_hint({});
   const event::InputTraits traits =
       event::TimeProbe(parser).traits_of(chunk.lines, file.written_ns, file.name);
   const event::ParsedChunk parsed =
@@ -114,7 +119,7 @@ int run_formats_command(const Session& given) {
     Result<std::optional<query::Member>> member = members->next();
     if (member.has_value() && !*member) break;
     const Result<std::string> text =
-        member.has_value() ? description(**member, input->parser) : member.error();
+        member.has_value() ? description(**member, input->parser, input->encoding) : member.error();
     if (!text.has_value())
       code = report_failure(session.console, text.error());
     else if (!print_data(session.console, *text))

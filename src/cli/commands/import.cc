@@ -99,6 +99,7 @@ Result<std::string_view> wanted_format(const Session& session) {
 Result<> check_flags(const Session& session) {
   TRY(wanted_format(session));
   TRY(delimiter(session));
+  TRY(input_encoding(session.arguments));
   const auto& own = session.arguments.own<ImportFlags>();
   if (own.transform) {
     const ImportTransform transform = TRY(read_transform(*own.transform, 0, false));
@@ -132,7 +133,8 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
       .name = path,
       // Who imports a file has records, unless it is called a log.
       .expects_table = !has_extension(path, {".log"}),
-      .tell = [&console = session.console](const std::string& what) { console.hint(what); }};
+      .tell = [&console = session.console](const std::string& what) { console.hint(what); },
+      .encoding = TRY(input_encoding(session.arguments))};
   query::Beginning beginning = TRY(query::read_beginning(*input, options));
   const auto& own = session.arguments.own<ImportFlags>();
   if (own.exact || is_exact_export(beginning.text)) {
@@ -151,8 +153,8 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
   }
   if (format == "auto") format = format_of(session, path, beginning.text);
   if (format == "csv") {
-    beginning.shape = input::table_shape(beginning.text, TRY(delimiter(session)));
-    options.tell = {};
+    beginning.shape = input::table_shape(beginning.text, TRY(delimiter(session)), options.encoding);
+    options.is_strict = true;
   } else if (format == "esbulk") {
     beginning.shape.kind = input::Kind::kLines;
   }

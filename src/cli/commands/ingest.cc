@@ -2,8 +2,10 @@
 #include <algorithm>
 
 #include "cli/command.h"
+#include "cli/exit_code.h"
 #include "cli/follow/follow_files.h"
 #include "cli/ingest/send_files.h"
+#include "cli/query/pipe_input.h"
 #include "cli/resume/resume_job.h"
 #include "platform/s3/bucket_reader.h"
 
@@ -31,6 +33,10 @@ void declare_ingest_flags(FlagSet& flags, Arguments& arguments) {
 int run_ingest_command(const Session& session) {
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<IngestFlags>();
+  if (const auto encoding = input_encoding(arguments); !encoding) {
+    session.console.error(encoding.error());
+    return kExitUsage;
+  }
   if (own.follow && arguments.positionals.empty())
     return wrong_arguments(session, kIngestCommand, "--follow needs files, globs or a bucket");
   const std::vector<std::string>& places = arguments.positionals;

@@ -37,6 +37,7 @@ int run_last_command(const Session& given) {
     arguments.profile = last->profile;
     arguments.source = last->source;
     arguments.sourcetype = last->sourcetype;
+    arguments.encoding = last->encoding;
     arguments.time_fields = last->time_fields;
     arguments.lines = last->lines;
   }

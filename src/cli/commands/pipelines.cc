@@ -203,6 +203,7 @@ void declare_pipelines_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--source", "NAME", arguments.source,
               "test: their source (default: the file's path)");
   flags.value("--sourcetype", "NAME", arguments.sourcetype, "test: their source type");
+  flags.value("--encoding", "NAME", arguments.encoding, "test: encoding of the log files");
   flags.value("--host", "NAME", own.host, "test: their host");
   flags.value("--limit", "N", own.shown_rows,
               "test: events to show; 0 for all (default 10, or all as JSON)");

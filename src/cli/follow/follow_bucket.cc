@@ -12,6 +12,7 @@
 #include "cli/follow/follow_run.h"
 #include "cli/import/import_target.h"
 #include "cli/ingest/send_files.h"
+#include "cli/query/pipe_input.h"
 #include "cli/remote/server_target.h"
 #include "cli/resume/resume_job.h"
 #include "ingest/follow/object_ledger.h"
@@ -213,7 +214,8 @@ struct BucketFollower {
     const auto format = event::format_named(arguments.sourcetype.value_or("auto"));
     const query::ShapeOptions shape{.kinds = query::kinds_of(format.value_or(event::Format::kAuto)),
                                     .name = member.name,
-                                    .tell = [this](const std::string& what) { run.warn(what); }};
+                                    .tell = [this](const std::string& what) { run.warn(what); },
+                                    .encoding = TRY(input_encoding(arguments))};
     const auto open_again = [&]() -> Result<std::unique_ptr<query::ByteStream>> {
       return query::open_lines_of(TRY(members.read_again()), shape);
     };

@@ -13,6 +13,7 @@
 #include "cli/follow/follow_bucket.h"
 #include "cli/follow/follow_run.h"
 #include "cli/ingest/send_files.h"
+#include "cli/query/pipe_input.h"
 #include "cli/remote/server_failure.h"
 #include "cli/resume/resume_job.h"
 #include "ingest/follow/follower.h"
@@ -75,16 +76,19 @@ std::chrono::milliseconds follow_step(follow::Follower& follower, FollowDelivery
 Result<follow::Follower::Options> follower_options(const Session& session, const FollowRun& run) {
   const Arguments& arguments = session.arguments;
   const auto format = event::format_named(arguments.sourcetype.value_or("auto"));
+  const input::Encoding encoding = TRY(input_encoding(arguments));
   return follow::Follower::Options{
       .state_path = {},
       .files = {.patterns = TRY(follow::PathPatterns::parse(
                     arguments.positionals, arguments.own<IngestFlags>().excluded_files)),
                 .open_files_max = open_logs_max(),
                 .warn = [&run](const std::string& text) { run.warn(text); },
-                .inform = [&run](const std::string& text) { run.inform(text); }},
+                .inform = [&run](const std::string& text) { run.inform(text); },
+                .has_named_encoding = !encoding.is_utf8()},
       .reading = {.lines_max = TRY(send_batch_lines(session)),
                   .joins_lines = !arguments.lines,
-                  .kinds = query::kinds_of(format.value_or(event::Format::kAuto))},
+                  .kinds = query::kinds_of(format.value_or(event::Format::kAuto)),
+                  .encoding = encoding},
       .labels_of = [&run](const std::string& source) { return run.labels_of(source); }};
 }
 

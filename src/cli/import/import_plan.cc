@@ -29,8 +29,8 @@ std::string history_mistake(const Arguments& given) {
   if (given.positionals.size() > 1 || given.time_fields.size() > 1 ||
       own.tenant.value_or("").find('|') != std::string::npos)
     return "import one URL, tenant and time field at a time";
-  if (own.transform || own.delimiter || own.exact || given.format)
-    return "--transform, --delimiter, --exact and --format apply only to files";
+  if (own.transform || own.delimiter || own.exact || given.format || given.encoding)
+    return "--transform, --delimiter, --encoding, --exact and --format apply only to files";
   if (!given.since && !given.from) return "give a time range, such as --since 30d or --from DATE";
   if (given.index && !base::is_index_name(*given.index))
     return "invalid index name '" + *given.index + "'";

@@ -16,6 +16,7 @@
 #include "cli/ingest/batch_pipeline.h"
 #include "cli/ingest/file_bundles.h"
 #include "cli/ingest/ingest_journal.h"
+#include "cli/query/pipe_input.h"
 #include "cli/query/query_watch.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
@@ -296,9 +297,11 @@ Result<std::unique_ptr<query::ByteStream>> Ingest::lines_of(
   return query::open_lines_of(std::move(bytes),
                               {.kinds = query::kinds_of(format.value_or(event::Format::kAuto)),
                                .name = input.name,
-                               .tell = [this, tells](const std::string& what) {
-                                 if (tells) console_.hint(what);
-                               }});
+                               .tell =
+                                   [this, tells](const std::string& what) {
+                                     if (tells) console_.hint(what);
+                                   },
+                               .encoding = TRY(input_encoding(session_.arguments))});
 }
 
 Result<ConvertedInput> Ingest::content_of(Input& input) {
@@ -438,6 +441,7 @@ std::string Ingest::run_key(const std::string& path) const {
   std::string key = arguments.server.value_or("") + '\n' + std::to_string(lines_max_);
   for (const auto* option : {&arguments.format, &own.delimiter, &own.transform})
     key += '\n' + option->value_or("");
+  if (arguments.encoding) key += "\nencoding:" + *arguments.encoding;
   if (const auto labels = labels_of(session_, path, false))
     for (const auto& [name, value] : *labels)
       key.append("\n").append(name).append(":").append(value);
@@ -543,6 +547,7 @@ void declare_send_flags(FlagSet& flags, Arguments& arguments) {
               "lines per request (default and maximum 5000)");
   flags.value("--timeout", "DURATION", arguments.timeout,
               "how long to retry a batch if the server is busy or unreachable (default 60s)");
+  declare_encoding_flag(flags, arguments);
   declare_time_field_flag(flags, arguments);
 }
 

@@ -47,6 +47,7 @@ std::string to_json(const std::string& text, const Arguments& arguments) {
   add_member(json, "index", arguments.index);
   add_member(json, "source", arguments.source);
   add_member(json, "sourcetype", arguments.sourcetype);
+  add_member(json, "encoding", arguments.encoding);
   if (!arguments.time_fields.empty())
     add_member(json, "time_fields", fmt::format("{}", fmt::join(arguments.time_fields, ",")));
   if (arguments.lines) json += ",\"lines\":true";
@@ -92,6 +93,7 @@ Result<LastQuery> remembered_query() {
   last.index = member(root, "index");
   last.source = member(root, "source");
   last.sourcetype = member(root, "sourcetype");
+  last.encoding = member(root, "encoding");
   if (const auto names = member(root, "time_fields")) last.time_fields = {*names};
   last.lines = root["lines"].is_true();
   last.files = root["files"].texts();

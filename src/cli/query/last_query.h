@@ -24,6 +24,7 @@ struct LastQuery {
   // How the files were read.
   std::optional<std::string> source{};
   std::optional<std::string> sourcetype{};
+  std::optional<std::string> encoding{};
   std::vector<std::string> time_fields{};
   bool lines = false;
 };

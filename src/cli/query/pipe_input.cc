@@ -154,6 +154,12 @@ Result<event::TimeZone> default_zone(const Session& session) {
   return zone;
 }
 
+Result<input::Encoding> input_encoding(const Arguments& arguments) {
+  Result<input::Encoding> encoding = input::Encoding::named(arguments.encoding.value_or("UTF-8"));
+  if (!encoding) return std::move(encoding).error().in("--encoding");
+  return encoding;
+}
+
 Mode choose_mode(const Session& session) {
   const Arguments& arguments = session.arguments;
   if (!arguments.files.empty()) return Mode::kFiles;
@@ -189,6 +195,7 @@ Result<PipeInput> resolve_input(const Session& session, std::int64_t now_ns) {
   if (std::count(input.paths.begin(), input.paths.end(), "-") > 1)
     return Error{ErrorCode::kInvalidArgument, "standard input can be read only once"};
   input.listing = std::make_shared<query::Listing>(TRY(query::list_places(input.paths)));
+  input.encoding = TRY(input_encoding(arguments));
   input.parser = TRY(parser_options(session, now_ns));
   return input;
 }
@@ -215,7 +222,8 @@ query::OpenSource open_pipe_input(PipeInput input) {
     return query::open_lines({.paths = input.paths,
                               .parser = input.parser,
                               .listing = input.listing,
-                              .files_read = input.files_read},
+                              .files_read = input.files_read,
+                              .encoding = input.encoding},
                              request, execution);
   };
 }

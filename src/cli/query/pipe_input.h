@@ -9,6 +9,7 @@
 
 #include "cli/session.h"
 #include "data/event/parse/event_parser.h"
+#include "data/input/encoding.h"
 #include "platform/base/result.h"
 #include "query/engine/engine.h"
 #include "query/files/listing.h"
@@ -25,12 +26,16 @@ Mode choose_mode(const Session& session);
 // Of times without a zone: --tz, else `ingest.default_timezone`, else UTC.
 Result<event::TimeZone> default_zone(const Session& session);
 
+// --encoding. Errors: kInvalidArgument.
+Result<input::Encoding> input_encoding(const Arguments& arguments);
+
 struct PipeInput {
   std::vector<std::string> paths;  // The places as given; "-" = standard input.
   std::shared_ptr<const query::Listing> listing;
   std::shared_ptr<std::atomic<std::size_t>> files_read =
       std::make_shared<std::atomic<std::size_t>>();
   event::ParserOptions parser;
+  input::Encoding encoding;
 
   bool reads_standard_input() const;
   // So little that to start threads takes longer than to read it.

@@ -43,6 +43,8 @@ Result<> refuse_input_flags(const Session& session) {
   if (arguments.sourcetype)
     return refused("--sourcetype",
                    "to filter, write it into the query: sourcetype=" + *arguments.sourcetype);
+  if (arguments.encoding)
+    return refused("--encoding", "name it when you send the logs, with lynxdb ingest");
   if (!arguments.time_fields.empty())
     return refused("--time-field",
                    "a server reads the time of events when it gets them: use "

@@ -97,8 +97,8 @@ bool looks_binary(std::string_view start) {
     odd += is_in(start[i], 2, 6) | is_in(start[i], 0x0e, 0x1a) |
            (is_in(start[i], 0, 0) & is_in(start[i - 1], 1, 0xff));
   const auto text_bytes = [&] { return start.size() - std::size_t(std::ranges::count(start, 0)); };
-  return odd > 2 && std::size_t{odd} * 25 > text_bytes() &&
-         guess_encoding(start) == Encoding::kUtf8 && !JournalExport::begins(start);
+  return odd > 2 && std::size_t{odd} * 25 > text_bytes() && guess_encoding(start).is_utf8() &&
+         !JournalExport::begins(start);
 }
 
 std::optional<BinaryFile> binary_file(std::string_view start) {

@@ -25,6 +25,8 @@ class Converter {
   virtual void end(std::string& out) = 0;
   // So far.
   virtual Trouble trouble() const { return {}; }
+  // Whether some bytes so far were not valid in the input's encoding.
+  virtual bool met_invalid_bytes() const { return false; }
 };
 
 // What a record or line may have before it is given on in parts.

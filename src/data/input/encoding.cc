@@ -4,20 +4,40 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
+#include <cstdint>
 
+#include "data/input/binary_files.h"
+#include "platform/base/ascii.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
-#include "platform/base/utf8_encoding.h"
 
 namespace lynxdb::input {
 namespace {
 
-constexpr std::uint32_t kReplacement = 0xfffd;
+using namespace std::string_view_literals;
 
-// Bytes 0x80 to 0x9f of Windows-1252; 0: there is no such character. Those above are as in Unicode.
-constexpr std::array<std::uint16_t, 32> kWindows1252 = {
-    0x20ac, 0,      0x201a, 0x0192, 0x201e, 0x2026, 0x2020, 0x2021, 0x02c6, 0x2030, 0x0160,
-    0x2039, 0x0152, 0,      0x017d, 0,      0,      0x2018, 0x2019, 0x201c, 0x201d, 0x2022,
-    0x2013, 0x2014, 0x02dc, 0x2122, 0x0161, 0x203a, 0x0153, 0,      0x017e, 0x0178};
+constexpr std::string_view kNewline16Le = "\n\0"sv;
+constexpr std::string_view kNewline16Be = "\0\n"sv;
+constexpr std::string_view kNewline32Le = "\n\0\0\0"sv;
+constexpr std::string_view kNewline32Be = "\0\0\0\n"sv;
+constexpr std::string_view kNewlineEbcdic = "\x25";
+
+bool is_open(iconv_t descriptor) { return reinterpret_cast<std::intptr_t>(descriptor) != -1; }
+
+// "utf16le" for "UTF-16LE".
+std::string bare_name(std::string_view name) {
+  std::string bare = base::lower_case(name);
+  std::erase_if(bare, [](char c) { return !base::is_alphanumeric(c); });
+  return bare;
+}
+
+// HTTP libraries send these by default, whatever the body is.
+bool is_default_label(std::string_view charset) {
+  constexpr std::array kLabels = {"iso88591"sv, "latin1"sv,      "usascii"sv,
+                                  "ascii"sv,    "windows1252"sv, "cp1252"sv};
+  return std::ranges::count(kLabels, bare_name(charset)) > 0;
+}
 
 // Bytes of the character beyond ASCII at `at`, 0 when it is none.
 std::size_t utf8_character(std::string_view text, std::size_t at) {
@@ -26,14 +46,10 @@ std::size_t utf8_character(std::string_view text, std::size_t at) {
   return 0;
 }
 
-bool is_windows_1252(std::string_view line) {
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(line[i]);
-    if (byte < 0x80) continue;
-    if (byte < 0xa0 && kWindows1252[byte - 0x80U] == 0) return false;
-    if (byte >= 0xc2 && utf8_character(line, i) > 0) return false;
-  }
-  return true;
+bool has_utf8_character(std::string_view line) {
+  for (std::size_t i = 0; i < line.size(); ++i)
+    if (static_cast<unsigned char>(line[i]) >= 0xc2 && utf8_character(line, i) > 0) return true;
+  return false;
 }
 
 bool is_ascii(std::string_view text) {
@@ -46,44 +62,124 @@ bool is_valid(std::string_view text) { return simdjson::validate_utf8(text.data(
 
 }  // namespace
 
-Encoding guess_encoding(std::string_view start) {
-  if (start.starts_with("\xff\xfe")) return Encoding::kUtf16Le;
-  if (start.starts_with("\xfe\xff")) return Encoding::kUtf16Be;
+Result<Encoding> Encoding::named(std::string_view name) {
+  const std::string bare = bare_name(name);
+  if (bare == "utf8") return Encoding();
+  // glibc's Shift_JIS has a yen sign for the backslash, which would break JSON and paths.
+  const bool is_shift_jis =
+      bare == "shiftjis" || bare == "sjis" || bare == "mskanji" || bare == "csshiftjis";
+  // iconv reads an empty name as the locale's encoding, and what follows a slash as options.
+  const bool is_name = !bare.empty() && std::ranges::all_of(name, [](char c) {
+    return base::is_alphanumeric(c) || "-_.:"sv.find(c) != std::string_view::npos;
+  });
+  for (const std::string_view newline :
+       {"\n"sv, kNewline16Le, kNewline16Be, kNewline32Le, kNewline32Be, kNewlineEbcdic}) {
+    if (!is_name) break;
+    Encoding encoding(is_shift_jis ? "CP932" : std::string(name), newline);
+    std::string decoded;
+    Decoder(encoding).decode(newline, decoded);
+    if (decoded == "\n") return encoding;
+  }
+  return Error{ErrorCode::kInvalidArgument,
+               "unknown encoding '" + std::string(name.substr(0, 64)) + "'",
+               "`iconv -l` lists those that this system has, such as GBK, KOI8-R and Shift_JIS"};
+}
+
+Encoding guess_encoding(std::string_view start, const Encoding& named) {
+  const auto utf16 = [](bool is_big_endian) {
+    return is_big_endian ? Encoding("UTF-16BE", kNewline16Be) : Encoding("UTF-16LE", kNewline16Le);
+  };
+  if (!named.is_utf8()) {
+    // A followed file is decoded from any position, where there is no byte order mark.
+    const std::string bare = bare_name(named.name());
+    if (bare == "utf32")
+      return start.starts_with("\0\0"sv) ? Encoding("UTF-32BE", kNewline32Be)
+                                         : Encoding("UTF-32LE", kNewline32Le);
+    if (bare != "utf16" && bare != "ucs2" && bare != "unicode") return named;
+    return utf16(guess_encoding(start).newline() == kNewline16Be);
+  }
+  if (start.starts_with("\xff\xfe")) return utf16(false);
+  if (start.starts_with("\xfe\xff")) return utf16(true);
   start = start.substr(0, std::min<std::size_t>(start.size(), 1024) & ~std::size_t{1});
   std::array<std::size_t, 2> zeros{};
   for (std::size_t i = 0; i < start.size(); ++i) zeros[i % 2] += start[i] == '\0' ? 1 : 0;
   // Even a line in Cyrillic has digits and spaces; no other text has its zeros at every second
   // place.
   const std::size_t enough = std::max<std::size_t>(start.size() / 10, 2);
-  if (zeros[1] >= enough && zeros[0] <= zeros[1] / 8) return Encoding::kUtf16Le;
-  if (zeros[0] >= enough && zeros[1] <= zeros[0] / 8) return Encoding::kUtf16Be;
-  return Encoding::kUtf8;
+  if (zeros[1] >= enough && zeros[0] <= zeros[1] / 8) return utf16(false);
+  if (zeros[0] >= enough && zeros[1] <= zeros[0] / 8) return utf16(true);
+  return {};
 }
 
-std::size_t Utf16Converter::take_records(std::string_view text, bool is_end, std::string& out) {
-  const auto unit_at = [&](std::size_t at) {
-    const auto first = static_cast<unsigned char>(text[at]);
-    const auto second = static_cast<unsigned char>(text[at + 1]);
-    return static_cast<std::uint32_t>(is_big_endian_ ? first << 8U | second : second << 8U | first);
+Decoder::Decoder(const Encoding& encoding)
+    : descriptor_(::iconv_open("UTF-8", std::string(encoding.name()).c_str())),
+      unit_bytes_(encoding.newline().size()) {}
+
+Decoder::~Decoder() {
+  if (is_open(descriptor_)) ::iconv_close(descriptor_);
+}
+
+std::size_t Decoder::take_records(std::string_view text, bool is_end, std::string& out) {
+  const std::size_t before = out.size();
+  char* in = const_cast<char*>(text.data());  // NOLINT: iconv only reads it.
+  std::size_t left = text.size();
+  // Gives errno, or 0. With `source` null it ends the text.
+  const auto convert = [&](char** source) {
+    std::array<char, 16U << 10U> buffer;
+    char* end = buffer.data();
+    std::size_t room = buffer.size();
+    if (!is_open(descriptor_)) return EILSEQ;
+    const int code = ::iconv(descriptor_, source, &left, &end, &room) == SIZE_MAX ? errno : 0;
+    out.append(buffer.data(), end);
+    return code;
   };
-  std::size_t at = 0;
-  while (text.size() - at >= 2) {
-    std::uint32_t code = unit_at(at);
-    const bool opens_pair = code >= 0xd800 && code < 0xdc00;
-    if (opens_pair && text.size() - at < 4 && !is_end) return at;
-    at += 2;
-    if (code == 0xfeff && !has_begun_) code = 0;
-    if (opens_pair && text.size() - at >= 2 && unit_at(at) >= 0xdc00 && unit_at(at) < 0xe000) {
-      code = 0x10000 + ((code - 0xd800) << 10U) + (unit_at(at) - 0xdc00);
-      at += 2;
-    } else if (code >= 0xd800 && code < 0xe000) {
-      code = kReplacement;
-    }
-    if (code != 0 || has_begun_) base::append_utf8(code, out);
+  while (left >= unit_bytes_) {
+    const int code = convert(&in);
+    if (code == 0 || code == E2BIG) continue;
+    if (code == EINVAL && !is_end) break;  // The next piece has the rest of this character.
+    out += "\uFFFD";
+    ++invalid_places_;
+    const std::size_t skipped = std::min(left, unit_bytes_);
+    in += skipped;
+    left -= skipped;
+  }
+  if (is_end) convert(nullptr);
+  if (!has_begun_ && std::string_view(out).substr(before).starts_with(base::kByteOrderMark)) {
+    out.erase(before, base::kByteOrderMark.size());
     has_begun_ = true;
   }
-  // Half a character at the end is what a writer that died left.
-  return is_end ? text.size() : at;
+  has_begun_ = has_begun_ || out.size() > before;
+  return is_end ? text.size() : text.size() - left;
+}
+
+std::string invalid_bytes_hint(const Encoding& encoding, std::string_view option) {
+  const std::string what =
+      encoding.is_utf8()
+          ? "some lines are not UTF-8, and were read as Windows-1252 where possible"
+          : "some bytes are not valid " + std::string(encoding.name()) + ", and became U+FFFD";
+  return what + "; name the right encoding with " + std::string(option);
+}
+
+LabelledText decode_labelled(std::string_view body, std::string_view charset) {
+  if (charset.empty() || bare_name(charset) == "utf8" || binary_file(body)) return {};
+  const bool is_utf16 = !guess_encoding(body).is_utf8();
+  if (is_default_label(charset)) return {.utf8 = is_utf16 ? std::nullopt : lines_in_utf8(body)};
+  const bool may_be_utf8 = !is_utf16 && is_valid(body);
+  const Result<Encoding> named = Encoding::named(charset);
+  if (!named)
+    return {.hint =
+                may_be_utf8 || is_utf16 ? "" : "the charset was ignored: " + named.error().message};
+  const bool extends_ascii = named->newline() == "\n";
+  if (extends_ascii ? is_utf16 : may_be_utf8 && body.find('\0') == std::string_view::npos)
+    return {};
+  const Encoding encoding = guess_encoding(body, *named);
+  Decoder decoder(encoding);
+  std::string text;
+  decoder.decode(body, text);
+  // Valid UTF-8 alone does not refute a label: many Chinese words in GBK are valid UTF-8 too.
+  if (!decoder.met_invalid_bytes()) return {.utf8 = std::move(text)};
+  if (may_be_utf8) return {};
+  return {.utf8 = std::move(text), .hint = invalid_bytes_hint(encoding, "charset=")};
 }
 
 void LineEndConverter::take(std::string_view piece, std::string& out) {
@@ -92,23 +188,28 @@ void LineEndConverter::take(std::string_view piece, std::string& out) {
   std::replace(out.begin() + static_cast<std::ptrdiff_t>(before), out.end(), '\r', '\n');
 }
 
-std::optional<std::string> lines_in_utf8(std::string_view lines) {
+std::optional<std::string> lines_in_utf8(std::string_view lines, bool* met_invalid) {
   if (is_valid(lines)) return std::nullopt;
+  if (met_invalid != nullptr) *met_invalid = true;
+  const Result<Encoding> windows_1252 = Encoding::named("CP1252");
+  if (!windows_1252) return std::nullopt;
+  Decoder decoder(*windows_1252);
   std::string out;
   bool is_changed = false;
   while (!lines.empty()) {
     const std::size_t line_end = std::min(lines.find('\n'), lines.size() - 1) + 1;
     const std::string_view line = lines.substr(0, line_end);
     lines.remove_prefix(line_end);
-    if (is_valid(line) || !is_windows_1252(line)) {
-      out += line;
-      continue;
+    if (!is_valid(line) && !has_utf8_character(line)) {
+      const std::size_t size = out.size();
+      const std::size_t invalid = decoder.invalid_places();
+      decoder.decode(line, out);
+      const bool is_defined = decoder.invalid_places() == invalid;
+      is_changed = is_changed || is_defined;
+      if (is_defined) continue;
+      out.resize(size);
     }
-    is_changed = true;
-    for (const char c : line) {
-      const auto byte = static_cast<unsigned char>(c);
-      base::append_utf8(byte >= 0x80 && byte < 0xa0 ? kWindows1252[byte - 0x80U] : byte, out);
-    }
+    out += line;
   }
   if (!is_changed) return std::nullopt;
   return out;
@@ -128,7 +229,7 @@ std::size_t Windows1252Converter::take_records(std::string_view text, bool is_en
   if (!has_begun_ && lines.starts_with(base::kByteOrderMark))
     lines.remove_prefix(base::kByteOrderMark.size());
   has_begun_ = has_begun_ || whole > 0;
-  const std::optional<std::string> converted = lines_in_utf8(lines);
+  const std::optional<std::string> converted = lines_in_utf8(lines, &met_invalid_);
   out += converted ? std::string_view(*converted) : lines;
   return whole;
 }

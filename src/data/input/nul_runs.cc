@@ -87,10 +87,10 @@ std::optional<std::string> without_nul_runs(std::string_view lines) {
   return out;
 }
 
-std::optional<std::string> repaired_lines(std::string_view lines) {
+std::optional<std::string> repaired_lines(std::string_view lines, bool* met_invalid) {
   if (base::has_avx2() ? scan_ascii_without_nul_avx2(lines) : scan_ascii_without_nul(lines))
     return std::nullopt;
-  std::optional<std::string> utf8 = lines_in_utf8(lines);
+  std::optional<std::string> utf8 = lines_in_utf8(lines, met_invalid);
   if (auto whole = without_nul_runs(utf8 ? std::string_view(*utf8) : lines)) return whole;
   return utf8;
 }

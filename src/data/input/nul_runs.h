@@ -30,7 +30,7 @@ class NulRunConverter final : public RecordConverter {
 std::optional<std::string> without_nul_runs(std::string_view lines);
 
 // That after lines_in_utf8() (encoding.h), in one pass if the lines are ASCII and have no NUL.
-std::optional<std::string> repaired_lines(std::string_view lines);
+std::optional<std::string> repaired_lines(std::string_view lines, bool* met_invalid = nullptr);
 
 // How many NULs a reader may drop from the end of an unfinished line, so that a run does not count
 // towards the limit of its length.

@@ -139,9 +139,9 @@ KindGuess look_at_start(std::string_view text) {
   return {.kind = is_flow_log ? Kind::kFlowLog : Kind::kLines};
 }
 
-std::string in_utf8(std::string_view text, Encoding encoding) {
+std::string in_utf8(std::string_view text, const Encoding& encoding) {
   std::string out;
-  Utf16Converter(encoding == Encoding::kUtf16Be).take(text, out);
+  Decoder(encoding).take(text, out);
   return out;
 }
 
@@ -163,6 +163,7 @@ class Chain final : public Converter {
     second_->end(out);
   }
   Trouble trouble() const override { return second_->trouble(); }
+  bool met_invalid_bytes() const override { return first_->met_invalid_bytes(); }
 
  private:
   std::unique_ptr<Converter> first_;
@@ -179,9 +180,9 @@ class Elements final : public Converter {
   event::ArrayLines lines_;
 };
 
-std::unique_ptr<Converter> decoder(Encoding encoding) {
-  if (encoding == Encoding::kUtf8) return std::make_unique<Windows1252Converter>();
-  return std::make_unique<Utf16Converter>(encoding == Encoding::kUtf16Be);
+std::unique_ptr<Converter> decoder(const Encoding& encoding) {
+  if (encoding.is_utf8()) return std::make_unique<Windows1252Converter>();
+  return std::make_unique<Decoder>(encoding);
 }
 
 std::string_view name_of(char delimiter) {
@@ -206,11 +207,14 @@ Result<Shape> look_at(const Beginning& beginning) {
   if (const std::optional<BinaryFile> binary = binary_file(text))
     return Error{ErrorCode::kInvalidArgument, "this is " + std::string(binary->what) + ", not text",
                  std::string(binary->advice)};
-  Shape shape{.encoding = guess_encoding(text),
+  Shape shape{.encoding = guess_encoding(text, beginning.encoding),
               .before_level_9 = beginning.before_level_9,
               .is_frozen = beginning.is_frozen || beginning.before_level_9};
   std::string decoded;
-  if (shape.encoding != Encoding::kUtf8) text = decoded = in_utf8(text, shape.encoding);
+  if (!shape.encoding.is_utf8()) {
+    TRY(Encoding::named(shape.encoding.name()));  // The system may lack its module.
+    text = decoded = in_utf8(text, shape.encoding);
+  }
   if (text.starts_with(base::kByteOrderMark)) text.remove_prefix(base::kByteOrderMark.size());
   if (auto lines = shape.before_level_9 ? std::nullopt : without_nul_runs(text)) {
     shape.has_nul_runs = true;
@@ -256,17 +260,17 @@ Result<Shape> look_at(const Beginning& beginning) {
   return shape;
 }
 
-Shape table_shape(std::string_view start, std::optional<char> delimiter) {
-  Shape shape{.encoding = guess_encoding(start), .kind = Kind::kTable};
+Shape table_shape(std::string_view start, std::optional<char> delimiter, const Encoding& named) {
+  Shape shape{.encoding = guess_encoding(start, named), .kind = Kind::kTable};
   std::string decoded;
-  if (shape.encoding != Encoding::kUtf8) start = decoded = in_utf8(start, shape.encoding);
+  if (!shape.encoding.is_utf8()) start = decoded = in_utf8(start, shape.encoding);
   if (start.starts_with(base::kByteOrderMark)) start.remove_prefix(base::kByteOrderMark.size());
   shape.table = dialect_of(start, delimiter);
   return shape;
 }
 
 std::string description(const Shape& shape) {
-  std::string text = shape.encoding == Encoding::kUtf8 ? "" : "UTF-16, ";
+  std::string text = shape.encoding.is_utf8() ? "" : std::string(shape.encoding.name()) + ", ";
   if (shape.has_cr_lines) text += "CR line endings, ";
   switch (shape.kind) {
     case Kind::kLines:

@@ -29,7 +29,7 @@ enum class Kind : std::uint8_t {
 };
 
 struct Shape {
-  Encoding encoding = Encoding::kUtf8;
+  Encoding encoding{};
   bool has_cr_lines = false;  // They end with CR alone.
   bool has_pieces = false;    // A container's file, where long lines are cut. Of kLines.
   Kind kind = Kind::kLines;
@@ -41,7 +41,7 @@ struct Shape {
 
   // Whether its bytes are the lines.
   bool is_plain() const {
-    return encoding == Encoding::kUtf8 && !has_cr_lines && !has_pieces && !has_nul_runs &&
+    return encoding.is_utf8() && !has_cr_lines && !has_pieces && !has_nul_runs &&
            kind == Kind::kLines;
   }
 };
@@ -58,6 +58,7 @@ struct Beginning {
   bool is_all = false;          // The input ends there.
   bool is_named_table = false;  // Its name says so, as `a.csv` does.
   Kinds kinds = Kinds::kAll;
+  Encoding encoding{};          // The one that the user named.
   bool before_level_9 = false;  // As in event::ParserOptions.
   // Makes exactly the lines that feature level 9 did, for input that an older release may have
   // stored under the same batch id (docs/decisions/049-retry-identity.md).
@@ -71,7 +72,8 @@ inline constexpr std::size_t kBeginningBytes = std::size_t{64} << 10U;
 Result<Shape> look_at(const Beginning& beginning);
 
 // Of what the user says is a table; `delimiter` wins.
-Shape table_shape(std::string_view start, std::optional<char> delimiter);
+Shape table_shape(std::string_view start, std::optional<char> delimiter,
+                  const Encoding& named = {});
 
 // "UTF-16, a table with semicolons", for people.
 std::string description(const Shape& shape);

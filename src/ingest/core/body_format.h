@@ -23,6 +23,7 @@ struct BodyHints {
   std::string_view sourcetype{};       // The label of all its events, or empty.
   bool lines_only = false;             // Lines, whatever the type.
   bool is_part = false;                // Of a larger input: its first line begins nothing.
+  std::string_view charset{};          // Of its Content-Type, or empty.
 };
 
 struct BodyPlan {

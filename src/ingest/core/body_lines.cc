@@ -33,10 +33,12 @@ bool parser_reads_arrays(const BodyHints& says, std::string_view body) {
   return !plan.has_value() || plan->format == event::Format::kJson;
 }
 
-Body in_utf8(Body body, const Rules& rules) {
+Body in_utf8(Body body, const Rules& rules, std::vector<std::string>& hints) {
+  bool met_invalid = false;
   std::optional<std::string> converted = rules.is_before_level_9()
                                              ? input::lines_in_utf8(body.view())
-                                             : input::repaired_lines(body.view());
+                                             : input::repaired_lines(body.view(), &met_invalid);
+  if (met_invalid) hints.push_back(invalid_body_hint({}));
   return converted ? make_body(std::move(*converted)) : std::move(body);
 }
 
@@ -63,9 +65,17 @@ bool is_read_otherwise_now(input::Beginning beginning, const input::Shape& froze
 
 }  // namespace
 
+std::string invalid_body_hint(const input::Encoding& encoding) {
+  return input::invalid_bytes_hint(encoding,
+                                   "charset= in Content-Type, or lynxdb ingest --encoding");
+}
+
 Result<Body> body_in_lines(Body body, const BodyHints& says, const Rules& rules, bool has_batch_id,
                            std::size_t bytes_max, std::vector<std::string>& hints) {
-  if (says.is_part) return in_utf8(std::move(body), rules);
+  input::LabelledText labelled = input::decode_labelled(body.view(), says.charset);
+  if (labelled.utf8) body = make_body(*std::move(labelled.utf8));
+  if (!labelled.hint.empty()) hints.push_back(std::move(labelled.hint));
+  if (says.is_part) return in_utf8(std::move(body), rules, hints);
   const std::string_view text = body.view();
   const input::Beginning beginning{.text = text.substr(0, input::kBeginningBytes),
                                    .is_all = text.size() <= input::kBeginningBytes,
@@ -80,7 +90,7 @@ Result<Body> body_in_lines(Body body, const BodyHints& says, const Rules& rules,
         "lines");
   if (shape.kind == input::Kind::kArray && parser_reads_arrays(says, text))
     shape.kind = input::Kind::kLines;
-  if (shape.is_plain()) return in_utf8(std::move(body), rules);
+  if (shape.is_plain()) return in_utf8(std::move(body), rules, hints);
 
   constexpr std::size_t kPieceBytes = std::size_t{1} << 20U;
   const std::unique_ptr<input::Converter> converter = input::make_converter(shape);
@@ -91,9 +101,10 @@ Result<Body> body_in_lines(Body body, const BodyHints& says, const Rules& rules,
     hints.push_back("the body was not converted: as lines, " + input::description(shape) +
                     " would be larger than " + std::to_string(bytes_max) +
                     " bytes; send it in parts, or with lynxdb ingest");
-    return in_utf8(std::move(body), rules);
+    return in_utf8(std::move(body), rules, hints);
   }
   converter->end(lines);
+  if (converter->met_invalid_bytes()) hints.push_back(invalid_body_hint(shape.encoding));
   if (const input::Trouble trouble = converter->trouble(); trouble.places > 0)
     hints.push_back("errors in the body: " + std::to_string(trouble.places) +
                     "; the first: " + trouble.first);

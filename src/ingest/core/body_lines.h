@@ -5,12 +5,16 @@
 #include <string>
 #include <vector>
 
+#include "data/input/encoding.h"
 #include "ingest/core/body.h"
 #include "ingest/core/body_format.h"
 #include "ingest/core/rules.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::ingest {
+
+// Names the ways in which a sender can give a body's encoding.
+std::string invalid_body_hint(const input::Encoding& encoding);
 
 // Makes lines in UTF-8 of tables, JSON documents and other encodings, unless the sender says that
 // these are lines. `hints` gets what people should know. More than `bytes_max` of lines are not

@@ -152,7 +152,10 @@ Result<> read_bundle(Lines& lines, Reading& reading) {
   reading.content_crc = content_crc(lines.origin, "");
   for (const BundledFile& file : reading.files)
     reading.content_crc = base::crc32c(file.lines, base::crc32c(file.source, reading.content_crc));
-  if (!input::repaired_lines(lines.body.view())) return {};
+  bool met_invalid = false;
+  const bool needs_repair = input::repaired_lines(lines.body.view(), &met_invalid).has_value();
+  if (met_invalid) reading.hints.push_back(invalid_body_hint({}));
+  if (!needs_repair) return {};
   std::string repaired;
   for (const BundledFile& file : reading.files) {
     std::string text = input::repaired_lines(file.lines).value_or(std::string(file.lines));

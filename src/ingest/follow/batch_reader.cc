@@ -24,27 +24,31 @@ using input::Encoding;
 using input::Kind;
 constexpr std::size_t kNowhere = std::string_view::npos;
 
-std::string_view newline_of(Encoding encoding) {
-  if (encoding == Encoding::kUtf8) return "\n";
-  return {encoding == Encoding::kUtf16Le ? "\n\0" : "\0\n", 2};
-}
-
 // Just after the first line break at or after `from`.
-std::size_t line_end(std::string_view bytes, std::size_t from, Encoding encoding) {
-  const std::string_view newline = newline_of(encoding);
+std::size_t line_end(std::string_view bytes, std::size_t from, const Encoding& encoding) {
+  const std::string_view newline = encoding.newline();
   std::size_t at = bytes.find(newline, from);
   while (at != kNowhere && at % newline.size() != 0) at = bytes.find(newline, at + 1);
   return at == kNowhere ? at : at + newline.size();
 }
 
-std::string decoded(std::string_view bytes, Encoding encoding) {
+// Has as many line breaks as `bytes`, so that a cut in the text is one in the file.
+std::string decoded(std::string_view bytes, const Encoding& encoding, bool* met_invalid = nullptr) {
   std::string text;
-  if (encoding == Encoding::kUtf8) {
+  if (encoding.is_utf8()) {
     text = bytes;
   } else {
-    input::Utf16Converter converter(encoding == Encoding::kUtf16Be);
-    converter.take(bytes, text);
-    converter.end(text);
+    input::Decoder decoder(encoding);
+    while (!bytes.empty()) {
+      const std::size_t end = line_end(bytes, 0, encoding);
+      const auto begin = static_cast<std::ptrdiff_t>(text.size());
+      decoder.decode(bytes.substr(0, end == kNowhere ? end : end - encoding.newline().size()),
+                     text);
+      std::replace(text.begin() + begin, text.end(), '\n', ' ');  // UTF-7 can hide them.
+      if (end != kNowhere) text += '\n';
+      bytes.remove_prefix(std::min(end, bytes.size()));
+    }
+    if (met_invalid != nullptr) *met_invalid = decoder.met_invalid_bytes();
   }
   if (text.starts_with(base::kByteOrderMark)) text.erase(0, base::kByteOrderMark.size());
   return text;
@@ -185,7 +189,7 @@ bool may_become_header(const Window& window, const Layout& layout) {
 std::string as_events(std::string text, const Layout& layout, bool is_start) {
   input::Shape shape = layout.shape;
   if (!has_header(shape.kind) && !shape.has_pieces) return text;
-  shape.encoding = Encoding::kUtf8;
+  shape.encoding = {};
   const std::unique_ptr<input::Converter> converter = input::make_converter(shape);
   std::string lines;
   if (!is_start) converter->take(layout.columns ? *layout.columns : layout.header, lines);
@@ -207,20 +211,25 @@ Cut cut_without_line_end(const Window& window, const Layout& layout, Flush flush
 
 }  // namespace
 
-Layout layout_of(std::string_view start, std::string_view path, input::Kinds kinds) {
+Layout layout_of(std::string_view start, std::string_view path, const ReadOptions& options) {
+  const input::Kinds kinds = options.kinds;
   Layout layout{.sample_bytes = start.size(), .is_final = start.size() >= input::kBeginningBytes};
+  if (!options.encoding.is_utf8())
+    layout.shape.encoding = input::guess_encoding(start, options.encoding);
   // A writer without O_APPEND leaves a hole when its file is truncated.
-  if (start.starts_with(std::string_view("\0\0", 2))) return layout;
+  if (options.encoding.newline().size() < 4 && start.starts_with(std::string_view("\0\0", 2)))
+    return layout;
   Result<input::Shape> shape = input::look_at({.text = start,
                                                .is_all = !layout.is_final,
                                                .is_named_table = input::names_table(path),
                                                .kinds = kinds,
+                                               .encoding = options.encoding,
                                                .is_frozen = true});
   if (!shape.has_value()) return layout;
   // A new table may have only its header so far.
   if (shape->kind == Kind::kLines && kinds == input::Kinds::kAll && input::names_table(path) &&
       !start.starts_with('{'))
-    shape = input::table_shape(start, std::nullopt);
+    shape = input::table_shape(start, std::nullopt, options.encoding);
   layout.shape = *shape;
   layout.shape.has_cr_lines = false;
   // A batch may be sent again after an upgrade, and each is converted under the first header.
@@ -241,11 +250,11 @@ Layout layout_of(std::string_view start, std::string_view path, input::Kinds kin
 Cut cut_events(const Window& window, const Layout& layout, Flush flush,
                const ReadOptions& options) {
   const std::string_view bytes = window.bytes;
-  const Encoding encoding = layout.shape.encoding;
+  const Encoding& encoding = layout.shape.encoding;
   const Unfinished& unfinished = window.unfinished;
   if (bytes.empty()) return {.in_long_line = window.in_long_line};
   if (flush == Flush::kNothing && may_become_header(window, layout)) return {};
-  if (encoding == Encoding::kUtf8 && bytes.front() == '\0')
+  if (encoding.newline().size() == 1 && bytes.front() == '\0')
     return {.bytes = std::min(bytes.find_first_not_of('\0'), bytes.size()),
             .fragment = std::string(unfinished.fragment)};
   std::vector<std::size_t> ends;
@@ -253,8 +262,7 @@ Cut cut_events(const Window& window, const Layout& layout, Flush flush,
     ends.push_back(end);
   if (window.in_long_line) {
     if (!ends.empty()) return {.bytes = ends.front()};
-    return {.bytes = bytes.size() - bytes.size() % newline_of(encoding).size(),
-            .in_long_line = true};
+    return {.bytes = bytes.size() - bytes.size() % encoding.newline().size(), .in_long_line = true};
   }
   if (ends.empty()) return cut_without_line_end(window, layout, flush);
   const bool has_rest = ends.back() < bytes.size();
@@ -294,10 +302,10 @@ std::string events_of_fragment(std::string text) {
   return as_events(std::move(text), {.shape = {.has_pieces = true}}, true);
 }
 
-Result<> update_layout(LogFile& file, const Position& position, input::Kinds kinds,
+Result<> update_layout(LogFile& file, const Position& position, const ReadOptions& options,
                        Layout& layout) {
   if (!layout.is_final) {
-    Layout fresh = layout_of(TRY(file.read(0, input::kBeginningBytes)), position.family, kinds);
+    Layout fresh = layout_of(TRY(file.read(0, input::kBeginningBytes)), position.family, options);
     fresh.is_final = fresh.is_final || file.is_compressed();
     if (fresh.shape.kind == layout.shape.kind) fresh.columns = std::move(layout.columns);
     layout = std::move(fresh);
@@ -351,6 +359,11 @@ Result<Chunk> read_chunk(LogFile& file, const Position& position, const Layout& 
   chunk.has_cut_line = cut.in_long_line && !position.in_long_line;
   const std::string_view taken = std::string_view(bytes).substr(0, before + cut.bytes);
   if (chunk.columns) note_columns(taken.substr(before), layout.shape, *chunk.columns);
+  if (layout.shape.encoding.is_utf8())
+    input::lines_in_utf8(taken.substr(before), &chunk.has_invalid_bytes);
+  else if (chunk.text.find("\uFFFD") != kNowhere)
+    decoded(taken.substr(before), layout.shape.encoding, &chunk.has_invalid_bytes);
+  if (cut.in_long_line || position.in_long_line) chunk.has_invalid_bytes = false;  // Cut anywhere.
   chunk.next.packed_bytes = 0;
   chunk.next.tail_crc =
       base::crc32c(taken.substr(taken.size() - std::min(taken.size(), kTailBytes)));

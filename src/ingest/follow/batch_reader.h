@@ -49,6 +49,7 @@ struct ReadOptions {
   std::size_t bytes_max = std::size_t{512} << 10U;  // The same.
   bool joins_lines = true;
   input::Kinds kinds = input::Kinds::kAll;
+  input::Encoding encoding{};  // The one that the user named. Positions count the file's bytes.
 };
 
 struct Cut {
@@ -69,7 +70,7 @@ struct Window {
   Unfinished unfinished{};
 };
 
-Layout layout_of(std::string_view start, std::string_view path, input::Kinds kinds);
+Layout layout_of(std::string_view start, std::string_view path, const ReadOptions& options);
 Cut cut_events(const Window& window, const Layout& layout, Flush flush, const ReadOptions& options);
 // The lines of a fragment whose other pieces did not come.
 std::string events_of_fragment(std::string text);
@@ -82,11 +83,13 @@ struct Chunk {
   bool is_held = false;
   bool is_forced = false;
   bool has_cut_line = false;
+  bool has_invalid_bytes = false;  // In the encoding of the layout.
 };
 
 // Call it before read_chunk(). Finding the current columns of a W3C or flow log reads the file up
 // to `position`, once. Errors: those of the file.
-Result<> update_layout(LogFile& file, const Position& position, input::Kinds kinds, Layout& layout);
+Result<> update_layout(LogFile& file, const Position& position, const ReadOptions& options,
+                       Layout& layout);
 
 // Errors: those of the file, and kNotFound if it no longer continues `position`.
 Result<Chunk> read_chunk(LogFile& file, const Position& position, const Layout& layout, Flush flush,

@@ -126,7 +126,7 @@ void Follower::note_if_finished(TrackedFile& tracked, Flush flush) {
 Result<bool> Follower::prepare(TrackedFile& tracked) {
   if (waits_for_predecessor(tracked)) return false;
   LogFile& file = *TRY(tracker_.acquire(tracked));
-  TRY(update_layout(file, tracked.position, options_.reading.kinds, tracked.layout));
+  TRY(update_layout(file, tracked.position, options_.reading, tracked.layout));
   return !waits_for_predecessor(tracked);
 }
 
@@ -164,6 +164,9 @@ Result<std::size_t> Follower::read_from(TrackedFile& tracked) {
     carry(tracked, unfinished, chunk);
   }
   warn_about(tracked, chunk);
+  if (chunk.has_invalid_bytes && !std::exchange(tracked.has_invalid_bytes, true))
+    options_.files.warn(position.source + ": " +
+                        input::invalid_bytes_hint(tracked.layout.shape.encoding));
   add_batch({.source = position.source,
              .begin = position.offset,
              .end = chunk.next.offset,

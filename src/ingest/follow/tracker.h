@@ -42,6 +42,7 @@ struct TrackedFile {
   bool is_rotated = false;
   bool is_superseded = false;  // Rotated, or matched although its log has a newer file.
   bool is_compressed = false;
+  bool has_invalid_bytes = false;    // That was reported.
   bool is_failing = false;           // The last read failed.
   std::optional<Flush> exhausted{};  // Reading this way yields nothing until the file changes.
   std::optional<base::Clock::Monotonic> held_since{};  // Waiting for the rest of an event.
@@ -58,6 +59,7 @@ class Tracker {
     std::size_t open_files_max = 256;
     std::function<void(const std::string&)> warn{};
     std::function<void(const std::string&)> inform{};
+    bool has_named_encoding = false;  // Then zeros do not make a file binary.
   };
 
   Tracker(Options options, const base::Clock& clock, std::int64_t since_ns,

@@ -21,12 +21,12 @@ std::string_view stem_of(std::string_view path) {
 }
 
 // A crash or a truncation leaves one run of NULs in a log; files such as wtmp have many.
-bool looks_binary(std::string_view start) {
+bool looks_binary(std::string_view start, bool has_named_encoding) {
   if (input::binary_file(start)) return true;
   std::size_t runs = 0;
   for (std::size_t i = 1; i < start.size(); ++i)
     if (start[i] == '\0' && start[i - 1] != '\0') ++runs;
-  return runs > 2 && input::guess_encoding(start) == input::Encoding::kUtf8;
+  return runs > 2 && !has_named_encoding && input::guess_encoding(start).is_utf8();
 }
 
 // Such as `app.1.log` or `2026-01-31-app.log` beside `app.log`.
@@ -189,7 +189,7 @@ Result<bool> Tracker::admit(const Found& found, LogFile& file, const std::string
     if (found.is_inferred) waiting_.push_back(found);
     return false;
   }
-  if (looks_binary(TRY(file.read(0, kTailBytes)))) {
+  if (looks_binary(TRY(file.read(0, kTailBytes)), options_.has_named_encoding)) {
     warn_once("skipping " + found.path + ", which is not text");
     return false;
   }

@@ -137,6 +137,7 @@ class LineSource : public Source {
   void add_hints() EXCLUDES(complaints_mutex_);
 
   const std::shared_ptr<std::atomic<std::size_t>> files_read_;
+  const input::Encoding encoding_;
   event::ParserOptions parser_options_;
   Execution& execution_;
   Cancellation cancellation_;  // The query's, and stop(): ends a read that waits for input.
@@ -202,6 +203,7 @@ event::ParserOptions options_for(event::ParserOptions options, const ScanRequest
 
 LineSource::LineSource(LineInput input, const ScanRequest& request, Execution& execution)
     : files_read_(std::move(input.files_read)),
+      encoding_(input.encoding),
       parser_options_(options_for(std::move(input.parser), request)),
       execution_(execution),
       cancellation_(&execution.cancellation),
@@ -224,7 +226,8 @@ LineSource::LineSource(LineInput input, const ScanRequest& request, Execution& e
 ShapeOptions LineSource::shape_options(std::string name) const {
   return {.kinds = kinds_of(parser_options_.format),
           .name = std::move(name),
-          .tell = [this](std::string what) { execution_.hints.add(std::move(what)); }};
+          .tell = [this](std::string what) { execution_.hints.add(std::move(what)); },
+          .encoding = encoding_};
 }
 
 std::size_t LineSource::next_chunk_bytes() {
@@ -294,10 +297,11 @@ Result<> LineSource::find_dates() {
     cuts_.find_dates(TRY(stream_->look(kChunkBytes)));
     return {};
   }
-  const std::unique_ptr<ByteStream> again = TRY(
-      open_lines_of(TRY(members_->read_again()), {.kinds = kinds_of(parser_options_.format),
-                                                  .name = member_.name,
-                                                  .tell = [](const std::string& /*known*/) {}}));
+  const std::unique_ptr<ByteStream> again =
+      TRY(open_lines_of(TRY(members_->read_again()), {.kinds = kinds_of(parser_options_.format),
+                                                      .name = member_.name,
+                                                      .tell = [](const std::string& /*known*/) {},
+                                                      .encoding = encoding_}));
   return cuts_.find_dates(*again);
 }
 
@@ -399,8 +403,9 @@ Result<event::EventBatch> LineSource::parse(Task task, event::EventParser& parse
     task.chunk =
         TRY(read_lines(*task.file, task.range, method, parser_options_.line_bytes_max, pool_));
   }
+  bool met_invalid = false;
   const bool may_need_utf8 = wants_text_ && !task.is_rest;
-  if (may_need_utf8 && !searches_ascii_) task.chunk = in_utf8(std::move(task.chunk));
+  if (may_need_utf8 && !searches_ascii_) task.chunk = in_utf8(std::move(task.chunk), &met_invalid);
   if (!wants_text_ && !task.is_rest) task.chunk = without_nul_runs(std::move(task.chunk));
   event::EventBatch batch;
   std::uint64_t next_sequence = ((task.sequence >> kPartBits) + 1) << kPartBits;
@@ -414,7 +419,7 @@ Result<event::EventBatch> LineSource::parse(Task task, event::EventParser& parse
     if (may_need_utf8 && searches_ascii_ && parsed.batch.rows() > 0) {
       // In other encodings ASCII is the same: only what was found needs to be read right.
       const char* const before = task.chunk.lines.data();
-      task.chunk = in_utf8(std::move(task.chunk));
+      task.chunk = in_utf8(std::move(task.chunk), &met_invalid);
       if (task.chunk.lines.data() != before)
         parsed = parser.parse(task.chunk.lines, task.chunk.owner, place);
     }
@@ -425,6 +430,7 @@ Result<event::EventBatch> LineSource::parse(Task task, event::EventParser& parse
     set_file_source(batch, task.source);
     rest = parsed.rest;
   }
+  if (met_invalid) execution_.hints.add(input::invalid_bytes_hint({}));
   if (reads_range) {
     read_method_.took(method, task.range.end - task.range.begin,
                       std::chrono::steady_clock::now() - began);

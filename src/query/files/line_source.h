@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "data/event/parse/event_parser.h"
+#include "data/input/encoding.h"
 #include "platform/base/result.h"
 #include "query/execution/execution.h"
 #include "query/execution/operator.h"
@@ -24,6 +25,7 @@ struct LineInput {
   std::shared_ptr<const Listing> listing{};  // Of `paths`, if the caller has listed them.
   // If set, it receives the number of members that were opened.
   std::shared_ptr<std::atomic<std::size_t>> files_read{};
+  input::Encoding encoding{};  // The one that the user named.
 };
 
 // Opens the input. Files are cut into chunks at line ends, and every worker reads and parses chunks

@@ -17,6 +17,7 @@ class ShapedStream final : public ByteStream {
  public:
   ShapedStream(Beginning beginning, std::unique_ptr<ByteStream> input, ShapeOptions options)
       : options_(std::move(options)),
+        encoding_(beginning.shape.encoding),
         input_(std::move(input)),
         converter_(beginning.shape.is_plain() ? nullptr : input::make_converter(beginning.shape)),
         made_(std::move(beginning.text)),
@@ -65,13 +66,23 @@ class ShapedStream final : public ByteStream {
       converter_->end(made_);
     else
       converter_->take(std::string_view(piece_).substr(0, n), made_);
-    return options_.tell ? Result<>() : tell_trouble();
+    tell_of_bytes();
+    return is_strict() ? tell_trouble() : Result<>();
+  }
+
+  bool is_strict() const { return options_.is_strict || !options_.tell; }
+
+  void tell_of_bytes() {
+    if (converter_ == nullptr || !converter_->met_invalid_bytes() || !options_.tell) return;
+    if (!std::exchange(has_told_of_bytes_, true))
+      options_.tell(input::invalid_bytes_hint(encoding_));
   }
 
   Result<> tell_trouble() {
+    tell_of_bytes();
     const input::Trouble trouble = converter_ == nullptr ? input::Trouble() : converter_->trouble();
     if (trouble.places == 0) return {};
-    if (!options_.tell) return Error{ErrorCode::kParse, trouble.first};
+    if (is_strict()) return Error{ErrorCode::kParse, trouble.first};
     const auto tell = std::exchange(options_.tell, [](const std::string&) {});
     tell(options_.name + ": " + trouble.first +
          (trouble.places > 1 ? " (the first of " + std::to_string(trouble.places) + ")" : ""));
@@ -79,6 +90,8 @@ class ShapedStream final : public ByteStream {
   }
 
   ShapeOptions options_;
+  const input::Encoding encoding_;
+  bool has_told_of_bytes_ = false;
   std::unique_ptr<ByteStream> input_;
   std::unique_ptr<input::Converter> converter_;  // None: the bytes are lines.
   std::string piece_;
@@ -145,7 +158,8 @@ Result<input::Shape> shape_of(std::string_view start, bool is_all, const ShapeOp
       input::look_at({.text = start,
                       .is_all = is_all,
                       .is_named_table = options.expects_table || input::names_table(options.name),
-                      .kinds = is_json ? input::Kinds::kJson : options.kinds});
+                      .kinds = is_json ? input::Kinds::kJson : options.kinds,
+                      .encoding = options.encoding});
   if (shape.has_value()) return shape;
   Error error = std::move(shape.error()).in(options.name);
   error.code = ErrorCode::kIo;
@@ -162,8 +176,8 @@ Result<TextChunk> lines_of_text(std::string text, ShapeOptions options) {
   return chunk_with_padding(std::move(text));
 }
 
-TextChunk in_utf8(TextChunk chunk) {
-  std::optional<std::string> lines = input::repaired_lines(chunk.lines);
+TextChunk in_utf8(TextChunk chunk, bool* met_invalid) {
+  std::optional<std::string> lines = input::repaired_lines(chunk.lines, met_invalid);
   return lines ? chunk_with_padding(*std::move(lines)) : std::move(chunk);
 }
 

@@ -20,6 +20,8 @@ struct ShapeOptions {
   // What the input held that its form does not allow, once, at its end. Without it that is an
   // error, kParse.
   std::function<void(std::string)> tell{};
+  bool is_strict = false;      // That is an error all the same; `tell` hears only of invalid bytes.
+  input::Encoding encoding{};  // The one that the user named.
 };
 
 // What may be found in input of which the user says that it has this format.
@@ -51,7 +53,8 @@ Result<input::Shape> shape_of(std::string_view start, bool is_all, const ShapeOp
 Result<TextChunk> lines_of_text(std::string text, ShapeOptions options);
 
 // Lines of Windows-1252 among them in UTF-8, and without runs of NULs (data/input/nul_runs.h).
-TextChunk in_utf8(TextChunk chunk);
+// `met_invalid` is set if some line is not UTF-8.
+TextChunk in_utf8(TextChunk chunk, bool* met_invalid = nullptr);
 // Only the latter, which is enough to count events.
 TextChunk without_nul_runs(TextChunk chunk);
 

@@ -114,19 +114,15 @@ void append_csv_cell(std::string_view text, std::string_view special, std::strin
 }  // namespace
 
 bool needs_recoding(std::string_view start) {
-  return input::guess_encoding(start) != input::Encoding::kUtf8 || has_cr_line_ends(start);
+  return !input::guess_encoding(start).is_utf8() || has_cr_line_ends(start);
 }
 
 std::string recode_csv(std::string_view text) {
   std::string utf8;
-  if (const input::Encoding encoding = input::guess_encoding(text);
-      encoding == input::Encoding::kUtf8) {
+  if (const input::Encoding encoding = input::guess_encoding(text); encoding.is_utf8())
     utf8 = text;
-  } else {
-    input::Utf16Converter converter(encoding == input::Encoding::kUtf16Be);
-    converter.take(text, utf8);
-    converter.end(utf8);
-  }
+  else
+    input::Decoder(encoding).decode(text, utf8);
   if (has_cr_line_ends(utf8)) std::ranges::replace(utf8, '\r', '\n');
   return utf8;
 }

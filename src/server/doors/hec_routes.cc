@@ -196,7 +196,7 @@ Handler hec_handler(ingest::Ingester& ingester, std::shared_ptr<hec::Acks> acks,
     const HecCall call(ingester, acks, exchange, std::get<std::string>(std::move(channel)));
     const auto refusal = submit_request(ingester, exchange->request(), [=, &ingester] {
       const auto body =
-          unpacked(*exchange, hec_body_bytes_max(ingester, work), ingester.counters());
+          unpacked_text(*exchange, hec_body_bytes_max(ingester, work), ingester.counters());
       if (const auto* error = std::get_if<ApiError>(&body)) return call.refuse(*error);
       (call.*work)(std::get<ingest::Body>(body));
     });

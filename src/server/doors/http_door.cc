@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "ingest/core/store_once.h"
+#include "server/doors/door_words.h"
 #include "server/ingest/ingest_request.h"
 #include "server/routes/routes.h"
 
@@ -25,8 +26,11 @@ void refuse_at_door(const HttpDoor& door, Exchange& exchange, const ApiError& er
 void take_at_door(const HttpDoor& door, ingest::Ingester& ingester, const ExchangePtr& exchange) {
   const Request& request = exchange->request();
   const ingest::IngestLimits limits = ingester.limits();
-  const auto body =
-      unpacked(*exchange, limits.body_bytes_max, ingester.counters(), door.own_encoding);
+  // A door with a compression of its own reads every other type as compressed protobuf.
+  const bool is_text = has_media_type(request, "application/json") ||
+                       (door.own_encoding.empty() && has_media_type(request, "text/plain"));
+  const auto body = (is_text ? unpacked_text : unpacked)(*exchange, limits.body_bytes_max,
+                                                         ingester.counters(), door.own_encoding);
   if (const auto* error = std::get_if<ApiError>(&body))
     return refuse_at_door(door, *exchange, *error);
   auto attempt = [door, &ingester, exchange, limits, bytes = std::get<ingest::Body>(body)](

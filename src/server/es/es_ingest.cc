@@ -138,7 +138,7 @@ void store(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange
   const std::size_t body_bytes_max = ingester.limits().body_bytes_max;
   if (request.too_large)
     return refuse_items(ingester, route, exchange, body_too_large(body_bytes_max));
-  auto unpacked_body = unpacked(*exchange, body_bytes_max, ingester.counters());
+  auto unpacked_body = unpacked_text(*exchange, body_bytes_max, ingester.counters());
   if (const auto* error = std::get_if<ApiError>(&unpacked_body)) {
     if (error->status == 413) return refuse_items(ingester, route, exchange, {.error = *error});
     return exchange->respond(es_error_response(request, *error));

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "data/event/parse/event_parser.h"
+#include "data/input/encoding.h"
 #include "platform/base/hash.h"
 #include "platform/base/text.h"
 #include "platform/config/values.h"
@@ -73,6 +74,30 @@ std::variant<ingest::Body, ApiError> unpacked(Exchange& exchange, std::size_t by
   }
   counters.bytes += body.size;
   return body;
+}
+
+std::string_view charset_of(const Request& request) {
+  constexpr std::string_view kName = "charset=";
+  std::string_view rest = request.headers.get("Content-Type");
+  for (std::size_t at = 0; (at = rest.find(';')) != std::string_view::npos;) {
+    rest = base::trim_start(rest.substr(at + 1), " \t");
+    if (base::equal_ignoring_case(rest.substr(0, kName.size()), kName))
+      return base::trim(rest.substr(0, rest.find(';')).substr(kName.size()), " \t\"");
+  }
+  return {};
+}
+
+std::variant<ingest::Body, ApiError> unpacked_text(Exchange& exchange, std::size_t bytes_max,
+                                                   ingest::IngestCounters& counters,
+                                                   std::string_view own_encoding) {
+  auto result = unpacked(exchange, bytes_max, counters, own_encoding);
+  const auto* const body = std::get_if<ingest::Body>(&result);
+  if (body == nullptr) return result;
+  input::LabelledText text = input::decode_labelled(body->view(), charset_of(exchange.request()));
+  if (!text.utf8) return result;
+  if (!exchange.body_memory().add(text.utf8->size()))
+    return unpack_failure({ErrorCode::kOutOfBudget, "too many request bodies are being processed"});
+  return ingest::make_body(*std::move(text.utf8));
 }
 
 std::optional<ingest::Refusal> submit_request(ingest::Ingester& ingester, const Request& request,

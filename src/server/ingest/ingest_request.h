@@ -25,6 +25,13 @@ std::variant<ingest::Body, ApiError> unpacked(Exchange& exchange, std::size_t by
                                               ingest::IngestCounters& counters,
                                               std::string_view own_encoding = {});
 
+// The `charset` of its Content-Type; "" = none.
+std::string_view charset_of(const Request& request);
+// unpacked() for text and JSON, and then in UTF-8 if the request names another charset.
+std::variant<ingest::Body, ApiError> unpacked_text(Exchange& exchange, std::size_t bytes_max,
+                                                   ingest::IngestCounters& counters,
+                                                   std::string_view own_encoding = {});
+
 // Ingester::submit() for a whole request, which may wait for others to be written with it.
 std::optional<ingest::Refusal> submit_request(ingest::Ingester& ingester, const Request& request,
                                               std::function<void()> task);

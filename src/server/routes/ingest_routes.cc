@@ -111,7 +111,8 @@ void store(ingest::Ingester& ingester, const ExchangePtr& exchange, bool lines_o
                          .hints = {.type = body_type(request.headers.get("Content-Type")),
                                    .format = format_of(request),
                                    .lines_only = lines_only,
-                                   .is_part = !request.headers.get("X-LynxDB-Part").empty()},
+                                   .is_part = !request.headers.get("X-LynxDB-Part").empty(),
+                                   .charset = charset_of(request)},
                          .origin = std::move(origin),
                          .reserve = memory_of(*exchange)},
                         std::move(done));
