@@ -39,7 +39,7 @@ lynxdb_module(cluster
           membership/forced_group_test.cc membership/healing_test.cc membership/member_files_test.cc membership/quorum_test.cc route/leader_service_test.cc
           replica/exchanges_test.cc consensus/raft_disk_queue_test.cc consensus/raft_group_test.cc consensus/slow_link_test.cc rpc/cluster_service_test.cc
           rpc/automatic_port_test.cc rpc/probe_calls_test.cc liveness/link_table_test.cc etcd/etcd_client_test.cc
-  DEPS    base io event metadata raft replication storage
+  DEPS    base curl io event metadata raft replication storage
   LIBS    lynxdb_cluster_protocol OpenSSL::SSL OpenSSL::Crypto)
 
 if(LYNXDB_SANITIZE MATCHES thread)

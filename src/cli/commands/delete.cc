@@ -65,7 +65,7 @@ int run_delete(const Session& given) {
     const CallOutcome preview = post_delete(session, /*is_dry_run=*/true);
     if (!preview.data) return preview.exit_code;
     for (const status::Json& hint : status::Json(*preview.data)["hints"].items())
-      session.console.hint(hint.string());
+      session.console.hint(status::printable(hint));
     const std::string text = delete_preview_text(*preview.data);
     if (arguments.dry_run && arguments.format) return print_object(session, *preview.data);
     if (arguments.dry_run)

@@ -32,6 +32,7 @@
 #include "node/lifecycle_watch.h"
 #include "node/setup_checks.h"
 #include "node/storage_options.h"
+#include "platform/base/json.h"
 #include "platform/base/units.h"
 #include "platform/client/server_error.h"
 #include "platform/config/server_config.h"
@@ -207,8 +208,7 @@ Check check_keys(client::HttpClient& client) {
   if (!auth) return {"keys", Verdict::kSkipped, "the server does not report them"};
   std::string warnings;
   for (const std::string& warning : json_elements(json_member(*auth, "warnings").value_or("[]")))
-    warnings +=
-        (warnings.empty() ? "" : "; ") + json_string_member("{\"text\":" + warning + "}", "text");
+    warnings += (warnings.empty() ? "" : "; ") + base::Json(warning).text();
   if (!warnings.empty()) return {"keys", Verdict::kWarning, warnings};
   return {"keys", Verdict::kOk,
           json_string_member(*auth, "mode") == "enforce"
@@ -224,8 +224,7 @@ void check_server_warnings(client::HttpClient& client, std::vector<Check>& check
     for (const char* name : {section, "warnings"})
       if (found) found = json_member(*found, name);
     for (const std::string& warning : json_elements(found.value_or("[]")))
-      checks.push_back(
-          {section, Verdict::kWarning, json_string_member("{\"text\":" + warning + "}", "text")});
+      checks.push_back({section, Verdict::kWarning, base::Json(warning).text()});
   }
 }
 

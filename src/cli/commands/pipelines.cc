@@ -13,6 +13,7 @@
 #include "cli/remote/server_call.h"
 #include "ingest/pipelines/lookup_scope.h"
 #include "ingest/pipelines/preview.h"
+#include "platform/base/json.h"
 #include "query/engine/engine.h"
 #include "query/output/terminal_text.h"
 #include "services/catalog/kinds/pipeline.h"
@@ -35,7 +36,7 @@ int list_pipelines(const Session& session) {
     session.console.hint("no pipelines are defined; add one with lynxdb apply FILE");
   for (const std::string& problem :
        json_elements(json_member(*answer.data, "problems").value_or("[]")))
-    session.console.print("warning: " + json_string_member("{\"text\":" + problem + "}", "text"));
+    session.console.print("warning: " + base::Json(problem).text());
   if (const auto nodes = json_member(answer.meta, "silent_nodes").value_or("[]"); nodes != "[]")
     session.console.print("warning: the counts are incomplete; no report from the nodes " + nodes);
   return code;

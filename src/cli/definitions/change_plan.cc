@@ -13,6 +13,7 @@
 
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
+#include "platform/base/json.h"
 #include "query/output/terminal_text.h"
 
 namespace lynxdb::cli {
@@ -71,7 +72,7 @@ std::string describe_apply_plan(const std::string& plan) {
   }
   for (const std::string label : {"warning", "note"})
     for (const std::string& quoted : apply_plan_items(plan, label + "s"))
-      text += label + ": " + json_string_member(R"({"text":)" + quoted + "}", "text") + "\n";
+      text += label + ": " + base::Json(quoted).text() + "\n";
   text += fmt::format("{} to create, {} to update, {} to delete, {} unchanged\n", counts["create"],
                       counts["update"], counts["delete"], counts["unchanged"]);
   std::string visible;
@@ -113,8 +114,7 @@ int preview_and_commit(const Session& session, std::string_view method, const st
     const std::vector<std::string> shown = apply_plan_items(plan, "warnings");
     for (const std::string& quoted : apply_plan_items(*outcome.data, "warnings"))
       if (std::ranges::count(shown, quoted) == 0)
-        session.console.print("warning: " +
-                              json_string_member(R"({"text":)" + quoted + "}", "text"));
+        session.console.print("warning: " + base::Json(quoted).text());
   }
   session.console.note(arguments.dry_run ? "dry run: nothing was changed" : "applied");
   return arguments.format ? print_object(session, *outcome.data) : kExitOk;

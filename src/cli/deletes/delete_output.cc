@@ -22,18 +22,20 @@ std::string delete_count_text(const status::Json& count, std::string_view noun) 
 }
 
 std::string delete_scope_text(const status::Json& entry) {
-  std::string text = "  index:   " + entry["index"].string() + "\n";
+  std::string text = "  index:   " + status::printable(entry["index"]) + "\n";
   for (const std::string name : {"filter", "from", "to"})
-    if (entry[name].exists()) text += fmt::format("  {:<8} {}\n", name + ":", entry[name].string());
+    if (entry[name].has_value())
+      text += fmt::format("  {:<8} {}\n", name + ":", status::printable(entry[name]));
   return text;
 }
 
 std::string delete_progress_text(const status::Json& entry) {
-  std::string text = entry["status"].string() + ": " +
+  std::string text = status::printable(entry["status"]) + ": " +
                      delete_count_text(entry["erased_events"], "event") + " erased";
-  if (entry["segments_to_check"].exists())
+  if (entry["segments_to_check"].has_value())
     text += ", " + delete_count_text(entry["segments_to_check"], "segment") + " to check";
-  for (const status::Json& reason : entry["waiting_for"].items()) text += "\n  " + reason.string();
+  for (const status::Json& reason : entry["waiting_for"].items())
+    text += "\n  " + status::printable(reason);
   return text;
 }
 
@@ -45,10 +47,10 @@ std::string delete_views_text(const std::string& object, const std::string& name
   const status::Json answer(object);
   std::string text;
   for (const status::Json& view : answer[name].items())
-    text += fmt::format("  {}: {}\n", view["name"].string(),
-                        view["effect"].exists()
-                            ? view["effect"].string()
-                            : "from " + view["from"].string() + " to " + view["to"].string());
+    text += fmt::format("  {}: {}\n", status::printable(view["name"]),
+                        view["effect"].has_value() ? status::printable(view["effect"])
+                                                   : "from " + status::printable(view["from"]) +
+                                                         " to " + status::printable(view["to"]));
   if (const status::Json others = answer["other_" + name]; others.number() > 0)
     text += "  " + delete_count_text(others, "view") + " that you may not read\n";
   return text.empty() ? "" : title + ":\n" + text;
@@ -64,15 +66,16 @@ std::string delete_receipt_text(const std::string& json) {
   std::string text = fmt::format(
       "Delete {} erased {} at {}, rewriting {} ({}).\n{}  by:      {} at {}\n"
       "Copies may remain in:\n",
-      entry["id"].string(), delete_count_text(entry["erased_events"], "event"),
-      entry["finished_at"].string(), delete_count_text(entry["rewritten_segments"], "segment"),
+      status::printable(entry["id"]), delete_count_text(entry["erased_events"], "event"),
+      status::printable(entry["finished_at"]),
+      delete_count_text(entry["rewritten_segments"], "segment"),
       status::readable_bytes(entry["rewritten_bytes"].number()), delete_scope_text(entry),
-      entry["requested_by"].string(), entry["requested_at"].string());
+      status::printable(entry["requested_by"]), status::printable(entry["requested_at"]));
   const auto places = event::read_json_object(json_member(json, "may_remain_in").value_or("{}"),
                                               event::RepeatedMember::kLastWins);
   if (places)
     for (const event::JsonMember& place : *places)
-      text += "  - " + status::Json(place.json).string() + "\n";
+      text += "  - " + status::printable(status::Json(place.json)) + "\n";
   return text + uncorrected_views_text(json);
 }
 
@@ -94,7 +97,7 @@ std::string other_indexes_text(const std::string& object) {
     return "The other indexes could not be searched, and may also have matches.";
   std::string text = "Other indexes also have matches, which this delete leaves in place:";
   for (const status::Json& other : status::Json(others).items())
-    text += "\n  " + other["index"].string() + ": " +
+    text += "\n  " + status::printable(other["index"]) + ": " +
             delete_count_text(other["matched_events"], "event");
   return text;
 }
@@ -113,9 +116,10 @@ std::string delete_preview_text(const std::string& preview) {
   const std::vector<status::Json> samples = answer["samples"].items();
   if (!samples.empty()) text += "Newest matches:\n";
   for (const status::Json& sample : samples)
-    text += "  " + sample["_time"].string() + "  " +
-            (sample["_hidden"].exists() ? "(" + sample["_hidden"].string() + ") " : "") +
-            status::clipped(sample["_raw"].string(), kSampleColumns) + "\n";
+    text +=
+        "  " + status::printable(sample["_time"]) + "  " +
+        (sample["_hidden"].has_value() ? "(" + status::printable(sample["_hidden"]) + ") " : "") +
+        status::clipped(status::printable(sample["_raw"]), kSampleColumns) + "\n";
   if (const std::string others = other_indexes_text(preview); !others.empty())
     text += others + "\n";
   return text + delete_views_text(preview, "views", "These views read the index");
@@ -123,21 +127,21 @@ std::string delete_preview_text(const std::string& preview) {
 
 std::string delete_status_text(const std::string& entry) {
   const status::Json json(entry);
-  const std::string id = json["id"].string();
-  const std::string state = json["status"].string();
+  const std::string id = status::printable(json["id"]);
+  const std::string state = status::printable(json["status"]);
   if (state == "erased") return delete_receipt_text(entry);
   if (state == "undone") return "Delete " + id + " was undone. Its events are visible again.\n";
-  const std::string hidden = json["uncounted"].exists()
+  const std::string hidden = json["uncounted"].has_value()
                                  ? "all matching events, which have not been counted"
                                  : delete_count_text(json["matched_events"], "event");
   std::string text = fmt::format("Delete {} hides {}.\n{}", id, hidden, delete_scope_text(json));
   text += uncorrected_views_text(entry);
-  const bool is_due = json["erase_at"].time_ns() <= base::real_clock().wall_ns();
+  const bool is_due = status::time_ns_of(json["erase_at"]) <= base::real_clock().wall_ns();
   if (state == "hidden" && !is_due)
     return text + fmt::format(
                       "They will be erased at {}. To undo this before then, run: lynxdb deletes {} "
                       "--undo\n",
-                      json["erase_at"].string(), id);
+                      status::printable(json["erase_at"]), id);
   return text + fmt::format("{}\nTo follow the erasure, run: lynxdb deletes {} --wait\n",
                             delete_progress_text(json), id);
 }
@@ -145,7 +149,7 @@ std::string delete_status_text(const std::string& entry) {
 int show_delete(const Session& session, CallOutcome outcome) {
   if (!outcome.data) return outcome.exit_code;
   for (const status::Json& node : status::Json(outcome.meta)["silent_nodes"].items())
-    session.console.hint("node " + node.string() +
+    session.console.hint("node " + status::printable(node) +
                          " did not answer; it applies this on its return");
   const std::string path = "/api/v1/deletes/" + json_string_member(*outcome.data, "id");
   const std::string others = other_indexes_text(outcome.meta);

@@ -16,24 +16,24 @@ using status::Json;
 // The first one whose `member` has that value.
 Json problem_with(const Json& cluster, std::string_view member, std::string_view value) {
   for (const Json& problem : cluster["problems"].items())
-    if (problem[member].string() == value) return problem;
+    if (status::printable(problem[member]) == value) return problem;
   return Json();
 }
 
 // It goes into a command, so nothing but hex digits gets through.
 std::string safe_id(const Json& id) {
-  const std::string text = id.string();
+  const std::string text = status::printable(id);
   return text.substr(0, text.find_first_not_of("0123456789abcdef"));
 }
 
 std::optional<Repair> ownership_repair(const Json& cluster) {
-  if (problem_with(cluster, "cause", "taken_over").exists())
+  if (problem_with(cluster, "cause", "taken_over").has_value())
     return node::takeover_repair(safe_id(cluster["cluster_id"]));
   Json found = problem_with(cluster, "cause", "history_conflict");
-  if (!found.exists()) found = problem_with(cluster, "cause", "foreign_data");
-  if (!found.exists()) return std::nullopt;
-  const std::string problem = found["message"].string();
-  const std::string remedy = found["remedy"].string();
+  if (!found.has_value()) found = problem_with(cluster, "cause", "foreign_data");
+  if (!found.has_value()) return std::nullopt;
+  const std::string problem = status::printable(found["message"]);
+  const std::string remedy = status::printable(found["remedy"]);
   const std::string id = safe_id(found["remedy_id"]);
   const std::string claim = "cluster claim " + id + " --yes";
   if (remedy == "claim")
@@ -58,15 +58,16 @@ std::optional<Repair> ownership_repair(const Json& cluster) {
         .loses = "what this new cluster has received, and what the old one had not flushed",
         .after = "start all nodes"};
   // No other repair is safe while it is unclear whose data this is.
-  return Repair{.problem = problem, .before = found["advice"].string(), .command = "doctor"};
+  return Repair{
+      .problem = problem, .before = status::printable(found["advice"]), .command = "doctor"};
 }
 
 std::optional<Repair> replica_repair(const Json& cluster, const Json& listed) {
-  if (const Json found = problem_with(cluster, "remedy", "recover_partition"); found.exists()) {
-    const char* first = found["cause"].string() == "data_loss"
+  if (const Json found = problem_with(cluster, "remedy", "recover_partition"); found.has_value()) {
+    const char* first = status::printable(found["cause"]) == "data_loss"
                             ? "check that each node runs on its own, current data_dir"
                             : "start the nodes that are awaited";
-    return Repair{.problem = found["message"].string(),
+    return Repair{.problem = status::printable(found["message"]),
                   .before = fmt::format("{}; go on only if that fails", first),
                   .command = "cluster recover-partition all --accept-loss",
                   .loses =
@@ -77,10 +78,11 @@ std::optional<Repair> replica_repair(const Json& cluster, const Json& listed) {
   std::optional<std::string> salvaged;
   // The metadata lists them even while their node restarts, and so reports nothing.
   for (const Json& file : listed["salvage"].items())
-    if (file["state"].string() == "kept")
-      salvaged = file["node"].string() + " keeps events that were lost from their partitions";
-  if (const Json found = problem_with(cluster, "cause", "salvaged_events"); found.exists())
-    salvaged = found["message"].string();
+    if (status::printable(file["state"]) == "kept")
+      salvaged =
+          status::printable(file["node"]) + " keeps events that were lost from their partitions";
+  if (const Json found = problem_with(cluster, "cause", "salvaged_events"); found.has_value())
+    salvaged = status::printable(found["message"]);
   if (salvaged)
     return Repair{.problem = *salvaged,
                   .command = "cluster salvage restore",
@@ -92,8 +94,9 @@ std::optional<Repair> replica_repair(const Json& cluster, const Json& listed) {
 std::optional<Repair> outage_repair(const Json& cluster) {
   std::vector<std::string> absent;
   for (const Json& node : cluster["nodes"].items())
-    if (const std::string state = node["state"].string(); state == "silent" || state == "fenced")
-      absent.push_back(node["node_id"].string());
+    if (const std::string state = status::printable(node["state"]);
+        state == "silent" || state == "fenced")
+      absent.push_back(status::printable(node["node_id"]));
   if (absent.empty()) return std::nullopt;
   return Repair{.problem = "writes have stopped without " + status::joined(absent, ", "),
                 .before =
@@ -111,8 +114,8 @@ Repair object_repair(const Json& page, bool has_backup) {
   for (const Json& object : page["problems"].items()) {
     const double events = object["events"].number();
     const double lost = std::max(0.0, events - object["recoverable_events"].number());
-    damaged.add(object["index"].string(), static_cast<std::uint64_t>(events));
-    dropped.add(object["index"].string(), static_cast<std::uint64_t>(lost));
+    damaged.add(status::printable(object["index"]), static_cast<std::uint64_t>(events));
+    dropped.add(status::printable(object["index"]), static_cast<std::uint64_t>(lost));
   }
   dropped.view_parts = 0;
   const std::string at_least = page["remaining_segments"].number() > 0 ? "at least " : "";
@@ -143,8 +146,8 @@ std::optional<Repair> repair_running_server(const ServerAnswers& server, bool ha
   const Json cluster(server.cluster);
   if (auto repair = ownership_repair(cluster)) return repair;
   // A node that is still starting answers nothing but /health.
-  if (Json(server.health)["remedy"].string() == "recover" ||
-      problem_with(cluster, "remedy", "recover").exists())
+  if (status::printable(Json(server.health)["remedy"]) == "recover" ||
+      problem_with(cluster, "remedy", "recover").has_value())
     return Repair{.problem = "too few nodes have the cluster's metadata",
                   .before =
                       "start every node that has kept its disk; if that does not help, stop "
@@ -156,8 +159,8 @@ std::optional<Repair> repair_running_server(const ServerAnswers& server, bool ha
   if (const Json page(server.segments); !page["problems"].items().empty())
     return object_repair(page, has_backup);
   for (const char* cause : {"damaged_segments", "unreadable_segment", "compaction_blocked"})
-    if (const Json found = problem_with(cluster, "cause", cause); found.exists())
-      return Repair{.problem = found["message"].string(),
+    if (const Json found = problem_with(cluster, "cause", cause); found.has_value())
+      return Repair{.problem = status::printable(found["message"]),
                     .command = has_backup ? fmt::format("verify --repair {}", node::kBackupLocation)
                                           : "verify",
                     .after = "run doctor again",

@@ -1,12 +1,12 @@
 #include "cli/ingest/batch_sender.h"
 
 #include <fmt/format.h>
-#include <simdjson.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "data/event/value.h"
+#include "platform/base/json.h"
 #include "platform/base/random_id.h"
 #include "platform/client/address.h"
 #include "platform/client/gzip.h"
@@ -14,7 +14,6 @@
 namespace lynxdb::cli {
 namespace {
 
-using simdjson::dom::element;
 using std::chrono::milliseconds;
 using Clock = std::chrono::steady_clock;
 
@@ -30,18 +29,14 @@ bool is_lost(ErrorCode code) {
   return code == ErrorCode::kUnavailable || code == ErrorCode::kIo || code == ErrorCode::kTimeout;
 }
 
-std::vector<BatchSender::RefusedLine> refused_lines(element list, const LineBatch& batch) {
+std::vector<BatchSender::RefusedLine> refused_lines(const base::Json& list,
+                                                    const LineBatch& batch) {
   std::vector<BatchSender::RefusedLine> lines;
-  simdjson::dom::array errors;
-  if (list.get(errors) != simdjson::SUCCESS) return lines;
-  for (const element error : errors) {
-    std::uint64_t index = 0;
-    std::string_view code;
-    std::string_view message;
-    if (error["index"].get(index) != simdjson::SUCCESS || index >= batch.lines()) continue;
-    if (error["code"].get(code) != simdjson::SUCCESS) code = "";
-    if (error["message"].get(message) != simdjson::SUCCESS) message = "refused";
-    lines.push_back({batch.numbers[batch.line_of(index)], std::string(code), std::string(message)});
+  for (const base::Json& error : list.items()) {
+    const std::uint64_t index = error["index"].count().value_or(batch.lines());
+    if (index >= batch.lines()) continue;
+    lines.push_back({batch.numbers[batch.line_of(index)], error["code"].text(),
+                     error["message"].text("refused")});
     const auto file =
         std::ranges::upper_bound(batch.files, batch.line_of(index), {}, &LineBatch::File::end_line);
     if (file != batch.files.end()) lines.back().file = file->name;
@@ -53,24 +48,16 @@ std::vector<BatchSender::RefusedLine> refused_lines(element list, const LineBatc
 // is something else.
 std::optional<BatchSender::Outcome> outcome_of(const client::Response& response,
                                                const LineBatch& batch) {
-  simdjson::dom::parser parser;
-  element root;
-  element object;
-  if (parser.parse(simdjson::padded_string(response.body)).get(root) != simdjson::SUCCESS)
-    return std::nullopt;
-  const auto found =
-      response.ok() ? root["data"].get(object) : root["error"]["details"].get(object);
+  const base::Json root(response.body);
+  const base::Json object = response.ok() ? root["data"] : root["error"]["details"];
+  const auto refused = object["failed"].count();
+  const auto accepted = response.ok() ? object["accepted"].count() : 0;
+  if (!refused || !accepted) return std::nullopt;
   BatchSender::Outcome outcome;
-  if (found != simdjson::SUCCESS || object["failed"].get(outcome.refused) != simdjson::SUCCESS)
-    return std::nullopt;
-  if (response.ok() && object["accepted"].get(outcome.accepted) != simdjson::SUCCESS)
-    return std::nullopt;
-  if (element list; object["errors"].get(list) == simdjson::SUCCESS)
-    outcome.lines = refused_lines(list, batch);
-  if (simdjson::dom::array hints; root["meta"]["hints"].get(hints) == simdjson::SUCCESS)
-    for (const element hint : hints)
-      if (std::string_view text; hint.get(text) == simdjson::SUCCESS)
-        outcome.hints.emplace_back(text);
+  outcome.refused = *refused;
+  outcome.accepted = *accepted;
+  outcome.lines = refused_lines(object["errors"], batch);
+  outcome.hints = root["meta"]["hints"].texts();
   return outcome;
 }
 

@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "platform/base/text.h"
+#include "platform/base/utf8.h"
 #include "query/spl2/command_table.h"
 #include "query/spl2/parser.h"
 
@@ -110,7 +111,7 @@ std::string common_beginning(const std::vector<std::string>& words) {
   }
   // Not a part of a character.
   while (!common.empty() && common.size() < words.front().size() &&
-         (static_cast<unsigned char>(words.front()[common.size()]) & 0xc0U) == 0x80U)
+         base::is_continuation(words.front()[common.size()]))
     common.pop_back();
   return common;
 }

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "platform/base/check.h"
+#include "platform/base/utf8.h"
 #include "query/output/utf8.h"
 
 namespace lynxdb::cli {
@@ -108,8 +109,8 @@ struct LineEditor::Parts {
     const std::string_view typed = before.substr(before.size() - completion.typed);
     if (common.size() > typed.size()) {
       // In the letters of the name, whatever case was typed.
-      const auto characters = std::ranges::count_if(
-          typed, [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; });
+      const auto characters =
+          std::ranges::count_if(typed, [](char c) { return !base::is_continuation(c); });
       if (characters > 0) ::el_deletestr(editor, static_cast<int>(characters));
       return ::el_insertstr(editor, common.c_str()) == 0 ? CC_REFRESH : CC_ERROR;
     }

@@ -14,26 +14,26 @@ constexpr double kDiskWarningPercent = 80;
 constexpr double kUploadWarningSeconds = 300;
 
 void add_texts(const Json& list, std::string_view prefix, AttentionItems& items) {
-  for (const Json& text : list.items()) items.push_back(std::string(prefix) + text.string());
+  for (const Json& text : list.items()) items.push_back(std::string(prefix) + printable(text));
 }
 
 void add_health(const Json& status, AttentionItems& items) {
   bool has_store_problem = false;
   for (const Json& problem : status["problems"].items()) {
-    items.push_back(joined({problem["message"].string(), problem["advice"].string()}, ": "));
-    has_store_problem |= problem["cause"].string() == "object_store";
+    items.push_back(joined({printable(problem["message"]), printable(problem["advice"])}, ": "));
+    has_store_problem |= printable(problem["cause"]) == "object_store";
   }
   // If there are problems, the reason is their summary.
-  if (items.empty() && status["health_reason"].exists())
-    items.push_back(status["health_reason"].string());
-  if (const std::string why = status["uploads"]["problem"].string();
+  if (items.empty() && status["health_reason"].has_value())
+    items.push_back(printable(status["health_reason"]));
+  if (const std::string why = printable(status["uploads"]["problem"]);
       !why.empty() && !has_store_problem)
     items.push_back("uploads are failing: " + why);
 }
 
 void add_certificate(const Json& days, const std::string& name, AttentionItems& items) {
   // An expired one is among the problems.
-  if (days.exists() && days.number() >= 0 && days.number() < kCertificateWarningDays)
+  if (days.has_value() && days.number() >= 0 && days.number() < kCertificateWarningDays)
     items.push_back(fmt::format("{} expires in {:.0f}d", name, days.number()));
 }
 
@@ -54,7 +54,7 @@ void add_resources(const Json& status, AttentionItems& items) {
     add_machine("this server", status["storage"]["usage_percent"].number(), status["uploads"],
                 items);
   for (const Json& node : nodes) {
-    const std::string name = node["node_id"].string();
+    const std::string name = printable(node["node_id"]);
     add_certificate(node["certificate_days_left"], "the cluster certificate of " + name, items);
     const double disk_bytes = std::max(node["disk"]["total_bytes"].number(), 1.0);
     if (nodes.size() > 1)
@@ -65,12 +65,12 @@ void add_resources(const Json& status, AttentionItems& items) {
 
 void add_retention(const Json& retention, std::int64_t now_ns, AttentionItems& items) {
   for (const Json& loss : retention["pending"].items()) {
-    const std::int64_t left_ns = loss["delete_at"].time_ns().value_or(now_ns) - now_ns;
+    const std::int64_t left_ns = time_ns_of(loss["delete_at"]).value_or(now_ns) - now_ns;
     const double bytes = loss["bytes"].number();
     items.push_back(
         fmt::format("{} events ({}) of index {} will be deleted in {}: see lynxdb indexes pending",
                     readable_count(loss["events"].number()),
-                    bytes > 0 ? readable_bytes(bytes) : "not flushed yet", loss["index"].string(),
+                    bytes > 0 ? readable_bytes(bytes) : "not flushed yet", printable(loss["index"]),
                     readable_seconds(static_cast<double>(left_ns) / 1e9)));
   }
   add_texts(retention["warnings"], "", items);
@@ -85,15 +85,15 @@ std::vector<std::string> attention_items(const Json& status, std::int64_t now_ns
   add_texts(status["receivers"]["problems"], "", items);
   add_texts(status["limits"]["warnings"], "", items);
   add_resources(status, items);
-  if (const Json warning = status["connections"]["warning"]; warning.exists())
-    items.push_back(warning.string());
+  if (const Json warning = status["connections"]["warning"]; warning.has_value())
+    items.push_back(printable(warning));
   add_retention(status["retention"], now_ns, items);
-  if (status["restore"].exists())
-    items.push_back(status["restore"].string());
+  if (status["restore"].has_value())
+    items.push_back(printable(status["restore"]));
   else if (status["retention"]["paused"].is_true())
     items.emplace_back("expiry is paused, so no events are deleted");
   add_texts(status["auth"]["warnings"], "", items);
-  if (const Json pending = status["cluster"]["pending_min_isr"]; pending.exists())
+  if (const Json pending = status["cluster"]["pending_min_isr"]; pending.has_value())
     items.push_back("min_isr rises to " + readable_count(pending.number()) +
                     " once enough replicas are in sync");
   add_texts(status["feature_level_held_by"], "the feature level is held back: ", items);

@@ -43,14 +43,14 @@ std::string verdict_of(const Json& status) {
   const Json cluster = status["cluster"];
   const std::vector<Json> nodes = cluster["nodes"].items();
   const auto up = std::ranges::count_if(nodes, [](const Json& node) {
-    return node["state"].string() == "alive" || node["state"].string() == "draining";
+    return printable(node["state"]) == "alive" || printable(node["state"]) == "draining";
   });
-  const std::string health = status["health"].string();
+  const std::string health = printable(status["health"]);
   const std::string summary =
       joined({is_cluster(cluster)
                   ? fmt::format("{} of {} nodes up{}", up, nodes.size(), tolerance_of(cluster))
                   : "single server",
-              cluster["effect"].string()},
+              printable(cluster["effect"])},
              "; ");
   const std::string word = health == "healthy"     ? "Healthy"
                            : health == "degraded"  ? "Degraded"
@@ -90,19 +90,19 @@ ScreenLines facts_of(const Json& status, std::int64_t now_ns, std::size_t width)
   const Json cluster = status["cluster"];
   const bool has_peers = is_cluster(cluster);
   ScreenLines lines;
-  add_wrapped(
-      "Server      ",
-      joined({has_peers ? cluster["node_id"].string() : "", "version " + status["version"].string(),
-              "up " + readable_seconds(status["uptime_seconds"].number()),
-              count("queries", "active") + " queries running"},
-             ", "),
-      width, lines);
+  add_wrapped("Server      ",
+              joined({has_peers ? printable(cluster["node_id"]) : "",
+                      "version " + printable(status["version"]),
+                      "up " + readable_seconds(status["uptime_seconds"].number()),
+                      count("queries", "active") + " queries running"},
+                     ", "),
+              width, lines);
   add_wrapped("Events      ",
               fmt::format("{} stored; {}{} today, {}/s", count("events", "total"),
                           has_peers ? "this node received " : "", count("events", "today"),
                           count("events", "ingest_rate")),
               width, lines);
-  const std::optional<std::int64_t> backup_ns = status["last_backup"].time_ns();
+  const std::optional<std::int64_t> backup_ns = time_ns_of(status["last_backup"]);
   const std::string backup =
       backup_ns ? readable_seconds(static_cast<double>(now_ns - *backup_ns) / 1e9) : "";
   add_wrapped(
@@ -111,12 +111,12 @@ ScreenLines facts_of(const Json& status, std::int64_t now_ns, std::size_t width)
               has_peers ? ""
                         : "disk " + readable_percent(status["storage"]["usage_percent"].number()) +
                               " full",
-              "retention " + status["retention"]["policy"].string(),
+              "retention " + printable(status["retention"]["policy"]),
               backup.empty() ? "" : "last backup " + backup + " ago"},
              ", "),
       width, lines);
   if (has_peers) add_wrapped("Partitions  ", partitions_fact(cluster), width, lines);
-  if (const std::string tls = cluster["tls"].string(); !tls.empty())
+  if (const std::string tls = printable(cluster["tls"]); !tls.empty())
     add_wrapped("Peer port   ", tls_fact(tls), width, lines);
   if (status["alerts"]["rules"].number() > 0)
     add_wrapped("Alerts      ",
@@ -134,7 +134,7 @@ ScreenLines nodes_within(const Json& cluster, std::int64_t now_ns, TerminalSize 
     std::vector<Json> troubled_first;
     for (const bool is_alive : {false, true})
       for (const Json& node : nodes)
-        if ((node["state"].string() == "alive") == is_alive) troubled_first.push_back(node);
+        if ((printable(node["state"]) == "alive") == is_alive) troubled_first.push_back(node);
     nodes = std::move(troubled_first);
     nodes.resize(room.height - 2);
   }
@@ -178,7 +178,7 @@ std::string overview_of(const Json& status, TerminalSize screen, bool has_color)
   const ScreenLines nodes =
       nodes_within(status["cluster"], now_ns, {.width = width, .height = room - attention.size()});
   if (const std::size_t end = verdict[0].find(':'); has_color && end != std::string::npos) {
-    const std::string health = status["health"].string();
+    const std::string health = printable(status["health"]);
     const int color = health == "healthy" ? 32 : health == "degraded" ? 33 : 31;
     verdict[0] = fmt::format("\x1b[1;{}m{}\x1b[0m{}", color, verdict[0].substr(0, end),
                              verdict[0].substr(end));

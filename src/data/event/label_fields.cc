@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "platform/base/ascii.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::event {
 namespace {
@@ -18,7 +19,7 @@ Spelling compare_spelling(std::string_view field, std::string_view label) {
     label.remove_prefix(1);
   }
   for (const char c : field) {
-    if ((static_cast<unsigned char>(c) & 0xc0U) == 0x80U) continue;
+    if (base::is_continuation(c)) continue;
     if (label.empty()) return Spelling::kSameBeginning;
     if (label.front() != (base::is_alphanumeric(c) ? c : '_')) return Spelling::kOther;
     label.remove_prefix(1);

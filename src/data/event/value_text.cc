@@ -9,6 +9,7 @@
 #include "data/event/time/civil.h"
 #include "data/event/value.h"
 #include "platform/base/byte_block.h"
+#include "platform/base/utf8_decoding.h"
 
 namespace lynxdb::event {
 
@@ -130,26 +131,6 @@ void append_timestamp(std::int64_t ns, std::string& out) {
 
 namespace {
 
-// Length of the valid UTF-8 sequence at `p` (RFC 3629: no overlong forms, no surrogates), or 0.
-std::size_t utf8_sequence(const unsigned char* p, std::size_t n) {
-  const auto continues = [&](std::size_t i, unsigned low = 0x80, unsigned high = 0xbf) {
-    return i < n && p[i] >= low && p[i] <= high;
-  };
-  const unsigned lead = p[0];
-  if (lead >= 0xc2 && lead <= 0xdf) return continues(1) ? 2 : 0;
-  if (lead >= 0xe0 && lead <= 0xef) {
-    const unsigned low = lead == 0xe0 ? 0xa0 : 0x80;
-    const unsigned high = lead == 0xed ? 0x9f : 0xbf;
-    return continues(1, low, high) && continues(2) ? 3 : 0;
-  }
-  if (lead >= 0xf0 && lead <= 0xf4) {
-    const unsigned low = lead == 0xf0 ? 0x90 : 0x80;
-    const unsigned high = lead == 0xf4 ? 0x8f : 0xbf;
-    return continues(1, low, high) && continues(2) && continues(3) ? 4 : 0;
-  }
-  return 0;
-}
-
 void append_control(unsigned char c, std::string& out) {
   constexpr std::string_view kHex = "0123456789abcdef";
   switch (c) {
@@ -202,7 +183,7 @@ void append_json_string(std::string_view text, std::string& out) {
   for (std::size_t i = 0; (i = end_of_plain_ascii(text, i)) < text.size();) {
     const unsigned char c = p[i];
     if (c >= 0x80) {
-      const std::size_t length = utf8_sequence(p + i, text.size() - i);
+      const std::size_t length = base::first_character(text.substr(i)).bytes;
       if (length > 0) {
         i += length;
         continue;

@@ -8,6 +8,7 @@
 #include "data/patterns/template.h"
 #include "data/patterns/words.h"
 #include "platform/base/text.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::patterns {
 namespace {
@@ -34,7 +35,7 @@ std::string_view head_of_message(std::string_view text) {
   text = text.substr(0, text.find('\n'));
   // Half a word would make a pattern of its own.
   for (std::size_t at = 0, characters = 0; text.size() > kCharactersMax && at < text.size(); ++at)
-    if ((static_cast<unsigned char>(text[at]) & 0xc0U) != 0x80U && characters++ == kCharactersMax)
+    if (!base::is_continuation(text[at]) && characters++ == kCharactersMax)
       text = text.substr(0, std::min(at, text.rfind(' ', at)));
   return base::trim_end(text);
 }

@@ -14,6 +14,7 @@
 #include "data/input/json_members.h"
 #include "ingest/core/documents.h"
 #include "ingest/core/parts.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -80,7 +81,7 @@ void append_record(const Record& record, bool is_cut, std::string& out) {
 
 // The first `bytes` of the text or fewer, without half a character.
 std::string_view beginning(std::string_view text, std::size_t bytes) {
-  for (int back = 0; back < 3 && bytes > 0 && (text[bytes] & 0xc0) == 0x80; ++back) --bytes;
+  for (int back = 0; back < 3 && bytes > 0 && base::is_continuation(text[bytes]); ++back) --bytes;
   return text.substr(0, bytes);
 }
 

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "platform/base/utf8.h"
+
 namespace lynxdb::base {
 namespace {
 
@@ -9,7 +11,7 @@ void shorten_problem_text(std::string& text) {
   if (text.size() <= Problems::kTextBytesMax) return;
   std::size_t size = Problems::kTextBytesMax - 3;
   // Not inside a UTF-8 sequence.
-  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xC0U) == 0x80U) --size;
+  while (size > 0 && is_continuation(text[size])) --size;
   text.resize(size);
   text += "...";
 }

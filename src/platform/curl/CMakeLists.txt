@@ -1,7 +1,7 @@
 # libcurl, loaded at its first use. Modules that call it depend on this one and do not link libcurl.
 lynxdb_module(curl
-  SOURCES handles.cc libcurl.cc
-  TESTS   handles_test.cc
+  SOURCES handles.cc libcurl.cc url.cc
+  TESTS   handles_test.cc url_test.cc
   DEPS    base)
 target_include_directories(lynxdb_curl SYSTEM PUBLIC ${CURL_INCLUDE_DIRS})
 # libcurl calls these functions itself, and must find its own.

@@ -38,6 +38,21 @@ time_t curl_getdate(const char* text, const time_t* unused) {
   return LYNXDB_LIBCURL(curl_getdate)(text, unused);
 }
 
+void curl_free(void* memory) { LYNXDB_LIBCURL(curl_free)(memory); }
+CURLU* curl_url() { return LYNXDB_LIBCURL(curl_url)(); }
+void curl_url_cleanup(CURLU* url) { LYNXDB_LIBCURL(curl_url_cleanup)(url); }
+CURLUcode curl_url_set(CURLU* url, CURLUPart part, const char* text, unsigned flags) {
+  return LYNXDB_LIBCURL(curl_url_set)(url, part, text, flags);
+}
+// The handle is const from libcurl 8 on.
+#if LIBCURL_VERSION_MAJOR >= 8
+CURLUcode curl_url_get(const CURLU* url, CURLUPart part, char** text, unsigned flags) {
+#else
+CURLUcode curl_url_get(CURLU* url, CURLUPart part, char** text, unsigned flags) {
+#endif
+  return LYNXDB_LIBCURL(curl_url_get)(url, part, text, flags);
+}
+
 curl_slist* curl_slist_append(curl_slist* list, const char* text) {
   return LYNXDB_LIBCURL(curl_slist_append)(list, text);
 }

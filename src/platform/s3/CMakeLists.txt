@@ -7,7 +7,7 @@ lynxdb_module(s3
   TESTS   bucket_reader_test.cc credential_chain_test.cc s3_object_store_test.cc sigv4_test.cc uri_test.cc xml_test.cc
           testing/test_server.cc
   DEPS    base io curl
-  LIBS    OpenSSL::Crypto pugixml::pugixml)
+  LIBS    OpenSSL::Crypto absl::strings absl::time pugixml::pugixml)
 
 # The same where OpenSSL allows no MD5.
 add_test(NAME s3_fips COMMAND s3_test)

@@ -135,7 +135,7 @@ class CurlClient::Handle {
     easy_.set(CURLOPT_USERAGENT, "LynxDB");
     if (!options.ca_file.empty()) easy_.set(CURLOPT_CAINFO, options.ca_file.c_str());
     const auto url = parse_url(request.url.substr(0, request.url.find('?')));
-    if (request.direct || !url || is_loopback(url->host)) easy_.set(CURLOPT_PROXY, "");
+    if (request.direct || !url || curl::is_loopback_host(url->host)) easy_.set(CURLOPT_PROXY, "");
   }
 
   void set_callbacks(Transfer& transfer) {

@@ -1,5 +1,6 @@
 #include "platform/s3/digest.h"
 
+#include <absl/strings/escaping.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/provider.h>
@@ -76,12 +77,7 @@ Sha256 hmac_sha256(std::string_view key, std::string_view bytes) {
 }
 
 std::string to_base64(std::string_view bytes) {
-  // EVP_EncodeBlock ends with a zero.
-  std::string text(4 * ((bytes.size() + 2) / 3) + 1, '\0');
-  const int size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), data_of(bytes),
-                                   static_cast<int>(bytes.size()));
-  text.resize(static_cast<std::size_t>(size));
-  return text;
+  return absl::Base64Escape({bytes.data(), bytes.size()});
 }
 
 }  // namespace lynxdb::s3

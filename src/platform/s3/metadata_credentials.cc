@@ -125,7 +125,7 @@ class ContainerSource final : public CredentialSource {
     const Url url = TRY(parse_url(text.substr(0, text.find('?'))));
     const bool is_agent =
         url.host == "169.254.170.2" || url.host == "169.254.170.23" || url.host == "[fd00:ec2::23]";
-    if (url.tls || is_agent || is_loopback(url.host)) return {};
+    if (url.tls || is_agent || curl::is_loopback_host(url.host)) return {};
     return Error{ErrorCode::kInvalidArgument,
                  "AWS_CONTAINER_CREDENTIALS_FULL_URI is neither https nor this machine's agent"};
   }

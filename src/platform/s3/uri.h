@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "platform/base/result.h"
+#include "platform/curl/url.h"
 
 namespace lynxdb::s3 {
 
@@ -20,23 +21,14 @@ using Query = std::vector<std::pair<std::string, std::string>>;
 // Sorted and encoded, without the question mark: what is sent and what is signed.
 std::string canonical_query(const Query& query);
 
-struct Url {
-  bool tls = true;
-  std::string host;  // As in the Host header: without the port; an IPv6 address in brackets.
-  std::string port;  // Empty: the scheme's.
-  std::string path;  // Empty, or begins with '/' and does not end with it; still encoded.
-
-  std::string authority() const { return port.empty() ? host : host + ":" + port; }
-  std::string origin() const { return (tls ? "https://" : "http://") + authority(); }
-};
+using curl::Url;
 
 // http:// or https://, host, perhaps port and path. kInvalidArgument for anything else, above all
-// user names, passwords and queries, which would end up in messages.
+// user names, passwords and queries, which would end up in messages. The port is empty if
+// it is the scheme's.
 Result<Url> parse_url(std::string_view text);
 
 // "127.0.0.1", "[::1]": names below which there can be no bucket's name.
 bool is_ip_address(std::string_view host);
-// This machine itself, which no proxy can reach.
-bool is_loopback(std::string_view host);
 
 }  // namespace lynxdb::s3

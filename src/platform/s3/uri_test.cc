@@ -61,10 +61,6 @@ TEST(Hosts, AreAddressesOrNames) {
   EXPECT_TRUE(is_ip_address("10.0.0.1"));
   EXPECT_TRUE(is_ip_address("[fe80::1]"));
   EXPECT_FALSE(is_ip_address("s3.example.com"));
-  EXPECT_TRUE(is_loopback("127.0.77.1"));
-  EXPECT_TRUE(is_loopback("localhost"));
-  EXPECT_FALSE(is_loopback("10.0.0.1"));
-  EXPECT_FALSE(is_loopback("127.example.com"));
 }
 
 }  // namespace

@@ -113,11 +113,12 @@ TEST(Requests, EscapeWhatIsSpecial) {
 TEST(IsoTime, IsReadStrictly) {
   EXPECT_EQ(parse_iso_time("1970-01-01T00:00:01Z"), 1'000'000'000);
   EXPECT_EQ(parse_iso_time("1970-01-01T00:00:01.5Z"), 1'500'000'000);
+  EXPECT_EQ(parse_iso_time("1970-01-01T01:00:01.0000000001+01:00"), 1'000'000'000);
   EXPECT_EQ(parse_iso_time("2000-02-29T23:59:59.000000001Z"), 951'868'799'000'000'001);
   for (const char* text :
        {"", "Z", "1970-01-01T00:00:01", "1970-02-30T00:00:00Z", "1970-01-01T24:00:00Z",
         "1970-01-01 00:00:01Z", "1970-01-01T00:00:0-Z", "-970-01-01T00:00:01Z",
-        "1970-01-01T00:00:01.Z", "1970-01-01T00:00:01.0000000001Z", "9999-01-01T00:00:01Z"}) {
+        "1970-01-01T00:00:01.Z", "infinite-future", "9999-01-01T00:00:01Z"}) {
     EXPECT_EQ(parse_iso_time(text), std::nullopt) << text;
   }
 }

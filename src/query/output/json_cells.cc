@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "platform/base/byte_block.h"
+#include "platform/base/utf8_decoding.h"
 #include "query/output/utf8.h"
 
 namespace lynxdb::output {
@@ -76,7 +77,7 @@ std::size_t put_special(std::string_view text, std::size_t at, char*& out) {
     out = put_control(out, c);
     return at + 1;
   }
-  const std::size_t length = utf8_sequence(text, at);
+  const std::size_t length = base::first_character(text.substr(at)).bytes;
   if (length == 0) {
     out = put(out, kReplacementCharacter);
     return at + 1;

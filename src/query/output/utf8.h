@@ -9,9 +9,6 @@ namespace lynxdb::output {
 
 inline constexpr std::string_view kReplacementCharacter = "\xef\xbf\xbd";  // U+FFFD
 
-// Length of the valid sequence (RFC 3629) at text[at], whose first byte is not ASCII; 0 if invalid.
-std::size_t utf8_sequence(std::string_view text, std::size_t at);
-
 bool is_valid_utf8(std::string_view text);
 
 // Appends `text` with U+FFFD for every byte that is not UTF-8.

@@ -6,11 +6,13 @@
 #include <utility>
 #include <vector>
 
+#include "platform/base/utf8.h"
+
 namespace lynxdb::queries {
 namespace {
 
 event::Value whole_characters(std::string_view text, std::size_t bytes) {
-  while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xc0U) == 0x80) --bytes;
+  while (bytes > 0 && base::is_continuation(text[bytes])) --bytes;
   return event::Value::string(std::string(text.substr(0, bytes)));
 }
 

@@ -5,6 +5,7 @@
 #include "data/event/value.h"
 #include "ingest/protocols/json_values.h"
 #include "platform/base/ascii.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::protocols::journal {
 namespace {
@@ -50,7 +51,7 @@ std::size_t value_bytes_max(std::string_view entry, std::size_t bytes_max) {
 std::string cut_string(std::string_view text, std::size_t bytes_max) {
   std::string json;
   for (std::size_t bytes = std::min(text.size(), bytes_max);;) {
-    while (bytes > 0 && bytes < text.size() && (text[bytes] & 0xc0) == 0x80) --bytes;
+    while (bytes > 0 && bytes < text.size() && base::is_continuation(text[bytes])) --bytes;
     json.clear();
     event::append_json_string(text.substr(0, bytes), json);
     if (json.size() <= bytes_max || bytes == 0) return json;

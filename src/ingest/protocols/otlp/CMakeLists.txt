@@ -1,4 +1,4 @@
 lynxdb_door(
   SOURCES answers.cc json_logs.cc logs_request.cc protobuf_logs.cc record_writer.cc
   TESTS   logs_request_test.cc
-  LIBS    OpenSSL::Crypto protozero)
+  LIBS    absl::strings protozero)

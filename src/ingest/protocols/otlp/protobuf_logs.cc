@@ -1,6 +1,6 @@
 // OTLP in protobuf, read in place. Field numbers are those of opentelemetry/proto/logs/v1 and
 // common/v1; fields that we do not know, or not with that wire type, are skipped.
-#include <openssl/evp.h>
+#include <absl/strings/escaping.h>
 
 #include <cmath>
 #include <protozero/pbf_reader.hpp>
@@ -19,13 +19,7 @@ namespace {
 using protozero::pbf_reader;
 
 void append_base64_string(std::string_view bytes, std::string& out) {
-  out += '"';
-  const std::size_t begin = out.size();
-  out.resize(begin + (bytes.size() + 2) / 3 * 4 + 1);  // It writes a zero behind them.
-  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data() + begin),
-                  reinterpret_cast<const unsigned char*>(bytes.data()),
-                  static_cast<int>(bytes.size()));
-  out.back() = '"';
+  out += '"' + absl::Base64Escape({bytes.data(), bytes.size()}) + '"';
 }
 
 // With the words that the JSON form has for what is no number in JSON.

@@ -10,6 +10,7 @@
 #include "data/patterns/exceptions.h"
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
+#include "platform/base/utf8.h"
 #include "query/expression/patterns/regex.h"
 
 namespace lynxdb::query::leads {
@@ -154,7 +155,7 @@ std::string_view shortened(std::string_view text) {
   constexpr std::size_t kBytesMax = 300;
   if (text.size() <= kBytesMax) return text;
   std::size_t end = kBytesMax;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;
+  while (end > 0 && base::is_continuation(text[end])) --end;
   return text.substr(0, end);
 }
 

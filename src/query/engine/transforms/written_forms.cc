@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <optional>
 
+#include "platform/base/utf8_decoding.h"
+
 namespace lynxdb::query {
 namespace {
 
@@ -32,25 +34,6 @@ bool is_special(char c) {
   const auto byte = static_cast<unsigned char>(c);
   return byte < 0x20 || byte >= 0x7f ||
          std::string_view("\"\\/<>&='+`").find(c) != std::string_view::npos;
-}
-
-// One character of UTF-8 at the start of `text`; nullopt when it is malformed.
-struct Character {
-  std::uint32_t code = 0;
-  std::size_t bytes = 1;
-};
-
-std::optional<Character> first_character(std::string_view text) {
-  const auto lead = static_cast<unsigned char>(text.front());
-  const std::size_t bytes = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
-  if (lead < 0xc2 || lead > 0xf4 || text.size() < bytes) return std::nullopt;
-  std::uint32_t code = lead & (0x7fU >> bytes);
-  for (std::size_t i = 1; i < bytes; ++i) {
-    const auto next = static_cast<unsigned char>(text[i]);
-    if ((next & 0xc0U) != 0x80U) return std::nullopt;
-    code = code << 6U | (next & 0x3fU);
-  }
-  return Character{code, bytes};
 }
 
 class Writer {
@@ -111,19 +94,20 @@ class Writer {
   }
 
   std::size_t put_beyond_ascii(std::string_view text, std::string& out) const {
-    const std::optional<Character> character = first_character(text);
-    if (!character) {
+    const auto [signed_code, bytes] = base::first_character(text);
+    const auto code = static_cast<std::uint32_t>(signed_code);
+    if (bytes == 0) {
       out += text.front();
       return 1;
     }
     constexpr std::uint32_t kFirstPair = 0x10000;
-    if (character->code < kFirstPair) {
-      put_code(character->code, out);
+    if (code < kFirstPair) {
+      put_code(code, out);
     } else {
-      put_code(0xd800 + ((character->code - kFirstPair) >> 10U), out);
-      put_code(0xdc00 + ((character->code - kFirstPair) & 0x3ffU), out);
+      put_code(0xd800 + ((code - kFirstPair) >> 10U), out);
+      put_code(0xdc00 + ((code - kFirstPair) & 0x3ffU), out);
     }
-    return character->bytes;
+    return bytes;
   }
 
   std::string_view hex_;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::query {
 namespace {
@@ -146,7 +147,7 @@ class RegexParser {
     RegexTree bytes;
     do {
       bytes.parts.push_back(RegexTree::of_byte(take_byte()));
-    } while (!rest_.empty() && (static_cast<unsigned char>(rest_.front()) & 0xc0U) == 0x80U);
+    } while (!rest_.empty() && base::is_continuation(rest_.front()));
     return bytes;
   }
 

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "platform/base/ascii.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::logql {
 namespace {
@@ -44,7 +45,7 @@ std::string_view label_value(const Labels& labels, std::string_view name) {
 std::string label_name_of(std::string_view field) {
   std::string name = !field.empty() && base::is_digit(field.front()) ? "_" : "";
   for (const char c : field) {
-    const bool continues_character = (static_cast<unsigned char>(c) & 0xc0U) == 0x80U;
+    const bool continues_character = base::is_continuation(c);
     if (!continues_character) name += base::is_alphanumeric(c) ? c : '_';
   }
   return name;

@@ -5,4 +5,4 @@ lynxdb_module(logql_templates NO_TSAN
           time_reader.cc tree_parser.cc value.cc
   TESTS   template_test.cc
   DEPS    base event regex logql_labels logql_syntax
-  LIBS    PkgConfig::UTF8PROC)
+  LIBS    PkgConfig::UTF8PROC absl::strings)

@@ -1,4 +1,5 @@
 // Functions on strings. Those with a capital take the text first, the others last.
+#include <absl/strings/escaping.h>
 #include <fmt/format.h>
 #include <utf8proc.h>
 
@@ -199,17 +200,7 @@ constexpr std::string_view kBase64Digits =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 Returned base64_encoded(const Call& call) {
-  const std::string_view text = call.text(0);
-  std::string out;
-  for (std::size_t at = 0; at < text.size(); at += 3) {
-    const std::string_view group = text.substr(at, 3);
-    std::uint32_t bits = 0;
-    for (std::size_t i = 0; i < 3; ++i)
-      bits = bits << 8U | (i < group.size() ? static_cast<unsigned char>(group[i]) : 0U);
-    for (std::size_t i = 0; i < 4; ++i)
-      out += i <= group.size() ? kBase64Digits[bits >> (18 - 6 * i) & 63U] : '=';
-  }
-  return call.keep(std::move(out));
+  return call.keep(absl::Base64Escape({call.text(0).data(), call.text(0).size()}));
 }
 
 // As in Loki, the result for bad input is the error's text.

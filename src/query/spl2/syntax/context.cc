@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "platform/base/utf8.h"
 #include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::spl2 {
@@ -27,7 +28,7 @@ bool starts_statement(const Cursor& cursor, std::size_t position) {
 std::string shown(std::string_view token) {
   if (token.size() <= kShownTokenBytes) return std::string(token);
   std::size_t end = kShownTokenBytes;
-  while (end > 0 && (static_cast<unsigned char>(token[end]) & 0xC0U) == 0x80U) --end;
+  while (end > 0 && base::is_continuation(token[end])) --end;
   return std::string(token.substr(0, end)) + "...";
 }
 

@@ -14,6 +14,7 @@
 #include "data/event/common_fields.h"
 #include "data/event/event_batch.h"
 #include "platform/base/index_name.h"
+#include "platform/base/utf8.h"
 #include "query/engine/restricted_scan.h"
 #include "services/auth/access.h"
 #include "services/auth/rights.h"
@@ -72,7 +73,7 @@ std::string_view lookalike_name(std::string_view text) {
 // Inside a name they can be meant, as in a spreadsheet's column. `name` is not empty.
 std::string_view lookalike_at_either_end(std::string_view name) {
   std::size_t last = name.size() - 1;
-  while (last > 0 && (static_cast<unsigned char>(name[last]) & 0xC0U) == 0x80U) --last;
+  while (last > 0 && base::is_continuation(name[last])) --last;
   const std::string_view first = lookalike_name(name);
   return first.empty() ? lookalike_name(name.substr(last)) : first;
 }

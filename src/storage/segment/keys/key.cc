@@ -6,6 +6,7 @@
 #include "data/event/value.h"
 #include "platform/base/ascii.h"
 #include "platform/base/hash.h"
+#include "platform/base/utf8.h"
 #include "storage/segment/keys/text_keys.h"
 #include "storage/segment/value_index.h"
 
@@ -23,7 +24,7 @@ std::uint64_t field_hash(std::string_view name) {
   const auto add = [&hash](char c) { hash = base::mix64(hash + static_cast<unsigned char>(c)); };
   if (!name.empty() && base::is_digit(name.front())) add('_');
   for (const char c : name)
-    if ((static_cast<unsigned char>(c) & 0xc0U) != 0x80U) add(base::is_alphanumeric(c) ? c : '_');
+    if (!base::is_continuation(c)) add(base::is_alphanumeric(c) ? c : '_');
   return hash;
 }
 
