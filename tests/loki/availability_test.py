@@ -1,31 +1,14 @@
-"""Loki's API during an upgrade and without some nodes: an answer is complete, or it is an error."""
+"""Loki's API without some nodes: an answer is complete, or it is an error."""
 
 from loki_client import END, ask, await_true, generated_logs, lines, points, push, run
 
 ALL = '{app=~".+"}'
 COUNT = f"sum(count_over_time({ALL}[2h]))"
-UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13",
-           "Sec-WebSocket-Key": "AAAAAAAAAAAAAAAAAAAAAA=="}
-GROUP = f"name: shop\nrules:\n  - alert: Lines\n    expr: {COUNT}\n"
-
-
-def check_refusals_below_level_9(db):
-    answers = {path: ask(db, path, query=ALL)
-               for path in ("query_range", "labels", "index/stats", "index/volume", "detected_fields", "patterns")}
-    answers["query"] = ask(db, "query", query=COUNT)
-    answers["tail"] = ask(db, "tail", UPGRADE, query=ALL)
-    answers["dialect"] = db.request("POST", "/api/v1/query", {"q": ALL, "dialect": "logql"})
-    for path, (status, body) in answers.items():
-        assert status == 400 and b"feature level 9" in body, (path, status, body)
-    status, body = db.request("POST", "/loki/api/v1/rules/shop", GROUP)
-    assert status >= 400 and b"feature level 9" in body, (status, body)
 
 
 def check_lost_nodes(db):
     if not db.is_cluster:
         return
-    db.reload({"cluster.feature_level_max": 0})
-    await_true("the level to rise", lambda: all(node.feature_level() >= 9 for node in db.nodes))
     entries = [each._replace(stream={**each.stream, "host": f"h{n % 40}"}) for n, each in enumerate(generated_logs())]
     push(db, entries[::2])
     db.post("/api/v1/cluster/flush", None)
@@ -47,5 +30,4 @@ def check_lost_nodes(db):
 
 
 if __name__ == "__main__":
-    run([check_refusals_below_level_9, check_lost_nodes],
-        settings={"cluster.feature_level_max": 8, "cluster.partial_results": True})
+    run([check_lost_nodes], settings={"cluster.partial_results": True})

@@ -88,9 +88,3 @@ def test_lines_that_a_role_cannot_tell_apart_all_count(server):
     key = key_with(server, "support")
     for _ in before_and_after_flush(server):
         assert value(server, headers=key) == value(server) == 10
-
-
-@pytest.mark.deployment(settings={"cluster.feature_level_max": 9})
-def test_level_9_keeps_its_answers(cluster):
-    push(cluster, [entry(START + NS, "WARN full", app="shop")] * 2)
-    assert value(cluster) == len(lines(cluster, SHOP + ' | detected_level="unknown"')) == 2

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/base/feature_level.h"
+
 namespace lynxdb::spl2 {
 
 struct Signature {
@@ -21,6 +23,8 @@ struct Signature {
   std::size_t arguments_max = 0;  // kAny: no limit.
   Check check = Check::kNone;     // kSpan: must be a literal.
   std::size_t checked = 0;
+  // Nodes below it lack the function. A new function sets the unreleased level.
+  base::FeatureLevel level = base::kFloorFeatureLevel;
 };
 
 // By name in lower case; null if there is none.

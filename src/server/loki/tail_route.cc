@@ -75,7 +75,7 @@ Result<spl2::Query> parse_tailed_entries(const Request& request, std::string_vie
                                          const spl2::ParseOptions& options) {
   if (text.size() > options.query_bytes_max)
     return Error{ErrorCode::kInvalidArgument, "the query is longer than query.max_query_length"};
-  query::LogqlScope scope = TRY(loki_scope(request, options.logql));
+  const query::LogqlScope scope = TRY(loki_scope(request, options.logql));
   const logql::ExprPtr expr = TRY(logql::parse(text));
   const auto* logs = std::get_if<logql::LogQuery>(&expr->node);
   if (logs == nullptr)

@@ -341,7 +341,7 @@ ExpressionPtr make_arithmetic(Op op, ExpressionPtr a, ExpressionPtr b, spl2::Sto
 }
 
 ExpressionPtr make_concat(ExpressionPtr a, ExpressionPtr b) {
-  return std::make_shared<Arithmetic>(Op::kConcat, std::move(a), std::move(b), false);
+  return std::make_shared<Arithmetic>(Op::kConcat, std::move(a), std::move(b), spl2::StoredRules());
 }
 
 ExpressionPtr make_negate(ExpressionPtr value) {

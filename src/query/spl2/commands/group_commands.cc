@@ -33,9 +33,8 @@ bool read_timechart_option(Context& context, TimechartCommand& command, Aggregat
   if (!name) return false;
   if (*name == "bins" || *name == "minspan" || *name == "fixedrange" || *name == "partial")
     return read_bucket_option(context, *name, command);
-  if (*name == "nullstr" || *name == "otherstr") {
+  if (*name == "nullstr" || *name == "otherstr")
     return read_text(context, *name == "nullstr" ? command.null_name : command.other_name);
-  }
   if (*name == "dedup_splitvals") return read_bool(context, clause.dedups_keys.emplace());
   if (*name == "useother") return read_bool(context, command.use_other);
   if (*name == "usenull") return read_bool(context, command.use_null);

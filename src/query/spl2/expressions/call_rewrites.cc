@@ -21,6 +21,13 @@ const std::string* literal_string(const ExprPtr& expr) {
   return std::get_if<std::string>(&expr->literal);
 }
 
+void note_call(Context& context, Expr& call) {
+  if (call.kind != ExprKind::kCall) return;
+  choose_variant(context, call);
+  if (const Signature* signature = find_function(call.name))
+    context.needs = std::max(context.needs, signature->level);
+}
+
 void collect_field_names(const Expr& expr, std::set<std::string>& names) {
   if (expr.kind == ExprKind::kField) names.insert(expr.name);
   for (const ExprPtr& arg : expr.args) collect_field_names(*arg, names);
@@ -182,7 +189,7 @@ class CallRewriter {
 
 ExprPtr CallBuilder::checked(Expr expr) const {
   if (std::ranges::count(expr.args, nullptr) > 0) return nullptr;
-  if (expr.kind == ExprKind::kCall) choose_variant(context_, expr);
+  note_call(context_, expr);
   return finish(context_, std::move(expr), start_);
 }
 
@@ -205,7 +212,7 @@ ExprPtr CallBuilder::value(Literal literal) const {
 ExprPtr finish_call(Context& context, Expr call, std::size_t start) {
   const std::optional<ExprPtr> rewritten = CallRewriter(context, call, start).rewrite();
   if (!rewritten) {
-    choose_variant(context, call);
+    note_call(context, call);
     return finish(context, std::move(call), start);
   }
   if (*rewritten == nullptr) return nullptr;

@@ -9,7 +9,8 @@
 
 namespace lynxdb::spl2 {
 
-// Finishes a checked call that begins at `start`. Null, with an error recorded, on a mistake.
+// Finishes a checked call that begins at `start`, and raises context.needs for the functions in the
+// result. Null, with an error recorded, on a mistake.
 ExprPtr finish_call(Context& context, Expr call, std::size_t start);
 
 // The condition of searchmatch(), which is never null. `text` is a literal.

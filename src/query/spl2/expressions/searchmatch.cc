@@ -61,7 +61,7 @@ class SearchCondition {
   ExprPtr words(const SearchExpr& search) const {
     constexpr std::string_view kBreaker = R"([\x00-\x20,;\[\]{}()<>|!?"'])";
     if (is_all(search.values.front())) return out_.value(true);
-    std::string regex = regex_of_wildcards(search.values.front(), true);
+    std::string regex = regex_of_wildcards(search.values.front(), /*in_json=*/true);
     if (search.is_word) {
       const auto is_letter = [](char c) { return base::is_alpha(c) || is_digit(c); };
       const std::string& text = search.values.front().text;
