@@ -82,7 +82,6 @@ struct Execution {
   CpuShare* cpu = nullptr;           // Null: they take no turns with those of other queries.
   LookupSession* lookups = nullptr;  // Null while a query is only checked.
 };
-};
 
 inline constexpr std::size_t kBatchRows =
     4096;  // Rows per batch that operators aim at when they build output.
