@@ -33,6 +33,7 @@ TEST(Servers, OnThisMachineAreKnown) {
   EXPECT_TRUE(is_loopback("http://[::1]:3100"));
   EXPECT_FALSE(is_loopback("http://localhost.example.com:3100"));
   EXPECT_FALSE(is_loopback("http://127.example.com:3100"));
+  EXPECT_FALSE(is_loopback("http://localhost:1@example.com"));
   EXPECT_FALSE(is_loopback("http://10.0.0.1:3100"));
 }
 

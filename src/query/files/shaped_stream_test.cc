@@ -52,6 +52,22 @@ TEST(ShapedStreams, UnpackBzip2AndXz) {
   }
 }
 
+TEST(ShapedStreams, NeverStopSilentlyAfterTheFirstCompressedStream) {
+  for (const std::string& packed : {std::string(kBzip2), std::string(kXz)}) {
+    EXPECT_EQ(*lines_in(packed + std::string(512, '\0') + packed), "one\ntwo\none\ntwo\n");
+    EXPECT_EQ(lines_in(packed + "X" + packed.substr(1)).error().code, ErrorCode::kCorruption);
+    EXPECT_EQ(lines_in(packed + packed.substr(0, 12)).error().code, ErrorCode::kCorruption);
+  }
+}
+
+TEST(ShapedStreams, RefuseXzThatNeedsTooMuchMemory) {
+  std::string packed(kXz);
+  packed.replace(16, 8,
+                 std::string_view("\x24\x00\x00\x00\x5e\x1f\xc7\xf9",
+                                  8));  // A dictionary of 1 GB, and the header's CRC.
+  EXPECT_THAT(lines_in(packed).error().message, HasSubstr("takes more than 256 MB to unpack"));
+}
+
 TEST(ShapedStreams, MakeLinesOfTables) {
   EXPECT_EQ(*lines_in("a,b\n1,x\n"), "{\"a\":1,\"b\":\"x\"}\n");
 }
