@@ -59,9 +59,7 @@ EventBatch siblings_for(const std::vector<std::string>& needs, std::size_t rows)
 }
 
 void check_survives(const Column& column) {
-  const std::string once =
-      lynxdb::segment::encode_chunk(column, {.version_max = lynxdb::segment::ChunkVersion::kNewest})
-          .bytes;
+  const std::string once = lynxdb::segment::encode_chunk(column, {}).bytes;
   const auto back = lynxdb::segment::decode_chunk(once, nullptr);
   LYNXDB_CHECK(back.has_value());
   LYNXDB_CHECK((*back)->size() == column.size());

@@ -98,10 +98,10 @@ void check_footer(const std::string& body, std::string_view magic) {
   }
   LYNXDB_CHECK(next == footer->row_groups.size());
   if (!footer->pages.empty()) return;
-  const std::string again = encode_footer(*footer);
-  const auto back = decode_footer(again, kPartsBytes + again.size());
-  LYNXDB_CHECK(back.has_value());
-  LYNXDB_CHECK(encode_footer(*back) == again);
+  for (const RowGroup& group : footer->row_groups)
+    for (const ColumnChunk& chunk : group.columns)
+      LYNXDB_CHECK(chunk.column < footer->columns.size() &&
+                   chunk.bytes.offset + chunk.bytes.size <= kPartsBytes);
 }
 
 // The descriptions of two row groups, of which the second is loaded.

@@ -138,9 +138,6 @@ void check_node_certificates(const std::string& nodes, std::vector<Check>& check
 }
 
 Check check_cluster_tls(const std::string& tls) {
-  if (tls == "pending")
-    return {"cluster_tls", Verdict::kWarning,
-            "the cluster port is open to anyone until the switch to TLS at feature level 9"};
   if (tls == "off")
     return {"cluster_tls", Verdict::kWarning,
             "the cluster port is open to anyone, because cluster.tls.auto is false"};

@@ -79,7 +79,6 @@ std::string partitions_fact(const Json& cluster) {
 std::string tls_fact(const std::string& tls) {
   if (tls == "automatic") return "mutual TLS, trusted through the object store";
   if (tls == "configured") return "mutual TLS, with the certificates of cluster.tls";
-  if (tls == "pending") return "open to anyone until the switch to TLS at feature level 9";
   return tls == "off" ? "open to anyone: cluster.tls.auto is false" : tls;
 }
 

@@ -1,6 +1,9 @@
-// With automatic TLS, a real port serves only trusted certificates, and plain text only while that
-// is allowed. Both also hold for connections that are already open.
+// With automatic TLS, a real port serves only trusted certificates, also on connections that are
+// already open.
 #include <gtest/gtest.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -12,7 +15,6 @@
 #include <vector>
 
 #include "cluster.pb.h"
-#include "cluster/rpc/grpc/port_acceptor.h"
 #include "cluster/rpc/network.h"
 #include "cluster/rpc/node_certificate.h"
 #include "cluster/rpc/tls_probe.h"
@@ -30,8 +32,7 @@ class AutomaticPortTest : public ::testing::Test, private PortHandler {
     TlsMaterial made{.cert_chain = own.certificate.pem,
                      .key = own.private_pem,
                      .authorities = {},
-                     .is_automatic = true,
-                     .is_published = true};
+                     .is_automatic = true};
     for (const NodeKey* key : trusted) {
       made.authorities += key->certificate.pem;
       made.trusted_ids.insert(key->certificate.id);
@@ -134,14 +135,6 @@ TEST_F(AutomaticPortTest, AProbeTellsWhichSideLacksTrust) {
   EXPECT_EQ(port_tls_->handshakes(), 2U);
 }
 
-TEST_F(AutomaticPortTest, AnUnpublishedCertificateIsNotPresented) {
-  TlsMaterial unpublished = material(server_, {&server_, &peer_});
-  unpublished.is_published = false;
-  listen(unpublished);
-  EXPECT_FALSE(
-      probe_tls(address_, *tls_with(material(peer_, {&server_})), kLimit).value().has_certificate);
-}
-
 TEST_F(AutomaticPortTest, RevocationAppliesToOpenConnections) {
   listen(material(server_, {&server_, &peer_}));
   const ClusterTlsPtr tls = tls_with(material(peer_, {&server_}));
@@ -164,58 +157,34 @@ TEST_F(AutomaticPortTest, RevocationAppliesToOpenConnections) {
   EXPECT_TRUE(delivers(*stream));
 }
 
-TEST_F(AutomaticPortTest, ClosingEndsPlainConnectionsAndKeepsSwitchedOnes) {
-  TlsMaterial open = material(server_, {&server_, &peer_});
-  open.allows_plain = true;
-  listen(open);
-  TlsMaterial dialling = material(peer_, {&server_});
-  dialling.allows_plain = true;
-  const ClusterTlsPtr tls = tls_with(dialling);
-  const auto calls = calls_with(tls);
-  const auto stream = stream_with(tls);
-  const auto plain = grpc_network().open_calls(Traffic::kDataCalls, nullptr);
-  ASSERT_TRUE(is_served(*calls) && is_served(*plain) && delivers(*stream));
-  EXPECT_EQ(port_tls_->handshakes(), 0U);
-
-  dialling.switched = {address_};
-  set(tls, dialling);
-  EXPECT_TRUE(is_served(*calls));
-  EXPECT_TRUE(eventually([&] { return port_tls_->handshakes() >= 2; })) << "the idle stream too";
-
-  set(port_tls_, material(server_, {&server_, &peer_}));
-  EXPECT_TRUE(eventually([&] { return !plain->has_connection(address_); }));
-  EXPECT_FALSE(is_served(*plain));
-  EXPECT_TRUE(is_served(*calls));
-  EXPECT_TRUE(delivers(*stream));
-}
-
 // Nodes that are short of CPU never reconnect if they keep abandoning their handshakes.
 TEST_F(AutomaticPortTest, AHandshakeGetsLongerThanAPlainAttempt) {
-  TlsMaterial open = material(server_, {&server_, &peer_});
-  open.allows_plain = true;
-  std::vector<int> unanswered;
-  std::atomic<int> tls_attempts{0};
-  std::atomic<int> plain_attempts{0};
-  PortAcceptor silent(tls_with(open));
-  address_ = "127.0.0.1:" + std::to_string(silent.bind("127.0.0.1:0").value());
-  silent.start([&](int /*listener*/, int connection, bool is_tls) {
-    unanswered.push_back(connection);
-    ++(is_tls ? tls_attempts : plain_attempts);
-  });
+  // The kernel completes connections to it, and nobody answers them.
+  const int silent = ::socket(AF_INET, SOCK_STREAM, 0);
+  sockaddr_in at{};
+  at.sin_family = AF_INET;
+  at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  socklen_t size = sizeof at;
+  ASSERT_EQ(::bind(silent, reinterpret_cast<sockaddr*>(&at), size), 0);
+  ASSERT_EQ(::listen(silent, 16), 0);
+  ASSERT_EQ(::getsockname(silent, reinterpret_cast<sockaddr*>(&at), &size), 0);
+  address_ = "127.0.0.1:" + std::to_string(ntohs(at.sin_port));
 
   const auto encrypted = stream_with(tls_with(material(peer_, {&server_})));
-  EXPECT_TRUE(eventually([&] { return tls_attempts > 0; }));
+  pollfd arrival{.fd = silent, .events = POLLIN, .revents = 0};
+  EXPECT_TRUE(eventually([&] { return ::poll(&arrival, 1, 0) == 1; }));
   const auto plain = stream_with(nullptr);
-  EXPECT_TRUE(eventually([&] { return plain_attempts > 1; }));
+  EXPECT_TRUE(eventually([&] { return plain->breaks() > 0; }));
   EXPECT_EQ(encrypted->breaks(), 0U);
-
-  silent.stop();
-  for (const int connection : unanswered) ::close(connection);
+  ::close(silent);
 }
 
 TEST_F(AutomaticPortTest, APortThatIsTakenIsAnError) {
   listen(material(server_, {&server_}));
-  EXPECT_FALSE(grpc_network().listen(address_, handler(), port_tls_));
+  const auto second = grpc_network().listen(address_, handler(), port_tls_);
+  ASSERT_FALSE(second);
+  EXPECT_EQ(second.error().message,
+            "cannot listen on " + address_ + " for the cluster: Address already in use");
 }
 
 TEST_F(AutomaticPortTest, OnlyAMatchingKeyAndCertificateAreRead) {
@@ -230,12 +199,6 @@ TEST_F(AutomaticPortTest, OnlyAMatchingKeyAndCertificateAreRead) {
   EXPECT_FALSE(parse_node_certificate(forged));
   EXPECT_EQ(parse_node_certificate(peer_.certificate.pem + stranger_.certificate.pem)->pem,
             peer_.certificate.pem);
-}
-
-TEST(PortAcceptor, SaysWhyItCannotBind) {
-  PortAcceptor first(nullptr);
-  const std::string address = "127.0.0.1:" + std::to_string(first.bind("127.0.0.1:0").value());
-  EXPECT_EQ(PortAcceptor(nullptr).bind(address).error().message, "Address already in use");
 }
 
 }  // namespace

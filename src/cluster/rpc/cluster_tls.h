@@ -36,17 +36,8 @@ struct TlsMaterial {
 
   // The rest is for automatic TLS, where `authorities` holds the nodes' own certificates.
   bool is_automatic = false;
-  bool is_published = false;            // Until then, the node presents its certificate to nobody.
-  std::set<std::string> trusted_ids{};  // Of `authorities`; see node_certificate.h.
-  // The cluster has not switched to TLS yet. The port accepts both, and only the addresses in
-  // `switched` are dialled with TLS.
-  bool allows_plain = false;
-  std::set<std::string> switched{};
-  std::chrono::steady_clock::time_point dials_since{};  // When `key` or `switched` last changed.
-
-  bool encrypts_to(const std::string& address) const {
-    return !allows_plain || switched.contains(address);
-  }
+  std::set<std::string> trusted_ids{};                  // Of `authorities`; see node_certificate.h.
+  std::chrono::steady_clock::time_point dials_since{};  // When `key` last changed.
 };
 using TlsMaterialPtr = std::shared_ptr<const TlsMaterial>;
 
@@ -64,7 +55,7 @@ class ClusterTls {
     const base::MutexLock lock(mutex_);
     material_ = std::move(material);
   }
-  // Incoming ones, with automatic TLS. Any of them may be from a node that is not known here yet.
+  // Incoming ones. Any of them may be from a node that is not known here yet.
   std::uint64_t handshakes() const { return handshakes_; }
   void count_handshake() { ++handshakes_; }
 

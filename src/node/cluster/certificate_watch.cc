@@ -54,15 +54,15 @@ CertificateFault fault_of(const std::string& node, const cluster::TlsPeer& seen)
 CertificateWatch::CertificateWatch(const config::ServerConfig& config, cluster::ClusterTlsPtr tls,
                                    const NodeLog& log)
     : config_(config),
-      automatic_(tls != nullptr && tls->is_automatic() ? tls : nullptr),
-      tls_(automatic_ == nullptr ? std::move(tls) : nullptr),
+      is_automatic_(tls != nullptr && tls->is_automatic()),
+      tls_(is_automatic_ ? nullptr : std::move(tls)),
       log_(log),
       own_address_(cluster_address(config).text) {
   if (tls_ != nullptr) thread_.start([this] { return step(); });
 }
 
 std::string CertificateWatch::kind() const {
-  if (automatic_ != nullptr) return automatic_->now()->allows_plain ? "pending" : "automatic";
+  if (is_automatic_) return "automatic";
   return tls_ == nullptr ? "off" : "configured";
 }
 

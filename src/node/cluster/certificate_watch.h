@@ -67,7 +67,7 @@ class CertificateWatch {
   std::vector<Node> others() const EXCLUDES(mutex_);
 
   const config::ServerConfig& config_;
-  const cluster::ClusterTlsPtr automatic_;
+  const bool is_automatic_;
   const cluster::ClusterTlsPtr tls_;
   const NodeLog& log_;
   const std::string own_address_;

@@ -9,7 +9,6 @@
 #include "node/cluster/cluster_settings.h"
 #include "node/frontend.h"
 #include "node/storage_options.h"
-#include "node/trust/port_mode.h"
 #include "platform/io/directory_lock.h"
 
 namespace lynxdb::node {
@@ -57,9 +56,6 @@ Result<> Clustered::open(config::ServerConfig config, StartOptions start) {
   TRY(io::posix().create_directories(config_.query.spill_dir));
   TRY(io::posix().create_directories(config_.data_dir));
   lock_ = TRY(io::DirectoryLock::acquire(config_.data_dir));
-  // Otherwise, turning cluster.tls off would look like an upgrade, and open the port for a while.
-  if (tls != nullptr && TRY(read_port_mode(io::posix(), config_.data_dir)) != PortMode::kUndecided)
-    TRY(save_port_mode(io::posix(), config_.data_dir, PortMode::kUndecided));
   if (tls == nullptr && config_.cluster.auto_tls) tls = std::make_shared<cluster::ClusterTls>();
   const auto progress = std::make_shared<server::StartProgress>();
   listener_ = TRY(server::Listener::start(config_, progress));

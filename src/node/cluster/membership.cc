@@ -26,6 +26,7 @@ using std::chrono::seconds;
 // A node that cannot form its cluster says so that often.
 constexpr seconds kFormingReport{5};
 constexpr milliseconds kFormingLook{500};  // Whether it must stop.
+constexpr milliseconds kAdmissionLook{10};
 constexpr milliseconds kHandOverTimeout{3000};
 
 // A node must be able to start while the store is down, which `check` reports.
@@ -77,7 +78,8 @@ server::StartStage Membership::forming_stage(const Error& obstacle) const {
   const AutomaticTls::Admission admission = automatic_tls_ == nullptr
                                                 ? AutomaticTls::Admission{.is_published = true}
                                                 : automatic_tls_->admission();
-  const bool is_being_created = founds_ || !metadata_->leader_address().empty();
+  const bool is_being_created =
+      founds_ || (metadata_ != nullptr && !metadata_->leader_address().empty());
   const auto silence =
       is_being_created || !admission.is_published ? objects_check_.silence() : std::nullopt;
   if (!silence && !admission.is_published && admission.store_error) {
@@ -101,8 +103,25 @@ server::StartStage Membership::forming_stage(const Error& obstacle) const {
                                 silence->error.suggestion)};
 }
 
+// The port stays shut until then: to the others, a certificate that is not in their object store
+// means that this node has another store.
+Result<> Membership::await_published(const std::function<bool()>& must_stop,
+                                     const std::function<void(server::StartStage)>& waits) {
+  cluster::Deadline report = cluster::in(kFormingReport);
+  while (automatic_tls_ != nullptr && !automatic_tls_->admission().is_published) {
+    const server::StartStage stage =
+        forming_stage({ErrorCode::kUnavailable, "publishing the certificate of this node"});
+    waits(stage);
+    if (must_stop()) return Error{ErrorCode::kCancelled, "stopped while waiting for its cluster"};
+    base::sleep_for(kAdmissionLook);
+    if (base::steady_now() < report) continue;
+    log_.note(stage.reason);
+    report = cluster::in(kFormingReport);
+  }
+  return {};
+}
+
 Result<metadata::StatePtr> Membership::await_admission() {
-  constexpr milliseconds kAdmissionLook{10};
   const cluster::Deadline deadline = cluster::in(kFormingLook);
   Result<metadata::StatePtr> state = metadata_->wait_formed(deadline);
   if (automatic_tls_ == nullptr) return state;
@@ -119,6 +138,7 @@ Result<metadata::StatePtr> Membership::await_admission() {
 
 Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_stop,
                                             const std::function<void(server::StartStage)>& waits) {
+  TRY(await_published(must_stop, waits));
   if (config_.cluster.metadata == config::MetadataEngine::kEtcd) {
     TRY(start<cluster::EtcdMetadata>(etcd_metadata_options(config_)));
   } else {

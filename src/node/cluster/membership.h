@@ -69,6 +69,8 @@ class Membership {
  private:
   template <typename Engine, typename Options>
   Result<> start(Options options);
+  Result<> await_published(const std::function<bool()>& must_stop,
+                           const std::function<void(server::StartStage)>& waits);
   // Waits a moment. Errors: as form(), and kUnavailable if it has to wait longer.
   Result<metadata::StatePtr> await_admission();
   // Of a node whose cluster is not there because of `obstacle`.

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "cluster/membership/identity.h"
-#include "node/feature_levels.h"
 #include "platform/base/stop_scope.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::node {
 namespace {
@@ -34,9 +34,10 @@ Keyring::Options keyring_options(const config::ServerConfig& config, io::FileSys
           .node_name = config.cluster.node_id};
 }
 
-bool is_same_material(const cluster::TlsMaterial& a, const cluster::TlsMaterial& b) {
-  return a.key == b.key && a.trusted_ids == b.trusted_ids && a.is_published == b.is_published &&
-         a.allows_plain == b.allows_plain && a.switched == b.switched;
+// What 0.11.0 reads about the port is written only from here on, so that an older cluster that this
+// node was started in by mistake stays as it is.
+bool has_reached_floor(const metadata::State* state) {
+  return state != nullptr && state->feature_level >= base::kFloorFeatureLevel;
 }
 
 }  // namespace
@@ -48,10 +49,6 @@ Result<std::unique_ptr<AutomaticTls>> AutomaticTls::start(const config::ServerCo
                                                           const NodeLog& log) {
   const Result<cluster::Identity> identity = cluster::read_identity(files, config.data_dir);
   std::string cluster_id = identity ? identity->cluster_id : "";
-  const std::optional<PortMode> saved = TRY(read_port_mode(files, config.data_dir));
-  // A member without the file was upgraded. Without a cluster, the file is left from another one.
-  const PortMode mode = cluster_id.empty() ? PortMode::kUndecided : saved.value_or(PortMode::kOpen);
-  if (saved != mode) TRY(save_port_mode(files, config.data_dir, mode));
 
   const std::string directory = Keyring::directory(config.data_dir);
   TRY(files.create_directories(directory));
@@ -61,9 +58,8 @@ Result<std::unique_ptr<AutomaticTls>> AutomaticTls::start(const config::ServerCo
   options.log = log.all();
   Keyring keyring = TRY(Keyring::open(std::move(options)));
 
-  std::unique_ptr<AutomaticTls> started(new AutomaticTls(config, files, objects, std::move(tls),
-                                                         log, std::move(keyring),
-                                                         std::move(cluster_id), mode));
+  std::unique_ptr<AutomaticTls> started(new AutomaticTls(
+      config, files, objects, std::move(tls), log, std::move(keyring), std::move(cluster_id)));
   AutomaticTls* const self = started.get();
   const auto tick = [self] { return self->shared().has_lease ? kTrustTick : kTrustStartTick; };
   self->store_thread_.start([self, tick] {
@@ -85,20 +81,15 @@ Result<std::unique_ptr<AutomaticTls>> AutomaticTls::start(const config::ServerCo
 
 AutomaticTls::AutomaticTls(const config::ServerConfig& config, io::FileSystem& files,
                            io::ObjectStore& objects, cluster::ClusterTlsPtr tls, const NodeLog& log,
-                           Keyring keyring, std::string cluster_id, PortMode mode)
+                           Keyring keyring, std::string cluster_id)
     : config_(config),
       files_(files),
       objects_(objects),
       tls_(std::move(tls)),
       log_(log),
       former_cluster_id_(std::move(cluster_id)),
-      is_held_(wanted_level(config.cluster.feature_level_max) < base::FeatureLevel::kLevel9),
-      keyring_(std::move(keyring)),
-      saved_mode_(mode) {
-  update([&](Shared& shared) {
-    shared.keyring = std::make_shared<const Keyring>(keyring_);
-    shared.mode = mode;
-  });
+      keyring_(std::move(keyring)) {
+  update([&](Shared& shared) { shared.keyring = std::make_shared<const Keyring>(keyring_); });
   registration_ = log_.problems().add_scoped([this](std::vector<base::Problem>& out) {
     const base::MutexLock lock(mutex_);
     out.insert(out.end(), problems_.begin(), problems_.end());
@@ -109,11 +100,9 @@ void AutomaticTls::stop() {
   stopping_ = true;
   peers_thread_.stop();
   store_thread_.stop();
-  save_mode();
 }
 
 Result<> AutomaticTls::prepare_founding(const std::string& cluster_id) {
-  if (is_held_) return {};
   return mark_cluster_closed(objects_, cluster_id);
 }
 
@@ -129,7 +118,7 @@ AutomaticTls::Admission AutomaticTls::admission() const {
   const base::MutexLock lock(mutex_);
   Admission admission = admission_;
   admission.is_ready = admission.is_ready || !former_cluster_id_.empty();
-  admission.is_published = shared_.is_open() || shared_.keyring->is_published();
+  admission.is_published = shared_.keyring->is_published();
   admission.store_error = shared_.store_error;
   return admission;
 }
@@ -144,29 +133,13 @@ void AutomaticTls::update(const std::function<void(Shared&)>& change) {
   change(shared_);
   changed_.notify_all();
   cluster::TlsMaterial material = shared_.keyring->material();
-  material.allows_plain = shared_.is_open();
-  if (material.allows_plain) material.switched = shared_.switched;
   const cluster::TlsMaterialPtr before = tls_->now();
   if (before != nullptr) {
-    if (is_same_material(*before, material)) return;
-    const bool dials_anew = before->key != material.key ||
-                            (material.allows_plain && before->switched != material.switched);
-    material.dials_since = dials_anew ? base::steady_now() : before->dials_since;
+    const bool has_same_key = before->key == material.key;
+    if (has_same_key && before->trusted_ids == material.trusted_ids) return;
+    material.dials_since = has_same_key ? before->dials_since : base::steady_now();
   }
   tls_->set(std::make_shared<const cluster::TlsMaterial>(std::move(material)));
-}
-
-// The cluster that this node belongs to, or else the one that the seeds have named.
-ClusterSighting AutomaticTls::own_cluster(const Shared& shared) const {
-  const metadata::StatePtr state = shared.metadata == nullptr ? nullptr : shared.metadata->state();
-  const bool is_formed = state != nullptr && !state->cluster_id.empty();
-  const std::string& cluster_id = is_formed ? state->cluster_id : former_cluster_id_;
-  if (cluster_id.empty()) return shared.sighting;
-  const ClusterSighting& seen = shared.sighting;
-  return {.cluster_id = cluster_id,
-          .is_proven = true,
-          .has_level_9 = (is_formed && state->feature_level >= base::FeatureLevel::kLevel9) ||
-                         (seen.cluster_id == cluster_id && seen.is_proven && seen.has_level_9)};
 }
 
 Roster AutomaticTls::roster_of(const Shared& shared, const metadata::State* state) const {
@@ -182,22 +155,17 @@ Roster AutomaticTls::roster_of(const Shared& shared, const metadata::State* stat
   return roster;
 }
 
-bool AutomaticTls::is_refresh_due(const Shared& shared, const ClusterSighting& sighting) {
+bool AutomaticTls::is_refresh_due(const Shared& shared) {
   const base::SteadyTime now = base::steady_now();
-  std::string news = fmt::format("{} {} {}", keyring_.id(), keyring_.is_rotating(),
-                                 shared.mode == PortMode::kClosed);
-  if (sighting.is_proven) news += sighting.cluster_id;
+  std::string news = fmt::format("{} {}", keyring_.id(), keyring_.is_rotating());
   if (shared.metadata != nullptr) {
     const metadata::StatePtr state = shared.metadata->state();
-    news += " formed";
+    news += fmt::format(" formed {}", has_reached_floor(state.get()));
     for (const auto& [id, node] : state->nodes) news += fmt::format(" {}", node.incarnation);
   }
   const bool has_news = std::exchange(news_seen_, news) != news;
   const std::uint64_t handshakes = tls_->handshakes();
   if (!has_news && now < next_refresh_) {
-    const bool may_open = shared.mode == PortMode::kUndecided && sighting.is_plain;
-    if (may_open && !shared.is_open() && now >= *shared.refreshed + kBusyRefreshInterval)
-      return true;
     if (handshakes == handshakes_seen_ ||
         budget_time_ > now + kHandshakeRefreshBurst * kHandshakeRefreshCost)
       return false;
@@ -209,17 +177,16 @@ bool AutomaticTls::is_refresh_due(const Shared& shared, const ClusterSighting& s
 
 void AutomaticTls::tend_store() {
   const Shared before = shared();
-  const ClusterSighting sighting = own_cluster(before);
   const base::SteadyTime began = base::steady_now();
   const auto must_stop = [&] { return stopping_ || base::steady_now() > began + kRefreshTimeout; };
   const base::StopScope scope(must_stop);
   const Result<> rotated = rotate(before);
-  if (!is_refresh_due(before, sighting)) return;
+  if (!is_refresh_due(before)) return;
 
   const metadata::StatePtr state = before.metadata == nullptr ? nullptr : before.metadata->state();
   const Roster roster = roster_of(before, state.get());
+  save_closed_port(state.get());
   Result<> done = keyring_.refresh(roster);
-  decide_mode(before, sighting, done.has_value());
   update([&](Shared& shared) {
     shared.keyring = std::make_shared<const Keyring>(keyring_);
     shared.store_error = done ? std::nullopt : std::optional(done.error());
@@ -263,10 +230,11 @@ Result<> AutomaticTls::rotate(const Shared& shared) {
 
 Result<> AutomaticTls::tidy_store(const Shared& shared) {
   if (shared.metadata == nullptr) return {};
-  const Roster roster = roster_of(shared, shared.metadata->state().get());
+  const metadata::StatePtr state = shared.metadata->state();
+  const Roster roster = roster_of(shared, state.get());
   const bool is_unmarked =
       !roster.cluster_id.empty() && !keyring_.listing().closed_clusters.contains(roster.cluster_id);
-  if (shared.mode == PortMode::kClosed && is_unmarked)
+  if (is_unmarked && has_reached_floor(state.get()))
     TRY(mark_cluster_closed(objects_, roster.cluster_id));
   if (!keyring_.is_untidy(roster)) return {};
   // A stale state could revoke a node that has just joined, or this node's replacement.
@@ -276,46 +244,23 @@ Result<> AutomaticTls::tidy_store(const Shared& shared) {
   return keyring_.tidy(roster_of(shared, newest->get()));
 }
 
-// `sighting` is older than the listing, so that holds the mark of a cluster that was born closed.
-void AutomaticTls::decide_mode(const Shared& before, const ClusterSighting& sighting,
-                               bool has_listing) {
-  std::optional<StoreEvidence> store;
-  if (has_listing) store = {.closed_clusters = keyring_.listing().closed_clusters};
-  const bool is_hearsay = !sighting.is_proven && !sighting.cluster_id.empty();
-  if (store && is_hearsay) {
-    if (const Result<bool> is_used = is_used_by_cluster(objects_, sighting.cluster_id))
-      store->is_used_by_cluster = *is_used;
-    else
-      store.reset();
-  }
-  const PortMode chosen = choose_port_mode(sighting, store, is_held_);
-  const bool is_member = before.metadata != nullptr || !former_cluster_id_.empty();
-  update([&](Shared& shared) {
-    shared.is_sighting_foreign = store && is_hearsay && !store->is_used_by_cluster;
-    if (store && is_member && store->closed_clusters.contains(sighting.cluster_id))
-      shared.is_marked = true;
-    if (shared.mode == PortMode::kUndecided) {
-      if (store || chosen != PortMode::kUndecided) shared.tentative = chosen;
-      if (is_member) shared.mode = chosen;
-    } else if (shared.is_marked && shared.metadata == nullptr) {
-      shared.mode = PortMode::kClosed;  // The others switched while this node was down.
-    }
-  });
+// After a rollback, 0.11.0 accepts plain text unless this file or the store's mark forbids it.
+void AutomaticTls::save_closed_port(const metadata::State* state) {
+  if (has_saved_port_ || !has_reached_floor(state)) return;
+  const Result<> saved = io::replace_file(files_, config_.data_dir + "/cluster-port", "closed\n");
+  has_saved_port_ = saved.has_value();
+  if (!saved) log_.warn("cannot save that the cluster port requires TLS: " + saved.error().message);
 }
 
-std::vector<cluster::ClusterTlsPtr> offline_credentials(const config::ServerConfig& config,
-                                                        io::FileSystem& files,
-                                                        io::ObjectStore& objects) {
-  std::vector<cluster::ClusterTlsPtr> choices;
-  if (Result<Keyring> keyring = Keyring::read(keyring_options(config, files, objects))) {
-    // If the store fails, the saved certificates have to do.
-    (void)keyring->learn({}).has_value();
-    choices.push_back(std::make_shared<cluster::ClusterTls>());
-    choices.back()->set(std::make_shared<const cluster::TlsMaterial>(keyring->material()));
-  }
-  const Result<std::optional<PortMode>> mode = read_port_mode(files, config.data_dir);
-  if (mode && *mode != PortMode::kClosed) choices.emplace_back();
-  return choices;
+cluster::ClusterTlsPtr offline_credentials(const config::ServerConfig& config,
+                                           io::FileSystem& files, io::ObjectStore& objects) {
+  Result<Keyring> keyring = Keyring::read(keyring_options(config, files, objects));
+  if (!keyring) return nullptr;
+  // If the store fails, the saved certificates have to do.
+  (void)keyring->learn({}).has_value();
+  auto tls = std::make_shared<cluster::ClusterTls>();
+  tls->set(std::make_shared<const cluster::TlsMaterial>(keyring->material()));
+  return tls;
 }
 
 }  // namespace lynxdb::node

@@ -21,7 +21,6 @@
 #include "node/cluster/node_log.h"
 #include "node/trust/keyring.h"
 #include "node/trust/peer_handshakes.h"
-#include "node/trust/port_mode.h"
 #include "platform/base/mutex.h"
 #include "platform/base/periodic_thread.h"
 #include "platform/base/runtime.h"
@@ -44,7 +43,8 @@ class AutomaticTls {
   AutomaticTls(const AutomaticTls&) = delete;
   AutomaticTls& operator=(const AutomaticTls&) = delete;
 
-  // Before this node creates that cluster, so that it is never open. Errors: the store's.
+  // Before this node creates that cluster, so that no node of 0.11.0 ever opens its port. Errors:
+  // the store's.
   Result<> prepare_founding(const std::string& cluster_id);
   // Whether a node runs at this address that may belong to a cluster, even if no call reaches it.
   bool may_be_member(const std::string& address) const;
@@ -54,8 +54,8 @@ class AutomaticTls {
 
   // What a node that is starting has to know.
   struct Admission {
-    bool is_ready = false;  // It may register. A former member always may.
-    bool is_published = false;
+    bool is_ready = false;      // It may register. A former member always may.
+    bool is_published = false;  // Until then, the cluster port must not be opened.
     std::optional<Error> store_error{};
     std::optional<Error> refusal{};  // The other nodes have another store.
     std::string obstacle{};          // Why a handshake keeps failing.
@@ -73,19 +73,10 @@ class AutomaticTls {
     std::shared_ptr<const Keyring> keyring{};
     std::optional<Error> store_error{};
     std::optional<base::SteadyTime> refreshed{};  // When the last finished refresh began.
-    PortMode mode = PortMode::kUndecided;
-    PortMode tentative = PortMode::kUndecided;  // Applies while `mode` is undecided.
-    ClusterSighting sighting{};                 // Among the seeds.
-    bool is_sighting_foreign = false;           // The store has no trace of that cluster.
-    bool is_marked = false;                     // The store says that the cluster is closed.
-    std::set<std::string> switched{};
     std::string accepted_id{};  // Of the next key, once the other nodes accept it.
     cluster::MetadataEngine* metadata = nullptr;
     std::function<bool()> has_lease{};
 
-    bool is_open() const {
-      return (mode == PortMode::kUndecided ? tentative : mode) == PortMode::kOpen;
-    }
     const TrustListing* listing() const {
       return refreshed && !store_error ? &keyring->listing() : nullptr;
     }
@@ -93,30 +84,27 @@ class AutomaticTls {
 
   AutomaticTls(const config::ServerConfig& config, io::FileSystem& files, io::ObjectStore& objects,
                cluster::ClusterTlsPtr tls, const NodeLog& log, Keyring keyring,
-               std::string cluster_id, PortMode mode);
+               std::string cluster_id);
 
   Shared shared() const EXCLUDES(mutex_);
   // Applies a change, and passes its effect on to `tls_`.
   void update(const std::function<void(Shared&)>& change) EXCLUDES(mutex_);
-  ClusterSighting own_cluster(const Shared& shared) const;
 
   // On the store's thread (automatic_tls.cc).
   void tend_store();
-  bool is_refresh_due(const Shared& shared, const ClusterSighting& sighting);
+  bool is_refresh_due(const Shared& shared);
   Roster roster_of(const Shared& shared, const metadata::State* state) const;
   Result<> rotate(const Shared& shared);
   Result<> tidy_store(const Shared& shared);
-  void decide_mode(const Shared& before, const ClusterSighting& sighting, bool has_listing);
+  void save_closed_port(const metadata::State* state);
 
   // On the peers' thread (automatic_tls_peers.cc).
   void tend_peers();
-  void greet_seeds(const Shared& shared);
+  void greet_seeds();
   Targets targets_of(const Shared& shared) const;
   void offer_next_key(const Shared& shared, const Targets& targets);
-  void switch_over(const Shared& shared);
-  void judge_peers(const Shared& shared, bool must_switch);
+  void judge_peers(const Shared& shared);
   void judge_admission(const Shared& shared);
-  void save_mode();
 
   const config::ServerConfig& config_;
   io::FileSystem& files_;
@@ -124,7 +112,6 @@ class AutomaticTls {
   const cluster::ClusterTlsPtr tls_;
   const NodeLog& log_;
   const std::string former_cluster_id_;  // From the data directory; "" for a new node.
-  const bool is_held_;                   // Below level 9.
   std::atomic<bool> stopping_{false};
 
   // The store's thread.
@@ -136,21 +123,16 @@ class AutomaticTls {
   std::string news_seen_;
   std::optional<base::SteadyTime> failing_since_;
   bool has_reported_failure_ = false;
+  bool has_saved_port_ = false;
 
   // The peers' thread.
   PeerHandshakes handshakes_;
   std::set<std::string> members_;  // Addresses that the seeds have named.
-  std::string plain_seeds_;        // Those that named a cluster in plain text.
   base::SteadyTime next_greeting_{};
   base::SteadyTime next_offer_{};
   base::SteadyTime leased_at_ = base::steady_now();
   std::optional<base::SteadyTime> rotating_since_;
-  std::optional<base::SteadyTime> switching_since_;
-  std::optional<base::SteadyTime> ready_since_;
-  std::optional<base::SteadyTime> foreign_since_;
   std::map<std::string, std::string> reported_;  // By address.
-  PortMode saved_mode_;
-  bool has_reported_save_ = false;
 
   mutable base::Mutex mutex_;
   base::CondVar changed_;
@@ -163,10 +145,9 @@ class AutomaticTls {
   base::PeriodicThread peers_thread_;
 };
 
-// How a command on a stopped node can reach the others, in the order to try; null is plain text.
-// Writes nothing.
-std::vector<cluster::ClusterTlsPtr> offline_credentials(const config::ServerConfig& config,
-                                                        io::FileSystem& files,
-                                                        io::ObjectStore& objects);
+// How a command on a stopped node can reach the others. Null if the node has no key. Writes
+// nothing.
+cluster::ClusterTlsPtr offline_credentials(const config::ServerConfig& config,
+                                           io::FileSystem& files, io::ObjectStore& objects);
 
 }  // namespace lynxdb::node

@@ -1,4 +1,4 @@
-// The thread that talks to other nodes: joining, the switch from plain text, and rotation.
+// The thread that talks to other nodes: joining and rotation.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,8 +17,6 @@ constexpr std::chrono::milliseconds kGreetingInterval{500};
 constexpr std::chrono::seconds kMemberGreetingInterval{3};
 // Without a lease for this long, a node suspects that it has missed something.
 constexpr std::chrono::seconds kAdriftAfter{3};
-// For the other nodes to move their connections to TLS.
-constexpr std::chrono::seconds kSwitchGrace{3};
 // How long a failure must last to be reported.
 constexpr std::chrono::seconds kHandshakePatience{4};
 constexpr std::chrono::seconds kTrustPatience{15};
@@ -42,7 +40,7 @@ bool AutomaticTls::may_be_member(const std::string& address) const {
   const std::optional<cluster::TlsPeer> peer = cluster::probe_tls(address, *tls_, kProbeTimeout);
   if (!peer) return false;
   if (peer->has_certificate) return true;
-  // A proxy accepts connections for a node that is down.
+  // It may speak plain text, but a proxy also accepts connections for a node that is down.
   cluster::PeerLinks plain({.own_address = {}});
   const auto answer = plain.hello(address, {}, base::steady_now() + kProbeTimeout);
   return answer && !answer->cluster_id.empty();
@@ -52,74 +50,35 @@ void AutomaticTls::tend_peers() {
   const Shared shared = this->shared();
   if (shared.has_lease && shared.has_lease()) leased_at_ = base::steady_now();
   const bool is_adrift = base::steady_now() - leased_at_ > kAdriftAfter;
-  const bool is_joining = shared.metadata == nullptr && former_cluster_id_.empty();
-  const bool must_switch =
-      shared.mode == PortMode::kOpen && (shared.is_marked || own_cluster(shared).has_level_9);
-  const bool may_have_missed_switch = shared.is_open() && !must_switch && is_adrift;
-  const bool awaits_cluster = shared.metadata == nullptr && (is_joining || is_adrift);
-  if (awaits_cluster || may_have_missed_switch) greet_seeds(shared);
+  const bool is_published = shared.keyring->is_published();
+  if (is_published && shared.metadata == nullptr && (former_cluster_id_.empty() || is_adrift))
+    greet_seeds();
 
-  // Below level 9 some nodes may not know TLS.
-  const bool uses_tls = (!shared.is_open() || must_switch) && shared.keyring->is_published();
-  const Targets targets = uses_tls ? targets_of(shared) : Targets();
+  const Targets targets = is_published ? targets_of(shared) : Targets();
   handshakes_.update(targets, is_adrift, [this](const std::string& address) {
     return stopping_ ? std::nullopt : cluster::probe_tls(address, *tls_, kHandshakeTimeout);
   });
   offer_next_key(shared, targets);
   if (stopping_) return;
-  if (must_switch) switch_over(shared);
-  judge_peers(shared, must_switch);
+  judge_peers(shared);
   if (former_cluster_id_.empty() && !shared.has_lease) judge_admission(shared);
-  save_mode();
 }
 
-void AutomaticTls::greet_seeds(const Shared& shared) {
-  if (base::steady_now() < next_greeting_ || !shared.keyring->is_published()) return;
-  const bool is_new = former_cluster_id_.empty() && shared.metadata == nullptr;
-  const auto tls = std::make_shared<cluster::ClusterTls>();
-  tls->set(std::make_shared<const cluster::TlsMaterial>(shared.keyring->material()));
-  cluster::PeerLinks encrypted({.own_address = {}, .tls = tls});
-  cluster::PeerLinks plain({.own_address = {}});
-  ClusterSighting best;
-  std::string plain_seeds;
+// Asks the seeds that accept this node for the addresses of the other members.
+void AutomaticTls::greet_seeds() {
+  if (base::steady_now() < next_greeting_ || handshakes_.outcomes().empty()) return;
+  cluster::PeerLinks links({.own_address = {}, .tls = tls_});
   for (const config::Address& seed : config_.cluster.seeds) {
     if (stopping_) return;
     const std::string address = config::address_text(seed);
-    // The handshakes show whom it is worth asking, and how.
     const auto known = handshakes_.outcomes().find(address);
-    const bool is_known = known != handshakes_.outcomes().end();
-    if (!is_known && !shared.is_open()) continue;
-    if (is_known && !known->second.peer) continue;
-    Result<cluster::Introduction> answer = Error{ErrorCode::kUnavailable, "not asked"};
-    if (!is_known || known->second.works())
-      answer = encrypted.hello(address, {}, base::steady_now() + kHandshakeTimeout);
-    const bool is_proven = answer.has_value();
-    if (!is_proven && is_new)
-      answer = plain.hello(address, {}, base::steady_now() + kHandshakeTimeout);
-    if (!answer) continue;
-    if (!is_proven) best.is_plain = true;
-    if (answer->cluster_id.empty()) continue;
-    if (is_proven)
-      for (const cluster::Peer& member : answer->members) members_.insert(member.address);
-    else
-      append_listed(plain_seeds, address);
-    if (best.is_proven && (!is_proven || best.has_level_9)) continue;
-    best.cluster_id = answer->cluster_id;
-    best.is_proven = is_proven;
-    best.has_level_9 = answer->feature_level >= base::FeatureLevel::kLevel9;
+    if (known == handshakes_.outcomes().end() || !known->second.works()) continue;
+    const auto answer = links.hello(address, {}, base::steady_now() + kHandshakeTimeout);
+    if (!answer || answer->cluster_id.empty()) continue;
+    for (const cluster::Peer& member : answer->members) members_.insert(member.address);
   }
-  if (!plain_seeds.empty()) plain_seeds_ = std::move(plain_seeds);
-  if (!is_new)
-    next_greeting_ = base::steady_now() + kMemberGreetingInterval;
-  else if (shared.is_open() || !handshakes_.outcomes().empty())
-    next_greeting_ = base::steady_now() + kGreetingInterval;
-  update([&](Shared& next) {
-    // A seed that is silent for a moment, or one without proof, does not undo what is known.
-    const ClusterSighting& last = next.sighting;
-    if (best.is_proven || (!last.is_proven && !best.cluster_id.empty()) ||
-        (last.cluster_id.empty() && best.is_plain))
-      next.sighting = best;
-  });
+  next_greeting_ = base::steady_now() +
+                   (former_cluster_id_.empty() ? kGreetingInterval : kMemberGreetingInterval);
 }
 
 AutomaticTls::Targets AutomaticTls::targets_of(const Shared& shared) const {
@@ -164,32 +123,10 @@ void AutomaticTls::offer_next_key(const Shared& shared, const Targets& targets) 
   if (is_accepted) update([&](Shared& now) { now.accepted_id = id; });
 }
 
-void AutomaticTls::switch_over(const Shared& shared) {
-  std::set<std::string> switched;
-  bool is_ready = shared.metadata != nullptr && shared.keyring->is_published();
-  for (const auto& [address, outcome] : handshakes_.outcomes()) {
-    if (outcome.works() || (!outcome.peer && shared.switched.contains(address)))
-      switched.insert(address);
-    const PeerHandshakes::Target& target = outcome.target;
-    if (target.name.empty() || target.is_fenced || outcome.works()) continue;
-    if (outcome.peer || !shared.keyring->knows_node(target.name)) is_ready = false;
-  }
-  // Once any node has closed, nothing holds this one up: a stranger can forge members while the
-  // port is open, but not the mark.
-  const bool closes = time_held(ready_since_, is_ready || shared.is_marked) > kSwitchGrace;
-  if (!closes && switched == shared.switched) return;
-  update([&](Shared& next) {
-    next.switched = std::move(switched);
-    if (closes) next.mode = PortMode::kClosed;
-  });
-  if (closes) log_.note("the cluster port now requires mutual TLS");
-}
-
-void AutomaticTls::judge_peers(const Shared& shared, bool must_switch) {
+void AutomaticTls::judge_peers(const Shared& shared) {
   const base::SteadyTime now = base::steady_now();
-  const std::string cluster_id = shared.metadata != nullptr || !former_cluster_id_.empty()
-                                     ? own_cluster(shared).cluster_id
-                                     : std::string();
+  const std::string cluster_id =
+      shared.metadata != nullptr ? shared.metadata->state()->cluster_id : former_cluster_id_;
   std::vector<base::Problem> problems;
   std::map<std::string, std::string> reported;
   std::string obstacle;
@@ -206,17 +143,11 @@ void AutomaticTls::judge_peers(const Shared& shared, bool must_switch) {
           {.cause = kClusterPortCause, .message = message, .advice = why.suggestion});
   }
   reported_ = std::move(reported);
-  const char* const advice = "check that all nodes can read and write the object store";
-  if (time_held(switching_since_, must_switch) > kTrustPatience)
-    problems.push_back(
-        {.cause = kClusterPortCause,
-         .message = "the cluster port still accepts plain text: not all nodes are ready for TLS",
-         .advice = advice});
   if (rotating_since_ && now - *rotating_since_ > kTrustPatience)
     problems.push_back(
         {.cause = kClusterPortCause,
          .message = "the new key of the cluster port is not accepted by all nodes yet",
-         .advice = advice});
+         .advice = "check that all nodes can read and write the object store"});
   const base::MutexLock lock(mutex_);
   problems_ = std::move(problems);
   admission_.obstacle = std::move(obstacle);
@@ -244,23 +175,9 @@ void AutomaticTls::judge_admission(const Shared& shared) {
   std::optional<Error> refusal;
   if (is_formed ? stranger_count > friends : 2 * stranger_count > config_.cluster.seeds.size())
     refusal = SharedStore::outnumbered({.strangers = strangers, .is_outnumbered = true});
-  // An older cluster that has just been created needs a moment to leave a trace in its store.
-  if (time_held(foreign_since_, shared.is_sighting_foreign && friends <= 1) > kTrustPatience)
-    refusal = SharedStore::outnumbered({.strangers = plain_seeds_, .is_outnumbered = true});
   const base::MutexLock lock(mutex_);
   admission_.refusal = std::move(refusal);
-  admission_.is_ready = is_formed && shared.mode != PortMode::kUndecided && untrusted <= friends &&
-                        (shared.is_open() || shared.keyring->is_published());
-}
-
-void AutomaticTls::save_mode() {
-  const PortMode mode = shared().mode;
-  if (mode == saved_mode_) return;
-  const Result<> saved = save_port_mode(files_, config_.data_dir, mode);
-  if (saved)
-    saved_mode_ = mode;
-  else if (!std::exchange(has_reported_save_, true))
-    log_.warn("cannot save the mode of the cluster port: " + saved.error().message);
+  admission_.is_ready = is_formed && untrusted <= friends && shared.keyring->is_published();
 }
 
 }  // namespace lynxdb::node

@@ -259,17 +259,11 @@ Result<> Keyring::finish_rotation() {
   return {};
 }
 
-bool Keyring::knows_node(std::string_view name) const {
-  const std::string node = hashed_node_name(name);
-  return std::ranges::any_of(trusted_, [&](const auto& one) { return one.second.node == node; });
-}
-
 cluster::TlsMaterial Keyring::material_with(const cluster::NodeKey& key) const {
   cluster::TlsMaterial material{.cert_chain = key.certificate.pem,
                                 .key = key.private_pem,
                                 .authorities = key.certificate.pem,
                                 .is_automatic = true,
-                                .is_published = trusted_.contains(key.certificate.id),
                                 .trusted_ids = {key.certificate.id}};
   for (const auto& [id, trusted] : trusted_)
     if (material.trusted_ids.insert(id).second) material.authorities += trusted.pem;

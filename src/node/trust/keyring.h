@@ -80,7 +80,6 @@ class Keyring {
 
   const std::string& id() const { return key_.certificate.id; }
   bool is_published() const { return trusted_.contains(id()); }
-  bool knows_node(std::string_view name) const;
   const TrustListing& listing() const { return listing_; }
   cluster::TlsMaterial material() const { return material_with(key_); }
   // Requires is_rotating().

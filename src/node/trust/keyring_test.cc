@@ -128,7 +128,7 @@ TEST_F(KeyringTest, TrustSurvivesARestartDuringAnOutage) {
   Keyring restarted = open("a");
   EXPECT_FALSE(restarted.refresh(roster_));
   EXPECT_EQ(restarted.id(), a_.id());
-  EXPECT_TRUE(restarted.is_published() && trusts(restarted, b_.id()) && restarted.knows_node("b"));
+  EXPECT_TRUE(restarted.is_published() && trusts(restarted, b_.id()));
 }
 
 TEST_F(KeyringTest, EmptyListingsRevokeNobody) {

@@ -55,7 +55,7 @@ void PeerHandshakes::update(const std::vector<Target>& targets, bool doubts_all,
 }
 
 bool uses_another_store(const cluster::TlsPeer& peer, const TrustListing* listing) {
-  // A node presents its certificate only after it has published it.
+  // A node opens its port only after it has published its certificate.
   return listing != nullptr && !peer.certificate_id.empty() && !peer.is_trusted &&
          listing->find(peer.certificate_id) == nullptr;
 }
@@ -66,9 +66,10 @@ Error explain_handshake(const cluster::TlsPeer& peer, const TrustListing* listin
     return Error{ErrorCode::kUnavailable, std::move(message), std::move(suggestion)};
   };
   if (!peer.has_certificate)
-    return because("it hung up or does not offer TLS",
-                   "if it is running, check that this is its cluster port, and that it runs 0.10.0 "
-                   "or later, has the same cluster.tls.auto and can write to the object store");
+    return because(
+        "it hung up or does not offer TLS",
+        "if it is running, check that this is its cluster port, and that it has the same "
+        "cluster.tls.auto and does not run 0.9.0 or older");
   if (peer.certificate_id.empty())
     return because("it presents a certificate of its own",
                    "cluster.tls.enabled must be the same on all nodes");

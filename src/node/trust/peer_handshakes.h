@@ -1,5 +1,5 @@
-// Tries TLS handshakes with other nodes, to learn which of them are ready for TLS and to explain
-// those that are not. A handshake also makes the other node look for new certificates.
+// Tries TLS handshakes with other nodes, to explain those that fail.
+// A handshake also makes the other node look for new certificates.
 #pragma once
 
 #include <chrono>

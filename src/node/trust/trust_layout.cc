@@ -70,11 +70,4 @@ Result<> mark_cluster_closed(io::ObjectStore& objects, std::string_view cluster_
   return objects.put(fmt::format("{}{}/{}", kTrustPrefix, cluster_id, kClosedMarkName), "");
 }
 
-Result<bool> is_used_by_cluster(io::ObjectStore& objects, std::string_view cluster_id) {
-  // The id may come from a stranger.
-  const std::string prefix = fmt::format("clusters/{}/", cluster_id);
-  if (!io::check_object_key(prefix + "node")) return false;
-  return !TRY(objects.list(prefix, "", 1)).objects.empty();
-}
-
 }  // namespace lynxdb::node

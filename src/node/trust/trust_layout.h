@@ -45,8 +45,7 @@ Result<TrustListing> list_trust(io::ObjectStore& objects);
 // kCorruption if the object is not the certificate that its key names.
 Result<cluster::NodeCertificate> fetch_certificate(io::ObjectStore& objects,
                                                    const PublishedCertificate& published);
+// Without the mark, a node of 0.11.0 may open its port to plain text.
 Result<> mark_cluster_closed(io::ObjectStore& objects, std::string_view cluster_id);
-// Whether a node of that cluster, of any version, has ever run on this store.
-Result<bool> is_used_by_cluster(io::ObjectStore& objects, std::string_view cluster_id);
 
 }  // namespace lynxdb::node

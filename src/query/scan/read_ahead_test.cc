@@ -1,6 +1,7 @@
 // Queries over segments in an object store give what they give over local ones, with many requests
 // at a time but few for each segment, fetch little that they do not need, and count what they did.
 #include "query/scan/read_ahead.h"
+#include "platform/io/whole_file.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -16,12 +17,14 @@
 #include "query/scan/store_source.h"
 #include "query/spl2/parser.h"
 #include "storage/segment/keys/key_index.h"
+#include "storage/segment/segment_head.h"
 #include "storage/segment/segment_writer.h"
 
 namespace lynxdb::scan {
 namespace {
 
 constexpr std::size_t kThreadsAhead = 6;
+constexpr int kRecordedSegments = 7;
 
 // Can hold requests until so many are under way, or nobody waits for them.
 class HoldingStore final : public io::testing::ForwardingObjectStore {
@@ -99,24 +102,35 @@ class Remote : public ::testing::Test {
         {.segment_id = "s",
          .index = "main",
          .row_group_rows = row_group_rows,
-         .is_paged = is_paged_,
          .key_index = has_keys_ ? segment::make_key_index_writer({.data_bytes_min = 0}) : nullptr});
     ASSERT_TRUE(writer.add(batch));
-    const auto info = *writer.finish({{0, end_, end_ + batch.rows(), batch.rows()}});
+    ASSERT_TRUE(writer.finish({{0, end_, end_ + batch.rows(), batch.rows()}}));
     end_ += batch.rows();
-    const std::string bytes = sink.take();
-    for (int copy = 0; copy < copies; ++copy) {
-      auto entry = std::make_shared<metadata::SegmentEntry>();
-      entry->id = metadata::SegmentId(state_.segments.size() + 1);
-      entry->object_key = fmt::format("segment{}", entry->id.value());
-      entry->size_bytes = info.size_bytes;
-      entry->rows = info.rows;
-      entry->index = "main";
-      entry->time_min_ns = info.time_min_ns;
-      entry->time_max_ns = info.time_max_ns;
-      ASSERT_TRUE(objects_->put(entry->object_key, bytes));
-      state_.segments.put(entry);
-    }
+    for (int copy = 0; copy < copies; ++copy) put_segment(sink.bytes());
+  }
+
+  // A segment of version 1 with events(number * 100, 1, 60), one in each row group.
+  void recorded(int number) {
+    const std::string path = fmt::format("{}/src/storage/segment/testdata/single_rows_{}.lsg",
+                                         LYNXDB_SOURCE_DIR, number);
+    put_segment(io::read_file(io::posix(), path, 1U << 20U).value());
+    end_ += 60;
+    number_ = std::max(number_, (number + 1) * 60);
+  }
+
+  void put_segment(const std::string& bytes) {
+    const auto head =
+        segment::SegmentHead::open(std::make_shared<segment::MemoryByteSource>(bytes)).value();
+    auto entry = std::make_shared<metadata::SegmentEntry>();
+    entry->id = metadata::SegmentId(state_.segments.size() + 1);
+    entry->object_key = fmt::format("segment{}", entry->id.value());
+    entry->size_bytes = bytes.size();
+    entry->rows = head->footer().rows;
+    entry->index = "main";
+    entry->time_min_ns = head->footer().time_min_ns;
+    entry->time_max_ns = head->footer().time_max_ns;
+    ASSERT_TRUE(objects_->put(entry->object_key, bytes));
+    state_.segments.put(entry);
   }
 
   void unflushed(const event::EventBatch& batch) {
@@ -179,7 +193,6 @@ class Remote : public ::testing::Test {
   std::vector<storage::TailBatchPtr> tail_;
   metadata::Offset end_ = 0;
   int number_ = 0;
-  bool is_paged_ = false;
   bool has_keys_ = false;
   std::size_t memory_bytes_ = 1U << 30U;
   std::optional<std::int64_t> from_ns_;
@@ -231,6 +244,7 @@ TEST_F(Remote, RemovedSegmentsLeaveTheCacheOnceNoQueryUsesThem) {
 
 TEST_F(Remote, GivesWhatLocalSegmentsGive) {
   // They overlap, and many events have the same time, also at the borders of waves.
+  recorded(1);
   for (int i = 0; i < 66; ++i) flushed(events(i / 2 * 10, i % 5 * 5, 12), 5);
   unflushed(events(400, 10, 50));
   for (const char* query :
@@ -254,10 +268,8 @@ TEST_F(Remote, GivesWhatLocalSegmentsGive) {
 constexpr std::size_t kMemoryForSmallWaves = 8U << 20U;
 
 TEST_F(Remote, SmallWavesGiveWhatOneWaveGives) {
-  for (int i = 0; i < 9; ++i) {
-    is_paged_ = i % 3 != 0;
-    flushed(events(i / 2 * 300, i % 4, 400), 3);
-  }
+  for (int i = 0; i < kRecordedSegments; ++i) recorded(i);
+  for (int i = 0; i < 9; ++i) flushed(events(i / 2 * 300, i % 4, 400), 3);
   unflushed(events(1'300, 20, 70));
   for (const char* query :
        {"| table n", "| head 2000 | table n", "k=k3 | head 300", "k3 OR n=7 | table n",
@@ -278,10 +290,8 @@ TEST_F(Remote, SmallWavesGiveWhatOneWaveGives) {
 }
 
 TEST_F(Remote, HoldsFewSegmentsWhateverTheRange) {
-  for (int i = 0; i < 40; ++i) {
-    is_paged_ = i >= 20;
-    flushed(events(i * 100, 1, 60), 1);
-  }
+  for (int i = 0; i < kRecordedSegments; ++i) recorded(i);
+  for (int i = kRecordedSegments; i < 40; ++i) flushed(events(i * 100, 1, 60), 1);
   memory_bytes_ = kMemoryForSmallWaves;
   std::vector<std::weak_ptr<segment::ByteSource>> opened;
   std::size_t most = 0;
@@ -302,7 +312,6 @@ TEST_F(Remote, HoldsFewSegmentsWhateverTheRange) {
 }
 
 TEST_F(Remote, TheOpenerKeepsHeadsAndDropsReadersAtItsLimit) {
-  is_paged_ = true;
   flushed(events(0, 1, 300), 1, 40);
   restart(32U << 20U);
   std::size_t loaded = 0;
@@ -314,7 +323,6 @@ TEST_F(Remote, TheOpenerKeepsHeadsAndDropsReadersAtItsLimit) {
 }
 
 TEST_F(Remote, FetchesAColumnOfManyRowGroupsAtOnceAndNoTimesInsideTheRange) {
-  is_paged_ = true;
   flushed(events(10'000, 1, 3'000, 400), 50);
   from_ns_ = 0;
   EXPECT_EQ(ask("| stats count"), "3000 ");
@@ -328,7 +336,7 @@ TEST_F(Remote, FetchesAColumnOfManyRowGroupsAtOnceAndNoTimesInsideTheRange) {
 }
 
 TEST_F(Remote, LooksForAnAbsentKeyInManySegmentsAtOnceAndLoadsOnlyHeads) {
-  is_paged_ = has_keys_ = true;
+  has_keys_ = true;
   for (int i = 0; i < 50; ++i) flushed(events(i * 100, 1, 20), 10);
   for (const char* query : {"k=absent | stats count", "segfaulted | head 10 | stats count"}) {
     SCOPED_TRACE(query);

@@ -79,10 +79,7 @@ class Stored {
         sink, {.segment_id = "s",
                .index = index,
                .row_group_rows = row_group_rows_,
-               .indexes_values = true,
-               .chunk_version_max = segment::ChunkVersion::kNewest,
                .records_attached = batch.find(event::kAttachedNames) != nullptr,
-               .is_paged = true,
                .key_index = segment::make_key_index_writer({.data_bytes_min = 0}),
                .summary = segment::make_summary_writer()});
     const event::EventBatch sorted = batch.take(newest_first(batch));

@@ -6,11 +6,13 @@
 #include <random>
 
 #include "platform/base/sanitized_testing.h"
+#include "platform/io/file.h"
 #include "query/expression/patterns/like_pattern.h"
 #include "query/expression/patterns/match_automata.h"
 #include "query/expression/patterns/regex.h"
 #include "storage/segment/row_group_encoder.h"
 #include "storage/segment/row_group_windows.h"
+#include "storage/segment/segment_reader.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -237,10 +239,8 @@ class WindowReader {
 };
 
 struct StoredLines {
-  explicit StoredLines(const event::EventBatch& batch,
-                       segment::ChunkVersion version = segment::ChunkVersion::kNewest) {
-    const segment::FieldOptions options{.compression = segment::Compression::kLz4,
-                                        .version_max = version};
+  explicit StoredLines(const event::EventBatch& batch) {
+    const segment::FieldOptions options{.compression = segment::Compression::kLz4};
     for (segment::EncodedField& field : segment::encode_fields(batch, options, [] {}))
       chunks.push_back(std::move(field.chunk));
     for (std::size_t i = 0; i < chunks.size(); ++i)
@@ -251,21 +251,15 @@ struct StoredLines {
   std::vector<segment::NamedChunk> named;
 };
 
-TEST(TextWindows, HaveTheMatchesOfTheWholeTexts) {
-  constexpr unsigned kSeeds = base::testing::kIsSanitized ? 20 : 80;
-  std::size_t shorter = 0;
-  std::size_t found = 0;
-  for (unsigned seed = 0; seed < kSeeds; ++seed) {
-    WindowLines lines(seed);
-    const event::EventBatch batch = lines.batch(400);
-    const StoredLines stored(
-        batch, seed % 4 == 0 ? segment::ChunkVersion::kUpperHex : segment::ChunkVersion::kNewest);
+// Compares windows with whole texts for eight random patterns, and counts what that proved.
+struct WindowComparison {
+  template <typename Windows>
+  void run(WindowLines& lines, const event::EventBatch& batch, const Windows& windows_of) {
     for (int i = 0; i < 8; ++i) {
       const WindowReader reader(lines);
       const std::string field = i % 2 == 0 ? "message" : "_raw";
-      SCOPED_TRACE(fmt::format("seed {}: {} in {}", seed, reader.name(), field));
-      const auto windows =
-          segment::decode_windows(stored.named, field, reader.automaton(), nullptr);
+      SCOPED_TRACE(fmt::format("{} in {}", reader.name(), field));
+      const Result<event::ColumnPtr> windows = windows_of(field, reader.automaton());
       ASSERT_TRUE(windows) << windows.error().message;
       for (std::size_t row = 0; *windows != nullptr && row < batch.rows(); ++row) {
         const event::ValueView whole = (*batch.find(field))->view(row);
@@ -279,8 +273,45 @@ TEST(TextWindows, HaveTheMatchesOfTheWholeTexts) {
       }
     }
   }
-  EXPECT_GT(found, 200U * kSeeds);
-  EXPECT_GT(shorter, 800U * kSeeds);
+
+  std::size_t shorter = 0;
+  std::size_t found = 0;
+};
+
+TEST(TextWindows, HaveTheMatchesOfTheWholeTexts) {
+  constexpr unsigned kSeeds = base::testing::kIsSanitized ? 20 : 80;
+  WindowComparison compared;
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    SCOPED_TRACE(seed);
+    WindowLines lines(seed);
+    const event::EventBatch batch = lines.batch(400);
+    const StoredLines stored(batch);
+    compared.run(lines, batch, [&](const std::string& field, const auto* automaton) {
+      return segment::decode_windows(stored.named, field, automaton, nullptr);
+    });
+  }
+  EXPECT_GT(compared.found, 200U * kSeeds);
+  EXPECT_GT(compared.shorter, 800U * kSeeds);
+}
+
+// Each row group of the file is a batch of WindowLines, in chunks of version 3 or lower.
+TEST(TextWindows, HaveTheMatchesOfTextsWithInlineTemplates) {
+  const auto source = segment::LocalByteSource::open(
+      io::posix(), LYNXDB_SOURCE_DIR "/src/storage/segment/testdata/window_lines.lsg");
+  const auto stored = segment::SegmentReader::open(source.value()).value();
+  const auto groups = static_cast<unsigned>(stored->footer().row_groups.size());
+  ASSERT_EQ(groups, 12U);
+  WindowComparison compared;
+  for (unsigned group = 0; group < groups; ++group) {
+    SCOPED_TRACE(group);
+    WindowLines lines(group);
+    compared.run(lines, stored->read(group, stored->field_names(group)).value(),
+                 [&](const std::string& field, const auto* automaton) {
+                   return stored->read_windows(group, field, automaton);
+                 });
+  }
+  EXPECT_GT(compared.found, 100U * groups);
+  EXPECT_GT(compared.shorter, 400U * groups);
 }
 
 TEST(TextWindows, HaveTheMatchesOfLinesThatReferToManyTemplates) {

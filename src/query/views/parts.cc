@@ -63,7 +63,6 @@ Result<std::string> encode_part(const Rows& rows) {
   segment::StringSink sink;
   segment::WriterOptions options;
   options.index = "_views";
-  options.chunk_version_max = segment::ChunkVersion::kCompact;
   options.row_group_rows = kViewRowGroupRows;
   options.row_group_bytes = kViewRowGroupBytes;
   segment::SegmentWriter writer(sink, options);

@@ -94,7 +94,7 @@ struct ClusterStatus {
   std::string effect{};                    // What they stop.
   // Another node may be restarted: all copies are in sync that the nodes can keep.
   bool is_ready_for_restart = false;
-  // Of this node's cluster port: "automatic", "configured", "pending" or "off"; "" if it has none.
+  // Of this node's cluster port: "automatic", "configured" or "off"; "" if it has none.
   std::string tls{};
   // What this node expects within seconds, such as "the agreed time". Readiness waits for it.
   std::vector<std::string> awaited{};

@@ -24,7 +24,7 @@ lynxdb_module(segment
   TESTS   encoding/slot_text_test.cc encoding/template_matcher_test.cc encoding/template_renderer_test.cc encoding/text_hits_test.cc
           footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc
           compact_texts_test.cc encoding/residuals_test.cc encoding/distinct_texts_test.cc encoding/text_blocks_test.cc
-          segment_head_test.cc segment_writer_test.cc
+          older_formats_test.cc segment_head_test.cc segment_writer_test.cc
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc
           encoding/bit_packing_test.cc encoding/dictionary_search_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc value_index_test.cc
           keys/key_index_test.cc keys/key_table_test.cc

@@ -95,7 +95,7 @@ EncodedChunk encode_chunk(const Column& column, const ChunkOptions& options) {
   std::string body;
   std::uint64_t distinct = 0;
   std::optional<TextBounds> text_bounds;
-  VersionRange version{.max = options.version_max};
+  VersionTracker version;
   if (has_fraction_digits(column)) version.needed = ChunkVersion::kFractionDigits;
   if (options.memory != nullptr) options.memory->set_siblings(options.siblings);
   put_column(column,

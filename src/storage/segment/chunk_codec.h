@@ -40,16 +40,15 @@ enum class Compression : std::uint8_t { kNone = 0, kLz4 = 1, kZstd = 2 };
 // A chunk has the least version that has its forms.
 enum class ChunkVersion : std::uint8_t {
   kFirst = 1,
-  kFractionDigits = 2,  // Of floats. Columns have them only where this version may be written.
+  kFractionDigits = 2,  // Of floats.
   kUpperHex = 3,
   kSerialIds = 4,
   kCompact = 5,  // Residuals, byte planes and template tables.
   kNewest = kCompact,
 };
 
-// Of a chunk that is being written: which forms it may take, and which it has taken.
-struct VersionRange {
-  ChunkVersion max = ChunkVersion::kFirst;
+// The version that the forms of a chunk need, as it is being written.
+struct VersionTracker {
   ChunkVersion needed = ChunkVersion::kFirst;
 
   void require(ChunkVersion version) { needed = version > needed ? version : needed; }
@@ -61,7 +60,6 @@ struct ChunkOptions {
   // must not need each other, not even by way of others: row_group_codec.h sees to the order.
   const event::EventBatch* siblings = nullptr;
   TemplateMemory* memory = nullptr;  // Of this column's earlier chunks.
-  ChunkVersion version_max = ChunkVersion::kFractionDigits;
 };
 
 // What is known of a chunk without reading it; for the footer.

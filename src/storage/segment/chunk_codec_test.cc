@@ -196,9 +196,8 @@ ColumnPtr make(const Shape& shape, std::size_t rows, unsigned null_share) {
   return Column::mixed(std::move(values));
 }
 
-std::string encoded(const Column& column, Compression compression = Compression::kZstd,
-                    ChunkVersion version = ChunkVersion::kNewest) {
-  return encode_chunk(column, {.compression = compression, .version_max = version}).bytes;
+std::string encoded(const Column& column, Compression compression = Compression::kZstd) {
+  return encode_chunk(column, {.compression = compression}).bytes;
 }
 
 // Values by their bits: -0.0 is not 0.0.
@@ -241,10 +240,7 @@ TEST_P(Chunk, GivesBackEveryValueAndNull) {
       const ColumnPtr column = make(GetParam(), rows, null_share);
       for (const Compression compression :
            {Compression::kNone, Compression::kLz4, Compression::kZstd}) {
-        // LZ4 is the default, and so is also tried with the version of 0.9.0.
-        const bool is_older = compression == Compression::kLz4 && null_share != 3;
-        const std::string bytes = encoded(
-            *column, compression, is_older ? ChunkVersion::kSerialIds : ChunkVersion::kNewest);
+        const std::string bytes = encoded(*column, compression);
         const auto back = decode_chunk(bytes, nullptr);
         ASSERT_TRUE(back.has_value()) << back.error().message;
         expect_same(**back, *column, every(1, rows));
@@ -428,21 +424,17 @@ TEST(Chunk, StoresLogLinesInFewMoreBytesThanTheirRandomParts) {
   EXPECT_LT(bytes_per_row, 16 + 59.0 / 8 + 1.5);
 }
 
-TEST(Chunk, StoresIdsInUpperCaseAsBytesOnlyInTheVersionThatHasThem) {
+TEST(Chunk, StoresIdsInUpperCaseAsBytes) {
   const ValueAt few = [](Random& r, std::size_t) { return id(r, 300, std::string(32, 'X')); };
   const ValueAt listed = [](Random& r, std::size_t) {
     return Value::list({guid(r, 0), guid(r, 0)});
   };
-  for (const ValueAt value_at : {guid, few, listed}) {
+  // Each with the bytes of its different ids.
+  for (const auto& [value_at, id_bytes] :
+       {std::pair<ValueAt, std::size_t>(guid, 2000 * 16), {few, 300 * 16}, {listed, 4000 * 16}}) {
     const ColumnPtr column = make({"", value_at}, 2000, 0);
-    const std::string old = encode_chunk(*column, {.compression = Compression::kLz4}).bytes;
-    const std::string bytes = encoded(*column, Compression::kLz4, ChunkVersion::kSerialIds);
-    EXPECT_EQ(old[0], 1);
-    EXPECT_EQ(bytes[0], 3);
-    EXPECT_LT(bytes.size(), old.size() * 2 / 3);
+    EXPECT_LT(encoded(*column, Compression::kLz4).size(), id_bytes + 3000);
   }
-  EXPECT_EQ(
-      encoded(*make({"", log_line}, 2000, 0), Compression::kZstd, ChunkVersion::kSerialIds)[0], 1);
 }
 
 TEST(Chunk, StoresAFewIdsThatManyLinesShareOnce) {
@@ -510,13 +502,12 @@ TEST_P(Chunk, IsNeverReadOutsideItsBytes) {
   }
 }
 
-TEST(Chunk, StoresSerialIdsInLessThanAByteFromVersion4) {
+TEST(Chunk, StoresSerialIdsInLessThanAByte) {
   constexpr std::size_t kRows = 20'000;
   const Shape ids{"", [](Random&, std::size_t row) { return serial_id(row / 500, kRows - row); }};
   const ColumnPtr column = make(ids, kRows, 0);
-  EXPECT_EQ(encoded(*column, Compression::kZstd, ChunkVersion::kSerialIds)[0], 4);
+  EXPECT_GE(encoded(*column)[0], 4);
   EXPECT_LT(encoded(*column).size(), kRows / 4);
-  EXPECT_EQ(encode_chunk(*column, {.version_max = ChunkVersion::kUpperHex}).bytes[0], 1);
 }
 
 TEST(Chunk, NamesAnUnknownVersion) {

@@ -63,14 +63,8 @@ ColumnPtr lines() {
   return builder.finish();
 }
 
-void expect_worked(const std::string& shown, const Column& column,
-                   ChunkVersion version = ChunkVersion::kSerialIds,
-                   const event::EventBatch* siblings = nullptr) {
-  const std::string written =
-      encode_chunk(
-          column, {.compression = Compression::kNone, .siblings = siblings, .version_max = version})
-          .bytes;
-  EXPECT_EQ(testing::PrintToString(written), testing::PrintToString(shown));
+void expect_read(const std::string& shown, const Column& column,
+                 const event::EventBatch* siblings = nullptr) {
   const auto back = decode_chunk(shown, nullptr, siblings);
   ASSERT_TRUE(back.has_value()) << back.error().message;
   ASSERT_EQ((*back)->size(), column.size());
@@ -79,15 +73,26 @@ void expect_worked(const std::string& shown, const Column& column,
   }
 }
 
+void expect_worked(const std::string& shown, const Column& column,
+                   const event::EventBatch* siblings = nullptr) {
+  const std::string written =
+      encode_chunk(column, {.compression = Compression::kNone, .siblings = siblings}).bytes;
+  EXPECT_EQ(testing::PrintToString(written), testing::PrintToString(shown));
+  expect_read(shown, column, siblings);
+}
+
+TEST(ChunkFormat, ReadsTheInlineTemplatesOfItsPage) {
+  expect_read(worked_bytes().at(2), *lines());
+  expect_read(worked_bytes().at(5), *upper_case_ids());
+}
+
 TEST(ChunkFormat, IsWrittenAsItsPageShows) {
   const std::vector<std::string> shown = worked_bytes();
   ASSERT_EQ(shown.size(), 11U);
   expect_worked(shown[0], *Column::ints({200, 404, 200, 503}));
   expect_worked(shown[1], *levels());
-  expect_worked(shown[2], *lines());
   expect_worked(shown[3], *Column::floats({0.01, 0.25, 0.123}, {}, {3, 3, 0}));
   expect_worked(shown[4], *Column::floats({3.9, 3.1, 3.1}, {}, {0, 2, 0}));
-  expect_worked(shown[5], *upper_case_ids());
   expect_worked(shown[6],
                 *Column::strings({"01KDT3W9V2Q5N7XB4M6RZJ8H10", "01KDT3W9V2Q5N7XB4M6RZJ8H0Z",
                                   "01KDT3W9V2Q5N7XB4M6RZJ8H0Y", "01KDT3W9V2Q5N7XB4M6RZJ8H0V"},
@@ -103,7 +108,7 @@ TEST(ChunkFormat, HasTheRelativeClocksOfItsPage) {
   }
   event::EventBatch siblings(times.size());
   siblings.set("_time", Column::timestamps(times));
-  expect_worked(worked_bytes().at(7), *texts.finish(), ChunkVersion::kCompact, &siblings);
+  expect_worked(worked_bytes().at(7), *texts.finish(), &siblings);
 }
 
 TEST(ChunkFormat, HasTheOptionalPartsOfItsPage) {

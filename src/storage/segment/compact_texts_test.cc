@@ -24,12 +24,10 @@ namespace {
 // A row group, and checks of its column `_raw` against the texts that it was made of.
 class CompactGroup {
  public:
-  explicit CompactGroup(event::EventBatch batch, ChunkVersion version = ChunkVersion::kCompact)
+  explicit CompactGroup(event::EventBatch batch)
       : batch_(std::move(batch)),
-        fields_(encode_fields(
-            batch_,
-            {.compression = Compression::kLz4, .version_max = version, .indexes_values = true},
-            [] {})) {
+        fields_(encode_fields(batch_, {.compression = Compression::kLz4, .indexes_values = true},
+                              [] {})) {
     for (std::size_t i = 0; i < fields_.size(); ++i)
       chunks_.push_back({batch_.fields()[i].name, fields_[i].chunk.bytes});
   }
@@ -275,7 +273,7 @@ TEST(CompactTexts, AreNotSearchedWithAnotherNumberOfValuesThanTheyUse) {
     base::put_varint(1, bytes);     // One slot,
     base::put_fixed(static_cast<std::uint8_t>(SlotKind::kText), bytes);
     base::put_fixed(std::uint8_t{0}, bytes);
-    put_template_table({.literals = {}, .parts = {{0, 1}, {0, 0}}, .sizes = {2}}, TableForm::kSplit,
+    put_template_table({.literals = {}, .parts = {{0, 1}, {0, 0}}, .sizes = {2}},
                        Compression::kNone, bytes);
     put_codes(std::vector<std::uint32_t>(kRows), bytes);
     SlotData data;
@@ -289,19 +287,6 @@ TEST(CompactTexts, AreNotSearchedWithAnotherNumberOfValuesThanTheyUse) {
   EXPECT_FALSE(is_searched(kRows - 1, kRows));
   EXPECT_FALSE(is_searched(kRows + 1, kRows));
   EXPECT_FALSE(is_searched(3, 4));
-}
-
-TEST(CompactTexts, AreNotWrittenForAnOlderVersion) {
-  const CompactGroup group(lines_of_many_templates(3000, 300), ChunkVersion::kSerialIds);
-  EXPECT_EQ(group.raw().bytes[0], 1);
-  EXPECT_EQ(group.field("_time").chunk.bytes[0], 1);
-  EXPECT_THAT(group.raw().needs, testing::IsEmpty());
-  EXPECT_TRUE(group.with_layout([](const TemplateLayout& layout) {
-    return std::ranges::all_of(layout.specs,
-                               [](auto spec) { return spec.kind <= SlotKind::kText; });
-  }));
-  group.expect_texts();
-  group.expect_any_hits(24);
 }
 
 TEST(CompactTexts, KeepARowWholeWhoseLastUuidIsOnePartTooMany) {
@@ -404,8 +389,6 @@ TEST(CompactTexts, NeedNoValueIndexWhereTheyCountUpwards) {
   EXPECT_THAT(group.field("serial").value_index, testing::IsEmpty());
   EXPECT_THAT(group.field("id").value_index, testing::Not(testing::IsEmpty()));
   EXPECT_THAT(group.field("same_id").value_index, testing::Not(testing::IsEmpty()));
-  EXPECT_THAT(CompactGroup(batch, ChunkVersion::kSerialIds).field("serial").value_index,
-              testing::Not(testing::IsEmpty()));
 }
 
 TEST(CompactTexts, KeepTheValueIndexOfCountersWhoseBoundsRuleOutNothing) {

@@ -7,7 +7,6 @@
 #include "platform/base/hash.h"
 #include "storage/segment/encoding/compression.h"
 #include "storage/segment/footer_format.h"
-#include "storage/segment/stripes.h"
 
 namespace lynxdb::segment {
 
@@ -47,13 +46,6 @@ void put_description(const RowGroup& group, std::uint64_t origin_ns, std::string
   put_range(group.text_index, out);
   base::put_varint(group.columns.size(), out);
   for (const ColumnChunk& chunk : group.columns) put_column(chunk, origin_ns, out);
-}
-
-void put_row_group(const RowGroup& group, std::string& out) {
-  base::put_varint(group.rows, out);
-  base::put_fixed(group.time_min_ns, out);
-  base::put_fixed(group.time_max_ns, out);
-  put_description(group, 0, out);
 }
 
 void put_source(const OffsetRange& source, std::string& out) {
@@ -186,24 +178,6 @@ std::string encode_paged_footer(const Footer& footer, std::uint64_t offset) {
   }
   put_footer_checksum(head);
   return pages.append(head).append(kPagedSegmentMagic);
-}
-
-std::string encode_footer(const Footer& footer) {
-  std::string out;
-  put_segment_facts(footer, out);
-  const bool is_grouped = has_grouped_stripes(footer);
-  for (const RowGroup& group : footer.row_groups) {
-    if (is_grouped)
-      base::put_fixed(group.continues_stripe ? kContinuesStripeFlag : std::uint8_t{0}, out);
-    put_row_group(group, out);
-  }
-
-  put_footer_checksum(out);
-  if (is_grouped) return out += kGroupedSegmentMagic;
-  const bool has_indexes = std::ranges::any_of(footer.row_groups, [](const RowGroup& group) {
-    return std::ranges::any_of(group.columns, is_indexed);
-  });
-  return out += has_indexes ? kIndexedSegmentMagic : kSegmentMagic;
 }
 
 }  // namespace lynxdb::segment

@@ -148,8 +148,6 @@ struct Footer {
   std::size_t memory_bytes() const;
 };
 
-// The footer with its trailer, in the oldest version up to 3 that can hold it.
-std::string encode_footer(const Footer& footer);
 // Description pages, head and trailer of version 4, to follow the first `offset` bytes of the file.
 // Ignores `footer.pages`.
 std::string encode_paged_footer(const Footer& footer, std::uint64_t offset);
@@ -158,7 +156,7 @@ std::string encode_paged_footer(const Footer& footer, std::uint64_t offset);
 // file of `file_bytes`). Errors: kCorruption.
 Result<std::uint64_t> footer_bytes(std::string_view trailer, std::uint64_t file_bytes);
 
-// Reads what encode_footer wrote, as the end of a file of `file_bytes`: checks the crc and that
+// Reads a footer of any version, as the end of a file of `file_bytes`: checks the crc and that
 // every range lies in the file and every count adds up, so that nobody has to ask again.
 // Of version 4 it reads the head, and loads no row group. Errors: kCorruption.
 Result<Footer> decode_footer(std::string_view bytes, std::uint64_t file_bytes);

@@ -109,9 +109,9 @@ bool moves_one_way(const Column& column) {
 }
 
 // Strings that count upwards, such as serial ids or the time as text, and take fewer bits than an
-// index of them would. Readers from ChunkVersion::kCompact on skip such chunks by their bounds.
-bool is_ruled_out_by_bounds(const Field& field, const EncodedChunk& chunk, const EventBatch& batch,
-                            const FieldOptions& options) {
+// index of them would. Readers skip such chunks by their bounds.
+bool is_ruled_out_by_bounds(const Field& field, const EncodedChunk& chunk,
+                            const EventBatch& batch) {
   constexpr std::size_t kIndexBitsMin = 10;
   const auto holds_times = [&](const std::string& name) {
     return (*batch.find(name))->kind() == Kind::kTimestamp;
@@ -119,8 +119,7 @@ bool is_ruled_out_by_bounds(const Field& field, const EncodedChunk& chunk, const
   const ChunkStats& stats = chunk.stats;
   const std::uint64_t different =
       stats.distinct > 0 ? stats.distinct : stats.rows - stats.null_count;
-  return options.version_max >= ChunkVersion::kCompact && holds_strings(*field.column) &&
-         8 * chunk.bytes.size() < kIndexBitsMin * different &&
+  return holds_strings(*field.column) && 8 * chunk.bytes.size() < kIndexBitsMin * different &&
          std::ranges::all_of(chunk.needs, holds_times) && moves_one_way(*field.column);
 }
 
@@ -134,8 +133,7 @@ class FieldEncoder {
   EncodedChunk encode(std::size_t place, TemplateMemory* memory) {
     const Column& column = *batch_.fields()[order_[place]].column;
     return encode_chunk(
-        column, {options_.compression, holds_strings(column) ? &before(place) : nullptr, memory,
-                 options_.version_max});
+        column, {options_.compression, holds_strings(column) ? &before(place) : nullptr, memory});
   }
 
  private:
@@ -180,9 +178,8 @@ std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOpti
       EncodedField& field = fields[order[place]];
       field.chunk = encoder.encode(place, memories[order[place]]);
       if (options.indexes_values && from.name != event::kRaw && from.name != kLogOffset &&
-          from.name != kTieBreak && !is_ruled_out_by_bounds(from, field.chunk, batch, options))
-        field.value_index =
-            build_value_index(*from.column, field.chunk.bytes.size(), options.has_key_index);
+          from.name != kTieBreak && !is_ruled_out_by_bounds(from, field.chunk, batch))
+        field.value_index = build_value_index(*from.column, field.chunk.bytes.size());
     }
   };
   std::vector<base::Thread> helpers;

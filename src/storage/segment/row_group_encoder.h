@@ -18,9 +18,7 @@ using TemplateMemories = std::unordered_map<std::string, TemplateMemory>;
 
 struct FieldOptions {
   Compression compression = Compression::kZstd;
-  ChunkVersion version_max = ChunkVersion::kFractionDigits;
-  bool indexes_values = false;
-  bool has_key_index = false;
+  bool indexes_values = false;  // Columns of ids get an index (value_index.h).
   std::size_t threads = 1;
   // Of the row group before; is left with those of this one.
   TemplateMemories* memories = nullptr;

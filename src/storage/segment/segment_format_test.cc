@@ -64,11 +64,20 @@ Footer footer_of_the_page() {
   return footer;
 }
 
-TEST(SegmentFormat, WritesTheBytesThatItsPageShows) {
+// Compares everything but the sections.
+void expect_footer_of_the_page(Footer footer) {
+  footer.key_index = footer.summary = {};
+  EXPECT_EQ(encode_paged_footer(footer, 400), encode_paged_footer(footer_of_the_page(), 400));
+}
+
+TEST(SegmentFormat, ReadsTheFooterOfVersionOneThatItsPageShows) {
+  const std::string bytes = worked_bytes().at(0);
+  expect_footer_of_the_page(decode_footer(bytes, 390 + bytes.size()).value());
+}
+
+TEST(SegmentFormat, WritesTheTextIndexThatItsPageShows) {
   const std::vector<std::string> blocks = worked_bytes();
   ASSERT_EQ(blocks.size(), 3U);
-  EXPECT_EQ(encode_footer(footer_of_the_page()), blocks[0]);
-  EXPECT_TRUE(decode_footer(blocks[0], 390 + blocks[0].size()));
   TextIndexBuilder builder;
   builder.add("Abcd");
   EXPECT_EQ(builder.finish(), blocks[1]);
@@ -79,7 +88,7 @@ TEST(SegmentFormat, ReadsTheHeadAndDescriptionsThatItsPageShows) {
       std::make_shared<MemoryByteSource>(std::string(400, '\0') + worked_bytes().at(2)));
   ASSERT_TRUE(reader) << reader.error().message;
   const Footer& footer = (*reader)->footer();
-  EXPECT_EQ(encode_footer(footer), encode_footer(footer_of_the_page()));
+  expect_footer_of_the_page(footer);
   EXPECT_EQ(footer.key_index.bytes, (ByteRange{390, 10}));
   EXPECT_EQ(footer.key_index.directory, "k");
   EXPECT_FALSE(footer.summary.exists());

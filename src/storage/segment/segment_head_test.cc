@@ -43,10 +43,10 @@ Footer described_footer(std::int64_t row_groups) {
 
 // A file of which only the footer exists.
 struct FooterOnlySource final : ByteSource {
-  explicit FooterOnlySource(const Footer& footer, bool is_paged = true)
+  explicit FooterOnlySource(const Footer& footer)
       : begin(kSegmentMagic.size() +
               (footer.row_groups.size() * kDescribedColumns * kDescribedChunkBytes)),
-        tail(is_paged ? encode_paged_footer(footer, begin) : encode_footer(footer)) {}
+        tail(encode_paged_footer(footer, begin)) {}
 
   std::uint64_t size() const override { return begin + tail.size(); }
   std::uint64_t gap_bytes() const override { return 0; }
@@ -85,7 +85,7 @@ TEST(SegmentHead, OpensThousandsOfRowGroupsInOneReadAndLoadsOnlyTheChosenOnes) {
   source->reads.clear();
   const auto all = *SegmentReader::open(head);
   EXPECT_EQ(source->reads.size(), 1U);
-  EXPECT_TRUE(encode_footer(all->footer()) == encode_footer(footer));
+  EXPECT_TRUE(encode_paged_footer(all->footer(), source->begin) == source->tail);
   EXPECT_GT(all->memory_bytes(), sizeof(ColumnChunk) * 3000 * kDescribedColumns);
 
   source->is_broken = true;
@@ -97,16 +97,7 @@ TEST(SegmentHead, NeedsNoSecondReadForASmallSegment) {
   const auto reader = *SegmentReader::open(source);
   EXPECT_EQ(source->reads.size(), 1U);
   EXPECT_EQ(reader->footer().pages.size(), 2U);
-  EXPECT_EQ(encode_footer(reader->footer()), encode_footer(described_footer(30)));
-}
-
-TEST(SegmentHead, ReadsAnOlderFooterOnceAndSharesIt) {
-  const auto source = std::make_shared<FooterOnlySource>(described_footer(300), false);
-  const auto head = *SegmentHead::open(source);
-  EXPECT_TRUE(head->is_complete());
-  EXPECT_EQ(&(*SegmentReader::open(head, std::vector<std::size_t>{5}))->footer(), &head->footer());
-  ASSERT_EQ(source->reads.size(), 2U);
-  EXPECT_EQ(source->reads[0].size + source->reads[1].size, source->tail.size());
+  EXPECT_EQ(encode_paged_footer(reader->footer(), source->begin), source->tail);
 }
 
 TEST(SegmentHead, ReadsOnIfItIsLongerThanTheFirstRead) {
@@ -114,7 +105,7 @@ TEST(SegmentHead, ReadsOnIfItIsLongerThanTheFirstRead) {
   footer.summary.directory = std::string(100'000, 'd');
   const auto reader = *SegmentReader::open(std::make_shared<FooterOnlySource>(footer));
   EXPECT_EQ(reader->footer().summary.directory, footer.summary.directory);
-  EXPECT_EQ(encode_footer(reader->footer()), encode_footer(footer));
+  EXPECT_EQ(encode_paged_footer(reader->footer(), 0), encode_paged_footer(footer, 0));
 }
 
 TEST(SegmentHead, ReadsDescriptionsThatCompressExtremelyWell) {

@@ -10,6 +10,7 @@
 #include "platform/base/hash.h"
 #include "platform/base/text_search.h"
 #include "platform/io/fault_file.h"
+#include "storage/segment/segment_head.h"
 #include "storage/segment/segment_test_support.h"
 
 namespace lynxdb::segment {
@@ -276,14 +277,14 @@ TEST(Segment, JoinsReadsThatLieClose) {
   EXPECT_EQ(source->reads.size(), 1U);
 }
 
-TEST(Segment, ReadsALongFooterInASecondRead) {
+TEST(Segment, ReadsALongHeadInASecondRead) {
   EventBatch events(1);
   events.set(event::kTime, event::Column::timestamps({5}));
   for (int i = 0; i < 4000; ++i)
     events.set("a_rather_long_name_of_a_field_" + std::to_string(i), event::Column::ints({i}));
   const Segment segment = segment_of({events});
   const auto source = std::make_shared<CountingByteSource>(segment.bytes);
-  ASSERT_TRUE(SegmentReader::open(source));
+  ASSERT_TRUE(SegmentHead::open(source));
   EXPECT_EQ(source->reads.size(), 2U);
   expect_same_events(read_all(*open_bytes(segment.bytes)), events);
 }
@@ -400,8 +401,17 @@ TEST(Segment, OfTheFirstVersionIsReadForEver) {
   const auto reader = open_bytes(test_data("v1.lsg"));
   ASSERT_NE(reader, nullptr);
   EventBatch events = events_of(test_data("v1.ndjson"));
-  for (const event::Field& field : std::vector(events.fields().begin(), events.fields().end()))
-    events.set(field.name, event::without_fraction_digits(field.column));
+  // That version did not keep how a float was printed.
+  for (const event::Field& field : std::vector(events.fields().begin(), events.fields().end())) {
+    if (!has_fraction_digits(*field.column)) continue;
+    std::vector<Value> values;
+    for (std::size_t row = 0; row < events.rows(); ++row) {
+      const Value value = field.column->value(row);
+      values.push_back(value.type() == event::Type::kFloat ? Value::floating(value.as_float())
+                                                           : value);
+    }
+    events.set(field.name, event::Column::mixed(std::move(values)));
+  }
   EXPECT_EQ(reader->footer().index, "main");
   expect_same_events(read_all(*reader), events);
   EXPECT_EQ(search(*reader, "refused"), rows_holding(events, "refused"));

@@ -38,7 +38,6 @@ struct SegmentWriter::Impl final : ByteSink {
     if (options.records_attached) column_number(std::string(kAttachedRecorded));
     if (options.key_index) sections.push_back({options.key_index.get(), &footer.key_index});
     if (options.summary) sections.push_back({options.summary.get(), &footer.summary});
-    LYNXDB_CHECK(options.is_paged || sections.empty());
   }
 
   Result<> check_order(const EventBatch& batch);
@@ -143,7 +142,7 @@ void SegmentWriter::Impl::add_part(BandPart::Kind kind, std::uint32_t column, st
 
 Result<> SegmentWriter::Impl::write_band() {
   if (size_bytes == 0) TRY(append(kSegmentMagic));
-  if (options.is_paged) arrange_band(footer, band);
+  arrange_band(footer, band);
   for (const BandPart& part : band) {
     place_band_part(part, size_bytes, footer);
     TRY(append(part.bytes));
@@ -188,9 +187,7 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
   std::vector<EncodedField> fields =
       encode_fields(packed,
                     {.compression = options.compression,
-                     .version_max = options.chunk_version_max,
-                     .indexes_values = options.indexes_values,
-                     .has_key_index = options.key_index != nullptr,
+                     .indexes_values = options.key_index != nullptr,
                      .threads = options.threads ? options.threads() : 1,
                      .memories = &template_memories},
                     [&] {
@@ -266,8 +263,7 @@ Result<> SegmentWriter::Impl::add_group(RowGroup group) {
   group.continues_stripe = stripe && footer.row_groups.size() > stripe->first_group;
   footer.rows += group.rows;
   footer.row_groups.push_back(std::move(group));
-  // Older releases copy a row group as one range.
-  if (!options.is_paged || band_bytes >= options.band_bytes) return write_band();
+  if (band_bytes >= options.band_bytes) return write_band();
   return {};
 }
 
@@ -316,8 +312,7 @@ Result<> SegmentWriter::Impl::copy_parts(const SegmentReader& input, RowGroup& g
 
 void SegmentWriter::Impl::put_tie_breaks(const Column& tie_breaks, RowGroup& group) {
   LYNXDB_CHECK(tie_breaks.size() == group.rows);
-  EncodedChunk encoded = encode_chunk(
-      tie_breaks, {.compression = options.compression, .version_max = options.chunk_version_max});
+  EncodedChunk encoded = encode_chunk(tie_breaks, {.compression = options.compression});
   const std::uint32_t column = column_number(std::string(kTieBreak));
   group.columns.push_back(chunk_of(encoded.stats, column));
   add_part(BandPart::Kind::kChunk, column, std::move(encoded.bytes));
@@ -446,8 +441,7 @@ Result<SegmentInfo> SegmentWriter::finish(std::vector<OffsetRange> sources) {
   Impl& writer = *impl_;
   TRY(seal());
   writer.footer.sources = std::move(sources);
-  TRY(writer.append(writer.options.is_paged ? encode_paged_footer(writer.footer, writer.size_bytes)
-                                            : encode_footer(writer.footer)));
+  TRY(writer.append(encode_paged_footer(writer.footer, writer.size_bytes)));
   return writer.info();
 }
 

@@ -70,15 +70,11 @@ struct WriterOptions {
   std::uint64_t rows_expected = 0;
   // Asked before each row group: how many threads may encode it. Unset: one.
   std::function<std::size_t()> threads{};
-  // Columns of ids get an index (value_index.h). From FeatureLevel::kExactCounts on.
-  bool indexes_values = false;
-  ChunkVersion chunk_version_max = ChunkVersion::kFractionDigits;
   bool records_attached = false;  // See kAttachedRecorded (attached_index.h).
-  // Version 4, from feature level 10 on. The options below need it.
-  bool is_paged = false;
   // Row groups are buffered up to this size, and written column by column (band.h).
   std::size_t band_bytes = 32U << 20U;
-  // Null: the segment has no such section. Each serves one segment only.
+  // Null: the segment has no such section. Each serves one segment only. With a key index,
+  // columns of ids also get a value index, which finds the rows within a row group.
   std::shared_ptr<SectionWriter> key_index{};
   std::shared_ptr<SectionWriter> summary{};
 };
@@ -113,7 +109,7 @@ class SegmentWriter {
   // Ends the row group at hand: the rows given so far do not share one with those that follow.
   Result<> cut();
   // Row groups between these two calls form one stripe (stripes.h): each has its rows in order, but
-  // they may overlap in time. Both calls cut(). From feature level 8 on.
+  // they may overlap in time. Both calls cut().
   Result<> begin_stripe();
   Result<> end_stripe();
   // Takes a row group of another segment as it is, all checksums compared: as add() of its rows,

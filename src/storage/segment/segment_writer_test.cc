@@ -1,5 +1,4 @@
-// Version 4 holds the same events as the older ones, column by column, and tells its sections about
-// every row group.
+// The writer stores row groups column by column, and tells its sections about each of them.
 #include "storage/segment/segment_writer.h"
 
 #include <fmt/format.h>
@@ -16,11 +15,9 @@
 namespace lynxdb::segment {
 namespace {
 
-WriterOptions paged_options(bool is_paged = true) {
+WriterOptions paged_options() {
   WriterOptions options;
   options.row_group_rows = 100;
-  options.indexes_values = true;
-  options.is_paged = is_paged;
   return options;
 }
 
@@ -65,14 +62,12 @@ TEST(PagedSegment, KeepsEachColumnAndTheTextIndexesTogetherInABand) {
 
 TEST(PagedSegment, TellsWhichRowGroupsShareABand) {
   const event::EventBatch events = events_of(json_lines(400, 1));
-  for (const bool is_paged : {false, true}) {
-    WriterOptions options = paged_options(is_paged);
-    options.band_bytes = segment_of({events}, options).bytes.size() * 3 / 8;
-    const auto groups = open_bytes(segment_of({events}, options).bytes)->footer().row_groups;
-    for (std::size_t a = 0; a < 4; ++a)
-      for (std::size_t b = 0; b < 4; ++b)
-        EXPECT_EQ(share_a_band(groups[a], groups[b]), is_paged ? a / 2 == b / 2 : a == b);
-  }
+  WriterOptions options = paged_options();
+  options.band_bytes = segment_of({events}, options).bytes.size() * 3 / 8;
+  const auto groups = open_bytes(segment_of({events}, options).bytes)->footer().row_groups;
+  for (std::size_t a = 0; a < 4; ++a)
+    for (std::size_t b = 0; b < 4; ++b)
+      EXPECT_EQ(share_a_band(groups[a], groups[b]), a / 2 == b / 2);
 }
 
 TEST(PagedSegment, PutsRowGroupsWithTheSameColumnsSideBySide) {
@@ -85,24 +80,17 @@ TEST(PagedSegment, PutsRowGroupsWithTheSameColumnsSideBySide) {
   EXPECT_EQ(reads_for_column(segment_of(batches, paged_options()).bytes, "_raw", 2), 1U);
 }
 
-TEST(PagedSegment, CopiesRowGroupsFromEitherVersion) {
-  const event::EventBatch events = events_of(json_lines(6000, 3));
-  for (const bool is_paged : {false, true}) {
-    WriterOptions options = paged_options(is_paged);
-    options.row_group_rows = 2500;
-    const std::string input = segment_of({events}, options).bytes;
-    const std::string copy = *copy_of_segment(input, paged_options());
-    EXPECT_TRUE(copy.ends_with("LYNXSEG4"));
-    expect_same_events(read_all(*open_bytes(copy)), events);
-    // That includes the indexes.
-    EXPECT_TRUE(*copy_of_segment(copy, paged_options(false)) ==
-                *copy_of_segment(input, paged_options(false)));
-  }
+TEST(PagedSegment, CopiesRowGroupsAsTheyAre) {
+  const event::EventBatch events = events_of(json_lines(600, 3));
+  const Segment input = segment_of({events}, paged_options());
+  WriterOptions options = paged_options();
+  options.raw_bytes = input.info.raw_bytes;
+  EXPECT_TRUE(*copy_of_segment(input.bytes, options) == input.bytes);
 }
 
 TEST(PagedSegment, StaysTinyWithFewEvents) {
   const event::EventBatch one = events_of(json_lines(1, 4));
-  EXPECT_LE(segment_of({one}, paged_options()).bytes.size(), segment_of({one}).bytes.size() + 16);
+  EXPECT_LE(segment_of({one}, paged_options()).bytes.size(), 1500U);
   EXPECT_EQ(open_bytes(segment_of({}, paged_options()).bytes)->footer().rows, 0U);
 }
 

@@ -143,14 +143,12 @@ std::uint64_t value_hash(std::int64_t number) {
   return base::mix64(static_cast<std::uint64_t>(number));
 }
 
-std::string build_value_index(const event::Column& column, std::size_t chunk_bytes,
-                              bool has_key_index) {
+std::string build_value_index(const event::Column& column, std::size_t chunk_bytes) {
   if (!pays_to_index(column, chunk_bytes)) return {};
   const BlockHashes found = hashes_by_block(column);
-  // An eighth of the chunk: the dearer a block is to read, the rarer it is read in vain. With 10
-  // bits a value that is one block of 120, with 16 one of 1,000.
-  const std::size_t values = found.hashes.size();
-  const std::size_t bits = std::clamp(chunk_bytes, 10 * values, (has_key_index ? 10 : 16) * values);
+  // With 10 bits a value, one block of 120 is read in vain. That is enough, because the key index
+  // rules out most row groups first.
+  const std::size_t bits = 10 * found.hashes.size();
   const std::size_t pages = (bits + 8 * kPageWordsBytes - 1) / (8 * kPageWordsBytes);
   std::vector<std::uint32_t> words(pages * kPageWords);
   std::size_t i = 0;

@@ -29,10 +29,8 @@ std::uint64_t value_hash(std::string_view text);
 std::uint64_t value_hash(std::int64_t number);
 
 // Empty unless the values look like ids: many different words, or large random ints.
-// `chunk_bytes`: of the encoded column. With `has_key_index`, few row groups are asked in vain, so
-// a smaller index will do.
-std::string build_value_index(const event::Column& column, std::size_t chunk_bytes,
-                              bool has_key_index = false);
+// `chunk_bytes`: of the encoded column.
+std::string build_value_index(const event::Column& column, std::size_t chunk_bytes);
 
 // Bit b: a row of block b may have a value with one of these hashes. Reads at most a page of 4 KB
 // for each. Errors: kCorruption, those of the source.

@@ -8,6 +8,7 @@
 
 #include <bit>
 
+#include "storage/segment/keys/key_index.h"
 #include "storage/segment/segment_reader.h"
 #include "storage/segment/segment_writer.h"
 
@@ -75,25 +76,26 @@ TEST(ValueIndex, TellsDamage) {
   EXPECT_THAT(blocks_of(index, 1).error().message, testing::HasSubstr("bad checksum"));
 }
 
-TEST(ValueIndex, IsWrittenOnlyWhenAllowedAndCopiedWithItsRowGroup) {
+TEST(ValueIndex, IsWrittenOnlyBesideAKeyIndexAndCopiedWithItsRowGroup) {
   event::EventBatch batch(kIdRows);
   batch.set(event::kTime, event::Column::timestamps(std::vector<std::int64_t>(kIdRows, 1)));
   batch.set("id", column_of_texts(id_of_row));
-  const auto written = [](bool indexes_values, const auto& fill) {
+  const auto written = [](bool has_key_index, const auto& fill) {
     StringSink sink;
     WriterOptions options;
-    options.indexes_values = indexes_values;
+    if (has_key_index) options.key_index = make_key_index_writer();
     SegmentWriter writer(sink, options);
     EXPECT_TRUE(fill(writer) && writer.finish({}));
     return sink.take();
   };
   const auto add = [&](SegmentWriter& writer) { return writer.add(batch); };
-  EXPECT_THAT(written(false, add), testing::EndsWith("LYNXSEG1"));
+  const auto plain = *SegmentReader::open(std::make_shared<MemoryByteSource>(written(false, add)));
+  for (const ColumnChunk& chunk : plain->footer().row_groups[0].columns)
+    EXPECT_EQ(chunk.value_index.size, 0U);
   const auto source = std::make_shared<MemoryByteSource>(written(true, add));
   const std::string copy = written(true, [&](SegmentWriter& writer) {
     return writer.copy_row_group(*SegmentReader::open(source), 0);
   });
-  EXPECT_THAT(copy, testing::EndsWith("LYNXSEG2"));
   const auto reader = *SegmentReader::open(std::make_shared<MemoryByteSource>(copy));
   const ColumnChunk& chunk =
       *reader->footer().row_groups[0].find(*reader->footer().column_named("id"));

@@ -181,8 +181,7 @@ void StoreImpl::encode_record(const AppendRequest& request, PendingAppend& pendi
     return;
   }
   // One server only saves disk writes, which are not worth the slower method.
-  auto method = is_replicated() ? segment::Compression::kZstd : segment::Compression::kLz4;
-  if (feature_level() < base::FeatureLevel::kLevel9) method = segment::Compression::kNone;
+  const auto method = is_replicated() ? segment::Compression::kZstd : segment::Compression::kLz4;
   pending.payload_bytes = put_events(request.batch, method, *pending.record).plain_bytes;
 }
 

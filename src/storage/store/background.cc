@@ -173,10 +173,7 @@ std::optional<Error> StoreImpl::manifest_warning() const {
   const metadata::StatePtr state = metadata_.state();
   const std::uint64_t percent =
       100 * state->segments.estimated_bytes() / options_.bucket.manifest_bytes_max;
-  // Below level 8 the manifest is much larger than what a rebuild makes of it.
-  if (percent < kManifestWarningPercent ||
-      state->feature_level < base::FeatureLevel::kShipperEvents)
-    return std::nullopt;
+  if (percent < kManifestWarningPercent) return std::nullopt;
   return Error{ErrorCode::kOutOfBudget,
                "the manifest of " + std::to_string(state->segments.size()) + " segments is at " +
                    std::to_string(percent) + "% of the size that a rebuild or restore accepts",

@@ -44,10 +44,6 @@ Result<CompressedEvents> parse_compressed_events(std::string_view bytes) {
 EncodedSize put_events(const event::EventBatch& batch, segment::Compression method,
                        std::string& out) {
   const std::size_t begin = out.size();
-  if (method == segment::Compression::kNone) {
-    event::encode(batch, out);
-    return {batch.rows(), out.size() - begin};
-  }
   std::string plain;
   event::encode(batch, plain);
   if (plain.size() >= kCompressedBytesMin) {

@@ -1,5 +1,5 @@
 // Events as the log and the network carry them: an encoded batch (docs/formats/event-batch.md),
-// which from feature level 9 on may be compressed.
+// which may be compressed.
 //
 //   compressed := "LXZ" rows:varint method:u8 size:varint stored:string crc:u32
 #pragma once

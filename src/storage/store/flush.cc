@@ -198,19 +198,14 @@ Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
   std::vector<const event::EventBatch*> events;
   for (const TailBatchPtr& batch : batches) events.push_back(batch->events.get());
   const metadata::StatePtr state = metadata_.state();
-  const base::FeatureLevel level = state->feature_level;
   const auto has_attached = [](const event::EventBatch* batch) {
     return batch->find(event::kAttachedNames) != nullptr;
   };
   const bool records_attached = std::ranges::all_of(events, has_attached);
-  // That column proves level 8, which this node may not have seen yet. Views need the positions.
-  const bool records_positions =
-      level >= base::FeatureLevel::kKeys || std::ranges::any_of(events, has_attached);
   const auto builder =
       TRY(SegmentBuilder::create(context_, {.index = part.index,
                                             .bucket = part.bucket,
                                             .parts = parts_of(batches, part.rows),
-                                            .feature_level = level,
                                             .rows_expected = part.rows.size(),
                                             .threads = [this] { return threads(); },
                                             .records_attached = records_attached}));
@@ -218,8 +213,7 @@ Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
   const auto add = [&](const StreamRows& stream) -> Result<> {
     for (std::size_t begin = 0; begin < stream.rows.size();) {
       event::EventBatch rows = gather_stream(events, stream, begin);
-      if (records_positions)
-        add_log_positions(batches, std::span(stream.rows).subspan(begin), rows);
+      add_log_positions(batches, std::span(stream.rows).subspan(begin), rows);
       TRY(builder->add(rows));
       begin += rows.rows();
       done += rows.rows();

@@ -78,6 +78,8 @@ Error object_read_error(Error error, const std::string& object_key) {
     error.cause = ErrorCause::kMissingObject;
     error.message = "the segment is missing";
     error.suggestion.clear();
+  } else if (code == ErrorCode::kCorruption && !is_missing_object(error)) {
+    error.cause = ErrorCause::kDamagedSegment;
   }
   return std::move(error).in("object store: " + object_key);
 }
@@ -86,8 +88,11 @@ bool is_missing_object(const Error& error) { return error.cause == ErrorCause::k
 
 Error segment_error(Error error, std::string_view object_key) {
   if (error.code != ErrorCode::kCorruption) return error;
-  const std::string key(object_key);
-  if (error.message.find(key) == std::string::npos) error = std::move(error).in("segment " + key);
+  // Both of these causes come with the key.
+  if (error.cause != ErrorCause::kDamagedSegment && !is_missing_object(error))
+    error = std::move(error)
+                .in("segment " + std::string(object_key))
+                .caused_by(ErrorCause::kDamagedSegment);
   if (error.suggestion.empty())
     error.suggestion =
         "run `lynxdb verify` to see what is affected, then repair it with --repair BACKUP_LOCATION "

@@ -45,8 +45,6 @@ struct WalOptions {
   std::uint64_t file_bytes_max = std::uint64_t{256} << 20U;
   // Appends wait in a queue for the group that is being written. A full one refuses (kOverloaded).
   std::size_t queue_bytes_max = std::size_t{64} << 20U;
-  // Whether the feature level allows wal/sync_mark.h. The store sets it.
-  std::function<bool()> marks_syncs = [] { return false; };
 };
 
 enum class TimeBucket { kDaily, kHourly };
@@ -149,7 +147,7 @@ struct StoreOptions {
   // Retention and garbage collection run only while it says so, and so does compaction unless the
   // nodes share it. Empty: always.
   std::function<bool()> keeps_house;
-  // Of a cluster's node. From feature level 9 on, live ingest nodes share the merges, except those
+  // Of a cluster's node. Live ingest nodes share the merges, except those
   // that are unfit (compaction/merge_assignment.h). Empty function: all are fit.
   std::string node_name;
   std::function<bool(const metadata::NodeEntry&)> is_fit_to_merge;

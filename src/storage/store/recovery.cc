@@ -185,13 +185,9 @@ Result<Recovered> recover(const StoreOptions& options, io::FileSystem& files,
       options.flush.threshold_bytes / std::max(options.partition_count, 1U) / 2;
   recovered.parking = std::make_unique<Parking>(
       files, staging_directory(options), std::min(options.flush.parked_batch_bytes, half_share));
-  StoreOptions log_options = options;
-  log_options.wal.marks_syncs = [&metadata] {
-    return metadata.state()->feature_level >= base::FeatureLevel::kLevel10;
-  };
   const std::uint64_t events = is_alone
-                                   ? TRY(replay_alone(log_options, files, *state, recovered))
-                                   : TRY(replay_or_set_aside(log_options, files, state, recovered));
+                                   ? TRY(replay_alone(options, files, *state, recovered))
+                                   : TRY(replay_or_set_aside(options, files, state, recovered));
   // In a cluster nobody knows yet whether this node's clock is right; the next batch does it.
   if (is_alone)
     for (auto& [id, log] : recovered.partitions) {

@@ -47,19 +47,11 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   writer.rows_expected = plan_.rows_expected;
   writer.threads = plan_.threads;
   writer.records_attached = plan_.records_attached;
-  writer.indexes_values = plan_.feature_level >= base::FeatureLevel::kExactCounts;
-  if (plan_.feature_level >= base::FeatureLevel::kUpperCaseIds)
-    writer.chunk_version_max = segment::ChunkVersion::kUpperHex;
-  if (plan_.feature_level >= base::FeatureLevel::kShipperEvents)
-    writer.chunk_version_max = segment::ChunkVersion::kSerialIds;
-  if (plan_.feature_level >= base::FeatureLevel::kLevel9)
-    writer.chunk_version_max = segment::ChunkVersion::kCompact;
-  writer.is_paged = plan_.feature_level >= base::FeatureLevel::kLevel10;
   // Only a flush knows its rows in advance.
   const bool is_small =
       plan_.rows_expected != 0 && plan_.rows_expected < segment::summary_rows_min();
-  if (writer.is_paged && !is_small) writer.summary = segment::make_summary_writer();
-  if (writer.is_paged) writer.key_index = segment::make_key_index_writer();
+  if (!is_small) writer.summary = segment::make_summary_writer();
+  writer.key_index = segment::make_key_index_writer();
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }
 

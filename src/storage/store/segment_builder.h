@@ -22,8 +22,7 @@ struct SegmentPlan {
   std::string index;
   std::string bucket;  // bucket_name
   std::uint32_t level = 0;
-  std::vector<metadata::SegmentPart> parts;                       // By partition.
-  base::FeatureLevel feature_level = base::FeatureLevel::kFirst;  // Of the cluster.
+  std::vector<metadata::SegmentPart> parts;  // By partition.
   // As segment::WriterOptions has them.
   std::optional<std::uint64_t> raw_bytes{};
   std::uint64_t rows_expected = 0;

@@ -268,17 +268,14 @@ TEST(SharedRecord, SlicesMustAscendAndCoverTheEvents) {
     EXPECT_FALSE(is_valid(slices));
 }
 
-TEST(CompressedLog, IsWrittenByOneServerOnlyFromLevel9On) {
+TEST(CompressedLog, IsWrittenByOneServer) {
   TestNode node;
   ASSERT_TRUE(node.open());
-  const auto logged_bytes = [&](std::string_view prefix) {
-    const std::uint64_t before = node.store->stats().wal_bytes;
-    EXPECT_TRUE(node.store->append_and_wait(request(events(numbered_ids(prefix, 500)))));
-    return node.store->stats().wal_bytes - before;
-  };
-  const std::uint64_t plain = logged_bytes("before-the-level-");
-  ASSERT_TRUE(node.metadata->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9}));
-  EXPECT_LT(logged_bytes("after--the-level-"), plain / 2);
+  const event::EventBatch batch = events(numbered_ids("a-rather-long-id-", 1000));
+  std::string plain;
+  event::encode(batch, plain);
+  ASSERT_TRUE(node.store->append_and_wait(request(batch)));
+  EXPECT_LT(node.store->stats().wal_bytes, plain.size() / 2);
   node.close();
   ASSERT_TRUE(node.open());
   EXPECT_EQ(ids_in(*node.objects, node.store->read_view())->size(), 1000U);

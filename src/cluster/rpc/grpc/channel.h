@@ -56,7 +56,7 @@ inline std::shared_ptr<grpc::ChannelCredentials> channel_credentials(const TlsMa
 // To a node. `tls`: null, in the clear.
 inline std::shared_ptr<grpc::Channel> open_channel(const std::string& address, Traffic traffic,
                                                    const TlsMaterialPtr& tls) {
-  const bool encrypts = tls != nullptr && tls->encrypts_to(address);
+  const bool encrypts = tls != nullptr;
   grpc::ChannelArguments arguments =
       channel_arguments(encrypts ? kTlsHandshakeMs : kConnectAttemptMs);
   // One that has fallen silent is given up.
@@ -66,8 +66,7 @@ inline std::shared_ptr<grpc::Channel> open_channel(const std::string& address, T
   arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
   arguments.SetInt("lynxdb.purpose", static_cast<int>(traffic));
   if (encrypts && tls->is_automatic) arguments.SetSslTargetNameOverride(kNodeCertificateName);
-  return grpc::CreateCustomChannel(address, channel_credentials(encrypts ? tls : nullptr),
-                                   arguments);
+  return grpc::CreateCustomChannel(address, channel_credentials(tls), arguments);
 }
 
 inline TlsMaterialPtr material_of(const ClusterTlsPtr& tls) {
@@ -75,11 +74,8 @@ inline TlsMaterialPtr material_of(const ClusterTlsPtr& tls) {
 }
 
 // Whether the other node will soon refuse a connection that was opened with `used`.
-inline bool must_redial(const std::string& address, const TlsMaterialPtr& used,
-                        const TlsMaterialPtr& now) {
-  if (used == now || !now->is_automatic) return false;
-  const bool encrypts = now->encrypts_to(address);
-  return encrypts != used->encrypts_to(address) || (encrypts && used->key != now->key);
+inline bool must_redial(const TlsMaterialPtr& used, const TlsMaterialPtr& now) {
+  return used != now && now->is_automatic && used->key != now->key;
 }
 
 // The channels for the successive attempts of one stream. For one thread.
@@ -96,14 +92,12 @@ class StreamDialer {
     used_ = std::move(tls);
     opened_ = now;
     auto channel = open_channel(options_.address, options_.traffic, used_);
-    kept_ = used_ != nullptr && used_->encrypts_to(options_.address) ? channel : nullptr;
+    kept_ = used_ != nullptr ? channel : nullptr;
     return channel;
   }
 
   // After dial().
-  bool is_outdated() const {
-    return must_redial(options_.address, used_, material_of(options_.tls));
-  }
+  bool is_outdated() const { return must_redial(used_, material_of(options_.tls)); }
 
  private:
   const PeerStream::Options& options_;

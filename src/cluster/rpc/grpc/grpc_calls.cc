@@ -114,7 +114,7 @@ class GrpcCalls final : public PeerCalls {
     Way& way = ways_[address];
     TlsMaterialPtr tls = material_of(tls_);
     const auto now = base::steady_now();
-    if (way.channel != nullptr && must_redial(address, way.tls, tls))
+    if (way.channel != nullptr && must_redial(way.tls, tls))
       way = {open_channel(address, traffic_, tls), tls, now, way.channel};
     // A connection outlives its certificate. One that is gone comes back with what counts now.
     const bool is_renewed = way.channel != nullptr && way.tls != tls &&

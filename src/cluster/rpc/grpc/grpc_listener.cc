@@ -1,16 +1,20 @@
 #include "cluster/rpc/grpc/grpc_listener.h"
 
 #include <absl/synchronization/mutex.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
+#include <cerrno>
 #include <chrono>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
 #include "cluster.grpc.pb.h"
+#include "cluster/resolve.h"
 #include "cluster/rpc/grpc/channel.h"
-#include "cluster/rpc/grpc/port_acceptor.h"
 #include "cluster/rpc/grpc/server_credentials.h"
 
 namespace lynxdb::cluster {
@@ -31,8 +35,8 @@ grpc::Status grpc_status_of(const Result<>& outcome) {
           outcome.error().message};
 }
 
-// With automatic TLS, a connection may be older than the revocation of its certificate or the end
-// of plain text. So every call and frame is checked.
+// With automatic TLS, a connection may be older than the revocation of its certificate. So every
+// call and frame is checked.
 class CallerCheck {
  public:
   CallerCheck(const ClusterTlsPtr& tls, const grpc::ServerContext& context)
@@ -45,8 +49,7 @@ class CallerCheck {
 
   Result<> check() const {
     if (tls_ == nullptr) return {};
-    const TlsMaterialPtr now = tls_->now();
-    if (now->allows_plain || now->trusted_ids.contains(certificate_id_)) return {};
+    if (tls_->now()->trusted_ids.contains(certificate_id_)) return {};
     return Error{ErrorCode::kUnavailable, "the caller has no certificate that this node trusts"};
   }
 
@@ -160,11 +163,8 @@ class GrpcService final : public v1::Cluster::Service {
 class GrpcListener final : public PortListener {
  public:
   GrpcListener(PortHandler& handler, const ClusterTlsPtr& tls)
-      : service_(handler, tls), credentials_(server_credentials(tls)) {
-    if (tls != nullptr && tls->is_automatic()) acceptor_ = std::make_unique<PortAcceptor>(tls);
-  }
+      : service_(handler, tls), credentials_(server_credentials(tls)) {}
   ~GrpcListener() override {
-    acceptor_.reset();
     if (server_ == nullptr) return;
     server_->Shutdown(std::chrono::system_clock::now() + std::chrono::milliseconds(200));
     server_->Wait();
@@ -176,12 +176,9 @@ class GrpcListener final : public PortListener {
   int port() const override { return port_; }
 
  private:
-  bool start_behind_acceptor(grpc::ServerBuilder& builder, const std::string& address);
-
   GrpcService service_;
   const std::shared_ptr<grpc::ServerCredentials> credentials_;
   std::unique_ptr<grpc::Server> server_;
-  std::unique_ptr<PortAcceptor> acceptor_;
   int port_ = 0;
 };
 
@@ -206,33 +203,24 @@ bool GrpcListener::start(const std::string& address) {
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, kTlsHandshakeMs);
   builder.RegisterService(&service_);
-  if (acceptor_ != nullptr) return start_behind_acceptor(builder, address);
   builder.AddListeningPort(address, credentials_, &port_);
   server_ = builder.BuildAndStart();
   return server_ != nullptr && port_ != 0;
 }
 
-bool GrpcListener::start_behind_acceptor(grpc::ServerBuilder& builder, const std::string& address) {
-  using Entrance = grpc::experimental::ExternalConnectionAcceptor;
-  const Result<int> bound = acceptor_->bind(address);
-  if (!bound) return false;
-  port_ = *bound;
-  const auto add_entrance = [&](std::shared_ptr<grpc::ServerCredentials> credentials) {
-    return std::shared_ptr<Entrance>(builder.experimental().AddExternalConnectionAcceptor(
-        grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
-        std::move(credentials)));
-  };
-  const auto encrypted = add_entrance(credentials_);
-  const auto plain = add_entrance(grpc::InsecureServerCredentials());
-  server_ = builder.BuildAndStart();
-  if (server_ == nullptr) return false;
-  acceptor_->start([encrypted, plain](int listener, int descriptor, bool is_tls) {
-    Entrance::NewConnectionParameters connection;
-    connection.listener_fd = listener;
-    connection.fd = descriptor;
-    (is_tls ? encrypted : plain)->HandleNewConnection(&connection);
-  });
-  return true;
+// gRPC does not say why it cannot listen, so this tries the address without it.
+std::string why_not_bound(const std::string& address) {
+  const Resolved resolved = resolve(address);
+  const addrinfo* const at = resolved.first.get();
+  if (at == nullptr) return "the host name cannot be resolved";
+  const int socket = ::socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (socket < 0) return std::generic_category().message(errno);
+  const int reuse = 1;
+  ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &reuse, sizeof reuse);
+  const int cause = ::bind(socket, at->ai_addr, at->ai_addrlen) == 0 ? 0 : errno;
+  ::close(socket);
+  return cause == 0 ? "the port is free now, but gRPC did not start"
+                    : std::generic_category().message(cause);
 }
 
 }  // namespace
@@ -244,12 +232,9 @@ Result<std::unique_ptr<PortListener>> listen_with_grpc(const std::string& addres
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   auto listener = std::make_unique<GrpcListener>(handler, tls);
   if (listener->start(address)) return std::unique_ptr<PortListener>(std::move(listener));
-  // gRPC does not say why, so try the address again without it.
   listener.reset();
-  const Result<int> bound = PortAcceptor(tls).bind(address);
   return Error{ErrorCode::kIo,
-               "cannot listen on " + address + " for the cluster: " +
-                   (bound ? "the port is free now, but gRPC did not start" : bound.error().message),
+               "cannot listen on " + address + " for the cluster: " + why_not_bound(address),
                "set cluster.listen to a free port on an address of this machine"};
 }
 

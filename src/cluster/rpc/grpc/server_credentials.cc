@@ -31,6 +31,8 @@ class RenewedCredentials final : public grpc::ServerCredentials {
       void* self, grpc_ssl_server_certificate_config** config) {
     auto& own = *static_cast<RenewedCredentials*>(self);
     const base::MutexLock lock(own.mutex_);
+    // The first call comes when the port opens.
+    if (own.shown_ != nullptr) own.tls_->count_handshake();
     TlsMaterialPtr now = own.tls_->now();
     if (now == own.shown_) return GRPC_SSL_CERTIFICATE_CONFIG_RELOAD_UNCHANGED;
     const grpc_ssl_pem_key_cert_pair pair{now->key.c_str(), now->cert_chain.c_str()};

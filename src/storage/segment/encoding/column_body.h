@@ -50,7 +50,7 @@ struct BodyOptions {
   std::uint64_t* distinct = nullptr;  // Set to the number of distinct values when it is known.
   std::optional<TextBounds>* text_bounds = nullptr;  // Set when they are known.
   TemplateMemory* memory = nullptr;
-  VersionRange* version = nullptr;
+  VersionTracker* version = nullptr;
   std::span<const std::string_view> sibling_names{};
 };
 

@@ -27,9 +27,7 @@ class SearchedColumn {
         builder.append_string(pool[random() % pool_size]);
     }
     column_ = builder.finish();
-    bytes_ = encode_chunk(*column_, {.compression = Compression::kLz4,
-                                     .version_max = ChunkVersion::kUpperHex})
-                 .bytes;
+    bytes_ = encode_chunk(*column_, {.compression = Compression::kLz4}).bytes;
   }
 
   std::optional<std::vector<std::uint32_t>> search(const std::vector<std::string>& wanted) const {

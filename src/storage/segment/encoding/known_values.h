@@ -19,9 +19,6 @@ namespace lynxdb::segment {
 // false when no such value stands there.
 class KnownValues {
  public:
-  explicit KnownValues(const TemplateRules& rules)
-      : takes_upper_hex_(rules.takes_upper_hex), takes_clocks_(rules.takes_clocks) {}
-
   // Also false when the parser, with `rule`, would take the characters as another kind.
   LYNXDB_INLINE bool take(std::string_view text, const TokenRule* rule, Token& token) {
     switch (token.kind) {
@@ -59,7 +56,7 @@ class KnownValues {
   LYNXDB_INLINE static bool take_integer(std::string_view text, Token& token) {
     if (!take_whole(text, token)) return false;
     if (!may_go_on(text, token.end)) return true;
-    const auto found = token_in(text, word_at(text, token.begin), false);
+    const auto found = token_in(text, word_at(text, token.begin));
     return found && found->kind == SlotKind::kInteger && found->end == token.end;
   }
 
@@ -90,9 +87,9 @@ class KnownValues {
   }
 
  private:
-  LYNXDB_INLINE bool begins_clock(std::string_view text, const Token& digits) const {
-    return digits.end < text.size() && text[digits.end] == ':' && takes_clocks_ &&
-           digits.end - digits.begin == 2 && clock_at(text, digits.begin);
+  LYNXDB_INLINE static bool begins_clock(std::string_view text, const Token& digits) {
+    return digits.end < text.size() && text[digits.end] == ':' && digits.end - digits.begin == 2 &&
+           clock_at(text, digits.begin);
   }
 
   // Those at token.end go behind those of token.number, which may wrap around.
@@ -157,13 +154,13 @@ class KnownValues {
     return others == 0;
   }
 
-  bool take_word(std::string_view text, const TokenRule* rule, Token& token) const {
+  static bool take_word(std::string_view text, const TokenRule* rule, Token& token) {
     const Word word = word_at(text, token.begin);
     token.end = word.end;
     if (word.end == word.begin) return false;
     if (rule != nullptr && rule->text) return true;
     if ((word.classes & kDigitChar) == 0) return false;
-    const auto found = token_in(text, word, takes_upper_hex_);
+    const auto found = token_in(text, word);
     return found && found->kind == SlotKind::kText && found->end == token.end;
   }
 
@@ -172,8 +169,6 @@ class KnownValues {
     return found.has_value();
   }
 
-  bool takes_upper_hex_;
-  bool takes_clocks_;
   // Of the last time, borrowed from its text: the next is mostly of the same.
   std::string_view minute_;
   std::int64_t minute_ns_ = 0;

@@ -16,12 +16,10 @@ enum class NumberUse : std::uint8_t {
 };
 
 struct NumberOptions {
-  VersionRange* version = nullptr;  // Null: only the forms of the first version.
+  VersionTracker* version = nullptr;  // Null: only the forms of the first version.
   NumberUse use = NumberUse::kScanned;
 
-  bool allows_residuals() const {
-    return version != nullptr && version->max >= ChunkVersion::kCompact;
-  }
+  bool allows_residuals() const { return version != nullptr; }
   // The size below which `count` numbers are worth reading from byte planes, if they take
   // `packed_bytes` otherwise.
   std::size_t plane_bytes_max(std::size_t count, std::size_t packed_bytes) const;

@@ -49,7 +49,7 @@ Numbers cycles(std::size_t count) {
 }
 
 std::string compact_bytes(const Numbers& numbers, NumberUse use) {
-  VersionRange version{.max = ChunkVersion::kCompact};
+  VersionTracker version;
   std::string bytes;
   put_integers(numbers, bytes, {&version, use});
   EXPECT_EQ(version.needed == ChunkVersion::kCompact, bytes[0] == kResidualsForm);
@@ -109,17 +109,15 @@ TEST(Residuals, TakeLittleMoreThanTheirRandomBits) {
   EXPECT_GT(bits_each(cycles(kCount), NumberUse::kSearched), 8);
 }
 
-TEST(Residuals, AreNotWrittenForAnOlderVersion) {
-  VersionRange version{.max = ChunkVersion::kSerialIds};
+TEST(Residuals, AreNotWrittenWhereOnlyTheFirstFormsAreAllowed) {
   std::string bytes;
-  put_integers(bursts(5000), bytes, {&version, NumberUse::kRendered});
+  put_integers(bursts(5000), bytes, {nullptr, NumberUse::kRendered});
   EXPECT_EQ(bytes[0], kDeltasForm);
   const Numbers numbers = cycles(5000);
   bytes.clear();
   put_codes(std::vector<std::uint32_t>(numbers.begin(), numbers.end()), bytes,
-            {&version, NumberUse::kRendered});
+            {nullptr, NumberUse::kRendered});
   EXPECT_EQ(bytes[0], 0);
-  EXPECT_EQ(version.needed, ChunkVersion::kFirst);
 }
 
 TEST(Residuals, AreRefusedWhenCutAndNeverReadOutsideTheirBytes) {
@@ -144,7 +142,7 @@ TEST(Residuals, AreRefusedWhenCutAndNeverReadOutsideTheirBytes) {
 TEST(CodesInPlanes, ComeBackWholeOrInPartAndWithinTheirLimit) {
   const Numbers numbers = cycles(20'000);
   const std::vector<std::uint32_t> codes(numbers.begin(), numbers.end());
-  VersionRange version{.max = ChunkVersion::kCompact};
+  VersionTracker version;
   std::string bytes;
   put_codes(codes, bytes, {&version, NumberUse::kRendered});
   EXPECT_EQ(version.needed, ChunkVersion::kCompact);

@@ -78,7 +78,7 @@ std::optional<SplitSerials> split_serials(std::span<const std::string_view> valu
 }  // namespace
 
 std::optional<std::string> encode_serial_texts(std::span<const std::string_view> values,
-                                               Compression compression, VersionRange& version) {
+                                               Compression compression, VersionTracker& version) {
   if (values.empty() || values.size() > kChunkRowsMax) return std::nullopt;
   std::optional<SplitSerials> split = split_serials(values);
   if (!split) return std::nullopt;
@@ -101,7 +101,7 @@ std::optional<std::string> encode_serial_texts(std::span<const std::string_view>
   put_text_blocks(split->stems, compression, out);
   put_integers(split->highest, out);
   put_integers(sizes, out);
-  VersionRange taken = version;
+  VersionTracker taken = version;
   put_integers(positions, out, {&taken, NumberUse::kRendered});
 
   const auto sample = values.first(std::min(values.size(), kSerialSampleRows));

@@ -21,7 +21,7 @@ namespace lynxdb::segment {
 
 // Nullopt unless the strings have this form and it is smaller than text blocks.
 std::optional<std::string> encode_serial_texts(std::span<const std::string_view> values,
-                                               Compression compression, VersionRange& version);
+                                               Compression compression, VersionTracker& version);
 
 // Encoded strings. Borrows its bytes. Thread-safe. Errors: kCorruption.
 class SerialTexts {

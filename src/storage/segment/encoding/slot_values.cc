@@ -42,7 +42,7 @@ std::size_t SlotData::count(const SlotSpec& spec) const {
 
 // count:varint, then the values as their kind has them.
 void put_slot(const SlotSpec& spec, const SlotData& data, bool inner_dictionary,
-              Compression compression, VersionRange* version, std::string& out) {
+              Compression compression, VersionTracker* version, std::string& out) {
   base::put_varint(data.count(spec), out);
   if (spec.kind == SlotKind::kText) {
     put_inner_texts(data.texts.values, {.dictionary = inner_dictionary, .templates = false},

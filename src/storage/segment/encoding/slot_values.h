@@ -34,7 +34,7 @@ struct SlotData {
 };
 
 void put_slot(const SlotSpec& spec, const SlotData& data, bool inner_dictionary,
-              Compression compression, VersionRange* version, std::string& out);
+              Compression compression, VersionTracker* version, std::string& out);
 
 // Encoded values. Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class SlotValues {

@@ -31,7 +31,7 @@ std::size_t end_of(bool taken, const Token& token) { return taken ? token.end : 
 }  // namespace
 
 TemplateMatcher::TemplateMatcher(const TemplateRules& rules, const Siblings& siblings)
-    : rules_(rules), siblings_(siblings), known_values_(rules) {
+    : rules_(rules), siblings_(siblings) {
   for (const event::ColumnPtr& column : siblings.columns) strings_.emplace_back(*column);
   by_first_byte_.fill(kNoPart);
 }

@@ -41,7 +41,7 @@ class Matching {
       : texts_(std::move(texts)), columns_(std::move(columns)) {
     std::vector<std::string_view> values(texts_.begin(), texts_.end());
     const Siblings siblings{columns_, {}};
-    const TemplateRules rules = learn_rules(values, siblings, ChunkVersion::kNewest);
+    const TemplateRules rules = learn_rules(values, siblings);
     TemplateParser parser(rules, siblings);
     TemplateMatcher matcher(rules, siblings);
     for (std::size_t row = 0; row < values.size(); ++row) {

@@ -107,7 +107,7 @@ std::size_t TemplateParser::take_array(std::string_view text, std::size_t at) {
 // Takes what `word` begins with or contains; gives where to go on.
 std::size_t TemplateParser::take_word(std::string_view text, const Word& word) {
   if (begins_uuid(text, word, SlotKind::kHex)) return take_uuid(word.begin, SlotKind::kHex);
-  if (rules_.takes_upper_hex && begins_uuid(text, word, SlotKind::kUpperHex))
+  if (begins_uuid(text, word, SlotKind::kUpperHex))
     return take_uuid(word.begin, SlotKind::kUpperHex);
   if ((word.classes & kDigitChar) == 0 && !may_have_word_rule(text, word.begin)) return word.end;
   const std::string_view context = context_of(text, last_end_, word.begin);
@@ -124,9 +124,9 @@ std::size_t TemplateParser::take_word(std::string_view text, const Word& word) {
     }
   }
   if ((word.classes & kDigitChar) == 0) return word.end;
-  auto token = token_in(text, word, rules_.takes_upper_hex);
+  auto token = token_in(text, word);
   if (!token) return word.end;
-  if (rules_.takes_clocks && token->end - token->begin == 2) {
+  if (token->end - token->begin == 2) {
     if (const auto clock = clock_at(text, token->begin)) token = clock;
   }
   // The context of digits within a word includes the letters before them.

@@ -21,7 +21,7 @@ std::string encoded_templates(const std::vector<std::string>& texts) {
 
 Result<TextValues> rendered(std::string_view bytes, std::size_t rows) {
   base::ByteReader in(bytes);
-  return TRY(Templates::parse(in, rows, false, 0)).all({});
+  return TRY(Templates::parse(in, rows, false, 0, TableForm::kSplit)).all({});
 }
 
 std::vector<std::string> texts_with_numbers_up_to(std::uint64_t largest, std::size_t rows) {
@@ -75,7 +75,8 @@ TEST(TemplateRenderer, WritesRowsOfRareTemplates) {
   }
   const std::string bytes = encoded_templates(texts);
   base::ByteReader in(bytes);
-  const Templates templates = Templates::parse(in, texts.size(), false, 0).value();
+  const Templates templates =
+      Templates::parse(in, texts.size(), false, 0, TableForm::kSplit).value();
   EXPECT_GT(templates.layout().templates.size(), 500U);
   const TextValues back = templates.all({}).value();
   EXPECT_EQ(std::vector<std::string>(back.values.begin(), back.values.end()), texts);
@@ -95,7 +96,8 @@ TEST(TemplateRenderer, WritesWordsOfADictionaryOnBothSidesOfACell) {
   const std::vector<std::string_view> views(texts.begin(), texts.end());
   const std::string bytes = encode_templates(views, {}, true, Compression::kNone).value().bytes;
   base::ByteReader in(bytes);
-  const Templates templates = Templates::parse(in, texts.size(), true, 0).value();
+  const Templates templates =
+      Templates::parse(in, texts.size(), true, 0, TableForm::kSplit).value();
   ASSERT_TRUE(std::ranges::any_of(templates.layout().values, [](const auto& slot) {
     return !slot->all().value().codes.empty();
   }));

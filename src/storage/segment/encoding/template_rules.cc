@@ -284,13 +284,10 @@ std::optional<SlotSpec> same_value(std::string_view text, const Token& token,
   }
 }
 
-TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings,
-                          ChunkVersion version_max) {
+TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings) {
   const std::size_t rows_max = affordable_rows(values, siblings);
   const std::vector<std::size_t> sample = sample_of(values.size(), rows_max);
   TemplateRules rules;
-  rules.takes_upper_hex = version_max >= ChunkVersion::kUpperHex;
-  rules.takes_clocks = version_max >= ChunkVersion::kCompact;
   rules.texts = found_texts(values, sample, siblings);
   constexpr std::size_t kRowsPerUsualTemplate = 16;
   // A small sample has nearly as many of the common templates as a large one.

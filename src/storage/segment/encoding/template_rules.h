@@ -44,9 +44,7 @@ using TextMap = std::unordered_map<std::string, T, base::TextHash, std::equal_to
 struct TemplateRules {
   std::vector<std::uint32_t> texts;  // Columns of strings that occur in the texts.
   TextMap<TokenRule> of_context;
-  bool takes_arrays = false;     // Each as one text (json_arrays.h).
-  bool takes_upper_hex = false;  // The chunk's version may have such slots,
-  bool takes_clocks = false;     // and such.
+  bool takes_arrays = false;  // Each as one text (json_arrays.h).
 
   const TokenRule* find(std::string_view context) const {
     const auto found = of_context.find(context);
@@ -54,8 +52,7 @@ struct TemplateRules {
   }
 };
 
-TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings,
-                          ChunkVersion version_max = ChunkVersion::kFirst);
+TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings);
 
 // What a few of the texts look like, without any rules: enough to tell that they are of another
 // kind than those of an earlier row group.

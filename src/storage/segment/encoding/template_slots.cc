@@ -262,11 +262,11 @@ void SlotFiller::relate_times_to(std::uint32_t sibling) {
 }  // namespace
 
 FilledTemplates fill_slots(const TemplateDraft& draft, std::span<const std::string_view> texts,
-                           const Siblings& siblings, bool relates_times) {
+                           const Siblings& siblings) {
   const auto times = std::ranges::find_if(siblings.columns, [](const event::ColumnPtr& column) {
     return column->kind() == event::Kind::kTimestamp && !column->has_nulls();
   });
-  const bool has_times = relates_times && times != siblings.columns.end();
+  const bool has_times = times != siblings.columns.end();
   SlotFiller filler(draft);
   filler.make_table();
   filler.make_slots();
@@ -276,7 +276,7 @@ FilledTemplates fill_slots(const TemplateDraft& draft, std::span<const std::stri
   return filler.take();
 }
 
-void store_repeated_ids_as_text(FilledSlot& slot, Compression compression, VersionRange version) {
+void store_repeated_ids_as_text(FilledSlot& slot, Compression compression) {
   // Codes take up to two bytes themselves.
   constexpr std::size_t kIdBytesMin = 4;
   const std::size_t size = slot.spec.size;
@@ -299,6 +299,7 @@ void store_repeated_ids_as_text(FilledSlot& slot, Compression compression, Versi
   as_text.data.texts = {std::move(ids), text};
   const auto bytes_of = [&](const FilledSlot& form) {
     std::string out;
+    VersionTracker version;
     put_slot(form.spec, form.data, true, compression, &version, out);
     return out.size();
   };

@@ -25,13 +25,13 @@ struct FilledTemplates {
   std::vector<std::uint32_t> codes;  // The template of each row.
 };
 
-// `texts` are those of the draft's rows, and are borrowed. With `relates_times`, times are stored
+// `texts` are those of the draft's rows, and are borrowed. Times are stored
 // relative to a sibling where that is smaller.
 FilledTemplates fill_slots(const TemplateDraft& draft, std::span<const std::string_view> texts,
-                           const Siblings& siblings, bool relates_times);
+                           const Siblings& siblings);
 
 // Only slots of text can have a dictionary. Makes a hexadecimal slot one of text if its values
 // repeat enough for that to be smaller.
-void store_repeated_ids_as_text(FilledSlot& slot, Compression compression, VersionRange version);
+void store_repeated_ids_as_text(FilledSlot& slot, Compression compression);
 
 }  // namespace lynxdb::segment

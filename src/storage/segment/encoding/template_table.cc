@@ -17,15 +17,13 @@ constexpr std::size_t kLiteralBlockBytes = std::size_t{64} << 10U;
 constexpr std::size_t kTablePartsMax = kInlineTemplatesMax * kTemplatePartsMax;
 static_assert(kTablePartsMax >= kTemplateBytesMax / 8);
 
-std::string shapes_of(const TableDraft& table, TableForm form) {
+std::string shapes_of(const TableDraft& table) {
   std::string shapes;
   const TableDraft::Part* part = table.parts.data();
-  std::size_t at = 0;
   for (const std::uint32_t size : table.sizes) {
     base::put_varint(size, shapes);
-    for (const TableDraft::Part* end = part + size; part != end; at += part++->length) {
+    for (const TableDraft::Part* end = part + size; part != end; ++part) {
       base::put_varint(part->length, shapes);
-      if (form == TableForm::kInline) shapes.append(table.literals, at, part->length);
       base::put_varint(part->slot, shapes);
     }
   }
@@ -152,14 +150,11 @@ Result<> check_optional_parts(TemplateView parts, std::span<const SlotSpec> spec
 
 }  // namespace
 
-void put_template_table(const TableDraft& table, TableForm form, Compression compression,
-                        std::string& out) {
+void put_template_table(const TableDraft& table, Compression compression, std::string& out) {
   base::put_varint(table.sizes.size(), out);
-  const std::string shapes = shapes_of(table, form);
-  if (form == TableForm::kInline) return put_compressed(shapes, compression, out);
   base::put_varint(table.parts.size(), out);
   base::put_varint(table.literals.size(), out);
-  put_compressed(shapes, compression, out);
+  put_compressed(shapes_of(table), compression, out);
   const std::string_view literals = table.literals;
   for (std::size_t at = 0; at < literals.size(); at += kLiteralBlockBytes)
     put_compressed(literals.substr(at, kLiteralBlockBytes), compression, out);

@@ -35,8 +35,8 @@ struct TableDraft {
   std::vector<std::uint32_t> sizes;  // The parts of each template.
 };
 
-void put_template_table(const TableDraft& table, TableForm form, Compression compression,
-                        std::string& out);
+// Writes the split form. The inline one is only read, from chunks of versions 1 to 4.
+void put_template_table(const TableDraft& table, Compression compression, std::string& out);
 
 // The memory of a table's literals, which lie back to back with kRenderSlack bytes behind them.
 // They must be loaded before they are read. Borrows its blocks. Belongs to one thread.

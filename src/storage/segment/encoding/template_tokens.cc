@@ -139,12 +139,12 @@ bool begins_uuid(std::string_view text, const Word& word, SlotKind kind) {
   }
 }
 
-std::optional<Token> token_in(std::string_view text, const Word& word, bool takes_upper_hex) {
+std::optional<Token> token_in(std::string_view text, const Word& word) {
   const std::size_t size = word.end - word.begin;
   if (word.classes == hex_classes(SlotKind::kHex)) {
     if (auto token = hex_token(word, SlotKind::kHex)) return token;
   }
-  if (takes_upper_hex && word.classes == hex_classes(SlotKind::kUpperHex)) {
+  if (word.classes == hex_classes(SlotKind::kUpperHex)) {
     if (auto token = hex_token(word, SlotKind::kUpperHex)) return token;
   }
   if ((word.classes & ~kDigitChar) == 0) {

@@ -65,7 +65,7 @@ Word word_at(std::string_view text, std::size_t begin);
 
 // The first token in `word`, which has digits; it may reach beyond it (an address, a decimal).
 // Nullopt when nothing of it is worth taking out.
-std::optional<Token> token_in(std::string_view text, const Word& word, bool takes_upper_hex);
+std::optional<Token> token_in(std::string_view text, const Word& word);
 
 // `word` as one token of hexadecimal digits, whatever they are; nullopt when it is none.
 std::optional<Token> hex_token(const Word& word, SlotKind kind);

@@ -31,18 +31,16 @@ class TemplateMemory;
 
 struct EncodedTemplates {
   std::string bytes;
-  std::vector<std::uint32_t> used_siblings;     // Reference number i means column used_siblings[i].
-  std::size_t slot_values = 0;                  // That are stored, in all.
-  ChunkVersion version = ChunkVersion::kFirst;  // From kCompact on, the table is split.
+  std::vector<std::uint32_t> used_siblings;  // Reference number i means column used_siblings[i].
+  std::size_t slot_values = 0;               // That are stored, in all.
 };
 
-// Nullopt when the strings have too little in common. `inner_dictionary`: whether text in slots may
-// be stored as a dictionary.
+// With a split table, which needs ChunkVersion::kCompact. Nullopt when the strings have too little
+// in common. `inner_dictionary`: whether text in slots may be stored as a dictionary.
 std::optional<EncodedTemplates> encode_templates(std::span<const std::string_view> values,
                                                  const Siblings& siblings, bool inner_dictionary,
                                                  Compression compression,
-                                                 TemplateMemory* memory = nullptr,
-                                                 ChunkVersion version_max = ChunkVersion::kFirst);
+                                                 TemplateMemory* memory = nullptr);
 
 struct TemplateLayout;  // template_layout.h
 

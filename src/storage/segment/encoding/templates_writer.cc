@@ -23,9 +23,6 @@ struct TemplateOptions {
   Siblings siblings;
   bool inner_dictionary = false;
   Compression compression = Compression::kNone;
-  ChunkVersion version_max = ChunkVersion::kFirst;
-
-  bool is_compact() const { return version_max >= ChunkVersion::kCompact; }
 };
 
 struct EncodedDraft : EncodedTemplates {
@@ -42,8 +39,6 @@ void put_specs(std::span<const FilledSlot> slots, EncodedDraft& result) {
     out.push_back(static_cast<char>(static_cast<std::uint8_t>(spec.kind) |
                                     (spec.is_relative ? kRelativeFlag : 0)));
     base::put_fixed(spec.size, out);
-    if (spec.kind == SlotKind::kUpperHex)
-      result.version = std::max(result.version, ChunkVersion::kUpperHex);
     if (!spec.needs_sibling()) continue;
     const auto found = std::ranges::find(used, spec.sibling);
     base::put_varint(static_cast<std::uint64_t>(found - used.begin()), out);
@@ -54,25 +49,22 @@ void put_specs(std::span<const FilledSlot> slots, EncodedDraft& result) {
 // `texts` and the rows of `options.siblings` are those of the draft.
 EncodedDraft encode_draft(const TemplateDraft& draft, Strings texts,
                           const TemplateOptions& options) {
-  FilledTemplates filled = fill_slots(draft, texts, options.siblings, options.is_compact());
-  VersionRange version{.max = options.version_max};
+  FilledTemplates filled = fill_slots(draft, texts, options.siblings);
+  VersionTracker version;  // No form needs more than the split table does.
   if (options.inner_dictionary)
-    for (FilledSlot& slot : filled.slots)
-      store_repeated_ids_as_text(slot, options.compression, version);
+    for (FilledSlot& slot : filled.slots) store_repeated_ids_as_text(slot, options.compression);
   EncodedDraft result;
-  if (options.is_compact()) result.version = ChunkVersion::kCompact;
   result.templates = filled.table.sizes.size();
   std::string& out = result.bytes;
   std::size_t text_bytes = 0;
   for (const std::string_view text : texts) text_bytes += text.size();
   base::put_varint(text_bytes, out);
   put_specs(filled.slots, result);
-  put_template_table(filled.table, options.is_compact() ? TableForm::kSplit : TableForm::kInline,
-                     options.compression, out);
+  put_template_table(filled.table, options.compression, out);
   // Every query of a column decodes its dictionary, and a small one has few bytes to save.
   constexpr std::size_t kLargeDictionary = 8192;
   const bool are_few_entries = !options.inner_dictionary && texts.size() < kLargeDictionary;
-  VersionRange* const of_numbers = are_few_entries ? nullptr : &version;
+  VersionTracker* const of_numbers = are_few_entries ? nullptr : &version;
   put_codes(filled.codes, out, {of_numbers, NumberUse::kScanned});
   for (const auto& [spec, data] : filled.slots) {
     if (is_reference(spec.kind)) continue;
@@ -84,18 +76,12 @@ EncodedDraft encode_draft(const TemplateDraft& draft, Strings texts,
 
 // --- Rows to templates ---------------------------------------------------------------------------
 
-// One row in so many may fit no template, and in an inline table have one of its own.
+// One row in so many may fit no template.
 constexpr std::size_t kRowsPerOddRow = 4;
 
 bool are_too_many_whole(std::size_t whole_rows, std::size_t rows) {
   constexpr std::size_t kAlwaysAllowed = 64;
   return whole_rows > kAlwaysAllowed && whole_rows > rows / kRowsPerOddRow;
-}
-
-// One is left for rows that are kept whole.
-std::size_t templates_max(std::size_t rows, const TemplateOptions& options) {
-  if (options.is_compact()) return kTemplatesMax - 1;
-  return std::min<std::size_t>(kInlineTemplatesMax - 1, rows / kRowsPerOddRow + 4);
 }
 
 class Builder {
@@ -105,7 +91,7 @@ class Builder {
         options_(options),
         parser_(rules, options.siblings),
         matcher_(rules, options.siblings),
-        draft_(templates_max(texts.size(), options)) {}
+        draft_(kTemplatesMax - 1) {}  // One is left for rows that are kept whole.
 
   // Of `count` texts from `begin` on. Nullopt when they have too little in common. What it learns
   // serves the next call.
@@ -216,16 +202,14 @@ std::optional<EncodedDraft> encode_if_it_pays(Strings texts, std::size_t text_by
 
 std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings& siblings,
                                                  bool inner_dictionary, Compression compression,
-                                                 TemplateMemory* memory, ChunkVersion version_max) {
+                                                 TemplateMemory* memory) {
   constexpr std::size_t kRowsMin = 16;
   if (values.size() < kRowsMin) return std::nullopt;
   std::size_t text_bytes = 0;
   for (const std::string_view value : values) text_bytes += value.size();
   if (text_bytes > kTextBytesMax) return std::nullopt;
-  const TemplateOptions options{siblings, inner_dictionary, compression, version_max};
-  if (options.is_compact()) {
-    if (auto of_members = encode_members(values, options)) return of_members;
-  }
+  const TemplateOptions options{siblings, inner_dictionary, compression};
+  if (auto of_members = encode_members(values, options)) return of_members;
   const TextsLook look = memory == nullptr ? TextsLook() : look_of_texts(values, siblings);
   if (const auto* lesson =
           memory == nullptr ? nullptr : memory->recall(look, values.size(), text_bytes)) {
@@ -233,7 +217,7 @@ std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings&
     auto again = Builder(values, *lesson->rules, options).encode(0, values.size());
     if (again && lesson->holds_for(text_bytes, again->bytes.size())) return again;
   }
-  TemplateRules rules = learn_rules(values, siblings, version_max);
+  TemplateRules rules = learn_rules(values, siblings);
   auto templates = encode_if_it_pays(values, text_bytes, rules, options);
   if (memory != nullptr) {
     memory->keep({.rules = templates ? std::optional(std::move(rules)) : std::nullopt,

@@ -32,14 +32,12 @@ bool put_serials(Strings values, const TextOptions& options, std::string& out) {
 
 bool put_templates(Strings values, const TextOptions& options, TextForms forms, std::string& out) {
   const std::optional<EncodedTemplates> templates = encode_templates(
-      values, options.siblings, forms.dictionary, options.compression, options.memory,
-      options.version == nullptr ? ChunkVersion::kFirst : options.version->max);
+      values, options.siblings, forms.dictionary, options.compression, options.memory);
   if (!templates) return false;
-  const bool is_split = templates->version >= ChunkVersion::kCompact;
-  out.push_back(static_cast<char>(is_split ? kSplitTemplates : kTemplates));
+  out.push_back(static_cast<char>(kSplitTemplates));
   out += templates->bytes;
   if (options.used_siblings != nullptr) *options.used_siblings = templates->used_siblings;
-  if (options.version != nullptr) options.version->require(templates->version);
+  options.version->require(ChunkVersion::kCompact);
   return true;
 }
 
@@ -47,14 +45,13 @@ bool put_templates(Strings values, const TextOptions& options, TextForms forms, 
 bool is_random_word(std::string_view text) {
   const Word word = word_at(text, 0);
   if (word.end != text.size() || (word.classes & kDigitChar) == 0) return false;
-  const std::optional<Token> token = token_in(text, word, true);
+  const std::optional<Token> token = token_in(text, word);
   return token && token->kind == SlotKind::kText;
 }
 
 void put_blocks_or_templates(Strings values, const TextOptions& options, TextForms forms,
                              std::string& out) {
-  const bool may_be_serial = forms.is_outermost() && options.version != nullptr &&
-                             options.version->max >= ChunkVersion::kSerialIds && !values.empty();
+  const bool may_be_serial = forms.is_outermost() && !values.empty();
   const bool is_likely_serial = may_be_serial && is_random_word(values.front());
   if (is_likely_serial && put_serials(values, options, out)) return;
   if (forms.templates && put_templates(values, options, forms, out)) return;
@@ -116,7 +113,7 @@ std::size_t estimated_bytes(Strings values, const TextOptions& outer, const Sibl
       rows.push_back(static_cast<std::uint32_t>(siblings.row(row)));
     }
   }
-  VersionRange version = outer.version == nullptr ? VersionRange() : *outer.version;
+  VersionTracker version;
   const TextOptions options{.compression = outer.compression,
                             .siblings = {siblings.columns, rows, siblings.names},
                             .version = &version};
@@ -152,7 +149,7 @@ void put_texts(Strings values, const std::optional<DistinctTexts>& distinct,
 }
 
 void put_inner_texts(Strings values, TextForms forms, Compression compression,
-                     VersionRange* version, std::string& out) {
+                     VersionTracker* version, std::string& out) {
   TextOptions options;
   options.version = version;
   options.compression = compression;

@@ -43,7 +43,8 @@ struct TextOptions {
   Siblings siblings;
   std::vector<std::uint32_t>* used_siblings = nullptr;
   TemplateMemory* memory = nullptr;
-  VersionRange* version = nullptr;  // Null: only forms of the first version.
+  // Null: only forms of the first version, which TextForms must then limit to blocks.
+  VersionTracker* version = nullptr;
 };
 
 // `distinct`: what distinct_texts says of `values`.
@@ -54,7 +55,7 @@ void put_texts(std::span<const std::string_view> values,
 // The same for strings that are part of another form: without references, and only in the forms
 // that are not around them already, so that nesting ends.
 void put_inner_texts(std::span<const std::string_view> values, TextForms forms,
-                     Compression compression, VersionRange* version, std::string& out);
+                     Compression compression, VersionTracker* version, std::string& out);
 
 // Encoded strings. Borrows its bytes. Belongs to one thread: it keeps what a search has decoded,
 // for the next word and for the rows that were found. Errors: kCorruption.

@@ -37,7 +37,6 @@ event::EventBatch rows_with(const Texts& texts, std::string_view field = event::
 std::string written_by(const auto& fill, const KeyIndexOptions& index = {.data_bytes_min = 0}) {
   WriterOptions options;
   options.segment_id = "seventeen";
-  options.is_paged = true;
   options.key_index = make_key_index_writer(index);
   StringSink sink;
   SegmentWriter writer(sink, std::move(options));

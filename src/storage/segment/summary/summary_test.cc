@@ -60,7 +60,6 @@ struct SummarySegment {
   explicit SummarySegment(bool has_summary = true)
       : writer(sink, {.segment_id = "s",
                       .index = "main",
-                      .is_paged = true,
                       .summary = has_summary ? make_summary_writer() : nullptr}) {}
 
   void add(const EventBatch& batch) {

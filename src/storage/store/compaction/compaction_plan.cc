@@ -44,11 +44,9 @@ Group group_of(const metadata::State& state, const GroupKey& key, TimeBucket buc
   for (auto at = by_end.lower_bound({bucket_begin_ns(key.second, bucket), metadata::SegmentId(0)});
        at != by_end.end() && bucket_of(at->first.first, bucket) == key.second; ++at)
     group.segments.push_back(at->second);
-  const bool is_by_level =
-      state.feature_level < base::FeatureLevel::kLevel9 ||
-      std::ranges::any_of(
-          group.segments,
-          [](const auto& segment) { return segment->level == 1 && lacks_arrival(*segment); });
+  const bool is_by_level = std::ranges::any_of(group.segments, [](const auto& segment) {
+    return segment->level == 1 && lacks_arrival(*segment);
+  });
   if (is_by_level) group.order = MergeOrder::kSerial;
   std::ranges::sort(group.segments, {}, [&](const metadata::SegmentPtr& segment) {
     const std::uint64_t place = is_by_level ? metadata::kSegmentLevels - segment->level

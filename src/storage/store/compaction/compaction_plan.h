@@ -23,7 +23,7 @@ struct CompactionJob {
 
 enum class MergeOrder : std::uint8_t {
   // One job of each bucket and level at a time, as wide as possible. The ids of merged segments
-  // then follow their events, which 0.9.0 relies on.
+  // then follow their events, which is the only order that segments without an arrival have.
   kSerial,
   // Jobs may commit in any order. They are cut so that they stay the same while segments arrive and
   // other jobs commit, which lets nodes plan independently.

@@ -20,6 +20,7 @@
 #include "platform/base/rare_path.h"
 #include "platform/base/thread.h"
 #include "storage/segment/attached_index.h"
+#include "storage/segment/keys/key_index.h"
 #include "storage/store/compaction/merge_read_cache.h"
 #include "storage/store/compaction/segment_merge.h"
 #include "storage/store/compaction/write_yield.h"
@@ -71,8 +72,7 @@ std::vector<metadata::SegmentPart> parts_in_state(const CompactionJob& job,
 }
 
 SegmentPlan merged_plan(const CompactionJob& job,
-                        std::span<const std::shared_ptr<const segment::SegmentReader>> readers,
-                        const metadata::State& state) {
+                        std::span<const std::shared_ptr<const segment::SegmentReader>> readers) {
   std::uint64_t raw_bytes = 0;
   for (const auto& reader : readers) raw_bytes += reader->footer().raw_bytes;
   const bool records_attached = std::ranges::all_of(readers, [](const auto& reader) {
@@ -82,7 +82,6 @@ SegmentPlan merged_plan(const CompactionJob& job,
           .bucket = job.bucket,
           .level = job.level,
           .parts = parts_in_footers(readers),
-          .feature_level = state.feature_level,
           .raw_bytes = raw_bytes,
           .records_attached = records_attached,
           .arrival = metadata::arrival_of_merge(job.inputs)};
@@ -130,12 +129,13 @@ class MergedSegment final : public MergeSink {
     if (!copied) return in_input(input, std::move(copied).error());
     return {};
   }
-  // The sections read those of the inputs now, and know a damaged one only by its id.
+  // The key indexes of all inputs are merged here, so damage has to be traced to one of them.
   Result<> seal() {
     Result<> sealed = builder_.writer().seal();
-    for (std::size_t input = 0; !sealed && input < readers_.size(); ++input) {
-      if (sealed.error().message.find(readers_[input]->footer().segment_id) != std::string::npos)
-        return in_input(input, std::move(sealed).error());
+    if (sealed || sealed.error().code != ErrorCode::kCorruption) return sealed;
+    for (std::size_t input = 0; input < readers_.size(); ++input) {
+      Result<> checked = segment::check_key_index(*readers_[input]->head());
+      if (!checked) return in_input(input, std::move(checked).error());
     }
     return sealed;
   }
@@ -303,8 +303,7 @@ Result<std::unique_ptr<SegmentBuilder>> Compactor::merge(const Task& task) {
       merge_grouping(options, *metadata_.state(), job.inputs.front()->index);
   const auto memory = memory_.reserve(merge_memory_bytes(readers, grouping));
   if (rate_.stopped()) return stopped();
-  auto builder =
-      TRY(SegmentBuilder::create(context_, merged_plan(job, readers, *metadata_.state())));
+  auto builder = TRY(SegmentBuilder::create(context_, merged_plan(job, readers)));
   // An overdue merge stops yielding, or a busy node would never catch up.
   const auto yields = [&] {
     return options.clock->monotonic() < task.due_since + deadlines_.urgent;

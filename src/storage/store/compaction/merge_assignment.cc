@@ -24,7 +24,7 @@ MergeDeadlines::MergeDeadlines(std::chrono::milliseconds interval)
 MergeAssignment::MergeAssignment(const StoreOptions& options, const metadata::State& state)
     : can_upload_(!options.may_upload || options.may_upload()),
       keeps_house_(!options.keeps_house || options.keeps_house()) {
-  if (options.node_name.empty() || state.feature_level < base::FeatureLevel::kLevel9) return;
+  if (options.node_name.empty()) return;
   order_ = MergeOrder::kConcurrent;
   for (const auto& [id, node] : state.nodes) {
     if (node.fenced || node.draining || !node.has(metadata::Role::kIngest)) continue;

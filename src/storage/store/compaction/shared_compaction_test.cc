@@ -50,11 +50,10 @@ class SharedCompactionTest : public ::testing::Test {
   static constexpr std::size_t kStores = 3;
   static constexpr std::chrono::minutes kTakeoverTime{5};
 
-  void start(base::FeatureLevel level = base::FeatureLevel::kLevel9) {
+  void start() {
     first_.disk.set_wall_ns(testing::kNow);
     first_.options = options_of(0);
     ASSERT_TRUE(first_.open());
-    propose(metadata::RaiseFeatureLevel{level});
     objects_ = std::make_unique<InterruptedReads>(*first_.objects);
     for (std::uint32_t node = 0; node < kStores; ++node) {
       metadata::RegisterNode registration = replication::testing::registration(node + 1, 0);
@@ -144,18 +143,6 @@ TEST_F(SharedCompactionTest, EveryNodeMergesAPartOfOneBucketAndOneDeletesTheInpu
   maintain({0});
   EXPECT_EQ(object_count(), 30U);
   EXPECT_EQ(store(0).stats().deleted_objects, 60U);
-}
-
-TEST_F(SharedCompactionTest, OnlyTheLeaderMergesBelowLevel9) {
-  start(base::FeatureLevel::kShipperEvents);
-  flush(20);
-  maintain({1, 2});
-  pass(std::chrono::hours(1));
-  maintain({1, 2});
-  EXPECT_EQ(segment_count(), 20U);
-  maintain({0});
-  EXPECT_EQ(merges(0), 1U) << "one at a time, so that ids follow the events";
-  EXPECT_EQ(store(0).stats().compaction_backlog_segments, 4U);
 }
 
 TEST_F(SharedCompactionTest, TheShareOfAFencedDrainingOrUnfitNodeMovesAtOnce) {
@@ -307,8 +294,6 @@ TEST(CompactionOfTinyFlushes, CatchesUpWithoutWaitingBetweenRounds) {
 // Entries without objects. A segment's time range is the numbers of the flushes that it holds.
 class PlannedSegments {
  public:
-  PlannedSegments() { state_.feature_level = base::FeatureLevel::kLevel9; }
-
   void flush(std::uint64_t size_bytes) {
     metadata::SegmentEntry entry;
     entry.size_bytes = size_bytes;

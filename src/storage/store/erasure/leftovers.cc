@@ -97,7 +97,6 @@ Result<> find_unlisted_matches(const SegmentContext& context, const std::string&
 // Their groups do not show which events they counted, so all of them go.
 Result<> find_replaced_view_parts(io::ObjectStore& objects, const std::string& writer,
                                   const metadata::State& state, std::vector<std::string>& keys) {
-  if (state.feature_level < base::FeatureLevel::kLevel9) return {};
   std::unordered_set<std::string> listed;
   for (const metadata::ViewPart& part : TRY(metadata::view_parts(state.records)))
     listed.insert(part.object_key);

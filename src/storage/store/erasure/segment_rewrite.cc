@@ -159,7 +159,6 @@ Result<UploadedSegment> upload_remainder(const Erasure::Parts& parts,
        .bucket = bucket_name(bucket_of(input.entry.time_min_ns, flush.bucket), flush.bucket),
        .level = input.entry.level,
        .parts = input.remainder.parts(footer),
-       .feature_level = parts.metadata.state()->feature_level,
        .raw_bytes = input.remainder.raw_bytes,
        .records_attached = segment::records_attached_fields(footer),
        .arrival = metadata::arrival_in_key(input.entry)}));

@@ -106,7 +106,6 @@ std::vector<StreamRows> split_rows(RowKeys::Batches batches, std::span<const Row
 
 Grouping grouping_of(const StoreOptions& options, const metadata::State& state,
                      std::string_view index) {
-  if (state.feature_level < base::FeatureLevel::kShipperEvents) return {.is_on = false};
   return options.grouping ? options.grouping(state.records, index) : Grouping();
 }
 

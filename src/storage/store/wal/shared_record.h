@@ -1,5 +1,5 @@
 // One record of the log for the batches of several partitions, which share their events
-// (storage/store/shared_events.h). From feature level 9 on.
+// (storage/store/shared_events.h).
 //
 //   shared := count:varint batch:string * count events
 //

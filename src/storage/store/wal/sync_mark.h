@@ -1,4 +1,4 @@
-// From feature level 10 on, the first write after a sync records how far its file was synced. That
+// The first write after a sync records how far its file was synced. That
 // tells the holes that a power cut leaves in unsynced bytes from damage to synced ones.
 //
 //   sync_mark := synced_bytes:u64
@@ -14,7 +14,7 @@ namespace lynxdb::storage {
 
 std::string encode_sync_mark(std::uint64_t synced_bytes);
 
-// False for a file that was begun at a lower feature level, or cannot be read.
+// False for a file that was begun by 0.10.0 or older, or cannot be read.
 bool begins_with_sync_mark(io::FileSystem& files, const std::string& path);
 
 // Whether all damage in a log file consists of holes, and no mark says that the first was synced.

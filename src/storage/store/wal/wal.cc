@@ -84,17 +84,16 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   std::vector<io::RecordParts> records;
   records.reserve(writes.size() + 1);
   for (const WalWrite& write : writes) records.push_back({write.type, write.bytes});
-  if (!marks_syncs_) marks_syncs_ = options_.marks_syncs();
   const base::MutexLock lock(mutex_);
   if (broken_) return broken_wal_error();
   if (current_.size_bytes >= options_.file_bytes_max) TRY(rotate_locked());
-  if (marks_syncs_ && marked_bytes_ == 0 && current_.size_bytes > io::kLogHeaderBytes &&
+  if (marked_bytes_ == 0 && current_.size_bytes > io::kLogHeaderBytes &&
       !begins_with_sync_mark(files_, current_.path))
     TRY(write_durable_mark());
   const std::uint64_t before = writer_.size_bytes();
   const std::uint64_t synced = before - unsynced_bytes();
   const std::string mark = encode_sync_mark(synced);
-  const bool has_mark = marks_syncs_ && synced != marked_bytes_ && !writes.empty();
+  const bool has_mark = synced != marked_bytes_ && !writes.empty();
   if (has_mark) records.insert(records.begin(), {kSyncMarkRecord, mark});
   TRY(write_records(records));
   if (has_mark) marked_bytes_ = synced;

@@ -136,7 +136,6 @@ class Wal {
   const std::string directory_;
   const WalOptions options_;
   std::atomic<bool> broken_{false};
-  std::atomic<bool> marks_syncs_{false};
   bool had_torn_end_ = false;  // Set once, by open().
   // Of this process; both only grow.
   std::atomic<std::uint64_t> written_total_{0};

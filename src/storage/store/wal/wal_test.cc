@@ -8,6 +8,7 @@
 #include "data/event/batch_codec.h"
 #include "platform/io/fault_file.h"
 #include "platform/io/testing.h"
+#include "platform/io/whole_file.h"
 #include "storage/store/wal/wal_files.h"
 
 namespace lynxdb::storage {
@@ -29,11 +30,10 @@ struct OpenWal {
 };
 
 OpenWal open(io::FaultFileSystem& disk, std::uint64_t file_bytes_max = 1 << 20,
-             bool accept_damage = false, bool marks_syncs = false) {
+             bool accept_damage = false) {
   OpenWal result;
   WalOptions options;
   options.file_bytes_max = file_bytes_max;
-  options.marks_syncs = [marks_syncs] { return marks_syncs; };
   auto wal = Wal::open(disk, "wal", options, accept_damage, [](Severity, std::string_view) {},
                        {[&](const WalRecord& record) -> Result<> {
                          result.replayed.emplace_back(std::get<WalBatch>(record).payload);
@@ -381,7 +381,7 @@ TEST(Wal, SyncsAsideWhatWasAppended) {
 
 // --- Damage --------------------------------------------------------------------------------------
 
-// "a" and "b" in one file, "c" in the next one; a bit of "a" is flipped.
+// "a" and "b" in one file, "c" in the next one; a bit of the sync mark before "a" is flipped.
 void make_damaged(io::FaultFileSystem& disk) {
   const OpenWal log = open(disk);
   ASSERT_TRUE(append(*log.wal, 0, "a"));
@@ -446,13 +446,19 @@ TEST(Wal, TakesNoTornEndForGrantedInAFileThatOthersFollow) {
 // "a", which is synced, then four records of 2,000 bytes.
 class WalWithHoles : public ::testing::Test {
  protected:
-  void write(bool marks_syncs) {
-    log_ = open(disk_, 1 << 20, false, marks_syncs);
+  void write() {
+    log_ = open(disk_);
     ASSERT_TRUE(append(*log_.wal, 0, "a"));
     ASSERT_TRUE(log_.wal->sync());
     synced_bytes_ = log_.wal->size_bytes();
     for (metadata::Offset offset = 1; offset <= 4; ++offset)
       ASSERT_TRUE(append(*log_.wal, offset, std::string(2000, 'x')));
+  }
+  // The same records in a file of 0.10.0.
+  void write_without_marks() {
+    ASSERT_TRUE(disk_.create_directories("wal"));
+    const std::string path = LYNXDB_SOURCE_DIR "/src/storage/store/wal/testdata/without_marks.wal";
+    disk_.set_contents(wal_path("wal", 1), io::read_file(io::posix(), path, 1 << 20).value());
   }
   void overwrite(std::size_t begin, std::size_t end, char with = '\0') {
     log_ = {};
@@ -466,25 +472,24 @@ class WalWithHoles : public ::testing::Test {
 };
 
 TEST_F(WalWithHoles, ReadsBatchesBackBetweenTheMarks) {
-  write(true);
+  write();
   EXPECT_THAT(log_.wal->read(PartitionId(0), {0, 5}, 1 << 20).value(), SizeIs(5));
 }
 
-TEST_F(WalWithHoles, SurvivesAHoleOverTheFirstMarkAfterTheLevelRose) {
-  write(false);
-  log_ = {};
-  log_ = open(disk_, 1 << 20, false, true);
+TEST_F(WalWithHoles, SurvivesAHoleOverTheFirstMarkInAnOlderFile) {
+  write_without_marks();
+  log_ = open(disk_);
   for (metadata::Offset offset = 5; offset <= 6; ++offset)
     ASSERT_TRUE(append(*log_.wal, offset, std::string(2000, 'y')));
   const std::size_t synced = log_.wal->size_bytes() - log_.wal->unsynced_bytes();
   overwrite(synced, (synced / 512 + 2) * 512);
-  log_ = open(disk_, 1 << 20, false, true);
+  log_ = open(disk_);
   ASSERT_EQ(log_.error, "");
   EXPECT_THAT(log_.replayed, SizeIs(5));
 }
 
-TEST_F(WalWithHoles, SurvivesAHoleInANewFileBeforeTheLevelIsKnown) {
-  write(true);
+TEST_F(WalWithHoles, SurvivesAHoleOverTheFirstWriteOfANewFile) {
+  write();
   ASSERT_TRUE(log_.wal->rotate());
   for (metadata::Offset offset = 5; offset <= 6; ++offset)
     ASSERT_TRUE(append(*log_.wal, offset, std::string(2000, 'y')));
@@ -496,7 +501,7 @@ TEST_F(WalWithHoles, SurvivesAHoleInANewFileBeforeTheLevelIsKnown) {
 }
 
 TEST_F(WalWithHoles, EndsAtTheFirstHoleThatWasNeverSynced) {
-  write(true);
+  write();
   overwrite(synced_bytes_, 512);
   overwrite(5120, 5632);
   log_ = open(disk_);
@@ -507,7 +512,7 @@ TEST_F(WalWithHoles, EndsAtTheFirstHoleThatWasNeverSynced) {
 }
 
 TEST_F(WalWithHoles, RefusesAHoleThatWasSynced) {
-  write(true);
+  write();
   ASSERT_TRUE(log_.wal->sync_aside());
   ASSERT_TRUE(append(*log_.wal, 5, "b"));
   overwrite(512, 1024);
@@ -516,24 +521,22 @@ TEST_F(WalWithHoles, RefusesAHoleThatWasSynced) {
 }
 
 TEST_F(WalWithHoles, RefusesAHoleInAFileThatOthersFollow) {
-  write(true);
+  write();
   ASSERT_TRUE(log_.wal->rotate());
   overwrite(512, 1024);
   EXPECT_THAT(open(disk_).suggestion, HasSubstr("--accept-log-damage"));
 }
 
 TEST_F(WalWithHoles, RefusesDamageThatIsNoHole) {
-  write(true);
+  write();
   overwrite(512, 1024, '?');
   EXPECT_THAT(open(disk_).suggestion, HasSubstr("--accept-log-damage"));
 }
 
 TEST_F(WalWithHoles, RefusesAHoleInALogWithoutMarks) {
-  write(false);
+  write_without_marks();
   overwrite(512, 1024);
   EXPECT_THAT(open(disk_).suggestion, HasSubstr("--accept-log-damage"));
-  const OpenWal upgraded = open(disk_, 1 << 20, false, true);
-  EXPECT_THAT(upgraded.suggestion, HasSubstr("--accept-log-damage"));
 }
 
 TEST(Wal, RefusesAFileWhoseHeaderIsDamaged) {
