@@ -1,4 +1,5 @@
 // When the cluster's feature level may rise (base/feature_level.h), and who holds it back.
+// Reaching the floor comes earlier (node/cluster/migration.h).
 #pragma once
 
 #include <chrono>
@@ -24,17 +25,11 @@ std::string late_hold(const metadata::State& state, std::uint64_t feature_level_
 
 struct LevelOutlook {
   // That all nodes know and want: at least the one that the cluster has.
-  base::FeatureLevel reachable = base::FeatureLevel::kFirst;
+  base::FeatureLevel reachable = base::kFloorFeatureLevel;
   std::vector<std::string> held_by;  // A sentence for each node that does not go up to the newest.
 };
 LevelOutlook look_ahead(const metadata::State& state, const ReportsByNode& reports,
                         const std::vector<std::string>& unregistered_members);
-
-// The level of a cluster that has never had one, nor an event. Absent nodes have a say only until
-// the founder has `waited` a few seconds. Empty: not yet, or the cluster is not new.
-std::optional<base::FeatureLevel> founding_level(const metadata::State& state,
-                                                 const ReportsByNode& reports, bool lacks_seeds,
-                                                 std::chrono::nanoseconds waited);
 
 // The level is about to rise, or may do so once the running nodes have all reported.
 bool is_level_due(const metadata::State& state, const ReportsByNode& reports,
@@ -45,9 +40,8 @@ server::FeatureLevelStatus level_status(const metadata::State& state, LevelOutlo
 
 // A node that is alone: only its own setting holds it back.
 LevelOutlook look_ahead_alone(const metadata::State& state);
-// `upgraded_ns`: see metadata::RaiseFeatureLevel. Errors: those of propose().
-Result<> raise_level_alone(metadata::MetadataStore& metadata, base::FeatureLevel wanted,
-                           std::int64_t upgraded_ns = 0);
+// Errors: those of propose().
+Result<> raise_level_alone(metadata::MetadataStore& metadata, base::FeatureLevel wanted);
 
 // Raises the level while this node leads the metadata. All must outlive it.
 class FeatureLevels {
@@ -56,26 +50,17 @@ class FeatureLevels {
   static constexpr std::chrono::seconds kSettled{5};
 
   FeatureLevels(cluster::MetadataEngine& metadata, const ClusterReports& reports,
-                cluster::DataCalls& calls, std::function<void(std::string_view)> log);
-
-  // Waits until a new cluster has its level, so that it never serves without keys and masks, or
-  // reads its first events differently. Errors: kCancelled.
-  Result<> await_founding(const std::function<bool()>& must_stop) const;
+                std::function<void(std::string_view)> log);
 
   // Idempotent.
   void stop() { thread_.stop(); }
 
  private:
-  ReportsByNode fresh_reports(const metadata::State& state) const;
-  bool is_founded() const;
-  bool raise_new_cluster();
   void look();
 
   cluster::MetadataEngine& metadata_;
   const ClusterReports& reports_;
-  cluster::DataCalls& calls_;
   const std::function<void(std::string_view)> log_;
-  const std::chrono::steady_clock::time_point started_ = base::steady_now();
   // The thread's: since when a level has been reachable.
   std::optional<std::pair<base::FeatureLevel, std::chrono::steady_clock::time_point>> since_;
   base::PeriodicThread thread_;

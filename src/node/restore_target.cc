@@ -1,6 +1,5 @@
 #include "node/restore_target.h"
 
-#include "node/feature_levels.h"
 #include "node/storage_options.h"
 #include "platform/io/local_object_store.h"
 #include "storage/store/manifest/manifest.h"
@@ -36,9 +35,7 @@ Result<> check_never_started(const config::ServerConfig& config, const Environme
 }
 
 storage::FoundingOptions founding_options_of(const config::ServerConfig& config, bool with_keys) {
-  return {.with_keys = with_keys,
-          .bytes_max = storage_options(config).bucket.manifest_bytes_max,
-          .level_max = wanted_level(config.cluster.feature_level_max)};
+  return {.with_keys = with_keys, .bytes_max = storage_options(config).bucket.manifest_bytes_max};
 }
 
 }  // namespace

@@ -76,7 +76,7 @@ Result<> World::send(Machine& machine, const Batch& batch, Time timeout) {
   request.batch_id = batch.id;
   request.content_crc = batch.events.front();
   const auto handle = [this, batch, request](Node& node) -> Result<bool> {
-    if (node.parts->sink.upgrade_status().version == ingest::Rules::Version::kLevel7)
+    if (node.parts->metadata.state()->feature_level < base::kFloorFeatureLevel)
       journal_.fail("a node takes events before the cluster has its feature level");
     const base::Future<Result<bool>> answer;
     ingest::Linger::Task append = [=, this, &node] {

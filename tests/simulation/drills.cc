@@ -148,7 +148,7 @@ void World::run_clone() {
 }
 
 void World::run_drill() {
-  if (plan_.drill == Drill::kNone || state_->feature_level < base::FeatureLevel::kLevel10) return;
+  if (plan_.drill == Drill::kNone) return;
   scheduler_.sleep(5s);
   await_recovery();
   const bool can_spare_a_node =

@@ -127,7 +127,7 @@ void World::take_down(Machine& machine, base::Random& random, bool cuts_power) {
     if (draw < 50) {
       note_torn_write();
       machine.disk().files().crash_torn(random.next());
-    } else if (draw < 85 && !plan_.starts_at_level_8) {
+    } else if (draw < 85) {
       machine.disk().crash_with_holes();
     } else {
       machine.disk().files().crash();
@@ -193,8 +193,7 @@ Machine* World::choose_for_metadata_loss(base::Random& random) {
   await(kNever, [&] {
     return !has_faults_ || (is_calm() && why_unhealthy().empty() && has_all_voters() && is_calm());
   });
-  if (!has_faults_ || members_.size() < 3 || state_->feature_level < base::FeatureLevel::kLevel9)
-    return nullptr;
+  if (!has_faults_ || members_.size() < 3) return nullptr;
   is_changing_members_ = true;
   update_seeds();
   Machine& chosen = any_member(random);
@@ -432,14 +431,10 @@ void World::suspend_all(Time duration) {
 }
 
 void World::inject(Action action, base::Random& random) {
-  // Below level 9, a restarted replica is trusted without a comparison of the logs.
-  const bool compares_logs = state_->feature_level >= base::FeatureLevel::kLevel9;
   switch (action) {
     case Action::kKill:
     case Action::kPowerCut:
-      return crash(random,
-                   action == Action::kPowerCut && (compares_logs || plan_.syncs_every_write),
-                   [](Machine&) {});
+      return crash(random, action == Action::kPowerCut, [](Machine&) {});
     case Action::kRestart:
       for (Machine* victim : choose_victims(random, "restarted"))
         scheduler_.spawn([victim] { victim->stop(); });
@@ -465,13 +460,11 @@ void World::inject(Action action, base::Random& random) {
     case Action::kResetConnections:
       return network_.reset_connections(any_member(random).address());
     case Action::kDamageLog:
-      if (!compares_logs) return;
       return crash(random, random.chance(30), [&, is_first = true](Machine& victim) mutable {
         if (std::exchange(is_first, false) || random.chance(20)) damage_log(victim, random);
       });
     case Action::kDamageMostLogs:
-      if (compares_logs) damage_most_logs(random);
-      return;
+      return damage_most_logs(random);
     case Action::kDamageMetadata:
     case Action::kLoseDisk:
     case Action::kRollBackDisk:

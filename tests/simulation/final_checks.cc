@@ -233,21 +233,7 @@ bool World::is_erasing() const {
   });
 }
 
-// Below level 10 an immediate delete has a deadline, which a clock that is set back delays.
-void World::ask_for_erasure_again() {
-  for (const metadata::Delete& entry : metadata::pending_deletes(*state_)) {
-    if (entry.is_immediate || entry.phase != metadata::DeletePhase::kHidden ||
-        !model_.deletions().at(std::stoul(entry.requested_by)).is_immediate)
-      continue;
-    const auto asked = any_member(random_).request<bool>(1min, [id = entry.id](Node& node) {
-      return Result<bool>(node.deletes->erase_now(id).has_value());
-    });
-    journal_.trace("operator", "asks again to erase {}: {}", entry.id, asked && *asked);
-  }
-}
-
 void World::check_erasure() {
-  if (plan_.has_clock_jumps() && plan_.starts_at_level_8) ask_for_erasure_again();
   const auto is_done = [this] { return !is_erasing(); };
   // Abandoned backups and reads hold it up for as long as their pins last.
   for (int round = 0; round < 2 && !await(40s, is_done); ++round) suspend_all(11min);

@@ -93,7 +93,7 @@ void choose_steps(base::Random& random, Plan& plan) {
     // A second fault often strikes during the recovery from the first.
     at += random_time(random, {}, random.chance(25) ? Time(300ms) : 2 * gap);
   }
-  if (plan.starts_at_level_8)
+  if (plan.starts_at_floor)
     plan.steps.push_back(
         {random_time(random, {}, plan.duration), Action::kRaiseLevel, random.next()});
   std::ranges::sort(plan.steps, {}, &Step::at);
@@ -116,7 +116,7 @@ Plan make_plan(std::uint64_t seed) {
   plan.replication_factor =
       std::min(one_of<std::uint32_t>(random, {2, 3, 3, 3}), static_cast<std::uint32_t>(plan.nodes));
   plan.min_isr = std::min(one_of<std::uint32_t>(random, {1, 2, 2, 2}), plan.replication_factor);
-  plan.starts_at_level_8 = random.chance(12);
+  plan.starts_at_floor = random.chance(12);
   choose_settings(random, plan);
   plan.drift_max = one_of(random, {0.0, 0.0005, 0.005});
   plan.scheduling = {.preemption_period = one_of<std::uint64_t>(random, {0, 4, 32}),
@@ -146,7 +146,7 @@ std::string describe(const Plan& plan) {
   std::string text = fmt::format(
       "seed {}: {} nodes, {} partitions, replication factor {}, min_isr {}, level {}, {} writers\n",
       plan.seed, plan.nodes, plan.partitions, plan.replication_factor, plan.min_isr,
-      plan.starts_at_level_8 ? "8" : "newest", plan.writers);
+      plan.starts_at_floor ? "floor" : "newest", plan.writers);
   for (const auto& [key, value] : plan.settings) text += fmt::format("  {}: {}\n", key, value);
   return text;
 }

@@ -72,7 +72,7 @@ struct Plan {
   std::uint32_t replication_factor = 0;
   std::uint32_t min_isr = 0;
   bool syncs_every_write = false;
-  bool starts_at_level_8 = false;
+  bool starts_at_floor = false;
   std::map<std::string, std::string> settings{};  // Of every node.
   std::uint64_t log_file_bytes = 0;
   std::uint64_t l2_target_bytes = 0;

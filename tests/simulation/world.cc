@@ -40,7 +40,8 @@ World::World(const Plan& plan, Scheduler& scheduler, Journal& journal)
   settings_["cluster.partition_count"] = std::to_string(plan.partitions);
   settings_["cluster.replication_factor"] = std::to_string(plan.replication_factor);
   settings_["cluster.min_isr"] = std::to_string(plan.min_isr);
-  settings_["cluster.feature_level_max"] = plan.starts_at_level_8 ? "8" : "0";
+  settings_["cluster.feature_level_max"] =
+      plan.starts_at_floor ? std::to_string(number_of(base::kFloorFeatureLevel)) : "0";
   settings_[kRetentionRules] = "7d, of brief 1h, of medium 2d";
   model_.set_retention("main", std::chrono::days(7));
   model_.set_retention("medium", std::chrono::days(2));

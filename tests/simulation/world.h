@@ -169,7 +169,6 @@ class World {
   void check_voters();
   void check_expiry();
   bool is_erasing() const;
-  void ask_for_erasure_again();
   void check_erasure();
   void check_no_trace_of(EventId id, std::size_t deletion);
   // False if there was no orphan.

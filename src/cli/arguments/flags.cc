@@ -150,15 +150,16 @@ Result<> FlagSet::parse_short(Cursor& cursor) {
 Result<> FlagSet::set_setting(std::string_view name, std::optional<std::string> value,
                               Cursor& cursor) {
   const std::string_view flag = name.substr(2);
-  const config::SettingKey* key = config::find_setting_key(*config::key_of_flag(flag));
+  const std::optional<std::string> key_name = config::key_of_flag(flag);
+  const config::SettingKey* key = config::find_setting_key(*key_name);  // Null for a former key.
+  const bool is_bool = key != nullptr && key->type == config::KeyType::kBool;
   const bool next_is_value =
-      !cursor.at_end() && (key->type != config::KeyType::kBool ||
-                           config::parse_bool(cursor.args[cursor.next]).has_value());
+      !cursor.at_end() && (!is_bool || config::parse_bool(cursor.args[cursor.next]).has_value());
   if (!value && next_is_value) value = cursor.args[cursor.next++];
-  if (!value && key->type == config::KeyType::kBool) value = "true";
+  if (!value && is_bool) value = "true";
   if (!value) return wrong("flag " + std::string(name) + " needs a value");
   for (const auto& [earlier, ignored] : *settings_)
-    if (config::key_of_flag(earlier) == key->name)
+    if (config::key_of_flag(earlier) == key_name)
       return wrong("flag " + std::string(name) + " is given twice");
   settings_->emplace_back(flag, *std::move(value));
   return {};

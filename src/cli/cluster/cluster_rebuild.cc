@@ -12,7 +12,6 @@
 #include "data/event/json_writer.h"
 #include "data/event/value.h"
 #include "node/cluster/rebuild.h"
-#include "node/feature_levels.h"
 #include "node/storage_options.h"
 #include "platform/config/server_config.h"
 #include "storage/store/manifest/lineage.h"
@@ -166,8 +165,7 @@ Result<> take_over(const Session& session, const config::ServerConfig& config,
   const auto& own = session.arguments.own<ClusterFlags>();
   const storage::FoundingOptions options{
       .with_keys = own.with_keys,
-      .bytes_max = node::storage_options(config).bucket.manifest_bytes_max,
-      .level_max = node::wanted_level(config.cluster.feature_level_max)};
+      .bytes_max = node::storage_options(config).bucket.manifest_bytes_max};
   if (session.arguments.dry_run) {
     TRY(storage::encode_seed(source.state, options));
     return {};

@@ -41,6 +41,8 @@ struct EtcdMetadataOptions {
   std::string advertise;  // As others reach the cluster port.
   ClusterTlsPtr tls{};    // Of the cluster port.
   bool may_lead = true;   // Has the role meta.
+  // The highest level at which this node lets a new cluster begin.
+  base::FeatureLevel wants_level = base::kNewestFeatureLevel;
   // Of the cluster, when this node is the one to create it.
   std::uint32_t partition_count = 1;
   std::uint32_t replication_factor = 1;

@@ -27,7 +27,8 @@ Introduction EtcdMetadata::introduce(const Introduction& /*from*/) {
           .members = {},
           .process_id = process_id_,
           .raft_id = {},
-          .feature_level = state()->feature_level};
+          .feature_level = state()->feature_level,
+          .wants_level = options_.wants_level};
 }
 
 Result<> EtcdMetadata::admit(const std::string& cluster_id) {

@@ -2,6 +2,7 @@
 // Errors: those of EtcdLog.
 #pragma once
 
+#include <chrono>
 #include <string>
 
 #include "cluster/etcd/etcd_log.h"
@@ -14,9 +15,11 @@ struct EtcdState {
   metadata::StatePtr state;
 };
 
-// kNotFound: etcd does not have this cluster.
-Result<EtcdState> read_etcd_state(const EtcdMetadataOptions& options,
-                                  const std::string& cluster_id);
+inline constexpr std::chrono::milliseconds kOfflineEtcdTimeout{30'000};
+
+// `timeout` is for each call. kNotFound: etcd does not have this cluster.
+Result<EtcdState> read_etcd_state(const EtcdMetadataOptions& options, const std::string& cluster_id,
+                                  std::chrono::milliseconds timeout = kOfflineEtcdTimeout);
 // Atomic. kConflict: the log has grown beyond `head`.
 Result<> replace_etcd_state(const EtcdMetadataOptions& options, LogIndex head,
                             const metadata::State& state);

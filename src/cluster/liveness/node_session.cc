@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "cluster/boot_time.h"
-#include "consensus/metadata/copies.h"
 #include "platform/base/runtime.h"
 
 namespace lynxdb::cluster {
@@ -88,17 +87,16 @@ Result<> NodeSession::register_node() {
   const auto before = TRY(metadata_.read_state(session_deadline(kReadTimeout)));
   const metadata::NodeEntry* earlier = metadata::find_node(*before, registration.name);
   registration.expected_epoch = earlier == nullptr ? 0 : earlier->epoch;
-  const bool compares_logs = metadata::compares_logs(*before);
   const metadata::NodeEpoch own_epoch = std::max(options_.log_epoch, options_.requested_epoch);
   if (!came_whole_)
-    came_whole_ = (registration.log_is_whole || (options_.lost_power && compares_logs)) &&
+    came_whole_ = (registration.log_is_whole || options_.lost_power) &&
                   options_.log_epoch <= registration.expected_epoch &&
                   registration.expected_epoch <= own_epoch;
   // Later epochs are those of attempts that this process had no answer to, or another's. What it
   // has written since it was first taken in is all there.
   const bool is_own_epoch = registration.expected_epoch <= own_epoch + attempts_;
   registration.log_is_whole = (*came_whole_ && is_own_epoch) || has_registered_;
-  registration.has_restarted = compares_logs && registration.log_is_whole && !has_registered_;
+  registration.has_restarted = registration.log_is_whole && !has_registered_;
   options_.life_ends();
   ++attempts_;
   if (registration.log_is_whole) options_.requesting(registration.expected_epoch + 1);
@@ -124,9 +122,7 @@ Result<> NodeSession::register_node() {
 Result<> NodeSession::announce_zone(const Life& life) {
   const metadata::StatePtr state = metadata_.state();
   const auto entry = state->nodes.find(life.node);
-  if (state->feature_level < base::FeatureLevel::kShipperEvents || entry == state->nodes.end() ||
-      entry->second.zone == options_.zone)
-    return {};
+  if (entry == state->nodes.end() || entry->second.zone == options_.zone) return {};
   TRY(metadata_.propose(metadata::SetZone{life.node, life.epoch, options_.zone}));
   return {};
 }

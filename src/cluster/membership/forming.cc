@@ -54,6 +54,34 @@ Result<> check_no_twin(const Introduction& own, const SeedAnswer& answer) {
                "cluster.node_id of its own"};
 }
 
+Result<> check_no_older_node(const Introduction& own, bool may_be_new,
+                             const std::vector<SeedAnswer>& answers) {
+  std::vector<SeedAnswer> peers = answers;
+  std::erase_if(peers, [&](const SeedAnswer& answer) {
+    if (!answer.introduction) return true;
+    const std::string& other = answer.introduction->cluster_id;
+    return !own.cluster_id.empty() && !other.empty() && other != own.cluster_id;
+  });
+  base::FeatureLevel level = own.feature_level;
+  for (const SeedAnswer& peer : peers) level = std::max(level, peer.introduction->feature_level);
+  if (level >= base::kFloorFeatureLevel) return {};
+  const bool is_founding = may_be_new && level == base::FeatureLevel::kFirst;
+  for (const SeedAnswer& peer : peers) {
+    const base::FeatureLevel known = peer.introduction->knows_level;
+    if (known >= (is_founding ? base::kFloorFeatureLevel : base::kNewestFeatureLevel)) continue;
+    return Error{
+        ErrorCode::kConflict,
+        fmt::format("node '{}' at {} runs {}, and the cluster is at feature level {}: this version "
+                    "runs only beside 0.11.0, from level {} on",
+                    peer.introduction->node_name, peer.address,
+                    known < base::kFloorFeatureLevel ? "a release before 0.11.0" : "0.11.0",
+                    number_of(level), number_of(base::kFloorFeatureLevel)),
+        "upgrade all nodes to 0.11.0 and let the feature level rise first, or stop all nodes and "
+        "then start them with this version"};
+  }
+  return {};
+}
+
 raft::NodeId random_member_id() {
   std::uint64_t id = 0;
   while (id <= kFounderIdMax) id = base::random_number() >> 1U;
@@ -74,6 +102,7 @@ std::uint64_t hash_of_seeds(const std::vector<std::string>& sorted) {
 
 Result<FormingDecision> decide_forming(const Introduction& own,
                                        const std::vector<SeedAnswer>& answers) {
+  TRY(check_no_older_node(own, /*may_be_new=*/true, answers));
   FormingDecision decision;
   std::size_t empty_seeds = 0;
   std::string silent;

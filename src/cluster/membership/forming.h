@@ -39,6 +39,13 @@ struct SeedAnswer {
 // of the group, and one node of the cluster, with two logs.
 Result<> check_no_twin(const Introduction& own, const SeedAnswer& answer);
 
+// kConflict, with the remedy: the cluster is below the floor (base/feature_level.h), and a node
+// that answered runs an earlier release. `own` gives the cluster's id and level as far as this node
+// knows them; any answer can show that the level is higher. While the cluster `may_be_new`, the
+// release of the floor may help to found it.
+Result<> check_no_older_node(const Introduction& own, bool may_be_new,
+                             const std::vector<SeedAnswer>& answers);
+
 struct FormingDecision {
   enum class Kind : std::uint8_t { kWait, kFound, kJoin };
   Kind kind = Kind::kWait;
@@ -53,7 +60,8 @@ struct FormingDecision {
 };
 
 // `own` is this node; one of the answers may be its own. Errors (kConflict) are final until a
-// person acts: two nodes with one name or one data directory, other seeds, another protocol.
+// person acts: two nodes with one name or one data directory, other seeds, another protocol, an
+// older node.
 // kTooNew: this node is too old for its cluster.
 Result<FormingDecision> decide_forming(const Introduction& own,
                                        const std::vector<SeedAnswer>& answers);

@@ -1,6 +1,7 @@
 // Seeds found one group, and never a second one; whoever cannot belong hears why.
 #include "cluster/membership/forming.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace lynxdb::cluster {
@@ -46,13 +47,56 @@ TEST(Forming, ASeedAloneWaitsAndSaysForWhat) {
 
 TEST(Forming, ANodeThatIsTooOldForItsClusterSaysSoAndStaysAway) {
   Introduction member = node(2, "c");
-  member.feature_level = base::FeatureLevel::kLevels;
+  member.feature_level = base::kNewestFeatureLevel;
   EXPECT_TRUE(decide_forming(node(1), answers({node(1), member, std::nullopt})));
   Introduction old = node(1);
-  old.knows_level = base::FeatureLevel::kFirst;
+  old.knows_level = base::kFloorFeatureLevel;
   const auto decision = decide_forming(old, answers({old, member, std::nullopt}));
   ASSERT_FALSE(decision);
   EXPECT_EQ(decision.error().code, ErrorCode::kTooNew) << decision.error().message;
+}
+
+// A node of cluster "c" that knows levels up to `known`, and sees the cluster at `level`.
+Introduction release(std::uint64_t number, std::uint32_t known, std::uint32_t level) {
+  Introduction introduction = node(number, "c");
+  introduction.knows_level = base::FeatureLevel(known);
+  introduction.feature_level = base::FeatureLevel(level);
+  return introduction;
+}
+
+TEST(Forming, ANewNodeDoesNotJoinAClusterBelowTheFloorThatOlderNodesRun) {
+  for (const std::uint32_t known : {9U, 10U}) {
+    const auto decision = decide_forming(node(1), answers({node(1), release(2, known, 9)}));
+    ASSERT_FALSE(decision);
+    EXPECT_THAT(
+        decision.error().message,
+        ::testing::HasSubstr(known == 9 ? "'node-2' at seed-2 runs a release before 0.11.0"
+                                        : "runs 0.11.0, and the cluster is at feature level 9"));
+    EXPECT_THAT(decision.error().suggestion, ::testing::HasSubstr("stop all nodes"));
+  }
+}
+
+TEST(Forming, OnlyTheLatestReleaseMayHelpToFoundACluster) {
+  EXPECT_TRUE(check_no_older_node(node(1), true, answers({release(2, 10, 1)})));
+  EXPECT_FALSE(check_no_older_node(node(1), true, answers({release(2, 9, 1)})));
+  EXPECT_FALSE(check_no_older_node(node(1), false, answers({release(2, 10, 1)})));
+}
+
+TEST(Forming, AnOlderNodeStopsNobodyOnceAnyNodeHasSeenTheFloor) {
+  const Introduction behind = release(1, 11, 9);
+  const Introduction older = release(2, 9, 9);
+  EXPECT_FALSE(check_no_older_node(behind, false, answers({older, std::nullopt})));
+  EXPECT_TRUE(check_no_older_node(behind, false, answers({older, release(3, 10, 10)})));
+  EXPECT_TRUE(check_no_older_node(release(1, 11, 10), false, answers({older})));
+}
+
+TEST(Forming, NodesOfAnotherClusterSayNothingAboutTheLevel) {
+  Introduction stranger = release(3, 9, 9);
+  stranger.cluster_id = "other";
+  EXPECT_TRUE(check_no_older_node(release(1, 11, 9), false, answers({stranger})));
+  stranger.knows_level = stranger.feature_level = base::kNewestFeatureLevel;
+  EXPECT_FALSE(
+      check_no_older_node(release(1, 11, 9), false, answers({release(2, 9, 9), stranger})));
 }
 
 TEST(Forming, AnotherFounderThatHasBegunIsNoReasonToWait) {

@@ -52,7 +52,8 @@ class MetadataEngine : public ClusterMetadata {
   virtual PeerLinks& links() = 0;
 
   // While this node leads, and once every member of the group has registered a node: one that has
-  // not may be too old. A new cluster need not wait for them. Errors: those of propose().
+  // not may be too old. Below the floor, no node registers and none is needed. Errors: those of
+  // propose().
   virtual Result<> raise_feature_level(metadata::RaiseFeatureLevel raise) = 0;
   // Where members live that have not.
   virtual std::vector<std::string> unregistered_members() const { return {}; }

@@ -45,6 +45,8 @@ struct RaftMetadataOptions {
   bool may_vote = true;  // Has the role meta.
   // What this version can do; tests make it older.
   base::FeatureLevel knows_level = base::kNewestFeatureLevel;
+  // The highest level at which this node lets a new cluster begin.
+  base::FeatureLevel wants_level = base::kNewestFeatureLevel;
   // Of the cluster, when this node is the one to create it.
   std::uint32_t partition_count = 1;
   std::uint32_t replication_factor = 1;

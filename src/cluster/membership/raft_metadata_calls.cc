@@ -14,15 +14,11 @@ namespace {
 // How long a heartbeat waits for a majority, when that has not answered lately.
 constexpr std::chrono::milliseconds kLeaseTimeout{1000};
 
-Result<> check_room_for_member(const metadata::State& state, const raft::Configuration& members) {
-  // Releases before level 8 take a larger group for corruption.
-  constexpr std::size_t kMembersMaxBeforeLevel8 = 31;
-  const bool is_level_8 = state.feature_level >= base::FeatureLevel::kShipperEvents;
-  const std::size_t limit = is_level_8 ? raft::kMembersMax : kMembersMaxBeforeLevel8;
-  if (members.voters.size() + members.learners.size() < limit) return {};
-  return Error{ErrorCode::kConflict, fmt::format("the cluster already has {} nodes", limit),
-               is_level_8 ? "remove unused nodes with `lynxdb cluster remove`"
-                          : "more nodes need feature level 8"};
+Result<> check_room_for_member(const raft::Configuration& members) {
+  if (members.voters.size() + members.learners.size() < raft::kMembersMax) return {};
+  return Error{ErrorCode::kConflict,
+               fmt::format("the cluster already has {} nodes", raft::kMembersMax),
+               "remove unused nodes with `lynxdb cluster remove`"};
 }
 
 }  // namespace
@@ -139,7 +135,7 @@ Result<JoinReply> RaftMetadata::take_in(RaftGroup& group, const JoinRequest& req
   if (state->cluster_id.empty()) return not_leader();
   TRY(check_may_join(*state, request));
   const std::vector<raft::NodeId> replaced = TRY(find_replaced(group, *state, request));
-  if (!is_member) TRY(check_room_for_member(*state, group.view().members));
+  if (!is_member) TRY(check_room_for_member(group.view().members));
   addresses_.meet(request.raft_id, request.address);
   if (!is_member) {
     TRY(group.change_membership({Kind::kAddLearner, request.raft_id}, deadline));
@@ -162,7 +158,8 @@ Result<JoinReply> RaftMetadata::take_in(RaftGroup& group, const JoinRequest& req
 
 Result<> RaftMetadata::check_may_join(const metadata::State& state,
                                       const JoinRequest& request) const {
-  if (const auto fits = base::check_known(state.feature_level, request.knows_level); !fits) {
+  const base::FeatureLevel level = std::max(state.feature_level, base::kFloorFeatureLevel);
+  if (const auto fits = base::check_known(level, request.knows_level); !fits) {
     // Not kTooNew: older nodes do not know that code.
     return Error{ErrorCode::kConflict, fits.error().message, fits.error().suggestion};
   }
@@ -189,8 +186,8 @@ std::vector<std::string> RaftMetadata::unregistered_members() const {
 
 Result<> RaftMetadata::raise_feature_level(metadata::RaiseFeatureLevel raise) {
   const base::MutexLock lock(joining_mutex_);
-  const bool is_new = raise.upgraded_ns == 0;
-  if (const auto members = unregistered_members(); !members.empty() && !is_new)
+  const bool is_serving = state()->feature_level >= base::kFloorFeatureLevel;
+  if (const auto members = unregistered_members(); !members.empty() && is_serving)
     return Error{ErrorCode::kConflict, "the member at " + members.front() + " is not a node yet"};
   std::string command;
   metadata::encode(raise, command);

@@ -280,8 +280,8 @@ Introduction RaftMetadata::introduction() const {
                    .members = {},
                    .process_id = process_id_,
                    .raft_id = group == nullptr ? raft::kNobody : raft_id(),
-                   .feature_level = base::FeatureLevel::kFirst,
                    .knows_level = options_.knows_level};
+  own.wants_level = options_.wants_level;
   own.is_joining = is_joining_;
   if (group != nullptr) {
     const RaftView view = group->view();

@@ -105,14 +105,15 @@ TEST_F(Cluster, TheFeatureLevelWaitsForMembersThatAreNoNodesYet) {
   for (const std::size_t i : {0, 1, 2}) formed(i);
   for (const std::size_t i : {0, 1}) ASSERT_TRUE(register_node(i));
   EXPECT_EQ(nodes_[leader()]->unregistered_members(), std::vector{options(2).advertise});
-  const auto refused = nodes_[leader()]->raise_feature_level({base::FeatureLevel::kLevels, 1});
+  ASSERT_TRUE(nodes_[leader()]->raise_feature_level({base::kFloorFeatureLevel, 1}));
+  const auto refused = nodes_[leader()]->raise_feature_level({base::kNewestFeatureLevel, 1});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::kConflict) << refused.error().message;
   ASSERT_TRUE(register_node(2));
-  const auto raised = nodes_[leader()]->raise_feature_level({base::FeatureLevel::kLevels, 1});
+  const auto raised = nodes_[leader()]->raise_feature_level({base::kNewestFeatureLevel, 1});
   ASSERT_TRUE(raised) << raised.error().message;
   expect_agreement();
-  EXPECT_EQ(nodes_[0]->state()->feature_level, base::FeatureLevel::kLevels);
+  EXPECT_EQ(nodes_[0]->state()->feature_level, base::kNewestFeatureLevel);
 }
 
 TEST_F(Cluster, AnOlderNodeIsNotTakenInOnceTheFeatureLevelHasRisen) {
@@ -125,11 +126,11 @@ TEST_F(Cluster, AnOlderNodeIsNotTakenInOnceTheFeatureLevelHasRisen) {
     formed(i);
     ASSERT_TRUE(register_node(i));
   }
-  ASSERT_TRUE(nodes_[leader()]->raise_feature_level({base::FeatureLevel::kLevels}));
+  ASSERT_TRUE(nodes_[leader()]->raise_feature_level({base::kNewestFeatureLevel}));
   stop(2);
   disks_[2] = std::make_unique<io::MemoryFileSystem>(base::real_clock());
   auto older = options(2);
-  older.knows_level = base::FeatureLevel::kFirst;
+  older.knows_level = base::kFloorFeatureLevel;
   start(2, older);
   const auto joined = nodes_[2]->wait_formed(within(seconds(30)));
   ASSERT_FALSE(joined);

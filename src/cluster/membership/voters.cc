@@ -138,12 +138,10 @@ std::optional<raft::MembershipChange> plan_voters(const metadata::State& state,
                                                   raft::NodeId leader,
                                                   const std::set<raft::NodeId>& absent) {
   const Electors pool = electors_of(state, members);
-  const bool may_demote = state.feature_level >= base::FeatureLevel::kShipperEvents;
-  if (const auto demotion = demote_absent(pool, absent); demotion && may_demote) return demotion;
+  if (const auto demotion = demote_absent(pool, absent)) return demotion;
   const bool may_need_replacing = std::ranges::any_of(
       pool, [](const Elector& one) { return !one.is_meta || !one.zone.empty(); });
-  if (may_need_replacing && pool.size() >= kVotersMin && may_demote)
-    return replace_voters(pool, leader);
+  if (may_need_replacing && pool.size() >= kVotersMin) return replace_voters(pool, leader);
   const auto meta = static_cast<std::size_t>(std::ranges::count(pool, true, &Elector::is_meta));
   if (members.voters.size() >= odd_voter_count(meta)) return std::nullopt;
   return promote_one_of(pool);

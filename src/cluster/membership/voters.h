@@ -1,6 +1,6 @@
 // Which members of the Raft group should vote: a pure function that the leader calls repeatedly.
 //
-// A group has an odd number of voters, five at most. From feature level 8 on, they are also spread
+// A group has an odd number of voters, five at most. They are also spread
 // across zones, and voters without the meta role are replaced. New voters are promoted before old
 // ones are demoted, and demotions never leave fewer than three.
 //

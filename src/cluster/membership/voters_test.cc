@@ -14,7 +14,6 @@ class Voters : public ::testing::Test {
   // One meta node for each letter, which is its zone; '-' has none. The first `voters` vote.
   void create(std::string_view zones, std::size_t voters) {
     state_ = {};
-    state_.feature_level = base::kNewestFeatureLevel;
     members_ = {};
     absent_ = {};
     for (std::uint32_t i = 1; i <= zones.size(); ++i) {
@@ -92,12 +91,9 @@ TEST_F(Voters, WithoutZonesLearnersFillUpToAnOddNumber) {
   EXPECT_EQ(settle(), "1234567");
 }
 
-TEST_F(Voters, VotersWithoutTheMetaRoleAreReplacedFromLevel8On) {
+TEST_F(Voters, VotersWithoutTheMetaRoleAreReplaced) {
   create("------", 3);
   for (const unsigned id : {1U, 2U, 3U}) drop_meta_role(id);
-  state_.feature_level = base::FeatureLevel::kSavedSearches;
-  EXPECT_EQ(settle(), "123");
-  state_.feature_level = base::kNewestFeatureLevel;
   EXPECT_EQ(settle(), "456");
 }
 

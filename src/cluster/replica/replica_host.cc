@@ -118,7 +118,6 @@ void ReplicaHost::registered(metadata::NodeId node, metadata::NodeEpoch epoch) {
 }
 
 void ReplicaHost::apply(const metadata::StatePtr& state) {
-  feature_level_ = std::max(feature_level_, state->feature_level);
   core_.apply(*state);
   log_->apply(state);
 }
@@ -354,19 +353,8 @@ bool ReplicaHost::add_recent(replication::SendAnswer& sent) {
 void ReplicaHost::send(metadata::NodeId to, Exchange exchange) {
   if (auto arranged = arrange_slices(exchange.answers); !arranged)
     return options_.failed(arranged.error());
-  const bool has_slices = std::ranges::any_of(exchange.answers, [](const auto& answer) {
-    return !answer.batches.empty() && answer.batches.front().shared != nullptr;
-  });
-  // Slices prove that the level has risen, even if the news has not arrived here.
-  if (feature_level_ >= base::FeatureLevel::kLevel9 || has_slices) {
-    for (Exchange& piece : split_by_size(std::move(exchange), kExchangeBytes))
-      calls_.send({.from = self_, .to = to, .what = std::move(piece)});
-    return;
-  }
-  for (replication::FetchAnswer& answer : exchange.answers)
-    calls_.send({.from = self_, .to = to, .what = std::move(answer)});
-  for (const replication::Fetch& fetch : exchange.fetches)
-    calls_.send({.from = self_, .to = to, .what = fetch});
+  for (Exchange& piece : split_by_size(std::move(exchange), kExchangeBytes))
+    calls_.send({.from = self_, .to = to, .what = std::move(piece)});
 }
 
 // The core hears of what was replaced now, and says with the next tick what follows.

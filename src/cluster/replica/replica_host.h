@@ -133,7 +133,6 @@ class ReplicaHost final : public storage::Replicator {
   base::CondVar changed_;  // Something came in.
   replication::Replication core_ GUARDED_BY(mutex_);
   metadata::NodeId self_ GUARDED_BY(mutex_);
-  base::FeatureLevel feature_level_ GUARDED_BY(mutex_) = base::FeatureLevel::kFirst;
   // How often each copy was removed: reports of a former one say nothing of the present one.
   std::map<PartitionId, std::uint64_t> removals_ GUARDED_BY(mutex_);
   std::int64_t ticked_ms_ GUARDED_BY(mutex_) = 0;

@@ -23,8 +23,7 @@ Forwarder::Forwarder(DataCalls& calls, std::string own_name)
     : calls_(calls), own_name_(std::move(own_name)), next_id_(base::random_number()) {}
 
 bool Forwarder::forward(const metadata::State& state, Write write) {
-  if (state.feature_level < base::FeatureLevel::kShipperEvents || write.bytes > kForwardBytesMax)
-    return false;
+  if (write.bytes > kForwardBytesMax) return false;
   const auto self = std::ranges::find_if(
       state.nodes, [&](const auto& node) { return node.second.name == own_name_; });
   const auto leader = state.nodes.find(write.leader);

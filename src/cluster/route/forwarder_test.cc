@@ -17,7 +17,6 @@ class ForwarderTest : public ::testing::Test, public testing::QuietNode {
  public:
   ForwarderTest() {
     server->set_data_handlers(this);
-    state.feature_level = base::FeatureLevel::kShipperEvents;
     state.nodes.at(leader).cluster_address = "127.0.0.1:" + std::to_string(server->port());
     calls.update(state);
   }
@@ -78,12 +77,6 @@ TEST_F(ForwarderTest, TakesOnlyTheMatchingReplyAndOnlyOnce) {
   for (int i = 0; i < 2; ++i) forwarder.receive(leader, {write.id, {storage::Appended{}}});
   ASSERT_EQ(answers.size(), 1U);
   EXPECT_EQ(answers[0].value().partition, metadata::PartitionId(7));
-}
-
-TEST_F(ForwarderTest, SendsNothingWhileOlderNodesMayRun) {
-  forward_one();
-  state.feature_level = base::FeatureLevel::kFirst;
-  EXPECT_FALSE(try_forward());
 }
 
 TEST_F(ForwarderTest, FailsALateWriteAndIgnoresItsReply) {

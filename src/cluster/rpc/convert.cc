@@ -48,6 +48,7 @@ void put(const Introduction& from, v1::Introduction& to) {
   to.set_has_leader(from.has_leader);
   to.set_is_joining(from.is_joining);
   to.set_doubts_log(from.doubts_log);
+  to.set_wants_feature_level(number_of(from.wants_level));
 }
 
 Introduction read(const v1::Introduction& from) {
@@ -66,7 +67,8 @@ Introduction read(const v1::Introduction& from) {
           .last = {from.last_index(), raft::Term(from.last_term())},
           .has_leader = from.has_leader(),
           .is_joining = from.is_joining(),
-          .doubts_log = from.doubts_log()};
+          .doubts_log = from.doubts_log(),
+          .wants_level = read_level(from.wants_feature_level())};
 }
 
 void put(const JoinRequest& from, v1::JoinRequest& to) {

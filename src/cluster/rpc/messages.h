@@ -32,11 +32,12 @@ struct Introduction {
   raft::NodeId raft_id;          // Its member of the group; kNobody when it was not said.
   base::FeatureLevel feature_level = base::FeatureLevel::kFirst;  // Of its cluster.
   base::FeatureLevel knows_level = base::kNewestFeatureLevel;     // Up to that one.
-  // The rest is not sent by 0.9.0 and earlier.
   raft::EntryId last{};  // The end of its Raft log, when in_group.
   bool has_leader = false;
   bool is_joining = false;  // It has no usable Raft log, and waits to be admitted.
   bool doubts_log = false;  // It has evidence that its Raft log is incomplete.
+  // The highest level at which it lets a new cluster begin. 0.11.0 sends none, which reads as 1.
+  base::FeatureLevel wants_level = base::kNewestFeatureLevel;
 };
 
 struct JoinRequest {

@@ -16,8 +16,7 @@ class ProbeResponse;
 }  // namespace v1
 
 // Thread-safe. Each size has its own connection, because a lost large packet blocks everything
-// behind it. Calls fail after a second or two. Nodes that are starting, or run 0.10.0 or earlier,
-// refuse them.
+// behind it. Calls fail after a second or two. Nodes that are starting refuse them.
 class ProbeCalls {
  public:
   ProbeCalls(Network& network, const ClusterTlsPtr& tls, std::string cluster_id);

@@ -25,7 +25,7 @@ struct ForwardReply {
   AppendOutcomes outcomes;  // In the order of the parts. Their partitions are not sent.
 };
 
-// All that one step of the replication core has for a peer. From feature level 9 on. Only here may
+// All that one step of the replication core has for a peer. Only here may
 // batches be slices (storage/store/shared_events.h).
 struct Exchange {
   std::vector<replication::Fetch> fetches;

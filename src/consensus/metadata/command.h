@@ -143,6 +143,7 @@ struct MoveLeader {
 
 // A node that may lack committed events leads, for nobody else is left: a person's decision, or
 // that of the cluster after a power loss of all complete copies (Replication::last_complete).
+// Only old logs hold it: ElectLeaders has taken its place.
 struct AcceptLoss {
   PartitionId partition;
   std::uint32_t partition_epoch = 0;

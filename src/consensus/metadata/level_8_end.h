@@ -1,5 +1,5 @@
-// When a store that was in use at feature level 8 rose above it. For a while after that, retries
-// are also looked up under the parsing rules of level 8 (ingest/core/store_once.h).
+// When a store that was in use at feature level 8 rose above it. Such a store keeps some defaults
+// of its release (server/auth/upgraded_store.h).
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace lynxdb::metadata {
 
-// 0 if it is still at level 8, or never was.
+// 0 if it never was at level 8.
 std::int64_t left_level_8_ns(const Records& records);
 
 // Errors: those of Records::with().

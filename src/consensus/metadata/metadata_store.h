@@ -42,8 +42,7 @@ class MetadataStore {
   virtual StatePtr wait_beyond(Version version, std::chrono::milliseconds timeout) const = 0;
 };
 
-// Proposes ChangeRecords. Errors: those of propose(); kInvalidArgument if it is too large;
-// kUnavailable below feature level 8, where the command would stop older nodes.
+// Proposes ChangeRecords. Errors: those of propose(); kInvalidArgument if it is too large.
 Result<StatePtr> change_records(MetadataStore& store, std::vector<RecordChange> changes);
 
 }  // namespace lynxdb::metadata

@@ -253,9 +253,6 @@ Result<> change(State& state, const ChangeRecords& command) {
 }
 
 Result<StatePtr> change_records(MetadataStore& store, std::vector<RecordChange> changes) {
-  if (store.state()->feature_level < base::FeatureLevel::kShipperEvents)
-    return Error{ErrorCode::kUnavailable, "this change needs feature level 8",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   const Command command = ChangeRecords{std::move(changes)};
   std::string bytes;
   encode(command, bytes);

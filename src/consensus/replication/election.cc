@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "consensus/metadata/copies.h"
-
 namespace lynxdb::replication {
 namespace {
 
@@ -98,10 +96,7 @@ ElectionOutcome count_replicas(const metadata::State& state, const metadata::Rep
     }
   }
   if (awaited.empty()) return ElectionOutcome::kElected;
-  // Below feature level 9, an ordinary power loss leaves no witness either.
-  const bool is_safe =
-      witnesses > 0 ? present >= std::min<std::size_t>(witnesses, 2)
-                    : !metadata::compares_logs(state) && logs.contains(*copies.last_complete);
+  const bool is_safe = witnesses > 0 && present >= std::min<std::size_t>(witnesses, 2);
   return is_safe ? ElectionOutcome::kPrefersToWait : ElectionOutcome::kNeedsReplicas;
 }
 
@@ -135,9 +130,6 @@ ElectionResult compare_logs(const metadata::State& state, PartitionId partition,
   if (was_never_led)
     result.outcome = result.best ? ElectionOutcome::kElected : ElectionOutcome::kNeedsReplicas;
   if (was_never_led && !result.best) result.awaited = row.copies.replicas;
-  // Below feature level 9, a replica in the ELR leads as soon as it returns, and nobody else may.
-  if (!metadata::compares_logs(state) && !row.copies.elr.empty())
-    result.outcome = ElectionOutcome::kNeedsReplicas;
   if (result.outcome == ElectionOutcome::kPrefersToWait && is_overdue)
     result.outcome = ElectionOutcome::kElected;
   if (!result.best) return result;
@@ -155,8 +147,7 @@ metadata::ElectLeaders::Election election_of(const metadata::State& state, Parti
                                             .leader = leader,
                                             .node_epoch = state.nodes.at(leader).epoch,
                                             .log_end = logs.at(leader).end};
-  if (state.feature_level >= base::FeatureLevel::kLevel10)
-    election.epochs = unflushed_epochs(logs.at(leader), row.flushed_offset);
+  election.epochs = unflushed_epochs(logs.at(leader), row.flushed_offset);
   for (const auto& [node, log] : logs) {
     // A superseded log gets a fork instead, or it could win the next election.
     if (!is_superseded(row, logs, log)) election.compared.push_back(node);

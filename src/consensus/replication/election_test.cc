@@ -72,7 +72,8 @@ TEST_F(Election, TwoWitnessesAreEnoughOnceTheThirdHasHadItsTime) {
   EXPECT_EQ(copies.leader, node(2));
   EXPECT_THAT(copies.restarted, ElementsAre(node(1)));
   EXPECT_THAT(copies.elr, IsEmpty());
-  EXPECT_EQ(copies.forks.at(node(3)), (metadata::LogFork{cluster_.row().leader_epoch, 10, false}));
+  EXPECT_EQ(copies.forks.at(node(3)),
+            (metadata::LogFork{cluster_.row().leader_epoch, 10, false, {{0, 2}}}));
 }
 
 TEST_F(Election, AfterAPowerLossAnAbsentWitnessKeepsItsWholeTail) {
@@ -284,22 +285,18 @@ TEST_F(Election, ItsStateAndCommandsSurviveEncoding) {
   EXPECT_EQ(copies.forks.size(), 1U);
 }
 
-// Below feature level 9, a power loss on all nodes leaves only `last_complete`.
-TEST(ElectionAtLevel8, NeedsTheLastCompleteReplicaAndPrefersAll) {
+// Below feature level 9, a power loss on all nodes left only `last_complete`.
+TEST(ElectionAfterAMigration, NeedsAllReplicasIfAPowerLossLeftNoWitness) {
   Cluster cluster;
   for (const std::uint32_t id : {1U, 2U, 3U}) cluster.restart(id, false);
   ASSERT_EQ(cluster.row().copies.last_complete, node(3));
-  const auto compare = [&](const LogSummaries& logs, bool is_overdue) {
-    return compare_logs(cluster.state(), kPartition, logs, is_overdue);
-  };
-  LogSummaries logs{{node(1), log_to(10)}, {node(2), log_to(12)}};
-  EXPECT_EQ(compare(logs, true).outcome, Outcome::kNeedsReplicas);
-  logs[node(3)] = log_to(20, {{1, 0}});
-  EXPECT_EQ(compare(logs, false).outcome, Outcome::kElected);
-  EXPECT_EQ(compare(logs, false).best, node(2));
-  logs.erase(node(1));
-  EXPECT_EQ(compare(logs, false).outcome, Outcome::kPrefersToWait);
-  EXPECT_EQ(compare(logs, true).outcome, Outcome::kElected);
+  cluster.raise_level();
+  LogSummaries logs{{node(2), log_to(12)}, {node(3), log_to(20, {{1, 0}})}};
+  EXPECT_EQ(compare_logs(cluster.state(), kPartition, logs, true).outcome, Outcome::kNeedsReplicas);
+  logs[node(1)] = log_to(10);
+  const ElectionResult result = compare_logs(cluster.state(), kPartition, logs, false);
+  EXPECT_EQ(result.outcome, Outcome::kElected);
+  EXPECT_EQ(result.best, node(2));
 }
 
 }  // namespace

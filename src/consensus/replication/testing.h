@@ -56,7 +56,7 @@ class Cluster {
     apply(change);
   }
   void fence(std::uint32_t id) { apply(metadata::FenceNode{node(id), epoch_of(id)}); }
-  void raise_level() { apply(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9}); }
+  void raise_level() { apply(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel}); }
   void restart(std::uint32_t id, bool log_is_whole = true) {
     metadata::RegisterNode command = registration(id, epoch_of(id));
     command.log_is_whole = log_is_whole;

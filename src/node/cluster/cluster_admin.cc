@@ -261,12 +261,9 @@ Result<ClusterPlan> ClusterAdmin::recover(const State& state, const ClusterWish&
     recovery = plan_recovery(state, reports_.newest(), wish.partition, leader);
   }
   if (!recovery) return std::move(recovery).error();
-  State after = state;
-  for (const metadata::Command& command : recovery->commands)
-    after = TRY(metadata::apply_command(after, command));
-  ClusterPlan plan = plan_between(state, after);
+  ClusterPlan plan = plan_between(state, TRY(metadata::apply_command(state, recovery->command)));
   plan.note = recovery->describe(wish.dry_run);
-  if (!wish.dry_run) TRY(propose_all(metadata_, recovery->commands));
+  if (!wish.dry_run) TRY(propose_all(metadata_, {recovery->command}));
   return plan;
 }
 

@@ -7,6 +7,7 @@
 #include "cluster/rpc/rpc_log.h"
 #include "node/cluster/cluster_node.h"
 #include "node/cluster/cluster_settings.h"
+#include "node/cluster/migration.h"
 #include "node/frontend.h"
 #include "node/storage_options.h"
 #include "platform/io/directory_lock.h"
@@ -56,11 +57,12 @@ Result<> Clustered::open(config::ServerConfig config, StartOptions start) {
   TRY(io::posix().create_directories(config_.query.spill_dir));
   TRY(io::posix().create_directories(config_.data_dir));
   lock_ = TRY(io::DirectoryLock::acquire(config_.data_dir));
-  if (tls == nullptr && config_.cluster.auto_tls) tls = std::make_shared<cluster::ClusterTls>();
   const auto progress = std::make_shared<server::StartProgress>();
   listener_ = TRY(server::Listener::start(config_, progress));
   progress->set({.waits_for = "object_store", .reason = "opening the object store"});
   objects_ = TRY(open_objects(config_));
+  TRY(check_release_of_peers(config_, *objects_, tls));
+  if (tls == nullptr && config_.cluster.auto_tls) tls = std::make_shared<cluster::ClusterTls>();
   node_ = std::make_unique<ClusterNode>(config_, Environment(), *objects_, log_);
   TRY(node_->start(std::move(tls), start, progress));
   ClusterApi& api = node_->api();

@@ -269,9 +269,6 @@ server::Health ClusterMonitor::health() const {
   if (counts.under_min_isr > 0)
     return {HealthState::kDegraded, std::to_string(counts.under_min_isr) +
                                         " partitions have too few replicas to accept events"};
-  if (state->feature_level == base::FeatureLevel::kFirst &&
-      look_ahead(*state, reports_.newest(), {}).reachable > state->feature_level)
-    return {HealthState::kDegraded, "the cluster has not reached its feature level yet"};
   return {};
 }
 

@@ -61,9 +61,6 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
   join();
   if (automatic_tls_ != nullptr) automatic_tls_->set_lease_check([this] { return has_lease(); });
   watch_peers(options.version);
-  waits({.waits_for = "cluster", .reason = "waiting for a leader to set the feature level"});
-  TRY(peers_->finish_start(options.must_stop));
-  waits({.waits_for = "cluster", .reason = "joining its cluster"});
   queries_->cluster_reader().set_outage([this] { return outage(); });
   recovery_->start();
   api_ = std::make_unique<ClusterApi>(ClusterApi::Node{.config = config_,

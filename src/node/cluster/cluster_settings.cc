@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "node/cluster/rebuild.h"
+#include "node/feature_levels.h"
 #include "node/node_context.h"
 #include "node/storage_options.h"
 
@@ -148,6 +149,7 @@ Options metadata_options(const config::ServerConfig& config) {
   options.partition_count = static_cast<std::uint32_t>(from.partition_count);
   options.replication_factor = static_cast<std::uint32_t>(from.replication_factor);
   options.min_isr = static_cast<std::uint32_t>(from.min_isr);
+  options.wants_level = wanted_level(from.feature_level_max);
   return options;
 }
 

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "consensus/metadata/copies.h"
 #include "platform/base/rare_path.h"
 
 namespace lynxdb::node {
@@ -90,33 +89,16 @@ replication::LogSummaries reported_logs(const metadata::State& state,
     const auto& replicas = report->second.copies;
     const auto replica =
         std::ranges::find(replicas, partition, &cluster::NodeReport::Copy::partition);
-    if (replica == replicas.end()) continue;
-    replication::LogSummary log{.end = replica->log_end,
-                                .end_in_doubt = report->second.end_in_doubt};
-    if (replica->at_rest && replica->at_rest->leader_epoch == row.leader_epoch) {
-      log.known_committed = replica->at_rest->known_committed;
-      log.epochs = replication::EpochHistory(replica->at_rest->epochs);
-      log.lost_epoch = replica->at_rest->lost_epoch;
-    } else if (report->second.knows_level < base::FeatureLevel::kLevel9) {
-      log.epochs.begin(replica->last_epoch, 0);  // All that 0.9.0 reports.
-    } else {
+    if (replica == replicas.end() || !replica->at_rest ||
+        replica->at_rest->leader_epoch != row.leader_epoch)
       continue;
-    }
-    logs.emplace(node, std::move(log));
+    logs[node] = {.end = replica->log_end,
+                  .known_committed = replica->at_rest->known_committed,
+                  .epochs = replication::EpochHistory(replica->at_rest->epochs),
+                  .end_in_doubt = report->second.end_in_doubt,
+                  .lost_epoch = replica->at_rest->lost_epoch};
   }
   return logs;
-}
-
-std::vector<metadata::Command> election_commands(const metadata::State& state,
-                                                 metadata::ElectLeaders elected) {
-  std::vector<metadata::Command> commands;
-  if (!metadata::compares_logs(state)) {
-    for (const auto& one : elected.elections)
-      commands.emplace_back(metadata::AcceptLoss{one.partition, one.partition_epoch, one.leader});
-  } else if (!elected.elections.empty()) {
-    commands.emplace_back(std::move(elected));
-  }
-  return commands;
 }
 
 std::chrono::milliseconds LeaderElections::step() {
@@ -158,9 +140,7 @@ bool LeaderElections::is_overdue(metadata::PartitionId partition) const {
 // After a failure the next step starts from the newer state.
 void LeaderElections::propose(const metadata::State& state, metadata::ElectLeaders elected,
                               const Results& results) {
-  if (elected.elections.empty()) return;
-  for (const metadata::Command& command : election_commands(state, std::move(elected)))
-    if (!parts_.metadata.propose(command)) return;
+  if (elected.elections.empty() || !parts_.metadata.propose(std::move(elected))) return;
   const PartitionGroup group = group_by_outcome(state, results).at(ElectionOutcome::kElected);
   base::reached<"election: logs compared">();
   const std::string done = "compared the replicas' logs and chose leaders for " + group.subject();

@@ -23,10 +23,6 @@ replication::LogSummaries reported_logs(const metadata::State& state,
                                         metadata::PartitionId partition,
                                         const ReportsByNode& reports);
 
-// The commands that carry out these elections at the state's feature level.
-std::vector<metadata::Command> election_commands(const metadata::State& state,
-                                                 metadata::ElectLeaders elected);
-
 // step() is for one thread, problems() for any.
 class LeaderElections {
  public:

@@ -19,7 +19,7 @@ class Electing : public ::testing::Test {
 
   Electing() {
     apply(metadata::CreateCluster{"c", 3, 3, 2});
-    apply(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9});
+    apply(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel});
     for (std::uint32_t id = 1; id <= 3; ++id) {
       apply(replication::testing::registration(id, 0));
       apply(metadata::UnfenceNode{NodeId(id), 1});
@@ -128,7 +128,7 @@ TEST_F(Electing, AKnownLossWaitsForAnOperator) {
   EXPECT_THAT(elections_.problems().at(0).message, ::testing::HasSubstr("at least 21 "));
   const PartitionRecovery recovery = recover().value();
   EXPECT_THAT(recovery.describe(true), ::testing::HasSubstr("21 or more acknowledged"));
-  for (const metadata::Command& command : recovery.commands) apply(command);
+  apply(recovery.command);
   EXPECT_THAT(leaders(), ::testing::Each(3));
   EXPECT_EQ(partitions_to_salvage(*metadata_->state(), NodeId(1)), 3U);
   EXPECT_EQ(partitions_to_salvage(*metadata_->state(), NodeId(3)), 0U);

@@ -10,6 +10,7 @@
 #include "cluster/membership/raft_metadata.h"
 #include "cluster/membership/waiting.h"
 #include "node/cluster/cluster_settings.h"
+#include "node/cluster/migration.h"
 #include "node/storage_options.h"
 #include "node/trust/automatic_tls.h"
 #include "platform/base/runtime.h"
@@ -107,6 +108,7 @@ server::StartStage Membership::forming_stage(const Error& obstacle) const {
 // means that this node has another store.
 Result<> Membership::await_published(const std::function<bool()>& must_stop,
                                      const std::function<void(server::StartStage)>& waits) {
+  Migration migration(config_, *metadata_, tls_ != nullptr, log_);
   cluster::Deadline report = cluster::in(kFormingReport);
   while (automatic_tls_ != nullptr && !automatic_tls_->admission().is_published) {
     const server::StartStage stage =
@@ -152,11 +154,16 @@ Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_st
       };
     TRY(start<cluster::RaftMetadata>(std::move(options)));
   }
+  Migration migration(config_, *metadata_, tls_ != nullptr, log_);
   cluster::Deadline report = cluster::in(kFormingReport);
   while (true) {
     auto state = await_admission();
+    const bool is_admitted = state.has_value();
+    if (is_admitted) state = migration.step();
     if (state || state.error().code != ErrorCode::kUnavailable) return state;
-    const server::StartStage stage = forming_stage(state.error());
+    const server::StartStage stage =
+        is_admitted ? server::StartStage{.waits_for = "cluster", .reason = state.error().message}
+                    : forming_stage(state.error());
     waits(stage);
     if (must_stop()) return Error{ErrorCode::kCancelled, "stopped while waiting for its cluster"};
     if (base::steady_now() < report) continue;

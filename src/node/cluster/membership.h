@@ -42,9 +42,9 @@ class Membership {
         tls_(std::move(tls)),
         automatic_tls_(automatic_tls) {}
 
-  // Waits until the cluster is formed, which may be for ever; `waits` is told for what. Errors:
-  // kCancelled, `must_stop` said so; kInvalidArgument, the other nodes have another object store;
-  // those of the metadata engine.
+  // Waits until the cluster is formed and at the floor (migration.h), which may be for ever;
+  // `waits` is told for what. Errors: kConflict, an older node runs; kCancelled, `must_stop` said
+  // so; kInvalidArgument, the other nodes have another object store; those of the metadata engine.
   Result<metadata::StatePtr> form(const std::function<bool()>& must_stop,
                                   const std::function<void(server::StartStage)>& waits);
   // From here on the others count on this node. `session` says what the rest of the node knows.

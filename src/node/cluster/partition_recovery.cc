@@ -90,7 +90,7 @@ Result<PartitionRecovery> plan_recovery(const metadata::State& state, const Repo
   }
   recovery.recovered = elected.elections.size();
   if (recovery.recovered == 0) return no_running_replica(state, partitions.front(), leader);
-  recovery.commands = election_commands(state, std::move(elected));
+  recovery.command = std::move(elected);
   return recovery;
 }
 

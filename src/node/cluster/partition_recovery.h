@@ -14,7 +14,7 @@
 namespace lynxdb::node {
 
 struct PartitionRecovery {
-  std::vector<metadata::Command> commands{};
+  metadata::ElectLeaders command{};
   std::size_t recovered = 0;
   std::size_t unavailable = 0;       // Partitions without a running replica; they stay as they are.
   std::uint64_t missing_events = 0;  // Known to be committed, and not in the new leaders' logs.

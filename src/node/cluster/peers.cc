@@ -104,14 +104,8 @@ void Peers::watch(cluster::DataCalls& calls, Watched own) {
   // Until then nothing is hidden for its age. The others answer at once, if they are there.
   for (const auto end = cluster::in(kClockTimeout); !clock_.is_known() && base::steady_now() < end;)
     base::sleep_for(kClockLook);
-  feature_levels_ =
-      std::make_unique<FeatureLevels>(metadata_, *reports_, calls, log_.at(Severity::kInfo));
-}
-
-Result<> Peers::finish_start(const std::function<bool()>& must_stop) {
-  TRY(feature_levels_->await_founding(must_stop));
+  feature_levels_ = std::make_unique<FeatureLevels>(metadata_, *reports_, log_.at(Severity::kInfo));
   retention_->start();
-  return {};
 }
 
 void Peers::check_clock(std::vector<base::Problem>& out) const {

@@ -37,10 +37,9 @@ class Peers {
     std::function<void(const metadata::State&, DisksByNode)> tell_disks;
     std::function<void(const Refusals&)> tell_refusals;
   };
-  // From now on the others are asked, until stop(). Waits a moment for their clocks.
+  // From now on the others are asked, until stop(). Waits a moment for their clocks, and starts
+  // retention().
   void watch(cluster::DataCalls& calls, Watched own);
-  // After watch(). Waits until a new cluster has its feature level. Errors: kCancelled.
-  Result<> finish_start(const std::function<bool()>& must_stop);
   // Idempotent.
   void stop();
 

@@ -19,9 +19,6 @@ std::string describe_setting(std::string_view name, std::uint32_t from, std::uin
 
 Result<metadata::ReplicationPolicy> requested_policy(const metadata::State& state,
                                                      const server::ClusterWish& wish) {
-  if (state.feature_level < base::FeatureLevel::kShipperEvents)
-    return Error{ErrorCode::kConflict, "changing replication needs feature level 8",
-                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   const metadata::ReplicationPolicy current = metadata::target_replication_policy(state);
   metadata::ReplicationPolicy policy = current;
   if (wish.replication_factor != 0) policy.replication_factor = wish.replication_factor;

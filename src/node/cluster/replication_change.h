@@ -9,8 +9,8 @@
 
 namespace lynxdb::node {
 
-// Fills in the values that `wish` leaves unchanged. Errors: kConflict below feature level 8 or with
-// too few ingest nodes, kInvalidArgument if min_isr would exceed the factor.
+// Fills in the values that `wish` leaves unchanged. Errors: kConflict with too few ingest nodes,
+// kInvalidArgument if min_isr would exceed the factor.
 Result<metadata::ReplicationPolicy> requested_policy(const metadata::State& state,
                                                      const server::ClusterWish& wish);
 

@@ -25,7 +25,7 @@ class Salvaging : public ::testing::Test {
 
   Salvaging() {
     EXPECT_TRUE(metadata_->propose(metadata::CreateCluster{"c", 1, 3, 2}));
-    EXPECT_TRUE(metadata_->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9}));
+    EXPECT_TRUE(metadata_->propose(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel}));
     EXPECT_TRUE(metadata_->propose(replication::testing::registration(1, 0)));
   }
 

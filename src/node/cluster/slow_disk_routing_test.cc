@@ -29,7 +29,7 @@ class SlowDisks : public ::testing::Test {
 
   SlowDisks() {
     apply(metadata::CreateCluster{"c", 1, 3, 2});
-    apply(metadata::RaiseFeatureLevel{base::FeatureLevel::kShipperEvents});
+    apply(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel});
     for (const std::uint32_t id : {1U, 2U, 3U})
       for (const auto& command :
            cluster::testing::joining_commands(metadata::NodeId(id), metadata::kAllRoles, ""))

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <list>
 #include <map>
 #include <optional>
 #include <utility>
@@ -16,10 +15,12 @@
 #include "cluster/membership/waiting.h"
 #include "cluster/rpc/peer_links.h"
 #include "consensus/metadata/local_files.h"
+#include "consensus/metadata/migration.h"
 #include "node/cluster/cluster_settings.h"
 #include "node/storage_options.h"
 #include "node/trust/automatic_tls.h"
 #include "platform/base/check.h"
+#include "platform/base/clock.h"
 #include "platform/base/invariants.h"
 #include "platform/base/random_id.h"
 #include "platform/base/runtime.h"
@@ -72,14 +73,10 @@ Result<std::vector<ProbedNode>> probe_other_nodes(const config::ServerConfig& co
     names[config::address_text(seed)] = config::address_text(seed);
   for (const auto& [id, node] : found.metadata.state.nodes) names[node.cluster_address] = node.name;
   names.erase(found.survivor.cluster_address);
-  std::vector<cluster::ClusterTlsPtr> credentials;
-  credentials.push_back(TRY(cluster_tls(config)));
-  if (credentials.front() == nullptr && config.cluster.auto_tls)
-    credentials = offline_credentials(config, io::posix(), objects);
-  std::list<cluster::PeerLinks> links;
-  for (const cluster::ClusterTlsPtr& tls : credentials)
-    links.emplace_back(
-        cluster::PeerLinksOptions{.own_address = found.survivor.cluster_address, .tls = tls});
+  cluster::ClusterTlsPtr tls = TRY(cluster_tls(config));
+  if (tls == nullptr && config.cluster.auto_tls)
+    tls = offline_credentials(config, io::posix(), objects);
+  cluster::PeerLinks links({.own_address = found.survivor.cluster_address, .tls = tls});
   std::vector<ProbedNode> nodes(names.size());
   std::vector<base::Thread> probes;
   for (const auto& entry : names)
@@ -89,13 +86,10 @@ Result<std::vector<ProbedNode>> probe_other_nodes(const config::ServerConfig& co
       node.is_stopped = port == cluster::PortState::kRefused;
       node.is_listening = port == cluster::PortState::kListening;
       if (node.is_stopped) return;
-      for (cluster::PeerLinks& link : links) {
-        auto answer = link.hello(entry.first, {}, cluster::in(kSurvivorProbeTimeout));
-        if (!answer) continue;
-        node.name = answer->node_name;
-        node.answer = *std::move(answer);
-        return;
-      }
+      auto answer = links.hello(entry.first, {}, cluster::in(kSurvivorProbeTimeout));
+      if (!answer) return;
+      node.name = answer->node_name;
+      node.answer = *std::move(answer);
     });
   for (base::Thread& probe : probes) probe.join();
   // A node may have both a seed's address and its registered one.
@@ -294,7 +288,9 @@ Result<> SurvivorRecovery::read_object_store() {
 }
 
 Result<> SurvivorRecovery::carry_out() {
-  metadata::State state = TRY(storage::with_new_lineage(*objects_, found_.metadata.state));
+  metadata::State state =
+      TRY(metadata::raised_to_floor(found_.metadata.state, base::real_clock().wall_ns()));
+  state = TRY(storage::with_new_lineage(*objects_, std::move(state)));
   if (found_.engine != RecoveredEngine::kRaft) {
     state = cluster::state_after_rollback(std::move(state), found_.survivor);
     if (const std::string fault = metadata::find_fault(state); !fault.empty())

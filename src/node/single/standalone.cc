@@ -190,11 +190,7 @@ Result<> Standalone::settle_level(const config::ServerConfig& config) {
   const std::uint64_t level_max = config.cluster.feature_level_max;
   if (const std::string late = late_hold(*data_->metadata().state(), level_max); !late.empty())
     log_(Severity::kWarning, late);
-  bool is_new = store_->feature_level() == base::FeatureLevel::kFirst;
-  for (const storage::PartitionStatus& partition : store_->partitions())
-    is_new = is_new && partition.log_end == 0;
-  return raise_level_alone(data_->metadata(), wanted_level(level_max),
-                           is_new ? 0 : base::real_clock().wall_ns());
+  return raise_level_alone(data_->metadata(), wanted_level(level_max));
 }
 
 Result<> Standalone::reload(const config::ServerConfig& config) {

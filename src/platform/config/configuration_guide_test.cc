@@ -36,8 +36,6 @@ TEST(ConfigurationGuide, ListsEveryKeyAsItIs) {
     EXPECT_THAT(row, testing::HasSubstr(" | " + otherwise + " | ")) << key.name;
     EXPECT_THAT(row, testing::HasSubstr(std::string(key.about))) << key.name;
     EXPECT_EQ(row.find("↻") != std::string::npos, key.reloads) << key.name;
-    EXPECT_EQ(row.find("(no effect in this version)") == std::string::npos, key.has_effect)
-        << key.name;
   }
 }
 

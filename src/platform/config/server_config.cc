@@ -33,14 +33,10 @@ void normalise_paths(ServerConfig& config) {
 // Also of a machine that does not say how much it has.
 constexpr std::uint64_t kMappedBytesMin = std::uint64_t{128} << 20U;
 
-// Ports of the cluster may be given three ways.
-constexpr std::string_view kPortKeys[] = {"cluster.port", "cluster.grpc_port"};
-
 void resolve_defaults(const Settings& settings, const Machine& machine, ServerConfig& config) {
   if (settings.find("data_dir") == nullptr) config.data_dir = machine.data_home;
   if (settings.find("auth.enabled") == nullptr)
     config.auth.enabled = settings.find("auth.mode") != nullptr;
-  if (config.storage.memtable_shards == 0) config.storage.memtable_shards = machine.cores;
   if (settings.find("storage.s3_region") == nullptr && !machine.aws_region.empty())
     config.storage.s3_region = machine.aws_region;
   if (config.storage.mapped_max_bytes == 0)
@@ -51,9 +47,8 @@ void resolve_defaults(const Settings& settings, const Machine& machine, ServerCo
     config.query.spill_dir = config.data_dir + "/tmp";
 
   ClusterConfig& cluster = config.cluster;
-  for (const std::string_view key : kPortKeys)
-    if (const Settings::Value* port = settings.find(key))
-      cluster.listen.port = static_cast<std::uint16_t>(base::parse_size_bytes(port->text).value());
+  if (const Settings::Value* port = settings.find("cluster.port"))
+    cluster.listen.port = static_cast<std::uint16_t>(base::parse_size_bytes(port->text).value());
   cluster.partition_count_is_set = settings.find("cluster.partition_count") != nullptr;
   if (settings.find("cluster.enabled") == nullptr)
     cluster.enabled = !cluster.node_id.empty() || !cluster.seeds.empty();

@@ -75,9 +75,8 @@ struct StorageConfig {
   Compression compression{};
   std::uint64_t row_group_size = 0;  // Rows.
   std::uint64_t flush_threshold_bytes = 0;
-  Duration flush_idle_timeout{};      // 0 = by size only.
-  Duration flush_max_age{};           // 0 = ten times flush_idle_timeout.
-  std::uint64_t memtable_shards = 0;  // Never 0: computed from the cores.
+  Duration flush_idle_timeout{};  // 0 = by size only.
+  Duration flush_max_age{};       // 0 = ten times flush_idle_timeout.
   std::uint64_t max_immutable = 0;
   WalSyncMode wal_sync_mode{};
   Duration wal_sync_interval{};
@@ -91,8 +90,6 @@ struct StorageConfig {
   std::string s3_sse;  // "auto", or a value of x-amz-server-side-encryption.
   std::string s3_sse_kms_key_id;
   std::string object_store;  // file:///dir, or empty.
-  Duration tiering_interval{};
-  std::uint64_t tiering_parallelism = 0;
   Duration deletion_grace{};
   std::uint64_t staging_max_bytes = 0;
   std::uint64_t segment_cache_bytes = 0;
@@ -147,7 +144,6 @@ struct LookupsConfig {
 
 struct IngestConfig {
   std::uint64_t max_body_bytes = 0;
-  std::uint64_t max_batch_events = 0;
   std::uint64_t max_line_bytes = 0;
   bool multiline = true;
   std::string default_timezone;
@@ -259,7 +255,6 @@ struct ServerConfig {
   FluentConfig fluent;
   OtlpConfig otlp;
   bool no_ui = false;
-  std::uint64_t views_max_backfill_memory_bytes = 0;
   ClusterConfig cluster;
 };
 

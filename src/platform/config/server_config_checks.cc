@@ -3,6 +3,7 @@
 #include <chrono>
 #include <initializer_list>
 
+#include "platform/base/feature_level.h"
 #include "platform/config/sign_in_checks.h"
 
 namespace lynxdb::config {
@@ -119,15 +120,24 @@ Result<> check_cluster_times(const ClusterConfig& cluster, const Settings& setti
   return check_isr_lag(cluster, settings);
 }
 
+Result<> check_feature_level_max(const ClusterConfig& cluster, const Settings& settings) {
+  if (cluster.feature_level_max == 0 ||
+      cluster.feature_level_max >= number_of(base::kFloorFeatureLevel))
+    return {};
+  const std::string floor = std::to_string(number_of(base::kFloorFeatureLevel));
+  return contradiction(settings, {"cluster.feature_level_max"},
+                       "cluster.feature_level_max is " + std::to_string(cluster.feature_level_max) +
+                           ", but this version needs feature level " + floor + " or higher",
+                       "remove the setting, or set it to " + floor +
+                           " to keep a rollback to 0.11.0 possible; earlier releases cannot open "
+                           "the data afterwards");
+}
+
 Result<> check_cluster(const ServerConfig& config, const Settings& settings) {
   const ClusterConfig& cluster = config.cluster;
   TRY(check_seeds(settings));
   TRY(check_cluster_times(cluster, settings));
-  const Settings::Value* port = settings.find("cluster.port");
-  const Settings::Value* other = settings.find("cluster.grpc_port");
-  if (port != nullptr && other != nullptr && port->text != other->text)
-    return contradiction(settings, {"cluster.grpc_port"},
-                         "cluster.port and cluster.grpc_port are one setting: set one of them");
+  TRY(check_feature_level_max(cluster, settings));
   TRY(check_copies(cluster, settings));
   if (cluster.etcd_user.empty() != cluster.etcd_password.empty())
     return contradiction(

@@ -58,7 +58,6 @@ TEST_F(ServerConfigTest, HasTheDocumentedDefaults) {
   EXPECT_EQ(c->storage.flush_threshold_bytes, 512U << 20U);
   EXPECT_EQ(c->storage.wal_sync_mode, WalSyncMode::kWrite);
   EXPECT_EQ(c->storage.wal_sync_interval, 100ms);
-  EXPECT_EQ(c->storage.memtable_shards, 4U);
   EXPECT_EQ(c->storage.mapped_max_bytes, 4ULL << 30U);
   EXPECT_EQ(c->query.global_query_pool_bytes, 2ULL << 30U);
   EXPECT_EQ(c->query.spill_dir, "/home/me/data/tmp");
@@ -137,23 +136,27 @@ TEST_F(ServerConfigTest, FilesOfASmallClusterLoadAsWritten) {
 
 // A configuration with any of them starts; whoever set it must not believe that it works.
 TEST_F(ServerConfigTest, SettingsWithoutEffectAreWarnedOf) {
-  std::size_t without_effect = 0;
-  for (const SettingKey& key : setting_keys()) {
-    const std::string value = key.otherwise.empty() ? "''" : std::string(key.otherwise);
-    const auto loaded = settings(std::string(key.name) + ": " + value);
-    ASSERT_TRUE(loaded.has_value()) << key.name;
-    const std::string said = "c.yaml:1: " + std::string(key.name) + " has no effect";
-    EXPECT_EQ(testing::Matches(testing::Contains(HasSubstr(said)))(loaded->warnings()),
-              !key.has_effect)
-        << key.name;
-    without_effect += key.has_effect ? 0 : 1;
+  for (const std::string key :
+       {"ingest.max_batch_size", "storage.memtable_shards", "storage.tiering_interval",
+        "storage.tiering_parallelism", "views.max_backfill_memory_bytes"}) {
+    const auto loaded = settings(key + ": 2");
+    ASSERT_TRUE(loaded.has_value()) << key;
+    EXPECT_THAT(loaded->warnings(),
+                testing::Contains(HasSubstr("c.yaml:1: " + key + " has no effect")));
   }
-  EXPECT_EQ(without_effect, 5U);
   Settings flags;
   ASSERT_TRUE(flags.set_flag("views.max-backfill-memory-bytes", "1gb").has_value());
   EXPECT_THAT(flags.warnings(),
               ElementsAre("--views.max-backfill-memory-bytes: views.max_backfill_memory_bytes has "
                           "no effect in this version"));
+}
+
+TEST_F(ServerConfigTest, AFeatureLevelBelowTheFloorIsRefused) {
+  for (const std::string level : {"1", "9"})
+    EXPECT_THAT(refusal("cluster: {feature_level_max: " + level + "}"),
+                HasSubstr("needs feature level 10 or higher"));
+  for (const std::string level : {"0", "10", "11", "99"})
+    EXPECT_TRUE(config("cluster: {feature_level_max: " + level + "}").has_value());
 }
 
 TEST_F(ServerConfigTest, TrustedProxiesAreAddressesAndNetworks) {

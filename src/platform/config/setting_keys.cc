@@ -39,6 +39,12 @@ constexpr FlagName kFlagNames[] = {
     {"cluster.role", "cluster.roles"},
 };
 
+constexpr FormerKey kFormerKeys[] = {
+    {"cluster.grpc_port", "cluster.port"}, {"ingest.max_batch_size"},
+    {"storage.memtable_shards"},           {"storage.tiering_interval"},
+    {"storage.tiering_parallelism"},       {"views.max_backfill_memory_bytes"},
+};
+
 std::optional<std::uint64_t> parse_unsigned(std::string_view text) {
   std::uint64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
@@ -152,6 +158,13 @@ const SettingKey* find_setting_key(std::string_view name) {
   return found == keys.end() ? nullptr : &*found;
 }
 
+std::span<const FormerKey> former_keys() { return kFormerKeys; }
+
+const FormerKey* find_former_key(std::string_view name) {
+  const auto* const found = std::ranges::find(kFormerKeys, name, &FormerKey::name);
+  return found == std::end(kFormerKeys) ? nullptr : found;
+}
+
 std::optional<std::uint16_t> default_port(const SettingKey& key) {
   if (key.port != 0) return key.port;
   const std::optional<Address> address = parse_address(key.otherwise);
@@ -187,7 +200,7 @@ std::optional<std::string> key_of_flag(std::string_view flag) {
     if (known.flag == flag) return std::string(known.key);
   std::string key(flag);
   std::ranges::replace(key, '-', '_');
-  if (find_setting_key(key) == nullptr) return std::nullopt;
+  if (find_setting_key(key) == nullptr && find_former_key(key) == nullptr) return std::nullopt;
   return key;
 }
 

@@ -44,11 +44,18 @@ struct SettingKey {
   std::uint64_t min = 0;
   std::uint64_t max = std::numeric_limits<std::int64_t>::max();
   std::uint16_t port = 0;  // Of an address that names none, where the default is "".
-  bool has_effect = true;  // Else it is taken, with a warning: other versions serve it.
 };
 
 std::span<const SettingKey> setting_keys();
 const SettingKey* find_setting_key(std::string_view name);
+
+// A key of an earlier release. It is still accepted, because an unknown key would stop the start.
+struct FormerKey {
+  std::string_view name;
+  std::string_view new_name{};  // Empty: it is ignored, with a warning.
+};
+std::span<const FormerKey> former_keys();
+const FormerKey* find_former_key(std::string_view name);
 
 // kInvalidArgument when `value` is no value of the key.
 Result<> check_setting(const SettingKey& key, std::string_view value);
@@ -62,7 +69,7 @@ std::string shown_value(std::string_view key, const std::string& value);
 // "LYNXDB_STORAGE_COMPRESSION" of "storage.compression".
 std::string environment_name(std::string_view key);
 // The key that a flag of the server sets (`storage.compression`, `cluster.node-id`, or a short name
-// such as `addr`), without its dashes; nullopt when there is none.
+// such as `addr`), without its dashes; nullopt when there is none. It may be a former key.
 std::optional<std::string> key_of_flag(std::string_view flag);
 // What such a flag sets its key to: `--cache-max-mb 64` is 64mb.
 std::string value_of_flag(std::string_view flag, std::string_view value);

@@ -117,6 +117,13 @@ std::vector<std::string_view> all_key_names() {
   return names;
 }
 
+// Former names come first, so that the current ones override them.
+std::vector<std::string_view> accepted_key_names() {
+  std::vector<std::string_view> names = all_key_names();
+  for (const FormerKey& key : former_keys()) names.insert(names.begin(), key.name);
+  return names;
+}
+
 // Of a configuration file: some keys hold a name of the user's, as indexes.NAME.retention.
 Error unknown_setting(const std::string& where, std::string_view key) {
   const std::string with_name(key.substr(0, key.rfind('.') + 1));
@@ -151,6 +158,26 @@ Result<Settings> Settings::load(const std::optional<std::string>& explicit_path,
   return settings;
 }
 
+Result<> Settings::set_key(std::string_view name, const std::string& text,
+                           const std::string& origin) {
+  const FormerKey* const former = find_former_key(name);
+  if (former != nullptr && former->new_name.empty()) {
+    ignored_.push_back(origin + ": " + std::string(name) + " has no effect in this version");
+    return {};
+  }
+  const SettingKey& key = *find_setting_key(former == nullptr ? name : former->new_name);
+  if (const Result<> checked = check_setting(key, text); !checked)
+    return Error(checked.error()).in(origin);
+  // A variable or a flag overrides the file, but the file must not contradict itself.
+  const Value* const earlier = find(key.name);
+  if (earlier != nullptr && earlier->text != text && origin.starts_with(config_path_ + ":"))
+    return Error{ErrorCode::kInvalidArgument, origin + ": " + std::string(key.name) +
+                                                  " is also set under another name, at " +
+                                                  earlier->origin};
+  values_[std::string(key.name)] = {text, origin};
+  return {};
+}
+
 Result<> Settings::add_config_file(const std::string& path) {
   config_path_ = path;
   return read_yaml_settings(path, [&](const YamlSetting& setting) -> Result<> {
@@ -163,10 +190,9 @@ Result<> Settings::add_config_file(const std::string& path) {
       const Result<> checked = check_receiver_key(setting.key);
       if (!checked.has_value()) return Error(checked.error()).in(where);
     } else if (!is_profile_key(setting.key)) {
-      const SettingKey* key = find_setting_key(setting.key);
-      if (key == nullptr) return unknown_setting(where, setting.key);
-      const Result<> checked = check_setting(*key, setting.value);
-      if (!checked.has_value()) return Error(checked.error()).in(where);
+      if (find_setting_key(setting.key) == nullptr && find_former_key(setting.key) == nullptr)
+        return unknown_setting(where, setting.key);
+      return set_key(setting.key, setting.value, where);
     }
     values_[setting.key] = {setting.value, where};
     return {};
@@ -198,13 +224,9 @@ Result<> Settings::add_client_file(const std::string& path) {
 }
 
 Result<> Settings::add_environment() {
-  for (const SettingKey& key : setting_keys()) {
-    const std::string name = environment_name(key.name);
-    const char* value = std::getenv(name.c_str());
-    if (value == nullptr) continue;
-    const Result<> checked = check_setting(key, value);
-    if (!checked.has_value()) return Error(checked.error()).in(name);
-    values_[std::string(key.name)] = {value, name};
+  for (const std::string_view key : accepted_key_names()) {
+    const std::string name = environment_name(key);
+    if (const char* value = std::getenv(name.c_str())) TRY(set_key(key, value, name));
   }
   warn_of_unknown_variables();
   return {};
@@ -213,7 +235,7 @@ Result<> Settings::add_environment() {
 // No error: what else runs on the machine may have variables of that prefix, too.
 void Settings::warn_of_unknown_variables() {
   std::vector<std::string> known(kOtherVariables.begin(), kOtherVariables.end());
-  for (const SettingKey& key : setting_keys()) known.push_back(environment_name(key.name));
+  for (const std::string_view key : accepted_key_names()) known.push_back(environment_name(key));
   const std::vector<std::string_view> names(known.begin(), known.end());
   for (char** variable = environ; variable != nullptr && *variable != nullptr; ++variable) {
     const std::string_view text(*variable);
@@ -224,7 +246,7 @@ void Settings::warn_of_unknown_variables() {
         "the environment variable " + std::string(name) + " is not a setting and has no effect";
     if (const auto nearest = base::suggest(name, names))
       warning += "; did you mean " + *nearest + "?";
-    unknown_variables_.push_back(std::move(warning));
+    ignored_.push_back(std::move(warning));
   }
 }
 
@@ -237,19 +259,11 @@ Result<> Settings::set_flag(std::string_view flag, std::string_view value) {
       error.suggestion = "did you mean --" + *nearest + "?";
     return error;
   }
-  const std::string text = value_of_flag(flag, value);
-  const Result<> checked = check_setting(*find_setting_key(*name), text);
-  if (!checked.has_value()) return Error(checked.error()).in(origin);
-  values_[*name] = {text, origin};
-  return {};
+  return set_key(*name, value_of_flag(flag, value), origin);
 }
 
 std::vector<std::string> Settings::warnings() const {
-  std::vector<std::string> warnings = unknown_variables_;
-  for (const SettingKey& key : setting_keys())
-    if (const Value* value = find(key.name); value != nullptr && !key.has_effect)
-      warnings.push_back(value->origin + ": " + std::string(key.name) +
-                         " has no effect in this version");
+  std::vector<std::string> warnings = ignored_;
   for (std::string& warning : retention_warnings()) warnings.push_back(std::move(warning));
   return warnings;
 }
@@ -272,7 +286,7 @@ std::string Settings::effective(std::string_view key) const {
 Settings Settings::reloaded(const Settings& fresh, Reload& reload) const {
   Settings merged = fresh;
   for (const SettingKey& key : setting_keys()) {
-    if (!key.has_effect || effective(key.name) == fresh.effective(key.name)) continue;
+    if (effective(key.name) == fresh.effective(key.name)) continue;
     (key.reloads ? reload.applied : reload.waiting).emplace_back(key.name);
     if (key.reloads) continue;
     merged.values_.erase(std::string(key.name));

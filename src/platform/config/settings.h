@@ -63,6 +63,8 @@ class Settings {
   const std::string& config_path() const { return config_path_; }
 
  private:
+  // `name` is a key of setting_keys.h, or a former one.
+  Result<> set_key(std::string_view name, const std::string& text, const std::string& origin);
   Result<> add_config_file(const std::string& path);
   Result<> add_client_file(const std::string& path);
   Result<> add_environment();
@@ -70,7 +72,7 @@ class Settings {
 
   std::map<std::string, Value, std::less<>> values_;
   std::string config_path_;
-  std::vector<std::string> unknown_variables_;  // What is said of them.
+  std::vector<std::string> ignored_;  // Warnings of former keys and unknown variables.
 };
 
 }  // namespace lynxdb::config

@@ -25,7 +25,7 @@ class BackupTest : public ::testing::Test {
  protected:
   BackupTest() {
     metadata_->propose(metadata::CreateCluster{"c", 1}).value();
-    metadata_->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kShipperEvents}).value();
+    metadata_->propose(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel}).value();
   }
 
   std::unique_ptr<io::ObjectStore> open_store(const std::string& path) {

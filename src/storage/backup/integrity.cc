@@ -66,7 +66,7 @@ Result<> update_findings(metadata::MetadataStore& store, std::span<const Segment
     findings.erase(segment->id);
     if (fault != Fault::kNone && findings.size() < kFindingsMax) findings[segment->id] = fault;
   }
-  if (findings == before || state->feature_level < base::FeatureLevel::kShipperEvents) return {};
+  if (findings == before) return {};
   const metadata::RecordPtr old = state->records.find(kFindingsKind, kFindingsName);
   metadata::RecordChange change{
       .record = {.kind = kFindingsKind, .name = kFindingsName, .is_transient = true},

@@ -1,11 +1,13 @@
 #include "storage/store/recovery.h"
 
+#include <algorithm>
 #include <limits>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "consensus/metadata/migration.h"
 #include "platform/base/random_id.h"
 #include "platform/base/rare_path.h"
 #include "storage/store/dedup_snapshot.h"
@@ -152,6 +154,21 @@ Result<std::uint64_t> replay_or_set_aside(const StoreOptions& options, io::FileS
   return replay_replicated(options, files, state, gaps, recovered);
 }
 
+Result<> raise_to_floor(const StoreOptions& options, metadata::MetadataStore& metadata,
+                        const PartitionLogs& logs) {
+  const metadata::StatePtr state = metadata.state();
+  if (state->feature_level >= base::kFloorFeatureLevel) return {};
+  const auto is_empty = [](const auto& entry) { return entry.second.log_end() == 0; };
+  const bool is_new = metadata::may_be_new(*state) && std::ranges::all_of(logs, is_empty);
+  TRY(metadata.propose(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel,
+                                                   is_new ? 0 : options.clock->wall_ns()}));
+  if (!is_new)
+    options.log(Severity::kInfo,
+                fmt::format("migrated the data from feature level {} to {}",
+                            number_of(state->feature_level), number_of(base::kFloorFeatureLevel)));
+  return {};
+}
+
 }  // namespace
 
 std::string wal_directory(const StoreOptions& options) { return options.directory + "/wal"; }
@@ -197,6 +214,8 @@ Result<Recovered> recover(const StoreOptions& options, io::FileSystem& files,
   options.log(Severity::kInfo,
               fmt::format("replayed the log: {} unflushed events, {} staged flushes to upload",
                           events, recovered.staging.flushes.size()));
+  // Last, so that the release that wrote a damaged store can still open it.
+  if (is_alone) TRY(raise_to_floor(options, metadata, recovered.partitions));
   return recovered;
 }
 

@@ -31,7 +31,8 @@ Result<> ensure_cluster(const StoreOptions& options, io::FileSystem& files,
                         io::ObjectStore& objects, metadata::MetadataStore& metadata);
 
 // The cluster exists. Memory: the events that are not staged, in a cluster no more than half of
-// what memory may hold, and one record. Errors: as Store::open.
+// what memory may hold, and one record. A single node's metadata ends up at the floor
+// or above (base/feature_level.h); a cluster's must be there already. Errors: as Store::open.
 Result<Recovered> recover(const StoreOptions& options, io::FileSystem& files,
                           metadata::MetadataStore& metadata);
 

@@ -170,8 +170,7 @@ Result<std::string> claim_history(io::ObjectStore& objects, std::string_view tok
 Result<metadata::State> with_new_lineage(io::ObjectStore& objects, metadata::State state) {
   const BucketLineage lineage = TRY(read_lineage(objects, state.cluster_id));
   LineageRecord record = TRY(lineage_of(state));
-  const bool has_none = lineage.links.empty() && record.revision == 0;
-  if (has_none || state.feature_level < base::FeatureLevel::kShipperEvents) return state;
+  if (lineage.links.empty() && record.revision == 0) return state;
   record.link = {std::max(record.link.epoch, newest_lineage_epoch(lineage)) + 1, 1, state.version,
                  base::random_id()};
   record.standing = Standing::kOwner;

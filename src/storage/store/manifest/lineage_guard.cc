@@ -31,7 +31,7 @@ Result<LineageGuard::Checked> LineageGuard::check() {
 
 Result<LineageGuard::Checked> LineageGuard::compare() {
   metadata::StatePtr state = metadata_.state();
-  if (!is_shared_ || state->feature_level < base::FeatureLevel::kShipperEvents) return Checked{};
+  if (!is_shared_) return Checked{};
   const LineageRecord before = TRY(lineage_of(*state));
   BucketLineage lineage = TRY(read_lineage(objects_, state->cluster_id));
   LineageRecord record = before;
@@ -63,10 +63,7 @@ Result<metadata::StatePtr> LineageGuard::advance(const Checked& checked) {
   metadata::StatePtr state = metadata_.state();
   LineageRecord record = checked.record;
   const bool was_compared = !record.link.token.empty();
-  // Copies without links share one token, so a claim begins the lineage at any level.
-  const bool has_links =
-      record.link.epoch > 0 || state->feature_level >= base::FeatureLevel::kLevel10;
-  if (!was_compared || !has_links) return state;
+  if (!was_compared) return state;
   record.link = {record.link.epoch, record.link.sequence + 1, state->version + 1,
                  base::random_id()};
   state = TRY(commit(record));

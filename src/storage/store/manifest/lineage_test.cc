@@ -70,8 +70,8 @@ struct LineageNode final : metadata::MetadataStore, io::testing::ForwardingObjec
 };
 
 struct LineageScene {
-  explicit LineageScene(base::FeatureLevel level = base::FeatureLevel::kLevel10) {
-    original.agreed.feature_level = level;
+  LineageScene() {
+    original.agreed.feature_level = base::kFloorFeatureLevel;
     original.publish().value();
   }
 
@@ -97,23 +97,38 @@ struct LineageScene {
 };
 
 TEST(Lineage, ARollbackIsFoundAfterItsCountersHaveCaughtUp) {
-  for (const auto level : {base::FeatureLevel::kLevel9, base::FeatureLevel::kLevel10}) {
-    LineageScene scene(level);
-    LineageNode& old = scene.copy_of(scene.original.agreed);
-    EXPECT_TRUE(scene.admit(old));
-    ASSERT_TRUE(scene.original.publish());
-    for (int i = 0; i < 20; ++i) old.flush();
-    EXPECT_EQ(scene.admit(old).error().code, ErrorCode::kCorruption);
-    EXPECT_TRUE(scene.original.publish());  // A copy that stays stopped disturbs nobody.
-    EXPECT_FALSE(old.publish());
-    EXPECT_TRUE(scene.has_manifest_of(scene.original));
+  LineageScene scene;
+  LineageNode& old = scene.copy_of(scene.original.agreed);
+  EXPECT_TRUE(scene.admit(old));
+  ASSERT_TRUE(scene.original.publish());
+  for (int i = 0; i < 20; ++i) old.flush();
+  EXPECT_EQ(scene.admit(old).error().code, ErrorCode::kCorruption);
+  EXPECT_TRUE(scene.original.publish());  // A copy that stays stopped disturbs nobody.
+  EXPECT_FALSE(old.publish());
+  EXPECT_TRUE(scene.has_manifest_of(scene.original));
 
-    ASSERT_TRUE(claim_history(*scene.bucket, old.record().link.token));
-    EXPECT_TRUE(scene.admit(old));
-    for (int i = 0; i < 2; ++i) EXPECT_TRUE(old.publish());
-    EXPECT_FALSE(scene.original.publish());
-    EXPECT_TRUE(scene.has_manifest_of(old));
-  }
+  ASSERT_TRUE(claim_history(*scene.bucket, old.record().link.token));
+  EXPECT_TRUE(scene.admit(old));
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE(old.publish());
+  EXPECT_FALSE(scene.original.publish());
+  EXPECT_TRUE(scene.has_manifest_of(old));
+}
+
+// Releases below the floor wrote manifests, but no links.
+TEST(Lineage, ARollbackIsFoundBeforeTheMigrationToo) {
+  LineageScene scene;
+  metadata::State newer = metadata::created();
+  newer.cluster_id = "old";
+  LineageNode& rolled_back = scene.copy_of(newer);
+  LineageNode& current = scene.copy_of(newer);
+  current.flush();
+  std::string bytes;
+  encode(current.agreed, bytes);
+  ASSERT_TRUE(scene.bucket->put(manifest_key("old", current.agreed.version), bytes));
+  EXPECT_TRUE(scene.admit(current));
+  for (int i = 0; i < 20; ++i) rolled_back.flush();
+  EXPECT_EQ(scene.admit(rolled_back).error().code, ErrorCode::kCorruption);
+  EXPECT_TRUE(admit_metadata(*scene.bucket, std::nullopt, current));  // The bucket is down.
 }
 
 TEST(Lineage, OldManifestsOutlastTheProbation) {

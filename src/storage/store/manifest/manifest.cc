@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "consensus/metadata/migration.h"
 #include "consensus/metadata/summaries.h"
 #include "platform/base/clock.h"
 #include "platform/base/random_id.h"
@@ -65,14 +66,7 @@ Result<> check_not_set_back(std::span<const ManifestInfo> manifests, const metad
 }
 
 Result<std::string> encode_seed(metadata::State state, const FoundingOptions& options) {
-  constexpr auto kLevel = base::FeatureLevel::kShipperEvents;
-  if (state.feature_level < kLevel && options.level_max >= kLevel) {
-    state.feature_level = kLevel;
-    state.upgraded_ns = base::real_clock().wall_ns();
-  }
-  if (options.with_keys && state.feature_level < kLevel)
-    return Error{ErrorCode::kInvalidArgument, "restoring API keys needs feature level 8",
-                 "remove cluster.feature_level_max, or leave out --with-keys"};
+  state = TRY(metadata::raised_to_floor(std::move(state), base::real_clock().wall_ns()));
   if (!options.with_keys) state.keys.clear();
   metadata::summarize_old_segments(state);
   std::string bytes;
@@ -143,22 +137,16 @@ Result<metadata::Command> founding_command(io::ObjectStore& objects,
                                    .replication_factor = create.replication_factor,
                                    .min_isr = create.min_isr};
   const io::ObjectInfo info = TRY(objects.head(order->manifest_key));
-  restore.left = TRY(objects.get(order->manifest_key, {.offset = 0, .size = info.size_bytes}));
-  auto state = metadata::decode_state(restore.left);
-  if (!state) return std::move(state).error().in(order->manifest_key);
-  if (state->feature_level != base::FeatureLevel::kFirst) {
-    // Older nodes may be among those that begin the new cluster, unless searches would be lost.
-    restore.with_searches = !state->searches.empty();
-    // From level 8 on the level stays, or the store would pass for an upgraded one and its source
-    // names would change.
-    if (state->feature_level < base::FeatureLevel::kShipperEvents)
-      state->feature_level =
-          restore.with_searches ? base::FeatureLevel::kSavedSearches : base::FeatureLevel::kFirst;
-    // The copy may be older than the last revocation, so its keys count only on request.
-    if (!order->with_keys) state->keys.clear();
-    restore.left.clear();
-    metadata::encode(*state, restore.left);
-  }
+  auto stored = metadata::decode_state(
+      TRY(objects.get(order->manifest_key, {.offset = 0, .size = info.size_bytes})));
+  if (!stored) return std::move(stored).error().in(order->manifest_key);
+  // An older release may have written the order.
+  metadata::State state =
+      TRY(metadata::raised_to_floor(*std::move(stored), base::real_clock().wall_ns()));
+  restore.with_searches = !state.searches.empty();
+  // The copy may be older than the last revocation, so its keys count only on request.
+  if (!order->with_keys) state.keys.clear();
+  metadata::encode(state, restore.left);
   return metadata::Command(std::move(restore));
 }
 

@@ -60,11 +60,11 @@ struct RebuildOrder {
 struct FoundingOptions {
   bool with_keys = false;
   std::uint64_t bytes_max = std::uint64_t{64} << 20U;  // What the metadata engine can start from.
-  base::FeatureLevel level_max = base::kNewestFeatureLevel;
-  std::string cluster_id{};  // Random if empty.
+  std::string cluster_id{};                            // Random if empty.
 };
 
-// What a new cluster takes from `state`. Errors: kInvalidArgument, the options do not allow it.
+// What a new cluster takes from `state`, raised to the floor (base/feature_level.h). Errors:
+// kInvalidArgument, it is too large.
 Result<std::string> encode_seed(metadata::State state, const FoundingOptions& options);
 // Makes the next cluster or server founded on `objects` continue from `state`, whose segments must
 // be there. Returns its id. Does not fence a cluster that has a manifest in `objects`.

@@ -18,10 +18,6 @@ namespace {
 constexpr std::uint64_t kDeltaCostBytesMin = std::uint64_t{32} << 10U;
 constexpr int kPrunesPerHistory = 6;
 
-bool allows_deltas(const metadata::State& state) {
-  return state.feature_level >= base::FeatureLevel::kShipperEvents;
-}
-
 }  // namespace
 
 Result<> ManifestMirror::update() {
@@ -121,7 +117,7 @@ Result<> ManifestMirror::forget_history() {
 }
 
 Result<bool> ManifestMirror::put_delta(const metadata::State& state) {
-  if (written_ == nullptr || !allows_deltas(*written_)) return false;
+  if (written_ == nullptr) return false;
   const std::string bytes = metadata::encode_delta(*written_, state);
   const std::uint64_t cost = std::max<std::uint64_t>(bytes.size(), kDeltaCostBytesMin);
   if (cost > delta_budget_bytes_) return false;
@@ -140,7 +136,7 @@ Result<> ManifestMirror::put_snapshot(const metadata::State& state) {
   metadata::encode(state, bytes);
   std::string key = manifest_key(state.cluster_id, state.version);
   TRY(put_version(key, bytes, state, nullptr));
-  if (allows_deltas(state) && history_.count() > 0) TRY(put(latest_key(state.cluster_id), bytes));
+  if (history_.count() > 0) TRY(put(latest_key(state.cluster_id), bytes));
   snapshot_key_ = std::move(key);
   delta_budget_bytes_ = bytes.size();
   return {};
@@ -154,12 +150,10 @@ Result<> ManifestMirror::put(const std::string& key, const std::string& bytes) {
 }
 
 Result<> ManifestMirror::prune(const metadata::State& state) {
-  // Without deltas, a history would be thousands of full snapshots.
-  const std::chrono::seconds history = allows_deltas(state) ? history_ : std::chrono::seconds(0);
   const auto now = base::steady_now();
   if (now < next_prune_) return {};
-  next_prune_ = now + history / kPrunesPerHistory;
-  return prune_manifests(objects_, state.cluster_id, state.version, history);
+  next_prune_ = now + history_ / kPrunesPerHistory;
+  return prune_manifests(objects_, state.cluster_id, state.version, history_);
 }
 
 void ManifestMirror::leave_to_others() {

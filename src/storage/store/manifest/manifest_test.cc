@@ -77,9 +77,6 @@ class Manifests : public ::testing::Test {
           2;
     ASSERT_TRUE(node_.metadata->propose(command));
   }
-  void raise_level() {
-    ASSERT_TRUE(node_.metadata->propose(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel}));
-  }
   metadata::State mirrored() {
     return read_manifest(*node_.objects, list_manifests(*node_.objects)->at(0)).value();
   }
@@ -173,6 +170,21 @@ TEST_F(Manifests, ANewNodeGoesOnFromWhatWasFlushed) {
   EXPECT_NE(other->metadata->state()->cluster_id, old_id);
 }
 
+TEST_F(Manifests, ANewStoreIsAtTheFloorAndDoesNotCountAsUpgraded) {
+  EXPECT_EQ(node_.metadata->state()->feature_level, base::kFloorFeatureLevel);
+  EXPECT_EQ(node_.metadata->state()->upgraded_ns, 0);
+}
+
+TEST_F(Manifests, AnOrderOfAnOldReleaseFoundsAnUpgradedStore) {
+  std::string bytes;
+  metadata::encode(metadata::created(), bytes);
+  ASSERT_TRUE(node_.objects->put(manifest_key("test-cluster", 1), bytes));
+  ASSERT_TRUE(put_order(*node_.objects, {manifest_key("test-cluster", 1), "new-id"}));
+  const metadata::StatePtr state = new_node("new").value().metadata->state();
+  EXPECT_EQ(state->feature_level, base::kFloorFeatureLevel);
+  EXPECT_NE(state->upgraded_ns, 0);
+}
+
 TEST_F(Manifests, ANewNodeWaitsWhenItCannotKnowWhatWasOrdered) {
   node_.outage.is_down = true;
   const auto node = new_node("new");
@@ -211,7 +223,6 @@ TEST_F(Manifests, AreWrittenWhenSegmentsChangeAndOldOnesGo) {
 
 TEST_F(Manifests, GrowByDeltasAndSurviveAnIncompleteCopy) {
   use_manual_clock();
-  raise_level();
   add_entries(800);  // Large enough for three deltas.
   ManifestMirror mirror(*node_.objects, *node_.metadata, {}, std::chrono::hours(1));
   for (std::size_t i = 0; i < 12; ++i) {
@@ -253,7 +264,6 @@ class DamagedManifests : public Manifests {
 };
 
 TEST_F(DamagedManifests, FallBackToTheCopyAndThenToAnOlderSnapshot) {
-  raise_level();
   ManifestMirror mirror(*node_.objects, *node_.metadata, {}, std::chrono::hours(1));
   flush({"a"});
   const std::string older = mirror_now(mirror);
@@ -276,7 +286,6 @@ TEST_F(DamagedManifests, FallBackToTheCopyAndThenToAnOlderSnapshot) {
 }
 
 TEST_F(DamagedManifests, EndBeforeADamagedDelta) {
-  raise_level();
   add_entries(800);  // Large enough for three deltas.
   ManifestMirror mirror(*node_.objects, *node_.metadata, {}, std::chrono::hours(1));
   std::vector<std::string> keys;
@@ -294,7 +303,6 @@ TEST_F(DamagedManifests, EndBeforeADamagedDelta) {
 TEST_F(Manifests, WarnBeforeTheyAreTooLargeToRebuild) {
   node_.options.bucket.manifest_bytes_max = 20'000;
   use_manual_clock();
-  raise_level();
   add_entries(90);
   EXPECT_FALSE(node_.store->stats().manifest_warning);
   add_entries(30);
@@ -305,7 +313,6 @@ TEST_F(Manifests, WarnBeforeTheyAreTooLargeToRebuild) {
 }
 
 TEST_F(Manifests, SummarizedSegmentsAreStillMerged) {
-  raise_level();
   flush_enough_to_merge();
   add_entries(1100);
   ASSERT_TRUE(node_.store->maintain_now());
@@ -360,7 +367,6 @@ TEST_F(Manifests, ASuccessorDeletesInheritedObjectsOnlyAfterTheGracePeriod) {
 
 TEST_F(Manifests, ASnapshotPinKeepsReplacedObjectsAcrossARestartUntilItExpires) {
   use_manual_clock();
-  raise_level();
   flush_enough_to_merge();
   const std::int64_t end_ns =
       clock_.wall_ns() + std::chrono::nanoseconds(std::chrono::hours(5)).count();

@@ -64,7 +64,8 @@ Result<> admit_metadata(io::ObjectStore& objects, const std::optional<BucketHist
   if (record.standing != Standing::kOwner) return {};
   if (!history) {
     record.standing = Standing::kUnchecked;
-    if (state->feature_level >= base::FeatureLevel::kLevel10)
+    // A single server gets here before its migration, and has no links yet.
+    if (state->feature_level >= base::kFloorFeatureLevel)
       TRY(metadata::change_records(metadata, {put_lineage(record)}));
     return {};
   }
