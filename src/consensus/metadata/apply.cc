@@ -6,6 +6,7 @@
 #include "consensus/metadata/command.h"
 #include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/replication_policy.h"
+#include "consensus/metadata/search_changes.h"
 #include "consensus/metadata/segment_rules.h"
 #include "consensus/metadata/summaries.h"
 #include "consensus/metadata/transitions.h"
@@ -213,6 +214,7 @@ Result<> change(State& state, const DropSegments& command) {
 Result<State> apply_command(const State& state, const Command& command) {
   State next = state;
   TRY(std::visit([&](const auto& one) { return change(next, one); }, command));
+  migrate_searches(next);
   enforce_replication_policy(next);
   summarize_old_segments(next);
   ++next.version;

@@ -32,6 +32,12 @@ struct SearchesRoom {
   }
 };
 
+// The sender has yet to see level 11. It plans again, and then changes a record.
+Result<> check_has_search_table(const State& state) {
+  if (state.feature_level < base::FeatureLevel::kLevel11) return {};
+  return conflict("saved searches have just become records");
+}
+
 Result<> store_search(State& state, const SaveSearch& command) {
   const SavedSearch& search = command.search;
   if (state.feature_level < base::FeatureLevel::kSavedSearches)
@@ -68,11 +74,13 @@ Result<> forget_search_text(State& state, const std::string& id) {
 }  // namespace
 
 Result<> change(State& state, const SaveSearch& command) {
+  TRY(check_has_search_table(state));
   TRY(store_search(state, command));
   return forget_search_text(state, command.search.id);
 }
 
 Result<> change(State& state, const DeleteSearch& command) {
+  TRY(check_has_search_table(state));
   if (state.searches.contains(command.id)) state.searches.erase(command.id);
   return forget_search_text(state, command.id);
 }
@@ -89,6 +97,7 @@ Result<> apply_carried_searches(State& state, std::span<const RecordChange> chan
   if (state.feature_level < base::FeatureLevel::kLevel10) return {};
   for (const RecordChange& one : changes) {
     if (one.record.kind != kCarriedSearchKind) continue;
+    TRY(check_has_search_table(state));
     const Result<Command> command = decode_command(one.record.body);
     if (command && std::holds_alternative<SaveSearch>(*command)) {
       TRY(store_search(state, std::get<SaveSearch>(*command)));
@@ -100,6 +109,28 @@ Result<> apply_carried_searches(State& state, std::span<const RecordChange> chan
     }
   }
   return {};
+}
+
+RecordPtr search_as_record(const Records& records, const SavedSearch& search) {
+  const RecordPtr text = records.find(kSearchTextKind, search.id, search.audience);
+  auto record = std::make_shared<Record>(text ? *text : Record{.audience = search.audience});
+  record->kind = kSavedSearchKind;
+  record->name = search.name;
+  if (record->body.empty()) record->body = search_document(search);
+  ++record->revision;  // 0 would mean that it does not exist.
+  record->ownership = search.ownership;
+  record->attributes = encode_search_attributes(search);
+  return record;
+}
+
+void migrate_searches(State& state) {
+  if (state.feature_level < base::FeatureLevel::kLevel11 || state.searches.empty()) return;
+  std::vector<RecordPtr> moved;
+  for (const auto& [id, search] : state.searches)
+    moved.push_back(search_as_record(state.records, *search));
+  state.records =
+      state.records.with_kind(kSavedSearchKind, std::move(moved)).with_kind(kSearchTextKind, {});
+  state.searches = {};
 }
 
 }  // namespace lynxdb::metadata

@@ -33,6 +33,7 @@ constexpr std::size_t kKindBytesMax = 64;
 constexpr std::uint64_t kFromApplyFlag = 1;
 constexpr std::uint64_t kTransientFlag = 2;
 constexpr std::uint64_t kOwnershipFlag = 4;
+constexpr std::uint64_t kAttributesFlag = 8;
 
 using RecordKey = std::pair<std::string_view, std::string_view>;
 
@@ -93,19 +94,25 @@ void put_record_fields(const Record& record, std::string& out) {
     base::put_string(*text, out);
   base::put_varint((record.from_apply ? kFromApplyFlag : 0) |
                        (record.is_transient ? kTransientFlag : 0) |
-                       (record.ownership.empty() ? 0 : kOwnershipFlag),
+                       (record.ownership.empty() ? 0 : kOwnershipFlag) |
+                       (record.attributes.empty() ? 0 : kAttributesFlag),
                    out);
   if (!record.ownership.empty()) base::put_string(record.ownership, out);
+  if (!record.attributes.empty()) base::put_string(record.attributes, out);
 }
 
 Record read_record_fields(std::string_view kind, base::ByteReader& in) {
   Record record{.kind = std::string(kind)};
   for (std::string* text : {&record.name, &record.audience, &record.body}) *text = in.string();
   const std::uint64_t flags = in.varint();
-  if (flags > (kFromApplyFlag | kTransientFlag | kOwnershipFlag)) in.fail();
+  if (flags > (kFromApplyFlag | kTransientFlag | kOwnershipFlag | kAttributesFlag)) in.fail();
   if ((flags & kOwnershipFlag) != 0) {
     record.ownership = in.string();
     if (record.ownership.empty()) in.fail();
+  }
+  if ((flags & kAttributesFlag) != 0) {
+    record.attributes = in.string();
+    if (record.attributes.empty()) in.fail();
   }
   record.from_apply = (flags & kFromApplyFlag) != 0;
   record.is_transient = (flags & kTransientFlag) != 0;
@@ -147,6 +154,8 @@ Result<Records> Records::with(std::span<const RecordChange> changes) const {
   const auto next = std::make_shared<Tables>(tables());
   const std::uint64_t assigned = revision() + 1;
   if (assigned == 0) return conflict("record revisions are exhausted");
+  // A migration may have left a kind above its quota, and deletes must still work then.
+  std::set<std::string_view> written;
   for (const RecordChange& one : changes) {
     const auto record = std::make_shared<Record>(one.record);
     const RecordPtr stored = find(record->kind, record->name, record->audience);
@@ -158,10 +167,22 @@ Result<Records> Records::with(std::span<const RecordChange> changes) const {
       next->durable_revision = assigned;
     auto at = std::ranges::lower_bound(table.records, record_key(record), {}, record_key);
     if (stored) at = table.records.erase(at);
-    if (puts) table.records.insert(at, record);
+    if (!puts) continue;
+    table.records.insert(at, record);
+    written.insert(one.record.kind);
   }
   for (const auto& [kind, table] : next->by_kind)
-    if (table.revision == assigned) TRY(check_record_quota(table.records));
+    if (written.contains(kind)) TRY(check_record_quota(table.records));
+  Records result;
+  result.tables_ = next;
+  return result;
+}
+
+Records Records::with_kind(std::string_view kind, std::vector<RecordPtr> records) const {
+  const auto next = std::make_shared<Tables>(tables());
+  next->durable_revision = ++next->revision;
+  std::ranges::sort(records, {}, record_key);
+  next->by_kind[std::string(kind)] = {next->revision, std::move(records)};
   Records result;
   result.tables_ = next;
   return result;
@@ -248,6 +269,9 @@ Result<> change(State& state, const ChangeRecords& command) {
   if (state.feature_level < base::FeatureLevel::kLevel9)
     for (const RecordChange& one : command.changes)
       if (!one.record.ownership.empty()) return conflict("authors need feature level 9");
+  if (state.feature_level < base::FeatureLevel::kLevel11)
+    for (const RecordChange& one : command.changes)
+      if (!one.record.attributes.empty()) return conflict("attributes need feature level 11");
   state.records = TRY(state.records.with(command.changes));
   return apply_carried_searches(state, command.changes);
 }

@@ -38,6 +38,8 @@ struct Record {
   bool is_transient = false;
   std::uint64_t revision = 0;  // Assigned when stored. Never reused, even after a delete.
   std::string ownership{};     // See services/auth/ownership.h. Empty below feature level 9.
+  // What a kind keeps beside the text, such as a saved search's id. Empty below feature level 11.
+  std::string attributes{};
 
   friend bool operator==(const Record&, const Record&) = default;
 };
@@ -70,6 +72,9 @@ class Records {
 
   // Applies all changes under one new revision. Errors: kConflict, for a stale revision or a quota.
   Result<Records> with(std::span<const RecordChange> changes) const;
+  // For migrations, which must not fail: replaces all records of a kind under one new revision,
+  // whatever the quota. The records keep their own revisions, which must not exceed the new one.
+  Records with_kind(std::string_view kind, std::vector<RecordPtr> records) const;
   // What a rebuilt or restored cluster starts with.
   Records without_transient() const;
 

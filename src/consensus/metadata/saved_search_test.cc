@@ -101,5 +101,99 @@ TEST(SavedSearch, IsTakenOverByARebuiltCluster) {
   EXPECT_EQ(next.feature_level, base::FeatureLevel::kSavedSearches);
 }
 
+// Level 10: "n" as an earlier release saved it, and the shared "m" of "web" as it was applied.
+State at_level_10() {
+  const State state = *sent_to(with_search(), RaiseFeatureLevel{base::FeatureLevel::kLevel10});
+  const SavedSearch applied{"j", "web", "m", "a", "", "", "", 3, 4, "splunk", "owner"};
+  const Record text{std::string(kSearchTextKind), "j", "web", "# as written", true};
+  return *sent_to(
+      state, ChangeRecords{{{.record = text}, carried_search_command("j", SaveSearch{applied})}});
+}
+
+State at_level_11(const State& state = at_level_10()) {
+  return *sent_to(state, RaiseFeatureLevel{base::FeatureLevel::kLevel11});
+}
+
+State restored_from(const State& state) {
+  RestoreCluster restore{.cluster_id = "next", .with_searches = !state.searches.empty()};
+  encode(state, restore.left);
+  return *sent_to({}, restore);
+}
+
+TEST(SearchMigration, MakesARecordOfEachSearchWithTheRiseToLevel11) {
+  using namespace std::string_literals;
+  const State before = at_level_10();
+  EXPECT_TRUE(before.records.list(kSavedSearchKind).empty());
+  std::string bytes;
+  encode(at_level_11(before), bytes);
+  const State state = decode_state(bytes).value();
+  EXPECT_TRUE(state.searches.empty());
+  EXPECT_TRUE(state.records.list(kSearchTextKind).empty());
+  ASSERT_EQ(state.records.list(kSavedSearchKind).size(), 2U);
+  EXPECT_EQ(*state.records.find(kSavedSearchKind, "n"),
+            (Record{.kind = "savedsearch",
+                    .name = "n",
+                    .body = "savedsearch: n\nquery: q\nfrom: '-1h'\ndisplay: v\n",
+                    .revision = 1,
+                    .attributes = "\x0a\x01i\x11\1\0\0\0\0\0\0\0\x19\2\0\0\0\0\0\0\0"s}));
+  const RecordPtr applied = state.records.find(kSavedSearchKind, "m", "web");
+  EXPECT_EQ(*applied, *search_as_record(before.records, *before.searches.at("j")));
+  EXPECT_EQ(applied->body + applied->ownership, "# as writtenowner");
+  EXPECT_TRUE(applied->from_apply);
+  EXPECT_EQ(decode_search_attributes(applied->attributes).value(),
+            (SavedSearch{.id = "j", .created_ns = 3, .updated_ns = 4}));
+  EXPECT_GT(state.records.durable_revision(), before.records.durable_revision());
+}
+
+// Nodes of different releases must come to the same state when they replay the rise.
+TEST(SearchMigration, WritesTheDocumentsOfLevel10) {
+  EXPECT_EQ(
+      search_document(
+          {.name = "null", .query = "a\n| b", .to = "\t", .view = "{'a'}", .dialect = "logql"}),
+      "savedsearch: 'null'\nquery: |-\n  a\n  | b\nto: \"\\x09\"\ndisplay: '{''a''}'\n"
+      "dialect: logql\n");
+}
+
+TEST(SearchMigration, FollowsARestoreFromAnyLevel) {
+  const RecordPtr expected = at_level_11().records.find(kSavedSearchKind, "n");
+  for (const State& state :
+       {at_level_11(restored_from(with_search())), at_level_11(restored_from(at_level_10())),
+        restored_from(at_level_11())}) {
+    EXPECT_TRUE(state.searches.empty());
+    const RecordPtr record = state.records.find(kSavedSearchKind, "n");
+    ASSERT_NE(record, nullptr);
+    EXPECT_EQ(*record, *expected);
+  }
+}
+
+TEST(SearchMigration, EachLevelRefusesTheFormOfTheOther) {
+  for (const Command& late : {Command(SaveSearch{{"k", "", "k"}}), Command(DeleteSearch{"i"})}) {
+    EXPECT_EQ(sent_to(at_level_11(), late).error().code, ErrorCode::kConflict);
+    EXPECT_FALSE(sent_to(at_level_11(), ChangeRecords{{carried_search_command("k", late)}}));
+  }
+  const ChangeRecords early{{{.record = {.kind = "savedsearch", .name = "k", .attributes = "a"}}}};
+  EXPECT_FALSE(sent_to(at_level_10(), early));
+  EXPECT_EQ(sent_to(at_level_11(), early)->records.find("savedsearch", "k")->attributes, "a");
+}
+
+TEST(SearchMigration, ExceedsTheQuotaRatherThanLoseASearch) {
+  State state = at_level_10();
+  for (const char* name : {"a", "b"})  // Escapes make each document four times as long.
+    state = *sent_to(state, SaveSearch{{name, "full", name, std::string(52'420, '\1')}});
+  state = *sent_to(state, SaveSearch{{"c", "full", "c", "\1"}});
+  state = at_level_11(state);
+  ASSERT_EQ(state.records.list(kSavedSearchKind).size(), 5U);
+  const Record small = *state.records.find(kSavedSearchKind, "c", "full");
+  EXPECT_FALSE(sent_to(state, ChangeRecords{{{.record = small}}}));
+  EXPECT_TRUE(sent_to(state, ChangeRecords{{{RecordChange::Action::kDelete, small}}}));
+}
+
+TEST(SearchAttributes, SkipUnknownFieldsAndRefuseDamage) {
+  const std::string bytes = encode_search_attributes(worked_search());
+  EXPECT_EQ(decode_search_attributes(bytes + "\x20\x01").value().updated_ns, 2);
+  EXPECT_FALSE(decode_search_attributes(""));
+  EXPECT_FALSE(decode_search_attributes(bytes.substr(0, bytes.size() - 1)));
+}
+
 }  // namespace
 }  // namespace lynxdb::metadata

@@ -1,5 +1,6 @@
-// From feature level 10 on, saved searches can change in the same command as records, which is what
-// lets the catalog treat them as definitions (docs/decisions/054-saved-searches.md).
+// The table in which feature levels 5 to 10 keep saved searches, and its migration to records. At
+// level 10, the table changes in the same command as records
+// (docs/decisions/054-saved-searches.md).
 #pragma once
 
 #include <span>
@@ -20,5 +21,11 @@ RecordChange carried_search_command(std::string id, const Command& command);
 
 // For the state machine: applies the carried commands in order. Errors: kConflict.
 Result<> apply_carried_searches(State& state, std::span<const RecordChange> changes);
+
+// The record that a search of the table becomes.
+RecordPtr search_as_record(const Records& records, const SavedSearch& search);
+
+// For the state machine, after each command: from level 11 on, empties the table into records.
+void migrate_searches(State& state);
 
 }  // namespace lynxdb::metadata

@@ -17,7 +17,7 @@
 #include "server/routes/routes.h"
 #include "services/auth/audience.h"
 #include "services/auth/caller.h"
-#include "services/catalog/search_definitions.h"
+#include "services/catalog/search_table.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
 #include "services/tables/query_writer.h"

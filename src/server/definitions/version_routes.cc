@@ -15,7 +15,7 @@
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
-#include "services/catalog/search_definitions.h"
+#include "services/catalog/search_table.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
 

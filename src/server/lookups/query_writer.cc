@@ -13,6 +13,7 @@
 #include "server/ingest/ingest_request.h"
 #include "services/auth/access.h"
 #include "services/auth/caller.h"
+#include "services/catalog/search_shelf.h"
 #include "services/queries/table_guard.h"
 #include "services/tables/query_writer.h"
 #include "services/tables/steering.h"
@@ -160,10 +161,10 @@ void vet_saved_search(const metadata::State& state, const auth::Access& access,
                              ? std::string(request.headers.get("X-Saved-Search"))
                              : asked.saved_search_id;
   if (id.empty()) return;
-  const auto found = state.searches.find(id);
-  if (found != state.searches.end() && found->second->query == asked.text) {
-    const auth::Ownership owner = auth::decode_ownership(found->second->ownership);
-    if (access.sees(found->second->audience) || owner.is_shared) {
+  const auto found = catalog::search_with_id(state, id);
+  if (found && found->query == asked.text) {
+    const auth::Ownership owner = auth::decode_ownership(found->ownership);
+    if (access.sees(found->audience) || owner.is_shared) {
       inputs.texts = std::min(inputs.texts, access.trust(owner));
       return;
     }

@@ -39,28 +39,28 @@ void audit_search_change(const Request& request, const char* change,
                                                            {"request_id", request.id}}});
 }
 
-Result<metadata::SavedSearchPtr> find_search_or_team(Api& api, const auth::Visibility& visibility,
-                                                     std::string_view name) {
-  Result<metadata::SavedSearchPtr> found = api.searches.find(visibility, name);
+Result<metadata::SavedSearch> find_search_or_team(Api& api, const auth::Visibility& visibility,
+                                                  std::string_view name) {
+  Result<metadata::SavedSearch> found = api.searches.find(visibility, name);
   if (found) return found;
   std::set<std::string> owners;
-  for (const metadata::SavedSearchPtr& search : api.searches.list(visibility))
-    if (search->name == name) owners.insert(search->audience);
+  for (const metadata::SavedSearch& search : TRY(api.searches.list(visibility)))
+    if (search.name == name) owners.insert(search.audience);
   TRY(point_to_team(visibility, "the saved search '" + std::string(name) + "'", owners));
   return found;
 }
 
-Result<metadata::SavedSearchPtr> addressed_search(Api& api, const Request& request) {
+Result<metadata::SavedSearch> addressed_search(Api& api, const Request& request) {
   auth::Visibility visibility = auth::Access(request.caller.get());
   const std::optional<std::string> named = TRY(named_audience(request));
   if (named && visibility.sees(*named))
     visibility.audiences.insert(visibility.audiences.begin(), *named);
-  metadata::SavedSearchPtr search =
+  metadata::SavedSearch search =
       TRY(find_search_or_team(api, visibility, request.path_parameters.get("id")));
-  if (named && search->audience != *named)
+  if (named && search.audience != *named)
     return Error{ErrorCode::kNotFound, "that team has no such saved search that you can read",
                  "lynxdb saved lists them"};
-  note_audited_search(request, *search);
+  note_audited_search(request, search);
   return search;
 }
 
@@ -68,14 +68,14 @@ Result<> require_search_editor(const Request& request) {
   return request.caller == nullptr ? Result<>() : request.caller->require(auth::Permission::kEdit);
 }
 
-Result<metadata::SavedSearchPtr> search_to_change(Api& api, const Request& request) {
+Result<metadata::SavedSearch> search_to_change(Api& api, const Request& request) {
   TRY(require_search_editor(request));
-  metadata::SavedSearchPtr search = TRY(addressed_search(api, request));
+  metadata::SavedSearch search = TRY(addressed_search(api, request));
   const auth::Access access(request.caller.get());
-  TRY(require_change_in(request, access, search->audience, auth::Permission::kEdit));
-  if (!access.belongs_to(search->audience) && request.query.find("team") == nullptr &&
-      search->id != request.path_parameters.get("id"))
-    return Error{ErrorCode::kNotFound, "you have no saved search '" + search->name + "'",
+  TRY(require_change_in(request, access, search.audience, auth::Permission::kEdit));
+  if (!access.belongs_to(search.audience) && request.query.find("team") == nullptr &&
+      search.id != request.path_parameters.get("id"))
+    return Error{ErrorCode::kNotFound, "you have no saved search '" + search.name + "'",
                  "to change the one that a team shares, add --team or use its id"};
   return search;
 }
@@ -88,7 +88,7 @@ Result<Response> store_search(Api& api, const Request& request, metadata::SavedS
                               int status) {
   const bool is_new = before.id.empty();
   const std::string replaced_query = before.query;
-  metadata::SavedSearch search =
+  const metadata::SavedSearch search =
       TRY(read_search_request(request.body_view(), std::move(before), api.clock.wall_ns()));
   note_audited_search(request, search);
   if (api.catch_up) api.catch_up();  // Another node may just have stored a macro that it calls.
@@ -103,7 +103,7 @@ Result<Response> store_search(Api& api, const Request& request, metadata::SavedS
   if (const spl2::Command* write = spl2::first_write(std::get<spl2::Query>(parsed)))
     TRY(tables::require_write_permission(request.caller.get(), *write));
   const auth::Access author(request.caller.get());
-  const metadata::SavedSearch saved = TRY(api.searches.save(std::move(search), author));
+  const metadata::SavedSearch saved = TRY(api.searches.save(search, author));
   audit_search_change(request, is_new ? "create" : "update", saved, replaced_query);
   Response response = search_response(request, saved);
   response.status = status;
@@ -114,8 +114,8 @@ Result<Response> list_searches(Api& api, const Request& request) {
   const ListPage page = TRY(read_list_page(request));
   const auth::Access access(request.caller.get());
   std::vector<std::string> items;
-  for (const auto& search : api.searches.list(access))
-    items.push_back(search_json(*search, access));
+  for (const auto& search : TRY(api.searches.list(access)))
+    items.push_back(search_json(search, access));
   return list_response(page, "queries", items, "", "");
 }
 
@@ -133,26 +133,26 @@ Result<Response> create_search(Api& api, const Request& request) {
 }
 
 Result<Response> show_search(Api& api, const Request& request) {
-  return search_response(request, *TRY(addressed_search(api, request)));
+  return search_response(request, TRY(addressed_search(api, request)));
 }
 
 Result<Response> replace_search(Api& api, const Request& request) {
-  return store_search(api, request, *TRY(search_to_change(api, request)), 200);
+  return store_search(api, request, TRY(search_to_change(api, request)), 200);
 }
 
 Result<Response> share_search(Api& api, const Request& request) {
-  const metadata::SavedSearchPtr search = TRY(search_to_change(api, request));
+  const metadata::SavedSearch search = TRY(search_to_change(api, request));
   const bool shares = request.method != Method::kDelete;
-  const metadata::SavedSearch after = TRY(api.searches.share(*search, shares));
-  if (after.ownership != search->ownership)
+  const metadata::SavedSearch after = TRY(api.searches.share(search, shares));
+  if (after.ownership != search.ownership)
     audit_search_change(request, shares ? "share" : "unshare", after);
   return search_response(request, after);
 }
 
 Result<Response> delete_search(Api& api, const Request& request) {
-  const metadata::SavedSearchPtr search = TRY(search_to_change(api, request));
-  TRY(api.searches.remove(*search));
-  audit_search_change(request, "delete", *search);
+  const metadata::SavedSearch search = TRY(search_to_change(api, request));
+  TRY(api.searches.remove(search));
+  audit_search_change(request, "delete", search);
   Response response;
   response.status = 204;
   return response;
@@ -169,14 +169,14 @@ Result<> answer_with(Api& api, const ExchangePtr& exchange) {
 
 // With the caller's own key: a search lends nobody the rights of whoever saved it.
 Result<> run_search(Api& api, const ExchangePtr& exchange) {
-  const metadata::SavedSearchPtr search = TRY(addressed_search(api, exchange->request()));
+  const metadata::SavedSearch search = TRY(addressed_search(api, exchange->request()));
   QueryRequest request = TRY(read_query_request(exchange->request(), QueryRoute::kSaved));
-  request.text = search->query;
-  request.saved_search_id = search->id;
-  if (!request.dialect) request.dialect = TRY(read_dialect(search->dialect));
+  request.text = search.query;
+  request.saved_search_id = search.id;
+  if (!request.dialect) request.dialect = TRY(read_dialect(search.dialect));
   if (request.from.empty() && request.to.empty()) {
-    request.from = search->from;
-    request.to = search->to;
+    request.from = search.from;
+    request.to = search.to;
   }
   answer_query(api, exchange, request);
   return {};

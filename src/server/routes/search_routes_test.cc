@@ -51,7 +51,7 @@ TEST_F(SearchRoutes, WhatCannotBeASearchIsRefused) {
     EXPECT_EQ(save(root_, "a", "a", more).status, 400) << more;
   EXPECT_EQ(save(root_, "a", " ").status, 400);
   EXPECT_EQ(member(at(root_, "POST", "", "{"), "code"), "INVALID_JSON");
-  EXPECT_TRUE(metadata_->state()->searches.empty());
+  EXPECT_EQ(at(root_, "GET", "").body, "{\"data\":{\"queries\":[]}}\n");
 }
 
 TEST_F(SearchRoutes, ASearchRunsInItsOwnRangeUnlessAnotherIsGiven) {

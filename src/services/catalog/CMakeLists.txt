@@ -1,7 +1,7 @@
 # Stored definitions: their kinds, validation and atomic changes.
 lynxdb_module(catalog NO_TSAN
   SOURCES definition.cc document.cc edit.cc rule_authors.cc search_shelf.cc sharing.cc versions.cc
-          kinds/dashboard.cc kinds/search.cc search_definitions.cc
+          kinds/dashboard.cc kinds/search.cc search_queries.cc search_table.cc
           kinds/macros.cc splunk_conf.cc
           kinds.cc kinds/index.cc
           list_items.cc kinds/alerts.cc kinds/alert_rules.cc kinds/loki_groups.cc

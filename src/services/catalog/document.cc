@@ -203,10 +203,11 @@ Error without_line(const Error& error) {
   return {error.code, std::string(error.reason()), error.suggestion};
 }
 
-Result<Node> parse_document(std::string_view text, std::size_t first_line) {
+Result<Node> parse_document(std::string_view text, std::size_t first_line, std::size_t bytes_max) {
   Node place{.line = first_line};
-  if (text.size() > kDocumentBytesMax)
-    return place.error("the definition is larger than 64 KB", "split it into several");
+  if (text.size() > bytes_max)
+    return place.error(fmt::format("the definition is larger than {} KB", bytes_max / 1024),
+                       "split it into several");
   for (std::string_view rest = text; !rest.empty(); ++place.line) {
     const std::string_view line = take_line(rest);
     if (!base::is_utf8(line) || line.find('\0') != std::string_view::npos)

@@ -45,7 +45,8 @@ struct Node {
 Error without_line(const Error& error);
 
 // Parses one document from any bytes, with bounded size, depth and alias expansion.
-Result<Node> parse_document(std::string_view text, std::size_t first_line = 1);
+Result<Node> parse_document(std::string_view text, std::size_t first_line = 1,
+                            std::size_t bytes_max = kDocumentBytesMax);
 
 struct DocumentText {
   std::string_view text;

@@ -14,7 +14,8 @@
 #include "services/catalog/kinds/index.h"
 #include "services/catalog/kinds/search.h"
 #include "services/catalog/role_changes.h"
-#include "services/catalog/search_definitions.h"
+#include "services/catalog/search_queries.h"
+#include "services/catalog/search_table.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
 
@@ -23,14 +24,18 @@ namespace {
 
 using metadata::RecordChange;
 
-std::string signed_ownership(const Edit& request, const Change& change, std::int64_t now_ns) {
+// Makes the editor the author. `before`: what the definition was, if anything.
+Result<> sign_change(const Edit& request, const metadata::Record* before, std::int64_t now_ns,
+                     Change& change) {
   const auth::Access without_keys(nullptr);
   const auth::Access& editor = request.editor == nullptr ? without_keys : *request.editor;
-  auth::Ownership owner = auth::decode_ownership(change.before ? change.before->ownership : "");
+  auth::Ownership owner = auth::decode_ownership(before != nullptr ? before->ownership : "");
   if (!request.restored_ownership.empty())
     owner.roles = auth::decode_ownership(request.restored_ownership).roles;
-  return encode_ownership(
+  change.ownership = encode_ownership(
       editor.sign(change.kind->audience_for(request.audience), std::move(owner), now_ns));
+  if (change.kind->name == kSearchKind.name) change.attributes = TRY(stamp_search(before, now_ns));
+  return {};
 }
 
 Result<> check_shareable(const metadata::State& state, const Kind& kind,
@@ -52,7 +57,7 @@ Result<Change> plan_handover(const metadata::State& state, const Edit& request,
   if (!before) return missing_definition(*target.kind, target.name);
   Change change{Change::Action::kUpdate, target.kind, target.name, before, before->body};
   if (request.handover == Edit::Handover::kAdopt) {
-    change.ownership = signed_ownership(request, change, now_ns);
+    TRY(sign_change(request, before.get(), now_ns, change));
     change.reason = "you become its author";
     return change;
   }
@@ -61,12 +66,25 @@ Result<Change> plan_handover(const metadata::State& state, const Edit& request,
   if (shares) TRY(check_shareable(state, *target.kind, *before));
   if (std::exchange(owner.is_shared, shares) == shares) change.action = Change::Action::kUnchanged;
   change.ownership = encode_ownership(owner);
+  change.attributes = before->attributes;
   change.reason = shares ? "everyone can read it" : "it is no longer shared";
   return change;
 }
 
-void plan_put(const metadata::State& state, const Edit& request, const Definition& put,
-              std::int64_t now_ns, Plan& plan) {
+// What the put was under its earlier name.
+Result<metadata::RecordPtr> find_renamed(const metadata::State& state, const Edit& request,
+                                         const Definition& put) {
+  const std::string& name = request.deletes.front().name;
+  const metadata::RecordPtr record =
+      find_definition(state, put.kind->name, name, put.kind->audience_for(request.audience));
+  if (!record) return missing_definition(*put.kind, name);
+  if (is_shared(*record))
+    TRY(check_shareable(state, *put.kind, {.name = put.name, .audience = record->audience}));
+  return record;
+}
+
+Result<> plan_put(const metadata::State& state, const Edit& request, const Definition& put,
+                  std::int64_t now_ns, Plan& plan) {
   const metadata::RecordPtr before =
       find_definition(state, put.kind->name, put.name, put.kind->audience_for(request.audience));
   const bool resumes = before && auth::decode_ownership(before->ownership).is_paused;
@@ -79,7 +97,9 @@ void plan_put(const metadata::State& state, const Edit& request, const Definitio
                                 : before ? Change::Action::kUpdate
                                          : Change::Action::kCreate;
   Change& change = plan.changes.emplace_back(Change{action, put.kind, put.name, before, put.text});
-  if (!is_same) change.ownership = signed_ownership(request, change, now_ns);
+  const metadata::RecordPtr origin =
+      request.renames ? TRY(find_renamed(state, request, put)) : before;
+  if (!is_same) TRY(sign_change(request, origin.get(), now_ns, change));
   if (resumes) change.reason = "its paused rules run again, with you as their author";
   if (before && request.undrops) change.reason = "the dropped one takes its place";
   plan.warnings.insert(plan.warnings.end(), put.warnings.begin(), put.warnings.end());
@@ -88,6 +108,7 @@ void plan_put(const metadata::State& state, const Edit& request, const Definitio
         "{} '{}' {}", put.kind->name, put.name,
         request.from_apply ? "was last changed outside `lynxdb apply`; this replaces that change"
                            : "came from `lynxdb apply`, whose next run will replace this change"));
+  return {};
 }
 
 Result<> check_within_rights(const Change& change, const Edit& request) {
@@ -139,7 +160,7 @@ Result<Plan> plan_changes(const metadata::State& state, const Edit& request, std
   std::set<std::pair<const Kind*, std::string_view>> kept;
   for (const Definition& put : request.puts) {
     if (request.handover == Edit::Handover::kNone)
-      plan_put(state, request, put, now_ns, plan);
+      TRY(plan_put(state, request, put, now_ns, plan));
     else
       plan.changes.push_back(TRY(plan_handover(state, request, put, now_ns)));
     kept.emplace(put.kind, put.name);
@@ -164,7 +185,8 @@ RecordChange record_change(const Edit& request, const Change& change) {
                      .audience = std::string(change.kind->audience_for(request.audience)),
                      .body = change.text,
                      .from_apply = is_handover ? change.before->from_apply : request.from_apply,
-                     .ownership = change.ownership},
+                     .ownership = change.ownership,
+                     .attributes = change.attributes},
           .expected = change.before ? change.before->revision : 0};
 }
 
@@ -178,10 +200,11 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
   std::set<const Kind*> kinds;
   for (const Change& change : plan.changes) {
     if (change.action == Change::Action::kUnchanged) continue;
-    if (change.kind->name != kSearchKind.name) records.push_back(record_change(request, change));
+    records.push_back(record_change(request, change));
     kinds.insert(change.kind);
     if (change.action == Change::Action::kDelete) plan.is_destructive = true;
   }
+  records = TRY(in_stored_form(state, std::move(records)));
   const metadata::Records after = TRY(state.records.with(records));
   const std::string undropped = request.undrops ? request.puts.front().name : "";
   for (const Kind* kind : kinds) {
@@ -196,7 +219,7 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
     records.insert(records.end(), effects.records.begin(), effects.records.end());
     if (effects.is_destructive) plan.is_destructive = true;
   }
-  TRY(add_search_changes(state, request, plan, now_ns, records));
+  TRY(check_search_queries(state, request, records, plan));
   if (is_abandoned()) return abandoned_request();
   return records;
 }

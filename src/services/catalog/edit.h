@@ -26,6 +26,7 @@ struct Change {
   std::string text{};
   std::uint64_t revision = 0;  // As stored when edit() returns; 0 if it does not exist.
   std::string ownership{};
+  std::string attributes{};
   std::string_view reason{};  // Of an update that keeps the text, unless `apply` takes it over.
 };
 
@@ -72,13 +73,15 @@ struct Edit {
   std::string restored_ownership{};
   // The only put brings back a deleted definition, with any data that its kind has kept.
   bool undrops = false;
+  // The only put is the only delete under a new name, and keeps its ownership and attributes.
+  bool renames = false;
   // Whether the editor may save a search that has this writing command. Empty: it may.
   std::function<Result<>(const spl2::Command&)> check_write{};
 };
 
 // Blocks, and plans again after a concurrent change. `catch_up` brings the store's state up to
 // date. Errors: kNotFound (of a delete or handover), kConflict (quota), kForbidden, kUnavailable,
-// kCancelled, and those of Kind::preview and add_search_changes().
+// kCancelled, and those of Kind::preview and check_search_queries().
 Result<Plan> edit(metadata::MetadataStore& store, const std::function<Result<>()>& catch_up,
                   const Edit& request, const config::ServerConfig& config, std::int64_t now_ns);
 

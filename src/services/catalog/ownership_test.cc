@@ -274,25 +274,14 @@ TEST_F(OwnershipTest, VersionsStayWithinTheirRoomAndNeverBlockAChange) {
   EXPECT_EQ(records().list(metadata::kDefinitionVersionKind).size(), 10U + 8U);
 }
 
-TEST(Ownership, IsNotStoredBelowLevel9AndSurvivesTheLog) {
+TEST(Ownership, SurvivesTheLog) {
   io::MemoryFileSystem files(base::real_clock());
   auto store = metadata::LocalMetadata::open(files, {.directory = "m"}).value();
   store->propose(metadata::CreateCluster{"test"}).value();
-  store->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kShipperEvents}).value();
-  for (const char* text : {"macro: m\ndefinition: a", "macro: m\ndefinition: b"}) {
-    Edit request;
-    request.puts.push_back(read_definition(builtin_kinds(), {text}).value());
-    ASSERT_TRUE(edit(*store, [] { return Result<>(); }, request, config::ServerConfig(), 1));
-  }
-  EXPECT_EQ(store->state()->records.find("macro", "m")->ownership, "");
-  EXPECT_TRUE(store->state()->records.list(metadata::kDefinitionVersionKind).empty());
-
+  store->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel10}).value();
   const std::string bytes = auth::encode_ownership({.author = "a b", .is_shared = true});
   const metadata::Record record{.kind = "k", .name = "n", .ownership = bytes};
   const metadata::SavedSearch search{.id = "sq_1", .name = "s", .ownership = bytes};
-  EXPECT_FALSE(metadata::change_records(*store, {{.record = record}}));
-  EXPECT_FALSE(store->propose(metadata::SaveSearch{search, false}));
-  store->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9}).value();
   ASSERT_TRUE(metadata::change_records(*store, {{.record = record}}));
   ASSERT_TRUE(store->propose(metadata::SaveSearch{search, false}));
   store.reset();

@@ -1,10 +1,10 @@
-// A saved search is one thing, whether it is changed as a definition or through the shelf.
-#include "services/catalog/search_definitions.h"
-
+// A saved search is one thing, whether it is changed as a definition or through the shelf, and
+// whether the feature level keeps it in the table or as a record.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <memory>
+#include <random>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,22 +15,25 @@
 #include "platform/io/memory_file.h"
 #include "services/catalog/kinds/search.h"
 #include "services/catalog/search_shelf.h"
+#include "services/catalog/search_table.h"
 #include "services/catalog/versions.h"
 
 namespace lynxdb::catalog {
 namespace {
 
-// Begins at level 9, with the search "old".
-class SearchDefinitionsTest : public ::testing::Test {
+// Begins at level 10, with the search "old" from an earlier level. The parameter is the level that
+// raise() leads to.
+class SearchDefinitionsTest : public ::testing::TestWithParam<base::FeatureLevel> {
  protected:
   SearchDefinitionsTest() {
     store_->propose(metadata::CreateCluster{"test"}).value();
-    store_->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9}).value();
-    old_ = shelf_.save({.name = "old", .query = "error", .from = "-1h"}, anyone_).value();
+    store_->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel10}).value();
+    store_->propose(metadata::SaveSearch{old_}).value();
   }
 
   void raise() {
-    store_->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel10}).value();
+    if (store_->state()->feature_level < GetParam())
+      store_->propose(metadata::RaiseFeatureLevel{GetParam()}).value();
   }
   Result<Plan> apply(const std::string& text, Edit request = {.from_apply = true}) {
     const std::vector<SourceFile> files = {{"f", text}};
@@ -43,7 +46,7 @@ class SearchDefinitionsTest : public ::testing::Test {
     return find_definition(*store_->state(), kSearchKind.name, name, "");
   }
   metadata::SavedSearch search(std::string_view name) const {
-    return *shelf_.find(anyone_, name).value();
+    return shelf_.find(anyone_, name).value();
   }
   std::vector<std::string> versions(std::string_view name) const {
     std::vector<std::string> texts;
@@ -60,19 +63,69 @@ class SearchDefinitionsTest : public ::testing::Test {
   std::unique_ptr<metadata::LocalMetadata> store_ =
       metadata::LocalMetadata::open(files_, {.directory = "metadata"}).value();
   SearchShelf shelf_{*store_, base::real_clock(), {}};
-  metadata::SavedSearch old_;
+  metadata::SavedSearch old_{"sq_old", "", "old", "error", "-1h", "", "", 5, 6};
 };
 
-TEST_F(SearchDefinitionsTest, BelowLevel10NothingIsShownOrWrittenThatOlderNodesLack) {
-  const std::uint64_t revision = store_->state()->records.revision();
-  EXPECT_TRUE(stored_definitions(*store_->state(), kSearchKind.name).empty());
-  EXPECT_EQ(apply("savedsearch: a\nquery: b").error().code, ErrorCode::kUnavailable);
-  ASSERT_TRUE(shelf_.remove(old_));
-  EXPECT_EQ(store_->state()->records.revision(), revision);
-  EXPECT_EQ(store_->state()->records.revision(metadata::kDefinitionVersionKind), 0U);
+INSTANTIATE_TEST_SUITE_P(Levels, SearchDefinitionsTest,
+                         ::testing::Values(base::FeatureLevel::kLevel10,
+                                           base::FeatureLevel::kLevel11));
+
+TEST_P(SearchDefinitionsTest, TheRiseChangesNothingThatCallersSeeAndOnlyThenAreRecordsStored) {
+  ASSERT_TRUE(apply("# why\nsavedsearch: applied\nquery: a\ndialect: splunk\n"));
+  ASSERT_TRUE(shelf_.share(shelf_.save({.name = "new", .query = "b"}, anyone_).value(), true));
+  const std::vector<metadata::SavedSearch> searches = shelf_.list(anyone_).value();
+  const auto records = stored_definitions(*store_->state(), kSearchKind.name);
+  raise();
+  EXPECT_EQ(shelf_.list(anyone_).value(), searches);
+  for (const metadata::RecordPtr& record : records) EXPECT_EQ(*definition(record->name), *record);
+  ASSERT_TRUE(shelf_.save({.name = "later", .query = "c"}, anyone_));
+  const bool has_table = GetParam() == base::FeatureLevel::kLevel10;
+  EXPECT_EQ(store_->state()->searches.size(), has_table ? 4U : 0U);
+  EXPECT_EQ(store_->state()->records.list(kSearchKind.name).size(), has_table ? 0U : 4U);
 }
 
-TEST_F(SearchDefinitionsTest, AnOlderSearchKeepsItsIdAndVersionsThroughBothWaysOfChangingIt) {
+TEST_P(SearchDefinitionsTest, AChangeThatTheRiseOvertakesIsPlannedAgain) {
+  const auto rises_meanwhile = [this](const Plan&) {
+    raise();
+    return true;
+  };
+  ASSERT_TRUE(apply("savedsearch: old\nquery: b\n---\nsavedsearch: new\nquery: c",
+                    {.precondition = rises_meanwhile}));
+  EXPECT_EQ(search(old_.id).query + search("new").query, "bc");
+}
+
+TEST_P(SearchDefinitionsTest, TheShelfOverwritesNoOtherSearchAndRevivesNone) {
+  raise();
+  const std::string taken = "a search named 'old' already exists";
+  EXPECT_EQ(shelf_.save({.name = "old", .query = "a"}, anyone_).error().message, taken);
+  metadata::SavedSearch other = shelf_.save({.name = "other", .query = "a"}, anyone_).value();
+  other.name = "old";
+  EXPECT_EQ(shelf_.save(other, anyone_).error().message, taken);
+  other.query = old_.query;
+  other.from = old_.from;
+  EXPECT_EQ(shelf_.save(other, anyone_).error().message, taken);
+  EXPECT_EQ(search("old"), old_);
+  ASSERT_TRUE(shelf_.remove(old_));
+  EXPECT_EQ(shelf_.save(old_, anyone_).error().message, "this search was deleted");
+}
+
+TEST_P(SearchDefinitionsTest, SavingTheSameMembersKeepsTheWrittenText) {
+  raise();
+  const std::string applied = "# why\nsavedsearch: old\nquery: warn\n";
+  ASSERT_TRUE(apply(applied));
+  EXPECT_GT(shelf_.save(search("old"), anyone_).value().updated_ns, old_.updated_ns);
+  EXPECT_EQ(definition("old")->body, applied);
+  EXPECT_TRUE(definition("old")->from_apply);
+}
+
+TEST_P(SearchDefinitionsTest, AQueryWhoseEscapesExceedADocumentIsKept) {
+  old_.query = std::string(16U << 10U, '\1');
+  ASSERT_TRUE(shelf_.save(old_, anyone_));
+  raise();
+  EXPECT_EQ(search("old").query, old_.query);
+}
+
+TEST_P(SearchDefinitionsTest, AnOlderSearchKeepsItsIdAndVersionsThroughBothWaysOfChangingIt) {
   raise();
   EXPECT_EQ(definition("old")->body, old_text_);
   const std::string applied = "# why\nsavedsearch: old\nquery: warn\n";
@@ -91,12 +144,15 @@ TEST_F(SearchDefinitionsTest, AnOlderSearchKeepsItsIdAndVersionsThroughBothWaysO
   ASSERT_TRUE(shelf_.save(changed, anyone_));
   EXPECT_EQ(definition("old"), nullptr);
   EXPECT_FALSE(definition("old/new")->from_apply);
+  EXPECT_EQ(search(old_.id).name, "old/new");
+  EXPECT_EQ(search(old_.id).created_ns, old_.created_ns);
+  EXPECT_TRUE(auth::decode_ownership(search(old_.id).ownership).is_shared);
   ASSERT_TRUE(shelf_.remove(changed));
   EXPECT_THAT(versions("old"), ::testing::ElementsAre(applied, old_text_));
   EXPECT_THAT(versions("old/new"), ::testing::ElementsAre("savedsearch: old/new\nquery: warn\n"));
 }
 
-TEST_F(SearchDefinitionsTest, QueriesAreParsedWithTheRestOfTheApplyAndOnlyWarnedOf) {
+TEST_P(SearchDefinitionsTest, QueriesAreParsedWithTheRestOfTheApplyAndOnlyWarnedOf) {
   raise();
   const std::string calls = "savedsearch: a\nquery: '| savedsearch b'\n";
   const std::string rest = "---\nsavedsearch: b\nquery: '`m`'\n---\nmacro: m\ndefinition: x=1\n";
@@ -107,7 +163,7 @@ TEST_F(SearchDefinitionsTest, QueriesAreParsedWithTheRestOfTheApplyAndOnlyWarned
   EXPECT_EQ(search("a").query, "| savedsearch b");
 }
 
-TEST_F(SearchDefinitionsTest, PruningSparesSearchesThatWereLastSavedInAnotherWay) {
+TEST_P(SearchDefinitionsTest, PruningSparesSearchesThatWereLastSavedInAnotherWay) {
   raise();
   ASSERT_TRUE(shelf_.save({.name = "new", .query = "a"}, anyone_));
   ASSERT_TRUE(apply("savedsearch: applied\nquery: a\n---\nsavedsearch: edited\nquery: a\n"));
@@ -120,14 +176,14 @@ TEST_F(SearchDefinitionsTest, PruningSparesSearchesThatWereLastSavedInAnotherWay
   for (const char* name : {"old", "new", "edited"}) EXPECT_NE(definition(name), nullptr) << name;
 }
 
-TEST_F(SearchDefinitionsTest, ApplyingAnExportLeavesUntouchedSearchesAlone) {
+TEST_P(SearchDefinitionsTest, ApplyingAnExportLeavesUntouchedSearchesAlone) {
   raise();
   EXPECT_EQ(apply(old_text_)->changes.front().action, Change::Action::kUnchanged);
   EXPECT_EQ(search("old"), old_);
   EXPECT_FALSE(definition("old")->from_apply);
 }
 
-TEST_F(SearchDefinitionsTest, AForbiddenWriteOrAFullTableRefusesTheWholeApply) {
+TEST_P(SearchDefinitionsTest, AForbiddenWriteOrAFullTableRefusesTheWholeApply) {
   raise();
   const auto refuse = [](const spl2::Command&) -> Result<> {
     return Error{ErrorCode::kForbidden, "no"};
@@ -140,12 +196,12 @@ TEST_F(SearchDefinitionsTest, AForbiddenWriteOrAFullTableRefusesTheWholeApply) {
   EXPECT_EQ(refused.error().message, "savedsearch 'w': no");
   EXPECT_TRUE(store_->state()->records.list("macro").empty());
   std::string many;
-  for (std::size_t i = 0; i <= metadata::kSavedSearchesMax / 10; ++i)
+  for (std::size_t i = 0; i <= metadata::kRecordsPerKindMax / 10; ++i)
     many += "---\nquery: a\nsavedsearch: s" + std::to_string(i) + "\n";
   EXPECT_EQ(apply(many, {.audience = "web", .dry_run = true}).error().code, ErrorCode::kConflict);
 }
 
-TEST_F(SearchDefinitionsTest, ASaveBetweenPlanAndCommitIsNotOverwrittenUnseen) {
+TEST_P(SearchDefinitionsTest, ASaveBetweenPlanAndCommitIsNotOverwrittenUnseen) {
   raise();
   const auto saves_meanwhile = [this](const Plan& plan) {
     if (plan.changes.front().revision != 1) return false;
@@ -156,10 +212,16 @@ TEST_F(SearchDefinitionsTest, ASaveBetweenPlanAndCommitIsNotOverwrittenUnseen) {
   EXPECT_EQ(search("old").query, "meanwhile");
 }
 
-TEST_F(SearchDefinitionsTest, AnyNameAndQuerySurviveTheirDocument) {
+metadata::SavedSearch read_back(const metadata::SavedSearch& search, const std::string& text) {
+  const auto read = read_search({.body = text, .attributes = encode_search_attributes(search)});
+  return read ? *read : metadata::SavedSearch();
+}
+
+TEST(SearchDocument, AnyNameAndQuerySurvive) {
   for (const std::string name : {"Fehler über 500", " a/b: #c ", "null", "'\"", "日本語", "~"})
     for (const std::string text : {"a\n---\n| b\n", " a\t\r\n\x01", "x=\"\\d\" # 'y'", "a\n  b"}) {
-      const metadata::SavedSearch saved{.name = name,
+      const metadata::SavedSearch saved{.id = "sq_1",
+                                        .name = name,
                                         .query = text,
                                         .to = "1767225600",
                                         .view = R"({"c":[]})",
@@ -167,11 +229,34 @@ TEST_F(SearchDefinitionsTest, AnyNameAndQuerySurviveTheirDocument) {
       const std::vector<SourceFile> files = {{"f", search_document(saved)}};
       const CheckedFiles checked = check_files(builtin_kinds(), files);
       ASSERT_EQ(checked.definitions.size(), 1U) << files[0].text;
-      EXPECT_EQ(read_search(parse_document(checked.definitions[0].text).value()).value(), saved);
+      EXPECT_EQ(read_back(saved, checked.definitions[0].text), saved);
     }
 }
 
-TEST_F(SearchDefinitionsTest, ADocumentHasTheLimitsOfTheRoutes) {
+TEST(SearchDocument, RandomTextsReadBack) {
+  const std::vector<std::string> pieces = {
+      "a", " ",      "\n",     "\r",     "\t",     ":",      "#",
+      "-", "---",    "...",    "'",      "\"",     "\\",     "|",
+      ">", "{",      "[",      ",",      "?",      "&",      "*",
+      "!", "%",      "~",      "null",   "\x04",   "\x7f",   std::string(1, '\0'),
+      "é", "\u0085", "\u0090", "\u00a0", "\u2028", "\ufeff", "\uffff",
+      "😀"};
+  for (unsigned seed = 0; seed < 20'000; ++seed) {
+    std::mt19937 random(seed);
+    metadata::SavedSearch saved{.id = "sq_1", .name = "n"};
+    for (std::string* text : {&saved.query, &saved.view})
+      for (unsigned left = 1 + (random() % 6); left > 0; --left)
+        *text += pieces[random() % pieces.size()];
+    ASSERT_EQ(read_back(saved, search_document(saved)), saved) << search_document(saved);
+  }
+}
+
+TEST(SearchDocument, ADamagedRecordIsNamed) {
+  EXPECT_EQ(read_search({.name = "n", .body = "savedsearch: n\nquery: a"}).error().message,
+            "the saved search 'n' is unreadable: its id is missing or damaged");
+}
+
+TEST_P(SearchDefinitionsTest, ADocumentHasTheLimitsOfTheRoutes) {
   raise();
   for (const std::string& rest :
        std::vector<std::string>{"a", "sq_1\nquery: a", "a\nquery: a\nfrom: soon", "a\nq: a",

@@ -1,122 +1,152 @@
 #include "services/catalog/search_shelf.h"
 
 #include <algorithm>
-#include <cstdint>
-#include <optional>
-#include <tuple>
+#include <span>
 
 #include "platform/base/suggest.h"
-#include "query/spl2/dialect.h"
-#include "services/catalog/search_definitions.h"
+#include "platform/config/server_config.h"
+#include "services/catalog/kinds/search.h"
+#include "services/catalog/search_table.h"
 #include "services/catalog/sharing.h"
 
 namespace lynxdb::catalog {
-
-using metadata::SavedSearchPtr;
-
 namespace {
 
-bool is_shared_search(const metadata::SavedSearch& search) {
-  return auth::decode_ownership(search.ownership).is_shared;
+metadata::RecordPtr search_record_with_id(std::span<const metadata::RecordPtr> records,
+                                          std::string_view id) {
+  for (const metadata::RecordPtr& record : records)
+    if (!id.empty() && search_id(*record) == id) return record;
+  return nullptr;
+}
+
+std::optional<metadata::SavedSearch> search_if_readable(const metadata::RecordPtr& record) {
+  if (record == nullptr) return std::nullopt;
+  Result<metadata::SavedSearch> search = read_search(*record);
+  return search ? std::optional(*std::move(search)) : std::nullopt;
 }
 
 }  // namespace
 
-SavedSearchPtr search_named(const metadata::State& state, const auth::Visibility& visibility,
-                            std::string_view name) {
-  SavedSearchPtr best;
-  std::size_t best_rank = SIZE_MAX;
-  for (const auto& [id, search] : state.searches) {
-    if (search->name != name) continue;
-    const std::optional<std::size_t> rank =
-        visibility.rank(search->audience, is_shared_search(*search));
-    if (!rank || *rank >= best_rank) continue;
-    best = search;
-    best_rank = *rank;
-  }
-  return best;
+std::optional<metadata::SavedSearch> search_named(const metadata::State& state,
+                                                  const auth::Visibility& visibility,
+                                                  std::string_view name) {
+  return search_if_readable(
+      find_visible(stored_definitions(state, kSearchKind.name), name, visibility));
 }
 
-std::vector<SavedSearchPtr> SearchShelf::list(const auth::Visibility& visibility) const {
+std::optional<metadata::SavedSearch> search_with_id(const metadata::State& state,
+                                                    std::string_view id) {
+  return search_if_readable(search_record_with_id(stored_definitions(state, kSearchKind.name), id));
+}
+
+Result<metadata::SavedSearch> saved_search_of(const Change& change, std::string_view audience) {
+  return read_search({.name = change.name,
+                      .audience = std::string(audience),
+                      .body = change.text,
+                      .ownership = change.ownership,
+                      .attributes = change.attributes});
+}
+
+std::vector<metadata::RecordPtr> SearchShelf::readable(const auth::Visibility& visibility) const {
   // Behind a load balancer another node has taken the last change.
   if (catch_up_) catch_up_();
-  const metadata::StatePtr state = metadata_.state();
-  std::vector<SavedSearchPtr> searches;
-  for (const auto& [id, search] : state->searches)
-    if (visibility.sees(search->audience) || is_shared_search(*search)) searches.push_back(search);
-  std::ranges::sort(searches, {}, [](const SavedSearchPtr& search) {
-    return std::tie(search->name, search->audience);
+  std::vector<metadata::RecordPtr> records =
+      stored_definitions(*metadata_.state(), kSearchKind.name);
+  std::erase_if(records, [&](const metadata::RecordPtr& record) {
+    return !visibility.sees(record->audience) && !is_shared(*record);
   });
+  return records;
+}
+
+Result<std::vector<metadata::SavedSearch>> SearchShelf::list(
+    const auth::Visibility& visibility) const {
+  std::vector<metadata::SavedSearch> searches;
+  for (const metadata::RecordPtr& record : readable(visibility))
+    searches.push_back(TRY(read_search(*record)));
   return searches;
 }
 
-Result<SavedSearchPtr> SearchShelf::find(const auth::Visibility& visibility,
-                                         std::string_view id_or_name) const {
-  const std::vector<SavedSearchPtr> searches = list(visibility);
+Result<metadata::SavedSearch> SearchShelf::find(const auth::Visibility& visibility,
+                                                std::string_view id_or_name) const {
+  const std::vector<metadata::RecordPtr> records = readable(visibility);
+  metadata::RecordPtr found = search_record_with_id(records, id_or_name);
+  if (found == nullptr) found = find_visible(records, id_or_name, visibility);
+  if (found != nullptr) return read_search(*found);
   std::vector<std::string_view> names;
-  for (const SavedSearchPtr& search : searches) {
-    if (search->id == id_or_name) return search;
-    if (visibility.rank(search->audience, is_shared_search(*search))) names.push_back(search->name);
-  }
-  if (SavedSearchPtr named = search_named(*metadata_.state(), visibility, id_or_name)) return named;
+  for (const metadata::RecordPtr& record : records)
+    if (visibility.rank(record->audience, is_shared(*record))) names.push_back(record->name);
   const auto nearest = base::suggest(id_or_name, names);
   return Error{ErrorCode::kNotFound, "there is no saved search '" + std::string(id_or_name) + "'",
                nearest ? "did you mean " + *nearest + "?" : "lynxdb saved lists them"};
 }
 
-Result<metadata::SavedSearch> SearchShelf::save(metadata::SavedSearch search,
+Result<metadata::SavedSearch> SearchShelf::save(const metadata::SavedSearch& search,
                                                 const auth::Access& author) {
-  if (!search.dialect.empty() &&
-      metadata_.state()->feature_level < base::FeatureLevel::kShipperEvents)
-    return Error{ErrorCode::kUnavailable, "a saved search with a dialect needs feature level 8",
-                 "upgrade all nodes; lynxdb cluster status shows what is blocking that level"};
-  // Older nodes would run it as SPL2.
-  if (search.dialect == spl2::dialect_name(spl2::Dialect::kLogql) &&
-      metadata_.state()->feature_level < base::FeatureLevel::kLevel9)
-    return Error{ErrorCode::kUnavailable, "a saved search in LogQL needs feature level 9",
-                 "upgrade all nodes; lynxdb cluster status shows what is blocking that level"};
-  const auto action = search.id.empty() ? Change::Action::kCreate : Change::Action::kUpdate;
-  stamp_search(search, clock_.wall_ns());
-  if (metadata_.state()->feature_level >= base::FeatureLevel::kLevel9)
-    search.ownership = encode_ownership(
-        author.sign("", auth::decode_ownership(search.ownership), search.updated_ns));
-  if (is_shared_search(search)) TRY(check_shareable(search));  // It may have a new name.
-  TRY(propose(search, action));
-  return search;
+  const std::string text = search_document(search);
+  const Change change = TRY(commit(search, [&](const metadata::Record* before, Edit& request) {
+    request.editor = &author;
+    request.puts = {{&kSearchKind, search.name, text}};
+    if (before == nullptr) return;
+    request.renames = before->name != search.name;
+    if (request.renames) request.deletes = {{&kSearchKind, before->name}};
+    // The text stays as it was written, with its comments.
+    if (const auto old = read_search(*before); old && search_document(*old) == text)
+      request.handover = Edit::Handover::kAdopt;
+  }));
+  return saved_search_of(change, search.audience);
 }
 
-Result<metadata::SavedSearch> SearchShelf::share(metadata::SavedSearch search, bool is_shared) {
-  auth::Ownership owner = auth::decode_ownership(search.ownership);
-  if (std::exchange(owner.is_shared, is_shared) == is_shared) return search;
-  if (is_shared) TRY(check_shareable(search));
-  search.ownership = encode_ownership(owner);
-  TRY(propose(search, Change::Action::kUpdate));
-  return search;
-}
-
-Result<> SearchShelf::check_shareable(const metadata::SavedSearch& search) const {
-  const metadata::StatePtr state = metadata_.state();
-  bool is_taken = false;
-  for (const auto& [id, other] : state->searches)
-    if (id != search.id && other->name == search.name && is_shared_search(*other)) is_taken = true;
-  return check_sharing(search.audience, is_taken);
+Result<metadata::SavedSearch> SearchShelf::share(const metadata::SavedSearch& search,
+                                                 bool is_shared) {
+  if (auth::decode_ownership(search.ownership).is_shared == is_shared) return search;
+  const Change change = TRY(commit(search, [&](const metadata::Record* before, Edit& request) {
+    request.puts = {{&kSearchKind, before->name}};
+    request.handover = is_shared ? Edit::Handover::kShare : Edit::Handover::kUnshare;
+  }));
+  return saved_search_of(change, search.audience);
 }
 
 Result<> SearchShelf::remove(const metadata::SavedSearch& search) {
-  return propose(search, Change::Action::kDelete);
+  TRY(commit(search, [](const metadata::Record* before, Edit& request) {
+    request.deletes = {{&kSearchKind, before->name}};
+  }));
+  return {};
 }
 
-Result<> SearchShelf::propose(const metadata::SavedSearch& search, Change::Action action) {
-  // An older node would stop at a command that it does not know.
-  if (metadata_.state()->feature_level < base::FeatureLevel::kSavedSearches)
-    return Error{ErrorCode::kUnavailable, "saved searches need feature level 5",
-                 "upgrade all nodes; lynxdb cluster status shows what is blocking that level"};
-  Result<metadata::StatePtr> done = propose_search(metadata_, search, action);
-  if (done) return {};
-  Error error = std::move(done).error();
-  if (error.code == ErrorCode::kConflict) return error;
-  error.code = ErrorCode::kUnavailable;
-  return std::move(error).in("saved searches cannot be changed now");
+Result<Change> SearchShelf::commit(
+    const metadata::SavedSearch& search,
+    const std::function<void(const metadata::Record*, Edit&)>& fill) {
+  constexpr int kAttemptsMax = 16;
+  const auto catch_up = [this] {
+    if (catch_up_) catch_up_();  // If it fails, so does the commit.
+    return Result<>();
+  };
+  for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
+    const metadata::RecordPtr before =
+        search_record_with_id(stored_definitions(*metadata_.state(), kSearchKind.name), search.id);
+    if (before == nullptr && !search.id.empty())
+      return Error{ErrorCode::kConflict, "this search was deleted"};
+    Edit request{.audience = search.audience};
+    fill(before.get(), request);
+    // An edit goes by names: the search must be as it was read, and a new name must be free.
+    request.precondition = [&](const Plan& plan) {
+      return std::ranges::all_of(plan.changes, [&](const Change& change) {
+        if (before == nullptr || change.name != before->name) return change.before == nullptr;
+        return change.before != nullptr && *change.before == *before;
+      });
+    };
+    Result<Plan> plan =
+        edit(metadata_, catch_up, request, config::ServerConfig(), clock_.wall_ns());
+    if (!plan && plan.error().code == ErrorCode::kNotFound) continue;
+    if (!plan && plan.error().code == ErrorCode::kUnavailable)
+      return std::move(plan).error().in("saved searches cannot be changed now");
+    if (!plan) return std::move(plan).error();
+    const Change& change = plan->changes.front();
+    if (!plan->is_stale) return change;
+    if (change.before != nullptr && (before == nullptr || change.name != before->name))
+      return Error{ErrorCode::kConflict, "a search named '" + change.name + "' already exists"};
+  }
+  return Error{ErrorCode::kConflict, "this search keeps being changed by others", "try again"};
 }
 
 }  // namespace lynxdb::catalog

@@ -1,7 +1,9 @@
-// The saved searches of the metadata, as each caller may see and change them.
+// The definitions of the kind `savedsearch` as /api/v1/queries has them: by id, and as members
+// instead of a text.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,9 +17,15 @@
 
 namespace lynxdb::catalog {
 
-// Null if the name refers to none.
-metadata::SavedSearchPtr search_named(const metadata::State& state,
-                                      const auth::Visibility& visibility, std::string_view name);
+// Nothing if there is none, or it is unreadable. The second ignores who may see it.
+std::optional<metadata::SavedSearch> search_named(const metadata::State& state,
+                                                  const auth::Visibility& visibility,
+                                                  std::string_view name);
+std::optional<metadata::SavedSearch> search_with_id(const metadata::State& state,
+                                                    std::string_view id);
+
+// The search that a change stores. Errors: those of read_search().
+Result<metadata::SavedSearch> saved_search_of(const Change& change, std::string_view audience);
 
 // Thread-safe. Every call may block for seconds.
 class SearchShelf {
@@ -27,22 +35,25 @@ class SearchShelf {
               std::function<bool()> catch_up)
       : metadata_(metadata), clock_(clock), catch_up_(std::move(catch_up)) {}
 
-  // By name. A node that is cut off gives those that it knows.
-  std::vector<metadata::SavedSearchPtr> list(const auth::Visibility& visibility) const;
+  // By name. A node that is cut off gives those that it knows. Errors: kCorruption.
+  Result<std::vector<metadata::SavedSearch>> list(const auth::Visibility& visibility) const;
   // A name refers to the caller's own searches and the shared ones. Errors: kNotFound.
-  Result<metadata::SavedSearchPtr> find(const auth::Visibility& visibility,
-                                        std::string_view id_or_name) const;
+  Result<metadata::SavedSearch> find(const auth::Visibility& visibility,
+                                     std::string_view id_or_name) const;
 
   // A search without an id is new, and gets one. Errors of all: kConflict (the name is taken,
   // there is no room), kUnavailable.
-  Result<metadata::SavedSearch> save(metadata::SavedSearch search, const auth::Access& author);
+  Result<metadata::SavedSearch> save(const metadata::SavedSearch& search,
+                                     const auth::Access& author);
   // Its author stays. Errors: also those of check_sharing().
-  Result<metadata::SavedSearch> share(metadata::SavedSearch search, bool is_shared);
+  Result<metadata::SavedSearch> share(const metadata::SavedSearch& search, bool is_shared);
   Result<> remove(const metadata::SavedSearch& search);
 
  private:
-  Result<> check_shareable(const metadata::SavedSearch& search) const;
-  Result<> propose(const metadata::SavedSearch& search, Change::Action action);
+  std::vector<metadata::RecordPtr> readable(const auth::Visibility& visibility) const;
+  // `fill` completes the edit from the search's present record, which is null for a new one.
+  Result<Change> commit(const metadata::SavedSearch& search,
+                        const std::function<void(const metadata::Record*, Edit&)>& fill);
 
   metadata::MetadataStore& metadata_;
   const base::Clock& clock_;

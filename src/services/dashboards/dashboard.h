@@ -79,7 +79,5 @@ std::string value_json(const spl2::Literal& value);
 std::string to_json(const Dashboard& dashboard);
 // Without defaults. Both forms read back as the same dashboard.
 std::string to_yaml(const Dashboard& dashboard);
-// `KEY: TEXT` and a newline, quoted or as a block only where the text needs it.
-std::string yaml_member(std::string_view indent, std::string_view key, std::string_view text);
 
 }  // namespace lynxdb::dashboards

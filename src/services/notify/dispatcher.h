@@ -60,7 +60,6 @@ struct DispatcherOptions {
   std::size_t queue_messages_max = 2500;  // Of each receiver: one from every rule fits.
   std::size_t queue_bytes_max = std::size_t{16} << 20U;
 };
-};
 
 class Heartbeat;
 class ReceiverQueue;

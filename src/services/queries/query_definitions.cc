@@ -17,8 +17,8 @@ namespace {
 std::optional<spl2::SavedText> saved_text(const metadata::StatePtr& state,
                                           const auth::Access& access, auth::Trust at_least,
                                           std::string_view name) {
-  const metadata::SavedSearchPtr search = catalog::search_named(*state, access, name);
-  if (search == nullptr || access.trust(auth::decode_ownership(search->ownership)) < at_least)
+  const auto search = catalog::search_named(*state, access, name);
+  if (!search || access.trust(auth::decode_ownership(search->ownership)) < at_least)
     return std::nullopt;
   return spl2::SavedText{search->query,
                          spl2::dialect_named(search->dialect).value_or(spl2::Dialect::kLynx)};

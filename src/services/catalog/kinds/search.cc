@@ -8,9 +8,9 @@
 
 #include "data/event/time/time_expression.h"
 #include "platform/base/clock.h"
+#include "platform/base/random_id.h"
 #include "platform/base/utf8.h"
 #include "services/catalog/kinds/macros.h"
-#include "services/dashboards/dashboard.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -27,9 +27,27 @@ Result<> check_search_name(std::string_view name) {
   return {};
 }
 
+Result<metadata::SavedSearch> read_search_members(const Node& document,
+                                                  metadata::SavedSearch search) {
+  TRY(document.allow_keys({"savedsearch", "query", "from", "to", "display", "dialect"}));
+  for (const SearchMember& member : kSearchMembers) {
+    std::string& text = search.*member.text;
+    text.clear();
+    const Node* const node = document.find(member.key);
+    if (node == nullptr || node->type == Node::Type::kNull) continue;
+    text = TRY(node->scalar());
+    if (text.size() > member.bytes_max || !base::is_utf8(text))
+      return node->error(
+          fmt::format("'{}' must be UTF-8 of at most {} bytes", member.key, member.bytes_max));
+  }
+  const spl2::Dialect dialect = TRY(read_dialect_key(document.find("dialect")));
+  search.dialect = dialect == spl2::Dialect::kLynx ? "" : spl2::dialect_name(dialect);
+  return search;
+}
+
 // The query's meaning depends on stored macros and searches, so only a server parses it.
 Result<> check_search_document(const Node& document, Warnings& /*warnings*/) {
-  const metadata::SavedSearch search = TRY(read_search(document));
+  const metadata::SavedSearch search = TRY(read_search_members(document, {}));
   if (search.query.find_first_not_of(" \t\r\n") == std::string::npos)
     return document.error("'query' is missing", "add `query: TEXT`");
   const Result<> checked = check_search(search, base::real_clock().wall_ns());
@@ -38,7 +56,7 @@ Result<> check_search_document(const Node& document, Warnings& /*warnings*/) {
 
 }  // namespace
 
-const Kind kSearchKind = {.name = "savedsearch",
+const Kind kSearchKind = {.name = metadata::kSavedSearchKind,
                           .read = auth::Permission::kQuery,
                           .write = auth::Permission::kEdit,
                           .check = check_search_document,
@@ -57,30 +75,38 @@ Result<> check_search(const metadata::SavedSearch& search, std::int64_t now_ns) 
   return {};
 }
 
-Result<metadata::SavedSearch> read_search(const Node& document, metadata::SavedSearch search) {
-  TRY(document.allow_keys({"savedsearch", "query", "from", "to", "display", "dialect"}));
-  for (const SearchMember& member : kSearchMembers) {
-    std::string& text = search.*member.text;
-    text.clear();
-    const Node* const node = document.find(member.key);
-    if (node == nullptr || node->type == Node::Type::kNull) continue;
-    text = TRY(node->scalar());
-    if (text.size() > member.bytes_max || !base::is_utf8(text))
-      return node->error(
-          fmt::format("'{}' must be UTF-8 of at most {} bytes", member.key, member.bytes_max));
-  }
-  const spl2::Dialect dialect = TRY(read_dialect_key(document.find("dialect")));
-  search.dialect = dialect == spl2::Dialect::kLynx ? "" : spl2::dialect_name(dialect);
+Result<metadata::SavedSearch> read_search(const metadata::Record& record) {
+  const auto read = [&]() -> Result<metadata::SavedSearch> {
+    // Escapes can make a generated document longer than a written one may be.
+    const Node document = TRY(parse_document(record.body, 1, metadata::kRecordBodyBytesMax));
+    return read_search_members(document,
+                               TRY(metadata::decode_search_attributes(record.attributes)));
+  };
+  Result<metadata::SavedSearch> search = read();
+  if (!search)
+    return Error{
+        ErrorCode::kCorruption,
+        fmt::format("the saved search '{}' is unreadable: {}", record.name, search.error().message),
+        "remove it with `lynxdb definitions delete savedsearch NAME`"};
+  search->audience = record.audience;
+  search->ownership = record.ownership;
   return search;
 }
 
-std::string search_document(const metadata::SavedSearch& search) {
-  std::string text;
-  for (const SearchMember& member : kSearchMembers)
-    if (const std::string& value = search.*member.text; !value.empty())
-      text += dashboards::yaml_member("", member.key, value);
-  if (!search.dialect.empty()) text += dashboards::yaml_member("", "dialect", search.dialect);
-  return text;
+std::string search_id(const metadata::Record& record) {
+  const auto search = metadata::decode_search_attributes(record.attributes);
+  return search ? search->id : "";
+}
+
+Result<std::string> stamp_search(const metadata::Record* before, std::int64_t now_ns) {
+  constexpr std::int64_t kMillisecondNs = 1'000'000;
+  constexpr std::size_t kIdDigits = 16;
+  const std::int64_t saved_ns = now_ns / kMillisecondNs * kMillisecondNs;
+  metadata::SavedSearch search{.id = "sq_" + base::random_id().substr(0, kIdDigits),
+                               .created_ns = saved_ns};
+  if (before != nullptr) search = TRY(metadata::decode_search_attributes(before->attributes));
+  search.updated_ns = saved_ns;
+  return encode_search_attributes(search);
 }
 
 }  // namespace lynxdb::catalog

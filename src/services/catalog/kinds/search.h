@@ -1,4 +1,4 @@
-// `savedsearch: NAME`: a saved search as a document. search_definitions.h says where it is stored.
+// `savedsearch: NAME`: a saved search as a document.
 #pragma once
 
 #include <array>
@@ -31,9 +31,11 @@ inline constexpr std::array kSearchMembers = {
 // Checks the name and the range, and that there is a query. Errors: kInvalidArgument.
 Result<> check_search(const metadata::SavedSearch& search, std::int64_t now_ns);
 
-// `search` with the document's members and dialect. Errors: kInvalidArgument.
-Result<metadata::SavedSearch> read_search(const Node& document, metadata::SavedSearch search = {});
-// The document of a search that was not saved as one.
-std::string search_document(const metadata::SavedSearch& search);
+// The search that a record of this kind holds. Errors: kCorruption.
+Result<metadata::SavedSearch> read_search(const metadata::Record& record);
+// Empty if the record is damaged.
+std::string search_id(const metadata::Record& record);
+// Record::attributes of a search that is saved now. Without `before` it is new, and gets an id.
+Result<std::string> stamp_search(const metadata::Record* before, std::int64_t now_ns);
 
 }  // namespace lynxdb::catalog
