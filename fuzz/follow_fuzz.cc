@@ -1,29 +1,15 @@
-// Any bytes as a follower's state file, as a file name, and as a log that it cuts into batches.
+// Any bytes as a file name, and as a log that a follower cuts into batches.
 #include <cstdint>
 #include <string>
 #include <string_view>
 
 #include "ingest/follow/batch_reader.h"
-#include "ingest/follow/object_ledger.h"
 #include "ingest/follow/rotated_names.h"
-#include "ingest/follow/state.h"
 #include "platform/base/check.h"
-#include "platform/io/fault_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace follow = lynxdb::follow;
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  if (const auto state = follow::decode_state(bytes); state.has_value())
-    LYNXDB_CHECK(*follow::decode_state(follow::encode_state(*state)) == *state);
-
-  lynxdb::io::FaultFileSystem disk;
-  disk.set_contents("/objects", bytes);
-  const auto open_ledger = [&] {
-    return follow::ObjectLedger::open({"/objects", 0, {}, {}}, disk, lynxdb::base::real_clock());
-  };
-  if (const auto ledger = open_ledger())
-    LYNXDB_CHECK(open_ledger()->remembered() == ledger->remembered());
-
   const std::string_view name = bytes.substr(0, 255);
   (void)follow::classify_name(name, name.substr(0, name.size() / 2));
   LYNXDB_CHECK(follow::rotation_scheme("/l/" + std::string(name), "/l/a.log").starts_with("/l/"));

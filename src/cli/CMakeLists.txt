@@ -42,7 +42,6 @@ lynxdb_module(cli
           follow/delivery.cc follow/follow_bucket.cc follow/follow_files.cc follow/follow_run.cc
           import/converted_stream.cc import/document_lines.cc import/transformed_lines.cc
           ingest/batch_pipeline.cc ingest/batch_sender.cc ingest/ingest_journal.cc ingest/line_batches.cc
-          ingest/bundle_journal.cc
           ingest/file_bundles.cc
           ingest/send_files.cc
           keys/profiles.cc keys/root_key_output.cc keys/saved_logins.cc
@@ -66,12 +65,12 @@ lynxdb_module(cli
           diff/compared_rows_test.cc
           import/log_store_test.cc resume/resumable_reader_test.cc
           crash_report_test.cc doctor/doctor_test.cc
-          ingest/line_batches_test.cc
+          ingest/ingest_journal_test.cc ingest/line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
           shell/function_help_test.cc terminal/json_rows_test.cc terminal/line_prefix_test.cc
   DEPS    base config client io event input s3 metadata storage backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog queries server node
           deletes
-          patterns pipelines retention
+          patterns pipelines progress retention
   LIBS    PkgConfig::EDIT absl::symbolize)
 add_dependencies(lynxdb_cli lynxdb_build_info)
 
@@ -100,3 +99,4 @@ lynxdb_compile_apart(commands/saved.cc commands/shell.cc import/document_lines.c
 lynxdb_compile_apart(resume/resumable_reader.cc resume/resume_job.cc)
 lynxdb_compile_apart(import/elastic_store.cc import/import_history.cc import/import_plan.cc import/import_target.cc
   import/loki_store.cc import/store_answers.cc import/store_connection.cc)
+lynxdb_compile_apart(ingest/ingest_journal.cc)

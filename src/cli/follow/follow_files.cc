@@ -1,11 +1,9 @@
 #include "cli/follow/follow_files.h"
 
 #include <sys/resource.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <chrono>
-#include <cstdlib>
 #include <filesystem>
 #include <utility>
 
@@ -17,7 +15,7 @@
 #include "cli/remote/server_failure.h"
 #include "cli/resume/resume_job.h"
 #include "ingest/follow/follower.h"
-#include "platform/io/directory_lock.h"
+#include "ingest/progress/progress_file.h"
 #include "platform/s3/bucket_reader.h"
 #include "query/files/shaped_stream.h"
 
@@ -26,25 +24,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using FollowClock = std::chrono::steady_clock;
-
-Result<std::string> make_state_directory(const Session& session) {
-  const auto variable = [](const char* name) {
-    const char* value = std::getenv(name);
-    return std::string(value == nullptr ? "" : value);
-  };
-  std::string path = session.arguments.own<ResumeFlags>().state_directory.value_or("");
-  if (path.empty() && !variable("XDG_STATE_HOME").empty())
-    path = variable("XDG_STATE_HOME") + "/lynxdb/follow";
-  if (path.empty() && !variable("HOME").empty())
-    path = variable("HOME") + "/.local/state/lynxdb/follow";
-  if (path.empty())
-    return Error{ErrorCode::kInvalidArgument, "there is no home directory to save positions in",
-                 "pass --state-dir"};
-  TRY(io::posix().create_directories(path));
-  std::error_code failed;
-  const std::string real = std::filesystem::canonical(path, failed).string();
-  return failed ? path : real;
-}
 
 std::size_t open_logs_max() {
   constexpr rlim_t kUsual = 256;
@@ -96,14 +75,11 @@ Result<> follow_until_stopped(const Session& session) {
   FollowRun run(session);
   FollowDelivery delivery(TRY(run.delivery_options()));
   follow::Follower::Options options = TRY(follower_options(session, run));
-  ::umask(S_IRWXG | S_IRWXO);  // The state holds log lines.
-  const std::string directory = TRY(make_state_directory(session));
-  Result<io::DirectoryLock> lock = io::DirectoryLock::acquire(directory);
-  if (!lock.has_value()) {
-    if (lock.error().code == ErrorCode::kConflict)
-      lock.error().suggestion = "stop the other follower, or give this one its own --state-dir";
-    return std::move(lock).error();
-  }
+  std::string directory = TRY(state_directory(session, "follow"));
+  const io::DirectoryLock lock = TRY(progress::lock_directory(
+      directory, "stop the other follower, or give this one its own --state-dir"));
+  std::error_code failed;
+  if (const auto real = std::filesystem::canonical(directory, failed); !failed) directory = real;
   options.state_path = directory + "/positions";
   options.files.ignored_directory = directory + "/";
   const auto follower = TRY(follow::Follower::open(options, io::posix(), base::real_clock()));

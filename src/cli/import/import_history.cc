@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstring>
 #include <thread>
 #include <utility>
 
@@ -17,34 +16,28 @@
 #include "cli/terminal/progress_line.h"
 #include "platform/base/random_id.h"
 #include "platform/retention/period.h"
+#include "progress.pb.h"
 #include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {
 
 using answers::iso_time;
+using progress::ImportCursor;
 using ImportClock = std::chrono::steady_clock;
 
 constexpr std::uint64_t kImportBatchBytes = 1'000'000;  // Within nginx's default limit.
 
-// Saved as it is: docs/formats/resume-progress.md.
-struct ImportCursor {
-  Period range{};
-  Period slice{};  // In the spool. Everything before it has been sent.
-  std::uint64_t spool_bytes = 0;
-  std::uint64_t sent_bytes = 0;
-  std::uint64_t slice_events = 0;  // Sent so far.
-  std::uint64_t events = 0;
+Period range_of(const ImportCursor& cursor) { return {cursor.from_ns(), cursor.to_ns()}; }
+bool has_spooled(const ImportCursor& cursor) { return cursor.sent_bytes() < cursor.spool_bytes(); }
+std::int64_t reached_ns(const ImportCursor& cursor) {
+  return has_spooled(cursor) ? cursor.slice_from_ns() : cursor.slice_to_ns();
+}
 
-  bool has_spooled() const { return sent_bytes < spool_bytes; }
-  std::int64_t reached_ns() const { return has_spooled() ? slice.from_ns : slice.to_ns; }
-  std::string encode() const { return {reinterpret_cast<const char*>(this), sizeof *this}; }
-  static ImportCursor decode(std::string_view bytes) {
-    ImportCursor cursor;
-    std::memcpy(&cursor, bytes.data(), std::min(bytes.size(), sizeof cursor));
-    return cursor;
-  }
-};
+Result<ImportCursor> decode_cursor(const std::string& bytes) {
+  if (ImportCursor cursor; cursor.ParseFromString(bytes)) return cursor;
+  return Error{ErrorCode::kCorruption, "the saved progress is not that of an import"};
+}
 
 std::string range_flags(Period period) {
   return "--from " + iso_time(period.from_ns) + " --to " + iso_time(period.to_ns);
@@ -86,7 +79,7 @@ class HistoryImport {
   }
 
   void show(std::string_view verb, std::uint64_t events, std::int64_t reached_ns) {
-    const auto [from_ns, to_ns] = cursor_.range;
+    const auto [from_ns, to_ns] = range_of(cursor_);
     status_ = fmt::format("{} {} up to {} ({}%)", verb, output::counted(events, "event"),
                           iso_time(reached_ns - reached_ns % 1'000'000'000),
                           (reached_ns - from_ns) / ((to_ns - from_ns) / 100));
@@ -140,10 +133,10 @@ class HistoryImport {
   }
 
   Result<Unconfirmed> reconcile(const std::string& before, const std::string& after) {
-    const ImportCursor next = ImportCursor::decode(after);
-    const std::uint64_t stored = TRY(ours(next.slice));
-    if (stored == ImportCursor::decode(before).slice_events) return Unconfirmed::kResend;
-    return stored == next.slice_events ? Unconfirmed::kSkip : Unconfirmed::kStop;
+    const ImportCursor next = TRY(decode_cursor(after));
+    const std::uint64_t stored = TRY(ours({next.slice_from_ns(), next.slice_to_ns()}));
+    if (stored == TRY(decode_cursor(before)).slice_events()) return Unconfirmed::kResend;
+    return stored == next.slice_events() ? Unconfirmed::kSkip : Unconfirmed::kStop;
   }
 
   Result<> check_retention(std::int64_t from_ns) const {
@@ -160,13 +153,13 @@ class HistoryImport {
     const std::string what = fmt::format("{} at {} into the index {}: ", plan_.from.product,
                                          plan_.from.url, plan_.index);
     if (!reader.cursor().empty()) {
-      cursor_ = ImportCursor::decode(reader.cursor());
-      const bool is_copied = cursor_.reached_ns() == cursor_.range.to_ns;
+      cursor_ = TRY(decode_cursor(reader.cursor()));
+      const bool is_copied = reached_ns(cursor_) == cursor_.to_ns();
       // A finished import whose events are gone starts over.
-      if (!is_copied || TRY(ours(cursor_.range)) > 0) {
+      if (!is_copied || TRY(ours(range_of(cursor_))) > 0) {
         note((is_copied ? "Already imported from " : "Resuming the import from ") + what +
-             range_flags(cursor_.range));
-        return check_retention(cursor_.reached_ns());
+             range_flags(range_of(cursor_)));
+        return check_retention(reached_ns(cursor_));
       }
     }
     const Period range = plan_.range;
@@ -181,8 +174,15 @@ class HistoryImport {
       note("warning: the index already has " + output::counted(others, "event") +
            " in this range; logs that were shipped to both stores will appear twice");
     note("Importing from " + what + range_flags(range));
-    cursor_ = {.range = range, .slice = {range.from_ns, range.from_ns}};
-    return reader.advance(cursor_.encode());
+    start_at(range);
+    return reader.advance(cursor_.SerializeAsString());
+  }
+
+  void start_at(Period range) {
+    cursor_.Clear();
+    cursor_.set_from_ns(range.from_ns);
+    cursor_.set_to_ns(range.to_ns);
+    cursor_.set_slice_to_ns(range.from_ns);
   }
 
   std::string delete_command(Period period) const {
@@ -191,35 +191,36 @@ class HistoryImport {
   }
 
   Result<> copy(ResumableReader& reader, const std::string& path) {
-    const bool exists = cursor_.has_spooled() || io::posix().status(path).has_value();
+    const bool exists = has_spooled(cursor_) || io::posix().status(path).has_value();
     const auto spool =
         TRY(io::posix().open(path, exists ? io::OpenMode::kReadWrite : io::OpenMode::kCreate));
-    while (cursor_.reached_ns() < cursor_.range.to_ns) {
-      if (cursor_.has_spooled()) {
+    while (reached_ns(cursor_) < cursor_.to_ns()) {
+      if (has_spooled(cursor_)) {
         TRY(send_batch(reader, *spool));
       } else {
         TRY(retrying(plan_.from.product, [&] { return download(*spool); }));
-        if (cursor_.has_spooled()) {
+        if (has_spooled(cursor_)) {
           TRY(spool->sync());
-          TRY(reader.advance(cursor_.encode()));
+          TRY(reader.advance(cursor_.SerializeAsString()));
         }
       }
-      show("copied", cursor_.events, cursor_.reached_ns());
+      show("copied", cursor_.events(), reached_ns(cursor_));
     }
-    TRY(reader.advance(cursor_.encode()));
+    TRY(reader.advance(cursor_.SerializeAsString()));
     return io::posix().remove(path);
   }
 
   Result<> download(io::File& spool) {
     TRY(spool.truncate(0));
-    const std::int64_t from_ns = cursor_.slice.to_ns;
+    const std::int64_t from_ns = cursor_.slice_to_ns();
     const std::int64_t to_ns = TRY(store_.read(
-        {from_ns, cursor_.range.to_ns}, [&](std::string_view text) { return spool.append(text); }));
-    if (to_ns > from_ns)
-      cursor_ = {.range = cursor_.range,
-                 .slice = {from_ns, to_ns},
-                 .spool_bytes = TRY(spool.size()),
-                 .events = cursor_.events};
+        {from_ns, cursor_.to_ns()}, [&](std::string_view text) { return spool.append(text); }));
+    if (to_ns <= from_ns) return {};
+    cursor_.set_spool_bytes(TRY(spool.size()));
+    cursor_.set_slice_from_ns(from_ns);
+    cursor_.set_slice_to_ns(to_ns);
+    cursor_.set_sent_bytes(0);
+    cursor_.set_slice_events(0);
     return {};
   }
 
@@ -227,8 +228,9 @@ class HistoryImport {
     std::string text;
     for (std::uint64_t size = kImportBatchBytes; text.find('\n') == std::string::npos; size *= 2) {
       const std::size_t known = text.size();
-      text.resize(std::min(size, cursor_.spool_bytes - cursor_.sent_bytes));
-      text.resize(TRY(spool.read_at(cursor_.sent_bytes, std::as_writable_bytes(std::span(text)))));
+      text.resize(std::min(size, cursor_.spool_bytes() - cursor_.sent_bytes()));
+      text.resize(
+          TRY(spool.read_at(cursor_.sent_bytes(), std::as_writable_bytes(std::span(text)))));
       if (text.size() <= known)
         return Error{ErrorCode::kCorruption, "the spool file is incomplete",
                      "remove the progress directory and import again"};
@@ -239,17 +241,17 @@ class HistoryImport {
     for (; end < text.size() && events < plan_.batch_events; ++events)
       end = text.find('\n', end) + 1;
     text.resize(end);
-    cursor_.sent_bytes += end;
-    cursor_.slice_events += events;
-    cursor_.events += events;
+    cursor_.set_sent_bytes(cursor_.sent_bytes() + end);
+    cursor_.set_slice_events(cursor_.slice_events() + events);
+    cursor_.set_events(cursor_.events() + events);
     failing_since_.reset();
     return reader.send({.source = plan_.from.url, .labels = plan_.labels, .text = std::move(text)},
-                       cursor_.encode());
+                       cursor_.SerializeAsString());
   }
 
   // Hours, or up to a day so that a long range has about 1,000 of them.
   std::vector<Period> windows() const {
-    const auto [from_ns, to_ns] = cursor_.range;
+    const auto [from_ns, to_ns] = range_of(cursor_);
     const std::int64_t width_ns =
         std::min(((to_ns - from_ns) / kHourInNs / 1000 + 1) * kHourInNs, kDayInNs);
     std::vector<Period> all;
@@ -260,7 +262,7 @@ class HistoryImport {
 
   Result<> preview() {
     TRY(check_retention(plan_.range.from_ns));
-    cursor_.range = plan_.range;
+    start_at(plan_.range);
     std::uint64_t events = 0;
     for (const Period window : windows())
       show("counted", events += TRY(theirs(window)), window.to_ns);

@@ -7,7 +7,7 @@
 #include <map>
 #include <vector>
 
-#include "cli/ingest/bundle_journal.h"
+#include "cli/ingest/ingest_journal.h"
 #include "cli/ingest/line_batches.h"
 #include "platform/client/http_client.h"
 
@@ -20,13 +20,13 @@ class FileBundles {
     LineBatch batch;         // With one entry in `files`.
     client::Headers labels;  // Without its source and time.
     // `key` is 0 if it cannot be resumed. For a new file, `bundle` is 0.
-    BundleJournal::Record record;
+    progress::SentFile record;
   };
-  // Calls BundleJournal::commit(bundle) once the server has answered. Skips a committed bundle
+  // Calls IngestJournal::commit() once the server has answered. Skips a committed bundle
   // that has lost files.
   using Send = std::function<Result<>(client::Headers, LineBatch, std::uint64_t bundle)>;
 
-  FileBundles(BundleJournal& journal, std::size_t lines_max, Send send)
+  FileBundles(IngestJournal& journal, std::size_t lines_max, Send send)
       : journal_(journal), lines_max_(lines_max), send_(std::move(send)) {}
 
   // Whether to add the next small file. The first three go alone.
@@ -41,7 +41,7 @@ class FileBundles {
  private:
   Result<> send(std::vector<File> files);
 
-  BundleJournal& journal_;
+  IngestJournal& journal_;
   const std::size_t lines_max_;
   const Send send_;
   std::size_t offered_ = 0;

@@ -1,146 +1,153 @@
 #include "cli/ingest/ingest_journal.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <chrono>
 #include <cstdlib>
-#include <filesystem>
-#include <system_error>
 #include <utility>
 
-#include "platform/base/bytes.h"
-#include "platform/base/hash.h"
+#include "platform/base/clock.h"
 #include "platform/base/random_id.h"
 
 namespace lynxdb::cli {
 namespace {
 
-namespace fs = std::filesystem;
+using progress::Progress;
+using progress::SentFile;
 
 // As long as a server remembers batch ids (ingest.dedup_window).
-constexpr std::chrono::hours kRemembered{24};
-constexpr std::size_t kRunDigits = 32;
-constexpr std::size_t kEndBytes = 8;
+constexpr std::chrono::nanoseconds kRemembered = std::chrono::hours(24);
+constexpr const char* kDirectoryLock = "/.lock";  // Held while journals are read or replaced.
 
-// "" when there is no home.
-std::string journal_directory() {
-  const char* state = std::getenv("XDG_STATE_HOME");
-  if (state != nullptr && *state != '\0') return std::string(state) + "/lynxdb/ingest";
-  const char* home = std::getenv("HOME");
-  if (home == nullptr || *home == '\0') return "";
-  return std::string(home) + "/.local/state/lynxdb/ingest";
-}
-
-// What is left of runs that nobody went on with.
-std::string without_old(std::string directory) {
-  std::error_code failed;
-  for (const fs::directory_entry& entry : fs::directory_iterator(directory, failed)) {
-    const auto written = entry.last_write_time(failed);
-    if (!failed && fs::file_time_type::clock::now() - written > kRemembered)
-      fs::remove(entry.path(), failed);
-  }
-  return directory;
-}
-
-std::string journal_path(std::uint64_t key) {
-  return fmt::format("{}/{:016x}", IngestJournal::directory(), key);
+// Null if the file cannot be opened or locked.
+std::shared_ptr<std::FILE> lock_file(const std::string& path, const char* mode, int how) {
+  std::FILE* const opened = std::fopen(path.c_str(), mode);
+  if (opened == nullptr) return nullptr;
+  const std::shared_ptr<std::FILE> file(opened, [](std::FILE* open) { std::fclose(open); });
+  return ::flock(::fileno(opened), how) == 0 ? file : nullptr;
 }
 
 }  // namespace
 
-IngestJournal::IngestJournal(std::int64_t begun_ns)
-    : run_(fmt::format("{:016x}{}", begun_ns, base::random_id().substr(16))) {}
-
-std::int64_t IngestJournal::begun_ns() const {
-  std::int64_t ns = 0;
-  std::from_chars(run_.data(), run_.data() + 16, ns, 16);
-  return ns;
-}
-
-IngestJournal::IngestJournal(IngestJournal&& other) noexcept
-    : run_(std::move(other.run_)),
-      path_(std::exchange(other.path_, "")),
-      descriptor_(std::exchange(other.descriptor_, -1)),
-      resumes_(other.resumes_),
-      ends_(std::move(other.ends_)) {}
-
-IngestJournal::~IngestJournal() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
-const std::string& IngestJournal::directory() {
-  static const std::string path = without_old(journal_directory());
-  return path;
-}
-
-std::uint64_t IngestJournal::key_of(std::string_view identity, std::string_view how) {
-  return identity.empty() ? 0 : base::xxh3(fmt::format("{}:{}", identity, how));
-}
-
-std::set<std::uint64_t> IngestJournal::existing_keys() {
-  std::set<std::uint64_t> keys;
-  std::error_code missing;
-  for (const fs::directory_entry& entry : fs::directory_iterator(directory(), missing))
-    keys.insert(std::strtoull(entry.path().filename().c_str(), nullptr, 16));
-  return keys;
-}
-
-IngestJournal IngestJournal::open(std::uint64_t key, std::int64_t begun_ns) {
-  IngestJournal journal(begun_ns);
-  if (key == 0 || directory().empty()) return journal;
-  std::error_code failed;
-  fs::create_directories(directory(), failed);
-  if (failed) return journal;
-  journal.path_ = journal_path(key);
-  journal.descriptor_ = ::open(journal.path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  if (journal.descriptor_ < 0 || ::flock(journal.descriptor_, LOCK_EX | LOCK_NB) != 0 ||
-      !journal.read_or_write())
-    journal.path_.clear();
-  return journal;
-}
-
-bool IngestJournal::read_or_write() {
-  std::array<char, kRunDigits> run{};
-  if (::pread(descriptor_, run.data(), run.size(), 0) == static_cast<ssize_t>(run.size())) {
-    run_.assign(run.data(), run.size());
-    resumes_ = true;
-    read_ends();
-    return true;
+Result<> IngestJournal::edit_idle(const std::function<bool(const std::string&, Progress&)>& edit) {
+  const Lock directory =
+      directory_ ? lock_file(*directory_ + kDirectoryLock, "ae", LOCK_EX) : nullptr;
+  if (!directory) return {};
+  io::FileSystem& files = io::posix();
+  for (const std::string& name : TRY(files.list(*directory_))) {
+    const std::string path = *directory_ + "/" + name;
+    const Lock idle = name.starts_with('.') ? nullptr : lock_file(path, "r+e", LOCK_EX | LOCK_NB);
+    const Result<io::FileStatus> status = files.status(path);
+    if (!idle || !status) continue;
+    if (name.ends_with(".tmp") ||
+        base::real_clock().wall_ns() - status->modified_ns > kRemembered.count()) {
+      TRY(files.remove(path));
+      continue;
+    }
+    const bool is_bundles = name.ends_with(".bundles");
+    std::optional<Progress> journal = TRY(progress::load(
+        files, path, is_bundles ? progress::read_old_bundles : progress::read_old_journal,
+        "delete it; the files of that interrupted run will then be sent from their start"));
+    if (!journal) continue;
+    for (SentFile& file : *journal->mutable_sent())
+      if (file.key() == 0) file.set_key(std::strtoull(name.c_str(), nullptr, 16));
+    if (!edit(path, *journal)) continue;
+    // 0.11.0 would truncate a file with that extension, whatever its format.
+    const std::string saved = is_bundles ? path.substr(0, path.rfind('.')) : path;
+    if (!journal->sent().empty()) TRY(progress::replace(files, saved, *journal));
+    if (journal->sent().empty() || is_bundles) TRY(files.remove(path));
   }
-  return ::pwrite(descriptor_, run_.data(), run_.size(), 0) == static_cast<ssize_t>(run_.size());
+  return {};
 }
 
-// Each is a number of kEndBytes; one that was cut short was never sent.
-void IngestJournal::read_ends() {
-  std::array<char, kEndBytes> bytes{};
-  for (off_t at = kRunDigits;
-       ::pread(descriptor_, bytes.data(), bytes.size(), at) == static_cast<ssize_t>(bytes.size());
-       at += kEndBytes)
-    ends_.push_back(base::ByteReader({bytes.data(), bytes.size()}).fixed<std::uint64_t>());
-  std::ranges::sort(ends_);
+Result<> IngestJournal::load() {
+  return edit_idle([&](const std::string&, Progress& journal) {
+    for (const std::uint64_t bundle : journal.committed_bundles()) earlier_bundles_[bundle] = true;
+    for (const SentFile& file : journal.sent()) {
+      earlier_bundles_.try_emplace(file.bundle(), false);
+      earlier_.emplace(file.key(), EarlierFile{file});
+    }
+    return false;
+  });
 }
 
-void IngestJournal::add_end(std::uint64_t line) {
-  if (path_.empty() || std::ranges::binary_search(ends_, line)) return;
-  std::string bytes;
-  base::put_fixed(line, bytes);
-  const auto at = static_cast<off_t>(kRunDigits + ends_.size() * kEndBytes);
-  if (::pwrite(descriptor_, bytes.data(), bytes.size(), at) != static_cast<ssize_t>(bytes.size()))
-    return;
-  ends_.insert(std::ranges::upper_bound(ends_, line), line);
+IngestJournal::Earlier IngestJournal::take(std::uint64_t key) {
+  Earlier found;
+  for (auto [entry, last] = earlier_.equal_range(key); entry != last; ++entry) {
+    auto& [file, is_taken] = entry->second;
+    std::optional<SentFile>& same = file.bundle() == 0 ? found.alone : found.bundled;
+    if (is_taken || (same && (file.bundle() != 0 || file.run() != same->run()))) continue;
+    is_taken = true;
+    (same ? *same : same.emplace()).MergeFrom(file);  // Each attempt may have added an end.
+  }
+  return found;
 }
 
-// The lines themselves are in it: a file that was changed meanwhile has other batches.
-std::string IngestJournal::batch_id(std::uint64_t line, std::string_view body) const {
-  return fmt::format("cli-{}-{}-{:016x}", run_, line, base::xxh3(body));
+bool IngestJournal::forget(Progress& journal, bool taken_ones, std::uint64_t bundle) const {
+  const auto is_meant = [&](const SentFile& file) {
+    const auto [first, last] = earlier_.equal_range(file.key());
+    return (bundle == 0 || file.bundle() == bundle) &&
+           std::any_of(first, last, [&](const auto& entry) {
+             const auto& [known, is_taken] = entry.second;
+             return is_taken == taken_ones && known.run() == file.run() &&
+                    known.bundle() == file.bundle() && known.position() == file.position();
+           });
+  };
+  auto& sent = *journal.mutable_sent();
+  const int before = sent.size();
+  sent.erase(std::remove_if(sent.begin(), sent.end(), is_meant), sent.end());
+  return sent.size() < before;
 }
 
-void IngestJournal::complete(std::uint64_t key) { ::unlink(journal_path(key).c_str()); }
+// 0.11.0 looks for a journal under each file's key. Finding this format at the first file makes it
+// fail, instead of sending everything again under new ids.
+Result<> IngestJournal::create(const Progress& first) {
+  const std::string named = fmt::format("{}/{:016x}", *directory_, first.sent(0).key());
+  TRY(io::posix().create_directories(*directory_));
+  TRY(edit_idle([&](const std::string& path, Progress&) { return path == named; }));
+  const Lock directory = lock_file(*directory_ + kDirectoryLock, "ae", LOCK_EX);
+  own_path_ = io::posix().status(named) ? *directory_ + "/" + base::random_id() : named;
+  if (directory) {
+    TRY(progress::replace(io::posix(), own_path_, first));
+    own_lock_ = lock_file(own_path_, "r+e", LOCK_EX);
+  }
+  return own_lock_ ? Result<>() : Error{ErrorCode::kIo, "cannot lock a file in " + *directory_};
+}
+
+Result<> IngestJournal::add(std::span<const SentFile> files) {
+  Progress more;
+  for (const SentFile& file : files)
+    if (file.key() != 0) *more.add_sent() = file;
+  if (more.sent().empty()) return {};
+  if (own_lock_) return progress::append(io::posix(), own_path_, more);
+  if (const Result<> created = directory_ ? create(more) : Result<>(); !created)
+    directory_ = created.error();
+  if (!directory_ && warn_)
+    std::exchange(warn_, nullptr)("this run cannot be resumed: " + directory_.error().message);
+  return {};
+}
+
+Result<> IngestJournal::commit(std::uint64_t bundle, bool lacks_missing) {
+  if (!earlier_bundles_.contains(bundle)) {
+    Progress more;
+    more.add_committed_bundles(bundle);
+    return own_lock_ ? progress::append(io::posix(), own_path_, more) : Result<>();
+  }
+  if (was_committed(bundle)) return {};
+  return edit_idle([&](const std::string&, Progress& journal) {
+    if (std::ranges::count(journal.sent(), bundle, &SentFile::bundle) == 0) return false;
+    if (lacks_missing) forget(journal, false, bundle);
+    journal.add_committed_bundles(bundle);
+    return true;
+  });
+}
+
+Result<> IngestJournal::complete() {
+  if (!earlier_.empty())
+    TRY(edit_idle([&](const std::string&, Progress& journal) { return forget(journal, true, 0); }));
+  return own_lock_ ? io::posix().remove(own_path_) : Result<>();
+}
 
 }  // namespace lynxdb::cli

@@ -1,60 +1,70 @@
-// Remembers, while a file is being sent, the name of the run that sends it. Batch ids are made of
-// it, so a run that was cut short, even by kill -9, goes on under the ids it had: what was
-// committed is recognised by the server and not stored twice. A run that came to its end is
-// forgotten: sending the file again stores it again.
+// Remembers under which batch ids files are being sent, alone or in bundles (file_bundles.h). A run
+// that was cut short, even by kill -9, continues under the same ids, so the server stores nothing
+// twice. A run that completes forgets its files, and sending them again stores them again.
+//
+// Each run writes one journal and keeps it locked. It reads those whose processes have ended.
 #pragma once
 
 #include <cstdint>
-#include <set>
+#include <cstdio>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
 #include <string>
-#include <string_view>
-#include <vector>
+
+#include "ingest/progress/progress_file.h"
 
 namespace lynxdb::cli {
 
-// Belongs to one thread. Where nothing can be remembered (standard input, no home, another process
-// sends the same file), the run has a name that nobody else has, and nothing more.
+// Belongs to one thread. Only the files of interrupted runs are held in memory. Errors: those of
+// progress_file.h.
 class IngestJournal {
  public:
-  // Where journals are kept; "" when there is no home. The first call removes the expired ones.
-  static const std::string& directory();
-  // `identity`: of query::Member. `how`: what else makes up the requests (server, labels, batch
-  // size); a run that differs in it is another one. 0 for a pipe.
-  static std::uint64_t key_of(std::string_view identity, std::string_view how);
-  // Of the journals that exist now.
-  static std::set<std::uint64_t> existing_keys();
-  // `begun_ns` counts unless it resumes.
-  static IngestJournal open(std::uint64_t key, std::int64_t begun_ns);
-  IngestJournal(IngestJournal&& other) noexcept;
-  IngestJournal& operator=(IngestJournal&&) = delete;
-  ~IngestJournal();
+  struct Earlier {
+    std::optional<progress::SentFile> alone;
+    std::optional<progress::SentFile> bundled;  // Both if the file grew after its bundle was sent.
+  };
 
-  // Of the lines that begin with number `line` of the file.
-  std::string batch_id(std::uint64_t line, std::string_view body) const;
-  // When the run began, ns since 1970: whoever goes on with it takes the same time for now.
-  std::int64_t begun_ns() const;
-  // The run goes on where an earlier process was cut short.
-  bool resumes() const { return resumes_; }
-  // Behind which lines its batches ended for want of more, ascending: the file may have grown.
-  const std::vector<std::uint64_t>& ends() const { return ends_; }
-  // To be said before such a batch is sent.
-  void add_end(std::uint64_t line);
-  // False if nothing is remembered.
-  bool is_kept() const { return !path_.empty(); }
-  // Of a kept journal, once all that the process was to send is answered.
-  static void complete(std::uint64_t key);
+  // If no journal can be created in `directory`, `warn` is called once and the run goes on without.
+  IngestJournal(Result<std::string> directory, std::function<void(const std::string&)> warn)
+      : directory_(std::move(directory)), warn_(std::move(warn)) {}
+
+  // Before anything else. Also removes journals that are older than a day.
+  Result<> load();
+  // What an interrupted run has sent of a file. That now belongs to this run.
+  Earlier take(std::uint64_t key);
+  bool was_committed(std::uint64_t bundle) const { return earlier_bundles_.at(bundle); }
+  bool can_resume() const { return directory_.has_value(); }
+
+  // Before the files are sent, and before a batch with a new end is.
+  Result<> add(std::span<const progress::SentFile> files);
+  // The server has the bundle. With `lacks_missing`, it has stored an earlier bundle without the
+  // files that this run has not found, so a later run must send those as new ones.
+  Result<> commit(std::uint64_t bundle, bool lacks_missing);
+  Result<> complete();
 
  private:
-  explicit IngestJournal(std::int64_t begun_ns);
-  // False: it cannot be written.
-  bool read_or_write();
-  void read_ends();
+  using Lock = std::shared_ptr<std::FILE>;
+  struct EarlierFile {
+    progress::SentFile file;
+    bool is_taken = false;
+  };
 
-  std::string run_;      // 16 hex digits of when it began, 16 that nobody else has.
-  std::string path_;     // "" when nothing is remembered.
-  int descriptor_ = -1;  // Locked while the run lasts.
-  bool resumes_ = false;
-  std::vector<std::uint64_t> ends_;
+  // Calls `edit` for each journal that is not in use, and saves it if that returns true.
+  Result<> edit_idle(const std::function<bool(const std::string& path, progress::Progress&)>& edit);
+  Result<> create(const progress::Progress& first);
+  // Removes the files that this run has taken, or those it has not, of one bundle or (0) of all.
+  // False if there are none.
+  bool forget(progress::Progress& journal, bool taken_ones, std::uint64_t bundle) const;
+
+  Result<std::string> directory_;
+  std::function<void(const std::string&)> warn_;
+  std::string own_path_;
+  Lock own_lock_;
+  std::multimap<std::uint64_t, EarlierFile> earlier_;  // By key.
+  std::map<std::uint64_t, bool> earlier_bundles_;      // Whether each is committed.
 };
 
 }  // namespace lynxdb::cli

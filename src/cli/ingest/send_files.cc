@@ -1,5 +1,7 @@
 #include "cli/ingest/send_files.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <atomic>
 #include <charconv>
@@ -23,6 +25,7 @@
 #include "cli/terminal/progress_line.h"
 #include "platform/base/clock.h"
 #include "platform/base/hash.h"
+#include "platform/base/random_id.h"
 #include "platform/base/units.h"
 #include "query/files/members.h"
 #include "query/files/shaped_stream.h"
@@ -103,7 +106,7 @@ class Ingest {
       : session_(session),
         console_(session.console),
         pipeline_(client, reporting_delays(sender)),
-        bundles_(bundle_journal_, lines_max, std::bind_front(&Ingest::send_bundle, this)),
+        bundles_(journal_, lines_max, std::bind_front(&Ingest::send_bundle, this)),
         lines_max_(lines_max),
         convert_(convert) {}
 
@@ -115,7 +118,7 @@ class Ingest {
     query::Member member;
     std::string name{};  // For messages.
     std::uint64_t key = 0;
-    const BundleJournal::Record* bundled = nullptr;  // By an interrupted run.
+    IngestJournal::Earlier earlier{};
     std::int64_t begun_ns = 0;
     ConvertedInput content{};
 
@@ -161,9 +164,11 @@ class Ingest {
 
   const Session& session_;
   const Console& console_;
-  std::optional<IngestJournal> journal_;  // Of the member, unless it is bundled. Used by pipeline_.
   BatchPipeline pipeline_;
-  BundleJournal bundle_journal_{IngestJournal::directory()};
+  IngestJournal journal_{progress::default_directory("ingest"), [this](const std::string& text) {
+                           progress_.clear();
+                           console_.note("warning: " + text);
+                         }};
   FileBundles bundles_;
   std::optional<client::Headers> bundle_labels_;  // While pipeline_ carries bundles.
   bool has_failed_ = false;                       // A batch has: no other may follow.
@@ -173,8 +178,6 @@ class Ingest {
   query::Cancellation cancellation_;
   std::unique_ptr<query::Members> members_;
   const std::int64_t begun_ns_ = base::real_clock().wall_ns();
-  const std::set<std::uint64_t> earlier_journals_ = IngestJournal::existing_keys();
-  std::vector<std::uint64_t> journals_;  // Of the files so far.
   std::size_t resumed_ = 0;
   std::atomic<std::uint64_t> files_{0};
   ProgressLine progress_;
@@ -219,10 +222,9 @@ int Ingest::run(query::Listing listing) {
     sent = Error{ErrorCode::kIo, skipped.text(), "all other files were sent"};
   else if (skipped.count() > 0)
     console_.hint(skipped.text());
-  if (!sent.has_value()) return failure(sent.error(), interrupted);
   // Not before all are sent: whoever repeats the command names all of them again.
-  std::ranges::for_each(journals_, IngestJournal::complete);
-  bundle_journal_.complete();
+  if (sent.has_value()) sent = journal_.complete();
+  if (!sent.has_value()) return failure(sent.error(), interrupted);
   report_summary(files_);
   return refused_ == 0 ? kExitOk : kExitFailure;
 }
@@ -250,6 +252,7 @@ QueryWatch::Options Ingest::watch_options() {
 }
 
 Result<> Ingest::send_all() {
+  TRY(journal_.load());
   while (std::optional<query::Member> member = TRY(members_->next())) {
     TRY(send_member(*std::move(member)));
     ++files_;
@@ -271,20 +274,18 @@ Result<> Ingest::send_member(query::Member member) {
   if (batch && TRY(bundle(input, *batch))) batch = TRY(batches.next());
   if (batch) TRY(send_alone(input, std::move(batch), batches));
   count_too_long(batches.take_too_long(), input.name);
-  if (journal_ && journal_->is_kept()) journals_.push_back(input.key);
-  journal_.reset();
   return {};
 }
 
 // Finds what an interrupted run has sent of it.
 void Ingest::recall(Input& input) {
   constexpr std::size_t kNamedMax = 3;
-  input.key = IngestJournal::key_of(input.member.identity, run_key(input.member.source));
-  input.bundled = bundle_journal_.take_earlier(input.key);
-  input.begun_ns = input.bundled != nullptr ? input.bundled->begun_ns : begun_ns_;
-  if (earlier_journals_.contains(input.key))
-    input.begun_ns = journal_.emplace(IngestJournal::open(input.key, input.begun_ns)).begun_ns();
-  if ((input.bundled != nullptr || (journal_ && journal_->resumes())) && ++resumed_ <= kNamedMax)
+  if (const std::string& identity = input.member.identity; !identity.empty())
+    input.key = base::xxh3(identity + ":" + run_key(input.member.source));
+  input.earlier = journal_.take(input.key);
+  const auto& sent = input.earlier.alone ? input.earlier.alone : input.earlier.bundled;
+  input.begun_ns = sent ? sent->begun_ns() : begun_ns_;
+  if (sent && ++resumed_ <= kNamedMax)
     console_.hint(
         input.name +
         " is from an interrupted run: lines that are stored already are not stored again");
@@ -320,8 +321,9 @@ LineBatches::Options Ingest::batch_options(const Input& input) {
                                .joins_lines = !session_.arguments.lines,
                                .written_ns = input.member.written_ns,
                                .name = input.member.name};
-  if (journal_) options.ends = journal_->ends();
-  if (input.bundled != nullptr) options.ends.push_back(input.bundled->last_line);
+  for (const auto* sent : {&input.earlier.alone, &input.earlier.bundled})
+    if (*sent)
+      options.ends.insert(options.ends.end(), (*sent)->ends().begin(), (*sent)->ends().end());
   std::ranges::sort(options.ends);
   if (!convert_ && input.member.is_stored)
     options.open_again = [this, &input]() -> Result<std::unique_ptr<query::ByteStream>> {
@@ -332,14 +334,15 @@ LineBatches::Options Ingest::batch_options(const Input& input) {
 
 // Takes a member's first batch if it belongs into a bundle. It goes the way that it went before.
 Result<bool> Ingest::bundle(const Input& input, LineBatch& batch) {
-  BundleJournal::Record record{.key = input.key,
-                               .lines_hash = base::xxh3(batch.body),
-                               .last_line = batch.numbers.back(),
-                               .begun_ns = input.begun_ns};
-  if (input.bundled != nullptr) {
-    if (input.bundled->lines_hash != record.lines_hash) return false;
-    record = *input.bundled;
-  } else if (journal_ || !batch.is_last || input.is_live() || input.content.is_exact ||
+  progress::SentFile record;
+  record.set_key(input.key);
+  record.set_lines_hash(base::xxh3(batch.body));
+  record.add_ends(batch.numbers.back());
+  record.set_begun_ns(input.begun_ns);
+  if (input.earlier.bundled) {
+    if (input.earlier.bundled->lines_hash() != record.lines_hash()) return false;
+    record = *input.earlier.bundled;
+  } else if (input.earlier.alone || !batch.is_last || input.is_live() || input.content.is_exact ||
              !bundles_.takes_next()) {
     return false;
   }
@@ -356,7 +359,7 @@ Result<bool> Ingest::bundle(const Input& input, LineBatch& batch) {
 }
 
 Result<> Ingest::send_bundle(client::Headers labels, LineBatch batch, std::uint64_t bundle) {
-  if (batch.has_lost_files && bundle_journal_.was_committed(bundle)) {
+  if (batch.has_lost_files && journal_.was_committed(bundle)) {
     accepted_ += batch.event_count();
     return {};
   }
@@ -383,17 +386,22 @@ Result<> Ingest::send_alone(const Input& input, std::optional<LineBatch> batch,
   bundle_labels_.reset();
   path_ = input.name;
   committed_line_ = 0;
-  if (!journal_) journal_.emplace(IngestJournal::open(input.key, input.begun_ns));
+  progress::SentFile record;
+  record.set_key(input.key);
+  record.set_begun_ns(input.begun_ns);
+  record.set_run(input.earlier.alone ? input.earlier.alone->run() : base::random_id());
   const ConvertedInput& content = input.content;
   client::Headers labels = TRY(labels_of(session_, input.member.source, content.has_sources,
                                          content.is_text || content.is_exact));
   if (content.is_exact) labels.emplace_back("X-Format", "exact");
   if (input.written_s() > 0) labels.emplace_back("X-Time", std::to_string(input.written_s()));
-  pipeline_.begin_input(std::move(labels), [this](const LineBatch& lines) {
-    return journal_->batch_id(lines.numbers.front(), lines.body);
+  // The id covers the lines, so a file that has changed since has other batches.
+  pipeline_.begin_input(std::move(labels), [run = record.run()](const LineBatch& lines) {
+    return fmt::format("cli-{}-{}-{:016x}", run, lines.numbers.front(), base::xxh3(lines.body));
   });
-  while (batch) {
-    if (batch->is_last) journal_->add_end(batch->numbers.back());
+  for (bool is_new = !input.earlier.alone; batch; is_new = false) {
+    if (batch->is_last) record.add_ends(batch->numbers.back());
+    if (is_new || batch->is_last) TRY(journal_.add({&record, 1}));
     SentBatch sent{input.name, batch->numbers.back(), batches.take_too_long()};
     TRY(push(*std::move(batch), std::move(sent)));
     // A converter tells of its lines as it reads them.
@@ -422,10 +430,9 @@ Result<> Ingest::await_oldest() {
   has_failed_ = true;
   if (!outcome.has_value()) return outcome.error();
   const SentBatch& batch = under_way_.front();
-  if (batch.has_lost_files && !outcome->is_conflict)
-    TRY(bundle_journal_.forget_missing(batch.bundle));
+  if (batch.bundle != 0)
+    TRY(journal_.commit(batch.bundle, batch.has_lost_files && !outcome->is_conflict));
   has_failed_ = false;
-  if (batch.bundle != 0) bundle_journal_.commit(batch.bundle);
   path_ = batch.file;
   committed_line_ = batch.last_line;
   count(*outcome, path_);
@@ -498,7 +505,7 @@ void Ingest::report_position() const {
   const std::string line = std::to_string(committed_line_);
   console_.print(committed_line_ == 0 ? "no line of " + path_ + " is known to be committed"
                                       : "last committed line: " + line + " of " + path_);
-  if (path_ != "standard input" && !path_.starts_with("stdin/"))
+  if (journal_.can_resume() && path_ != "standard input" && !path_.starts_with("stdin/"))
     console_.hint(
         "to resume, run the same command again within a day: lines that are stored already are not "
         "stored again");

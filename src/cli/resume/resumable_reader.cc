@@ -5,76 +5,33 @@
 #include <utility>
 
 #include "data/event/value.h"
-#include "platform/base/bytes.h"
-#include "platform/base/hash.h"
+#include "ingest/progress/progress_file.h"
 #include "platform/base/random_id.h"
 #include "platform/io/whole_file.h"
 
 namespace lynxdb::cli {
-namespace {
-
-constexpr std::uint64_t kProgressVersion = 1;
-constexpr std::uint64_t kProgressBytesMax = std::uint64_t{1} << 30U;
-
-void put_pending(const follow::Batch& batch, std::string& out) {
-  for (const std::string* text : {&batch.id, &batch.source, &batch.text})
-    base::put_string(*text, out);
-  for (const std::uint64_t offset : {batch.begin, batch.end}) base::put_varint(offset, out);
-  for (const std::int64_t time : {batch.modified_ns, batch.created_ns}) base::put_fixed(time, out);
-  for (const auto& [name, value] : batch.labels) {
-    base::put_string(name, out);
-    base::put_string(value, out);
-  }
-}
-
-follow::Batch take_pending(base::ByteReader& in) {
-  follow::Batch batch;
-  for (std::string* text : {&batch.id, &batch.source, &batch.text}) *text = in.string();
-  for (std::uint64_t* offset : {&batch.begin, &batch.end}) *offset = in.varint();
-  for (std::int64_t* time : {&batch.modified_ns, &batch.created_ns})
-    *time = in.fixed<std::int64_t>();
-  while (in.remaining() > 0) {
-    const std::string_view name = in.string();
-    batch.labels.emplace_back(name, in.string());
-  }
-  return batch;
-}
-
-}  // namespace
 
 ResumableReader::ResumableReader(Options options, io::FileSystem& files, const base::Clock& clock)
     : options_(std::move(options)), files_(files), clock_(clock) {}
 
 Result<> ResumableReader::resume() {
-  const std::string path = options_.directory + "/progress";
-  const Result<std::string> bytes = io::read_file(files_, path, kProgressBytesMax);
-  if (!bytes.has_value())
-    return bytes.error().code == ErrorCode::kNotFound ? Result<>() : bytes.error();
-  Error damaged{ErrorCode::kCorruption, path + " is damaged",
-                "remove its directory to start over, which sends everything again"};
-  base::ByteReader in(*bytes);
-  const auto checksum = in.fixed<std::uint32_t>();
-  if (in.remaining() == 0 ||
-      checksum != base::crc32c(std::string_view(*bytes).substr(sizeof checksum)))
-    return damaged;
-  if (in.varint() > kProgressVersion) return base::too_new(path);
-  cursor_ = in.string();
-  if (in.remaining() == 0 && !in.failed()) return {};
-  std::string next(in.string());
-  follow::Batch batch = take_pending(in);
-  if (in.failed()) return damaged;
-  return deliver(batch, std::move(next), true);
+  const auto saved =
+      TRY(progress::load(files_, options_.directory + "/progress", progress::read_old_cursor,
+                         "remove its directory to start over, which sends everything again"));
+  if (saved) cursor_ = saved->cursor();
+  if (!saved || saved->pending().empty()) return {};
+  follow::Batch batch = follow::from_message(saved->pending(0));
+  return deliver(batch, saved->next_cursor(), true);
 }
 
 Result<> ResumableReader::save(const follow::Batch* batch, const std::string& next) {
-  std::string bytes;
-  base::put_varint(kProgressVersion, bytes);
-  if (batch != nullptr) base::put_string(cursor_, bytes);
-  base::put_string(next, bytes);
-  if (batch != nullptr) put_pending(*batch, bytes);
-  std::string checksum;
-  base::put_fixed(base::crc32c(bytes), checksum);
-  return io::replace_file(files_, options_.directory + "/progress", bytes.insert(0, checksum));
+  progress::Progress saved;
+  saved.set_cursor(batch == nullptr ? next : cursor_);
+  if (batch != nullptr) {
+    saved.set_next_cursor(next);
+    follow::to_message(*batch, *saved.add_pending());
+  }
+  return progress::replace(files_, options_.directory + "/progress", saved);
 }
 
 Result<> ResumableReader::advance(std::string next) {

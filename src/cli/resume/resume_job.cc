@@ -1,28 +1,17 @@
 #include "cli/resume/resume_job.h"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 
-#include <cstdlib>
 #include <utility>
 
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_target.h"
+#include "ingest/progress/progress_file.h"
 #include "platform/base/hash.h"
 #include "platform/base/units.h"
 
 namespace lynxdb::cli {
 namespace {
-
-Result<std::string> jobs_directory(const Session& session, std::string_view kind) {
-  const auto& own = session.arguments.own<ResumeFlags>();
-  if (!own.state_directory.value_or("").empty()) return *own.state_directory;
-  for (const auto& [name, below] : {std::pair("XDG_STATE_HOME", ""), {"HOME", "/.local/state"}})
-    if (const char* value = std::getenv(name); value != nullptr && *value != '\0')
-      return fmt::format("{}{}/lynxdb/{}", value, below, kind);
-  return Error{ErrorCode::kInvalidArgument, "there is no home directory to save progress in",
-               "pass --state-dir"};
-}
 
 Result<std::chrono::nanoseconds> ask_dedup_window(const client::HttpClient::Options& to) {
   const client::Response reply = TRY(client::HttpClient(to).send(
@@ -37,6 +26,11 @@ Result<std::chrono::nanoseconds> ask_dedup_window(const client::HttpClient::Opti
 }
 
 }  // namespace
+
+Result<std::string> state_directory(const Session& session, std::string_view kind) {
+  const std::string given = session.arguments.own<ResumeFlags>().state_directory.value_or("");
+  return given.empty() ? progress::default_directory(kind) : given;
+}
 
 void declare_unconfirmed_flag(FlagSet& flags, Arguments& arguments) {
   flags.value("--unconfirmed", "ACTION", arguments.declare<ResumeFlags>().unconfirmed,
@@ -55,15 +49,11 @@ Result<ResumeJob> open_resume_job(const Session& session, std::string_view kind,
   const client::HttpClient::Options server = TRY(client_options(session));
   options.dedup_window = [server] { return ask_dedup_window(server); };
   // Both hashes stay the same across releases.
-  options.directory = TRY(jobs_directory(session, kind)) +
+  options.directory = TRY(state_directory(session, kind)) +
                       fmt::format("/{:08x}{:08x}", base::fnv32a(identity), base::crc32c(identity));
-  ::umask(S_IRWXG | S_IRWXO);  // The progress holds log lines.
-  TRY(io::posix().create_directories(options.directory));
-  Result<io::DirectoryLock> lock = io::DirectoryLock::acquire(options.directory);
-  if (lock.has_value()) return ResumeJob{*std::move(lock), std::move(options)};
-  if (lock.error().code == ErrorCode::kConflict)
-    lock.error().suggestion = "the same command is already running; wait for it, or stop it";
-  return std::move(lock).error();
+  io::DirectoryLock lock = TRY(progress::lock_directory(
+      options.directory, "the same command is already running; wait for it, or stop it"));
+  return ResumeJob{std::move(lock), std::move(options)};
 }
 
 }  // namespace lynxdb::cli

@@ -21,11 +21,14 @@ struct ResumeJob {
   ResumableReader::Options options;  // The caller adds `attempt` and `await_retry`.
 };
 
+// --state-dir, or else ~/.local/state/lynxdb/KIND. Errors: kInvalidArgument.
+Result<std::string> state_directory(const Session& session, std::string_view kind);
+
 // --unconfirmed.
 void declare_unconfirmed_flag(FlagSet& flags, Arguments& arguments);
 
-// Locks a private directory that is named by a hash of `identity`, below --state-dir or
-// ~/.local/state/lynxdb/KIND. Errors: kConflict if the job is running, kInvalidArgument, kIo.
+// Locks a private directory that is named by a hash of `identity`, below state_directory().
+// Errors: kConflict if the job is running, kInvalidArgument, kIo.
 Result<ResumeJob> open_resume_job(const Session& session, std::string_view kind,
                                   std::string_view identity);
 

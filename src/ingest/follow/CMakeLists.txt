@@ -5,6 +5,6 @@ lynxdb_module(follow
           tracker_copies.cc tracker_search.cc
   TESTS   follower_test.cc generations_test.cc object_ledger_test.cc random_history_test.cc rotated_names_test.cc
           rotation_test.cc unfinished_events_test.cc
-  DEPS    base io s3 event input execution files)
+  DEPS    base io progress s3 event input execution files)
 
 lynxdb_compile_apart(object_ledger.cc object_ledger_test.cc)

@@ -4,15 +4,14 @@
 #include <chrono>
 #include <utility>
 
+#include "ingest/progress/progress_file.h"
 #include "platform/base/random_id.h"
-#include "platform/io/whole_file.h"
 
 namespace lynxdb::follow {
 namespace {
 
 constexpr std::size_t kRoundBytes = std::size_t{4} << 20U;
 constexpr std::size_t kRoundBatchesMax = 256;
-constexpr std::uint64_t kStateBytesMax = std::uint64_t{512} << 20U;
 constexpr std::chrono::seconds kLastEventWait{1};
 // A buffered writer can leave half a line for a long time.
 constexpr std::chrono::hours kIncompleteLineWait{1};
@@ -26,16 +25,12 @@ bool is_read_as_lines(input::Kind kind) {
 
 Result<std::unique_ptr<Follower>> Follower::open(Options options, io::FileSystem& state_files,
                                                  const base::Clock& clock) {
-  const Result<std::string> bytes = io::read_file(state_files, options.state_path, kStateBytesMax);
-  if (!bytes.has_value() && bytes.error().code != ErrorCode::kNotFound) return bytes.error();
-  Result<State> state = State{.since_ns = clock.wall_ns()};
-  if (bytes.has_value()) state = decode_state(*bytes);
-  if (!state.has_value()) {
-    state.error().suggestion = "restore it, or delete it to send all files again from the start";
-    return std::move(state).error().in(options.state_path);
-  }
+  const auto saved =
+      TRY(progress::load(state_files, options.state_path, progress::read_old_positions,
+                         "restore it, or delete it to send all files again from the start"));
+  State state = saved ? from_message(*saved) : State{.since_ns = clock.wall_ns()};
   return std::unique_ptr<Follower>(
-      new Follower(std::move(options), state_files, clock, *std::move(state)));
+      new Follower(std::move(options), state_files, clock, std::move(state)));
 }
 
 Follower::Follower(Options options, io::FileSystem& state_files, const base::Clock& clock,
@@ -67,7 +62,7 @@ Result<> Follower::save() {
   if (is_saved_) return {};
   State state{.since_ns = since_ns_, .positions = tracker_.positions(), .pending = pending_};
   for (const auto& [family, waiting] : fragments_) state.fragments.push_back(waiting.fragment);
-  TRY(io::replace_file(state_files_, options_.state_path, encode_state(state)));
+  TRY(progress::replace(state_files_, options_.state_path, to_message(state)));
   is_saved_ = true;
   return {};
 }

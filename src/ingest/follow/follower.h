@@ -36,7 +36,8 @@ class Follower {
     std::function<Labels(const std::string& source)> labels_of{};
   };
 
-  // `state_files` holds the state; logs are always real files. Errors: kIo, kCorruption.
+  // `state_files` holds the state; logs are always real files. Errors: kIo, kCorruption,
+  // kTooNew.
   static Result<std::unique_ptr<Follower>> open(Options options, io::FileSystem& state_files,
                                                 const base::Clock& clock);
 

@@ -162,9 +162,6 @@ TEST_F(FollowerTest, NothingIsSentBeforeItIsSaved) {
   start();
   run_for(2s);
   EXPECT_THAT(lines(), ElementsAre("{\"n\":1}"));
-  const std::string state = disk.contents("state/positions");
-  for (std::size_t size = 0; size < state.size(); ++size)
-    EXPECT_FALSE(decode_state(state.substr(0, size)).has_value());
 }
 
 class RandomRotationTest : public FollowerTest, public ::testing::WithParamInterface<unsigned> {};

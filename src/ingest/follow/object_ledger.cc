@@ -6,18 +6,14 @@
 
 #include <fmt/format.h>
 
+#include "ingest/progress/progress_file.h"
 #include "platform/base/bytes.h"
-#include "platform/base/hash.h"
-#include "platform/io/whole_file.h"
 #include "platform/s3/digest.h"
 #include "platform/s3/sigv4.h"
 
 namespace lynxdb::follow {
 namespace {
 
-constexpr std::string_view kLedgerMagic = "LXBUCKT";
-constexpr char kLedgerVersion = 1;
-constexpr std::size_t kProgressBytes = 45;
 constexpr std::int64_t kHourNs = 3'600'000'000'000;
 constexpr std::int64_t kDayNs = 24 * kHourNs;
 
@@ -33,6 +29,22 @@ std::string date_of(std::int64_t day) {
   return s3::amz_time(day * kDayNs).substr(0, 8).insert(6, "-").insert(4, "-");
 }
 
+progress::Object object_message(const ObjectLedger::Progress& from) {
+  progress::Object to;
+  to.set_key_hash(from.id.first);
+  to.set_version_hash(from.id.second);
+  to.set_modified_ns(from.modified_ns);
+  to.set_member(from.member);
+  to.set_line(from.line);
+  to.set_is_done(from.is_done);
+  return to;
+}
+
+ObjectLedger::Progress progress_in(const progress::Object& in) {
+  return {
+      {in.key_hash(), in.version_hash()}, in.modified_ns(), in.member(), in.line(), in.is_done()};
+}
+
 }  // namespace
 
 struct ObjectLedger::Listing {
@@ -44,80 +56,41 @@ struct ObjectLedger::Listing {
 };
 
 std::string ObjectLedger::Progress::encode() const {
-  std::string bytes;
-  for (const std::uint64_t number :
-       {id.first, id.second, static_cast<std::uint64_t>(modified_ns), member, line})
-    base::put_fixed(number, bytes);
-  bytes += static_cast<char>(is_done);
-  base::put_fixed(base::crc32c(bytes), bytes);
-  return bytes;
+  return object_message(*this).SerializeAsString();
 }
 
 std::optional<ObjectLedger::Progress> ObjectLedger::Progress::decode(std::string_view bytes) {
-  base::ByteReader in(bytes);
-  const auto number = [&] { return in.fixed<std::uint64_t>(); };
-  const Progress progress{
-      {number(), number()}, in.fixed<std::int64_t>(), number(), number(), in.fixed<char>() != 0};
-  return progress.encode() == bytes ? std::optional(progress) : std::nullopt;
+  progress::Object object;
+  if (bytes.empty() || !object.ParseFromString(std::string(bytes))) return std::nullopt;
+  return progress_in(object);
 }
 
 Result<ObjectLedger> ObjectLedger::open(Options options, io::FileSystem& files,
                                         const base::Clock& clock) {
   ObjectLedger ledger(std::move(options), files, clock);
-  const Result<std::string> bytes = io::read_file(files, ledger.options_.path, 1U << 30U);
-  if (!bytes && bytes.error().code != ErrorCode::kNotFound) return bytes.error();
-  if (!bytes) return ledger;  // Saved by the first scan, so a failed start does not fix `since_ns`.
-  TRY(ledger.load(*bytes));
+  const auto saved = TRY(progress::load(
+      files, ledger.options_.path, progress::read_old_ledger,
+      "start with a new --state-dir, and pass --since to skip what is already stored"));
+  if (!saved) return ledger;  // Saved by the first scan, so a failed start does not fix `since_ns`.
+  ledger.horizon_ns_ = saved->horizon_ns();
+  ledger.forgotten_.insert(saved->forgotten_by_day().begin(), saved->forgotten_by_day().end());
+  for (const progress::Object& object : saved->objects())
+    ledger.entries_[{object.key_hash(), object.version_hash()}].progress = progress_in(object);
   TRY(ledger.rewrite());
   return ledger;
 }
 
-Result<> ObjectLedger::load(std::string_view bytes) {
-  const auto damaged = [&] {
-    return Error{ErrorCode::kCorruption, options_.path + " is damaged",
-                 "start with a new --state-dir, and pass --since to skip what is already stored"};
-  };
-  base::ByteReader in(bytes);
-  if (in.take(kLedgerMagic.size()) != kLedgerMagic) return damaged();
-  if (in.fixed<std::uint8_t>() > kLedgerVersion) return base::too_new(options_.path);
-  const std::string_view head = in.string();
-  if (in.fixed<std::uint32_t>() != base::crc32c(head) || in.failed()) return damaged();
-  base::ByteReader fields(head);
-  horizon_ns_ = fields.fixed<std::int64_t>();
-  const std::uint64_t count = fields.varint();
-  while (fields.remaining() > 0) {
-    const auto day = fields.fixed<std::int64_t>();
-    forgotten_[day] = fields.varint();
-  }
-  if (fields.failed()) return damaged();
-  for (std::uint64_t i = 0; i < count || in.remaining() > 0; ++i) {
-    if (const auto progress = Progress::decode(in.take(kProgressBytes)))
-      entries_[progress->id].progress = *progress;
-    else if (i < count || in.remaining() > 0)  // A crash can tear only the last append.
-      return damaged();
-  }
-  return {};
-}
-
 Result<> ObjectLedger::rewrite() {
-  std::string head;
-  base::put_fixed(horizon_ns_, head);
-  base::put_varint(entries_.size(), head);
-  for (const auto& [day, count] : forgotten_) {
-    base::put_fixed(day, head);
-    base::put_varint(count, head);
-  }
-  std::string bytes = std::string(kLedgerMagic) + kLedgerVersion;
-  base::put_string(head, bytes);
-  base::put_fixed(base::crc32c(head), bytes);
+  progress::Progress all;
+  all.set_horizon_ns(horizon_ns_);
+  all.mutable_forgotten_by_day()->insert(forgotten_.begin(), forgotten_.end());
   unfinished_ = 0;
   for (const auto& [id, entry] : entries_) {
-    bytes += entry.progress.encode();
+    *all.add_objects() = object_message(entry.progress);
     if (!entry.progress.is_done) ++unfinished_;
   }
-  TRY(io::replace_file(*files_, options_.path, bytes));
-  file_ = TRY(files_->open(options_.path, io::OpenMode::kReadWrite));
-  return {};
+  has_file_ = true;
+  return progress::replace(*files_, options_.path, all);
 }
 
 ObjectLedger::Progress ObjectLedger::progress_of(const s3::BucketObject& object) const {
@@ -134,7 +107,7 @@ bool ObjectLedger::is_overwritten(const Progress& progress) const {
 }
 
 Result<> ObjectLedger::record(const Progress& progress) {
-  if (!file_) TRY(rewrite());
+  if (!has_file_) TRY(rewrite());
   const auto [entry, is_new] = entries_.try_emplace(progress.id);
   Progress& known = entry->second.progress;
   const auto rank = [](const Progress& p) { return std::tuple(p.is_done, p.member, p.line); };
@@ -142,8 +115,9 @@ Result<> ObjectLedger::record(const Progress& progress) {
   if (is_new) ++unfinished_;
   if (progress.is_done) --unfinished_;
   known = progress;
-  TRY(file_->append(progress.encode()));
-  return file_->sync();
+  progress::Progress more;
+  *more.add_objects() = object_message(progress);
+  return progress::append(*files_, options_.path, more);
 }
 
 Result<> ObjectLedger::postpone(const Progress& progress) {
@@ -215,7 +189,7 @@ std::int64_t ObjectLedger::next_horizon(const Listing& listing) const {
 Result<> ObjectLedger::settle(Listing& listing) {
   for (const auto& [day, count] : listing.forgotten) {
     const std::uint64_t known = forgotten_.contains(day) ? forgotten_.at(day) : 0;
-    if (file_ && count > known)
+    if (has_file_ && count > known)
       options_.warn(
           fmt::format("objects that appeared too late to be loaded: {}, last modified on {} (UTC); "
                       "load them without --follow",
@@ -237,7 +211,7 @@ Result<> ObjectLedger::settle(Listing& listing) {
     options_.warn(fmt::format(
         "objects that were deleted, overwritten or excluded before they were fully loaded: {}",
         vanished));
-  if (file_ && dropped == 0 && horizon_ns_ == before_ns && listing.forgotten == forgotten_)
+  if (has_file_ && dropped == 0 && horizon_ns_ == before_ns && listing.forgotten == forgotten_)
     return {};
   forgotten_ = std::move(listing.forgotten);
   return rewrite();

@@ -1,4 +1,4 @@
-// Decides which objects of a bucket are new (docs/formats/bucket-ledger.md).
+// Decides which objects of a bucket are new (docs/formats/progress.md).
 //
 // Keys say nothing about the order of arrival, so every scan lists the whole prefix. Objects dated
 // before the horizon count as done, and later ones are remembered individually. The horizon trails
@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -42,6 +41,7 @@ class ObjectLedger {
     std::uint64_t line = 0;    // The last stored line of that member.
     bool is_done = false;
 
+    // As a reader's cursor. Nullopt for an empty one.
     std::string encode() const;
     static std::optional<Progress> decode(std::string_view bytes);
   };
@@ -82,7 +82,6 @@ class ObjectLedger {
         files_(&files),
         clock_(&clock),
         horizon_ns_(options_.since_ns) {}
-  Result<> load(std::string_view bytes);
   Result<> rewrite();
   void observe(s3::BucketObject object, Listing& listing);
   std::int64_t next_horizon(const Listing& listing) const;
@@ -91,7 +90,7 @@ class ObjectLedger {
   Options options_;
   io::FileSystem* files_;
   const base::Clock* clock_;
-  std::unique_ptr<io::File> file_;  // Null until the first scan of a new ledger.
+  bool has_file_ = false;  // Not until the first scan of a new ledger.
   std::int64_t horizon_ns_;
   DayCounts forgotten_;  // Objects before the horizon. A count that grows reveals a late one.
   std::map<std::pair<std::uint64_t, std::uint64_t>, Entry> entries_;

@@ -1,15 +1,17 @@
-// What a follower saves between runs (docs/formats/follow-state.md).
+// What a follower saves between runs (docs/formats/progress.md).
 #pragma once
 
 #include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "platform/base/result.h"
+namespace lynxdb::progress {
+class Batch;
+class Progress;
+}  // namespace lynxdb::progress
 
 namespace lynxdb::follow {
 
@@ -78,9 +80,9 @@ struct State {
   bool operator==(const State&) const = default;
 };
 
-// In the oldest version that has room for it.
-std::string encode_state(const State& state);
-// Errors: kCorruption.
-Result<State> decode_state(std::string_view bytes);
+void to_message(const Batch& batch, progress::Batch& out);
+Batch from_message(const progress::Batch& batch);
+progress::Progress to_message(const State& state);
+State from_message(const progress::Progress& saved);
 
 }  // namespace lynxdb::follow
