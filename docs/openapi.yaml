@@ -63,7 +63,10 @@ paths:
       tags: [Ingest]
       operationId: ingest
       summary: Send JSON events or lines of text
-      description: Requires the `ingest` scope.
+      description: >-
+        Requires the `ingest` scope. A `charset` parameter of `Content-Type` names the body's encoding, as in
+        `text/plain; charset=GBK`. A charset that is unknown or plainly wrong is ignored. Bytes that are not valid in
+        the encoding get a hint in `meta.hints`, and fail no request.
       parameters:
         - $ref: "#/components/parameters/ingest_source"
         - $ref: "#/components/parameters/ingest_sourcetype"

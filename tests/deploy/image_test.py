@@ -35,6 +35,9 @@ def runs_one_server(image):
     server.exec(*image.healthcheck)  # Loads libcurl.
     server.exec("lynxdb", "ingest", input="2026-01-15 09:00:00 hello\n")
     assert json.loads(server.exec("lynxdb", "query", "hello | table _time"))["_time"].startswith("2026-01-15T00:00:00")
+    # Loads a module of iconv. The UTF-8 of "é" is "茅" in GBK.
+    assert json.loads(server.exec("lynxdb", "query", "-f", "-", "--encoding", "GBK", "| table _raw",
+                                  input="é\n")) == {"_raw": "茅"}
     assert fetch(host.address, "/api/v1/status")[0] == 401
     assert KEY not in server.exec("lynxdb", "config")
     new_key = server.exec("lynxdb", "keys", "rotate-root").strip()

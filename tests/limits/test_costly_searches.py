@@ -1,10 +1,10 @@
-"""An event that is too costly for a regular expression stops no view or rule, and gets past no role."""
+"""An event that is too costly for a regular expression fails a view or rule visibly, and gets past no role."""
 import json
 
 import pytest
 
 from large_queries import SLOW_REGEX, VALUES
-from testbed import await_true
+from testbed import Refused, await_true
 
 # RE2's automaton gives up on the noise. The pattern has no match in it, but only the slow matcher can tell.
 PATTERN = f"^paid|{SLOW_REGEX}"
@@ -32,30 +32,37 @@ def history(db, rule):
     return {entry["event"]: entry for entry in get(db, f"alerts/history?rule={rule}&limit=1000")["history"]}
 
 
-def test_a_view_goes_on_and_says_so(db):
-    db.post("/api/v1/ingest", ORDINARY + [ODD])
-    db.post("/api/v1/cluster/flush", {})
+def delete_odd_event(db):
+    db.post("/api/v1/deletes", {"index": "main", "filter": "user=eve"})
+
+
+def test_a_view_fails_until_the_event_is_deleted(db):
+    db.post("/api/v1/ingest", ORDINARY)
     define(db, "view", "mv_a", query=f'FROM main | where match(text, "{PATTERN}") | stats count by user')
     await_true("the backfill", lambda: all(get(db, "views/mv_a")["status"] == "active" for _ in db.nodes))
-    assert db.query("FROM mv_a | table user, count") == [{"user": "ann", "count": 2}]
-    assert any("a view treats some events as not matching" in node.log_text() for node in db.nodes)
-
     db.post("/api/v1/ingest", ORDINARY + [ODD])
-    answer = db.post("/api/v1/query", {"q": "FROM mv_a | stats sum(count)"})
-    assert answer["data"]["rows"] == [[4]]
-    assert "treats some events as not matching" in str(answer["meta"]["hints"])
+    with pytest.raises(Refused, match="too complex"):
+        db.query("FROM mv_a")
+    db.post("/api/v1/cluster/flush", {})
+    await_true("the view's error", lambda: "too complex" in str(get(db, "views/mv_a")))
+
+    delete_odd_event(db)
+    await_true("the recovery", lambda: all("too complex" not in str(get(db, "views/mv_a")) for _ in db.nodes))
+    assert db.query("FROM mv_a | stats sum(count) AS paid") == [{"paid": 4}]
 
 
-def test_a_rule_goes_on_and_says_so(db):
-    hosts = range(24)  # Spread over all nodes, where newer events that do not match must not use up `head`.
-    for events in ORDINARY + [ODD], [{"text": "left"}] * 100:
-        db.post("/api/v1/ingest", [{"host": f"h{i}", **event} for i in hosts for event in events
-                                   if i == 0 or event is not ODD])
-    matches = f'| where match(text, "{PATTERN}") | head 50 | stats count'
-    define_rule(db, "Paid", f"{matches} | where count = {2 * len(hosts)}")
-    await_true("the alert and its gap", lambda: {"firing", "gap"} <= history(db, "Paid").keys())
-    assert "too long for a regular expression" in history(db, "Paid")["gap"]["detail"]
-    assert "error" not in history(db, "Paid")
+@pytest.mark.parametrize("ending", ["| stats count | where count = 2", ""], ids=["window", "event"])
+def test_a_rule_fails_until_the_event_is_deleted(db, ending):
+    window = {"window": "1h"} if ending else {}
+    rule = {"alert": "Paid", "expr": f'| where match(text, "{PATTERN}") {ending}', **window}
+    define(db, "alerts", "Paid", interval="1s", query_offset="0s", rules=[rule])
+    await_true("the first tick", lambda: "last_evaluated" in str(get(db, "alerts")))
+    db.post("/api/v1/ingest", [ODD] + ORDINARY)
+    await_true("the error", lambda: "error" in history(db, "Paid"))
+    assert "too complex" in history(db, "Paid")["error"]["detail"]
+
+    delete_odd_event(db)
+    await_true("the alert", lambda: {"recovered", "firing" if ending else "matched"} <= history(db, "Paid").keys())
 
 
 @pytest.mark.deployment(keys=True)

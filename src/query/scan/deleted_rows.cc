@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "query/engine/plan/delete_filter.h"
+#include "query/execution/spill.h"
 #include "query/scan/unit_filter.h"
 #include "query/scan/unit_ranges.h"
 #include "query/scan/unit_reader.h"

@@ -120,8 +120,8 @@ struct EsRequest {
 void refuse_items(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange,
                   const Failure& failure) {
   EsRequest refused(route, exchange);
-  auto body = unpacked(*exchange, refused_body_bytes_max(ingester.limits().body_bytes_max),
-                       ingester.counters());
+  auto body = unpacked_text(*exchange, refused_body_bytes_max(ingester.limits().body_bytes_max),
+                            ingester.counters());
   if (auto* read = std::get_if<ingest::Body>(&body))
     if (auto items = route.read(exchange->request(), *read)) refused.items = std::move(*items);
   refused.fail(failure, ingest::refused_results(refused.items, es_failure(failure.error)));

@@ -79,14 +79,7 @@ export function loadHistogram(
   const parameters = { ...query, limit: 8, partial_results: true };
   const ask = (options: object, signal?: AbortSignal) =>
     request("histogram", { parameters: { ...parameters, ...options }, signal, exact: true });
-  return askPatiently({ kind: "histogram", ask }, watcher).catch((error) => {
-    // During an upgrade, an older node may answer.
-    if (
-      !(error instanceof ApiError && query.split_5xx && error.failure.message.includes("split_5xx"))
-    )
-      throw error;
-    return loadHistogram({ ...query, split_5xx: undefined }, watcher);
-  });
+  return askPatiently({ kind: "histogram", ask }, watcher);
 }
 
 export interface Field {
