@@ -286,7 +286,7 @@ TEST(TextWindows, HaveTheMatchesOfTheWholeTexts) {
     WindowLines lines(seed);
     const event::EventBatch batch = lines.batch(400);
     const StoredLines stored(batch);
-    compared.run(lines, batch, [&](const std::string& field, const auto* automaton) {
+    compared.run(lines, batch, [&](const std::string& field, const auto& automaton) {
       return segment::decode_windows(stored.named, field, automaton, nullptr);
     });
   }
@@ -306,8 +306,8 @@ TEST(TextWindows, HaveTheMatchesOfTextsWithInlineTemplates) {
     SCOPED_TRACE(group);
     WindowLines lines(group);
     compared.run(lines, stored->read(group, stored->field_names(group)).value(),
-                 [&](const std::string& field, const auto* automaton) {
-                   return stored->read_windows(group, field, automaton);
+                 [&](const std::string& field, const auto& automaton) {
+                   return stored->read_windows(group, field, &automaton);
                  });
   }
   EXPECT_GT(compared.found, 100U * groups);

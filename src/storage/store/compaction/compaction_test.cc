@@ -5,6 +5,9 @@
 
 #include <thread>
 
+#include <random>
+
+#include "storage/store/object_source.h"
 #include "storage/store/testing.h"
 
 namespace lynxdb::storage {
@@ -213,6 +216,37 @@ TEST_F(CompactionTest, NamesTheObjectThatIsDamagedAndTheWayOut) {
   node_.disk.flip_bit(path, std::uint64_t{8} * 40);
   maintain();
   EXPECT_EQ(node_.store->stats().compaction_problem, "");
+}
+
+TEST_F(CompactionTest, NamesTheInputWhoseKeyIndexIsDamaged) {
+  // A segment needs 64 KB of data to get a key index.
+  std::mt19937_64 random(1);
+  for (int segment = 0; segment < 3; ++segment) {
+    std::vector<std::string> ids(4, "id ");
+    for (std::string& id : ids)
+      while (id.size() < 60'000) id += static_cast<char>('a' + random() % 26);
+    flush(ids, kNow + segment * 100 * kSecond);
+  }
+  const SegmentEntry middle = segments()[1];
+  const auto reader = segment::SegmentReader::open(object_source(*node_.objects, middle)).value();
+  const segment::ByteRange index = reader->footer().key_index.bytes;
+  ASSERT_NE(index.size, 0U);
+  node_.disk.flip_bit("data/objects/" + middle.object_key, 8 * index.offset);
+  const auto done = node_.store->maintain_now();
+  ASSERT_FALSE(done);
+  EXPECT_THAT(done.error().message, HasSubstr("segment " + middle.object_key + ": key index"));
+  EXPECT_THAT(done.error().suggestion, HasSubstr("lynxdb verify"));
+}
+
+TEST(SegmentError, NamesTheObjectOnce) {
+  const Error damage{ErrorCode::kCorruption, "bad checksum"};
+  EXPECT_EQ(segment_error(segment_error(damage, "k"), "k").message, "segment k: bad checksum");
+  EXPECT_EQ(segment_error(object_read_error(damage, "k"), "k").message,
+            "object store: k: bad checksum");
+  const Error missing = segment_error(object_read_error({ErrorCode::kNotFound, "no"}, "k"), "k");
+  EXPECT_EQ(missing.message, "object store: k: the segment is missing");
+  EXPECT_TRUE(is_missing_object(missing));
+  EXPECT_EQ(segment_error({ErrorCode::kIo, "no"}, "k").message, "no");
 }
 
 TEST(CompactionInTheBackground, DoesNotMeetTheSameDamageAtEachTick) {
