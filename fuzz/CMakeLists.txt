@@ -58,6 +58,7 @@ lynxdb_fuzz(log_store MODULES client input)
 target_sources(log_store_fuzz PRIVATE ../src/cli/import/elastic_store.cc ../src/cli/import/loki_store.cc
   ../src/cli/import/store_answers.cc)
 lynxdb_fuzz(live MODULES client mcp server)
+lynxdb_fuzz(json_access MODULES event)
 lynxdb_fuzz(json_spacing MODULES event)
 lynxdb_fuzz(logql_stages MODULES logql_stages)
 lynxdb_fuzz(logql MODULES logql_syntax)

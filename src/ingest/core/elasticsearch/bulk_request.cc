@@ -2,7 +2,9 @@
 
 #include <optional>
 
-#include "data/event/json_object.h"
+#include "data/event/parse/json_containers.h"
+#include "data/input/json_members.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -32,30 +34,52 @@ Error malformed(std::size_t line, const std::string& what) {
                "Malformed action/metadata line [" + std::to_string(line) + "], " + what};
 }
 
+// The text of a valid scalar, or `otherwise` for null.
+std::string metadata_text(std::string_view json, std::string_view otherwise, event::Arena& arena) {
+  event::JsonReader in(json);
+  if (event::JsonString string; in.peek() == '"' && in.read_string(string))
+    return std::string(event::unescaped(string, arena));
+  event::ValueView value;
+  return in.read_plain(value) && !value.is_null() ? event::text(value) : std::string(otherwise);
+}
+
+// Runs once per document, where base::Json would take three times as long as ingest's reader.
 Result<BulkItem> read_action(std::string_view text, std::size_t line,
                              std::string_view default_index) {
-  const auto members = event::read_json_object(text, event::RepeatedMember::kLastWins);
-  if (!members.has_value()) return malformed(line, "expected a JSON object");
-  if (members->size() != 1) return malformed(line, "expected one action");
-  const event::JsonMember& only = members->front();
-  const std::optional<BulkAction> action = action_named(only.name);
+  event::Arena arena;
+  event::JsonReader in(text);
+  std::size_t actions = 0;
+  std::string_view name;
+  std::string_view metadata;
+  in.skip_spaces();
+  const bool is_object = base::is_utf8(text) && event::read_json_members(in, [&](const auto& key) {
+                           ++actions;
+                           name = event::unescaped(key, arena);
+                           metadata = input::take_value(in);
+                           return !metadata.empty();
+                         });
+  in.skip_spaces();
+  if (!is_object || !in.at_end()) return malformed(line, "expected a JSON object");
+  if (actions != 1) return malformed(line, "expected one action");
+  const std::optional<BulkAction> action = action_named(name);
   if (!action)
-    return malformed(
-        line, "expected one of [create, delete, index, update] but found [" + only.name + "]");
-  const auto metadata = event::read_json_object(only.json, event::RepeatedMember::kLastWins);
-  if (!metadata.has_value()) return malformed(line, "expected an object of metadata");
+    return malformed(line, "expected one of [create, delete, index, update] but found [" +
+                               std::string(name) + "]");
+  if (!metadata.starts_with('{')) return malformed(line, "expected an object of metadata");
   BulkItem item{.action = *action, .index = std::string(default_index), .id = {}, .document = {}};
-  for (const event::JsonMember& member : *metadata) {
+  in = event::JsonReader(metadata);
+  const bool is_simple = event::read_json_members(in, [&](const event::JsonString& key) {
+    name = event::unescaped(key, arena);
+    const std::string_view json = input::take_value(in);
+    if (name == "_index") item.index = metadata_text(json, default_index, arena);
+    if (name == "_id") item.id = metadata_text(json, "", arena);
+    if (name == "pipeline")
+      item.names_pipeline = json != "null" && json != R"("")" && json != R"("_none")";
     // An id that is lost would let the next try store the event again.
-    const bool is_read = member.name == "_index" || member.name == "_id";
-    if (is_read && (member.json.starts_with('{') || member.json.starts_with('[')))
-      return malformed(line, "expected a simple value for field [" + member.name + "]");
-    if (member.name == "_index" && !member.value.is_null()) item.index = event::text(member.value);
-    if (member.name == "_id" && !member.value.is_null()) item.id = event::text(member.value);
-    if (member.name == "pipeline")
-      item.names_pipeline =
-          member.json != "null" && member.json != R"("")" && member.json != R"("_none")";
-  }
+    return (name != "_index" && name != "_id") || (json[0] != '{' && json[0] != '[');
+  });
+  if (!is_simple)
+    return malformed(line, "expected a simple value for field [" + std::string(name) + "]");
   return item;
 }
 
