@@ -30,6 +30,8 @@ class Liveness : public testing::ClusterTest {
 
   void open_session(std::size_t i) {
     formed(i);
+    // Refused if another node was first.
+    (void)nodes_[i]->propose(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel});
     NodeSessionOptions options;
     options.registration = registration(i);
     options.refresh = [this](metadata::RegisterNode& registration) {
@@ -205,14 +207,20 @@ TEST_F(Liveness, OneThatWasFencedWhileItSleptComesBackInTheSameLife) {
   EXPECT_TRUE(await(1, [&](const auto& node) { return !node.fenced && node.epoch == life.epoch; }));
 }
 
+// Whether the log of n1 counts in the next election.
+bool is_witness(const testing::ScriptedMetadata& metadata) {
+  const metadata::StatePtr state = metadata.state();
+  return state->partitions.at(metadata::PartitionId(0)).copies.restarted ==
+         std::vector{metadata::NodeId(1)};
+}
+
 // A log that counted as cut off would cost the node its place among those that may lead.
 TEST(NodeSession, WhoseRegistrationGetsNoAnswerStillHasItsWholeLog) {
   for (const std::size_t lost : {0, 1, 2, 3}) {
     SCOPED_TRACE(lost);
     testing::ScriptedMetadata metadata(1);
+    metadata.apply(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel});
     metadata.assign(0);
-    // Either of the first two may lead alone when it comes back: they were complete when the last
-    // one went.
     for (const std::uint32_t node : {3, 2, 1})
       metadata.apply(metadata::FenceNode{metadata::NodeId(node), 1});
     metadata.lose_answers(lost);
@@ -227,8 +235,7 @@ TEST(NodeSession, WhoseRegistrationGetsNoAnswerStillHasItsWholeLog) {
     const Deadline deadline = within(seconds(30));
     while (!session.has_lease() && std::chrono::steady_clock::now() < deadline)
       std::this_thread::yield();
-    const auto& copies = metadata.state()->partitions.at(metadata::PartitionId(0)).copies;
-    EXPECT_EQ(copies.leader, metadata::NodeId(1));
+    EXPECT_TRUE(is_witness(metadata));
   }
 }
 
@@ -237,6 +244,7 @@ TEST(NodeSession, TrustsItsLogOnlyIfItAskedForTheNewerEpoch) {
   for (const bool has_asked : {true, false}) {
     SCOPED_TRACE(has_asked);
     testing::ScriptedMetadata metadata(1);
+    metadata.apply(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel});
     metadata.assign(0);
     for (const std::uint32_t node : {3, 2, 1})
       metadata.apply(metadata::FenceNode{metadata::NodeId(node), 1});
@@ -257,8 +265,7 @@ TEST(NodeSession, TrustsItsLogOnlyIfItAskedForTheNewerEpoch) {
     while (!session.has_lease() && std::chrono::steady_clock::now() < deadline)
       std::this_thread::yield();
     ASSERT_TRUE(session.has_lease());
-    const metadata::StatePtr state = metadata.state();
-    EXPECT_EQ(state->partitions.at(metadata::PartitionId(0)).copies.leader.has_value(), has_asked);
+    EXPECT_EQ(is_witness(metadata), has_asked);
     EXPECT_EQ(requested, has_asked ? 3U : 0U);
   }
 }
@@ -266,6 +273,7 @@ TEST(NodeSession, TrustsItsLogOnlyIfItAskedForTheNewerEpoch) {
 // Or a copy of the directory, taken before this process started, would pass as whole afterwards.
 TEST(NodeSession, SkipsAnEpochThatAnEarlierProcessAskedForInVain) {
   testing::ScriptedMetadata metadata(1);
+  metadata.apply(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel});
   metadata.assign(0);
   for (const std::uint32_t node : {3, 2, 1})
     metadata.apply(metadata::FenceNode{metadata::NodeId(node), 1});
@@ -283,8 +291,7 @@ TEST(NodeSession, SkipsAnEpochThatAnEarlierProcessAskedForInVain) {
     std::this_thread::yield();
   ASSERT_TRUE(session.has_lease());
   EXPECT_EQ(session.life()->epoch, 3U);
-  const metadata::StatePtr state = metadata.state();
-  EXPECT_TRUE(state->partitions.at(metadata::PartitionId(0)).copies.leader.has_value());
+  EXPECT_TRUE(is_witness(metadata));
 }
 
 }  // namespace

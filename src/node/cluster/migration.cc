@@ -93,7 +93,8 @@ bool was_never_placed(const metadata::State& state) {
 Result<> check_release_of_peers(const config::ServerConfig& config, io::ObjectStore& objects,
                                 const cluster::ClusterTlsPtr& tls) {
   // The metadata engine reports what cannot be read. Until then, only the other nodes tell.
-  const metadata::State state = read_own_metadata(config).value_or(metadata::State());
+  const Result<metadata::State> stored = read_own_metadata(config);
+  const metadata::State state = stored ? *stored : metadata::State();
   if (state.feature_level >= base::kFloorFeatureLevel) return {};
   SeedAnswers answers = addresses_to_ask(config, state, {});
   const bool is_automatic = tls == nullptr && config.cluster.auto_tls;

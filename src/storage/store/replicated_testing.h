@@ -219,6 +219,7 @@ struct ClusterNode {
  private:
   void create() {
     propose(metadata::CreateCluster{"c", 2, 3, 2});
+    propose(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel});
     for (std::uint32_t id = 1; id <= 3; ++id) {
       propose(replication::testing::registration(id, 0));
       propose(metadata::UnfenceNode{metadata::NodeId(id), 1});
