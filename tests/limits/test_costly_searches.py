@@ -56,7 +56,7 @@ def test_a_rule_fails_until_the_event_is_deleted(db, ending):
     window = {"window": "1h"} if ending else {}
     rule = {"alert": "Paid", "expr": f'| where match(text, "{PATTERN}") {ending}', **window}
     define(db, "alerts", "Paid", interval="1s", query_offset="0s", rules=[rule])
-    await_true("the first tick", lambda: "last_evaluated" in str(get(db, "alerts")))
+    await_true("the first tick", lambda: get(db, "alerts")["rules"][0]["last_evaluation"])
     db.post("/api/v1/ingest", [ODD] + ORDINARY)
     await_true("the error", lambda: "error" in history(db, "Paid"))
     assert "too complex" in history(db, "Paid")["error"]["detail"]
