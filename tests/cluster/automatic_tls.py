@@ -5,6 +5,7 @@ Run: automatic_tls.py BINARY [--metadata etcd] [TEST...]
 
 import json
 import shutil
+import socket
 import subprocess
 import time
 from pathlib import Path
@@ -72,6 +73,10 @@ def trusts_only_its_members(binary):
             assert is_served(node, True, key)
             assert trust_of(node).stat().st_mode & 0o077 == 0
         assert send_and_count(cluster.nodes) == 90
+        # These two keep the port of 0.11.0 closed after a rollback.
+        files = [Path(node.directory, "data", "cluster-port") for node in cluster.nodes]
+        await_true("the files", lambda: all(path.exists() and path.read_text() == "closed\n" for path in files))
+        assert len(list(store.glob("trust/*/closed"))) == 1
         doctor = subprocess.run([binary, "doctor", "--server", f"http://{first.host}:{first.http_port}", "-F", "csv"],
                                 env=cluster.environment, capture_output=True, text=True, timeout=60, check=False)
         assert "cluster_tls,ok," in doctor.stdout, doctor
@@ -111,6 +116,21 @@ def trusts_only_its_members(binary):
         assert send_and_count(cluster.nodes) == 360
 
 
+def the_port_is_shut_until_the_certificate_is_published(binary):
+    cluster, store = new_cluster(binary)
+    with cluster:
+        (store / "trust").touch()  # A file, where the nodes need a directory.
+        for node in cluster.nodes:
+            node.start()
+        first = cluster.nodes[0]
+        await_true("the reason", lambda: "cannot publish its certificate" in first.log_text())
+        with socket.socket() as connection:
+            assert connection.connect_ex((first.host, first.cluster_port)) != 0
+        (store / "trust").unlink()
+        cluster.await_whole()
+        assert send_and_count(cluster.nodes) == 90
+
+
 def a_node_without_tls_is_told_why_nobody_answers(binary):
     cluster, _ = new_cluster(binary)
     with cluster:
@@ -123,5 +143,6 @@ def a_node_without_tls_is_told_why_nobody_answers(binary):
 if __name__ == "__main__":
     run_tests({test.__name__: test for test in [
         trusts_only_its_members,
+        the_port_is_shut_until_the_certificate_is_published,
         a_node_without_tls_is_told_why_nobody_answers,
     ]})

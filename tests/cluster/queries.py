@@ -257,25 +257,21 @@ def test_distinct_counts(binary):
 
 
 def test_upper_case_ids(binary):
-    """Stored as bytes from feature level 7 on; nodes of older versions could not read that."""
+    """They are stored as bytes, and found in either case."""
     rng = random.Random(7)
     ids = [f"{rng.getrandbits(128):032X}" for _ in range(200)]
-    for level in (6, NEWEST_FEATURE_LEVEL):
-        settings = ["partition_count: 1", f"feature_level_max: {level}"]
-        with c.Cluster(binary, cluster_settings=settings) as cluster:
-            # A directory even where S3 is available, so that the segments' bytes can be read.
-            objects = Path(cluster.directory, "objects")
-            objects.mkdir(exist_ok=True)
-            cluster.storage_settings = [f'object_store: "file://{objects}"', 'flush_idle_timeout: "1s"']
-            cluster.start()
-            for node in cluster.nodes:
-                c.await_true(f"level {level}", lambda node=node: feature_level(node) == level)
-            ingest(cluster.nodes[0], [{"timestamp": START + i, "id": each} for i, each in enumerate(ids)])
-            await_flushed(cluster.nodes[0])
-            whole = ask(cluster.nodes[0], f"id={ids[9].lower()} | stats count by id")[1]
-            assert whole["data"]["rows"] == [[ids[9], 1]], whole
-            for path in c.await_true("a segment", lambda: list(objects.rglob("*.lsg"))):
-                assert (bytes.fromhex(ids[9]) in path.read_bytes()) == (level >= 7), level
+    with c.Cluster(binary, cluster_settings=["partition_count: 1"]) as cluster:
+        # A directory even where S3 is available, so that the segments' bytes can be read.
+        objects = Path(cluster.directory, "objects")
+        objects.mkdir(exist_ok=True)
+        cluster.storage_settings = [f'object_store: "file://{objects}"', 'flush_idle_timeout: "1s"']
+        cluster.start()
+        ingest(cluster.nodes[0], [{"timestamp": START + i, "id": each} for i, each in enumerate(ids)])
+        await_flushed(cluster.nodes[0])
+        whole = ask(cluster.nodes[0], f"id={ids[9].lower()} | stats count by id")[1]
+        assert whole["data"]["rows"] == [[ids[9], 1]], whole
+        for path in c.await_true("a segment", lambda: list(objects.rglob("*.lsg"))):
+            assert bytes.fromhex(ids[9]) in path.read_bytes()
 
 
 def test_lost_nodes(binary):

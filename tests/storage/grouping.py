@@ -127,11 +127,6 @@ def of_segments(db, index, level, read):
     return found
 
 
-def versions(db, index, level):
-    """The last byte of a segment is its version."""
-    return of_segments(db, index, level, lambda segment: segment[-1:])
-
-
 def groupings(db, index, level):
     return of_segments(db, index, level, lambda segment: SegmentHead(segment).has_grouped_stripes)
 
@@ -182,21 +177,10 @@ def check_grouping(binary, nodes):
             check_tails(db, cursors, events)
 
 
-def check_level_seven_is_not_grouped(binary):
-    settings = {**SETTINGS, "cluster.feature_level_max": 7, "storage.compaction_interval": "200ms"}
-    with Deployment(binary, 1, settings) as db:
-        for number in range(2):
-            db.post("/api/v1/ingest?index=auto", "\n".join(map(json.dumps, make_events(db, random.Random(7), number))))
-            db.post("/api/v1/cluster/flush", {})
-        await_true("compaction", lambda: versions(db, "auto", "[12]"))
-        assert versions(db, "auto", "?") == {b"1"}
-
-
 if __name__ == "__main__":
     kinds = sys.argv[2:] or ["single", "cluster"]
     if "single" in kinds:
         check_grouping(sys.argv[1], 1)
-        check_level_seven_is_not_grouped(sys.argv[1])
     if "cluster" in kinds:
         check_grouping(sys.argv[1], 3)
     print("ok")

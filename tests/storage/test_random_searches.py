@@ -16,7 +16,7 @@ from delete_support import await_receipt, call, delete, flush  # noqa: E402
 
 SEED = int(os.environ.get("SEARCH_SEED", 1))
 STRUCTURES = ["key_index", "summaries"]
-SETTINGS = {"cluster.feature_level_max": 9, "storage.row_group_size": 512, "storage.compaction_interval": "0",
+SETTINGS = {"storage.row_group_size": 512, "storage.compaction_interval": "0",
             "storage.flush_idle_timeout": "1h"}
 ROLES = {"by_label": both(negated(equals("namespace", "mail")), negated(equals("pod", "till"))),
          "by_other_field": Condition("order>300000000000", lambda event: event.fields["order"] > 3 * 10**11)}
@@ -77,15 +77,13 @@ def check_history(history, events):
     db = history.db
     history.add(events, START, START + 6 * MINUTE)
     flush(db)
-    db.reload({"cluster.feature_level_max": 0})
-    await_true("feature level 10", lambda: all(node.feature_level() >= 10 for node in db.nodes))
     # The events of one host reach one node, which makes its segments large enough for a summary.
     history.add(17_000, START + 4 * MINUTE, END - 4 * MINUTE, hosts=1)
     flush(db)
     history.add(events, END - 4 * MINUTE, END)
     flush(db)
     history.add(100)
-    history.check("old and new segments, and unflushed events")
+    history.check("segments with and without a summary, and unflushed events")
 
     flush(db)
     db.restart({"storage.compaction_interval": "1s", "storage.l0_threshold": 16, "storage.l1_threshold": 16})

@@ -1,7 +1,9 @@
-"""Version 4 is written from feature level 10 on, merges with older segments, and has its damage reported."""
+"""Version 4 merges with older segments and has its damage reported."""
 
 import hashlib
 import json
+import shutil
+import tarfile
 from pathlib import Path
 
 import pytest
@@ -10,6 +12,8 @@ from segment_head import SegmentHead
 from testbed import await_true
 
 EVENTS = 20_000
+# A server of 0.11.0, held at feature level 9, after flush_segment(server, 0, OLDER_EVENTS).
+OLDER_DATA, OLDER_EVENTS = Path(__file__).with_name("level9_data.tar.xz"), 2500
 SETTINGS = {"retention": "0", "storage.row_group_size": 4000, "storage.compaction_interval": "0",
             "storage.l0_threshold": 2}
 MERGING = {"storage.compaction_interval": "200ms"}
@@ -24,10 +28,10 @@ def segments(server, level="?"):
     return set(Path(server.directory).glob(f"**/objects/segments/*/main/*/l{level}-*.lsg"))
 
 
-def flush_segment(server, number):
+def flush_segment(server, number, count=EVENTS):
     before = segments(server)
     events = ({"timestamp": 1_767_225_600 + n // 10, "app": "ab"[n % 2], "n": n, "trace": trace(n)}
-              for n in range(number * EVENTS, (number + 1) * EVENTS))
+              for n in range(number * EVENTS, number * EVENTS + count))
     server.post("/api/v1/ingest", "\n".join(map(json.dumps, events)))
     server.post("/api/v1/cluster/flush", {})
     (path,) = segments(server) - before
@@ -41,18 +45,23 @@ def damage(path, part):
     path.write_bytes(content)
 
 
-@pytest.mark.deployment(settings={**SETTINGS, "cluster.feature_level_max": 9})
+@pytest.mark.deployment(settings=SETTINGS)
 def test_a_merge_builds_the_sections_for_older_segments(server):
-    assert flush_segment(server, 0).read_bytes().endswith(b"LYNXSEG2")
-    server.restart({"cluster.feature_level_max": 10})
+    (node,) = server.nodes
+    node.kill()
+    shutil.rmtree(Path(node.directory, "data"))
+    with tarfile.open(OLDER_DATA) as archive:
+        archive.extractall(Path(node.directory, "data"))
+    server.start()
+    assert [path.read_bytes()[-8:] for path in segments(server)] == [b"LYNXSEG2"]
     assert flush_segment(server, 1).read_bytes().endswith(b"LYNXSEG4")
     server.restart(MERGING)
     await_true("the merge", lambda: not segments(server, 0))
     (merged,) = segments(server)
     head = SegmentHead(merged.read_bytes())
     assert head.key_index and head.summary
-    assert server.query(BY_APP) == [{"app": app, "count": EVENTS} for app in "ab"]
-    for n in range(0, 2 * EVENTS, 1999):
+    assert server.query(BY_APP) == [{"app": app, "count": (OLDER_EVENTS + EVENTS) // 2} for app in "ab"]
+    for n in [*range(0, OLDER_EVENTS, 249), *range(EVENTS, 2 * EVENTS, 1999)]:
         assert server.query(f'FROM main | search "{trace(n)}" | table n') == [{"n": n}]
 
 

@@ -3,9 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <thread>
-
 #include <random>
+#include <thread>
 
 #include "storage/store/object_source.h"
 #include "storage/store/testing.h"
