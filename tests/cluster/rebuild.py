@@ -100,7 +100,7 @@ def keeps_saved_searches(binary):
         saved = data_of(third, "/queries")["queries"]
         assert [search["q"] for search in saved] == ["second"], saved
         # No segment changes after the search does.
-        await_true("the object store has the search", lambda: b"\x06second" in newest_manifest(cluster))
+        await_true("the object store has the search", lambda: b"query: second" in newest_manifest(cluster))
         lose_all_disks(cluster)
         code, _, messages = rebuild(cluster, "--force")
         assert code == 0, messages

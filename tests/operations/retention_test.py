@@ -87,17 +87,11 @@ def await_expiry_round(db):
     indexes(db, "set", index, "--retention", "0")
 
 
-def check_a_typo_during_an_upgrade(db):
-    """Feature level 7 stores no history."""
-    assert send(db, "upgraded", [2, 100]) == 2
+def check_a_typo_at_a_restart(db):
+    assert send(db, "typo", [2, 100]) == 2
     db.restart({"retention": "6m"})
-    assert has_ages(db, "upgraded", [2, 100])
-    assert "feature level" in lynxdb(db, "indexes", "drop", "upgraded", "--yes", ok=False).stderr
-    del db.settings["cluster.feature_level_max"]
-    db.reload({})
-    await_true("the upgrade", lambda: all(node.feature_level() > 7 for node in db.nodes))
     await_expiry_round(db)
-    assert has_ages(db, "upgraded", [2, 100])
+    assert has_ages(db, "typo", [2, 100])
     assert all("6m means 6 minutes" in node.log_text() for node in db.nodes)
     config = db.nodes[0].directory + "/config.yaml"
     assert "6mon" in lynxdb(db, "config", "validate", "--config", config).stderr
@@ -282,7 +276,7 @@ def check_another_configuration_at_the_start(db):
 
 
 # The checks build on each other.
-run([check_a_typo_during_an_upgrade, check_shorter_retention_waits_across_a_crash, check_patterns_and_definitions,
+run([check_a_typo_at_a_restart, check_shorter_retention_waits_across_a_crash, check_patterns_and_definitions,
      check_previews_count_unflushed_events, check_bad_requests, check_drop_and_undo, check_size_limits,
      check_nodes_that_disagree, check_another_configuration_at_the_start],
-    settings={"retention": "6mon", "cluster.feature_level_max": 7, "storage.compaction_interval": "200ms"}, keys=True)
+    settings={"retention": "6mon", "storage.compaction_interval": "200ms"}, keys=True)

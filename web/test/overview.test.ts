@@ -161,40 +161,6 @@ suite(
     });
 
     self.visit(
-      "while a cluster has older nodes, the page's queries name only stored fields",
-      async (me) => {
-        const nodes = [{ state: "alive" }, { state: "alive" }];
-        const cluster = { status: "healthy", feature_level: 9, nodes, problems: [] };
-        const status = await self.server.call("status");
-        await me.page.route("**/v1/status", (route) =>
-          route.fulfill({ json: { data: { ...status, cluster } } }),
-        );
-        await me.page.getByRole("link", { name: "2 nodes healthy" }).waitFor();
-        // As for an older node, they are missing fields.
-        await me.page.route("**/v1/query", (route) =>
-          route.continue({
-            postData: route
-              .request()
-              .postData()
-              ?.replace(/\b_(error|service|message)\b/g, "unknown"),
-          }),
-        );
-        await me.page.getByRole("link", { name: "Services" }).click();
-        const card = me.page.locator(".service", { hasText: "cart" });
-        await comesToMatch(() => card.innerText(), /50 events.*10% errors.*disk is full/s);
-        await card.getByText("disk is full").click();
-        await me.finds(5);
-        await me.click("Patterns");
-        await comesToMatch(
-          () => me.page.locator(".results").innerText(),
-          /error\s+cart\s+disk is full/,
-        );
-        await me.page.unrouteAll({ behavior: "wait" });
-      },
-      { address: `#in=*&${TIMES}`, options: { viewport: { width: 1200, height: 900 } } },
-    );
-
-    self.visit(
       "the field list makes room for an open event, and a phone shows mostly events",
       async (me) => {
         const fields = me.page.getByRole("complementary", { name: "Fields" });

@@ -3,7 +3,6 @@ import type { Overview } from "../api/alerts";
 import { Fault } from "../editing/controls";
 import { Link, pageAt } from "../editing/link";
 import { Page } from "../editing/page";
-import { errorTerm } from "../search/events/computed";
 import { scopedQuery } from "../spl/index_scope";
 import { LOGQL } from "../spl/logql";
 import { part, place } from "../state/place";
@@ -99,7 +98,6 @@ function Content({ data }: { data: Overview }) {
   if (view.value.startsWith("new")) {
     const template = TEMPLATES.find((each) => each.view === view.value);
     const form = { ...BLANK_RULE, ...template?.rule };
-    form.query = form.query.replace("_error=true", errorTerm());
     return <NewRule id={view.value} form={form} />;
   }
   if (!opened.value) return <Lists {...data} />;

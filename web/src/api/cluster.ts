@@ -1,4 +1,3 @@
-import { signal } from "@preact/signals";
 import { request } from "./http";
 
 export interface ClusterNode {
@@ -21,7 +20,6 @@ export interface ClusterStatus {
   node_id: string;
   meta_leader: string;
   replication_factor: number;
-  feature_level?: number;
   nodes: ClusterNode[];
   partitions: {
     total: number;
@@ -30,9 +28,6 @@ export interface ClusterStatus {
     under_min_isr: number;
   };
 }
-
-/** The cluster is below feature level 10. */
-export const hasOlderNodes = signal(false);
 
 export interface ServerStatus {
   version: string;

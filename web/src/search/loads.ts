@@ -1,7 +1,6 @@
 // Keeps the answers in step with the question.
 
 import { computed, effect, signal, untracked } from "@preact/signals";
-import { hasOlderNodes } from "../api/cluster";
 import { now, sleep } from "../api/http";
 import { type Histogram, loadFields, loadHistogram, type Result, runQuery } from "../api/search";
 import { loadViews } from "../api/views";
@@ -173,7 +172,7 @@ export function startSearching() {
       const query = {
         ...queryOf(eventsText.value),
         by: colouredBy.value,
-        split_5xx: (colouredBy.value === "_level" && !hasOlderNodes.value) || undefined,
+        split_5xx: colouredBy.value === "_level" || undefined,
         buckets: innerWidth < 700 ? 60 : 180,
       };
       const load = isAllTime.value && !isLogql.value ? loadFitted : loadHistogram;

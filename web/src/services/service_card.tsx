@@ -5,7 +5,6 @@ import { Link, searchFor } from "../editing/link";
 import { counted, percent } from "../format/number";
 import { iso, moment } from "../format/time";
 import { findingsOf } from "../search/changes/leads";
-import { errorTerm } from "../search/events/computed";
 import { hasOwnRange, range } from "../search/question";
 import { selectionOf } from "../search/time/zoom";
 import { piped, withTerm } from "../spl/pipeline";
@@ -87,7 +86,7 @@ export function ServiceCard({ service, source, search, pattern }: ServiceCardPro
             <Sparkline label="over time" values={service.eventTrend} colour="--chart-1" />
           </Link>
           {errors > 0 ? (
-            <Link to={logs(withTerm(search, errorTerm()))} title={counted(errors, "error")}>
+            <Link to={logs(withTerm(search, "_error=true"))} title={counted(errors, "error")}>
               <span class="error">{percent((100 * errors) / events)} errors</span>
               <Sparkline label="over time" values={service.errorTrend} colour="--chart-error" />
             </Link>

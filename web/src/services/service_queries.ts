@@ -1,13 +1,6 @@
 // The queries behind the overview, their rows, and the searches that those lead to.
-import { hasOlderNodes } from "../api/cluster";
 import { cell, cutFields, listOf, numberOf, type Row, textOf } from "../api/values";
 import { iso, type Range } from "../format/time";
-import {
-  errorCondition,
-  errorTerm,
-  messageExpression,
-  serviceExpression,
-} from "../search/events/computed";
 import { patternFilter } from "../search/patterns/pattern_query";
 import { scopedQuery } from "../spl/index_scope";
 import { piped, withCommand, withFilter, withTerm } from "../spl/pipeline";
@@ -65,7 +58,7 @@ export interface NewPattern {
 
 const seconds = (ms: number) => (ms / 1000).toFixed(3);
 const nameIn = (field: string) =>
-  `tostring(coalesce(${field === "_service" ? serviceExpression() : quoteField(field)}, ""))`;
+  `tostring(coalesce(${quoteField(field)}, ""))`;
 
 /** `q`: a narrower search than the source's. */
 export const eventsOf = (source: Source, q = source.q) =>
@@ -83,7 +76,7 @@ function slotsOf({ from, to }: Range) {
 export function volumeQuery(source: Source, range: Range): string {
   const { span } = slotsOf(range);
   const commands = [
-    `eval _name=${nameIn(source.field)}, _failed=if(${errorCondition()}, 1, 0)`,
+    `eval _name=${nameIn(source.field)}, _failed=if(_error=true, 1, 0)`,
     `bin _time span=${Math.min(span, DAY_S)}s`,
     "stats count by _name, _failed, _time",
     `eval _slot=floor(_time / ${span}), failed=count * _failed`,
@@ -168,7 +161,7 @@ function sampleOf(source: Source, { from, to }: Range): string {
 /** Each service's most frequent new error, or else its newest pattern. To be run over `withEarlier` of the range. */
 export function newPatternQuery(source: Source, { from, to }: Range, isSampled: boolean) {
   const commands = [
-    `eval _name=${nameIn(source.field)}, _failed=if(${errorCondition()}, 1, 0), _text=${messageExpression()}`,
+    `eval _name=${nameIn(source.field)}, _failed=if(_error=true, 1, 0), _text=_message`,
     "patterns field=_text by _name, _failed",
     "eventstats min(first_seen) AS began, sum(count) AS events by _name",
     `where first_seen >= ${seconds(from)} AND first_seen - began > ${seconds(SETTLING * (to - from))}`,
@@ -195,12 +188,12 @@ export const newPatternOf = (row: Row, isSampled: boolean): [service: string, Ne
 
 /** Finds exactly the events that were counted. `names` are those of all services. */
 export const searchOf = ({ q, field }: Source, { name, isCut }: Service, names: string[]) =>
-  name && !(field === "_service" && hasOlderNodes.value)
+  name
     ? withFilter(q, { field, value: name, isCut, among: names })
     : withCommand(q, `where ${nameIn(field)} = ${quoteString(name)}`);
 
 export const withPattern = (search: string, { text, isError }: NewPattern) =>
   withCommand(
-    isError ? withTerm(search, errorTerm()) : search,
-    patternFilter({ text, fields: [messageExpression()] }, false),
+    isError ? withTerm(search, "_error=true") : search,
+    patternFilter({ text, fields: ["_message"] }, false),
   );

@@ -1,6 +1,5 @@
 // Loads the overview. The patterns take longer, so they have a query of their own.
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { hasOlderNodes } from "../api/cluster";
 import { now } from "../api/http";
 import type { Watcher } from "../api/jobs";
 import { type Fields, loadFields, rowsOf, runQuery } from "../api/search";
@@ -56,7 +55,7 @@ async function hasManyEvents(source: Source, within: Range, signal: AbortSignal)
 export function useServices(source: Source) {
   const { from, to } = range.value;
   const times = { from: iso(from), to: iso(to), tz: zone.value };
-  const inputs = [source, times, askedAt.value, hasOlderNodes.value];
+  const inputs = [source, times, askedAt.value];
   // "All time" may be mostly empty, which would squeeze the trends into one slot.
   const isAll = isAllTime.value;
   const fit = async (signal: AbortSignal) => {

@@ -62,7 +62,7 @@ function Ways(ways: WaysIn) {
 
 export function SignIn() {
   const { data, error } = useLoad(loadWaysIn, []);
-  // A node of an older version knows only keys.
+  // A key may still work if the other ways could not be loaded.
   const ways = error.value ? { proxy: false } : data.value;
   return <main class="sign-in">{ways && <Ways {...ways} />}</main>;
 }

@@ -1,6 +1,6 @@
 // The key, and what all pages want to know about the server.
 import { batch, computed, effect, signal } from "@preact/signals";
-import { hasOlderNodes, loadServerStatus, type ServerStatus } from "../api/cluster";
+import { loadServerStatus, type ServerStatus } from "../api/cluster";
 import { apiKey, asApiError, expectNewKey, refusal, within } from "../api/http";
 import { endSession, loadVisitor, openSession, type Visitor } from "../api/people";
 import { type Index, loadIndexes } from "../api/search";
@@ -100,9 +100,6 @@ export function watchServer() {
     // Who may only send events, or nothing, has no use for the page.
     effect(() => {
       if (indexes.error.value?.status === 403) refusal.value = indexes.error.value;
-    }),
-    effect(() => {
-      hasOlderNodes.value = (server.data.value?.cluster?.feature_level ?? 10) < 10;
     }),
     effect(() => {
       if (usesKeys.value) visitor.start(loadVisitor);

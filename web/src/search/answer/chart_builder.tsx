@@ -1,5 +1,4 @@
 // Chooses a chart's measure, split, comparison and type by mouse. Each choice rewrites the query above it.
-import { hasOlderNodes } from "../../api/cluster";
 import type { Field } from "../../api/search";
 import { DAY_MS, spanMs } from "../../format/time";
 import { type Recipe, withRecipe } from "../../spl/chart_recipe";
@@ -71,7 +70,6 @@ function shiftOptions(chosen: string): string[][] {
 export function ChartBuilder({ recipe }: { recipe: Recipe }) {
   const all = rankedFields.value;
   const numbers = all.filter(isNumber);
-  const service = hasOlderNodes.value ? [] : ["_service"];
   const fieldsFor = (aggregates: string) => (aggregates === "dc" ? all : numbers);
   const change = (changes: Partial<Recipe>, view: Partial<Place> = {}) =>
     narrow(withRecipe(text.peek(), { ...recipe, ...changes }), view);
@@ -122,7 +120,7 @@ export function ChartBuilder({ recipe }: { recipe: Recipe }) {
         value={recipe.split}
         options={[
           ["", "Nothing"],
-          ...[...new Set([...service, ...namesOf(all).flat()])].map((name) => [name]),
+          ...[...new Set(["_service", ...namesOf(all).flat()])].map((name) => [name]),
         ]}
         onChange={(split) => change({ split })}
       />

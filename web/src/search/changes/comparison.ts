@@ -6,7 +6,6 @@ import { piped, withoutLevel } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { go, part } from "../../state/place";
 import { storedRange } from "../../state/session";
-import { errorCondition } from "../events/computed";
 import { histogram } from "../loads";
 import { inScope, listedText, range as searched, text } from "../question";
 import { selectedRange } from "../time/zoom";
@@ -119,7 +118,7 @@ export const comparison = computed((): Comparison => {
     ? ofTime(range)
     : {
         events: withoutLevel(listedText.value),
-        condition: errorCondition(),
+        condition: "_error=true",
         isAutomatic: against.value !== "errors" && opensOnOnset.value,
         base: text.value,
         range,

@@ -1,7 +1,6 @@
 // Moving through the list, and acting on the event at its cursor.
 
 import { batch, signal } from "@preact/signals";
-import { hasOlderNodes } from "../../api/cluster";
 import { addressOf } from "../../api/search";
 import { cell, type Row, textOf } from "../../api/values";
 import { rounded } from "../../format/number";
@@ -11,7 +10,6 @@ import { quoteField, quotePieces } from "../../spl/quote";
 import { adjust, go, place } from "../../state/place";
 import { say } from "../../ui/toast";
 import { isLogql, isOldestFirst, narrow, text } from "../question";
-import { errorTerm } from "./computed";
 import { cursor, entries, list } from "./entries";
 import { isError, messageField, messageOf } from "./message";
 import { loadNextPage, rest } from "./pages";
@@ -40,7 +38,7 @@ export async function moveToError(step: 1 | -1) {
       return say(`No ${step < 0 === isOldestFirst.peek() ? "older" : "newer"} errors.`);
     if (pages === PAGES_SEARCHED)
       return say(
-        `No errors in the next ${rounded(all.length - start - 1)} events. Search for ${errorTerm()}.`,
+        `No errors in the next ${rounded(all.length - start - 1)} events. Search for _error=true.`,
       );
     await loadNextPage();
   }
@@ -75,7 +73,7 @@ export function excludeAtCursor() {
   if (!row) return say("Select an event with j or k first.");
   const stored = isLogql.peek() ? "_raw" : messageField(row);
   const outer = textOf(cell(row, stored));
-  const whole = isLogql.peek() || hasOlderNodes.peek() ? outer : messageOf(row);
+  const whole = isLogql.peek() ? outer : messageOf(row);
   // A stored field is faster to search.
   const field = whole === outer ? stored : "_message";
   const start = whole.split("\n", 1)[0]?.slice(0, 200) ?? "";

@@ -1,11 +1,9 @@
 // The queries behind the patterns, and their rows.
-import { hasOlderNodes } from "../../api/cluster";
 import { cell, listOf, numberOf, type Row, textOf } from "../../api/values";
 import { LEVELS } from "../../chart/series";
 import type { Range } from "../../format/time";
 import { quoteField, quoteString } from "../../spl/quote";
 import { MESSAGE_FIELDS } from "../events/common_fields";
-import { errorCondition, messageExpression, serviceExpression } from "../events/computed";
 
 export const SLOTS = 30;
 export const PATTERNS_MAX = 2000;
@@ -32,7 +30,7 @@ export interface Pattern {
 
 /** The stored field that equals `_message`, because a filter on that is faster. */
 const messageField = () =>
-  `case(${hasOlderNodes.value ? "" : `_message!=coalesce(${MESSAGE_FIELDS.join(", ")}), "_message", `}${MESSAGE_FIELDS.map(
+  `case(_message!=coalesce(${MESSAGE_FIELDS.join(", ")}), "_message", ${MESSAGE_FIELDS.map(
     (name) => (name === "_raw" ? '"_raw"' : `isnotnull(${name}), "${name}"`),
   ).join(", ")})`;
 
@@ -67,13 +65,13 @@ function textsOf(fields: string[], causes: string[]): string[] {
 export function patternCommands({ from, to }: Range, previous: string, field = ""): string {
   const text = field
     ? quoteField(field)
-    : `if(_field="_raw", _raw, ${messageExpression()} . ${causeText(CAUSE_FIELDS)})`;
+    : `if(_field="_raw", _raw, _message . ${causeText(CAUSE_FIELDS)})`;
   const cause = byCause(CAUSE_FIELDS, quoteString, '""');
   const seconds = (ms: number) => (ms / 1000).toFixed(3);
   const slot = `floor((_time - ${seconds(from)}) * ${SLOTS} / ${seconds(to - from)})`;
   const sums = `sum(count) AS count, ${previous && "sum(previous) AS previous, "}max(sample) AS sample`;
   return [
-    `eval _field=${messageField()}, _text=${text}, _cause=${cause}, _slot=${slot}, _severity=if(${errorCondition()}, if(_level="fatal", "fatal", "error"), _level), _sender=${serviceExpression()}`,
+    `eval _field=${messageField()}, _text=${text}, _cause=${cause}, _slot=${slot}, _severity=if(_error=true, if(_level="fatal", "fatal", "error"), _level), _sender=_service`,
     `patterns field=_text ${previous && `previous=${previous} `}by _slot, _field, _cause, _severity, _sender`,
     `stats ${sums}, values(_field) AS fields, values(_cause) AS causes, values(_severity) AS levels, values(_sender) AS services, min(if(count > 0, first_seen, null())) AS first_seen by pattern, _slot`,
     `stats ${sums}, list(_slot) AS slots, list(count) AS counts, values(fields) AS fields, values(causes) AS causes, values(levels) AS levels, values(services) AS services, min(first_seen) AS first_seen by pattern`,

@@ -3,7 +3,6 @@ import { signal } from "@preact/signals";
 import { piped } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { drawing } from "../answer/drawing";
-import { messageExpression } from "../events/computed";
 import { asksForEvents, columns, inListOrder, isLogql, listedText, tab, text } from "../question";
 import type { FileFormat } from "./download";
 
@@ -33,7 +32,7 @@ export function offers(): Offer[] {
     });
   const q = inListOrder(listedText.value);
   const shown = [...new Set(["_time", "_level", ...columns.value, "message"])];
-  const table = `eval message=${messageExpression()} | table ${shown.map(quoteField).join(", ")}`;
+  const table = `eval message=_message | table ${shown.map(quoteField).join(", ")}`;
   return [
     { name: "Events", format: "ndjson", q, columns: [] },
     ...(isLogql.value
