@@ -123,8 +123,9 @@ struct BucketFollower {
 
   Result<> follow() {
     TRY(reader.resume());
-    if (const auto interrupted = ObjectLedger::Progress::decode(reader.cursor()))
-      TRY(ledger.record(*interrupted));
+    if (ObjectLedger::Progress last;
+        !reader.cursor().empty() && last.ParseFromString(reader.cursor()))
+      TRY(ledger.record(last));
     for (bool is_first = true; !run.is_stopping(); is_first = false) {
       // A scan may forget the object, and a restart must not bring it back.
       if (!reader.cursor().empty()) TRY(reader.advance(""));
@@ -180,7 +181,7 @@ struct BucketFollower {
     TRY(cancellation.check());
     if (const Result<> read = reads.status(); !read) return postpone(progress, read.error());
     if (!sent) run.warn("skipping the rest of " + url + ": " + with_remedy(sent.error()));
-    progress.is_done = true;
+    progress.set_is_done(true);
     return ledger.record(progress);
   }
 
@@ -201,8 +202,9 @@ struct BucketFollower {
       std::optional<query::Member> member = TRY(members->next());
       TRY(reads.status());
       if (!member) break;
-      if (number < progress.member) continue;
-      if (std::exchange(progress.member, number) < number) progress.line = 0;
+      if (number < progress.member()) continue;
+      if (number > progress.member()) progress.set_line(0);
+      progress.set_member(number);
       TRY(send_lines(*members, *member, progress));
     }
     if (members->skipped().count() > 0) run.warn(members->skipped().text());
@@ -224,7 +226,7 @@ struct BucketFollower {
                         {.lines_max = lines_max,
                          .reads_arrays = arguments.sourcetype == "json",
                          .joins_lines = !arguments.lines,
-                         .ends = {progress.line},
+                         .ends = {progress.line()},
                          .open_again = open_again,
                          .written_ns = member.written_ns,
                          .name = member.name});
@@ -234,14 +236,14 @@ struct BucketFollower {
       for (const std::uint64_t line : batches.take_too_long())
         run.warn(fmt::format("{}:{}: the line is too long to be sent", member.name, line));
       if (!batch) return {};
-      if (batch->numbers.back() <= progress.line) continue;
-      progress.line = batch->numbers.back();
+      if (batch->numbers.back() <= progress.line()) continue;
+      progress.set_line(batch->numbers.back());
       sending = reader.send({.source = member.source,
                              .modified_ns = batch->written_ns.value_or(
-                                 member.written_ns.value_or(progress.modified_ns)),
+                                 member.written_ns.value_or(progress.modified_ns())),
                              .labels = run.labels_of(member.source),
                              .text = std::move(batch->body)},
-                            progress.encode());
+                            progress.SerializeAsString());
       if (!sending) return sending;
       run.recover();
     }

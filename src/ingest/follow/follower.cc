@@ -21,28 +21,33 @@ bool is_read_as_lines(input::Kind kind) {
   return kind == kArray || kind == kDocuments || kind == kJournal || kind == kEventXml;
 }
 
+std::vector<Position> positions_in(const progress::Progress& saved) {
+  std::vector<Position> positions;
+  for (const progress::Position& one : saved.positions()) positions.push_back(from_message(one));
+  return positions;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Follower>> Follower::open(Options options, io::FileSystem& state_files,
                                                  const base::Clock& clock) {
-  const auto saved =
+  auto saved =
       TRY(progress::load(state_files, options.state_path, progress::read_old_positions,
                          "restore it, or delete it to send all files again from the start"));
-  State state = saved ? from_message(*saved) : State{.since_ns = clock.wall_ns()};
-  return std::unique_ptr<Follower>(
-      new Follower(std::move(options), state_files, clock, std::move(state)));
+  if (!saved) saved.emplace().set_since_ns(clock.wall_ns());
+  return std::unique_ptr<Follower>(new Follower(std::move(options), state_files, clock, *saved));
 }
 
 Follower::Follower(Options options, io::FileSystem& state_files, const base::Clock& clock,
-                   State state)
+                   const progress::Progress& saved)
     : options_(std::move(options)),
       state_files_(state_files),
       clock_(clock),
-      since_ns_(state.since_ns),
-      tracker_(options_.files, clock, state.since_ns, std::move(state.positions)),
-      pending_(std::move(state.pending)) {
-  for (const Fragment& fragment : state.fragments)
-    fragments_[fragment.family] = {.fragment = fragment, .since = clock.monotonic()};
+      since_ns_(saved.since_ns()),
+      tracker_(options_.files, clock, since_ns_, positions_in(saved)) {
+  for (const progress::Batch& batch : saved.pending()) pending_.push_back(from_message(batch));
+  for (const progress::Fragment& fragment : saved.fragments())
+    fragments_[fragment.family()] = {.fragment = fragment, .since = clock.monotonic()};
 }
 
 Result<bool> Follower::poll() {
@@ -60,9 +65,12 @@ void Follower::acknowledge(std::size_t count) {
 
 Result<> Follower::save() {
   if (is_saved_) return {};
-  State state{.since_ns = since_ns_, .positions = tracker_.positions(), .pending = pending_};
-  for (const auto& [family, waiting] : fragments_) state.fragments.push_back(waiting.fragment);
-  TRY(progress::replace(state_files_, options_.state_path, to_message(state)));
+  progress::Progress state;
+  state.set_since_ns(since_ns_);
+  for (const Position& one : tracker_.positions()) to_message(one, *state.add_positions());
+  for (const Batch& batch : pending_) to_message(batch, *state.add_pending());
+  for (const auto& [family, waiting] : fragments_) *state.add_fragments() = waiting.fragment;
+  TRY(progress::replace(state_files_, options_.state_path, state));
   is_saved_ = true;
   return {};
 }

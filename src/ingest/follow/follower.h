@@ -20,6 +20,7 @@
 #include "platform/base/clock.h"
 #include "platform/base/result.h"
 #include "platform/io/file.h"
+#include "progress.pb.h"
 
 namespace lynxdb::follow {
 
@@ -52,11 +53,12 @@ class Follower {
 
  private:
   struct WaitingFragment {
-    Fragment fragment;
+    progress::Fragment fragment;
     base::Clock::Monotonic since;
   };
 
-  Follower(Options options, io::FileSystem& state_files, const base::Clock& clock, State state);
+  Follower(Options options, io::FileSystem& state_files, const base::Clock& clock,
+           const progress::Progress& saved);
   bool collect();
   Result<bool> prepare(TrackedFile& tracked);
   Result<std::size_t> read_from(TrackedFile& tracked);
@@ -69,13 +71,13 @@ class Follower {
   Unfinished unfinished_for(const TrackedFile& tracked) const;
   bool is_overdue(const TrackedFile& tracked) const;
   void carry(const TrackedFile& tracked, const Unfinished& taken, Chunk& chunk);
-  void send_fragment(Fragment fragment);
+  void send_fragment(const progress::Fragment& fragment);
   void send_overdue_fragments();
 
   const Options options_;
   io::FileSystem& state_files_;
   const base::Clock& clock_;
-  const std::int64_t since_ns_;
+  const std::int64_t since_ns_;  // The first start. Files rotated before it are not read.
   Tracker tracker_;
   std::vector<Batch> pending_;
   std::map<std::string, WaitingFragment> fragments_;  // By family.

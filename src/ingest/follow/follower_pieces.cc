@@ -60,11 +60,11 @@ Unfinished Follower::unfinished_for(const TrackedFile& tracked) const {
   // The rest is at the start of the next file, unless the writer had not switched to that yet.
   const std::uint64_t offset = tracked.position.offset;
   const auto waiting = fragments_.find(tracked.position.family);
-  if (waiting != fragments_.end() && (offset == 0 || offset == waiting->second.fragment.end))
-    unfinished.fragment = waiting->second.fragment.text;
+  if (waiting != fragments_.end() && (offset == 0 || offset == waiting->second.fragment.end()))
+    unfinished.fragment = waiting->second.fragment.text();
   if (!tracked.is_superseded) return unfinished;
   std::size_t bytes = 0;
-  for (const auto& [family, other] : fragments_) bytes += other.fragment.text.size();
+  for (const auto& [family, other] : fragments_) bytes += other.fragment.text().size();
   unfinished.may_carry = bytes < kFragmentsBytesMax;
   unfinished.is_overdue |= !unfinished.may_carry;
   return unfinished;
@@ -76,24 +76,26 @@ void Follower::carry(const TrackedFile& tracked, const Unfinished& taken, Chunk&
   if (!taken.fragment.empty()) fragments_.erase(position.family);
   if (chunk.fragment.empty()) return;
   if (auto abandoned = fragments_.extract(position.family))
-    send_fragment(std::move(abandoned.mapped().fragment));
-  fragments_[position.family] = {.fragment = {.family = position.family,
-                                              .source = position.source,
-                                              .end = chunk.next.offset,
-                                              .modified_ns = chunk.next.modified_ns,
-                                              .text = std::move(chunk.fragment)},
-                                 .since = clock_.monotonic()};
+    send_fragment(abandoned.mapped().fragment);
+  auto& [fragment, since] = fragments_[position.family];
+  fragment.set_family(position.family);
+  fragment.set_source(position.source);
+  fragment.set_end(chunk.next.offset);
+  fragment.set_modified_ns(chunk.next.modified_ns);
+  fragment.set_text(std::move(chunk.fragment));
+  since = clock_.monotonic();
 }
 
-void Follower::send_fragment(Fragment fragment) {
-  options_.files.warn(fragment.source +
+void Follower::send_fragment(const progress::Fragment& fragment) {
+  options_.files.warn(fragment.source() +
                       ": the last line of a rotated file was not completed in time and is sent as "
                       "it is");
-  add_batch({.source = fragment.source,
-             .begin = fragment.end - std::min<std::uint64_t>(fragment.end, fragment.text.size()),
-             .end = fragment.end,
-             .modified_ns = fragment.modified_ns,
-             .text = events_of_fragment(std::move(fragment.text))});
+  add_batch(
+      {.source = fragment.source(),
+       .begin = fragment.end() - std::min<std::uint64_t>(fragment.end(), fragment.text().size()),
+       .end = fragment.end(),
+       .modified_ns = fragment.modified_ns(),
+       .text = events_of_fragment(fragment.text())});
   is_saved_ = false;
 }
 
@@ -109,7 +111,7 @@ void Follower::send_overdue_fragments() {
       ++entry;
       continue;
     }
-    send_fragment(std::move(entry->second.fragment));
+    send_fragment(entry->second.fragment);
     entry = fragments_.erase(entry);
   }
 }

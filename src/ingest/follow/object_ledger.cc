@@ -29,20 +29,8 @@ std::string date_of(std::int64_t day) {
   return s3::amz_time(day * kDayNs).substr(0, 8).insert(6, "-").insert(4, "-");
 }
 
-progress::Object object_message(const ObjectLedger::Progress& from) {
-  progress::Object to;
-  to.set_key_hash(from.id.first);
-  to.set_version_hash(from.id.second);
-  to.set_modified_ns(from.modified_ns);
-  to.set_member(from.member);
-  to.set_line(from.line);
-  to.set_is_done(from.is_done);
-  return to;
-}
-
-ObjectLedger::Progress progress_in(const progress::Object& in) {
-  return {
-      {in.key_hash(), in.version_hash()}, in.modified_ns(), in.member(), in.line(), in.is_done()};
+std::pair<std::uint64_t, std::uint64_t> id_of(const progress::Object& object) {
+  return {object.key_hash(), object.version_hash()};
 }
 
 }  // namespace
@@ -55,16 +43,6 @@ struct ObjectLedger::Listing {
   std::int64_t oldest_new_ns = std::numeric_limits<std::int64_t>::max();
 };
 
-std::string ObjectLedger::Progress::encode() const {
-  return object_message(*this).SerializeAsString();
-}
-
-std::optional<ObjectLedger::Progress> ObjectLedger::Progress::decode(std::string_view bytes) {
-  progress::Object object;
-  if (bytes.empty() || !object.ParseFromString(std::string(bytes))) return std::nullopt;
-  return progress_in(object);
-}
-
 Result<ObjectLedger> ObjectLedger::open(Options options, io::FileSystem& files,
                                         const base::Clock& clock) {
   ObjectLedger ledger(std::move(options), files, clock);
@@ -75,7 +53,7 @@ Result<ObjectLedger> ObjectLedger::open(Options options, io::FileSystem& files,
   ledger.horizon_ns_ = saved->horizon_ns();
   ledger.forgotten_.insert(saved->forgotten_by_day().begin(), saved->forgotten_by_day().end());
   for (const progress::Object& object : saved->objects())
-    ledger.entries_[{object.key_hash(), object.version_hash()}].progress = progress_in(object);
+    ledger.entries_[id_of(object)].progress = object;
   TRY(ledger.rewrite());
   return ledger;
 }
@@ -86,43 +64,45 @@ Result<> ObjectLedger::rewrite() {
   all.mutable_forgotten_by_day()->insert(forgotten_.begin(), forgotten_.end());
   unfinished_ = 0;
   for (const auto& [id, entry] : entries_) {
-    *all.add_objects() = object_message(entry.progress);
-    if (!entry.progress.is_done) ++unfinished_;
+    *all.add_objects() = entry.progress;
+    if (!entry.progress.is_done()) ++unfinished_;
   }
   has_file_ = true;
   return progress::replace(*files_, options_.path, all);
 }
 
 ObjectLedger::Progress ObjectLedger::progress_of(const s3::BucketObject& object) const {
-  const std::pair id(stable_hash(object.key),
-                     stable_hash(fmt::format("{} {}", object.size_bytes, object.etag)));
-  const auto found = entries_.find(id);
-  return found == entries_.end() ? Progress{id, object.modified_ns} : found->second.progress;
+  Progress fresh;
+  fresh.set_key_hash(stable_hash(object.key));
+  fresh.set_version_hash(stable_hash(fmt::format("{} {}", object.size_bytes, object.etag)));
+  fresh.set_modified_ns(object.modified_ns);
+  const auto found = entries_.find(id_of(fresh));
+  return found == entries_.end() ? fresh : found->second.progress;
 }
 
 bool ObjectLedger::is_overwritten(const Progress& progress) const {
-  const auto found = entries_.lower_bound({progress.id.first, 0});
-  return found != entries_.end() && found->first.first == progress.id.first &&
-         !entries_.contains(progress.id);
+  const auto found = entries_.lower_bound({progress.key_hash(), 0});
+  return found != entries_.end() && found->first.first == progress.key_hash() &&
+         !entries_.contains(id_of(progress));
 }
 
 Result<> ObjectLedger::record(const Progress& progress) {
   if (!has_file_) TRY(rewrite());
-  const auto [entry, is_new] = entries_.try_emplace(progress.id);
+  const auto [entry, is_new] = entries_.try_emplace(id_of(progress));
   Progress& known = entry->second.progress;
-  const auto rank = [](const Progress& p) { return std::tuple(p.is_done, p.member, p.line); };
-  if (!is_new && (known.is_done || rank(progress) <= rank(known))) return {};
+  const auto rank = [](const Progress& p) { return std::tuple(p.is_done(), p.member(), p.line()); };
+  if (!is_new && (known.is_done() || rank(progress) <= rank(known))) return {};
   if (is_new) ++unfinished_;
-  if (progress.is_done) --unfinished_;
+  if (progress.is_done()) --unfinished_;
   known = progress;
   progress::Progress more;
-  *more.add_objects() = object_message(progress);
+  *more.add_objects() = progress;
   return progress::append(*files_, options_.path, more);
 }
 
 Result<> ObjectLedger::postpone(const Progress& progress) {
   TRY(record(progress));
-  Entry& entry = entries_.at(progress.id);
+  Entry& entry = entries_.at(id_of(progress));
   if (entry.failures < 12) ++entry.failures;
   entry.retry_at = clock_->monotonic() + std::chrono::seconds(std::min(3600, 1 << entry.failures));
   return {};
@@ -146,11 +126,11 @@ Result<ObjectLedger::Scan> ObjectLedger::scan(s3::BucketReader& bucket) {
 
 void ObjectLedger::observe(s3::BucketObject object, Listing& listing) {
   listing.newest_ns = std::max(listing.newest_ns, object.modified_ns);
-  if (const auto found = entries_.find(progress_of(object).id); found != entries_.end()) {
+  if (const auto found = entries_.find(id_of(progress_of(object))); found != entries_.end()) {
     Entry& entry = found->second;
     entry.is_listed = true;
-    entry.progress.modified_ns = object.modified_ns;  // The same bytes may be uploaded again.
-    if (entry.progress.is_done || clock_->monotonic() < entry.retry_at) return;
+    entry.progress.set_modified_ns(object.modified_ns);  // The same bytes may be uploaded again.
+    if (entry.progress.is_done() || clock_->monotonic() < entry.retry_at) return;
   } else if (object.modified_ns < horizon_ns_) {
     ++listing.forgotten[object.modified_ns / kDayNs];
     return;
@@ -173,7 +153,7 @@ std::int64_t ObjectLedger::next_horizon(const Listing& listing) const {
   std::int64_t next_ns = limit_ns / kHourNs * kHourNs;  // Each step rewrites the file.
   if (entries_.size() > options_.remembered_max) {
     std::vector<std::int64_t> times;
-    for (const auto& [id, entry] : entries_) times.push_back(entry.progress.modified_ns);
+    for (const auto& [id, entry] : entries_) times.push_back(entry.progress.modified_ns());
     std::ranges::sort(times, std::greater());
     next_ns = std::max(next_ns, std::min(times[options_.remembered_max * 3 / 4], now_ns));
   }
@@ -199,12 +179,12 @@ Result<> ObjectLedger::settle(Listing& listing) {
   std::size_t vanished = 0;
   const std::size_t dropped = std::erase_if(entries_, [&](const auto& item) {
     const Entry& entry = item.second;
-    if (!entry.progress.is_done) {
+    if (!entry.progress.is_done()) {
       if (!entry.is_listed) ++vanished;
       return !entry.is_listed;
     }
-    if (entry.progress.modified_ns >= horizon_ns_) return false;
-    if (entry.is_listed) ++listing.forgotten[entry.progress.modified_ns / kDayNs];
+    if (entry.progress.modified_ns() >= horizon_ns_) return false;
+    if (entry.is_listed) ++listing.forgotten[entry.progress.modified_ns() / kDayNs];
     return true;
   });
   if (vanished > 0)

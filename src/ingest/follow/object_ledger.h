@@ -9,15 +9,14 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "platform/base/clock.h"
 #include "platform/io/file.h"
 #include "platform/s3/bucket_reader.h"
+#include "progress.pb.h"
 
 namespace lynxdb::follow {
 
@@ -33,18 +32,7 @@ class ObjectLedger {
     std::size_t remembered_max = 500'000;  // Beyond it, the horizon advances early.
     std::size_t due_max = 50'000;
   };
-  // How much of one version of an object is stored.
-  struct Progress {
-    std::pair<std::uint64_t, std::uint64_t> id{};  // Hashes of the key and of the version.
-    std::int64_t modified_ns = 0;
-    std::uint64_t member = 0;  // Earlier members of an archive are complete.
-    std::uint64_t line = 0;    // The last stored line of that member.
-    bool is_done = false;
-
-    // As a reader's cursor. Nullopt for an empty one.
-    std::string encode() const;
-    static std::optional<Progress> decode(std::string_view bytes);
-  };
+  using Progress = progress::Object;
   struct Scan {
     std::vector<s3::BucketObject> due;  // The oldest `due_max`, oldest first.
     bool has_more = false;

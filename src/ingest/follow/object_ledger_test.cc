@@ -46,7 +46,7 @@ class Ledger : public ::testing::Test, public s3::BucketReader {
       scan = *ledger.scan(*this);
       for (const s3::BucketObject& object : scan.due) {
         ObjectLedger::Progress progress = ledger.progress_of(object);
-        progress.is_done = true;
+        progress.set_is_done(true);
         EXPECT_TRUE(ledger.record(progress));
         keys.push_back(object.key);
       }
@@ -108,11 +108,11 @@ TEST_F(Ledger, KeepsAnUnreadableObjectBehindTheHorizonUntilItVanishes) {
   put("new");
   ObjectLedger ledger = *open();
   ObjectLedger::Progress progress = ledger.progress_of(ledger.scan(*this)->due.at(0));
-  progress.line = 7;
+  progress.set_line(7);
   ASSERT_TRUE(ledger.postpone(progress));
   EXPECT_EQ(ledger.scan(*this)->due.size(), 1U);
   clock_.advance(2s);
-  EXPECT_EQ(ledger.progress_of(ledger.scan(*this)->due.at(0)).line, 7U);
+  EXPECT_EQ(ledger.progress_of(ledger.scan(*this)->due.at(0)).line(), 7U);
   objects_.erase("denied");
   EXPECT_THAT(load(), ElementsAre("new"));
   EXPECT_THAT(warnings_, ElementsAre(HasSubstr("fully loaded: 1")));

@@ -26,47 +26,26 @@ Batch from_message(const progress::Batch& batch) {
           batch.modified_ns(), batch.created_ns(), std::move(labels), batch.text()};
 }
 
-progress::Progress to_message(const State& state) {
-  progress::Progress saved;
-  saved.set_since_ns(state.since_ns);
-  for (const Position& position : state.positions) {
-    progress::Position& out = *saved.add_positions();
-    out.set_source(position.source);
-    out.set_family(position.family);
-    out.set_device(position.id.device);
-    out.set_inode(position.id.inode);
-    out.set_offset(position.offset);
-    out.set_head(position.head);
-    out.set_tail_crc(position.tail_crc);
-    out.set_packed_bytes(position.packed_bytes);
-    out.set_modified_ns(position.modified_ns);
-    out.set_gone_ns(position.gone_ns);
-    out.set_in_long_line(position.in_long_line);
-    out.set_rotated_path(position.rotated_path);
-  }
-  for (const Batch& batch : state.pending) to_message(batch, *saved.add_pending());
-  for (const Fragment& fragment : state.fragments) {
-    progress::Fragment& out = *saved.add_fragments();
-    out.set_family(fragment.family);
-    out.set_source(fragment.source);
-    out.set_end(fragment.end);
-    out.set_modified_ns(fragment.modified_ns);
-    out.set_text(fragment.text);
-  }
-  return saved;
+void to_message(const Position& position, progress::Position& out) {
+  out.set_source(position.source);
+  out.set_family(position.family);
+  out.set_device(position.id.device);
+  out.set_inode(position.id.inode);
+  out.set_offset(position.offset);
+  out.set_head(position.head);
+  out.set_tail_crc(position.tail_crc);
+  out.set_packed_bytes(position.packed_bytes);
+  out.set_modified_ns(position.modified_ns);
+  out.set_gone_ns(position.gone_ns);
+  out.set_in_long_line(position.in_long_line);
+  out.set_rotated_path(position.rotated_path);
 }
 
-State from_message(const progress::Progress& saved) {
-  State state{.since_ns = saved.since_ns()};
-  for (const progress::Position& in : saved.positions())
-    state.positions.push_back({in.source(), in.family(), FileId{in.device(), in.inode()},
-                               in.offset(), in.head(), in.tail_crc(), in.packed_bytes(),
-                               in.modified_ns(), in.gone_ns(), in.in_long_line(),
-                               in.rotated_path()});
-  for (const progress::Batch& batch : saved.pending()) state.pending.push_back(from_message(batch));
-  for (const progress::Fragment& in : saved.fragments())
-    state.fragments.push_back({in.family(), in.source(), in.end(), in.modified_ns(), in.text()});
-  return state;
+Position from_message(const progress::Position& in) {
+  return {in.source(),       in.family(),      FileId{in.device(), in.inode()},
+          in.offset(),       in.head(),        in.tail_crc(),
+          in.packed_bytes(), in.modified_ns(), in.gone_ns(),
+          in.in_long_line(), in.rotated_path()};
 }
 
 }  // namespace lynxdb::follow

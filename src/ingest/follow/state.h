@@ -10,7 +10,7 @@
 
 namespace lynxdb::progress {
 class Batch;
-class Progress;
+class Position;
 }  // namespace lynxdb::progress
 
 namespace lynxdb::follow {
@@ -60,29 +60,9 @@ struct Batch {
   bool operator==(const Batch&) const = default;
 };
 
-// The end of a rotated container log that stops within a line. The next file has the other pieces.
-struct Fragment {
-  std::string family{};
-  std::string source{};
-  std::uint64_t end = 0;  // The offset after it.
-  std::int64_t modified_ns = 0;
-  std::string text{};  // Whole lines of the file.
-
-  bool operator==(const Fragment&) const = default;
-};
-
-struct State {
-  std::int64_t since_ns = 0;  // The first start. Files rotated before it are not read.
-  std::vector<Position> positions{};
-  std::vector<Batch> pending{};       // Already counted in `positions`, and possibly stored.
-  std::vector<Fragment> fragments{};  // Also counted in `positions`.
-
-  bool operator==(const State&) const = default;
-};
-
+void to_message(const Position& position, progress::Position& out);
 void to_message(const Batch& batch, progress::Batch& out);
+Position from_message(const progress::Position& in);
 Batch from_message(const progress::Batch& batch);
-progress::Progress to_message(const State& state);
-State from_message(const progress::Progress& saved);
 
 }  // namespace lynxdb::follow

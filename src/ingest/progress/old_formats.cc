@@ -12,79 +12,48 @@
 namespace lynxdb::progress {
 namespace {
 
-constexpr std::size_t kOldObjectBytes = 45;
+using base::ByteReader;
 
-struct OldBytes : base::ByteReader {
-  using ByteReader::ByteReader;
-  std::string text() { return std::string(string()); }
-  std::uint64_t number() { return fixed<std::uint64_t>(); }
-  std::int64_t time() { return fixed<std::int64_t>(); }
-  // Counts down a list whose length came first.
-  bool has_next(std::uint64_t& left) const { return left-- > 0 && !failed(); }
-};
+// The old records have their fields in the order of the messages, so they are re-encoded. `layout`
+// has a letter for each field from number `field` on: a string (s), a varint (v), 2 or 8 bytes
+// that become a varint (w, n), or 4 or 8 bytes that stay as they are.
+void take(ByteReader& in, std::string_view layout, google::protobuf::MessageLite& out,
+          std::uint64_t field = 1) {
+  std::string wire;
+  for (const char type : layout) {
+    base::put_varint(field++ * 8 + (type == 's' ? 2 : type == '4' ? 5 : type == '8' ? 1 : 0), wire);
+    if (type == 's') base::put_string(in.string(), wire);
+    if (type == 'v') base::put_varint(in.varint(), wire);
+    if (type == 'w') base::put_varint(in.fixed<std::uint16_t>(), wire);
+    if (type == 'n') base::put_varint(in.fixed<std::uint64_t>(), wire);
+    if (type == '4' || type == '8') wire += in.take(type == '4' ? 4 : 8);
+  }
+  if (!out.MergeFromString(wire)) in.fail();
+}
+
+void take_list(ByteReader& in, const auto& take_one) {
+  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) take_one();
+}
 
 bool ends_with_checksum(std::string_view bytes) {
-  base::ByteReader in(bytes);
+  ByteReader in(bytes);
   const std::uint32_t crc = base::crc32c(in.take(bytes.size() - 4));
   return in.fixed<std::uint32_t>() == crc && !in.failed();
 }
 
-void take_position(OldBytes& in, Position& position) {
-  position.set_source(in.text());
-  position.set_family(in.text());
-  position.set_device(in.varint());
-  position.set_inode(in.varint());
-  position.set_offset(in.varint());
-  position.set_head(in.text());
-  position.set_tail_crc(in.fixed<std::uint32_t>());
-  position.set_packed_bytes(in.varint());
-  position.set_modified_ns(in.time());
-  position.set_gone_ns(in.time());
-  position.set_in_long_line(in.varint() != 0);
-}
-
-void take_batch(OldBytes& in, bool is_of_follower, Batch& batch) {
-  batch.set_id(in.text());
-  batch.set_source(in.text());
-  if (!is_of_follower) batch.set_text(in.text());
-  batch.set_begin(in.varint());
-  batch.set_end(in.varint());
-  batch.set_modified_ns(in.time());
-  batch.set_created_ns(in.time());
-  for (std::uint64_t left = is_of_follower ? in.varint() : 0;
-       is_of_follower ? in.has_next(left) : in.remaining() > 0;) {
-    Batch::Label& label = *batch.add_labels();
-    label.set_name(in.text());
-    label.set_value(in.text());
-  }
-  if (is_of_follower) batch.set_text(in.text());
-}
-
 bool read_object(std::string_view bytes, Object& object) {
-  OldBytes in(bytes);
-  object.set_key_hash(in.number());
-  object.set_version_hash(in.number());
-  object.set_modified_ns(in.time());
-  object.set_member(in.number());
-  object.set_line(in.number());
-  object.set_is_done(in.fixed<char>() != 0);
-  return bytes.size() == kOldObjectBytes && ends_with_checksum(bytes);
+  ByteReader in(bytes);
+  take(in, "888nnv", object);
+  return in.remaining() == 4 && ends_with_checksum(bytes);
 }
 
-std::string take_cursor(OldBytes& outer) {
+std::string take_cursor(ByteReader& outer) {
   const std::string_view bytes = outer.string();
   if (bytes.empty()) return "";
   if (Object object; read_object(bytes, object)) return object.SerializeAsString();
-  OldBytes in(bytes);
+  ByteReader in(bytes);
   ImportCursor cursor;
-  cursor.set_from_ns(in.time());
-  cursor.set_to_ns(in.time());
-  cursor.set_slice_from_ns(in.time());
-  cursor.set_slice_to_ns(in.time());
-  cursor.set_spool_bytes(in.number());
-  cursor.set_sent_bytes(in.number());
-  cursor.set_slice_events(in.number());
-  cursor.set_events(in.number());
+  take(in, "8888nnnn", cursor);
   if (in.failed() || in.remaining() > 0) outer.fail();
   return cursor.SerializeAsString();
 }
@@ -100,23 +69,18 @@ bool read_old_journal(std::string_view bytes, Progress& out) {
   std::from_chars(run.data(), run.data() + 16, begun_ns, 16);
   file.set_begun_ns(begun_ns);
   file.set_run(std::string(run));
-  for (OldBytes in(bytes.substr(32)); in.remaining() >= 8;) file.add_ends(in.number());
+  for (ByteReader in(bytes.substr(32)); in.remaining() >= 8;)
+    take(in, "n", file, SentFile::kEndsFieldNumber);
   return true;
 }
 
 bool read_old_bundles(std::string_view bytes, Progress& out) {
   enum : std::uint32_t { kFile = 1, kCommitted, kForgotten };
   std::multimap<std::pair<std::uint64_t, std::uint64_t>, SentFile> files;
-  for (OldBytes in(bytes); in.remaining() >= 48;) {
+  for (ByteReader in(bytes); in.remaining() >= 48;) {
     const auto type = in.fixed<std::uint32_t>();
     SentFile file;
-    file.set_position(in.fixed<std::uint16_t>());
-    file.set_bundle_files(in.fixed<std::uint16_t>());
-    file.set_bundle(in.number());
-    file.set_key(in.number());
-    file.set_lines_hash(in.number());
-    file.add_ends(in.number());
-    file.set_begun_ns(in.time());
+    take(in, "ww888n8", file);
     const std::pair id(file.bundle(), file.key());
     if (type > kForgotten) return false;  // 0 is what a power cut leaves.
     if (type == kFile) files.emplace(id, file);
@@ -128,54 +92,54 @@ bool read_old_bundles(std::string_view bytes, Progress& out) {
 }
 
 bool read_old_positions(std::string_view bytes, Progress& out) {
-  OldBytes in(bytes);
+  ByteReader in(bytes);
   const std::string_view magic = in.take(8);
-  out.set_since_ns(in.time());
-  for (std::uint64_t left = in.varint(); in.has_next(left);)
-    take_position(in, *out.add_positions());
-  for (std::uint64_t left = in.varint(); in.has_next(left);)
-    take_batch(in, true, *out.add_pending());
+  out.set_since_ns(in.fixed<std::int64_t>());
+  take_list(in, [&] { take(in, "ssvvvs4v88v", *out.add_positions()); });
+  take_list(in, [&] {
+    Batch& batch = *out.add_pending();
+    take(in, "ssvv88", batch);
+    take_list(in, [&] { take(in, "ss", *batch.add_labels()); });
+    batch.set_text(std::string(in.string()));
+  });
   if (magic == "LXFOLLO2") {
-    for (Position& position : *out.mutable_positions()) position.set_rotated_path(in.text());
-    for (std::uint64_t left = in.varint(); in.has_next(left);) {
-      Fragment& fragment = *out.add_fragments();
-      fragment.set_family(in.text());
-      fragment.set_source(in.text());
-      fragment.set_end(in.varint());
-      fragment.set_modified_ns(in.time());
-      fragment.set_text(in.text());
-    }
+    for (Position& one : *out.mutable_positions()) one.set_rotated_path(std::string(in.string()));
+    take_list(in, [&] { take(in, "ssv8s", *out.add_fragments()); });
   }
   return (magic == "LXFOLLO1" || magic == "LXFOLLO2") && in.remaining() == 4 &&
          ends_with_checksum(bytes);
 }
 
 bool read_old_cursor(std::string_view bytes, Progress& out) {
-  OldBytes in(bytes);
+  ByteReader in(bytes);
   const auto crc = in.fixed<std::uint32_t>();
   if (in.varint() != 1 || crc != base::crc32c(bytes.substr(4))) return false;
   out.set_cursor(take_cursor(in));
   if (in.remaining() > 0) {
     out.set_next_cursor(take_cursor(in));
-    take_batch(in, false, *out.add_pending());
+    Batch& batch = *out.add_pending();
+    take(in, "ss", batch);
+    batch.set_text(std::string(in.string()));
+    take(in, "vv88", batch, Batch::kBeginFieldNumber);
+    while (in.remaining() > 0) take(in, "ss", *batch.add_labels());
   }
   return !in.failed();
 }
 
 bool read_old_ledger(std::string_view bytes, Progress& out) {
-  OldBytes in(bytes);
+  ByteReader in(bytes);
   if (in.take(8) != "LXBUCKT\1") return false;
   const std::string_view head_bytes = in.string();
   if (in.fixed<std::uint32_t>() != base::crc32c(head_bytes) || in.failed()) return false;
-  OldBytes head(head_bytes);
-  out.set_horizon_ns(head.time());
+  ByteReader head(head_bytes);
+  out.set_horizon_ns(head.fixed<std::int64_t>());
   const std::uint64_t count = head.varint();
   while (head.remaining() > 0) {
-    const std::int64_t day = head.time();
+    const auto day = head.fixed<std::int64_t>();
     (*out.mutable_forgotten_by_day())[day] = head.varint();
   }
   for (std::uint64_t i = 0; i < count || in.remaining() > 0; ++i) {
-    if (Object object; read_object(in.take(kOldObjectBytes), object))
+    if (Object object; read_object(in.take(45), object))
       *out.add_objects() = object;
     else if (i < count || in.remaining() > 0)  // A crash can tear only the last append.
       return false;
