@@ -4,16 +4,19 @@ Run: clock_test.py BINARY [TEST...]
 """
 
 import json
+import os
+import shutil
 import sys
 import time
 from contextlib import contextmanager
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parent.parent
-sys.path[:0] = [str(TESTS / "shippers"), str(TESTS / "cluster")]
+sys.path[:0] = [str(TESTS / "shippers"), str(TESTS / "cluster"), str(TESTS / "upgrade")]
 from cluster import await_true, run_tests  # noqa: E402
 from deployment import Deployment  # noqa: E402
 from disagreement import give_clocks, set_clock  # noqa: E402
+from stored import unpack  # noqa: E402
 
 MONTH = 30 * 86400
 
@@ -158,17 +161,21 @@ def the_first_node_of_a_new_cluster_has_the_wrong_clock(binary):
 
 
 def the_first_start_after_an_upgrade_has_the_wrong_clock(binary):
-    """Below feature level 8, as in 0.9.0, no time is recorded. 0.9.0 itself is used if it is cached."""
-    release = Path.home() / ".cache/lynxdb/releases/af30c4e/lynxdb"
-    with filled(release if release.exists() else binary, 1,
-                **({} if release.exists() else {"cluster.feature_level_max": 7})) as db:
-        db.binary = str(Path(binary).resolve())
-        db.settings.pop("cluster.feature_level_max", None)
+    """0.9.0 recorded no time, so the age of its files has to tell when it last ran."""
+    with Clocked(binary, 1, {"storage.compaction_interval": "200ms"}) as db:
+        db.nodes[0].kill()
+        data = Path(db.nodes[0].directory, "data")
+        shutil.rmtree(data)
+        unpack(TESTS / "upgrade/data/af30c4e/log.tar.xz", data.parent)
+        for path in data.rglob("*"):
+            os.utime(path)
+        db.set_clocks(MONTH)
         for _ in range(2):
-            db.restart_with_clocks(MONTH)
+            db.start()
             db.await_expiry_round()
-            assert db.count("FROM main") == 100
+            assert db.count("FROM facts") == 300
             assert abs(get(db, "status")["retention"]["clock_ahead_seconds"] - MONTH) < 600
+            db.nodes[0].kill()
 
 
 if __name__ == "__main__":

@@ -57,8 +57,7 @@ export interface NewPattern {
 }
 
 const seconds = (ms: number) => (ms / 1000).toFixed(3);
-const nameIn = (field: string) =>
-  `tostring(coalesce(${quoteField(field)}, ""))`;
+const nameIn = (field: string) => `tostring(coalesce(${quoteField(field)}, ""))`;
 
 /** `q`: a narrower search than the source's. */
 export const eventsOf = (source: Source, q = source.q) =>
