@@ -266,9 +266,8 @@ def test_an_unconfirmed_bundle_can_be_resumed_in_parts(client, server, enter, wa
     assert counts(server.query(BY_SOURCE)) == dict.fromkeys(files, 1)
 
 
-@pytest.mark.parametrize("settings", [{"ingest.max_body_size": "2kb"}, {"cluster.feature_level_max": 9}])
-def test_a_server_may_refuse_bundles_and_single_lines(client, deploy, settings):
-    server = deploy(1, settings={"retention": 0, **settings})
+def test_a_server_may_refuse_bundles_and_single_lines(client, deploy):
+    server = deploy(1, settings={"retention": 0, "ingest.max_body_size": "2kb"})
     files = small_files(60)
     client.write({**files, "logs/0040.log": b"{}\n\nbroken\n{}\n"})
     client.send(server.address(), "--sourcetype", "json", "logs", "logs/0050.log", code=1)

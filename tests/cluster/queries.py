@@ -20,7 +20,6 @@ import cluster as c
 
 # Within what is kept.
 START = int(time.time()) // 86_400 * 86_400 - 3 * 86_400
-NEWEST_FEATURE_LEVEL = 10  # src/platform/base/feature_level.h
 
 
 class Alone:
@@ -73,11 +72,6 @@ def ask(server, text, seconds=60, **more):
                                   json.dumps({"q": text, "limit": 50_000, **more}),
                                   {"Content-Type": "application/json"}, seconds=seconds)
     return status, json.loads(body)
-
-
-def feature_level(node):
-    status, body = node.request("GET", "/api/v1/cluster/status")
-    return json.loads(body)["data"]["feature_level"] if status == 200 else 0
 
 
 def answer(server, text):
@@ -235,25 +229,20 @@ def test_few_answers(binary):
 
 
 def test_distinct_counts(binary):
-    """Exact from feature level 6 on. Below it nodes send what those of older versions know."""
     events = [{"timestamp": START + i, "host": f"web-{i % 30}", "user": f"user-{i % 39_989}"}
               for i in range(45_000)]
-    for level in (5, NEWEST_FEATURE_LEVEL):
-        settings = ["partition_count: 12", f"feature_level_max: {level}"]
-        with c.Cluster(binary, cluster_settings=settings) as cluster:
-            cluster.start()
-            for node in cluster.nodes:
-                c.await_true(f"level {level}", lambda node=node: feature_level(node) == level)
-            ingest(cluster.nodes[0], events)
+    with c.Cluster(binary, cluster_settings=["partition_count: 12"]) as cluster:
+        cluster.start()
+        ingest(cluster.nodes[0], events)
 
-            def counted():
-                status, whole = ask(cluster.nodes[1], "| stats dc(user), estdc(user)")
-                return whole if status == 200 else None
-            whole = c.await_true("distinct counts", counted)
-            [[exact, estimate]] = whole["data"]["rows"]
-            assert estimate != 39_989 and abs(estimate - 39_989) < 400, whole
-            assert exact == (estimate if level == 5 else 39_989), whole
-            assert ("are estimates" in json.dumps(whole["meta"])) == (level == 5), whole
+        def counted():
+            status, whole = ask(cluster.nodes[1], "| stats dc(user), estdc(user)")
+            return whole if status == 200 else None
+        whole = c.await_true("distinct counts", counted)
+        [[exact, estimate]] = whole["data"]["rows"]
+        assert estimate != 39_989 and abs(estimate - 39_989) < 400, whole
+        assert exact == 39_989, whole
+        assert "are estimates" not in json.dumps(whole["meta"]), whole
 
 
 def test_upper_case_ids(binary):

@@ -226,7 +226,6 @@ def only_reports_when_all_disks_are_slow(binary, **delays):
             assert all(health(each)[0] == 200 for each in cluster.nodes)
 
         with Sender(node) as sender:
-            # In a log that is older than the cluster's feature level, the first write waits for a sync.
             sender.next_seconds(1)
             set_delays(cluster.nodes, **delays)
             await_true("all are named", lambda: len(slow_nodes(node)) == 3, DEADLINE)

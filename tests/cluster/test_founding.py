@@ -25,19 +25,26 @@ def first_level(node):
 
 
 def test_a_held_level_is_set_without_the_third_seed(unstarted):
-    unstarted.cluster_settings.append("feature_level_max: 7")
+    unstarted.cluster_settings.append("feature_level_max: 10")
     for node in unstarted.nodes[:2]:
         node.start()
-    assert [first_level(node) for node in unstarted.nodes[:2]] == [7, 7]
+    assert [first_level(node) for node in unstarted.nodes[:2]] == [10, 10]
+
+
+def test_one_founder_holds_the_level_for_all(unstarted):
+    first, second, third = unstarted.nodes
+    third.settings.append("feature_level_max: 10")
+    for node in (third, first, second):
+        node.start()
+        await_true(f"{node.name} listens", lambda: "cluster port" in node.log_text())
+    assert [first_level(node) for node in unstarted.nodes] == [10, 10, 10]
 
 
 def test_a_dead_founder_does_not_hold_the_level_back(unstarted):
-    # The limit prolongs the moment in which all nodes are registered, but no level is set.
-    unstarted.cluster_settings.append("feature_level_max: 1")
-    unstarted.start()
-    for node in unstarted.nodes:
-        node.kill()
-    unstarted.cluster_settings.remove("feature_level_max: 1")
-    for node in unstarted.nodes[:2]:
+    first, second, dead = unstarted.nodes
+    dead.start()
+    await_true("its cluster port", lambda: "cluster port" in dead.log_text())
+    dead.kill()
+    for node in (first, second):
         node.start()
-    assert min(first_level(node) for node in unstarted.nodes[:2]) >= 10
+    assert min(first_level(node) for node in (first, second)) > 10

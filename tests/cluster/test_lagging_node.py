@@ -133,10 +133,10 @@ def status_once_ready(node):
 
 def test_readiness_awaits_what_is_due_through_a_late_start_and_a_rolling_upgrade(proxied):
     first, second, late = proxied.nodes
-    proxied.cluster_settings.append("feature_level_max: 8")
+    proxied.cluster_settings.append("feature_level_max: 10")
     first.start()
     second.start()
-    assert [status_once_ready(node)["feature_level"] for node in (first, second)] == [8, 8]
+    assert [status_once_ready(node)["feature_level"] for node in (first, second)] == [10, 10]
 
     proxied.delay(late)
     late.start()
@@ -144,8 +144,8 @@ def test_readiness_awaits_what_is_due_through_a_late_start_and_a_rolling_upgrade
     if not proxied.etcd:
         assert {each["node_id"]: each["voter"] for each in status["nodes"]}[late.name]
 
-    proxied.cluster_settings.remove("feature_level_max: 8")
-    for node, level in ((first, 8), (second, 8), (late, status["feature_level_newest"])):
+    proxied.cluster_settings.remove("feature_level_max: 10")
+    for node, level in ((first, 10), (second, 10), (late, status["feature_level_newest"])):
         node.stop()
         node.start()
         assert status_once_ready(node)["feature_level"] == level

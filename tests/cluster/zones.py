@@ -69,15 +69,11 @@ def changes_replication_under_writers(binary):
 
 
 def keeps_changed_replication_after_restart_and_rebuild(binary):
-    settings = ["partition_count: 4", "feature_level_max: 7", "zone: a"]
+    settings = ["partition_count: 4", "zone: a"]
     with Cluster(binary, cluster_settings=settings) as cluster:
         first = cluster.nodes[0]
         root_file = pathlib.Path(cluster.directory, "root-key")
         start(cluster, cluster.nodes)
-        status = await_status(first, "level 7", lambda status: status["feature_level"] == 7)
-        assert not any("zone" in node for node in status["nodes"]), status
-        assert "needs feature level 8" in lynxdb(cluster, first, "cluster", "replication", "--factor", "2", code=1)
-        cluster.cluster_settings.remove("feature_level_max: 7")
         cluster.other_settings = f'auth.mode: observe\nauth.root_key_file: "{root_file}"\n'
         for node in cluster.nodes:
             restart(cluster, node)

@@ -132,9 +132,7 @@ def clone_of(db, enter):
     return clone
 
 
-@pytest.mark.parametrize("settings", [{}, {"cluster.feature_level_max": 9}], ids=["newest", "level9"])
-def test_rolled_back_disks_stay_stopped_until_they_adopt_the_bucket(site, settings):
-    site.settings.update(settings)
+def test_rolled_back_disks_stay_stopped_until_they_adopt_the_bucket(site):
     lose_later_history(site)
     before = manifests(site)
     for _ in range(2):

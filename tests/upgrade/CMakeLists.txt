@@ -18,6 +18,10 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   set_tests_properties(upgrade_all upgrade_all_etcd PROPERTIES
     LABELS long TIMEOUT 3600 COST 400 FIXTURES_REQUIRED release)
 
+  lynxdb_pytest(upgrade_migration test_migration.py ARGS -k "not with_0_11")
+  lynxdb_pytest(upgrade_migration_beside_release test_migration.py LABELS long ARGS -k with_0_11)
+  set_tests_properties(upgrade_migration_beside_release PROPERTIES FIXTURES_REQUIRED release)
+
   # Builds the binary of the latest release unless it is cached.
   add_test(NAME upgrade_release COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/release.py" --build)
   set_tests_properties(upgrade_release PROPERTIES LABELS long TIMEOUT 10000 SKIP_RETURN_CODE 77
