@@ -2941,6 +2941,7 @@ paths:
     post:
       tags: [Shipper protocols]
       summary: Loki push
+      description: A refusal of the whole request has its error code in the header `X-LynxDB-Error`. A 400 that reports rejected entries does not.
       requestBody:
         content:
           application/json: {}
@@ -5347,6 +5348,7 @@ components:
       properties:
         status: {type: string, enum: [ok, degraded, unhealthy, starting]}
         reason: {type: string}
+        remedy: {type: string, description: "While starting: `recover` if too few nodes have the metadata."}
 
     Stats:
       type: object
@@ -5599,6 +5601,8 @@ components:
           cause: {type: string}
           message: {type: string}
           advice: {type: string}
+          remedy: {type: string, description: "`recover`, `recover_partition`, `claim`, `claim_or_recover` or `rebuild`."}
+          remedy_id: {type: string, description: The operand of that command.}
           node_id: {type: string}
           since: {type: string, format: date-time}
 

@@ -97,20 +97,31 @@ run help --man
 expect_code 0; expect_out_has '.TH LYNXDB 1'; expect_out_has '\-\-fail\-on\-empty'
 while read -r name; do expect_out_has "&lynxdb $name"; done <names
 
-# A word that became a command is still a search when there is something to search.
-printf 'two shippers\nother\n' >words.log
-for word in shippers shipper; do
-  run "$word" words.log --format raw
-  expect_code 0; expect_out_has 'two shippers'
-  run "$word" --format raw <words.log
-  expect_code 0; expect_out 'two shippers'
+# A command's name is the command, whatever follows it or is piped in. `query` searches for it.
+export LYNXDB_SERVER=none://  # No command gets as far as a request.
+for word in alerts auth backup cache dash dashboards definitions delete keys lookups mcp mv pipelines shippers \
+  status usage verify; do
+  printf 'two %s\nother\n' $word >words.log
+  run $word words.log
+  expect_code 2; expect_out ''; expect_err_has "usage: lynxdb "; expect_err_has "lynxdb query $word words.log"
+  run $word --format raw <words.log
+  [ "$code" != 0 ] || fail 'piped input made it a search'
+  run query $word words.log --format raw
+  expect_code 0; expect_out "two $word"
 done
-printf 'usage of pipelines\nother\n' >usage.log
-for word in usage pipelines; do
-  run "$word" usage.log --format raw
-  expect_code 0; expect_out_has 'usage of pipelines'
-  run "$word" --format raw <usage.log
-  expect_code 0; expect_out 'usage of pipelines'
+printf '{"level":"info","msg":"apply"}\n{"msg":"restore deletes"}\n' >wrong.json
+run apply wrong.json
+expect_code 2; expect_out ''; expect_err_has 'wrong.json'
+run restore wrong.json
+expect_code 1; expect_err_has 'no backups found'
+run usage -f words.log
+expect_code 2; expect_err_has "lynxdb query 'QUERY' FILE"
+unset LYNXDB_SERVER
+# A word that only resembles such a name is a query.
+for word in shipper deleted backups; do
+  echo "one $word" >words.log
+  run $word words.log --format raw
+  expect_code 0; expect_out "one $word"; expect_err_lacks 'treated as'
 done
 run help nonsense
 expect_code 2

@@ -5,24 +5,10 @@
 run query -f app.json '| stats count'
 expect_code 0; expect_out '{"count":5}'; expect_err_has 'Scanned 5 events | 1 result | '
 
-# A search of nothing must not pass for a check of the stored data.
-run verify < <(sleep 0.2)
-expect_code 2; expect_err_has 'nothing was verified'; expect_err_has '--server URL'
 : >no-lines
-run verify <no-lines
-expect_code 2
-echo 'verify passed' >one-line
-run verify -F raw < <(sleep 0.2; cat one-line)
-expect_code 0; expect_out 'verify passed'
-run verify -F raw <one-line
-expect_code 0; expect_out 'verify passed'
-for file in one-line --file=one-line; do
-  run verify -F raw $file <no-lines
-  expect_code 0; expect_out 'verify passed'
-done
 run query verify <no-lines
 expect_code 0
-rm no-lines one-line
+rm no-lines
 
 # Globs: sorted, repeatable, quoted by the shell or not.
 mkdir logs

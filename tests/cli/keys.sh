@@ -103,10 +103,8 @@ run logout --all
 grep -q lxk_ xdg/lynxdb/credentials && fail 'a key is left'
 stop
 
-# The word is still one to search for.
+# A word that only resembles `login` is a search.
 echo 'lost my keys at logon' >words.log
-for word in keys logon; do
-  run $word words.log --format raw
-  expect_out 'lost my keys at logon'
-done
+run logon words.log --format raw
+expect_out 'lost my keys at logon'
 finish

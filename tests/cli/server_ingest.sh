@@ -198,7 +198,7 @@ expect_request_has 'lines=12 '
 # Mistakes are found before the first line goes out.
 forget_requests
 run ingest app.json nowhere.log
-expect_code 1; expect_err_has 'cannot read nowhere.log'
+expect_code 1; expect_err_has 'cannot open nowhere.log'
 [ -z "$(requests)" ] || fail 'lines were sent'
 run ingest
 expect_code 2

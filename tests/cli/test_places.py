@@ -15,7 +15,6 @@ import zlib
 
 import pytest
 
-from testbed import await_true
 
 KEEP_ALL = pytest.mark.deployment(settings={"retention": 0})
 WRITTEN = 1773568800
@@ -223,8 +222,6 @@ def test_bundled_files_are_stored_like_single_ones(client, server, command):
 
 @KEEP_ALL
 def test_small_files_arrive_once_through_kills_and_changes(client, db, enter):
-    await_true("a level with bundles", lambda: all(
-        node.request("POST", "/api/v1/ingest/raw?format=files", b"")[0] == 200 for node in db.nodes))
     proxy = enter(Proxy(db, client))
     files = small_files(300)
     client.write(files)

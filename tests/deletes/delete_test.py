@@ -262,14 +262,6 @@ def check_the_longest_filter(db):
     assert_rows(db.nodes[0], index, events[:1])
 
 
-def check_searches_for_the_word(db):
-    lines = "it deletes a row\nit was deleted\nnothing\n"
-    Path(db.directory, "app.log").write_text(lines)
-    for word, matches in [("delete", 2), ("deletes", 1), ("deleted", 1)]:
-        for done in (lynxdb(db, word, "app.log"), lynxdb(db, word, stdin=lines)):
-            assert len(done.stdout.splitlines()) == matches and "treated as" not in done.stderr, done
-
-
-run([check_searches_for_the_word, check_refusals, check_hiding_and_undo, check_erasure, check_the_longest_filter,
+run([check_refusals, check_hiding_and_undo, check_erasure, check_the_longest_filter,
      check_overlapping_deletes_in_a_dropped_index, check_a_fixed_filter, check_copies_elsewhere, check_hidden_matches],
     keys=True, settings={"storage.compaction_interval": "1h"})  # A merge would change the segments that are compared.

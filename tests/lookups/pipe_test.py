@@ -104,8 +104,7 @@ def follows_the_command_line(files):
     files.refuses("| iplocation ip", "cannot read the GeoIP database", flags=("--geoip", "events.ndjson"))
     assert "upload the tables" in files.lynxdb(
         "query", "a", "--lookup-dir", ".", "--server", "http://127.0.0.1:1").stderr
-    for word in ("lookups", "inputlookup"):
-        assert f"3 {word}" in files.lynxdb(word, stdin=f"3 {word} failed\n").stdout
+    assert "3 inputlookup" in files.lynxdb("inputlookup", stdin="3 inputlookup failed\n").stdout
 
 
 for check in CHECKS + [explains_without_the_tables, reads_files_from_spreadsheets, stays_within_the_memory_limit,

@@ -1,7 +1,6 @@
 """Backups to a directory, restores, and repairs, on one server and on three nodes."""
 
 import contextlib
-import json
 import os
 import re
 import signal
@@ -164,17 +163,6 @@ def check_mistakes_are_refused(db):
     assert db.request("GET", "/api/v1/snapshots/none/object?key=segments/a&size=1")[0] == 409
 
 
-def check_the_command_names_still_search(db):
-    text = "backup started\nrestore failed\nverify passed\nbackups 2\n"
-    Path(db.directory, "app.log").write_text(text)
-    for word in ("backup", "restore", "verify"):
-        rows, _ = cli(db, word, "app.log")
-        piped = subprocess.run([db.binary, word], input=text, capture_output=True, text=True, env=environment(db))
-        assert rows and all(word in row["_raw"] for row in rows)
-        assert [json.loads(line)["_raw"] for line in piped.stdout.splitlines()] == [row["_raw"] for row in rows]
-    assert len(cli(db, "backups", "app.log")[0]) == 1
-
-
 run([check_backups_are_incremental_and_pruned, check_a_killed_backup_resumes,
      check_restore_between_a_server_and_a_cluster, check_the_drill_in_the_guide, check_verify_repairs_or_drops,
-     check_mistakes_are_refused, check_the_command_names_still_search], keys=True)
+     check_mistakes_are_refused], keys=True)

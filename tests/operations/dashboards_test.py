@@ -233,8 +233,6 @@ def check_command_line(db):
     assert json.loads(lynxdb(db, "cache", "stats"))["capacity_bytes"] == 128 << 20
     assert "removed_bytes" in lynxdb(db, "cache", "clear")
     assert json.loads(lynxdb(db, "query", "--no-cache", "FROM shop | stats count"))["count"] == len(EVENTS)
-    for word in ("cache", "dashboards", "dash"):
-        assert "found" in lynxdb(db, word, stdin="found cache dashboards\n")
 
 
 run([check_builtins, check_editing, check_audiences, check_filters_and_variables, check_batches, check_command_line],

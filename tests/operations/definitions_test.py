@@ -156,12 +156,11 @@ def check_all(db):
 def single(binary):
     with Deployment(binary, 1, keys=True) as db:
         check_all(db)
-        log = '{"index":"a","msg":"apply definitions apple found"}\n{"msg":"other"}\n'
-        for word in ("apply", "definitions", "apple"):
-            assert "found" in lynxdb(db, word, stdin=log)
-            for name in ("app.log", "app.json", "syslog"):
-                write(db, name, log)
-                assert "found" in lynxdb(db, word, name)
+        before = call(db, "GET", "")
+        for name in ("app.log", "app.json", "syslog"):
+            write(db, name, '{"index":"a","msg":"apply"}\n{"msg":"other"}\n')
+            lynxdb(db, "apply", name, code=2)
+        assert call(db, "GET", "") == before
 
 
 def raft(binary):

@@ -196,11 +196,6 @@ def check_stdio(db):
         text = "\ufeff" + call + line("ping", id=2) + line("notifications/cancelled", params={"requestId": 1})
         assert rows(lynxdb(text, *command)) == [{"jsonrpc": "2.0", "id": 2, "result": {}}]
 
-    log = Path(db.directory, "words.log")
-    log.write_text("mcp over tcp\nother\n")
-    for word in ["mcp", "tcp"]:
-        assert lynxdb(log.read_text(), word, "-F", "raw") == lynxdb("", word, log, "-F", "raw") == "mcp over tcp\n"
-
 
 subprocess.run([HERE.parent / "clients/install.sh", MODULES, HERE / "mcp_client"], check=True)
 run([check_every_client_and_transport, check_truncation, check_restrictions, check_http, check_batches, check_stdio],

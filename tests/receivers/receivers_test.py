@@ -253,9 +253,6 @@ def check_command_line(db):
     assert "LABEL=VALUE" in lynxdb(db, "alerts", "silence", rule, "2h", code=2).stderr
     lynxdb(db, "alerts", "unsilence", silence)
     await_true("no silences", lambda: rows(db, "silences") == [])
-    Path(db.directory, "app.log").write_text("3 alerts\nnothing\n")
-    for done in (lynxdb(db, "alerts", "app.log"), lynxdb(db, "alerts", stdin="3 alerts\nnothing\n")):
-        assert "3 alerts" in done.stdout and "nothing" not in done.stdout
 
 
 with contextlib.ExitStack() as resources:
