@@ -11,11 +11,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!files.has_value()) return 0;
   event::ParserOptions options;
   options.cells_max = 100;
-  options.corrections = event::Corrections::kListed;
+  options.is_for_storage = true;
   for (ingest::BundleParser parser(body, *files, options); parser.has_more();) {
-    const auto [chunk, corrected] = parser.next();
+    const auto [chunk, level_10] = parser.next();
     LYNXDB_CHECK(chunk.batch.rows() == chunk.counts.events);
-    LYNXDB_CHECK(!corrected || corrected->rows() == chunk.batch.rows());
+    LYNXDB_CHECK(!level_10.hosts.value_or(nullptr) ||
+                 (*level_10.hosts)->size() == chunk.batch.rows());
   }
   return 0;
 }

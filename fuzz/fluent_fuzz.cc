@@ -33,7 +33,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::size_t step = 1 + size % 50;
   fluent::ValueStream stream;
   fluent::PartialLines lines(100);
-  lynxdb::ingest::Records records({}, lynxdb::ingest::Rules{.container_sources = size % 2 == 0});
+  lynxdb::ingest::Records records({}, size % 2 == 0 ? lynxdb::ingest::SourceNames::kContainer
+                                                    : lynxdb::ingest::SourceNames::kLegacy);
   for (std::size_t at = 0; at < size; at += step) {
     stream.feed(bytes.substr(at, step));
     if (!take_values(stream, lines, records)) break;

@@ -64,7 +64,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   check_lines(text, {.text = text, .is_all = true});
   check_lines(text, {.text = text, .is_all = true, .is_named_table = true});
-  check_lines(text, {.text = text, .is_all = true, .is_frozen = true});
   check_lines(text, {.text = text.substr(0, size / 2)});
   for (const char* name : {"GB18030", "UTF-16"}) {
     check_lines(text,

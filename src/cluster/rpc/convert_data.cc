@@ -50,9 +50,7 @@ void put_part(const storage::AppendRequest& from, EventsTable& events, v1::Appen
   to.set_part(from.part);
   to.set_content_crc(from.content_crc);
   for (const std::string& id : from.event_ids) to.add_event_ids(id);
-  to.set_is_legacy(from.is_legacy);
   to.set_is_probe(from.is_probe);
-  to.set_is_level_8(from.is_level_8);
   to.set_continues(from.room && from.room->has_value());
 }
 
@@ -69,9 +67,7 @@ Result<storage::AppendRequest> read_part(const v1::AppendPart& from,
   to.part = from.part();
   to.content_crc = from.content_crc();
   to.event_ids.assign(from.event_ids().begin(), from.event_ids().end());
-  to.is_legacy = from.is_legacy();
   to.is_probe = from.is_probe();
-  to.is_level_8 = from.is_level_8();
   if (from.continues()) to.room = Result<>();
   return to;
 }

@@ -16,9 +16,9 @@ lynxdb_module(event NO_TSAN
           parse/container_lines.cc parse/trace_lines.cc
           parse/guessed_time.cc parse/level_marks.cc parse/security_header.cc
           parse/untimed_log.cc url_finder.cc parse/message_level.cc
-          json_spacing.cc label_fields.cc stream_marks.cc parse/field_corrections.cc parse/origin_fields.cc
+          json_spacing.cc label_fields.cc stream_marks.cc parse/field_edits.cc parse/origin_fields.cc
           parse/held_lines.cc line_envelope.cc
-          parse/export_corrections.cc parse/export_names.cc parse/exported_event.cc
+          parse/export_names.cc parse/exported_event.cc
   TESTS
           batch_codec_test.cc column_test.cc event_batch_test.cc value_test.cc
           time/time_expression_test.cc time/timestamp_test.cc
@@ -27,7 +27,7 @@ lynxdb_module(event NO_TSAN
           parse/event_starts_test.cc parse/json_repair_test.cc parse/json_syntax_test.cc
           time/date_order_test.cc time/time_zone_test.cc time/clock_lines_test.cc time/log_dates_test.cc
           parse/cri_line_test.cc parse/time_fields_test.cc parse/wrapper_test.cc
-          parse/raw_filter_test.cc parse/text_rules_test.cc parse/level_9_rules_test.cc json_spacing_test.cc
+          parse/raw_filter_test.cc parse/text_rules_test.cc parse/rare_forms_test.cc json_spacing_test.cc
           parse/origin_fields_test.cc line_envelope_test.cc parse/exported_event_test.cc
   DEPS    base
   LIBS    simdjson::simdjson absl::time)

@@ -187,8 +187,6 @@ ColumnPtr concat(std::span<const ColumnPtr> columns);
 ColumnPtr flatten(const ColumnPtr& column);
 // Whether a float, also within a list, has fraction digits to keep.
 bool has_fraction_digits(const Column& column);
-// The same values as they print when nobody says how.
-ColumnPtr without_fraction_digits(const ColumnPtr& column);
 // The same values with all strings in memory of their own (drops owners): for operators that keep
 // rows for long and must not pin whole input chunks.
 ColumnPtr compact(const ColumnPtr& column);

@@ -271,13 +271,6 @@ bool has_digits(const Value& value) {
   return value.fraction_digits() != 0 || std::ranges::any_of(value.as_list(), has_digits);
 }
 
-Value plain(const Value& value) {
-  if (value.type() != Type::kList) return ValueView(value).plain().to_value();
-  std::vector<Value> elements;
-  for (const Value& element : value.as_list()) elements.push_back(plain(element));
-  return Value::list(std::move(elements));
-}
-
 }  // namespace
 
 bool has_fraction_digits(const Column& column) {
@@ -291,20 +284,6 @@ bool has_fraction_digits(const Column& column) {
     default:
       return false;
   }
-}
-
-ColumnPtr without_fraction_digits(const ColumnPtr& column) {
-  if (!has_fraction_digits(*column)) return column;
-  if (column->kind() == Kind::kFloat)
-    return Column::floats({column->float_values().begin(), column->float_values().end()},
-                          column->null_bitmap());
-  if (column->kind() == Kind::kList)
-    return Column::lists({column->offsets().begin(), column->offsets().end()},
-                         without_fraction_digits(column->elements()));
-  std::vector<Value> values;
-  values.reserve(column->size());
-  for (const Value& value : column->mixed_values()) values.push_back(plain(value));
-  return Column::mixed(std::move(values));
 }
 
 ColumnPtr compact(const ColumnPtr& column) {

@@ -136,7 +136,7 @@ TEST(ColumnBuilder, NeedsNoFractionDigitsWhereNoFloatHasAny) {
   EXPECT_TRUE(Column::floats({1, 2}, second, {0, 1})->fraction_digits().empty());
 }
 
-TEST(FractionDigits, CanBeDroppedFromAnyColumn) {
+TEST(FractionDigits, AreFoundInAnyColumn) {
   const Value written = Value::floating(3.1, 2);
   const Value plain = Value::floating(3.1);
   for (const std::vector<Value>& values :
@@ -146,13 +146,8 @@ TEST(FractionDigits, CanBeDroppedFromAnyColumn) {
                                        {Value::integer(1), Value::list({written, plain})}}) {
     const ColumnPtr column = column_of(values);
     EXPECT_TRUE(has_fraction_digits(*column));
-    const ColumnPtr without = without_fraction_digits(column);
-    EXPECT_FALSE(has_fraction_digits(*without));
-    EXPECT_EQ(without->size(), column->size());
-    for (std::size_t row = 0; row < column->size(); ++row)
-      EXPECT_EQ(sort_compare(without->value(row), column->value(row)), 0);
-    EXPECT_EQ(without_fraction_digits(without), without);
   }
+  EXPECT_FALSE(has_fraction_digits(*column_of({plain, kNull})));
 }
 
 TEST(ColumnBuilder, IsEmptyAfterFinish) {

@@ -23,9 +23,9 @@ enum class Mark : std::uint8_t {
   kSourceLabel = 'S',  // It holds the stream label `source`.
   kAdded = 'A',        // Ingest attached it, so it is neither a label nor metadata.
   // These are about the line.
-  kSpacing = 'W',    // See json_spacing.h.
-  kLineEnd = 'E',    // The text is the line breaks that were removed from its end.
-  kBareWarn = 'U',   // Below feature level 10: only the bare word WARN tells its level.
+  kSpacing = 'W',  // See json_spacing.h.
+  kLineEnd = 'E',  // The text is the line breaks that were removed from its end.
+  // 'U' is in stored events, and has no meaning.
   kLevelWord = 'V',  // The text is the level that the first such word in the line names.
   kRebuilt = 'R',    // Never stored: a role hides part of the line, so it identifies no entry.
 };

@@ -15,7 +15,7 @@ std::string_view from_marker(std::string_view text, std::string_view marker) {
   constexpr std::size_t kPrefixBytesMax = 512;
   const std::size_t at = text.substr(0, kPrefixBytesMax).find(marker);
   if (at == std::string_view::npos || text.starts_with('{')) return {};
-  const auto header = event::find_security_header(text.substr(at), false);
+  const auto header = event::find_security_header(text.substr(at));
   return header && header->end > 0 && header->begin == 0 ? text.substr(at) : std::string_view();
 }
 

@@ -25,6 +25,9 @@ class Converter {
   virtual void end(std::string& out) = 0;
   // So far.
   virtual Trouble trouble() const { return {}; }
+  // Whether it has applied a rule for tables that release 0.11 left out for a body with a batch id
+  // (ingest/core/placement.h).
+  virtual bool differs_from_level_10() const { return false; }
   // Whether some bytes so far were not valid in the input's encoding.
   virtual bool met_invalid_bytes() const { return false; }
 };
@@ -37,6 +40,8 @@ class RecordConverter : public Converter {
  public:
   void take(std::string_view piece, std::string& out) final;
   void end(std::string& out) final;
+  // The end of the text so far, which has not become lines yet.
+  std::string_view held() const { return held_; }
 
  protected:
   // Takes records from the front of `text`, and gives how many bytes that were. `is_end`: nothing

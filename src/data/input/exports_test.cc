@@ -121,15 +121,5 @@ TEST(Exports, WindowsTextHasOneEventPerRecord) {
   }
 }
 
-TEST(Exports, FrozenInputKeepsItsLines) {
-  const auto frozen = [](std::string_view text) {
-    return converted(*make_converter(*look_at({.text = text, .is_all = true, .is_frozen = true})),
-                     text, 7);
-  };
-  EXPECT_EQ(frozen(R"({"msg":"x","records":[{"a":1}]})"), "{\"a\":1,\"msg\":\"x\"}\n");
-  EXPECT_EQ(frozen(R"({"preview":true,"result":{"a":0}})"), "{\"a\":0}\n");
-  EXPECT_EQ(frozen("a;b\n1 204;1\n"), "{\"a\":\"1 204\",\"b\":1}\n");
-}
-
 }  // namespace
 }  // namespace lynxdb::input

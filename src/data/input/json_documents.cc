@@ -133,10 +133,6 @@ std::size_t JsonDocuments::take_next(std::string_view text, bool is_end, std::st
   return 1;
 }
 
-JsonRecords JsonDocuments::records_of(std::string_view text, bool is_no_more) const {
-  return is_frozen_ ? find_records(text, is_no_more) : find_events(text, is_no_more, columns_);
-}
-
 std::size_t JsonDocuments::take_top(std::string_view text, bool is_end, std::string& out) {
   if (open_lists_ > 0 && text.front() == ',') return 1;
   if (open_lists_ > 0 && text.front() == ']') {
@@ -150,7 +146,7 @@ std::size_t JsonDocuments::take_top(std::string_view text, bool is_end, std::str
   if (text.front() == '[') {
     const std::size_t next = text.find_first_not_of(kBetweenDocuments, 1);
     if (next == kNone && may_wait) return kNone;
-    if (!is_frozen_ && next != kNone && text[next] == '[') {
+    if (next != kNone && text[next] == '[') {
       constexpr std::size_t kTellingBytes = 512;
       if (text.size() < kTellingBytes && may_wait) return kNone;
       if (has_rows_of_pairs(text.substr(0, kTellingBytes))) {
@@ -164,7 +160,7 @@ std::size_t JsonDocuments::take_top(std::string_view text, bool is_end, std::str
     return 1;
   }
   if (text.front() != '{' || unclosed_ == kUnclosedMax) return take_line(text, is_end, out);
-  JsonRecords records = records_of(text, !may_wait);
+  JsonRecords records = find_events(text, !may_wait, columns_);
   if (records.found == JsonRecords::Found::kMoreCouldTell && may_wait) return kNone;
   if (records.found != JsonRecords::Found::kYes) return take_element(text, is_end, out);
   awaits_final_ = records.form == Form::kDraft;
@@ -197,15 +193,13 @@ std::size_t JsonDocuments::take_element(std::string_view text, bool is_end, std:
   if (place_ == Place::kRecords) {
     add_record(text.substr(0, read));
     if (records_.size() > kHeldRecordBytesMax) give_records(out);
-  } else if (!is_frozen_ && text.front() == '[' &&
-             has_rows_of_pairs('[' + std::string(text.substr(0, read)))) {
+  } else if (text.front() == '[' && has_rows_of_pairs('[' + std::string(text.substr(0, read)))) {
     append_row(event::compacted(text.substr(0, read), arena_), {}, out);
   } else {
     const std::string_view document = event::compacted(text.substr(0, read), arena_);
-    const std::string_view result =
-        (is_frozen_ || place_ == Place::kArray) && is_search_result(document)
-            ? value_of(document, "result")
-            : std::string_view();
+    const std::string_view result = place_ == Place::kArray && is_search_result(document)
+                                        ? value_of(document, "result")
+                                        : std::string_view();
     out += result.starts_with('{') ? result : document;
     out += '\n';
   }
@@ -229,8 +223,9 @@ std::size_t JsonDocuments::take_nearly_json(std::string_view text, bool may_wait
   if (place_ == Place::kRecords) {
     add_record(strict);
     if (records_.size() > kHeldRecordBytesMax) give_records(out);
-  } else if (place_ == Place::kTop && records_of(strict, true).found == JsonRecords::Found::kYes) {
-    JsonDocuments records(is_frozen_);
+  } else if (place_ == Place::kTop &&
+             find_events(strict, true, columns_).found == JsonRecords::Found::kYes) {
+    JsonDocuments records;
     records.take(strict, out);
     records.end(out);
   } else {

@@ -19,9 +19,6 @@ namespace lynxdb::input {
 // half of that for records whose wrapper did not.
 class JsonDocuments final : public RecordConverter {
  public:
-  // `is_frozen`: as in Beginning.
-  explicit JsonDocuments(bool is_frozen = false) : is_frozen_(is_frozen) {}
-
   Trouble trouble() const override { return trouble_; }
 
  private:
@@ -43,13 +40,11 @@ class JsonDocuments final : public RecordConverter {
   std::size_t take_nearly_json(std::string_view text, bool may_wait, std::string& out);
   std::size_t take_wrong(std::string_view text, std::size_t mistake, bool is_end, std::string& out);
 
-  JsonRecords records_of(std::string_view text, bool is_no_more) const;
   void add_record(std::string_view element);
   void add_hit(std::string_view element);
   void give_records(std::string& out);
   void end_wrapper(std::string& out);
 
-  const bool is_frozen_;
   std::size_t open_lists_ = 0;  // Of wrappers, around kTop.
   bool awaits_final_ = false;   // Drafts were skipped, and no result has followed.
   std::vector<std::string> columns_;

@@ -1,5 +1,5 @@
 // Finds the events in an API response or export, whatever the order of its members. It builds on
-// find_records(), whose answers are frozen for requests with a batch id.
+// find_records().
 #pragma once
 
 #include <span>

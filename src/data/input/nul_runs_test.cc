@@ -46,12 +46,11 @@ TEST(NulRuns, AreFoundAtEveryPlaceOfAChunk) {
   EXPECT_EQ(repaired_lines("\xfc\n" + nuls(2) + "b"), "ü\nb");
 }
 
-TEST(NulRuns, DoNotHideWhatAnInputIsFromLevel9On) {
+TEST(NulRuns, DoNotHideWhatAnInputIs) {
   const std::string table = "user,ms\namy,5\n" + nuls(24) + "bo,7\n";
   EXPECT_EQ(lines_of(table), "{\"user\":\"amy\",\"ms\":5}\n{\"user\":\"bo\",\"ms\":7}\n");
   const std::string text = "a\n" + nuls(24) + "b\n";
   EXPECT_FALSE(look_at({.text = text, .is_all = true})->is_plain());
-  EXPECT_TRUE(look_at({.text = text, .is_all = true, .before_level_9 = true})->is_plain());
 }
 
 }  // namespace

@@ -148,6 +148,7 @@ void RowWriter::append(const std::vector<TableCell>& cells, std::string& out) {
   if (time_.kind > TimeColumns::Kind::kNamed) {
     if (std::string time = time_of(cells); !time.empty()) {
       add_named_zone(time);
+      has_read_export_ |= !named_zone_.empty();
       out += std::exchange(before, ',');
       out += "\"_time\":";
       event::append_json_string(time, out);
@@ -157,13 +158,19 @@ void RowWriter::append(const std::vector<TableCell>& cells, std::string& out) {
     const TableCell& cell = cells[column];
     const bool is_text = cell.is_quoted && !options_.quotes_all;
     if (!is_text && (cell.text.empty() || cell.text == options_.absent)) continue;
-    if (is_kibana_ && (cell.text == "-" || cell.text == "'-")) continue;
+    if (is_kibana_ && (cell.text == "-" || cell.text == "'-")) {
+      has_read_export_ = true;
+      continue;
+    }
     out += std::exchange(before, ',');
     if (column < keys_.size())
       out += keys_[column];
     else
       out += "\"column" + std::to_string(column + 1) + "\":";
-    if (!append_spaced_number(cell.text, column, out)) append_value(cell, out);
+    if (append_spaced_number(cell.text, column, out))
+      has_read_export_ = true;
+    else
+      append_value(cell, out);
   }
   if (before == '{') out += '{';
   out += "}\n";

@@ -33,6 +33,8 @@ class RowWriter {
   void set_names(std::vector<std::string> names);
   bool has_names() const { return !names_.empty(); }
   void append(const std::vector<TableCell>& cells, std::string& out);
+  // Whether Options::reads_exports has changed a row so far.
+  bool has_read_export() const { return has_read_export_; }
   // Appends `text` as JSON if it is a number with a decimal comma or grouped digits.
   bool append_local_number(std::string_view text, std::string& out) const;
 
@@ -50,6 +52,7 @@ class RowWriter {
   TimeColumns time_;
   std::string named_zone_;  // In the names of those columns.
   bool is_kibana_ = false;
+  bool has_read_export_ = false;
   std::size_t rows_searched_ = 0;  // For it.
 };
 

@@ -52,11 +52,11 @@ KindGuess look_at_array(std::string_view text) {
   return {.kind = mark != kNone && text[mark] == '=' ? Kind::kLines : Kind::kArray};
 }
 
-bool begins_with_wrapper(std::string_view text, bool is_frozen) {
-  if (is_frozen) return find_records(text, false).found == Found::kYes || is_search_result(text);
+bool begins_with_wrapper(std::string_view text) {
   for (bool is_first = true; !text.empty(); is_first = false) {
     const JsonRecords records = find_events(text, false);
-    if (records.found == Found::kMoreCouldTell) return !is_first || begins_with_wrapper(text, true);
+    if (records.found == Found::kMoreCouldTell)
+      return !is_first || find_records(text, false).found == Found::kYes || is_search_result(text);
     if (records.form != JsonRecords::Form::kEmpty)
       return records.found == Found::kYes || is_search_result(text);
     text.remove_prefix(std::min(text.find_first_not_of(kSpaces, records.begin), text.size()));
@@ -65,11 +65,11 @@ bool begins_with_wrapper(std::string_view text, bool is_frozen) {
 }
 
 // `text` begins with `{`.
-KindGuess look_at_object(std::string_view text, bool is_frozen) {
+KindGuess look_at_object(std::string_view text) {
   const std::size_t next = text.find_first_not_of(kSpaces, 1);
   if (next == kNone) return {.more_could_tell = true};
   if (text[next] != '"' && text[next] != '}') return {};
-  if (begins_with_wrapper(text, is_frozen)) return {.kind = Kind::kDocuments};
+  if (begins_with_wrapper(text)) return {.kind = Kind::kDocuments};
 
   const std::size_t line_end = text.find('\n');
   event::JsonReader reader(text);
@@ -89,13 +89,13 @@ KindGuess look_at_object(std::string_view text, bool is_frozen) {
   return {.kind = behind != kNone && text[behind] == '{' ? Kind::kDocuments : Kind::kLines};
 }
 
-KindGuess look_at_json(std::string_view text, bool is_frozen) {
+KindGuess look_at_json(std::string_view text) {
   text = text.substr(std::min(text.find_first_not_of(kSpaces), text.size()));
   if (text.empty()) return {.more_could_tell = true};
-  if (!is_frozen && has_rows_of_pairs(text)) return {.kind = Kind::kDocuments};
+  if (has_rows_of_pairs(text)) return {.kind = Kind::kDocuments};
   if (text.front() == '[') return look_at_array(text);
   if (text.front() == kRecordSeparator) return {.kind = Kind::kDocuments};
-  return text.front() == '{' ? look_at_object(text, is_frozen) : KindGuess{};
+  return text.front() == '{' ? look_at_object(text) : KindGuess{};
 }
 
 // Lines that each look like a JSON object, more than may stand above a table's rows. To try every
@@ -163,6 +163,7 @@ class Chain final : public Converter {
     second_->end(out);
   }
   Trouble trouble() const override { return second_->trouble(); }
+  bool differs_from_level_10() const override { return second_->differs_from_level_10(); }
   bool met_invalid_bytes() const override { return first_->met_invalid_bytes(); }
 
  private:
@@ -207,16 +208,14 @@ Result<Shape> look_at(const Beginning& beginning) {
   if (const std::optional<BinaryFile> binary = binary_file(text))
     return Error{ErrorCode::kInvalidArgument, "this is " + std::string(binary->what) + ", not text",
                  std::string(binary->advice)};
-  Shape shape{.encoding = guess_encoding(text, beginning.encoding),
-              .before_level_9 = beginning.before_level_9,
-              .is_frozen = beginning.is_frozen || beginning.before_level_9};
+  Shape shape{.encoding = guess_encoding(text, beginning.encoding)};
   std::string decoded;
   if (!shape.encoding.is_utf8()) {
     TRY(Encoding::named(shape.encoding.name()));  // The system may lack its module.
     text = decoded = in_utf8(text, shape.encoding);
   }
   if (text.starts_with(base::kByteOrderMark)) text.remove_prefix(base::kByteOrderMark.size());
-  if (auto lines = shape.before_level_9 ? std::nullopt : without_nul_runs(text)) {
+  if (auto lines = without_nul_runs(text)) {
     shape.has_nul_runs = true;
     text = decoded = *std::move(lines);
   }
@@ -238,16 +237,14 @@ Result<Shape> look_at(const Beginning& beginning) {
   shape.has_pieces = ContainerPieces::begins(text);
   if (shape.has_pieces) return shape;
 
-  KindGuess found = look_at_json(text, shape.is_frozen);
+  KindGuess found = look_at_json(text);
   if (beginning.kinds == Kinds::kAll && found.kind == Kind::kLines && !found.more_could_tell) {
     found = look_at_start(text);
-    if (!shape.is_frozen && EventText::begins(text)) found = {.kind = Kind::kEventText};
+    if (EventText::begins(text)) found = {.kind = Kind::kEventText};
     const bool may_be_table = beginning.is_named_table || !begins_with_objects(text);
     if (found.kind == Kind::kLines && !found.more_could_tell && may_be_table) {
-      const TableGuess guess = guess_table(text, {.is_all = is_all,
-                                                  .is_expected = beginning.is_named_table,
-                                                  .before_level_9 = shape.before_level_9,
-                                                  .is_frozen = shape.is_frozen});
+      const TableGuess guess =
+          guess_table(text, {.is_all = is_all, .is_expected = beginning.is_named_table});
       shape.table = guess.dialect;
       found.kind = guess.is_table == IsTable::kYes ? Kind::kTable : Kind::kLines;
       found.more_could_tell = guess.is_table == IsTable::kMoreCouldTell;
@@ -303,8 +300,7 @@ std::unique_ptr<Converter> make_converter(const Shape& shape) {
   std::unique_ptr<Converter> text = decoder(shape.encoding);
   if (shape.has_cr_lines)
     text = std::make_unique<Chain>(std::move(text), std::make_unique<LineEndConverter>());
-  if (!shape.before_level_9)
-    text = std::make_unique<Chain>(std::move(text), std::make_unique<NulRunConverter>());
+  text = std::make_unique<Chain>(std::move(text), std::make_unique<NulRunConverter>());
   switch (shape.kind) {
     case Kind::kLines:
       if (!shape.has_pieces) return text;
@@ -314,10 +310,10 @@ std::unique_ptr<Converter> make_converter(const Shape& shape) {
       lines = std::make_unique<Elements>();
       break;
     case Kind::kDocuments:
-      lines = std::make_unique<JsonDocuments>(shape.is_frozen);
+      lines = std::make_unique<JsonDocuments>();
       break;
     case Kind::kTable:
-      lines = std::make_unique<TableLines>(shape.table, shape.is_frozen);
+      lines = std::make_unique<TableLines>(shape.table);
       break;
     case Kind::kW3c:
       lines = std::make_unique<W3cLines>();

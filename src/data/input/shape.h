@@ -36,8 +36,6 @@ struct Shape {
   TableDialect table{};          // Of kTable.
   bool more_could_tell = false;  // The beginning is too short to be sure.
   bool has_nul_runs = false;     // In its beginning (nul_runs.h).
-  bool before_level_9 = false;   // As in Beginning.
-  bool is_frozen = false;        // Likewise.
 
   // Whether its bytes are the lines.
   bool is_plain() const {
@@ -58,11 +56,7 @@ struct Beginning {
   bool is_all = false;          // The input ends there.
   bool is_named_table = false;  // Its name says so, as `a.csv` does.
   Kinds kinds = Kinds::kAll;
-  Encoding encoding{};          // The one that the user named.
-  bool before_level_9 = false;  // As in event::ParserOptions.
-  // Makes exactly the lines that feature level 9 did, for input that an older release may have
-  // stored under the same batch id (docs/decisions/049-retry-identity.md).
-  bool is_frozen = false;
+  Encoding encoding{};  // The one that the user named.
 };
 
 // More does not help.

@@ -103,7 +103,7 @@ Rows look_at_rows(const std::vector<Record>& records, std::size_t header, const 
   for (std::size_t i = header + 1; i < records.size(); ++i) {
     if (repeats_head(records, header, records[i])) continue;
     const std::vector<TableCell>& cells = records[i].cells;
-    if (!hints.is_frozen && begins_next_table(records, header, i)) {
+    if (begins_next_table(records, header, i)) {
       if (rows.count == 0) return look_at_rows(records, i, hints);
       ++rows.count;  // It says as much for a table as a row does.
       break;
@@ -141,9 +141,8 @@ bool is_padded(const std::vector<TableCell>& cells) {
 // What the cells say about all of them.
 void look_at_cells(std::string_view text, TableDialect& dialect) {
   constexpr std::size_t kRecordsMax = 1000;
-  const RecordSyntax syntax{.delimiter = dialect.delimiter,
-                            .is_padded = dialect.is_padded,
-                            .has_spaced_quotes = dialect.has_spaced_quotes};
+  const RecordSyntax syntax{
+      .delimiter = dialect.delimiter, .is_padded = dialect.is_padded, .has_spaced_quotes = true};
   RowPadding padding;
   bool has_commas = false;
   bool has_points = false;
@@ -173,7 +172,7 @@ IsTable judge(const std::vector<Record>& records, std::size_t at, const RecordSy
               const TableHints& hints) {
   std::vector<TableCell> names = records[at].cells;
   for (TableCell& name : names)
-    if (!hints.is_frozen && name.text.starts_with('@')) name.text.remove_prefix(1);
+    if (name.text.starts_with('@')) name.text.remove_prefix(1);
   TableHeader header = look_at_header(names, syntax, hints.is_expected);
   // `@message` and `message` are two names.
   if (header.is_likely && !header.has_all_names)
@@ -206,7 +205,7 @@ bool is_above_header(const std::vector<Record>& records, std::size_t at, const R
 }
 
 Candidate try_delimiter(std::string_view text, char delimiter, const TableHints& hints) {
-  RecordSyntax syntax{.delimiter = delimiter, .has_spaced_quotes = !hints.before_level_9};
+  RecordSyntax syntax{.delimiter = delimiter, .has_spaced_quotes = true};
   std::vector<Record> records = read_records(text, syntax, hints.is_all);
   const auto header_of = [&records] {
     std::size_t header = 0;
@@ -226,10 +225,8 @@ Candidate try_delimiter(std::string_view text, char delimiter, const TableHints&
   if (is_above_header(records, header, syntax, hints)) ++header;
   candidate.is_table = judge(records, header, syntax, hints);
   candidate.columns = records[header].cells.size();
-  candidate.dialect = {.delimiter = delimiter,
-                       .is_padded = syntax.is_padded,
-                       .lines_above = records[header].line,
-                       .has_spaced_quotes = syntax.has_spaced_quotes};
+  candidate.dialect = {
+      .delimiter = delimiter, .is_padded = syntax.is_padded, .lines_above = records[header].line};
   return candidate;
 }
 
@@ -250,8 +247,7 @@ TableGuess guess_table(std::string_view start, const TableHints& hints) {
   const std::optional<char> named = named_delimiter(start);
   if (named) {
     const std::size_t line_end = std::min(start.find('\n'), start.size() - 1) + 1;
-    TableDialect dialect =
-        dialect_of(start.substr(line_end), hints.delimiter.value_or(*named), hints.before_level_9);
+    TableDialect dialect = dialect_of(start.substr(line_end), hints.delimiter.value_or(*named));
     ++dialect.lines_above;
     return {IsTable::kYes, dialect};
   }
@@ -269,16 +265,10 @@ TableGuess guess_table(std::string_view start, const TableHints& hints) {
   return {best.is_table, best.dialect};
 }
 
-TableDialect dialect_of(std::string_view start, std::optional<char> delimiter,
-                        bool before_level_9) {
+TableDialect dialect_of(std::string_view start, std::optional<char> delimiter) {
   if (named_delimiter(start))
-    return guess_table(start,
-                       {.is_all = true, .delimiter = delimiter, .before_level_9 = before_level_9})
-        .dialect;
-  const TableHints hints{.is_all = true,
-                         .is_expected = true,
-                         .delimiter = delimiter,
-                         .before_level_9 = before_level_9};
+    return guess_table(start, {.is_all = true, .delimiter = delimiter}).dialect;
+  const TableHints hints{.is_all = true, .is_expected = true, .delimiter = delimiter};
   // Half a record at the end would count as one that is too short.
   const std::size_t whole = start.rfind('\n');
   const TableGuess guess = guess_table(start.substr(0, whole == kNone ? whole : whole + 1), hints);
@@ -290,7 +280,6 @@ TableDialect dialect_of(std::string_view start, std::optional<char> delimiter,
     if (tried.columns > best.columns) best = tried;
   }
   best.dialect.lines_above = 0;
-  best.dialect.has_spaced_quotes = !before_level_9;
   if (delimiter) best.dialect.delimiter = *delimiter;
   look_at_cells(start, best.dialect);
   return best.dialect;

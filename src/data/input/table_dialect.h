@@ -18,7 +18,6 @@ struct TableDialect {
   bool has_grouping_dots = false;   // 1.234 among them is above a thousand.
   bool quotes_all = false;          // Numbers, too, so that quotes say nothing.
   std::size_t lines_above = 0;      // Before the header: a title, empty lines, `sep=;`.
-  bool has_spaced_quotes = true;    // As in RecordSyntax; false below feature level 9.
 };
 
 enum class IsTable : std::uint8_t { kNo, kYes, kMoreCouldTell };
@@ -32,8 +31,6 @@ struct TableHints {
   bool is_all = false;       // The text ends here.
   bool is_expected = false;  // The name of its file says that it is one.
   std::optional<char> delimiter{};
-  bool before_level_9 = false;
-  bool is_frozen = false;  // As in Beginning.
 };
 
 // Strict, so that no log is taken for a table: the header has unique names that are no values, the
@@ -41,7 +38,6 @@ struct TableHints {
 TableGuess guess_table(std::string_view start, const TableHints& hints);
 
 // Of what somebody says is a table: the most likely dialect, with `delimiter` if it is given.
-TableDialect dialect_of(std::string_view start, std::optional<char> delimiter,
-                        bool before_level_9 = false);
+TableDialect dialect_of(std::string_view start, std::optional<char> delimiter);
 
 }  // namespace lynxdb::input

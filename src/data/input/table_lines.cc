@@ -1,6 +1,7 @@
 #include "data/input/table_lines.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace lynxdb::input {
 namespace {
@@ -18,15 +19,14 @@ std::vector<std::string> texts_of(const std::vector<TableCell>& cells) {
 
 }  // namespace
 
-TableLines::TableLines(const TableDialect& dialect, bool is_frozen)
-    : is_frozen_(is_frozen),
-      syntax_{.delimiter = dialect.delimiter,
+TableLines::TableLines(const TableDialect& dialect)
+    : syntax_{.delimiter = dialect.delimiter,
               .is_padded = dialect.is_padded,
-              .has_spaced_quotes = dialect.has_spaced_quotes},
+              .has_spaced_quotes = true},
       rows_({.has_decimal_commas = dialect.has_decimal_commas,
              .has_grouping_dots = dialect.has_grouping_dots,
              .quotes_all = dialect.quotes_all,
-             .reads_exports = !is_frozen}),
+             .reads_exports = true}),
       lines_above_(dialect.lines_above) {}
 
 std::size_t TableLines::take_records(std::string_view text, bool is_end, std::string& out) {
@@ -46,7 +46,7 @@ std::size_t TableLines::take_records(std::string_view text, bool is_end, std::st
     }
     const std::size_t bytes = read_next(rest, is_end);
     if (bytes == kNone) return at;
-    if (cells_.size() == 1 && !is_frozen_) follow_delimiter(rest.substr(0, bytes));
+    if (cells_.size() == 1) follow_delimiter(rest.substr(0, bytes));
     if (!take_record(rest.substr(bytes), is_end || rest.size() > kRecordBytesMax, out)) return at;
     line_ += static_cast<std::uint64_t>(std::ranges::count(rest.substr(0, bytes), '\n'));
     at += bytes;
@@ -81,22 +81,31 @@ bool TableLines::repeats_head() const {
 bool TableLines::take_record(std::string_view behind, bool is_end, std::string& out) {
   using Verdict = HeaderChange::Verdict;
   if (is_blank(cells_) || (rows_.has_names() && repeats_head())) return true;
-  Verdict verdict = !rows_.has_names() ? Verdict::kHeader
-                    : is_frozen_       ? Verdict::kRow
-                                       : change_.judge(cells_);
+  Verdict verdict = rows_.has_names() ? change_.judge(cells_) : Verdict::kHeader;
   if (verdict == Verdict::kNextRowTells) {
     std::vector<TableCell> next;
     const bool has_next = !behind.empty() && read_record(behind, syntax_, is_end, next) != kNone;
-    if (!has_next && !is_end) return false;
+    awaits_next_row_ = !has_next && !is_end;
+    if (awaits_next_row_) return false;
     if (has_next && HeaderChange::confirms(cells_.size(), next)) verdict = Verdict::kHeader;
   }
+  const bool is_skipped = std::exchange(skips_row_, false);
   if (verdict == Verdict::kHeader) {
     take_header();
-  } else {
-    change_.note_row(cells_);
-    rows_.append(cells_, out);
+    return true;
   }
+  // Release 0.11 took such names for a header only above three columns or more, with a value.
+  if (std::exchange(has_at_name_, false))
+    differs_ |= cells_.size() < 3 || std::ranges::none_of(cells_, is_value, &TableCell::text);
+  change_.note_row(cells_);
+  if (!is_skipped) rows_.append(cells_, out);
   return true;
+}
+
+void TableLines::skip_held() {
+  std::string ignored;
+  skips_row_ = awaits_next_row_;
+  if (!skips_row_) end(ignored);
 }
 
 void TableLines::follow_delimiter(std::string_view line) {
@@ -111,11 +120,13 @@ void TableLines::follow_delimiter(std::string_view line) {
     cells_ = std::move(cells);
     rows_ = RowWriter({.has_decimal_commas = delimiter == ';', .reads_exports = true});
     head_.clear();
+    differs_ = true;
     return;
   }
 }
 
 void TableLines::take_header() {
+  differs_ |= rows_.has_names();
   // The previous header would change the columns back.
   if (rows_.has_names() && !head_.empty()) head_.pop_back();
   change_ = HeaderChange(cells_);
@@ -126,6 +137,7 @@ void TableLines::take_header() {
     std::string name = cell_text(cell);
     name.erase(0, std::min(name.find_first_not_of(" \t"), name.size()));
     name.erase(name.find_last_not_of(" \t") + 1);
+    has_at_name_ |= name.starts_with('@');
     names.push_back(std::move(name));
   }
   while (names.size() > 1 && names.back().empty()) names.pop_back();

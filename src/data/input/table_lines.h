@@ -15,12 +15,17 @@ namespace lynxdb::input {
 
 // A quote that is never closed is an ordinary character, and trouble. The header and the lines
 // above it are no rows when they come again, as they do in files that stand one behind the other.
-// A different header changes the columns, unless it `is_frozen` (shape.h).
+// A different header changes the columns. A copy continues from the same place.
 class TableLines final : public RecordConverter {
  public:
-  explicit TableLines(const TableDialect& dialect, bool is_frozen = false);
+  explicit TableLines(const TableDialect& dialect);
 
   Trouble trouble() const override { return trouble_; }
+  bool differs_from_level_10() const override { return differs_ || rows_.has_read_export(); }
+
+  // For a reader that went through the text so far only to learn the columns: none of that text
+  // will become a row. Its last line may still turn out to be a header.
+  void skip_held();
 
  private:
   std::size_t take_records(std::string_view text, bool is_end, std::string& out) override;
@@ -34,7 +39,6 @@ class TableLines final : public RecordConverter {
   void keep_title(std::string_view line);
   bool repeats_head() const;
 
-  const bool is_frozen_;
   HeaderChange change_;
   RecordSyntax syntax_;
   RowWriter rows_;
@@ -43,6 +47,10 @@ class TableLines final : public RecordConverter {
   std::vector<std::vector<std::string>> head_;  // The cells of the titles and of the header.
   std::uint64_t line_ = 1;
   Trouble trouble_;
+  bool awaits_next_row_ = false;  // To tell whether the held record is a header.
+  bool skips_row_ = false;
+  bool has_at_name_ = false;  // Such as `@timestamp`, until the first row.
+  bool differs_ = false;
 };
 
 }  // namespace lynxdb::input

@@ -201,10 +201,6 @@ TEST(Tables, MayHaveSpacesAroundQuotedCells) {
     EXPECT_EQ(lines_of(table), rows) << table;
   EXPECT_EQ(lines_of("n,note\n1, \"a\" b\n2, \"c\n"),
             "{\"n\":1,\"note\":\" \\\"a\\\" b\"}\n{\"n\":2,\"note\":\" \\\"c\"}\n");
-
-  const std::string_view table = "n,note\n1, \"a\"\n";
-  const auto shape = look_at({.text = table, .is_all = true, .before_level_9 = true});
-  EXPECT_EQ(converted(*make_converter(*shape), table, 100), "{\"n\":1,\"note\":\" \\\"a\\\"\"}\n");
 }
 
 TEST(Tables, AStrayQuoteAfterASpaceDoesNotSwallowLaterRows) {

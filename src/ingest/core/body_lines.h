@@ -8,7 +8,6 @@
 #include "data/input/encoding.h"
 #include "ingest/core/body.h"
 #include "ingest/core/body_format.h"
-#include "ingest/core/rules.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::ingest {
@@ -16,11 +15,15 @@ namespace lynxdb::ingest {
 // Names the ways in which a sender can give a body's encoding.
 std::string invalid_body_hint(const input::Encoding& encoding);
 
+struct BodyLines {
+  Body body;
+  bool differs_from_level_10 = false;  // See Level10Reading. Only known with `has_batch_id`.
+};
+
 // Makes lines in UTF-8 of tables, JSON documents and other encodings, unless the sender says that
 // these are lines. `hints` gets what people should know. More than `bytes_max` of lines are not
 // made: the body then stays as it is. Errors: kInvalidArgument, for bodies without text.
-// With `has_batch_id` it makes the lines that an earlier release may have stored under that id.
-Result<Body> body_in_lines(Body body, const BodyHints& says, const Rules& rules, bool has_batch_id,
-                           std::size_t bytes_max, std::vector<std::string>& hints);
+Result<BodyLines> body_in_lines(Body body, const BodyHints& says, bool has_batch_id,
+                                std::size_t bytes_max, std::vector<std::string>& hints);
 
 }  // namespace lynxdb::ingest

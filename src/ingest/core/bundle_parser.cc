@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "data/event/attached_fields.h"
-#include "data/event/parse/field_corrections.h"
+#include "data/event/parse/field_edits.h"
 #include "data/event/parse/label_column.h"
 #include "platform/base/utf8.h"
 
@@ -50,7 +50,7 @@ event::EventBatch concat_with_labels(const std::vector<event::EventBatch>& batch
   return all;
 }
 
-// Corrections do not move the cuts, so the columns that they add need a limit of their own.
+// Edits do not move the cuts, so the columns that they add need a limit of their own.
 void limit_added_columns(event::EventBatch& batch, std::unordered_set<std::string>& names,
                          std::size_t names_max) {
   const std::size_t fields = batch.field_count();
@@ -66,10 +66,8 @@ void limit_added_columns(event::EventBatch& batch, std::unordered_set<std::strin
 
 BundleParser::Part join_parts(std::vector<BundleParser::Part> parts) {
   BundleParser::Part all;
-  const bool corrects =
-      std::ranges::any_of(parts, [](const auto& part) { return part.corrected.has_value(); });
-  std::vector<event::EventBatch> received;
-  std::vector<event::EventBatch> corrected;
+  std::vector<Level10Reading> readings;
+  std::vector<event::EventBatch> batches;
   for (BundleParser::Part& part : parts) {
     for (event::LineError& error : part.chunk.errors) {
       error.line += all.chunk.counts.events + all.chunk.counts.errors;
@@ -77,11 +75,12 @@ BundleParser::Part join_parts(std::vector<BundleParser::Part> parts) {
     }
     all.chunk.counts += part.chunk.counts;
     if (part.chunk.batch.rows() == 0) continue;
-    if (corrects) corrected.push_back(std::move(part.corrected).value_or(part.chunk.batch));
-    received.push_back(std::move(part.chunk.batch));
+    batches.push_back(std::move(part.chunk.batch));
+    readings.push_back(std::move(part.level_10));
   }
-  all.chunk.batch = concat_with_labels(received);
-  if (corrects) all.corrected = concat_with_labels(corrected);
+  all.level_10 = join_readings(batches, readings);
+  all.level_10.has_unknown_size |= all.level_10.extra_bytes != 0;
+  all.chunk.batch = concat_with_labels(batches);
   return all;
 }
 
@@ -132,13 +131,12 @@ BundleParser::Part BundleParser::parse_next() {
                            .time_before_ns = is_rest ? time_before_ns_ : std::nullopt})};
   event::ParsedChunk& chunk = part.chunk;
   time_before_ns_ = chunk.last_time_ns;
-  let_go_of_body(chunk.batch, file.lines.size() - chunk.rest.size());
+  part.level_10 = finish_chunk(chunk, file.lines.size() - chunk.rest.size());
+  has_exports_ |= chunk.exports.has_any;
   if (!has_source_ && !file.source.empty())
     chunk.batch.set(
         event::kSource,
         event::Column::strings(std::vector(chunk.batch.rows(), file.source), {body_.bytes}));
-  if (chunk.corrections != nullptr && !chunk.corrections->empty())
-    std::move(*chunk.corrections).apply(part.corrected.emplace(chunk.batch));
   file.lines = chunk.rest;
   if (file.lines.empty()) {
     ++next_file_;
@@ -148,14 +146,25 @@ BundleParser::Part BundleParser::parse_next() {
 }
 
 BundleParser::Part BundleParser::next() {
-  if (files_.size() == 1 && files_[0].source.empty()) return parse_next();
+  Part part = files_.size() == 1 && files_[0].source.empty() ? parse_next() : join_next();
+  // The columns of exports count towards the limit, so they move this cut and all later ones.
+  has_other_cuts_ |= has_exports_ && has_more();
+  part.level_10.differs = has_other_cuts_;
+  return part;
+}
+
+BundleParser::Part BundleParser::join_next() {
   std::vector<Part> parts;
   std::unordered_set<std::string> names;
   std::size_t rows = 0;
   while (has_more()) {
     Part part = parse_next();
     rows += part.chunk.batch.rows();
-    for (const event::Field& field : part.chunk.batch.fields()) names.insert(field.name);
+    const event::ParsedChunk& chunk = part.chunk;
+    for (const event::Field& field :
+         (chunk.before_edits ? *chunk.before_edits : chunk.batch).fields())
+      names.insert(field.name);
+    if (chunk.batch.find(event::kSource) != nullptr) names.emplace(event::kSource);
     if (!parts.empty() && rows * names.size() > cells_max_) {
       held_ = std::move(part);
       break;
@@ -164,7 +173,7 @@ BundleParser::Part BundleParser::next() {
   }
   const std::size_t names_max = names.size() + std::max<std::size_t>(cells_max_ / (rows + 1), 16);
   for (Part& part : parts)
-    if (part.corrected) limit_added_columns(*part.corrected, names, names_max);
+    if (part.chunk.before_edits) limit_added_columns(part.chunk.batch, names, names_max);
   return join_parts(std::move(parts));
 }
 

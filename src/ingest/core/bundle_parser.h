@@ -9,6 +9,7 @@
 
 #include "data/event/parse/event_parser.h"
 #include "ingest/core/body.h"
+#include "ingest/core/placement.h"
 
 namespace lynxdb::ingest {
 
@@ -25,12 +26,12 @@ struct BundledFile {
 Result<std::vector<BundledFile>> split_bundle(std::string_view body);
 
 // Cuts the files of a body into batches of at most ParserOptions::cells_max. An ordinary body is
-// one file. The cuts are part of a retry's identity (docs/decisions/049).
+// one file.
 class BundleParser {
  public:
   struct Part {
     event::ParsedChunk chunk{};
-    std::optional<event::EventBatch> corrected{};  // If that differs from `chunk.batch`.
+    Level10Reading level_10{};
   };
 
   BundleParser(Body body, std::vector<BundledFile> files, const event::ParserOptions& options);
@@ -40,6 +41,7 @@ class BundleParser {
 
  private:
   Part parse_next();
+  Part join_next();
 
   const Body body_;
   std::vector<BundledFile> files_;  // What is left of them.
@@ -51,6 +53,8 @@ class BundleParser {
   std::optional<event::InputTraits> traits_;  // Of that file, once it is begun.
   std::optional<std::int64_t> time_before_ns_;
   std::optional<Part> held_;  // Did not fit into the last batch.
+  bool has_exports_ = false;
+  bool has_other_cuts_ = false;  // Than release 0.11 made.
 };
 
 }  // namespace lynxdb::ingest

@@ -19,7 +19,7 @@ class Control {
  public:
   virtual ~Control() = default;
 
-  // Runs the pipelines. May change `batch`, and fill in `received` and `dropped`.
+  // Runs the pipelines. May change `batch`, and fill in `is_processed` and `dropped`.
   virtual std::optional<Refusal> process(IngestBatch& batch, const Origin& origin) = 0;
   // Charges the quotas for what is left to store. May add to `dropped`.
   virtual std::optional<Refusal> admit(IngestBatch& batch, const Origin& origin) = 0;

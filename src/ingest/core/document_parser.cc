@@ -5,8 +5,8 @@
 
 #include "data/event/attached_fields.h"
 #include "data/event/kubernetes_names.h"
+#include "data/event/parse/field_edits.h"
 #include "data/event/parse/label_column.h"
-#include "data/event/stream_marks.h"
 #include "data/input/json_members.h"
 #include "ingest/core/body.h"
 
@@ -50,8 +50,6 @@ class DocumentParser {
       parse(wanted.subspan(wanted.size() / 2));
       return;
     }
-    if (chunk.corrections != nullptr)
-      parsed_.corrections.append(std::move(*chunk.corrections), parsed_.rows.size());
     std::vector<bool> failed(wanted.size(), false);
     for (event::LineError& error : chunk.errors) {
       failed[error.line] = true;
@@ -59,13 +57,15 @@ class DocumentParser {
     }
     for (std::size_t i = 0; i < wanted.size(); ++i)
       if (!failed[i]) parsed_.rows.push_back(wanted[i]);
-    let_go_of_body(chunk.batch, lines.size);
+    readings_.push_back(finish_chunk(chunk, lines.size));
     batches_.push_back(std::move(chunk.batch));
   }
 
   event::EventBatch batch() const {
     return batches_.size() == 1 ? batches_.front() : event::concat(batches_);
   }
+
+  Level10Reading level_10() const { return join_readings(batches_, readings_); }
 
  private:
   Body lines_of(std::span<const std::size_t> wanted) const {
@@ -84,6 +84,7 @@ class DocumentParser {
   event::ParserOptions options_;
   ParsedDocuments& parsed_;
   std::vector<event::EventBatch> batches_;
+  std::vector<Level10Reading> readings_;  // One for each.
 };
 
 void set_sources(std::span<const Document> documents, ParsedDocuments& parsed) {
@@ -104,38 +105,31 @@ void set_sources(std::span<const Document> documents, ParsedDocuments& parsed) {
     parsed.batch.set(event::kSource, std::move(column));
 }
 
-void set_missing_hosts(std::span<const Document> documents, ParsedDocuments& parsed) {
-  if (std::ranges::all_of(documents, [](const Document& one) { return one.fallback_host.empty(); }))
-    return;
-  const event::ColumnPtr* said = parsed.batch.find(event::kHost);
+// `said` and the result are null if no row has a host.
+event::ColumnPtr with_fallbacks(const event::ColumnPtr& said, std::span<const Document> documents,
+                                const ParsedDocuments& parsed) {
   event::LabelColumn hosts;
   for (std::size_t row = 0; row < parsed.rows.size(); ++row) {
     const std::string_view fallback = documents[parsed.rows[row]].fallback_host;
-    if (said != nullptr && !(*said)->is_null(row))
-      hosts.append((*said)->view(row).as_string());
+    if (said != nullptr && !said->is_null(row))
+      hosts.append(said->view(row).as_string());
     else if (!fallback.empty())
       hosts.append(fallback);
     else
       hosts.append_null();
   }
-  if (event::ColumnPtr column = hosts.finish()) parsed.batch.set(event::kHost, std::move(column));
+  return hosts.finish();
 }
 
-// Kinds of marks that are newer than feature level 9 are corrections: they change a batch's size.
-void defer_new_marks(const event::ColumnPtr& marked, ParsedDocuments& parsed) {
-  constexpr std::string_view kLevel9Kinds = "CLSAWEU";
-  const event::NameLists names(marked.get(), marked->size());
-  std::vector<std::string> older(names.lists.size());
-  for (std::size_t i = 0; i < older.size(); ++i)
-    event::for_each_entry(names.lists[i], [&](std::string_view entry) {
-      if (!event::is_mark_entry(entry) || kLevel9Kinds.find(entry[1]) != std::string_view::npos)
-        older[i].append(entry) += event::kAttachedNameEnd;
-    });
-  if (std::ranges::equal(older, names.lists)) return;
-  event::LabelColumn lists;
-  for (const std::uint32_t list : names.list_of_row) lists.append(older[list]);
-  parsed.batch.set(event::kAttachedNames, lists.finish());
-  parsed.corrections.replace({std::string(event::kAttachedNames), marked});
+void set_missing_hosts(std::span<const Document> documents, ParsedDocuments& parsed) {
+  if (std::ranges::all_of(documents, [](const Document& one) { return one.fallback_host.empty(); }))
+    return;
+  const event::ColumnPtr* said = parsed.batch.find(event::kHost);
+  if (auto hosts = with_fallbacks(said == nullptr ? nullptr : *said, documents, parsed))
+    parsed.batch.set(event::kHost, std::move(hosts));
+  if (!parsed.level_10.hosts) return;
+  parsed.level_10.hosts = with_fallbacks(*parsed.level_10.hosts, documents, parsed);
+  parsed.level_10.has_unknown_size = true;
 }
 
 void add_marks(std::span<const Document> documents, ParsedDocuments& parsed) {
@@ -155,20 +149,21 @@ void add_marks(std::span<const Document> documents, ParsedDocuments& parsed) {
   const event::ColumnPtr column = lists.finish();
   if (column == nullptr) return;
   parsed.batch.set(event::kAttachedNames, column);
-  defer_new_marks(column, parsed);
+  parsed.level_10.has_unknown_size = true;  // Release 0.11 counted other kinds of marks.
 }
 
-void displace_other_spellings(std::string_view name, std::size_t row, ParsedDocuments& parsed) {
+void displace_other_spellings(std::string_view name, std::size_t row,
+                              const event::EventBatch& batch, event::FieldEdits& edits) {
   for (const auto& spellings : event::kKubernetesSpellings) {
     if (std::ranges::count(spellings, name) == 0) continue;
     for (const std::string_view other : spellings)
-      if (other != name && parsed.batch.find(other) != nullptr)
-        parsed.corrections.yield_to(row, other, name);
+      if (other != name && batch.find(other) != nullptr) edits.yield_to(row, other, name);
   }
 }
 
 void add_overrides(std::span<const Document> documents, ParsedDocuments& parsed) {
   event::Arena arena;
+  event::FieldEdits edits;
   for (std::size_t row = 0; row < parsed.rows.size(); ++row) {
     const std::string_view overrides = documents[parsed.rows[row]].overrides;
     if (overrides.empty()) continue;
@@ -178,12 +173,18 @@ void add_overrides(std::span<const Document> documents, ParsedDocuments& parsed)
       event::JsonString string;
       if (!event::JsonReader(json).read_string(string)) return;
       const auto value = event::ValueView::string(event::unescaped(string, arena));
-      displace_other_spellings(name, row, parsed);
+      displace_other_spellings(name, row, parsed.batch, edits);
       if (event::have_same_text(before, value)) return;
-      parsed.corrections.set(row, name, value);
-      parsed.corrections.keep_line_value(row, name, before);
+      edits.set(row, name, value);
+      edits.keep_line_value(row, name, before);
     });
   }
+  if (edits.empty()) return;
+  const event::EventBatch before = parsed.batch;
+  std::move(edits).apply(parsed.batch);
+  std::size_t bytes = 0;
+  for (const std::size_t document : parsed.rows) bytes += documents[document].json.size();
+  parsed.level_10.note_edits(before, parsed.batch, bytes);
 }
 
 }  // namespace
@@ -205,6 +206,7 @@ ParsedDocuments parse_documents(std::span<const Document> documents, event::Pars
   parser.parse(wanted);
   if (parsed.rows.empty()) return parsed;
   parsed.batch = parser.batch();
+  parsed.level_10 = parser.level_10();
   set_sources(documents, parsed);
   set_missing_hosts(documents, parsed);
   if (records_names) add_marks(documents, parsed);

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "data/event/parse/event_parser.h"
-#include "data/event/parse/field_corrections.h"
+#include "ingest/core/placement.h"
 #include "ingest/core/refusal.h"
 
 namespace lynxdb::ingest {
@@ -43,7 +43,7 @@ struct ParsedDocuments {
   event::EventBatch batch;
   std::vector<std::size_t> rows;          // The document of each row; ascending.
   std::vector<DocumentOutcome> outcomes;  // One for each document: refused, or kStored so far.
-  event::FieldCorrections corrections;    // That `batch` still needs.
+  Level10Reading level_10;
 };
 
 // `options`: its format is not used. With its cells_max, `outcomes` may end before the documents

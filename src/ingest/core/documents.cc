@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "ingest/core/control.h"
-#include "ingest/core/corrections.h"
 #include "ingest/core/document_parts.h"
 #include "ingest/core/event_ids.h"
 #include "ingest/core/expiry.h"
 #include "ingest/core/observer.h"
+#include "ingest/core/tenant_field.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -85,10 +85,9 @@ IngestBatch batch_of(const Documents& request, ParsedDocuments& parsed, std::int
   IngestBatch batch;
   batch.batch = std::move(parsed.batch);
   batch.batch_id = request.origin.batch_id;
-  batch.rules = request.origin.rules;
+  batch.wire_crc = request.origin.wire_crc;
   batch.continues = request.continues;
-  if (request.origin.shares_batch_id && !batch.rules.is_before_level_9())
-    batch.shared_id = {.tenant = request.origin.tenant};
+  if (request.origin.shares_batch_id) batch.shared_id = {.tenant = request.origin.tenant};
   batch.content_crc = content_crc(request.origin, request.content);
   const std::span<const Document> documents = request.documents;
   const bool has_ids = std::ranges::any_of(
@@ -108,9 +107,7 @@ IngestBatch batch_of(const Documents& request, ParsedDocuments& parsed, std::int
 }  // namespace
 
 void store_documents(Ingester& ingester, const Documents& request, DocumentsDone done) {
-  // Older nodes store the request as one batch, and a retry may reach one of them.
-  if (!request.on_early_end && !request.origin.rules.is_legacy())
-    return store_document_parts(ingester, request, std::move(done));
+  if (!request.on_early_end) return store_document_parts(ingester, request, std::move(done));
   const IngestLimits limits = ingester.limits();
   const std::int64_t receipt_ns = limits.receipt_ns(ingester.clock().wall_ns());
   auto options = parser_options(request.origin, limits, receipt_ns);
@@ -120,8 +117,7 @@ void store_documents(Ingester& ingester, const Documents& request, DocumentsDone
   const std::int64_t oldest_ns = options->oldest_ns;
   ParsedDocuments parsed = parse_documents(request.documents, std::move(*options));
   if (parsed.outcomes.size() < request.documents.size()) request.on_early_end();
-  ingester.counters(request.origin.rules).failed_events +=
-      parsed.outcomes.size() - parsed.rows.size();
+  ingester.counters().failed_events += parsed.outcomes.size() - parsed.rows.size();
   if (parsed.rows.empty()) return done({.documents = std::move(parsed.outcomes)});
   if (request.origin.observer != nullptr) request.origin.observer->on_parsed(parsed.batch);
   if (const Result<> allowed = check_labels(request.origin.check_write, parsed.batch); !allowed) {
@@ -130,7 +126,8 @@ void store_documents(Ingester& ingester, const Documents& request, DocumentsDone
         {.refusal = ingester.refusal(allowed.error()), .documents = std::move(parsed.outcomes)});
   }
   IngestBatch batch = batch_of(request, parsed, receipt_ns);
-  correct_fields(batch, std::move(parsed.corrections), request.origin.tenant);
+  batch.placement = placement_of(batch.batch, parsed.level_10);
+  if (!request.origin.tenant.empty()) set_tenant(request.origin.tenant, batch.batch);
   batch.oldest_ns = oldest_ns;
   const auto pending = std::make_shared<Pending>();
   pending->outcome.documents = std::move(parsed.outcomes);

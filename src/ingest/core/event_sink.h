@@ -13,7 +13,7 @@
 
 #include "data/event/event_batch.h"
 #include "ingest/core/index_owner.h"
-#include "ingest/core/rules.h"
+#include "ingest/core/placement.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::base {
@@ -31,6 +31,9 @@ struct SharedId {
   base::ThreadPool* workers = nullptr;  // Set by Ingester.
 };
 
+// A sink logs IngestBatch::content_crc XOR this (docs/formats/wal.md).
+inline constexpr std::uint32_t kChecksumMask = 0x99999999U;
+
 // The events of one request. Stored as a whole or not at all, but for events that never can be.
 struct IngestBatch {
   // Every row has `_time`, `_raw`, `_index` and `_id`; strings may be borrowed from the request's
@@ -41,6 +44,7 @@ struct IngestBatch {
   // crc32c of what the client sent. `batch` holds times and ids made on receipt: it differs between
   // a request and its retry.
   std::uint32_t content_crc = 0;
+  std::uint32_t wire_crc = 0;  // See Origin.
   // Ids that the client gave to single events: empty, or one for each row ("" = none). A row whose
   // id is stored already is left out.
   std::vector<std::string> event_ids;
@@ -50,10 +54,9 @@ struct IngestBatch {
   std::vector<std::uint32_t> expired{};
   // Others of the same request are stored already: this one is not refused for want of room.
   bool continues = false;
-  Rules rules{};  // That it was read by.
-  // The same rows as they were parsed, if corrections or a pipeline have changed `batch`. They
-  // decide partitions and parts, so that a retry finds its first attempt although those differ.
-  std::optional<event::EventBatch> received{};
+  // Set before `batch` is changed by anything that a retry may meet differently, such as a
+  // pipeline. If it is absent, the sink takes it from `batch`.
+  std::optional<Placement> placement{};
   std::optional<SharedId> shared_id{};
   std::shared_ptr<const IndexOwner> index_owner{};  // Null: the empty tenant.
   base::LimitHits* limit_hits = nullptr;            // Told during append() if an index is refused.
@@ -61,6 +64,7 @@ struct IngestBatch {
   // The rest is between Control and Ingester; a sink finds `dropped` added to `expired`.
   std::int64_t oldest_ns = 0;  // event::ParserOptions::oldest_ns, for text that a pipeline parses.
   std::vector<std::uint32_t> dropped{};  // Acknowledged, but not stored; ascending.
+  bool is_processed = false;             // A pipeline has changed `batch`.
   // An earlier attempt may have dropped other rows than this one.
   bool may_drop = false;
   // Empty, or the name of the API key that sent each row. Valid during prepare_batch().
@@ -81,6 +85,12 @@ struct Ingested {
   std::uint64_t stored = 0;
   std::vector<std::uint32_t> duplicate_rows;  // Left out because of their event id; ascending.
   std::vector<RefusedRows> refused;           // Left out; all others are stored.
+};
+
+// When the store left feature levels 7 and 8; 0 if it never had them. Some defaults depend on it.
+struct UpgradeStatus {
+  std::int64_t left_level_7_ns = 0;
+  std::int64_t left_level_8_ns = 0;
 };
 
 // Called once, on any thread, within append() or later. Must be quick.

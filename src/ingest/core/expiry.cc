@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include <utility>
-#include "platform/base/units.h"
 #include "data/event/time/timestamp.h"
+#include "platform/base/units.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -102,7 +102,7 @@ std::vector<ExpiredRow> mark_expired(Ingester& ingester, IngestBatch& batch,
   });
   if (expired.empty()) return {};
   for (const ExpiredRow& one : expired) batch.expired.push_back(one.row);
-  ingester.counters(batch.rules).failed_events += expired.size();
+  ingester.counters().failed_events += expired.size();
   return expired;
 }
 

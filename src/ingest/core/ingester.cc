@@ -60,24 +60,11 @@ IngestLimits Ingester::limits() const {
   return limits;
 }
 
-RulesInForce Ingester::rules() const {
-  // Another node's clock dated the upgrade.
-  constexpr std::chrono::hours kClockMargin{1};
-  const UpgradeStatus status = sink_.upgrade_status();
-  const bool is_legacy = status.version == Rules::Version::kLevel7;
-  const bool is_new = !is_legacy && status.left_level_7_ns == 0;
-  const std::int64_t now_ns = clock_.wall_ns();
+SourceNames Ingester::source_names() const {
+  const bool is_new_store = sink_.upgrade_status().left_level_7_ns == 0;
   const base::MutexLock lock(mutex_);
-  const auto is_remembered = [now_ns,
-                              window = limits_.dedup_window + kClockMargin](std::int64_t left_ns) {
-    return left_ns != 0 && std::chrono::nanoseconds(now_ns - left_ns) < window;
-  };
-  return {.current = {.version = std::max(status.version, Rules::Version::kLevel8),
-                      .container_sources = limits_.container_sources.value_or(is_new),
-                      .has_level_10 = status.has_level_10},
-          .is_legacy = is_legacy,
-          .probes_level_7 = is_remembered(status.left_level_7_ns),
-          .probes_level_8 = is_remembered(status.left_level_8_ns)};
+  return limits_.container_sources.value_or(is_new_store) ? SourceNames::kContainer
+                                                          : SourceNames::kLegacy;
 }
 
 std::optional<Refusal> Ingester::submit(std::string_view client, std::function<void()> task,
@@ -118,7 +105,6 @@ void Ingester::run_soon(const std::function<void()>& task) {
 }
 
 void Ingester::append(IngestBatch batch, IngestDone done) {
-  if (batch.rules.is_probe()) return sink_.append(std::move(batch), std::move(done));
   const std::int64_t now_ns = clock_.wall_ns();
   const std::size_t fresh = batch.batch.rows() - batch.expired.size();
   const bool may_drop = batch.may_drop || !batch.dropped.empty();

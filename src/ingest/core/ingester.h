@@ -48,9 +48,8 @@ class Ingester {
   void set_limits(IngestLimits limits) EXCLUDES(mutex_);
   IngestLimits limits() const EXCLUDES(mutex_);
   IngestCounters& counters() { return counters_; }
-  // A probe reads a request a second time, which must not count.
-  IngestCounters& counters(const Rules& rules) { return rules.is_probe() ? ignored_ : counters_; }
-  RulesInForce rules() const EXCLUDES(mutex_);
+  // The setting, or else the default for this store.
+  SourceNames source_names() const EXCLUDES(mutex_);
   const base::Clock& clock() const { return clock_; }
   // Set before the first request; it must outlive the workers. Null: no pipelines or quotas.
   void set_control(Control* control) { control_ = control; }
@@ -82,7 +81,6 @@ class Ingester {
   const base::Clock& clock_;
   Control* control_ = nullptr;
   IngestCounters counters_;
-  IngestCounters ignored_;
   RateLimiter rates_;
   mutable base::Mutex mutex_;
   IngestLimits limits_ GUARDED_BY(mutex_);

@@ -18,6 +18,9 @@
 
 namespace lynxdb::ingest {
 
+// What names the source of an event from a container (ingest.source_names).
+enum class SourceNames : std::uint8_t { kLegacy, kContainer };
+
 struct IngestLimits {
   std::size_t body_bytes_max = 10U << 20U;  // Unpacked.
   std::size_t line_bytes_max = 1U << 20U;

@@ -31,7 +31,7 @@ struct Reading {
   std::vector<BundledFile> files{};
   std::vector<std::string> hints{};
   Origin origin{};
-  Rules rules{};
+  bool differs_from_level_10 = false;
 };
 
 // A request whose body becomes batches, one after the other: mostly one. The next one is parsed
@@ -58,10 +58,7 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
       return done_({.refusal = ingester_.refusal(allowed.error())});
     }
     give_ids(batch, ingester_.clock().wall_ns());
-    if (corrected_) {
-      corrected_->set(event::kId, *batch.batch.find(event::kId));
-      batch.received = std::exchange(batch.batch, *std::move(corrected_));
-    }
+    batch.placement = placement_of(batch.batch, std::exchange(level_10_, {}));
     Prepared prepared =
         prepare_batch(ingester_, batch, reading_.origin, reading_.options.receipt_ns);
     if (prepared.refusal) return done_({.refusal = std::move(prepared.refusal)});
@@ -78,16 +75,16 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
  private:
   // A retry has the same parts, whatever expired since.
   IngestBatch next_batch() {
-    auto [chunk, corrected] = parser_.next();
-    corrected_ = std::move(corrected);
-    ingester_.counters(reading_.rules).failed_events += chunk.counts.errors;
+    auto [chunk, level_10] = parser_.next();
+    level_10_ = std::move(level_10);
+    level_10_.differs |= reading_.differs_from_level_10;
+    ingester_.counters().failed_events += chunk.counts.errors;
     report_.add(chunk);
     IngestBatch batch{.batch = std::move(chunk.batch),
                       .batch_id = part_id(reading_.batch_id, parts_++),
                       .content_crc = reading_.content_crc,
                       .event_ids = {},
                       .continues = has_stored_,
-                      .rules = reading_.rules,
                       .oldest_ns = reading_.options.oldest_ns};
     return batch;
   }
@@ -136,9 +133,9 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
   std::size_t parts_ = 0;    // Parsed so far.
   bool has_stored_ = false;  // Some of them, now or at the first try.
   bool all_retries_ = true;
-  std::vector<ExpiredRow> expired_;             // Of the last part...
-  std::size_t fresh_rows_ = 0;                  // ...and how many others it has.
-  std::optional<event::EventBatch> corrected_;  // Of the last part.
+  std::vector<ExpiredRow> expired_;  // Of the last part...
+  std::size_t fresh_rows_ = 0;       // ...and how many others it has.
+  Level10Reading level_10_;          // Of the last part.
   LineReport report_;
   const LinesDone done_;
 };
@@ -174,23 +171,19 @@ Result<Reading> read_origin(const Ingester& ingester, Lines& lines) {
   Reading reading{.options = TRY(parser_options(lines.origin, limits, receipt_ns))};
   reading.options.cells_max = kBatchCellsMax;
   reading.batch_id = lines.origin.batch_id;
-  reading.rules = lines.origin.rules;
   reading.origin = lines.origin;
-  // An empty bundle asks whether every node that a retry may reach knows the format. This node may
-  // learn of level 10 a moment after the one that was asked.
-  if (lines.hints.format == kBundleFormat && !reading.rules.is_probe()) {
-    if (!reading.rules.corrects())
-      return Error{lines.body.size == 0 ? ErrorCode::kInvalidArgument : ErrorCode::kUnavailable,
-                   "the format 'files' needs feature level 10", "send each file on its own"};
+  if (lines.hints.format == kBundleFormat) {
     TRY(read_bundle(lines, reading));
     return reading;
   }
   lines.hints.sourcetype = lines.origin.sourcetype;
   // Of the body as it came: a retry brings the same.
   reading.content_crc = content_crc(lines.origin, lines.body.view());
-  lines.body = TRY(body_in_lines(std::move(lines.body), lines.hints, lines.origin.rules,
-                                 !lines.origin.batch_id.empty(), ingester.limits().body_bytes_max,
-                                 reading.hints));
+  BodyLines converted =
+      TRY(body_in_lines(std::move(lines.body), lines.hints, !lines.origin.batch_id.empty(),
+                        ingester.limits().body_bytes_max, reading.hints));
+  lines.body = std::move(converted.body);
+  reading.differs_from_level_10 = converted.differs_from_level_10;
   const BodyPlan plan = TRY(plan_body(lines.hints, lines.body.view()));
   reading.options.format = plan.format;
   reading.declared_json = plan.declared_json;

@@ -82,12 +82,6 @@ TEST_F(LinesTest, OfSeveralFilesKeepTheirSourcesAndAreStoredOnce) {
     EXPECT_TRUE(store(body, {}, {.format = "files"}).refusal) << body;
 }
 
-TEST_F(LinesTest, OfSeveralFilesWaitForLevel10) {
-  const Origin early{.rules = {.has_level_10 = false}};
-  EXPECT_FALSE(is_for_now(store("", early, {.format = "files"}).refusal.value().reason));
-  EXPECT_TRUE(is_for_now(store("2 0 a\nx\n", early, {.format = "files"}).refusal.value().reason));
-}
-
 TEST_F(LinesTest, OfSeveralFilesNeedAccessToEachSource) {
   const auto check = [](std::string_view /*index*/, std::string_view source) {
     return source == "a" ? Result<>() : Error{ErrorCode::kForbidden, "no"};

@@ -38,11 +38,8 @@ Result<event::ParserOptions> parser_options(const Origin& origin, const IngestLi
   options.line_bytes_max = limits.line_bytes_max;
   options.fields_max = limits.fields_max;
   options.cut_long_lines = false;
-  options.legacy_routing = origin.rules.is_legacy();
-  options.before_level_9 = origin.rules.is_before_level_9();
-  options.corrections =
-      origin.rules.corrects() ? event::Corrections::kListed : event::Corrections::kNone;
-  if (!options.legacy_routing) options.shipped_line = origin.shipped_line;
+  options.is_for_storage = true;
+  options.shipped_line = origin.shipped_line;
   options.attached = event::AttachedColumn::kNames;
   if (!origin.multiline.empty() && origin.multiline != "true" && origin.multiline != "false")
     return Error{ErrorCode::kInvalidArgument, "multiline is '" + origin.multiline + "'",

@@ -12,7 +12,6 @@
 #include "data/event/parse/event_parser.h"
 #include "ingest/core/index_owner.h"
 #include "ingest/core/limits.h"
-#include "ingest/core/rules.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::ingest {
@@ -40,7 +39,6 @@ struct Origin {
   std::string reading{};
   // Whether the sender may store such events; errors: kForbidden. None: it may store all.
   WriteCheck check_write{};
-  Rules rules{};  // See store_once.h.
   event::ShippedLine shipped_line = event::ShippedLine::kNone;
   std::shared_ptr<Observer> observer{};  // May be null.
   std::string key{};                     // The name of the sender's API key, for usage and quotas.
@@ -48,10 +46,13 @@ struct Origin {
   // dropped.
   bool is_exact = false;
   std::shared_ptr<const IndexOwner> index_owner{};  // Null: the empty tenant.
-  // The field `tenant` of all events, from feature level 10. Not part of content_crc().
+  // The field `tenant` of all events. Not part of content_crc().
   std::string tenant{};
   // `batch_id` is a hash of content that other tenants may send too.
   bool shares_batch_id = false;
+  // For a protocol that is decoded into records: a checksum of the request before that, or 0. With
+  // it, a retry that a later release decodes differently is not taken for a reused batch id.
+  std::uint32_t wire_crc = 0;
 };
 
 // How its events are parsed. Errors: kInvalidArgument for an index or a batch id that cannot be.

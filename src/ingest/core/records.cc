@@ -141,7 +141,7 @@ class RecordStore : public std::enable_shared_from_this<RecordStore> {
         numbers_.push_back(number);
       ++number;
     }
-    ingester_.counters(origin_.rules).failed_events += outcome_.refused;
+    ingester_.counters().failed_events += outcome_.refused;
     store_part(accepted_documents(records, std::move(documents)), records.text(), [&] {
       kept_ = records;
       kept_documents_ = accepted_documents(*kept_, kept_->documents());

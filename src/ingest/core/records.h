@@ -41,8 +41,8 @@ struct Record {
   // Records::text(), where a client could forge them.
   std::string_view marks{};
   std::string_view line_marks{};
-  // A JSON object of strings that win over all fields of those names. They are corrections
-  // (corrections.h), and so no part of Records::text() either.
+  // A JSON object of strings that win over all fields of those names. They are no part of
+  // Records::text() either.
   std::string_view overrides{};
 };
 
@@ -53,14 +53,13 @@ class Records {
   using Reserve = std::function<bool(std::size_t bytes)>;
 
   explicit Records(const IngestLimits& limits, Reserve reserve = {});
-  Records(const IngestLimits& limits, Rules rules, Reserve reserve = {})
+  Records(const IngestLimits& limits, SourceNames names, Reserve reserve = {})
       : Records(limits, std::move(reserve)) {
-    rules_ = std::move(rules);
+    source_names_ = names;
   }
 
-  // Protocols must write exactly the records that earlier releases did under these rules: retries
-  // are recognised by text().
-  const Rules& rules() const { return rules_; }
+  // For the protocol that adds the records.
+  bool has_container_sources() const { return source_names_ == SourceNames::kContainer; }
 
   // A message and values that would make their event longer than ingest.max_line_bytes are cut, and
   // the event gets `_truncated`. False, and nothing is added, once the records take several times
@@ -103,7 +102,7 @@ class Records {
   bool has_room();
   void add_marks(std::string_view marks, std::string_view line_marks);
 
-  Rules rules_;
+  SourceNames source_names_ = SourceNames::kLegacy;
   std::size_t line_bytes_max_;
   std::size_t bytes_max_;
   std::string text_;

@@ -11,6 +11,7 @@
 #include "data/input/container_pieces.h"
 #include "data/input/encoding.h"
 #include "data/input/flow_log.h"
+#include "data/input/nul_runs.h"
 #include "data/input/w3c_lines.h"
 #include "platform/base/ascii.h"
 #include "platform/base/check.h"
@@ -60,11 +61,21 @@ bool has_header(Kind kind) {
 
 bool can_rename_columns(Kind kind) { return kind == Kind::kW3c || kind == Kind::kFlowLog; }
 
-// Updates `columns` from the whole lines in `bytes`, and gives their size.
-std::size_t note_columns(std::string_view bytes, const input::Shape& shape, std::string& columns) {
+std::size_t whole_lines_bytes(std::string_view bytes, const Encoding& encoding) {
   std::size_t size = 0;
-  for (std::size_t end = 0; (end = line_end(bytes, end, shape.encoding)) != kNowhere;) size = end;
-  const std::string text = decoded(bytes.substr(0, size), shape.encoding);
+  for (std::size_t end = 0; (end = line_end(bytes, end, encoding)) != kNowhere;) size = end;
+  return size;
+}
+
+void take_rows(std::string_view text, input::TableLines& table, std::string& out) {
+  const std::optional<std::string> repaired = input::repaired_lines(text);
+  table.take(repaired ? *repaired : text, out);
+}
+
+// Updates `columns` from the whole lines in `bytes`.
+void note_columns(std::string_view bytes, const input::Shape& shape, std::string& columns) {
+  const std::string text =
+      decoded(bytes.substr(0, whole_lines_bytes(bytes, shape.encoding)), shape.encoding);
   for (std::string_view rest = text; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(line.size() + 1, rest.size()));
@@ -74,7 +85,6 @@ std::size_t note_columns(std::string_view bytes, const input::Shape& shape, std:
                                          input::FlowLogLines::is_first_line(line);
     if (names_columns) columns.assign(line) += '\n';
   }
-  return size;
 }
 
 std::int64_t first_container_time_ns(std::string_view text) {
@@ -111,7 +121,7 @@ class EventBoundaries {
         has_pieces_(shape.has_pieces),
         joins_(joins_lines && !has_header(shape.kind)) {
     const std::string_view sample = text.substr(0, input::kBeginningBytes);
-    if (joins_) starts_ = event::EventStarts::learn(sample, event::has_clocks_alone(sample, false));
+    if (joins_) starts_ = event::EventStarts::learn(sample, event::has_clocks_alone(sample));
   }
 
   // `line` has its line break.
@@ -199,14 +209,69 @@ std::string as_events(std::string text, const Layout& layout, bool is_start) {
   return lines;
 }
 
+// The events of `text`, whole lines that were `bytes` in the file. With `may_hold`, Cut::table
+// keeps a last line that only the next row can tell from a header.
+Cut convert(std::string text, std::size_t bytes, const Window& window, const Layout& layout,
+            bool may_hold = false) {
+  if (layout.shape.kind != Kind::kTable)
+    return {.bytes = bytes, .text = as_events(std::move(text), layout, window.is_start)};
+  Cut cut{.bytes = bytes};
+  input::TableLines& table =
+      cut.table.emplace(layout.table.value_or(input::TableLines(layout.shape.table)));
+  take_rows(text, table, cut.text);
+  if (!may_hold) table.end(cut.text);
+  return cut;
+}
+
+// The lines of a window, as text and as their ends in its bytes.
+struct WindowLines {
+  std::string_view text;
+  const std::vector<std::size_t>& ends;
+};
+
+// The first `count` lines of a table, but not a possible header at their end: the position must not
+// pass a line before it is known whether that is an event.
+Cut cut_table(const WindowLines& lines, std::size_t count, const Window& window,
+              const Layout& layout, bool is_final) {
+  const auto first = [&](std::size_t taken, bool may_hold) {
+    std::size_t end = 0;
+    for (std::size_t line = 0; line < taken; ++line) end = lines.text.find('\n', end) + 1;
+    return convert(std::string(lines.text.substr(0, end)), lines.ends[taken - 1], window, layout,
+                   may_hold);
+  };
+  Cut cut = first(count, true);
+  const auto held = static_cast<std::size_t>(std::ranges::count(cut.table->held(), '\n'));
+  if (held == 0) return cut;
+  if (held < count) return first(count - held, false);
+  if (count < lines.ends.size())
+    return cut_table(lines, lines.ends.size(), window, layout, is_final);
+  return is_final ? first(count, false) : Cut{};
+}
+
 Cut cut_without_line_end(const Window& window, const Layout& layout, Flush flush) {
   const bool is_last = window.is_end && flush == Flush::kEverything;
   if (!is_last && !window.is_largest) return {};
   std::string text(window.unfinished.fragment);
   text += decoded(window.bytes, layout.shape.encoding) + '\n';
-  return {.bytes = window.bytes.size(),
-          .text = as_events(std::move(text), layout, window.is_start),
-          .in_long_line = !is_last};
+  Cut cut = convert(std::move(text), window.bytes.size(), window, layout);
+  cut.in_long_line = !is_last;
+  return cut;
+}
+
+// Calls `take` with the whole lines before `position`, a block at a time.
+template <typename Take>
+Result<> read_before(LogFile& file, const Position& position, const Encoding& encoding,
+                     const Take& take) {
+  constexpr std::size_t kBlockBytes = std::size_t{1} << 20U;
+  for (std::uint64_t at = 0; at < position.offset;) {
+    const std::string bytes =
+        TRY(file.read(at, std::min<std::uint64_t>(kBlockBytes, position.offset - at)));
+    if (bytes.empty()) return Error{ErrorCode::kNotFound, "the file was truncated"};
+    const std::size_t size = whole_lines_bytes(bytes, encoding);
+    take(std::string_view(bytes).substr(0, size));
+    at += size > 0 ? size : bytes.size();
+  }
+  return {};
 }
 
 }  // namespace
@@ -223,8 +288,7 @@ Layout layout_of(std::string_view start, std::string_view path, const ReadOption
                                                .is_all = !layout.is_final,
                                                .is_named_table = input::names_table(path),
                                                .kinds = kinds,
-                                               .encoding = options.encoding,
-                                               .is_frozen = true});
+                                               .encoding = options.encoding});
   if (!shape.has_value()) return layout;
   // A new table may have only its header so far.
   if (shape->kind == Kind::kLines && kinds == input::Kinds::kAll && input::names_table(path) &&
@@ -232,15 +296,12 @@ Layout layout_of(std::string_view start, std::string_view path, const ReadOption
     shape = input::table_shape(start, std::nullopt, options.encoding);
   layout.shape = *shape;
   layout.shape.has_cr_lines = false;
-  // A batch may be sent again after an upgrade, and each is converted under the first header.
-  layout.shape.is_frozen = true;
   if (shape->has_pieces) layout.first_time_ns = first_container_time_ns(start);
-  if (!has_header(shape->kind)) return layout;
+  if (!can_rename_columns(shape->kind)) return layout;
   const std::string text = decoded(start, shape->encoding);
-  const std::size_t lines = shape->kind == Kind::kTable ? shape->table.lines_above + 1 : 1;
   std::size_t end = 0;
   for (std::size_t line = 0; end < text.size(); ++line) {
-    if (shape->kind == Kind::kW3c ? text[end] != '#' : line == lines) break;
+    if (shape->kind == Kind::kW3c ? text[end] != '#' : line == 1) break;
     end = std::min(text.find('\n', end), text.size() - 1) + 1;
   }
   layout.header = text.substr(0, end);
@@ -275,12 +336,15 @@ Cut cut_events(const Window& window, const Layout& layout, Flush flush,
   EventBoundaries boundaries(text, layout.shape, options.joins_lines);
   const WholeEvents whole =
       find_whole_events(text, unfinished.fragment.size(), options.lines_max, boundaries);
+  const auto take_all = [&] { return convert(text, ends.back(), window, layout); };
   const auto cut_at = [&](std::size_t lines, std::size_t text_bytes) {
-    return Cut{.bytes = ends[lines - 1],
-               .text = as_events(text.substr(0, text_bytes), layout, window.is_start)};
+    if (layout.shape.kind != Kind::kTable)
+      return convert(text.substr(0, text_bytes), ends[lines - 1], window, layout);
+    return cut_table({text, ends}, lines, window, layout,
+                     window.is_largest || (window.is_end && flush == Flush::kEverything));
   };
   const bool is_too_long = whole.lines == 0 && (window.is_largest || text.size() > kEventBytesMax);
-  if (is_too_long) return cut_at(ends.size(), text.size());
+  if (is_too_long) return take_all();
   if (!whole.is_full && !boundaries.is_last_incomplete()) {
     const bool is_quiet =
         window.is_end && flush >= (has_rest ? Flush::kWholeLines : Flush::kLastEvent);
@@ -293,7 +357,7 @@ Cut cut_events(const Window& window, const Layout& layout, Flush flush,
     return {.bytes = ends.back(), .fragment = std::move(text)};
   if (!unfinished.is_overdue && (layout.shape.has_pieces || flush != Flush::kEverything))
     return {.is_held = true};
-  Cut cut = cut_at(ends.size(), text.size());
+  Cut cut = take_all();
   cut.is_forced = true;
   return cut;
 }
@@ -310,17 +374,21 @@ Result<> update_layout(LogFile& file, const Position& position, const ReadOption
     if (fresh.shape.kind == layout.shape.kind) fresh.columns = std::move(layout.columns);
     layout = std::move(fresh);
   }
-  if (!can_rename_columns(layout.shape.kind) || layout.columns) return {};
-  constexpr std::size_t kBlockBytes = std::size_t{1} << 20U;
-  std::string columns;
-  for (std::uint64_t at = 0; at < position.offset;) {
-    const std::string bytes =
-        TRY(file.read(at, std::min<std::uint64_t>(kBlockBytes, position.offset - at)));
-    if (bytes.empty()) return Error{ErrorCode::kNotFound, "the file was truncated"};
-    const std::size_t size = note_columns(bytes, layout.shape, columns);
-    at += size > 0 ? size : bytes.size();
+  const input::Shape& shape = layout.shape;
+  if (can_rename_columns(shape.kind) && !layout.columns) {
+    std::string columns;
+    TRY(read_before(file, position, shape.encoding,
+                    [&](std::string_view lines) { note_columns(lines, shape, columns); }));
+    layout.columns = std::move(columns);
+  } else if (shape.kind == Kind::kTable && !layout.table) {
+    input::TableLines table(shape.table);
+    TRY(read_before(file, position, shape.encoding, [&](std::string_view lines) {
+      std::string sent_before;
+      take_rows(decoded(lines, shape.encoding), table, sent_before);
+    }));
+    table.skip_held();
+    layout.table = std::move(table);
   }
-  layout.columns = std::move(columns);
   return {};
 }
 
@@ -351,6 +419,7 @@ Result<Chunk> read_chunk(LogFile& file, const Position& position, const Layout& 
     return Error{ErrorCode::kNotFound, "the file was truncated"};
   Chunk chunk{.next = position,
               .columns = layout.columns,
+              .table = cut.table ? std::move(cut.table) : layout.table,
               .fragment = std::move(cut.fragment),
               .is_held = cut.is_held,
               .is_forced = cut.is_forced};

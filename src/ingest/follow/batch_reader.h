@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "data/input/shape.h"
+#include "data/input/table_lines.h"
 #include "ingest/follow/log_file.h"
 #include "ingest/follow/state.h"
 #include "platform/base/result.h"
@@ -28,9 +29,11 @@ enum class Flush : std::uint8_t {
 // What the beginning of a file says about the rest.
 struct Layout {
   input::Shape shape{};
-  std::string header{};  // The lines that name a table's columns, in UTF-8.
+  std::string header{};  // The first lines of a W3C or flow log, in UTF-8.
   // Of logs that can rename their columns: the last such line before the position, once known.
   std::optional<std::string> columns{};
+  // Of a table, whose header may change too: its converter at the position, once known.
+  std::optional<input::TableLines> table{};
   std::int64_t first_time_ns = 0;  // Of a container log.
   std::size_t sample_bytes = 0;    // How much of the file all this is based on.
   bool is_final = false;
@@ -56,9 +59,10 @@ struct Cut {
   std::size_t bytes = 0;  // Consumed; 0 if there is nothing to take yet.
   std::string text{};     // Lines in UTF-8. Empty if the bytes hold no event.
   bool in_long_line = false;
-  std::string fragment{};  // Replaces that of the window if bytes were consumed.
-  bool is_held = false;    // An incomplete event prevents a cut.
-  bool is_forced = false;  // It ends within an event that is overdue.
+  std::string fragment{};                    // Replaces that of the window if bytes were consumed.
+  bool is_held = false;                      // An incomplete event prevents a cut.
+  bool is_forced = false;                    // It ends within an event that is overdue.
+  std::optional<input::TableLines> table{};  // Layout::table after it.
 };
 
 struct Window {
@@ -78,16 +82,17 @@ std::string events_of_fragment(std::string text);
 struct Chunk {
   Position next;  // Has the old offset if there is nothing to take yet.
   std::string text{};
-  std::optional<std::string> columns{};  // Layout::columns at `next`.
-  std::string fragment{};                // These three are as in Cut.
+  std::optional<std::string> columns{};      // Layout::columns at `next`.
+  std::optional<input::TableLines> table{};  // Likewise.
+  std::string fragment{};                    // These three are as in Cut.
   bool is_held = false;
   bool is_forced = false;
   bool has_cut_line = false;
   bool has_invalid_bytes = false;  // In the encoding of the layout.
 };
 
-// Call it before read_chunk(). Finding the current columns of a W3C or flow log reads the file up
-// to `position`, once. Errors: those of the file.
+// Call it before read_chunk(). Finding the current columns of a table, W3C or flow log reads the
+// file up to `position`, once. Errors: those of the file.
 Result<> update_layout(LogFile& file, const Position& position, const ReadOptions& options,
                        Layout& layout);
 

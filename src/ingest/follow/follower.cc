@@ -18,7 +18,8 @@ constexpr std::chrono::hours kIncompleteLineWait{1};
 
 bool is_read_as_lines(input::Kind kind) {
   using enum input::Kind;
-  return kind == kArray || kind == kDocuments || kind == kJournal || kind == kEventXml;
+  return kind == kArray || kind == kDocuments || kind == kJournal || kind == kEventXml ||
+         kind == kEventText;
 }
 
 std::vector<Position> positions_in(const progress::Progress& saved) {
@@ -177,6 +178,7 @@ Result<std::size_t> Follower::read_from(TrackedFile& tracked) {
              .text = std::move(chunk.text)});
   position = std::move(chunk.next);
   tracked.layout.columns = std::move(chunk.columns);
+  tracked.layout.table = std::move(chunk.table);
   is_saved_ = false;
   return bytes;
 }

@@ -123,6 +123,61 @@ TEST_F(FollowerTest, Utf16AndTablesAreConvertedAfterARestartToo) {
                                             R"({"name":"b","note":"c"})"));
 }
 
+TEST_F(FollowerTest, ATableTakesItsNewHeaderAlsoAfterARestart) {
+  pattern = "*";
+  reading.lines_max = 1;
+  append("t.csv", "id,user,amount\n1,amy,5\nid,order,user,amount\n2,90,bo,7\n");
+  start();
+  run_for(2s);
+  start();
+  append("t.csv", "3,91,cy,9\n");
+  run_for(2s);
+  EXPECT_THAT(lines(), ElementsAre(R"({"id":1,"user":"amy","amount":5})",
+                                   R"({"id":2,"order":90,"user":"bo","amount":7})",
+                                   R"({"id":3,"order":91,"user":"cy","amount":9})"));
+}
+
+TEST_F(FollowerTest, ALineThatMayBeAHeaderWaitsForTheNextRow) {
+  pattern = "*";
+  append("t.csv", "id,user\n1,amy\ncity,code,size\n");
+  start();
+  run_for(10s);
+  EXPECT_THAT(lines(), ElementsAre(R"({"id":1,"user":"amy"})"));
+  start();
+  append("t.csv", "Rome,39,3\nthe,very,last,line\n");
+  run_for(10s);
+  EXPECT_EQ(lines().back(), R"({"city":"Rome","code":39,"size":3})");
+  clock.advance(2h);
+  run_for(10s);
+  EXPECT_THAT(lines().back(), HasSubstr("very"));
+  EXPECT_EQ(lines().size(), 3U);
+}
+
+// Release 0.11 sent such a line as a row, and saved the position after it.
+TEST_F(FollowerTest, ALineBeforeThePositionCanStillBeAHeaderButIsNeverSentAgain) {
+  pattern = "*";
+  for (const char* name : {"a.csv", "b.csv"}) append(name, "id,user\n1,amy\ncity,code,size\n");
+  start();
+  clock.advance(2h);
+  run_for(10s);
+  ASSERT_EQ(lines().size(), 4U);
+  texts.clear();
+  start();
+  append("a.csv", "Rome,39,3\n");
+  append("b.csv", "2,bo\n");
+  run_for(10s);
+  EXPECT_THAT(lines(), UnorderedElementsAre(R"({"city":"Rome","code":39,"size":3})",
+                                            R"({"id":2,"user":"bo"})"));
+}
+
+TEST_F(FollowerTest, ATableIsReadInTheZoneThatItsHeaderNames) {
+  pattern = "*";
+  append("t.csv", "Time (GMT+2),user\n2026-01-15 10:00:00,amy\n");
+  start();
+  run_for(2s);
+  EXPECT_THAT(lines(), ElementsAre(HasSubstr(R"("_time":"2026-01-15 10:00:00 )")));
+}
+
 TEST_F(FollowerTest, HolesAreSkippedAndEndlessLinesAreCut) {
   append("a.log",
          std::string(5000, '\0') + "one\n" + std::string(kEventBytesMax + 9, 'x') + "\nb\n");

@@ -7,7 +7,7 @@
 #include "data/event/attached_fields.h"
 #include "data/event/kubernetes_names.h"
 #include "data/event/parse/event_parser.h"
-#include "data/event/parse/field_corrections.h"
+#include "data/event/parse/field_edits.h"
 #include "data/event/parse/held_lines.h"
 #include "data/event/parse/shipper_names.h"
 #include "ingest/core/body.h"
@@ -94,7 +94,7 @@ class ShipperFields {
 
 // The event's namespace, pod and container also win over other spellings of these.
 void keep_spellings(const event::EventBatch& parsed, std::span<const std::uint32_t> rows,
-                    const event::EventBatch& batch, event::FieldCorrections& kept) {
+                    const event::EventBatch& batch, event::FieldEdits& kept) {
   for (const auto& spellings : event::kKubernetesSpellings) {
     for (const std::string_view name : spellings) {
       const event::ColumnPtr* const claimed = parsed.find(name);
@@ -113,11 +113,11 @@ void keep_spellings(const event::EventBatch& parsed, std::span<const std::uint32
 }
 
 // Parsing a line again must not give it the fields of its shipper.
-event::FieldCorrections origin_to_keep(const event::EventBatch& parsed,
-                                       std::span<const std::uint32_t> rows,
-                                       const event::EventBatch& batch) {
+event::FieldEdits origin_to_keep(const event::EventBatch& parsed,
+                                 std::span<const std::uint32_t> rows,
+                                 const event::EventBatch& batch) {
   const ShipperFields shipper(batch);
-  event::FieldCorrections kept;
+  event::FieldEdits kept;
   for (const event::Field& field : parsed.fields()) {
     const std::string& name = field.name;
     const event::ColumnPtr* const before = batch.find(name);
@@ -142,6 +142,9 @@ class ParseStep final : public Step {
     options_.zone = environment.zone;
     options_.fields_max = environment.fields_max;
     options_.joins_lines = false;
+    options_.is_for_storage = true;
+    // The event has a time already: a date that the text only mentions must not replace it.
+    options_.oldest_guess_ns = event::kNoGuesses;
     options_.index = "main";  // Ignores an envelope's index, which may be invalid.
   }
 
@@ -155,14 +158,7 @@ class ParseStep final : public Step {
     // Times without a year are near the event's own. No log line has this odd nanosecond.
     options.receipt_ns =
         (*work.batch.find(event::kTime))->view(rows.back()).as_int() / 1000 * 1000 + 1;
-    options.before_level_9 = work.before_level_9;
-    // Only listed corrections mark the events whose fields were cut off.
-    options.corrections = work.corrects ? event::Corrections::kListed : event::Corrections::kNone;
-    if (!work.before_level_9) {
-      // The event has a time already: a date that the text only mentions must not replace it.
-      options.oldest_guess_ns = event::kNoGuesses;
-      options.oldest_ns = work.oldest_ns;
-    }
+    options.oldest_ns = work.oldest_ns;
     event::EventParser parser(options);
     std::vector<event::EventBatch> parsed;
     StepOutcome outcome{.failed = RowMask(selected.rows(), false),
@@ -173,8 +169,7 @@ class ParseStep final : public Step {
     if (parsed.empty()) return outcome;
     const event::EventBatch fields = parsed.size() == 1 ? parsed.front() : event::concat(parsed);
     const std::vector<std::uint32_t> parsed_rows = with_text.selected();
-    event::FieldCorrections origin;
-    if (work.corrects) origin = origin_to_keep(fields, parsed_rows, work.batch);
+    event::FieldEdits origin = origin_to_keep(fields, parsed_rows, work.batch);
     adopt(fields, parsed_rows, options.receipt_ns, work.batch);
     std::move(origin).apply(work.batch);
     return outcome;
@@ -187,7 +182,6 @@ class ParseStep final : public Step {
                     RowMask& failed) {
     const ingest::Body lines = lines_to_parse(texts, rows);
     event::ParsedChunk chunk = parser.parse(lines.view(), lines.bytes, {.is_rest = true});
-    if (chunk.corrections) std::move(*chunk.corrections).apply(chunk.batch);
     if (chunk.batch.rows() == rows.size()) return parsed.push_back(std::move(chunk.batch));
     if (rows.size() == 1) return failed.set(rows.front());
     parse(parser, texts, rows.first(rows.size() / 2), parsed, failed);

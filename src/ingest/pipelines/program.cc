@@ -58,7 +58,7 @@ void hand_back(Work& work, ingest::IngestBatch& batch) {
   RowMask dropped(work.live.rows(), true);
   dropped.subtract(work.live);
   batch.dropped = dropped.selected();
-  if (!batch.received) batch.received = std::move(batch.batch);
+  batch.is_processed = true;
   batch.batch = std::move(work.batch);
 }
 
@@ -133,12 +133,12 @@ Counts Program::run(ingest::IngestBatch& batch, bool only_removes) const {
   // A pipeline that is older than the computed fields must not drop or change more events.
   const query::OwnFieldsOnly own_fields;
   Counts counts;
+  if (!batch.placement) batch.placement = ingest::placement_of(batch.batch);
   Work work{.batch = batch.batch,
-            .received = batch.received ? *batch.received : batch.batch,
+            .received_fields = batch.batch.field_count(),
+            .received_bytes = batch.placement->bytes,
             .live = RowMask(batch.batch.rows(), true),
             .has_client_ids = !batch.event_ids.empty(),
-            .before_level_9 = batch.rules.is_before_level_9(),
-            .corrects = batch.rules.corrects(),
             .oldest_ns = batch.oldest_ns};
   // Events that a query has read may have their text in a dictionary.
   work.batch.set(event::kRaw, event::flatten(*work.batch.find(event::kRaw)));

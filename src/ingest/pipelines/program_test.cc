@@ -80,7 +80,7 @@ TEST(Program, DictionariesAndNamesKeepNothingOfDroppedOrMaskedEvents) {
   EXPECT_EQ(ran.batch.dropped, std::vector<std::uint32_t>{0});
   for (const char* text : {"dropped", "tok_"})
     EXPECT_EQ(ran.encoded().find(text), std::string::npos) << text;
-  EXPECT_EQ(event::text(field_value(*ran.batch.received, "host", 1)), "tok_abc");
+  EXPECT_EQ(event::text(ran.batch.placement->hosts->view(1)), "tok_abc");
   EXPECT_EQ(ran.value("[masked]", 1), "2");
 }
 

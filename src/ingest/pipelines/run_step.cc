@@ -69,12 +69,12 @@ void adopt_field(const event::Field& field, std::span<const std::uint32_t> rows,
 }
 
 // Whether the store can take the batch in the parts that were cut for it as it was received.
-bool fits_its_parts(const EventBatch& batch, std::size_t added_bytes, const EventBatch& received) {
+bool fits_its_parts(const EventBatch& batch, std::size_t added_bytes, const Work& work) {
   constexpr std::size_t kSurelyFitsBytes = std::size_t{4} << 20U;
   constexpr std::size_t kOnePartBytes = std::size_t{48} << 20U;
-  if (batch.field_count() > std::max(kRunColumnsMax, received.field_count())) return false;
+  if (batch.field_count() > std::max(kRunColumnsMax, work.received_fields)) return false;
   if (added_bytes < kSurelyFitsBytes) return true;
-  const std::size_t bytes_max = std::max(kOnePartBytes, received.memory_bytes() / 2 * 3);
+  const std::size_t bytes_max = std::max(kOnePartBytes, work.received_bytes / 2 * 3);
   if (batch.memory_bytes() <= bytes_max) return true;
   std::string encoded;
   event::encode(batch, encoded);
@@ -113,7 +113,7 @@ class RunStep final : public Step {
     for (const event::Field& field : input.fields())
       if (!is_built_in(field.name) && output->find(field.name) == nullptr)
         set_rows(batch, field.name, rows, event::Column::nulls(rows.size()));
-    if (!fits_its_parts(batch, added_bytes, work.received))
+    if (!fits_its_parts(batch, added_bytes, work))
       return {.failed = selected, .why = "its result is too large to store"};
     work.batch = std::move(batch);
     return {.changed = count};

@@ -37,12 +37,12 @@ struct Work {
   };
 
   event::EventBatch batch;
-  const event::EventBatch& received;
+  // Of the batch before any step.
+  std::size_t received_fields = 0;
+  std::size_t received_bytes = 0;
   RowMask live;  // Not dropped.
   bool has_client_ids = false;
   // As in event::ParserOptions, for `parse`.
-  bool before_level_9 = false;
-  bool corrects = true;
   std::int64_t oldest_ns = 0;
   std::vector<Failure> failures{};
 };

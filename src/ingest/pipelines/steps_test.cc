@@ -96,30 +96,27 @@ TEST(PipelineSteps, RefuseWhatCouldLoseMultiplyOrMisplaceEvents) {
 TEST(PipelineSteps, ParseTakesOnlyATimeThatTheTextStatesAsItsOwn) {
   const ProgramPtr program =
       Program::compile({{.name = "p", .steps = {{.kind = kParse, .text = "body"}}}}, {}).value();
-  const auto time_after = [&](const std::string& body, ingest::Rules::Version version) {
+  const auto time_after = [&](const std::string& body) {
     std::string line = R"({"@timestamp":"2026-01-15T10:00:00Z","body":)";
     event::append_json_string(body, line);
     ingest::IngestBatch batch;
     batch.batch = parse_as_ingest(line + "}", {}, {})->front();
-    batch.rules.version = version;
     batch.oldest_ns = 1'767'225'600'000'000'000;  // 2026-01-01
     program->run(batch);
     return event::text((*batch.batch.find(event::kTime))->view(0));
   };
-  using enum ingest::Rules::Version;
   for (const char* stated :
        {"2026-01-12 08:00:00 INFO due 2020-01-01 00:00:00", "WARN [main] 2026-01-12 08:00:00 slow",
         "level=info ts=2026-01-12T08:00:00Z", R"({"event_time":"2026-01-12T08:00:00Z"})",
         R"(::1 - - [12/Jan/2026:08:00:00 +0000] "GET / HTTP/1.1" 200 1)"})
-    EXPECT_EQ(time_after(stated, kLevel9), "2026-01-12T08:00:00Z") << stated;
+    EXPECT_EQ(time_after(stated), "2026-01-12T08:00:00Z") << stated;
   for (const char* mentioned :
        {"key expired on 2020-01-01 00:00:00", "ERROR last run 2026-01-12 08:00:00",
         "next try at 2026-01-15 10:05:00", "order 1768204800 shipped", "saved time=1768204800",
         "user=amy expires=2026-01-12T08:00:00Z", "user=amy date=2026-01-12",
         "created_at=2026-01-12T08:00:00Z", R"({"created_at":"2026-01-12T08:00:00Z"})",
         R"({"received_at":"2020-01-01T00:00:00Z"})"})
-    EXPECT_EQ(time_after(mentioned, kLevel9), "2026-01-15T10:00:00Z") << mentioned;
-  EXPECT_EQ(time_after("last run 2026-01-12 08:00:00", kLevel8), "2026-01-12T08:00:00Z");
+    EXPECT_EQ(time_after(mentioned), "2026-01-15T10:00:00Z") << mentioned;
 }
 
 }  // namespace

@@ -17,7 +17,6 @@ class BatchTimes {
   }
 
   bool all_present() const { return all_present_; }
-  bool span_time() const { return all_present_ && differ_; }
   bool identify_batch() const {
     constexpr std::int64_t kMillisecondNs = 1'000'000;
     return all_present_ && (differ_ || first_ns_.value_or(0) % kMillisecondNs != 0);

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <map>
 #include <optional>
@@ -13,13 +12,12 @@
 #include "data/event/attached_fields.h"
 #include "ingest/core/expiry.h"
 #include "ingest/sink/part_encoding.h"
-#include "ingest/sink/retry_probe.h"
 #include "ingest/sink/tenant_claims.h"
 #include "platform/base/check.h"
+#include "platform/base/hash.h"
 #include "platform/base/invariants.h"
 #include "platform/base/limit_hits.h"
 #include "platform/base/mutex.h"
-#include "platform/base/random_id.h"
 #include "platform/base/runtime.h"
 #include "storage/store/append_check.h"
 #include "storage/store/dedup_window.h"
@@ -35,22 +33,18 @@ struct Part {
   storage::PartitionId partition;
   std::vector<std::uint32_t> rows;  // Ascending.
   std::uint32_t number = 0;         // Among those of its partition.
-  // All of them have expired: it is only asked whether they are stored.
+  // All of them are left out: it is only asked whether they are stored.
   bool is_question = false;
+  storage::PartDigest digest{};
 };
 
 // In memory a row takes more than it does encoded: half of the store's limit is safe.
 constexpr std::size_t kPartBytesMax = storage::kAppendBytesMax / 2;
 
-const EventBatch& as_received(const IngestBatch& request) {
-  return request.received ? *request.received : request.batch;
-}
-
 // The log holds a hash of the client's id, which may contain what a pipeline masks. That must not
 // depend on the pipelines, or a retry could miss its first attempt.
 std::string logged_batch_id(const IngestBatch& batch) {
-  if (batch.batch_id.empty() || batch.rules.is_legacy() || base::parse_generated_id(batch.batch_id))
-    return batch.batch_id;
+  if (batch.batch_id.empty() || base::parse_generated_id(batch.batch_id)) return batch.batch_id;
   const storage::DedupKey hash = storage::batch_key(batch.batch_id, 0);
   return fmt::format("{:016x}{:016x}", hash.high, hash.low);
 }
@@ -58,9 +52,9 @@ std::string logged_batch_id(const IngestBatch& batch) {
 // Events go to the partition of their host. Those without one are spread by the id that the client
 // gave them: it is known in that partition alone, whatever other request brings the event again.
 // What has neither is spread by its request's id: the same again on a retry.
-storage::PartitionId partition_of(const IngestBatch& request, const event::ColumnPtr* hosts,
+storage::PartitionId partition_of(const IngestBatch& request, const event::Column* hosts,
                                   std::uint32_t row, const storage::Store& store) {
-  const event::ValueView host = hosts == nullptr ? event::ValueView() : (*hosts)->view(row);
+  const event::ValueView host = hosts == nullptr ? event::ValueView() : hosts->view(row);
   if (host.type() == event::Type::kString) return store.partition_of(host.as_string());
   if (!host.is_null()) return store.partition_of(event::text(host));
   const bool has_id = !request.event_ids.empty() && !request.event_ids[row].empty();
@@ -70,17 +64,17 @@ storage::PartitionId partition_of(const IngestBatch& request, const event::Colum
 // The same of all rows, asked once for each host where these are codes.
 std::vector<storage::PartitionId> partitions_of(const IngestBatch& request,
                                                 const storage::Store& store) {
-  const event::ColumnPtr* hosts = as_received(request).find(event::kHost);
-  const bool has_codes = hosts != nullptr && (*hosts)->kind() == event::Kind::kDictionary;
-  std::vector<std::optional<storage::PartitionId>> of_code(
-      has_codes ? (*hosts)->dictionary()->size() : 0);
+  const event::Column* hosts = request.placement->hosts.get();
+  const bool has_codes = hosts != nullptr && hosts->kind() == event::Kind::kDictionary;
+  std::vector<std::optional<storage::PartitionId>> of_code(has_codes ? hosts->dictionary()->size()
+                                                                     : 0);
   std::optional<storage::PartitionId> of_request;
   std::vector<storage::PartitionId> partitions;
   partitions.reserve(request.batch.rows());
   for (std::uint32_t row = 0; row < request.batch.rows(); ++row) {
-    const bool has_host = hosts != nullptr && !(*hosts)->is_null(row);
+    const bool has_host = hosts != nullptr && !hosts->is_null(row);
     std::optional<storage::PartitionId> of_row;
-    auto& known = has_host ? (has_codes ? of_code[(*hosts)->codes()[row]] : of_row)
+    auto& known = has_host ? (has_codes ? of_code[hosts->codes()[row]] : of_row)
                            : (request.event_ids.empty() ? of_request : of_row);
     if (!known) known = partition_of(request, hosts, row, store);
     partitions.push_back(*known);
@@ -88,37 +82,17 @@ std::vector<storage::PartitionId> partitions_of(const IngestBatch& request,
   return partitions;
 }
 
-// An event that was stored under its legacy host goes there again, to be found a duplicate.
-void follow_earlier_attempt(const IngestBatch& request,
-                            std::vector<storage::PartitionId>& partitions) {
-  if (request.rules.earlier == nullptr || request.rules.is_legacy()) return;
-  const auto& stored = request.rules.earlier->partition_of_event;
-  for (std::size_t row = 0; row < request.event_ids.size(); ++row)
-    if (const auto found = stored.find(request.event_ids[row]); found != stored.end())
-      partitions[row] = storage::PartitionId(found->second);
-}
-
-// Without the column that depends on the clock: a retry must be cut into the same parts.
-std::size_t stable_bytes(const EventBatch& batch) {
-  if (batch.find(kOriginalTime) == nullptr) return batch.memory_bytes();
-  EventBatch stable = batch;
-  stable.remove(kOriginalTime);
-  return stable.memory_bytes();
-}
-
-// Those that have expired are cut, too: a retry must have the same parts, whenever it comes.
+// Rows that are left out are cut, too: a retry must have the same parts, whenever it comes.
 std::vector<Part> split(const IngestBatch& request, const storage::Store& store) {
-  const EventBatch& batch = as_received(request);
+  const EventBatch& batch = request.batch;
+  const Placement& placement = *request.placement;
   const std::size_t row_bytes =
-      std::max<std::size_t>(stable_bytes(batch) / std::max<std::size_t>(batch.rows(), 1), 1);
+      std::max<std::size_t>(placement.bytes / std::max<std::size_t>(batch.rows(), 1), 1);
   const std::size_t rows_max =
       std::clamp<std::size_t>(kPartBytesMax / row_bytes, 1, storage::kAppendRowsMax);
-  std::vector<storage::PartitionId> partitions = partitions_of(request, store);
-  follow_earlier_attempt(request, partitions);
+  const std::vector<storage::PartitionId> partitions = partitions_of(request, store);
   std::vector<Part> parts;
   std::map<storage::PartitionId, std::size_t> open;  // The part that a partition's rows go to.
-  // Each partition knows the ids of its own: so the parts of others, which a retry at another node
-  // may cut differently (an index that is one too many), do not matter.
   std::map<storage::PartitionId, std::uint32_t> parts_of;
   for (std::uint32_t row = 0; row < batch.rows(); ++row) {
     const storage::PartitionId partition = partitions[row];
@@ -129,10 +103,28 @@ std::vector<Part> split(const IngestBatch& request, const storage::Store& store)
     }
     parts[part->second].rows.push_back(row);
   }
+  // Unless it is sure that release 0.11 makes the same parts, neither may count for the other.
+  const auto is_nearly_full = [&](const Part& part) { return part.rows.size() > rows_max / 4 * 3; };
+  if (placement.differs ||
+      (placement.has_unknown_size && std::ranges::any_of(parts, is_nearly_full)))
+    for (Part& part : parts) part.number |= storage::kOtherReadingBit;
   return parts;
 }
 
-// What is left of the parts without the rows that have expired.
+// Of the text of its events, in their order. Never 0.
+std::uint32_t rows_digest(const Placement& placement, const Part& part) {
+  std::uint64_t hash = part.rows.size();
+  if (placement.texts != nullptr) {
+    for (const std::uint32_t row : part.rows) {
+      const event::ValueView text = placement.texts->view(row);
+      if (text.type() == event::Type::kString)
+        hash = base::mix64(hash ^ base::xxh3(text.as_string()));
+    }
+  }
+  return std::max(static_cast<std::uint32_t>(hash), 1U);
+}
+
+// What is left of the parts without the rows that are left out.
 std::vector<Part> leave_out(const std::vector<std::uint32_t>& expired, bool may_be_known,
                             std::vector<Part> parts) {
   if (expired.empty()) return parts;
@@ -165,11 +157,11 @@ EventBatch rows_of(const IngestBatch& request, const Part& part, bool copies_tex
   return copies_text ? event::compact(rows) : rows;
 }
 
-// Empty below feature level 9, where leaders encode the parts.
+// Empty on a single server, whose store encodes the parts.
 std::vector<storage::EventSlice> encode_for_leaders(const IngestBatch& request,
                                                     const std::vector<Part>& parts,
                                                     const metadata::StatePtr& state) {
-  if (state == nullptr || state->feature_level < base::FeatureLevel::kLevel9) return {};
+  if (state == nullptr) return {};
   std::vector<PartRows> rows;
   rows.reserve(parts.size());
   for (const Part& part : parts)
@@ -178,21 +170,13 @@ std::vector<storage::EventSlice> encode_for_leaders(const IngestBatch& request,
   return encode_parts(request.batch, rows, *state);
 }
 
-// The checksum tells a probe under which rules a batch id was stored (docs/formats/wal.md).
-std::uint32_t checksum_mask(Rules::Version version) {
-  constexpr std::array<std::uint32_t, 3> kMasks = {0, 0xffffffffU, 0x99999999U};
-  return kMasks[static_cast<std::size_t>(version)];
-}
-
 // Without its rows.
 storage::AppendRequest request_for(const IngestBatch& batch, const Part& part) {
   storage::AppendRequest request;
   request.partition = part.partition;
-  request.batch_id = logged_batch_id(batch);
+  request.batch_id = storage::with_digest(logged_batch_id(batch), part.digest);
   request.part = part.number;
-  request.content_crc = batch.content_crc ^ checksum_mask(batch.rules.version);
-  request.is_probe = batch.rules.is_probe();
-  request.is_level_8 = request.is_probe && batch.rules.version == Rules::Version::kLevel8;
+  request.content_crc = batch.content_crc ^ kChecksumMask;
   if (batch.continues) request.room = Result<>();
   if (!batch.event_ids.empty())
     for (const std::uint32_t row : part.rows) request.event_ids.push_back(batch.event_ids[row]);
@@ -202,9 +186,11 @@ storage::AppendRequest request_for(const IngestBatch& batch, const Part& part) {
 // Collects the outcomes of all parts, and answers once.
 class Pending {
  public:
-  Pending(std::vector<Part> parts, std::string batch_id, IngestDone done)
+  Pending(std::vector<Part> parts, std::string batch_id, std::vector<RefusedRows> refused,
+          IngestDone done)
       : parts_(std::move(parts)),
         batch_id_(std::move(batch_id)),
+        refused_(std::move(refused)),
         left_(parts_.size()),
         done_(std::move(done)) {}
 
@@ -219,8 +205,6 @@ class Pending {
         // They never were stored.
       } else if (!outcome) {
         if (!error_) error_ = outcome.error();
-        // AppendRequest::is_legacy: the client's retry is read at the new level.
-        if (error_->code == ErrorCode::kCancelled) error_->code = ErrorCode::kUnavailable;
       } else {
         has_stored_ = true;
         all_retries_ = all_retries_ && outcome->duplicate;
@@ -242,11 +226,8 @@ class Pending {
     LYNXDB_CHECK(appended.offsets.size() + appended.duplicate_rows.size() == part.rows.size());
   }
 
-  // Nodes of 0.2.0 know no questions: kInvalidArgument.
   static bool is_unknown(const Part& part, const Result<storage::Appended>& outcome) {
-    return part.is_question && !outcome &&
-           (outcome.error().code == ErrorCode::kNotFound ||
-            outcome.error().code == ErrorCode::kInvalidArgument);
+    return part.is_question && !outcome && outcome.error().code == ErrorCode::kNotFound;
   }
 
   // Nobody else is left to change anything.
@@ -260,11 +241,12 @@ class Pending {
     done_(Ingested{.is_retry = has_stored_ && all_retries_,
                    .stored = stored_,
                    .duplicate_rows = std::move(duplicate_rows_),
-                   .refused = {}});
+                   .refused = refused_});
   }
 
   const std::vector<Part> parts_;
   const std::string batch_id_;
+  const std::vector<RefusedRows> refused_;
   base::Mutex mutex_;
   std::size_t left_ GUARDED_BY(mutex_);
   bool has_stored_ GUARDED_BY(mutex_) = false;
@@ -275,94 +257,54 @@ class Pending {
   const IngestDone done_;
 };
 
-// Nodes that do not know them could read neither the log nor the segments.
-void drop_fraction_digits(EventBatch& batch) {
-  std::vector<event::Field> fields(batch.fields().begin(), batch.fields().end());
-  for (event::Field& field : fields) field.column = without_fraction_digits(field.column);
-  batch.replace_fields(std::move(fields));
-}
-
-struct Sorted {
-  std::vector<std::uint32_t> kept;
-  std::vector<std::uint32_t> expired;  // In `kept`.
+// The rows of these indexes that have not expired.
+std::vector<RefusedRows> rows_in_indexes(const IngestBatch& request,
+                                         const IndexLimit::Names& names) {
   std::vector<RefusedRows> refused;
-};
-
-Sorted sort_out(const IngestBatch& request, const IndexLimit::Names& refused) {
-  Sorted sorted;
   std::map<std::string_view, std::size_t> places;  // In `refused`.
-  const EventBatch& batch = request.batch;
-  const event::ColumnPtr* indexes = batch.find(event::kIndex);
-  for (std::uint32_t row = 0; row < batch.rows(); ++row) {
-    if (std::ranges::binary_search(request.expired, row)) {
-      sorted.expired.push_back(static_cast<std::uint32_t>(sorted.kept.size()));
-      sorted.kept.push_back(row);
-      continue;
-    }
+  const event::ColumnPtr* indexes = request.batch.find(event::kIndex);
+  for (const std::uint32_t row : fresh_rows(request)) {
     const event::ValueView value = indexes == nullptr ? event::ValueView() : (*indexes)->view(row);
-    const auto index = refused.find(value.type() == event::Type::kString ? value.as_string()
-                                                                         : storage::kDefaultIndex);
-    if (index == refused.end()) {
-      sorted.kept.push_back(row);
-      continue;
-    }
-    const auto [place, is_new] = places.try_emplace(*index, sorted.refused.size());
-    if (is_new) sorted.refused.push_back({IndexLimit::refusal(*index).message, {}});
-    sorted.refused[place->second].rows.push_back(row);
+    const auto index = names.find(value.type() == event::Type::kString ? value.as_string()
+                                                                       : storage::kDefaultIndex);
+    if (index == names.end()) continue;
+    const auto [place, is_new] = places.try_emplace(*index, refused.size());
+    if (is_new) refused.push_back({IndexLimit::refusal(*index).message, {}});
+    refused[place->second].rows.push_back(row);
   }
-  return sorted;
-}
-
-// Older nodes would show the column and not index its fields. An empty one tells a batch without
-// attached fields from a batch that was stored before they were recorded.
-void record_attached_fields(base::FeatureLevel level, event::EventBatch& batch) {
-  if (level < base::FeatureLevel::kShipperEvents)
-    batch.remove(event::kAttachedNames);
-  else if (batch.find(event::kAttachedNames) == nullptr)
-    batch.set(event::kAttachedNames, event::Column::nulls(batch.rows()));
+  return refused;
 }
 
 }  // namespace
 
 UpgradeStatus StoreSink::upgrade_status() const {
-  // The level first: a rise in between must not give the new rules without their probe.
-  const base::FeatureLevel level = store_.feature_level();
-  if (level < base::FeatureLevel::kShipperEvents) return {.version = Rules::Version::kLevel7};
-  if (level < base::FeatureLevel::kLevel9)
-    return {.version = Rules::Version::kLevel8, .left_level_7_ns = store_.upgraded_ns()};
-  return {.left_level_7_ns = store_.upgraded_ns(),
-          .left_level_8_ns = store_.left_level_8_ns(),
-          .has_level_10 = level >= base::FeatureLevel::kLevel10};
-}
-
-// Answers as if the batch were stored, so that the request's further parts are probed too.
-void StoreSink::probe(IngestBatch batch, IngestDone done) {
-  Ingested as_stored;
-  as_stored.stored = batch.batch.rows() - batch.expired.size();
-  if (batch.batch_id.empty() && batch.event_ids.empty()) return done(as_stored);
-  if (batch.batch_id.empty()) batch.batch_id = base::random_id();
-  std::vector<storage::AppendRequest> probes;
-  for (const Part& part : split(batch, store_)) probes.push_back(request_for(batch, part));
-  send_probes(append_, std::move(probes), batch.rules.earlier,
-              [as_stored, done = std::move(done)](const Result<>& probed) {
-                if (!probed) return done(probed.error());
-                done(as_stored);
-              });
+  return {.left_level_7_ns = store_.upgraded_ns(), .left_level_8_ns = store_.left_level_8_ns()};
 }
 
 void StoreSink::append(IngestBatch batch, IngestDone done) {
-  if (batch.rules.is_probe()) return probe(std::move(batch), std::move(done));
   const bool has_fresh = batch.batch.rows() > batch.expired.size();
   if (!has_fresh && batch.batch_id.empty()) return done(Ingested{});
-  if (store_.feature_level() < base::FeatureLevel::kReadableLogs) drop_fraction_digits(batch.batch);
-  record_attached_fields(store_.feature_level(), batch.batch);
-  if (batch.received) record_attached_fields(store_.feature_level(), *batch.received);
-  const IndexLimit::Names refused = has_fresh ? admit(batch) : IndexLimit::Names();
-  if (refused.empty()) return store(std::move(batch), std::move(done));
+  // An empty column tells a batch without attached fields from a batch that was stored before they
+  // were recorded.
+  if (batch.batch.find(event::kAttachedNames) == nullptr)
+    batch.batch.set(event::kAttachedNames, event::Column::nulls(batch.batch.rows()));
+  if (!batch.placement) batch.placement = placement_of(batch.batch);
+  const IndexLimit::Names names = has_fresh ? admit(batch) : IndexLimit::Names();
+  if (names.empty()) return store(std::move(batch), {}, std::move(done));
+
+  const Error too_many = IndexLimit::refusal(*names.begin());
   if (batch.limit_hits != nullptr)
     batch.limit_hits->note("indexes", batch.index_owner ? batch.index_owner->tenant : "",
-                           IndexLimit::refusal(*refused.begin()).message);
-  store_others(batch, refused, std::move(done));
+                           too_many.message);
+  std::vector<RefusedRows> refused = rows_in_indexes(batch, names);
+  for (const RefusedRows& some : refused)
+    batch.expired.insert(batch.expired.end(), some.rows.begin(), some.rows.end());
+  std::ranges::sort(batch.expired);
+  if (batch.expired.size() < batch.batch.rows())
+    return store(std::move(batch), std::move(refused), std::move(done));
+  // Of a request that is stored in part, this part has failed, not the request.
+  if (!batch.continues) return done(too_many);
+  done(Ingested{.duplicate_rows = {}, .refused = std::move(refused)});
 }
 
 void StoreSink::append_together(std::vector<std::function<void()>> tasks) {
@@ -388,32 +330,7 @@ IndexLimit::Names StoreSink::admit(const IngestBatch& batch) {
   return indexes_.admit(fresh, owner);
 }
 
-void StoreSink::store_others(const IngestBatch& batch, const IndexLimit::Names& refused,
-                             IngestDone done) {
-  Sorted sorted = sort_out(batch, refused);
-  if (sorted.kept.size() == sorted.expired.size()) {
-    // Of a request that is stored in part, this part has failed, not the request.
-    if (!batch.continues) return done(IndexLimit::refusal(*refused.begin()));
-    return done(Ingested{.duplicate_rows = {}, .refused = std::move(sorted.refused)});
-  }
-  IngestBatch others = batch;
-  others.batch = batch.batch.take(sorted.kept);
-  if (batch.received) others.received = batch.received->take(sorted.kept);
-  others.expired = sorted.expired;
-  others.event_ids.clear();
-  if (!batch.event_ids.empty())
-    for (const std::uint32_t row : sorted.kept) others.event_ids.push_back(batch.event_ids[row]);
-  store(std::move(others),
-        [sorted = std::move(sorted), done = std::move(done)](Result<Ingested> stored) {
-          if (stored) {
-            for (std::uint32_t& row : stored->duplicate_rows) row = sorted.kept[row];
-            stored->refused = sorted.refused;
-          }
-          done(std::move(stored));
-        });
-}
-
-void StoreSink::store(IngestBatch batch, IngestDone done) {
+void StoreSink::store(IngestBatch batch, std::vector<RefusedRows> refused, IngestDone done) {
   const bool may_be_known = !batch.batch_id.empty();
   if (makes_batch_ids_ && !may_be_known) {
     base::IdGenerator::Lease id = ids_.next();
@@ -423,12 +340,15 @@ void StoreSink::store(IngestBatch batch, IngestDone done) {
       answer(std::move(stored));
     };
   }
-  auto pending =
-      std::make_shared<Pending>(leave_out(batch.expired, may_be_known, split(batch, store_)),
-                                batch.batch_id, std::move(done));
+  std::vector<Part> parts = split(batch, store_);
+  // A generated id is repeated only by this process, which reads its batch the same way again.
+  if (may_be_known && store_.feature_level() >= base::FeatureLevel::kLevel11 &&
+      !base::parse_generated_id(batch.batch_id))
+    for (Part& part : parts)
+      part.digest = {.wire_crc = batch.wire_crc, .rows = rows_digest(*batch.placement, part)};
+  auto pending = std::make_shared<Pending>(leave_out(batch.expired, may_be_known, std::move(parts)),
+                                           batch.batch_id, std::move(refused), std::move(done));
   const bool copies_text = is_mostly_left_out(batch);
-  const bool may_be_probed =
-      batch.rules.use == Rules::Use::kUntilReplaced && (may_be_known || !batch.event_ids.empty());
   std::vector<storage::AppendRequest> requests;
   requests.reserve(pending->parts().size());
   std::vector<storage::EventSlice> slices =
@@ -439,8 +359,6 @@ void StoreSink::store(IngestBatch batch, IngestDone done) {
       request.encoded = std::move(slices[requests.size() - 1]);
     else if (!part.is_question)
       request.batch = rows_of(batch, part, copies_text);
-    request.is_legacy = may_be_probed && batch.rules.is_legacy();
-    request.is_level_8 = may_be_probed && batch.rules.version == Rules::Version::kLevel8;
   }
   const auto finished = std::bind_front(&Pending::finished, pending);
   if (batch.shared_id) return claiming_for_tenant(append_, batch)(std::move(requests), finished);

@@ -45,11 +45,9 @@ class StoreSink final : public EventSink {
   UpgradeStatus upgrade_status() const override;
 
  private:
-  void probe(IngestBatch batch, IngestDone done);
   IndexLimit::Names admit(const IngestBatch& batch);
-  void store(IngestBatch batch, IngestDone done);
-  // Without the events of these indexes.
-  void store_others(const IngestBatch& batch, const IndexLimit::Names& refused, IngestDone done);
+  // Leaves out the rows of `batch.expired`, and reports those of `refused`.
+  void store(IngestBatch batch, std::vector<RefusedRows> refused, IngestDone done);
 
   storage::Store& store_;
   const AppendParts append_;

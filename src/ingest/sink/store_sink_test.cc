@@ -148,8 +148,7 @@ TEST_F(StoreSinkTest, AnEventWithAnIdButNoHostIsStoredOnceWhateverRequestBringsI
   EXPECT_THAT(node_.ids(), ::testing::ElementsAre("a", "b", "c", "d", "e", "f"));
 }
 
-// Nodes of the old version read what is stored until all know the new one.
-TEST_F(StoreSinkTest, DecimalsKeepTheirDigitsFromTheLevelOnThatKnowsThem) {
+TEST_F(StoreSinkTest, DecimalsKeepTheirDigits) {
   const auto stored_digits = [&](const std::string& id) {
     event::EventBatch events = storage::testing::events({id});
     events.set("version", event::Column::constant(event::Value::floating(3.1, 2), 1));
@@ -165,10 +164,6 @@ TEST_F(StoreSinkTest, DecimalsKeepTheirDigitsFromTheLevelOnThatKnowsThem) {
     }
     return std::string("not found");
   };
-  EXPECT_TRUE(node_.metadata->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevels}));
-  EXPECT_EQ(stored_digits("a"), "3.1");
-  EXPECT_TRUE(
-      node_.metadata->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kReadableLogs}));
   EXPECT_EQ(stored_digits("b"), "3.10");
 }
 

@@ -8,6 +8,7 @@
 #include "ingest/core/records.h"
 #include "platform/base/hash.h"
 #include "platform/base/thread_pool.h"
+#include "storage/store/dedup_window.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -16,11 +17,10 @@ class TenantClaims : public std::enable_shared_from_this<TenantClaims> {
  public:
   using Done = std::function<void(std::size_t, Result<storage::Appended>)>;
 
-  TenantClaims(const AppendParts& append, SharedId id, bool plain_first,
-               std::vector<storage::AppendRequest> parts, Done done)
+  TenantClaims(const AppendParts& append, SharedId id, std::vector<storage::AppendRequest> parts,
+               Done done)
       : append_(append),
         id_(std::move(id)),
-        plain_round_(plain_first ? 0 : 1),
         parts_(std::move(parts)),
         open_(parts_.size()),
         done_(std::move(done)) {
@@ -34,14 +34,17 @@ class TenantClaims : public std::enable_shared_from_this<TenantClaims> {
     const std::uint32_t mask = base::crc32c("tenant " + id_.tenant) | 1U;
     for (const std::size_t part : open_) {
       storage::AppendRequest& request = requests.emplace_back(parts_[part]);
-      if (round_ != plain_round_) request.content_crc ^= mask;
-      if (round_ == kOwnIdRound) request.batch_id = batch_id_of(id_.tenant, request.batch_id);
+      if (round_ != kPlainRound) request.content_crc ^= mask;
+      if (round_ != kOwnIdRound) continue;
+      const auto [id, digest] = storage::split_digest(request.batch_id);
+      request.batch_id = storage::with_digest(batch_id_of(id_.tenant, id), digest);
     }
     unanswered_ = requests.size();
     append_(std::move(requests), std::bind_front(&TenantClaims::answered, shared_from_this()));
   }
 
  private:
+  static constexpr int kPlainRound = 1;
   static constexpr int kOwnIdRound = 2;
   static constexpr auto kSettled = static_cast<std::size_t>(-1);
 
@@ -61,7 +64,6 @@ class TenantClaims : public std::enable_shared_from_this<TenantClaims> {
 
   const AppendParts& append_;
   const SharedId id_;
-  const int plain_round_;
   const std::vector<storage::AppendRequest> parts_;
   // The part of each request of this round. An answer changes only its own entry.
   std::vector<std::size_t> open_;
@@ -73,12 +75,10 @@ class TenantClaims : public std::enable_shared_from_this<TenantClaims> {
 }  // namespace
 
 AppendParts claiming_for_tenant(const AppendParts& append, const IngestBatch& batch) {
-  return
-      [&append, id = batch.shared_id.value_or(SharedId{}), plain_first = !batch.rules.corrects()](
-          std::vector<storage::AppendRequest> parts, TenantClaims::Done done) {
-        std::make_shared<TenantClaims>(append, id, plain_first, std::move(parts), std::move(done))
-            ->send();
-      };
+  return [&append, id = batch.shared_id.value_or(SharedId{})](
+             std::vector<storage::AppendRequest> parts, TenantClaims::Done done) {
+    std::make_shared<TenantClaims>(append, id, std::move(parts), std::move(done))->send();
+  };
 }
 
 }  // namespace lynxdb::ingest

@@ -3,9 +3,9 @@
 // The id cannot change, or a retry from before feature level 10 would be missed. So the tenant goes
 // into the checksum, and a part that conflicts tries the next of these:
 //   1. the id with the tenant's checksum;
-//   2. the id with the plain checksum, as older levels store it (they try this one first);
+//   2. the id with the plain checksum, as feature level 9 stored it;
 //   3. an id of the tenant's own.
-// Each partition's leader decides who holds the id, so concurrent attempts need no probe.
+// Each partition's leader decides who holds the id, so attempts may be concurrent.
 #pragma once
 
 #include "ingest/sink/store_sink.h"

@@ -7,7 +7,7 @@
 #include "data/event/json_writer.h"
 #include "data/event/label_fields.h"
 #include "data/event/parse/export_names.h"
-#include "data/event/parse/field_corrections.h"
+#include "data/event/parse/field_edits.h"
 #include "data/event/parse/held_lines.h"
 #include "data/event/parse/host_names.h"
 #include "data/event/parse/label_column.h"

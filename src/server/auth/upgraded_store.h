@@ -7,8 +7,7 @@ namespace lynxdb::server {
 
 inline bool is_upgraded_store(const ingest::EventSink& sink) {
   const ingest::UpgradeStatus status = sink.upgrade_status();
-  return status.version < ingest::Rules::Version::kLevel9 || status.left_level_7_ns != 0 ||
-         status.left_level_8_ns != 0;
+  return status.left_level_7_ns != 0 || status.left_level_8_ns != 0;
 }
 
 }  // namespace lynxdb::server

@@ -6,7 +6,7 @@
 #include <utility>
 #include <variant>
 
-#include "ingest/core/store_once.h"
+#include "ingest/core/observer.h"
 #include "ingest/protocols/hec/channel.h"
 #include "ingest/protocols/hec/events.h"
 #include "ingest/protocols/json_values.h"
@@ -86,38 +86,32 @@ class HecCall {
     origin.source = request.headers.get("X-Source");
     origin.sourcetype = request.headers.get("X-Source-Type");
     origin.index = request.headers.get("X-Index");
-    const auto fault = std::make_shared<std::optional<hec::Answer>>();
-    ingest::store_once<ingest::RecordsOutcome>(
-        ingester_, std::move(origin), !channel_.empty(),
-        [call = *this, body, fault](ingest::Origin chosen, ingest::RecordsDone done) {
-          ingest::Records records(call.ingester_.limits(), chosen.rules, [&](std::size_t bytes) {
-            return call.exchange_->body_memory().add(bytes);
-          });
-          *fault = call.read_events(body, records, chosen);
-          ingest::store_records(call.ingester_, records, std::move(chosen), std::move(done));
-        },
-        [call = *this, fault](const ingest::RecordsOutcome& outcome) {
-          if (outcome.refusal) return call.refuse(*outcome.refusal);
-          call.answer(fault->value_or(hec::answer_to(outcome)));
-        });
+    if (!origin.batch_id.empty()) origin.wire_crc = ingest::content_crc(origin, body.view());
+    ingest::Records records(
+        ingester_.limits(), ingester_.source_names(),
+        [this](std::size_t bytes) { return exchange_->body_memory().add(bytes); });
+    const std::optional<hec::Answer> fault = read_events(body, records, origin);
+    ingest::RecordsDone done = [call = *this, fault](const ingest::RecordsOutcome& outcome) {
+      if (outcome.refusal) return call.refuse(*outcome.refusal);
+      call.answer(fault.value_or(hec::answer_to(outcome)));
+    };
+    ingest::observe(origin.observer, done);
+    ingest::store_records(ingester_, records, std::move(origin), std::move(done));
   }
 
   void store_raw(const ingest::Body& body) const {
-    ingest::store_once<ingest::LinesOutcome>(
-        ingester_, origin_of(exchange_->request()), false,
-        [&ingester = ingester_, exchange = exchange_, body](ingest::Origin origin,
-                                                            ingest::LinesDone done) {
-          ingest::store_lines(ingester,
-                              {.body = body,
-                               .hints = {.lines_only = true},
-                               .origin = std::move(origin),
-                               .reserve = memory_of(*exchange)},
-                              std::move(done));
-        },
-        [call = *this](const ingest::LinesOutcome& outcome) {
-          if (outcome.refusal) return call.refuse(*outcome.refusal);
-          call.answer(hec::answer_to(outcome));
-        });
+    ingest::Origin origin = origin_of(exchange_->request());
+    ingest::LinesDone done = [call = *this](const ingest::LinesOutcome& outcome) {
+      if (outcome.refusal) return call.refuse(*outcome.refusal);
+      call.answer(hec::answer_to(outcome));
+    };
+    ingest::observe(origin.observer, done);
+    ingest::store_lines(ingester_,
+                        {.body = body,
+                         .hints = {.lines_only = true},
+                         .origin = std::move(origin),
+                         .reserve = memory_of(*exchange_)},
+                        std::move(done));
   }
 
   void confirm(const ingest::Body& body) const {

@@ -3,7 +3,7 @@
 #include <utility>
 #include <variant>
 
-#include "ingest/core/store_once.h"
+#include "ingest/core/observer.h"
 #include "server/doors/door_words.h"
 #include "server/ingest/ingest_request.h"
 #include "server/routes/routes.h"
@@ -33,21 +33,20 @@ void take_at_door(const HttpDoor& door, ingest::Ingester& ingester, const Exchan
                                                          ingester.counters(), door.own_encoding);
   if (const auto* error = std::get_if<ApiError>(&body))
     return refuse_at_door(door, *exchange, *error);
-  auto attempt = [door, &ingester, exchange, limits, bytes = std::get<ingest::Body>(body)](
-                     ingest::Origin origin, ingest::RecordsDone done) {
-    ingest::Records records(limits, origin.rules,
-                            [&](std::size_t bytes) { return exchange->body_memory().add(bytes); });
-    const Result<> decoded = door.decode(exchange->request(), without_byte_order_mark(bytes.view()),
-                                         limits, records, origin);
-    if (!decoded) return refuse_at_door(door, *exchange, decoding_error(decoded.error()));
-    ingest::store_records(ingester, records, std::move(origin), std::move(done));
+  const std::string_view bytes = std::get<ingest::Body>(body).view();
+  ingest::Origin origin = origin_of(request);
+  if (!origin.batch_id.empty()) origin.wire_crc = ingest::content_crc(origin, bytes);
+  ingest::Records records(limits, ingester.source_names(),
+                          [&](std::size_t more) { return exchange->body_memory().add(more); });
+  const Result<> decoded =
+      door.decode(request, without_byte_order_mark(bytes), limits, records, origin);
+  if (!decoded) return refuse_at_door(door, *exchange, decoding_error(decoded.error()));
+  ingest::RecordsDone done = [door, exchange](const ingest::RecordsOutcome& outcome) {
+    if (outcome.refusal) return refuse_at_door(door, *exchange, door_error(*outcome.refusal));
+    exchange->respond(door.answer(exchange->request(), outcome));
   };
-  ingest::store_once<ingest::RecordsOutcome>(
-      ingester, origin_of(request), true, std::move(attempt),
-      [door, exchange](const ingest::RecordsOutcome& outcome) {
-        if (outcome.refusal) return refuse_at_door(door, *exchange, door_error(*outcome.refusal));
-        exchange->respond(door.answer(exchange->request(), outcome));
-      });
+  ingest::observe(origin.observer, done);
+  ingest::store_records(ingester, records, std::move(origin), std::move(done));
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "ingest/core/documents.h"
-#include "ingest/core/store_once.h"
+#include "ingest/core/observer.h"
 #include "ingest/protocols/journal/entries.h"
 #include "platform/base/generated_id.h"
 #include "server/auth/gate.h"
@@ -101,16 +101,13 @@ class JournalUpload final : public Upload, public std::enable_shared_from_this<J
     if (piece_)
       if (const Result<> read = read_piece(); !read)
         return done({.next = Step::Next::kRefusal, .refusal = api_error(read.error())});
-    const auto attempt = [this](ingest::Origin origin, ingest::DocumentsDone stored) {
-      ingest::store_documents(ingester_,
-                              {.documents = part_, .content = {}, .origin = std::move(origin)},
-                              std::move(stored));
+    ingest::DocumentsDone stored = [self = shared_from_this(),
+                                    done](const ingest::DocumentsOutcome& outcome) {
+      done(outcome.refusal ? step_for(*outcome.refusal) : self->after(outcome));
     };
-    ingest::store_once<ingest::DocumentsOutcome>(
-        ingester_, origin_, true, attempt,
-        [self = shared_from_this(), done](const ingest::DocumentsOutcome& outcome) {
-          done(outcome.refusal ? step_for(*outcome.refusal) : self->after(outcome));
-        });
+    ingest::observe(origin_.observer, stored);
+    ingest::store_documents(ingester_, {.documents = part_, .content = {}, .origin = origin_},
+                            std::move(stored));
   }
 
   // An entry that can never be stored fails no upload: it would block all that follow it.

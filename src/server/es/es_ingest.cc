@@ -12,7 +12,7 @@
 #include "ingest/core/documents.h"
 #include "ingest/core/elasticsearch/bulk_answer.h"
 #include "ingest/core/elasticsearch/bulk_request.h"
-#include "ingest/core/store_once.h"
+#include "ingest/core/observer.h"
 #include "platform/base/text.h"
 #include "server/es/es_response.h"
 #include "server/es/filter_path.h"
@@ -161,24 +161,21 @@ void store(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange
       ((!pipeline.empty() && pipeline != "_none") ||
        std::ranges::any_of(pending->items, &BulkItem::names_pipeline)))
     request.delivery->warn_of_ignored_pipeline();
-  std::vector<ingest::Document> documents = ingest::documents_of(pending->items);
+  const std::vector<ingest::Document> documents = ingest::documents_of(pending->items);
   const std::size_t unstorable = pending->items.size() - documents.size();
   ingester.counters().failed_events += unstorable;
   if (unstorable > 0 && request.delivery != nullptr)
     request.delivery->on_events_refused(ingest::Reason::kInvalid, unstorable,
                                         ingest::first_unstorable(pending->items));
-  const bool has_ids =
-      std::ranges::any_of(documents, [](const auto& one) { return !one.id.empty(); });
-  auto attempt = [&ingester, body, documents = std::move(documents)](ingest::Origin origin,
-                                                                     ingest::DocumentsDone done) {
-    origin.shipped_line = event::ShippedLine::kLogOrMessage;
-    ingest::store_documents(
-        ingester, {.documents = documents, .content = body.view(), .origin = std::move(origin)},
-        std::move(done));
+  ingest::Origin origin = origin_of(request);
+  origin.shipped_line = event::ShippedLine::kLogOrMessage;
+  ingest::DocumentsDone done = [pending](const ingest::DocumentsOutcome& outcome) {
+    pending->respond(outcome);
   };
-  ingest::store_once<ingest::DocumentsOutcome>(
-      ingester, origin_of(request), has_ids, std::move(attempt),
-      [pending](const ingest::DocumentsOutcome& outcome) { pending->respond(outcome); });
+  ingest::observe(origin.observer, done);
+  ingest::store_documents(
+      ingester, {.documents = documents, .content = body.view(), .origin = std::move(origin)},
+      std::move(done));
 }
 
 void ingest_items(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange) {

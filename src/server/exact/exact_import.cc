@@ -124,9 +124,6 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
 
  private:
   Result<> label_and_check(event::EventBatch& batch, std::int64_t now_ns) const {
-    if (ingester_.rules().is_legacy)
-      return Error{ErrorCode::kInvalidArgument, "an exact import needs feature level 8",
-                   "finish upgrading all nodes"};
     TRY(ingest::parser_options(origin_, limits_, now_ns));  // Validates the index and batch id.
     for (const auto& [name, label] :
          {std::pair{event::kIndex, origin_.index}, std::pair{event::kSource, origin_.source},
@@ -158,7 +155,6 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
     batch.event_ids = event_identities(events);
     for (std::string& id : batch.event_ids) id += origin_.batch_id;
     batch.batch = std::move(events);
-    batch.rules = ingester_.rules().current;
     auto [refusal, expired] = ingest::prepare_batch(ingester_, batch, origin_, now_ns);
     if (refusal) return done_({.refusal = std::move(refusal)});
     for (ingest::ExpiredRow& one : expired) one.row = rows_[one.row];

@@ -4,7 +4,7 @@
 
 #include "data/event/json_writer.h"
 #include "ingest/core/lines.h"
-#include "ingest/core/store_once.h"
+#include "ingest/core/observer.h"
 #include "ingest/protocols/firehose/request.h"
 #include "platform/base/text.h"
 #include "server/doors/firehose.h"
@@ -103,25 +103,22 @@ void store(ingest::Ingester& ingester, const ExchangePtr& exchange, bool lines_o
     return exchange->respond(validation_error(
         "the body is a Firehose delivery, but the header X-Amz-Firehose-Request-Id is missing",
         "send it to " + std::string(kFirehosePath) + ", which decodes its Base64 records"));
-  auto attempt = [&ingester, &request, exchange, lines_only,
-                  bytes = std::get<ingest::Body>(std::move(body))](ingest::Origin origin,
-                                                                   ingest::LinesDone done) {
-    ingest::store_lines(ingester,
-                        {.body = bytes,
-                         .hints = {.type = body_type(request.headers.get("Content-Type")),
-                                   .format = format_of(request),
-                                   .lines_only = lines_only,
-                                   .is_part = !request.headers.get("X-LynxDB-Part").empty(),
-                                   .charset = charset_of(request)},
-                         .origin = std::move(origin),
-                         .reserve = memory_of(*exchange)},
-                        std::move(done));
-  };
   ingest::Origin origin = origin_of(request);
   if (is_from_shipper(request)) origin.shipped_line = event::ShippedLine::kLogOrMessage;
-  ingest::store_once<LinesOutcome>(
-      ingester, std::move(origin), false, std::move(attempt),
-      [exchange](const LinesOutcome& outcome) { exchange->respond(response_to(outcome)); });
+  ingest::LinesDone done = [exchange](const LinesOutcome& outcome) {
+    exchange->respond(response_to(outcome));
+  };
+  ingest::observe(origin.observer, done);
+  ingest::store_lines(ingester,
+                      {.body = std::get<ingest::Body>(std::move(body)),
+                       .hints = {.type = body_type(request.headers.get("Content-Type")),
+                                 .format = format_of(request),
+                                 .lines_only = lines_only,
+                                 .is_part = !request.headers.get("X-LynxDB-Part").empty(),
+                                 .charset = charset_of(request)},
+                       .origin = std::move(origin),
+                       .reserve = memory_of(*exchange)},
+                      std::move(done));
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "ingest/core/control.h"
-#include "ingest/core/store_once.h"
+#include "platform/base/hash.h"
 
 namespace lynxdb::server::sockets {
 namespace {
@@ -42,7 +42,7 @@ ingest::Records& BatchQueue::shared() {
   // It is no body: however small those must be, it is never too large.
   ingest::IngestLimits limits = limits_;
   limits.body_bytes_max = kClosingBytes;
-  return open_.emplace(limits, rules().pinned());
+  return open_.emplace(limits, source_names());
 }
 
 void BatchQueue::added() {
@@ -83,15 +83,12 @@ void BatchQueue::push(ingest::Records records) {
   enqueue(std::move(records));
 }
 
-void BatchQueue::push_awaited(ingest::Records records, std::string id, std::weak_ptr<Waiter> waiter,
-                              std::optional<LegacyBatch> legacy) {
+void BatchQueue::push_awaited(ingest::Records records, std::string id,
+                              std::weak_ptr<Waiter> waiter) {
   report_.counters().received += records.size();
   credit_sender(sender_, records);
-  if (legacy) credit_sender(sender_, legacy->records);
   const BatchPtr batch = make_batch(std::move(records), std::move(id));
   batch->waiter = std::move(waiter);
-  batch->legacy = std::move(legacy);
-  if (batch->legacy) batch_bytes_ += weight_of(batch->legacy->records);
   ++awaited_;
   send(batch);
 }
@@ -111,28 +108,13 @@ BatchQueue::BatchPtr BatchQueue::make_batch(ingest::Records records, std::string
   if (id.empty()) {
     batch->generated_id = ids_.next();
     id = *batch->generated_id;
+  } else {
+    batch->origin.wire_crc = base::crc32c(id);  // The id is a hash of what was sent.
   }
   batch->origin.batch_id = std::move(id);
-  batch->origin.rules = batch->records.rules();
   batch->senders = std::move(senders);
   batch->senders.extend(sender_, batch->records.size());
   return batch;
-}
-
-void BatchQueue::store(ingest::Ingester& ingester, const BatchPtr& batch,
-                       ingest::RecordsDone done) {
-  // Only a sender that waits for an answer sends its batch again.
-  if (!batch->waiter)
-    return ingest::store_records(ingester, batch->records, batch->origin, std::move(done));
-  const auto attempt = [&ingester, batch](ingest::Origin origin, ingest::RecordsDone stored) {
-    const ingest::Records* records = &batch->records;
-    if (origin.rules.is_legacy() && batch->legacy) {
-      records = &batch->legacy->records;
-      origin.batch_id = batch->legacy->id;
-    }
-    ingest::store_records(ingester, *records, std::move(origin), std::move(stored));
-  };
-  ingest::store_once(ingester, batch->origin, false, attempt, std::move(done));
 }
 
 // The store may answer when the port is gone; what is posted then never runs.
@@ -142,7 +124,9 @@ void BatchQueue::send(const BatchPtr& batch) {
   const auto done = [this, batch, weak = std::weak_ptr(loop_)](const ingest::RecordsOutcome& told) {
     if (const auto loop = weak.lock()) loop->post([this, batch, told] { settle(batch, told); });
   };
-  ingester_.run_soon([&ingester = ingester_, batch, done] { store(ingester, batch, done); });
+  ingester_.run_soon([&ingester = ingester_, batch, done] {
+    ingest::store_records(ingester, batch->records, batch->origin, done);
+  });
 }
 
 void BatchQueue::settle(const BatchPtr& batch, const ingest::RecordsOutcome& outcome) {
@@ -179,7 +163,6 @@ void BatchQueue::count(const Batch& batch, const ingest::RecordsOutcome& outcome
 
 void BatchQueue::remove(const BatchPtr& batch) {
   batch_bytes_ -= weight_of(batch->records);
-  if (batch->legacy) batch_bytes_ -= weight_of(batch->legacy->records);
   if (batch->waiter) {
     --awaited_;
   } else {

@@ -26,11 +26,6 @@ class Waiter {
   virtual void hear(const Result<>& stored) = 0;
 };
 
-struct LegacyBatch {
-  ingest::Records records;
-  std::string id;
-};
-
 // Belongs to the thread of its loop.
 class BatchQueue {
  public:
@@ -46,7 +41,7 @@ class BatchQueue {
              PortReport& report, std::function<void()> on_room);
 
   const ingest::IngestLimits& limits() const { return limits_; }
-  ingest::RulesInForce rules() const { return ingester_.rules(); }
+  ingest::SourceNames source_names() const { return ingester_.source_names(); }
   std::int64_t now_ns() const { return limits_.receipt_ns(ingester_.clock().wall_ns()); }
   // The store refuses older events of the shared batch. 0: it refuses none.
   std::chrono::nanoseconds retention() const { return retention_; }
@@ -63,9 +58,7 @@ class BatchQueue {
   void push(ingest::Records records);
   // A batch that is stored at once, beside the others. It is given up when `waiter` is gone.
   // An empty `id` is replaced by a generated one.
-  // `legacy`: the same under the legacy rules, while those may apply (ingest/core/store_once.h).
-  void push_awaited(ingest::Records records, std::string id, std::weak_ptr<Waiter> waiter,
-                    std::optional<LegacyBatch> legacy = {});
+  void push_awaited(ingest::Records records, std::string id, std::weak_ptr<Waiter> waiter);
 
   // Nothing more should be read.
   bool is_full() const;
@@ -86,14 +79,12 @@ class BatchQueue {
     // However long a quota says to wait, it may be raised at any time.
     base::Backoff backoff{std::chrono::milliseconds(50), std::chrono::seconds(1)};
     shippers::BatchSenders senders{};
-    std::optional<LegacyBatch> legacy{};
     base::IdGenerator::Lease generated_id{};
   };
   using BatchPtr = std::shared_ptr<Batch>;
 
   BatchPtr make_batch(ingest::Records records, std::string id, shippers::BatchSenders senders = {});
   void enqueue(ingest::Records records, shippers::BatchSenders senders = {});
-  static void store(ingest::Ingester& ingester, const BatchPtr& batch, ingest::RecordsDone done);
   void send(const BatchPtr& batch);
   void settle(const BatchPtr& batch, const ingest::RecordsOutcome& outcome);
   void count(const Batch& batch, const ingest::RecordsOutcome& outcome);

@@ -122,25 +122,15 @@ class FluentSession final : public Session {
   // Its events must not depend on the connection, as it may come again by another one; and no
   // piece of a line may wait for the next, as the ack says that all is stored.
   Result<> add_chunk(const fluent::Message& message) {
-    const ingest::RulesInForce rules = link_.queue.rules();
     protocols::BatchTimes times;
-    ingest::Records records(link_.queue.limits(), rules.current);
+    ingest::Records records(link_.queue.limits(), link_.queue.source_names());
     TRY(fluent::add_entries(message, {.check_source = admission_.check_source, .times = &times},
                             records));
     const std::string name = std::string(message.chunk).append("\n").append(message.tag);
     std::string id = ingest::batch_id_of(name, message.entries);
-    std::optional<LegacyBatch> legacy;
-    if (rules.is_legacy || rules.probes_level_7) {
-      legacy = {ingest::Records(link_.queue.limits(), {.version = ingest::Rules::Version::kLevel7}),
-                id};
-      const Result<> added =
-          fluent::add_entries(message, {.check_source = admission_.check_source}, legacy->records);
-      if (!added && rules.is_legacy) return added;
-    }
     if (!times.identify_batch() && fluent::has_content_hash_as_id(message)) id.clear();
     link_.queue.push_awaited(std::move(records), std::move(id),
-                             acks_.emplace_back(std::make_shared<Ack>(*this, message.chunk)),
-                             std::move(legacy));
+                             acks_.emplace_back(std::make_shared<Ack>(*this, message.chunk)));
     return {};
   }
 
@@ -154,7 +144,7 @@ class FluentSession final : public Session {
       link_.queue.added();
       return added;
     }
-    ingest::Records records(link_.queue.limits(), link_.queue.rules().pinned());
+    ingest::Records records(link_.queue.limits(), link_.queue.source_names());
     TRY(fluent::add_entries(message, sender, records));
     link_.queue.push(std::move(records));
     return {};

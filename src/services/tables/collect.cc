@@ -200,8 +200,8 @@ Result<> collect_rows(const CollectTarget& target, const spl2::CollectCommand& c
           base::crc32c((*events.find(event::kRaw))->view(row).as_string(), batch.content_crc);
     batch.batch = std::move(events);
     batch.continues = stored > 0;
-    // Nothing is parsed, so a retry is the same at every feature level.
-    batch.rules.version = ingest::Rules::Version::kLevel8;
+    // With the sink's mask, this logs the checksum's complement (docs/formats/wal.md).
+    batch.content_crc ^= ~ingest::kChecksumMask;
     ingest::give_ids(batch, target.ingester.clock().wall_ns());
     const ingest::Ingested result = TRY(store_collected(target, std::move(batch), expired));
     if (result.is_retry)

@@ -40,9 +40,8 @@ std::vector<std::uint32_t> rows_left_out(const PartitionLog& log, const AppendRe
 }
 
 // The first answer, again.
-Result<Appended> answer_again(const PartitionLog& log, const AppendRequest& request,
-                              const DedupEntry& entry) {
-  if (entry.content_crc != request.content_crc) return batch_id_conflict(request);
+Appended answer_again(const PartitionLog& log, const AppendRequest& request,
+                      const DedupEntry& entry) {
   Appended answer;
   answer.partition = log.id();
   answer.offsets = {entry.base_offset, entry.base_offset + entry.count};
@@ -74,7 +73,7 @@ bool sort_events(PartitionLog& log, const AppendRequest& request, PendingAppend&
     if (waits_for(log, key, then)) return false;
     const DedupEntry* known = log.windows().events.find(key);
     if (known != nullptr && waits_for(log, *known, then)) return false;
-    if (known != nullptr || (!request.is_probe && !seen.insert(key).second)) {
+    if (known != nullptr || !seen.insert(key).second) {
       pending.duplicate_rows.push_back(row);
     } else {
       pending.keys.events.push_back(key);
@@ -90,25 +89,7 @@ Appended all_known(const AppendRequest& request, std::vector<std::uint32_t> dupl
   return answer;
 }
 
-// A probe's answer is final only where no append under its rules can follow it.
-std::optional<Error> level_mismatch(const AppendRequest& request, base::FeatureLevel level) {
-  const bool have_ended = level >= (request.is_level_8 ? base::FeatureLevel::kLevel9
-                                                       : base::FeatureLevel::kShipperEvents);
-  if ((request.is_legacy || request.is_level_8) && !request.is_probe && have_ended)
-    return Error{ErrorCode::kCancelled, "the feature level rose during the request",
-                 "retry with the same batch id"};
-  if (request.is_probe && !have_ended)
-    return Error{ErrorCode::kUnavailable, "the leader has not seen the new feature level yet",
-                 "retry with the same batch id"};
-  return std::nullopt;
-}
-
 }  // namespace
-
-void Tail::note_feature_level(base::FeatureLevel level) {
-  const base::MutexLock lock(mutex_);
-  noted_level_ = std::max(noted_level_, level);
-}
 
 Admission Tail::admit(const AppendRequest& request, std::optional<Error> overload,
                       const Then& then) {
@@ -119,10 +100,6 @@ Admission Tail::admit(const AppendRequest& request, std::optional<Error> overloa
     admission.answer = led_elsewhere(request.partition);
     return admission;
   }
-  if (auto mismatch = level_mismatch(request, noted_level_)) {
-    admission.answer = *std::move(mismatch);
-    return admission;
-  }
   if (partition->has_queued_cut()) {
     if (then) partition->wait_for_cut(then);
     admission.waits = true;
@@ -131,18 +108,22 @@ Admission Tail::admit(const AppendRequest& request, std::optional<Error> overloa
   PendingAppend& pending = admission.pending;
   if (!request.batch_id.empty()) {
     const DedupKey key = batch_key(request.batch_id, request.part);
-    const DedupEntry* known = partition->windows().find_batch(key);
-    admission.waits = waits_for(*partition, key, then) ||
+    const auto [known, is_reused] =
+        partition->windows().look_up(request.batch_id, request.part, request.content_crc);
+    admission.waits = waits_for(*partition, without_digest(key), then) ||
                       (known != nullptr && waits_for(*partition, *known, then));
     if (admission.waits) return admission;
-    if (known != nullptr && (!request.is_probe || known->content_crc == request.content_crc)) {
+    if (known != nullptr && !is_reused)
       admission.answer = answer_again(*partition, request, *known);
-      return admission;
-    }
+    else if (request.is_probe)
+      admission.answer = all_known(request, {});
+    else if (is_reused)
+      admission.answer = batch_id_conflict(request);
+    if (admission.answer) return admission;
     pending.keys.batch = key;
     pending.keys.generated = base::parse_generated_id(request.batch_id);
   }
-  if (request.batch.rows() == 0 && !request.is_probe) {
+  if (request.batch.rows() == 0) {
     admission.answer = Error{ErrorCode::kNotFound, "no batch of this id is known"};
     return admission;
   }
@@ -150,7 +131,7 @@ Admission Tail::admit(const AppendRequest& request, std::optional<Error> overloa
     admission.waits = true;
     return admission;
   }
-  if (request.is_probe || pending.duplicate_rows.size() == request.batch.rows()) {
+  if (pending.duplicate_rows.size() == request.batch.rows()) {
     admission.answer = all_known(request, std::move(pending.duplicate_rows));
     return admission;
   }

@@ -124,8 +124,6 @@ void StoreImpl::take(const std::shared_ptr<Incoming>& incoming, std::vector<Pend
   // Where places cannot be given back, the log keeps trying to write those that were given.
   if (auto problem = log_problem(); problem && is_replicated())
     return answer(incoming->done, *std::move(problem));
-  if (incoming->request.is_legacy || incoming->request.is_level_8 || incoming->request.is_probe)
-    tail_.note_feature_level(feature_level());
   Admission admission = tail_.admit(incoming->request, refusal_of(incoming->request), {});
   if (admission.waits) {
     const Then then = once_decided(incoming);

@@ -1,6 +1,9 @@
 #include "storage/store/dedup_window.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <limits>
 
@@ -28,10 +31,40 @@ DedupKey key_of(std::string_view id, std::uint64_t seed) {
   return {base::xxh3(id, seed), base::xxh3(id, base::mix64(seed ^ kSecondHalf))};
 }
 
+constexpr std::string_view kDigestMark = "\nd";
+constexpr std::size_t kDigestDigits = 16;
+
+std::uint64_t bits_of(PartDigest digest) {
+  return std::uint64_t{digest.wire_crc} << 32U | digest.rows;
+}
+
+PartDigest digest_of(std::uint64_t bits) {
+  return {static_cast<std::uint32_t>(bits >> 32U), static_cast<std::uint32_t>(bits)};
+}
+
 }  // namespace
 
+std::string with_digest(std::string batch_id, PartDigest digest) {
+  if (digest.rows != 0) batch_id += fmt::format("{}{:016x}", kDigestMark, bits_of(digest));
+  return batch_id;
+}
+
+std::pair<std::string_view, PartDigest> split_digest(std::string_view batch_id) {
+  if (batch_id.size() <= kDigestDigits) return {batch_id, {}};
+  std::string_view id = batch_id.substr(0, batch_id.size() - kDigestDigits);
+  const char* const end = batch_id.data() + batch_id.size();
+  std::uint64_t bits = 0;
+  if (!id.ends_with(kDigestMark) || std::from_chars(end - kDigestDigits, end, bits, 16).ptr != end)
+    return {batch_id, {}};
+  id.remove_suffix(kDigestMark.size());
+  return {id, digest_of(bits)};
+}
+
 DedupKey batch_key(std::string_view batch_id, std::uint32_t part) {
-  return key_of(batch_id, kBatchSeed + part);
+  const auto [id, digest] = split_digest(batch_id);
+  DedupKey key = key_of(id, kBatchSeed + part);
+  key.high ^= bits_of(digest);
+  return key;
 }
 
 DedupKey event_key(std::string_view event_id) { return key_of(event_id, kEventSeed); }
@@ -51,6 +84,14 @@ std::size_t DedupWindow::place_of(const DedupKey& key) const {
   std::size_t place = key.low & mask;
   while (places_[place] != 0 && slot(places_[place]).key != key) place = (place + 1) & mask;
   return place;
+}
+
+template <typename Visit>
+void DedupWindow::for_each_with(std::uint64_t low, const Visit& visit) const {
+  if (slots_.empty()) return;
+  const std::size_t mask = places_.size() - 1;
+  for (std::size_t place = low & mask; places_[place] != 0; place = (place + 1) & mask)
+    if (const Slot& found = slot(places_[place]); found.key.low == low) visit(found);
 }
 
 // Moves up what would not be found across the gap (Knuth, volume 3, algorithm 6.4 R).
@@ -206,6 +247,30 @@ void GeneratedWindow::release(const Origin& origin) {
 }
 
 // --- All windows of a partition ------------------------------------------------------------------
+
+DedupWindows::Earlier DedupWindows::look_up(std::string_view batch_id, std::uint32_t part,
+                                            std::uint32_t content_crc) const {
+  if (base::parse_generated_id(batch_id)) {
+    const DedupEntry* entry = find_batch(batch_key(batch_id, part));
+    return {entry, entry != nullptr && entry->content_crc != content_crc};
+  }
+  const auto [id, digest] = split_digest(batch_id);
+  const DedupEntry* same = nullptr;
+  const DedupEntry* foreign = nullptr;
+  // The other reading's part is never this one, but it does show that the id is taken.
+  for (const std::uint32_t number : {part, part ^ kOtherReadingBit}) {
+    const DedupKey plain = key_of(id, kBatchSeed + number);
+    batches.for_each_with(plain.low, [&, own = digest](const DedupWindow::Slot& slot) {
+      const PartDigest stored = digest_of(slot.key.high ^ plain.high);
+      if (slot.entry.content_crc != content_crc &&
+          (own.wire_crc == 0 || own.wire_crc != stored.wire_crc))
+        foreign = &slot.entry;
+      else if (number == part && (own.rows == 0 || stored.rows == 0 || own.rows == stored.rows))
+        same = &slot.entry;
+    });
+  }
+  return same != nullptr ? Earlier{same, false} : Earlier{foreign, foreign != nullptr};
+}
 
 const DedupEntry* DedupWindows::find_batch(const DedupKey& key) const {
   const DedupEntry* entry = batches.find(key);

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "consensus/metadata/ids.h"
@@ -30,8 +31,23 @@ struct DedupKeyHash {
   std::size_t operator()(const DedupKey& key) const noexcept { return key.low; }
 };
 
-// One part of a batch. An event's key is never equal to a batch's.
+// Which events a part holds. From feature level 11 it ends the logged id of a client's batch, so a
+// retry that is cut or routed differently is not taken for a duplicate (docs/formats/wal.md).
+struct PartDigest {
+  std::uint32_t wire_crc = 0;  // Of the request before its protocol decoded it. 0: unknown.
+  std::uint32_t rows = 0;      // 0: there is no digest.
+};
+std::string with_digest(std::string batch_id, PartDigest digest);
+// The inverse. The id borrows from the argument.
+std::pair<std::string_view, PartDigest> split_digest(std::string_view batch_id);
+
+// Set in the numbers of a request's parts if release 0.11 would have made other parts.
+inline constexpr std::uint32_t kOtherReadingBit = 1U << 31U;
+
+// One part of a batch. An event's key is never equal to a batch's. A digest changes only `high`.
 DedupKey batch_key(std::string_view batch_id, std::uint32_t part);
+// The same for all keys of one id and part, but not a key itself.
+inline DedupKey without_digest(const DedupKey& key) { return {.high = 0, .low = key.low}; }
 DedupKey event_key(std::string_view event_id);
 
 // What was answered then.
@@ -77,6 +93,7 @@ class DedupWindow {
 
  private:
   friend class GeneratedWindow;
+  friend struct DedupWindows;
 
   struct Slot {
     DedupKey key;
@@ -88,6 +105,9 @@ class DedupWindow {
   const Slot& slot(Number number) const { return slots_[number - oldest_]; }
   // Where the key is in `places_`, or belongs.
   std::size_t place_of(const DedupKey& key) const;
+  // Calls `visit(slot)` for all whose keys have this `low`.
+  template <typename Visit>
+  void for_each_with(std::uint64_t low, const Visit& visit) const;
   void free_place(std::size_t place);
   void forget_oldest();
   void forget_newest();
@@ -139,6 +159,12 @@ struct DedupWindows {
   explicit DedupWindows(DedupOptions options)
       : batches(options), events(options), generated(options) {}
 
+  struct Earlier {
+    const DedupEntry* entry = nullptr;  // Null: the part is new.
+    bool is_reused = false;             // The entry is of another request with the same id.
+  };
+  // A part of the same request counts unless both have digests, and these name different events.
+  Earlier look_up(std::string_view batch_id, std::uint32_t part, std::uint32_t content_crc) const;
   const DedupEntry* find_batch(const DedupKey& key) const;
   void insert_batch(const DedupKey& key, const DedupEntry& entry,
                     const std::optional<base::GeneratedId>& id);

@@ -262,5 +262,44 @@ TEST(DedupWindows, GiveWhatIsBelowAnOffset) {
   EXPECT_TRUE(decode("", back));
 }
 
+TEST(DedupWindows, ADigestIsSplitFromItsIdAndNothingElseIs) {
+  const std::string id = with_digest("a\n1", {.wire_crc = 7, .rows = 0xabcU});
+  EXPECT_EQ(id, "a\n1\nd0000000700000abc");
+  EXPECT_EQ(split_digest(id).first, "a\n1");
+  EXPECT_EQ(split_digest(id).second.wire_crc, 7U);
+  EXPECT_EQ(split_digest(id).second.rows, 0xabcU);
+  for (const std::string_view other :
+       {"", "a", "0123456789abcdef0123456789abcdef", "a\nd000000070000xabc", "a\nd700000abc"})
+    EXPECT_EQ(split_digest(other).first, other);
+}
+
+TEST(DedupWindows, APartIsKnownByItsEventsAndAnIdByItsRequest) {
+  DedupWindows windows({});
+  const auto id = [](std::uint32_t rows, std::uint32_t wire_crc = 0) {
+    return with_digest("a", {.wire_crc = wire_crc, .rows = rows});
+  };
+  const auto found = [&](const std::string& batch_id, std::uint32_t part, std::uint32_t crc) {
+    const auto [known, is_reused] = windows.look_up(batch_id, part, crc);
+    return is_reused ? "reused" : known != nullptr ? "stored" : "new";
+  };
+  windows.batches.insert(batch_key(id(1, 50), 0), {.content_crc = 9});
+  windows.batches.insert(batch_key("a", 1), {.content_crc = 9});  // At level 10.
+  EXPECT_STREQ(found(id(1, 50), 0, 9), "stored");
+  EXPECT_STREQ(found(id(2, 50), 0, 9), "new");
+  EXPECT_STREQ(found(id(1, 51), 0, 8), "reused");
+  EXPECT_STREQ(found(id(2), 0, 8), "reused");
+  // The same records in another encoding, and the same request decoded by another release.
+  EXPECT_STREQ(found(id(1, 51), 0, 9), "stored");
+  EXPECT_STREQ(found(id(1, 50), 0, 8), "stored");
+  EXPECT_STREQ(found(id(2, 50), 0, 8), "new");
+  // Across the rise to level 11, in either order.
+  EXPECT_STREQ(found("a", 0, 9), "stored");
+  EXPECT_STREQ(found(id(3), 1, 9), "stored");
+  EXPECT_STREQ(found(id(3), 1, 8), "reused");
+  EXPECT_STREQ(found("a", 1 | kOtherReadingBit, 9), "new");
+  EXPECT_STREQ(found("a", 1 | kOtherReadingBit, 8), "reused");
+  EXPECT_STREQ(found("b", 0, 8), "new");
+}
+
 }  // namespace
 }  // namespace lynxdb::storage

@@ -20,7 +20,7 @@ std::optional<Offset> cut_at(const LogStep& step) {
 
 template <typename Visit>
 void for_each_key(const BatchKeys& keys, const Visit& visit) {
-  if (keys.batch) visit(*keys.batch);
+  if (keys.batch) visit(without_digest(*keys.batch));
   for (const DedupKey& key : keys.events) visit(key);
 }
 

@@ -49,7 +49,8 @@ struct AppendRequest {
   event::EventBatch batch;
   // Of the client's request: the key that makes a retry safe. "" = never seen again.
   std::string batch_id;
-  // Counts the pieces of a request in this partition: (batch_id, part) is the key.
+  // Counts the pieces of a request in this partition: (batch_id, part) is the key. See
+  // dedup_window.h for the digest that may end the id, and for the highest bit of this number.
   std::uint32_t part = 0;
   // crc32c of what the client sent (the same for all parts), not of `batch`: that holds times and
   // ids made on receipt.
@@ -60,14 +61,9 @@ struct AppendRequest {
   // Whether there is room, once it is decided for all parts of a request: a part must not be
   // refused when others are stored. Empty: the store looks.
   std::optional<Result<>> room;
-  // Routed by the rules below feature level 8: refused with kCancelled from that level on, so that
-  // nothing arrives behind a probe.
-  bool is_legacy = false;
-  // Has no rows, and asks what is stored: Appended::duplicate for the batch id with this checksum,
-  // duplicate_rows for the event ids. From feature level 8 on.
+  // A node of release 0.11 asks whether this id is stored with this checksum, for 25 hours after it
+  // left level 8. The part has no rows, and any answer but success fails that node's request.
   bool is_probe = false;
-  // As is_legacy, for the rules of level 8, which end at level 9. Of a probe: it asks about those.
-  bool is_level_8 = false;
   // The rows, instead of `batch`. In a cluster from feature level 9 on.
   EventSlice encoded{};
 };

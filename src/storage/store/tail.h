@@ -91,8 +91,6 @@ class Tail {
   // An empty `then` is not kept: try again later.
   Admission admit(const AppendRequest& request, std::optional<Error> overload, const Then& then)
       EXCLUDES(mutex_);
-  // From now on, refuses appends whose rules ended at or below it; see AppendRequest::is_legacy.
-  void note_feature_level(base::FeatureLevel level) EXCLUDES(mutex_);
   // It got no place: as if it had never come. Returns who waited for it.
   Answers abandon(const PendingAppend& append) EXCLUDES(mutex_);
   // It has its place; its caller waits from now on.
@@ -179,7 +177,6 @@ class Tail {
   mutable base::Mutex mutex_;
   metadata::StatePtr state_ GUARDED_BY(mutex_);  // The newest that flushed() has seen.
   PartitionLogs partitions_ GUARDED_BY(mutex_);
-  base::FeatureLevel noted_level_ GUARDED_BY(mutex_) = base::FeatureLevel::kFirst;
   std::map<PartitionId, std::uint64_t> removals_ GUARDED_BY(mutex_);
   std::deque<StagedFlushPtr> staged_ GUARDED_BY(mutex_);
   base::Clock::Monotonic last_freed_ GUARDED_BY(mutex_);

@@ -61,9 +61,7 @@ bool is_built_in(std::string_view name) {
 struct InitialNames {
   Projection projection;
   std::vector<std::string> time_fields;
-  bool legacy_routing = false;
   ShippedLine shipped_line = ShippedLine::kNone;
-  bool reads_exports = false;
   std::vector<std::pair<std::string, NameRole>> roles{};
 };
 
@@ -75,14 +73,12 @@ InitialNames& initial_names(const ParserOptions& options) {
   for (InitialNames& set : sets) {
     if (set.projection.all == options.projection.all &&
         set.projection.fields == options.projection.fields &&
-        set.time_fields == options.time_fields && set.legacy_routing == options.legacy_routing &&
-        set.shipped_line == options.shipped_line && set.reads_exports == reads_exports(options))
+        set.time_fields == options.time_fields && set.shipped_line == options.shipped_line)
       return set;
   }
   if (sets.size() == kSetsMax) sets.erase(sets.begin());
-  return sets.emplace_back(InitialNames{options.projection, options.time_fields,
-                                        options.legacy_routing, options.shipped_line,
-                                        reads_exports(options)});
+  return sets.emplace_back(
+      InitialNames{options.projection, options.time_fields, options.shipped_line});
 }
 
 }  // namespace
@@ -155,13 +151,12 @@ NameRole BatchAssembler::role_of(std::string_view name) const {
   if (wants_time_ && reads_exports(options_)) role.time = exported_time_name(name, role.time);
   if (options_.oldest_guess_ns == kNoGuesses && is_vague(role.time)) role.time = {};
   if (wants_host_) role.host_rank = host_rank_of(name);
-  if (wants_host_ && role.host_rank == 0 && !options_.legacy_routing)
-    role.host_rank = node_rank_of(name);
+  if (wants_host_ && role.host_rank == 0) role.host_rank = node_rank_of(name);
   if (shipped_line() != ShippedLine::kNone) add_shipper_role(name, shipped_line(), role);
-  if (shipped_line() == ShippedLine::kNone) role.signs = export_signs_of(name);
   role.holds_export = !options_.projection.all && may_hold_export(name);
   if (reads_exports(options_)) {
-    if (wants_host_ && is_exported_host_name(name)) role.host_rank = kOtherHostRank;
+    role.signs = export_signs_of(name);
+    if (wants_host_ && is_exported_host_name(name)) role.host_rank = kExportHostRank;
     if (std::ranges::count(kOtherMessages, name) > 0) role.holder = NameRole::Holder::kOtherMessage;
   }
   role.is_field = role.special == Special::kNone && options_.projection.wants(name);
@@ -172,16 +167,6 @@ NameRole BatchAssembler::role_of(std::string_view name) const {
     role.wants_below =
         options_.projection.wants("level") || options_.projection.wants("error_severity");
   return role;
-}
-
-bool BatchAssembler::has_exported_time_or_host() const {
-  return std::ranges::any_of(std::span(slots_).subspan(kFixedSlots), [this](
-                                                                         const SlotState& state) {
-    const TimeName known = state.role.time;
-    // A further name of a time matters only to events that have none.
-    return is_exported_host_name(state.name) || ((known.rank != 0 || times_.has_gaps()) &&
-                                                 exported_time_name(state.name, known) != known);
-  });
 }
 
 Slot BatchAssembler::add_slot(std::string_view name, const NameRole& role) {
@@ -197,9 +182,8 @@ Slot BatchAssembler::add_slot(std::string_view name, const NameRole& role) {
   return slot;
 }
 
-// Where batches are cut decides how a retry is recognised, so older feature levels keep their cuts.
 bool BatchAssembler::end_after_row() {
-  if (!may_end_early_ || options_.legacy_routing) return false;
+  if (!may_end_early_) return false;
   rows_max_ = 1;
   return true;
 }
@@ -372,8 +356,7 @@ void BatchAssembler::end_attached() {
   const bool lost_fields = row_dropped_fields_ ||
                            touched_.size() + unwanted_ > options_.fields_max ||
                            row_refused_names_ || std::ranges::count(attached_, kNoSlot) > 0;
-  // One more column would move the cuts between the parts of a request that older nodes stored.
-  if (lost_fields && is_field(kSlotTruncated) && !options_.legacy_routing) {
+  if (lost_fields && is_field(kSlotTruncated)) {
     // set() would refuse the mark as one more field over the limit.
     if (!was_set(kSlotTruncated)) touched_.push_back(kSlotTruncated);
     slots_[kSlotTruncated].value = ValueView::boolean(true);
@@ -410,12 +393,15 @@ void BatchAssembler::end_row(const RowHead& head) {
   if (wants_time_) times_.append(head.time_ns);
   if (wants_raw_) raws_.emplace_back(head.raw.data(), head.raw.size());
   append_labels(head);
+  if (export_host_ != nullptr && std::exchange(export_host_, nullptr) == head.host.data() &&
+      !options_.host) [[unlikely]]
+    exports_.with_host.push_back(static_cast<std::uint32_t>(rows_));
   if (has_rival_spellings_) [[unlikely]]
     settle_spellings();
   if (row_dropped_fields_ || row_refused_names_ || line_values_ > 0) [[unlikely]] {
     if (row_dropped_fields_) ++fields_dropped_;
     if (row_refused_names_) ++names_refused_;
-    end_corrections();
+    end_edits();
   }
   if (++rows_ == kRowsThatTell) reserve_columns();
 }
@@ -442,7 +428,8 @@ void BatchAssembler::begin_chunk(std::size_t lines, bool may_end_early) {
   fields_dropped_ = 0;
   names_refused_ = 0;
   labels_cut_ = 0;
-  corrections_ = {};
+  edits_ = {};
+  exports_ = {};
   times_.reserve(wants_time_ ? lines : 0);
   raws_.reserve(wants_raw_ ? lines : 0);
 }

@@ -36,7 +36,7 @@
 #include "data/event/parse/event_parser.h"
 #include "data/event/parse/event_times.h"
 #include "data/event/parse/export_names.h"
-#include "data/event/parse/field_corrections.h"
+#include "data/event/parse/field_edits.h"
 #include "data/event/parse/host_names.h"
 #include "data/event/parse/label_column.h"
 #include "data/event/parse/time_names.h"
@@ -159,9 +159,6 @@ class BatchAssembler {
   ShippedLine shipped_line() const { return options_.shipped_line; }
   std::int64_t oldest_ns() const { return options_.oldest_ns; }
 
-  // Whether reads_exports() could give a row of the chunk another time or host.
-  bool has_exported_time_or_host() const;
-
   // --- One row
   void begin_row();
   // What was set so far is of a wrapper, what follows of the event in it: the event's values take
@@ -236,7 +233,7 @@ class BatchAssembler {
   // Memory for strings that are not in the chunk as they are; becomes an owner of the columns.
   Arena& arena();
 
-  // --- Fields that both a line and its wrapper name. Whichever value the row keeps, corrections
+  // --- Fields that both a line and its wrapper name. Whichever value the row keeps, edits
   // give the field to the wrapper, and `line.NAME` to the line.
   enum class Speaker : std::uint8_t {
     kNobody,
@@ -255,12 +252,20 @@ class BatchAssembler {
   }
   // For a value of the line that is not set, because the row has() one.
   void pass_over(Slot slot, ValueView value);
-  void correct_host(std::string_view host, std::string_view of_line);
-  void correct_to_absent(Slot slot);
+  void prefer_host(std::string_view host, std::string_view of_line);
+  void remove(Slot slot);
   // Role filters must tell a field that was cut off from one that was never sent.
   void mark_cut_off();
   // Of all rows since begin_chunk.
-  FieldCorrections take_corrections() { return std::exchange(corrections_, {}); }
+  FieldEdits take_edits() { return std::exchange(edits_, {}); }
+
+  // The row is another store's export. `host` is what only the rules for exports find, if anything.
+  void note_export(std::string_view host) {
+    exports_.has_any = true;
+    if (host.data() != nullptr) export_host_ = host.data();
+  }
+  // Of all rows since begin_chunk.
+  ExportRows take_exports() { return std::exchange(exports_, {}); }
 
   // --- A chunk
   // `lines` bounds the rows to come: unless batches end early (ParserOptions::cells_max), many rows
@@ -314,7 +319,7 @@ class BatchAssembler {
   void keep_line_value(std::string_view name, ValueView value);
   void note_spelling(Slot slot);
   void settle_spellings();
-  void end_corrections();
+  void end_edits();
   static Value list_of(std::span<const ValueView> elements);
   void append(Slot slot, const SlotState& state);
   void reserve_columns();
@@ -358,7 +363,9 @@ class BatchAssembler {
   int depth_ = kDocumentDepth;   // Of the speaker.
   std::array<std::vector<Slot>, kKubernetesSpellings.size()> spellings_;
   bool has_rival_spellings_ = false;  // Some list of them has several slots.
-  FieldCorrections corrections_;
+  FieldEdits edits_;
+  ExportRows exports_;
+  const char* export_host_ = nullptr;  // Of the current row.
 
   std::size_t rows_expected_ = 0;
   std::size_t columns_ = 0;

@@ -133,7 +133,7 @@ std::optional<std::string_view> scan_time(Scanner& in, const TimestampDefaults& 
   for (std::size_t at = head.find('['); at != std::string_view::npos; at = head.find('[', at + 1)) {
     if (at == 0 || text[at - 1] != ' ') continue;
     std::optional<FoundTimestamp> time = time_at(text.substr(at + 1), defaults);
-    if (!time && !defaults.before_level_9 && begins_like_numeric_date(text.substr(at + 1)))
+    if (!time && begins_like_numeric_date(text.substr(at + 1)))
       time = numeric_time_at(text.substr(at + 1), defaults, line);
     if (!time) continue;
     line.time_ns = time->ns;
@@ -294,7 +294,7 @@ bool scan_padded_line(std::string_view text, const TimestampDefaults& defaults, 
                       ClfLine& line) {
   Scanner request(line.behind_time);
   request.skip_spaces();
-  if (defaults.before_level_9 || !request.take('"')) return false;
+  if (!request.take('"')) return false;
   const std::string single = with_single_spaces(text);
   ClfLine fresh;
   fresh.may_lack_ident = true;

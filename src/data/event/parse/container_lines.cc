@@ -98,11 +98,11 @@ bool begins_like_event(std::string_view text) {
   return false;
 }
 
-bool is_of_trace(const PrintedLine& line, bool legacy) {
-  if (line.indent_bytes == 0) return goes_on_with_trace(line.text, legacy);
+bool is_of_trace(const PrintedLine& line) {
+  if (line.indent_bytes == 0) return goes_on_with_trace(line.text);
   // .NET indents messages this far, and they may begin with any word. No level is padded so much.
   constexpr std::size_t kMessageIndent = 6;
-  return (!legacy && line.indent_bytes >= kMessageIndent && !is_object_text(line.text)) ||
+  return (line.indent_bytes >= kMessageIndent && !is_object_text(line.text)) ||
          !begins_like_event(line.text);
 }
 
@@ -159,12 +159,12 @@ std::optional<ContainerLine> read_container_line(std::string_view line) {
                        .is_partial = cri->is_partial};
 }
 
-bool goes_on_in_container(std::string_view previous, std::string_view line, bool legacy) {
+bool goes_on_in_container(std::string_view previous, std::string_view line) {
   const std::optional<ContainerLine> next = read_any_line(line);
   if (!next) return false;
   const PrintedLine printed = printed_line(*next);
   // Most lines are of no trace, and then only a piece of CRI's goes on in them.
-  const bool may_be_of_trace = may_end_trace(printed.text) || is_of_trace(printed, legacy);
+  const bool may_be_of_trace = may_end_trace(printed.text) || is_of_trace(printed);
   if (!may_be_of_trace && (next->is_docker || previous.substr(0, kCriHeadBytesMax).find(" P") ==
                                                   std::string_view::npos))
     return false;
@@ -177,8 +177,7 @@ bool goes_on_in_container(std::string_view previous, std::string_view line, bool
   if (is_object_text(before.text)) return false;
   // An empty line stays with the message above it, because a trace may follow.
   const bool goes_on =
-      (!legacy && printed.text.empty()) ||
-      (may_end_trace(printed.text) ? is_of_trace(before, legacy) : may_be_of_trace);
+      printed.text.empty() || (may_end_trace(printed.text) ? is_of_trace(before) : may_be_of_trace);
   return goes_on && (first->time == next->time || are_near(first->time, next->time));
 }
 
@@ -186,7 +185,7 @@ bool continues_message(std::string_view line) {
   ContainerLine plain;
   plain.text = line;
   const PrintedLine printed = printed_line(plain);
-  return may_end_trace(printed.text) || is_of_trace(printed, false);
+  return may_end_trace(printed.text) || is_of_trace(printed);
 }
 
 std::string_view docker_lines_as_one(std::string_view lines, Arena& arena) {

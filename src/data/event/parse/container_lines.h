@@ -30,7 +30,7 @@ std::optional<ContainerLine> read_container_line(std::string_view line);
 // Whether `line` belongs to the event of `previous`: it is the next piece of its text, or a line of
 // a stack trace that was printed to the same stream at about the same time. Also for what `kubectl
 // logs` and `docker compose logs` print, with a container's name or a time before each line.
-bool goes_on_in_container(std::string_view previous, std::string_view line, bool legacy);
+bool goes_on_in_container(std::string_view previous, std::string_view line);
 
 // Whether a line that a program printed continues the one above it, judged by its look alone.
 bool continues_message(std::string_view line);

@@ -16,7 +16,7 @@ std::string_view first_present(std::span<const std::string_view> labels) {
 std::string_view best_host(std::span<const std::string_view, kHostRanks> hosts) {
   if (!hosts[kResourceHostRank - 1].empty()) return hosts[kResourceHostRank - 1];
   if (!hosts[kNodeRank - 1].empty()) return hosts[kNodeRank - 1];
-  return first_present(hosts.first(kOtherHostRank));
+  return first_present(hosts.first(kExportHostRank));
 }
 
 }  // namespace
@@ -63,6 +63,7 @@ void DocumentRow::add_meaning(Slot slot, const NameRole& role, ValueView value) 
   if (role.time.rank != 0) times_.set(role.time, value);
   if (role.host_rank != 0) {
     hosts_[role.host_rank - 1U] = text_of(value);
+    if (role.host_rank == kExportHostRank) assembler_.note_export(hosts_[kExportHostRank - 1]);
     attached_hosts_ |= 1U << (role.host_rank - 1U);
     has_label_ = true;
   }

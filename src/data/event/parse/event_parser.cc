@@ -7,7 +7,6 @@
 #include "data/event/label_fields.h"
 #include "data/event/parse/array_lines.h"
 #include "data/event/parse/container_lines.h"
-#include "data/event/parse/export_corrections.h"
 #include "data/event/parse/layout_path.h"
 #include "data/event/parse/line_parser.h"
 #include "data/event/parse/raw_filter.h"
@@ -44,7 +43,6 @@ std::string_view cut_line(std::string_view line, std::size_t bytes_max) {
 
 // `line.NAME` is found only where NAME is read, and all of its other spellings.
 ParserOptions with_contested_fields(ParserOptions options) {
-  if (options.before_level_9) options.corrections = Corrections::kNone;
   std::vector<std::string>& fields = options.projection.fields;
   for (std::size_t i = fields.size(); i-- > 0;) {
     if (!fields[i].starts_with(kLinePrefix)) continue;
@@ -57,6 +55,11 @@ ParserOptions with_contested_fields(ParserOptions options) {
       for (const std::string_view name : spellings)
         if (!is_wanted(name)) fields.emplace_back(name);
   return options;
+}
+
+bool may_have_exported_level(const EventBatch& batch) {
+  const auto has = [&batch](std::string_view name) { return batch.find(name) != nullptr; };
+  return has("level") && std::ranges::any_of(kOtherMessages, has);
 }
 
 }  // namespace
@@ -72,8 +75,6 @@ struct EventParser::Impl {
         layout_path(options, line_parser) {}
 
   ParsedChunk parse(std::string_view lines, const Column::Owner& owner, const ChunkPlace& place);
-  bool must_correct_exports(const EventBatch& batch);
-  void correct_exports(std::string_view lines, ParsedChunk& chunk, FieldCorrections& corrections);
   void remove_unwanted(EventBatch& batch) const;
   bool may_only_count(std::string_view lines) const;
   std::size_t count_events(std::string_view lines) const;
@@ -109,45 +110,14 @@ struct EventParser::Impl {
   const bool knows_layouts;
   LineParser line_parser;
   LayoutPath layout_path;
-  std::unique_ptr<Impl> export_reader;  // Made by correct_exports().
-  Candidates candidates;                // Kept for its memory.
-  ChunkPlace place;                     // Of the chunk being parsed.
-  bool filters = false;                 // Lines that cannot match may be skipped.
+  Candidates candidates;  // Kept for its memory.
+  ChunkPlace place;       // Of the chunk being parsed.
+  bool filters = false;   // Lines that cannot match may be skipped.
   // Of times of day without a date: the last one before `clocks_end`.
   bool has_clocks = false;
   std::int64_t clock_ns = 0;
   const char* clocks_end = nullptr;
 };
-
-bool EventParser::Impl::must_correct_exports(const EventBatch& batch) {
-  if (options.corrections != Corrections::kListed || options.shipped_line != ShippedLine::kNone)
-    return false;
-  return line_parser.take_met_export() || line_parser.assembler().has_exported_time_or_host() ||
-         has_level_in_other_message(batch, line_parser.time_defaults());
-}
-
-// Both parsers find the same events, but the second may need several batches for them.
-void EventParser::Impl::correct_exports(std::string_view lines, ParsedChunk& chunk,
-                                        FieldCorrections& corrections) {
-  if (export_reader == nullptr) {
-    ParserOptions applied = options;
-    applied.corrections = Corrections::kApplied;
-    export_reader = std::make_unique<Impl>(std::move(applied));
-  }
-  lines.remove_suffix(chunk.rest.size());
-  ChunkPlace next = place;
-  chunk.counts.untimed = 0;
-  for (std::size_t row = 0; !lines.empty() && row < chunk.batch.rows();) {
-    const ParsedChunk read = export_reader->parse(lines, nullptr, next);
-    add_differences(chunk.batch, row, read.batch, corrections);
-    chunk.counts.untimed += read.counts.untimed;
-    chunk.counts.fields_dropped = std::max(chunk.counts.fields_dropped, read.counts.fields_dropped);
-    row += read.batch.rows();
-    lines = read.rest;
-    next.is_rest = true;
-    next.time_before_ns = read.last_time_ns;
-  }
-}
 
 // NAME and `line.NAME` come together, although only one may be wanted.
 void EventParser::Impl::remove_unwanted(EventBatch& batch) const {
@@ -229,7 +199,6 @@ void EventParser::Impl::follow_clocks(const char* line) {
 ParsedChunk EventParser::Impl::parse(std::string_view lines, const Column::Owner& owner,
                                      const ChunkPlace& of_chunk) {
   place = of_chunk;
-  const std::string_view given = lines;
   filters = !filter->is_empty();
   filter = filters && has_journal_entries(lines) ? &journal_filter : &line_filter;
   if (!place.is_rest && lines.starts_with(base::kByteOrderMark))
@@ -253,13 +222,12 @@ ParsedChunk EventParser::Impl::parse(std::string_view lines, const Column::Owner
   report.counts.untimed = times.filled();
   chunk.batch = line_parser.assembler().finish(bytes, report.counts);
   chunk.counts = report.counts;
-  FieldCorrections corrections = line_parser.assembler().take_corrections();
-  if (must_correct_exports(chunk.batch)) correct_exports(given, chunk, corrections);
-  if (!corrections.empty()) {
-    if (options.corrections == Corrections::kListed)
-      chunk.corrections = std::make_shared<FieldCorrections>(std::move(corrections));
-    else
-      std::move(corrections).apply(chunk.batch);
+  chunk.exports = line_parser.assembler().take_exports();
+  if (options.is_for_storage && reads_exports(options) && may_have_exported_level(chunk.batch))
+    chunk.exports.has_any = true;
+  if (FieldEdits edits = line_parser.assembler().take_edits(); !edits.empty()) {
+    if (options.is_for_storage) chunk.before_edits = chunk.batch;
+    std::move(edits).apply(chunk.batch);
   }
   if (!wanted.all) remove_unwanted(chunk.batch);
   chunk.counts.undecided_dates = line_parser.take_undecided_dates();

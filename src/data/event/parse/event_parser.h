@@ -52,14 +52,6 @@ enum class ShippedLine : std::uint8_t {
   kLogOrMessage,
 };
 
-class FieldCorrections;  // field_corrections.h
-
-enum class Corrections : std::uint8_t {
-  kApplied,
-  kListed,  // Left to the caller, in ParsedChunk::corrections. For events that will be stored.
-  kNone,    // Below feature level 10.
-};
-
 struct ParserOptions {
   Format format = Format::kAuto;
   Projection projection;
@@ -73,12 +65,9 @@ struct ParserOptions {
   std::size_t cells_max = 0;
   // In text whose events begin with a time (InputTraits).
   bool joins_lines = true;
-  // Chooses `host` and joins lines as feature level 7 did. Both decide which partition an event
-  // goes to, so all nodes of a cluster must apply the same rules.
-  bool legacy_routing = false;
-  // Finds events, times, levels and fields as feature level 8 did, for the same reason.
-  bool before_level_9 = false;
-  Corrections corrections = Corrections::kApplied;
+  // An event that loses fields to a limit gets `_truncated`, and chunks say what ingest needs to
+  // choose partitions.
+  bool is_for_storage = false;
   ShippedLine shipped_line = ShippedLine::kNone;
   bool cut_long_lines = true;  // Cut, set `_truncated`; false: LineError EVENT_TOO_LARGE.
   // Labels of the request; they win over what events say (docs/guide/ingest.md, "Metadata").
@@ -140,14 +129,22 @@ struct ParseCounts {
   }
 };
 
+// The rows of a batch that are exports of other log stores (export_names.h).
+struct ExportRows {
+  bool has_any = false;
+  std::vector<std::uint32_t> with_host;  // Whose host was found inside the export; ascending.
+};
+
 struct ParsedChunk {
   EventBatch batch;
   ParseCounts counts;
   std::vector<LineError> errors;             // At most 100.
   std::string_view rest;                     // Lines that were not looked at, to be parsed next.
   std::optional<std::int64_t> last_time_ns;  // Of the last event, for the next chunk.
-  // With Corrections::kListed; null if there are none.
-  std::shared_ptr<FieldCorrections> corrections{};
+  // With ParserOptions::is_for_storage, for ingest/core/placement.h. The batch shares its columns
+  // with `batch`, and is absent if no field was edited (field_edits.h).
+  std::optional<EventBatch> before_edits{};
+  ExportRows exports{};
 };
 
 // What is known of a chunk besides its lines.

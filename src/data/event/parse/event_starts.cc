@@ -238,19 +238,12 @@ EventStarts EventStarts::of_programs(std::string_view line) {
 // A year is only there so that times without one are found.
 TimestampDefaults EventStarts::time_defaults() const {
   constexpr std::int64_t kAnyTime = 1'700'000'000'000'000'000;
-  return {.receipt_ns = kAnyTime,
-          .clock_before_ns = has_clocks_ ? kAnyTime : 0,
-          .legacy_routing = legacy_,
-          .before_level_9 = before_level_9_};
+  return {.receipt_ns = kAnyTime, .clock_before_ns = has_clocks_ ? kAnyTime : 0};
 }
 
-EventStarts EventStarts::learn(std::string_view sample, bool has_clocks, bool legacy,
-                               bool before_level_9) {
-  EventStarts starts = of_times(sample, has_clocks, legacy, before_level_9);
-  if (!starts.joins_ && !has_clocks && !legacy) return of_untimed(sample);
-  starts.legacy_ = legacy;
-  starts.before_level_9_ = before_level_9;
-  return starts;
+EventStarts EventStarts::learn(std::string_view sample, bool has_clocks) {
+  const EventStarts starts = of_times(sample, has_clocks);
+  return starts.joins_ || has_clocks ? starts : of_untimed(sample);
 }
 
 EventStarts EventStarts::of_untimed(std::string_view sample) {
@@ -270,8 +263,7 @@ EventStarts EventStarts::of_untimed(std::string_view sample) {
   return starts;
 }
 
-EventStarts EventStarts::of_times(std::string_view sample, bool has_clocks, bool legacy,
-                                  bool before_level_9) {
+EventStarts EventStarts::of_times(std::string_view sample, bool has_clocks) {
   constexpr std::size_t kLinesMax = 1'000;
   // Of lines that are not indented and have no time, for each that has one: more are a list.
   constexpr std::size_t kUntimedMax = 50;
@@ -289,8 +281,6 @@ EventStarts EventStarts::of_times(std::string_view sample, bool has_clocks, bool
   }
   if (has_only_documents(sample)) return {};
   starts.has_clocks_ = has_clocks;
-  starts.legacy_ = legacy;
-  starts.before_level_9_ = before_level_9;
   const TimestampDefaults defaults = starts.time_defaults();
   std::size_t seen = 0;
   std::size_t timed = 0;
@@ -359,7 +349,7 @@ bool EventStarts::is_message(std::string_view line) const {
 bool EventStarts::begins_otherwise(std::string_view line) const {
   if (is_slow_log_)
     return line.starts_with(kSlowQueryTime) || line.starts_with(kSlowQueryUser) ||
-           (!before_level_9_ && is_mysql_banner(line));
+           is_mysql_banner(line);
   if (is_untimed_) return !is_blank(line) && !continues_message(without_line_end(line));
   if (is_docker_ || has_names_) return !is_blank(line);
   if (is_blank(line) || indent_of(line) > indent_) return false;
@@ -380,8 +370,7 @@ bool EventStarts::begins_otherwise(std::string_view line) const {
 bool EventStarts::begins_behind(std::string_view previous, std::string_view line) const {
   if (!begins(line)) return false;
   if (is_slow_log_) return !previous.starts_with(kSlowQueryTime);
-  return !has_pieces_ ||
-         !goes_on_in_container(without_line_end(previous), without_line_end(line), legacy_);
+  return !has_pieces_ || !goes_on_in_container(without_line_end(previous), without_line_end(line));
 }
 
 EventStarts::Event EventStarts::take(std::string_view text, std::size_t bytes_max) const {

@@ -32,9 +32,8 @@ class EventStarts {
 
   EventStarts() = default;  // Each line is an event.
   // `sample`: the first lines of the input. `has_clocks`: they begin with a time of day and no
-  // date. `legacy`: ParserOptions::legacy_routing, and `before_level_9` as there.
-  static EventStarts learn(std::string_view sample, bool has_clocks = false, bool legacy = false,
-                           bool before_level_9 = false);
+  // date.
+  static EventStarts learn(std::string_view sample, bool has_clocks = false);
 
   bool joins() const { return joins_; }
 
@@ -88,8 +87,7 @@ class EventStarts {
     }
     return false;
   }
-  static EventStarts of_times(std::string_view sample, bool has_clocks, bool legacy,
-                              bool before_level_9);
+  static EventStarts of_times(std::string_view sample, bool has_clocks);
   static EventStarts of_untimed(std::string_view sample);
   TimestampDefaults time_defaults() const;
   // For lines that name their program, as `line` does: only stack traces are joined.
@@ -100,8 +98,6 @@ class EventStarts {
   void add_pattern(const Pattern& pattern);
 
   bool joins_ = false;
-  bool legacy_ = false;
-  bool before_level_9_ = false;
   bool is_untimed_ = false;  // Only indented lines and stack traces continue an event.
   bool has_pieces_ = false;
   bool has_clocks_ = false;

@@ -29,7 +29,6 @@ class EventTimes {
     gaps_ = gaps;
     last_ns_ = gaps.before_ns;
     filled_ = 0;
-    has_gaps_ = false;
   }
   void reserve(std::size_t rows) { times_.reserve(rows); }
   void append(std::int64_t ns) {
@@ -46,8 +45,6 @@ class EventTimes {
 
   // Rows that had no time of their own.
   std::size_t filled() const { return filled_; }
-  // Also counts the documents of a request, which filled() leaves out.
-  bool has_gaps() const { return has_gaps_; }
   // Of the last row, as far as it is known.
   std::optional<std::int64_t> last_ns() const {
     return last_ns_ == kNoTime ? std::nullopt : std::optional(last_ns_);
@@ -66,7 +63,6 @@ class EventTimes {
 
  private:
   std::int64_t gap(bool is_document) {
-    has_gaps_ = true;
     if (is_document && !gaps_.helps_documents) return gaps_.otherwise_ns;
     ++filled_;
     if (!gaps_.from_neighbours) return gaps_.otherwise_ns;
@@ -80,7 +76,6 @@ class EventTimes {
   Gaps gaps_;
   std::int64_t last_ns_ = kNoTime;
   std::size_t filled_ = 0;
-  bool has_gaps_ = false;
 };
 
 }  // namespace lynxdb::event

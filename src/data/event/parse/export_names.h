@@ -1,6 +1,5 @@
 // Names that identify a JSON document as an export of another log store (docs/guide/json.md,
-// "Exports of other log stores"). The frozen first stage of ingest only notices them, and
-// export_corrections.h then supplies their effect.
+// "Exports of other log stores").
 #pragma once
 
 #include <array>
@@ -12,9 +11,9 @@
 
 namespace lynxdb::event {
 
-// Whether the parser itself applies these rules. Shippers' documents have rules of their own.
+// Whether these rules apply. Shippers' documents have rules of their own.
 inline bool reads_exports(const ParserOptions& options) {
-  return options.corrections == Corrections::kApplied && options.shipped_line == ShippedLine::kNone;
+  return options.shipped_line == ShippedLine::kNone;
 }
 
 // A document's signs are the union of those of its flattened names.
@@ -89,7 +88,7 @@ inline constexpr std::array<std::string_view, 7> kOtherMessages = {
 // which is what time_name() gives.
 TimeName exported_time_name(std::string_view name, TimeName known);
 bool is_exported_host_name(std::string_view name);
-// Whether `_level` depends on it, although the frozen is_level_field() does not say so.
+// Whether `_level` depends on it, although is_level_field() does not say so.
 bool is_exported_level_name(std::string_view name);
 
 }  // namespace lynxdb::event

@@ -68,6 +68,7 @@ constexpr StoredDocument kStoredDocuments[] = {
 }  // namespace
 
 void LineParser::add_export(JsonDocument::EventInside inside, RowHead& head) {
+  const bool has_own_host = head.host.data() != nullptr || !inside.text.empty();
   ExportMembers members(document_.text());
   const bool has_datadog_names = (document_.signs() & kSignsOfDatadog) == kSignsOfDatadog;
   bool has_status = has_datadog_names || members.has("ddsource") || members.has("ddtags");
@@ -113,8 +114,9 @@ void LineParser::add_export(JsonDocument::EventInside inside, RowHead& head) {
   add_level_of_message(message_for_level(inside));
   const std::string_view source = head.source;
   add_event_inside(inside, head, 0);
-  // A key's right to write a source is checked before corrections, so they must not change it.
+  // A line must not choose its source, which decides who may write and read it.
   if (inside.is_shipped_line) head.source = source;
+  assembler_.note_export(has_own_host ? std::string_view() : head.host);
 }
 
 JsonDocument::EventInside LineParser::add_stored_document(std::string_view object, RowHead& head) {

@@ -2,9 +2,9 @@
 #include <gtest/gtest.h>
 
 #include <string>
-#include <utility>
+#include <vector>
 
-#include "data/event/parse/field_corrections.h"
+#include "data/event/parse/field_edits.h"
 #include "data/event/parse/parse_testing.h"
 
 namespace lynxdb::event {
@@ -58,25 +58,17 @@ TEST(ExportedEvent, HasItsTimeLevelAndFieldsUnderEveryProjection) {
   }
 }
 
-TEST(ExportedEvent, IsOnlyACorrectionOnAServer) {
-  for (const std::string_view line : kExportSamples) {
-    SCOPED_TRACE(line);
-    const std::string lines = five_times(line);
-    ParserOptions options = testing::options_for();
-    options.cells_max = 24;  // The second pass has more columns, so it ends earlier.
-    options.corrections = Corrections::kNone;
-    const EventBatch frozen = testing::parse(lines, options).batch;
-    options.corrections = Corrections::kListed;
-    ParsedChunk listed = testing::parse(lines, options);
-    EXPECT_EQ(testing::fields_of(listed.batch), testing::fields_of(frozen));
-    EXPECT_EQ(listed.batch.memory_bytes(), frozen.memory_bytes());
-    ASSERT_NE(listed.corrections, nullptr);
-    std::move(*listed.corrections).apply(listed.batch);
-    const EventBatch file = testing::parse(lines).batch;
-    for (const Field& each : file.fields())
-      EXPECT_EQ(testing::field(listed.batch, each.name, frozen.rows() - 1),
-                testing::field(file, each.name));
-  }
+TEST(ExportedEvent, TellsWhichRowsHaveTheirHostFromInsideTheExport) {
+  const ParsedChunk chunk = testing::parse(R"({"_source":{"host":"a"}}
+{"host":"b","_source":{"host":"a"}}
+{"System":{"Computer":"c"}}
+{"System":{"Computer":"c"}}
+{"System":{"Computer":"c"},"hostname":"c"}
+{"host":"d"}
+)");
+  EXPECT_EQ(chunk.exports.with_host, (std::vector<std::uint32_t>{0, 2, 3}));
+  EXPECT_EQ(testing::field(chunk.batch, kHost, 3), R"("c")");
+  EXPECT_FALSE(testing::parse(R"({"host":"d"})").exports.has_any);
 }
 
 TEST(ExportedEvent, KeepsTheNamesOfItsHit) {
@@ -88,10 +80,8 @@ TEST(ExportedEvent, KeepsAllFieldsOfAWideHitOnAServer) {
   std::string line = R"({"_source":{"z":7,"message":"ERROR failed")";
   for (int i = 0; i < 400; ++i) line += ",\"a" + std::to_string(i) + "\":1";
   ParserOptions options = testing::options_for();
-  options.corrections = Corrections::kListed;
-  ParsedChunk chunk = testing::parse(line + "}}\n", options);
-  ASSERT_NE(chunk.corrections, nullptr);
-  std::move(*chunk.corrections).apply(chunk.batch);
+  options.is_for_storage = true;
+  const ParsedChunk chunk = testing::parse(line + "}}\n", options);
   EXPECT_EQ(testing::field(chunk.batch, "z"), "7");
   EXPECT_NE(testing::field(chunk.batch, "level"), "null");
   EXPECT_EQ(testing::field(chunk.batch, kTruncatedField), "null");

@@ -10,7 +10,7 @@ EventBatch fields_in_lines(const Column& lines, std::span<const std::uint32_t> r
   ParserOptions options;
   options.receipt_ns = kAnyReceiptNs;
   options.cells_max = std::size_t{1} << 18U;
-  options.corrections = Corrections::kListed;
+  options.is_for_storage = true;
   LineParser parser(options);
   BatchAssembler& assembler = parser.assembler();
   assembler.begin_chunk(rows.size());
@@ -30,7 +30,7 @@ EventBatch fields_in_lines(const Column& lines, std::span<const std::uint32_t> r
   }
   ParseCounts ignored;
   EventBatch fields = assembler.finish(nullptr, ignored);
-  assembler.take_corrections().apply(fields);
+  assembler.take_edits().apply(fields);
   for (const std::string_view name : {kRaw, kTime, kIndex, kSourcetype}) fields.remove(name);
   return fields;
 }

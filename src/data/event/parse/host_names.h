@@ -12,10 +12,12 @@ inline constexpr std::array<std::string_view, 5> kHostNames = {"host", "host.nam
                                                                "agent.hostname", "_HOSTNAME"};
 // Then `HOST`, `hostName`, `Computer`, `ComputerName` and the like, which share a rank.
 inline constexpr std::uint8_t kOtherHostRank = kHostNames.size() + 1;
-// From feature level 8 on: what shippers add to a document. These two come before all others, which
+// Then the names of export_names.h.
+inline constexpr std::uint8_t kExportHostRank = kOtherHostRank + 1;
+// What shippers add to a document. These two come before all others, which
 // may be the application's, such as the `host` of an HTTP request.
-inline constexpr std::uint8_t kResourceHostRank = kOtherHostRank + 1;
-inline constexpr std::uint8_t kNodeRank = kOtherHostRank + 2;
+inline constexpr std::uint8_t kResourceHostRank = kExportHostRank + 1;
+inline constexpr std::uint8_t kNodeRank = kExportHostRank + 2;
 inline constexpr std::uint8_t kHostRanks = kNodeRank;
 
 // 1 = first choice, 0 = no name of a host.

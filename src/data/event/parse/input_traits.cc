@@ -15,7 +15,7 @@ ParserOptions only_times(ParserOptions options) {
   options.projection = {.all = false, .fields = {std::string(kTime)}};
   options.raw_contains.clear();
   options.attached = AttachedColumn::kNone;
-  if (options.corrections == Corrections::kListed) options.corrections = Corrections::kNone;
+  options.is_for_storage = false;
   options.cells_max = 0;
   options.cut_long_lines = true;
   return options;
@@ -27,10 +27,9 @@ bool may_be_text(const ParserOptions& options) {
 
 // `10:00:00,404,`: 404 is a cell, and no milliseconds, where lines have other numbers of digits
 // there, the same numbers again and again, or only ones that are a status of HTTP.
-bool has_cells_behind_times(std::string_view sample, bool before_level_9) {
+bool has_cells_behind_times(std::string_view sample) {
   constexpr std::size_t kLinesMax = 50;
-  const TimestampDefaults defaults{.receipt_ns = 1'700'000'000'000'000'000,
-                                   .before_level_9 = before_level_9};
+  const TimestampDefaults defaults{.receipt_ns = 1'700'000'000'000'000'000};
   std::set<std::string_view> values;
   std::size_t lines = 0;
   bool are_statuses = true;
@@ -55,8 +54,6 @@ TimeProbe::TimeProbe(const ParserOptions& options)
       zone_(options.zone),
       is_text_(may_be_text(options)),
       joins_lines_(options.joins_lines && is_text_),
-      legacy_routing_(options.legacy_routing),
-      before_level_9_(options.before_level_9),
       parser_(std::make_unique<EventParser>(only_times(options))) {}
 TimeProbe::~TimeProbe() = default;
 
@@ -76,18 +73,16 @@ InputTraits TimeProbe::traits_of(std::string_view sample, std::optional<std::int
                                  std::string_view name) {
   InputTraits traits{.written_ns = written_ns};
   traits.date_order = date_order_of(sample, written_ns.value_or(now_ns_));
-  traits.has_clocks = is_text_ && has_clocks_alone(sample, legacy_routing_, before_level_9_);
-  traits.commas_end_times = is_text_ && has_cells_behind_times(sample, before_level_9_);
-  if (joins_lines_)
-    traits.starts = EventStarts::learn(sample, traits.has_clocks, legacy_routing_, before_level_9_);
+  traits.has_clocks = is_text_ && has_clocks_alone(sample);
+  traits.commas_end_times = is_text_ && has_cells_behind_times(sample);
+  if (joins_lines_) traits.starts = EventStarts::learn(sample, traits.has_clocks);
   if (const auto clocks =
           traits.has_clocks ? clocks_from(sample, written_ns.value_or(now_ns_)) : std::nullopt) {
     traits.first_time_ns = clocks->first_ns;
     traits.said_day =
         day_in_head(sample, {.receipt_ns = written_ns.value_or(now_ns_),
                              .zone = zone_,
-                             .date_order = traits.date_order.value_or(DateOrder::kUnknown),
-                             .before_level_9 = before_level_9_});
+                             .date_order = traits.date_order.value_or(DateOrder::kUnknown)});
     if (!traits.said_day) traits.said_day = day_in_name(name);
     set_last_clock(traits, clocks->last_ns);
   }

@@ -61,8 +61,6 @@ class TimeProbe {
   const TimeZone zone_;
   const bool is_text_;
   const bool joins_lines_;
-  const bool legacy_routing_;
-  const bool before_level_9_;
   std::unique_ptr<EventParser> parser_;
 };
 

@@ -7,12 +7,6 @@
 namespace lynxdb::event {
 namespace {
 
-bool is_envelope_name(std::string_view name) {
-  constexpr std::array<std::string_view, 7> kNames = {"event", "time",  "source", "sourcetype",
-                                                      "host",  "index", "fields"};
-  return std::find(kNames.begin(), kNames.end(), name) != kNames.end();
-}
-
 std::string_view slice(const char* begin, const JsonReader& in) {
   return {begin, static_cast<std::size_t>(in.position() - begin)};
 }
@@ -43,19 +37,13 @@ JsonDocument::Outcome JsonDocument::read_strictly(std::string_view text) {
   counts_ = assembler_.counts_unwanted(text.size());
   path_.clear();
   previous_ = BatchAssembler::kNoSlot;
-  // Every record of a shipper is an envelope, so that is tried first. Older feature levels walk it
-  // as a document before: the names that this learns count towards where batches are cut.
-  const bool tries_envelope = !defaults_.before_level_9;
-  if (tries_envelope && read_envelope(text)) return Outcome::kEnvelope;
+  // Every record of a shipper is an envelope, so that is tried first.
+  if (read_envelope(text)) return Outcome::kEnvelope;
   JsonReader in(text);
   in.skip_spaces();
-  Shape shape;
-  if (!walk_object(in, 1, &shape)) return Outcome::kNoObject;
+  if (!walk_object(in, 1)) return Outcome::kNoObject;
   in.skip_spaces();
-  if (!in.at_end()) return Outcome::kNoObject;
-  const bool is_envelope =
-      !tries_envelope && shape.may_be_envelope && shape.has_event && read_envelope(text);
-  return is_envelope ? Outcome::kEnvelope : Outcome::kDocument;
+  return in.at_end() ? Outcome::kDocument : Outcome::kNoObject;
 }
 
 bool JsonDocument::add_object(std::string_view text) {
@@ -67,7 +55,7 @@ bool JsonDocument::add_object(std::string_view text) {
   previous_ = BatchAssembler::kNoSlot;
   JsonReader in(text);
   in.skip_spaces();
-  return walk_object(in, 1, nullptr);
+  return walk_object(in, 1);
 }
 
 void JsonDocument::add_attached(std::string_view text) {
@@ -76,26 +64,22 @@ void JsonDocument::add_attached(std::string_view text) {
   is_attaching_ = false;
 }
 
-bool JsonDocument::walk_object(JsonReader& in, std::size_t level, Shape* shape) {
+bool JsonDocument::walk_object(JsonReader& in, std::size_t level) {
   if (!in.take('{')) return false;
   in.skip_spaces();
   if (in.take('}')) return true;
   for (;;) {
-    if (!walk_member(in, level, shape)) return false;
+    if (!walk_member(in, level)) return false;
     in.skip_spaces();
     if (in.take('}')) return true;
     if (!in.take(',')) return false;
   }
 }
 
-bool JsonDocument::walk_member(JsonReader& in, std::size_t level, Shape* shape) {
+bool JsonDocument::walk_member(JsonReader& in, std::size_t level) {
   JsonString raw_name;
   if (!in.read_name(raw_name)) return false;
   const std::string_view name = unescaped(raw_name);
-  if (shape != nullptr && shape->may_be_envelope) {
-    shape->may_be_envelope = is_envelope_name(name);
-    shape->has_event = shape->has_event || name == "event";
-  }
   if (name.empty()) return in.skip_value();
 
   std::string_view full_name = name;
@@ -126,7 +110,7 @@ bool JsonDocument::walk_member(JsonReader& in, std::size_t level, Shape* shape) 
   }
   if (level == 1) path_.assign(name);
   path_.push_back('.');
-  const bool fits = walk_object(in, level + 1, nullptr);
+  const bool fits = walk_object(in, level + 1);
   path_.resize(path_size);
   return fits;
 }

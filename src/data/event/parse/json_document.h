@@ -81,12 +81,6 @@ class JsonDocument {
   void add_attached(std::string_view text);
 
  private:
-  // What a walk over the top level found out.
-  struct Shape {
-    bool may_be_envelope = true;
-    bool has_event = false;
-  };
-
   using Holder = NameRole::Holder;
 
   // Escapes are rare: only strings that have some are copied.
@@ -99,8 +93,8 @@ class JsonDocument {
   std::string_view string_at(const char* value);
   std::string_view journal_message();
   EventInside shipped_line();
-  bool walk_object(JsonReader& in, std::size_t level, Shape* shape);
-  bool walk_member(JsonReader& in, std::size_t level, Shape* shape);
+  bool walk_object(JsonReader& in, std::size_t level);
+  bool walk_member(JsonReader& in, std::size_t level);
   bool walk_value(JsonReader& in, Slot slot);
   bool is_read(Slot slot) const;
   void count_value(const JsonReader& in, Slot slot);

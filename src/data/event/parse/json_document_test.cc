@@ -179,29 +179,15 @@ TEST(JsonDocument, OtherObjectsAreNoEnvelopes) {
   EXPECT_EQ(fields_of(R"({"event":[1,2]})"), "event=[1,2]");
 }
 
-// Feature level 8 reads every line as a document first, and only then looks for an envelope.
-TEST(JsonDocument, EnvelopesAreTheSameWhenTheyAreTriedFirst) {
-  const std::string whole =
-      R"({"time":"1737000000", "host":"h","ind\u0065x":"i","fields":{"a":[1],"b":{"c":null}},"event":"k=1 \"x\""} )";
-  const auto read = [](const std::string& line, bool is_level_8) {
-    ParserOptions options = options_for(Format::kJson);
-    options.before_level_9 = is_level_8;
-    const ParsedChunk chunk = parse(line, options);
-    if (chunk.batch.rows() == 0) return std::string();
-    std::string shown = fields_of(chunk.batch);
-    for (const std::string_view name : {kTime, kRaw, kHost, kIndex, kSource})
-      shown += " " + field(chunk.batch, name);
-    return shown;
-  };
-  EXPECT_TRUE(read(whole, false).starts_with(R"(a=[1] k=1 "2025-01-16T04:00:00Z")"));
-  for (std::size_t at = 0; at < whole.size(); ++at) {
-    for (const std::string_view put : {"", "\"", "}", ",", "[", "\\", "x", R"(,"time":null)"}) {
-      for (const std::size_t removed : {std::size_t{0}, std::size_t{1}, whole.size()}) {
-        const std::string line = std::string(whole).replace(at, removed, put);
-        ASSERT_EQ(read(line, false), read(line, true)) << line;
-      }
-    }
-  }
+TEST(JsonDocument, AnEnvelopeMayEscapeItsNames) {
+  const EventBatch batch =
+      parse(
+          R"({"time":"1737000000", "host":"h","ind\u0065x":"i","fields":{"a":[1],"b":{"c":null}},"event":"k=1 \"x\""} )",
+          options_for(Format::kJson))
+          .batch;
+  EXPECT_EQ(fields_of(batch), "a=[1] k=1");
+  EXPECT_EQ(field(batch, kTime), R"("2025-01-16T04:00:00Z")");
+  EXPECT_EQ(field(batch, kIndex), R"("i")");
 }
 
 TEST(JsonDocument, RefusesEnvelopesOfBadIndexNames) {

@@ -163,13 +163,8 @@ std::string_view unescape_security_event(std::string_view text, Arena& arena) {
 
 }  // namespace
 
-KeyValueScanner::KeyValueScanner(std::string_view text, bool legacy, bool before_level_9)
-    : text_(text),
-      whole_text_(text),
-      legacy_(legacy),
-      before_level_9_(before_level_9),
-      security_(find_security_header(text, legacy)),
-      urls_(text) {}
+KeyValueScanner::KeyValueScanner(std::string_view text)
+    : text_(text), whole_text_(text), security_(find_security_header(text)), urls_(text) {}
 
 // The longest run of key characters that ends at `equals`, if it is a whole key.
 std::string_view KeyValueScanner::key_before(std::size_t equals) const {
@@ -178,7 +173,7 @@ std::string_view KeyValueScanner::key_before(std::size_t equals) const {
   if (begin == equals || !is(text_[begin], kKeyStart)) return {};
   if (begin > 0 && text_[begin - 1] != ' ') {
     const char before = text_[begin - 1];
-    if (!is(before, kBeforeKey) || (legacy_ && before == kGroupSeparator)) return {};
+    if (!is(before, kBeforeKey)) return {};
   }
   return text_.substr(begin, equals - begin);
 }
@@ -212,10 +207,6 @@ void KeyValueScanner::read_bare(std::size_t begin, KeyValue& out) {
   }
   std::size_t end = begin;
   while (end < text_.size() && !is(text_[end], kEndsBare)) ++end;
-  if (legacy_) [[unlikely]] {
-    while (end < text_.size() && (!is(text_[end], kEndsBare) || text_[end] == kGroupSeparator))
-      ++end;
-  }
   if (end < text_.size() && text_[end] == ',')
     end = std::max(end, begin + number_with_commas_size(rest, end - begin));
   at_ = end;
@@ -293,7 +284,7 @@ bool KeyValueScanner::read_separated(KeyValue& out) {
 // auditd quotes the pairs that a program reported: `auid=7 ses=2 msg='op=login res=failed'`.
 void KeyValueScanner::enter_audit_message(const KeyValue& pair) {
   constexpr std::size_t kHeaderBytesMax = 256;
-  if (legacy_ || pair.key != "msg") return;
+  if (pair.key != "msg") return;
   const auto begin = static_cast<std::size_t>(pair.text.data() - text_.data());
   const std::string_view header = text_.substr(0, std::min(begin, kHeaderBytesMax));
   if (header.find("audit(") == std::string_view::npos &&
@@ -333,14 +324,13 @@ std::optional<KeyValue> KeyValueScanner::next() {
       at_ = value;
       continue;
     }
-    pair.is_in_url =
-        (equals < parameters_end_ || urls_.contains(equals - pair.key.size())) && !legacy_;
+    pair.is_in_url = equals < parameters_end_ || urls_.contains(equals - pair.key.size());
     const bool opens_quote = value < text_.size() && (text_[value] == '"' || text_[value] == '\'');
     if (opens_quote && read_quoted(value, pair)) {
       if (text_[value] == '\'') enter_audit_message(pair);
       return pair;
     }
-    if (pair.is_in_url && !before_level_9_) [[unlikely]]
+    if (pair.is_in_url) [[unlikely]]
       read_parameter(value, pair);
     else
       read_unquoted(value, pair);

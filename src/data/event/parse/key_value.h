@@ -23,8 +23,7 @@ struct KeyValue {
 // Walks the pairs of a text, left to right. Everything is borrowed from the text.
 class KeyValueScanner {
  public:
-  // `legacy`: ParserOptions::legacy_routing, and `before_level_9` as there.
-  explicit KeyValueScanner(std::string_view text, bool legacy = false, bool before_level_9 = false);
+  explicit KeyValueScanner(std::string_view text);
 
   // The next pair; nullopt at the end. Pairs without a value (`logname= uid=0`) are passed over.
   std::optional<KeyValue> next();
@@ -42,8 +41,6 @@ class KeyValueScanner {
 
   std::string_view text_;  // Ends early while the pairs inside auditd's msg='...' are read.
   std::string_view whole_text_;
-  bool legacy_;
-  bool before_level_9_;
   std::optional<SecurityHeader> security_;  // Of CEF or LEEF, whose values hold spaces.
   UrlFinder urls_;
   std::size_t at_ = 0;  // Nothing before it is looked at again.

@@ -256,7 +256,7 @@ const char* LayoutPath::append_by_layout(const char* line) {
   const std::optional<std::string_view> raw = raw_of(line, match->line_end);
   if (!raw) return nullptr;
   const Bindings& known = bindings(match->layout);
-  if (known.is_export && parser_.meet_export()) return nullptr;
+  if (known.is_export) return nullptr;
   const JsonSlice* const log = known.container_log ? &match->values[*known.container_log] : nullptr;
   if (log == nullptr && holds_event(known, match->values)) return nullptr;
   if (options_.shipped_line == ShippedLine::kLogOrMessage && log == nullptr) {
@@ -310,7 +310,7 @@ const char* LayoutPath::append_by_route(const char* line) {
     holder(members_[number].holder) = &slice;
     signs |= members_[number].signs;
   }
-  if (is_export(signs) && parser_.meet_export()) return nullptr;
+  if (is_export(signs)) return nullptr;
   // As JsonDocument::event_inside.
   const JsonSlice* const log = holder(Holder::kStream) != nullptr ? holder(Holder::kLog) : nullptr;
   if (log == nullptr) {

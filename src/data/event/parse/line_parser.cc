@@ -72,14 +72,12 @@ LineParser::LineParser(const ParserOptions& options)
                 .undecided_dates = &undecided_dates_,
                 .dateless_times = &dateless_times_,
                 .unknown_zones = &unknown_zones_,
-                .oldest_guess_ns = options.oldest_guess_ns,
-                .legacy_routing = options.legacy_routing,
-                .before_level_9 = options.before_level_9},
+                .oldest_guess_ns = options.oldest_guess_ns},
       assembler_(options),
       row_(assembler_, defaults_),
       document_(assembler_, row_, defaults_),
       syslog_(assembler_, defaults_),
-      reads_message_levels_(!options.before_level_9 && wants_level(assembler_)) {}
+      reads_message_levels_(wants_level(assembler_)) {}
 
 void LineParser::end_row(const RowHead& head, bool is_cut, ChunkReport& report) {
   if (is_cut) {
@@ -149,7 +147,7 @@ RowHead LineParser::add_event(std::string_view text, int level) {
   if (auto head = add_clf(assembler_, text, defaults_)) return *head;
   if (auto head = add_syslog(text, level)) return *head;
   RowHead head = add_text(assembler_, text, defaults_);
-  if (text.front() == 'I' && !options_.before_level_9) add_uvicorn_request(assembler_, text);
+  if (text.front() == 'I') add_uvicorn_request(assembler_, text);
   const std::string_view object = object_at_end(text);
   // Other text is no line of a log, and may hold anything.
   if (!object.empty() && (level > 0 || has_time(text))) add_object_inside(object, head, level + 1);
@@ -188,7 +186,7 @@ std::optional<RowHead> LineParser::add_syslog(std::string_view text, int level) 
   RowHead head = add_message(header->event, level + 1);
   // Without a PRI the header says none.
   if (text.front() != '<' && wants_level(assembler_) && !assembler_.has(kSlotLevel))
-    set_level(assembler_, level_of_syslog(text, header->event, defaults_));
+    set_level(assembler_, level_of_syslog(text, header->event));
   head.sourcetype = "syslog";
   set_outer(head, *header);
   return head;
@@ -302,7 +300,7 @@ bool LineParser::parse_json(std::string_view text, std::string_view raw, std::ui
           (inside.is_container_line || (inside.is_shipped_line && !inside.text.starts_with('{')) ||
            (!inside.is_journal_entry && inside.text.data() == nullptr));
       RowHead head = row_.head(raw);
-      if (is_export(document_.signs()) && meet_export()) {
+      if (is_export(document_.signs())) {
         was_document_ = false;
         add_export(inside, head);
       } else {
@@ -355,7 +353,7 @@ void LineParser::restore_fields(const JsonEnvelope& envelope) {
 std::size_t LineParser::room_for_fields(const JsonEnvelope& envelope) const {
   constexpr std::size_t kMemberBytesMin = 6;  // "a":1,
   const std::size_t most = options_.fields_max / 2;
-  if (options_.before_level_9 || envelope.event.size() < kMemberBytesMin * most) return 0;
+  if (envelope.event.size() < kMemberBytesMin * most) return 0;
   JsonReader in(envelope.fields);
   std::size_t count = 0;
   for (; count < most && in.take(count == 0 ? '{' : ','); ++count) {
@@ -384,11 +382,11 @@ RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
     row_.begin_attached();
     if (!envelope.fields.empty()) document_.add_attached(envelope.fields);
     if (envelope.host.data() == nullptr && !row_.attached_host().empty())
-      assembler_.correct_host(row_.attached_host(), row_.host());
+      assembler_.prefer_host(row_.attached_host(), row_.host());
     if (!document_.has_level()) add_level_of_message(message);
     RowHead head = row_.head(compacted(envelope.event, arena));
     add_event_inside(inside, head, 0);
-    if (!inside.text.empty() && !options_.before_level_9) restore_fields(envelope);
+    if (!inside.text.empty()) restore_fields(envelope);
     return head;
   }
   if (!envelope.fields.empty()) document_.add_attached(envelope.fields);

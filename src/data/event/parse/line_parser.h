@@ -82,14 +82,6 @@ class LineParser {
   bool reads_message_levels() const { return reads_message_levels_; }
   void add_level_of_message(const JsonString& message);
 
-  // For a document that is_export(). True: only parse_line() can read it.
-  bool meet_export() {
-    has_met_export_ = true;
-    return reads_exports(options_);
-  }
-  // Since the last call.
-  bool take_met_export() { return std::exchange(has_met_export_, false); }
-
  private:
   using Speaker = BatchAssembler::Speaker;
 
@@ -132,7 +124,6 @@ class LineParser {
   SyslogReader syslog_;
   const bool reads_message_levels_;
   bool was_document_ = false;
-  bool has_met_export_ = false;
 };
 
 }  // namespace lynxdb::event

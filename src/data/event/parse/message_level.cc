@@ -61,7 +61,7 @@ std::string_view level_of_head(std::string_view head, std::int64_t receipt_ns) {
   if (text.substr(0, text.find(' ')).find('=') != std::string_view::npos) {
     if (const std::string_view level = level_among_pairs(text); !level.empty()) return level;
   }
-  const std::string_view level = level_of_line(head, time, defaults);
+  const std::string_view level = level_of_line(head, time);
   if (time || level.empty()) return level;
   const std::size_t at = head.find(level);
   return at != std::string_view::npos && is_log_header(head.substr(0, at)) ? level

@@ -1,5 +1,5 @@
-// The part of BatchAssembler that settles a field which both a line and its wrapper name. It never
-// changes what the row holds, but only notes corrections.
+// The part of BatchAssembler that settles a field which both a line and its wrapper name. The
+// row has one value for each name, so the outcome is noted as edits to the finished batch.
 #include <algorithm>
 #include <limits>
 #include <utility>
@@ -12,14 +12,13 @@ namespace lynxdb::event {
 
 bool BatchAssembler::is_origin_field(SlotState& state) const {
   if (!state.is_origin)
-    state.is_origin = options_.corrections != Corrections::kNone &&
-                      describes_origin(state.name, state.role, options_.time_fields);
+    state.is_origin = describes_origin(state.name, state.role, options_.time_fields);
   return *state.is_origin;
 }
 
 void BatchAssembler::keep_line_value(std::string_view name, ValueView value) {
   if (name.size() + kLinePrefix.size() > kNameBytesMax) return;
-  corrections_.keep_line_value(rows_, name, value);
+  edits_.keep_line_value(rows_, name, value);
   ++line_values_;
 }
 
@@ -38,11 +37,11 @@ void BatchAssembler::settle_values(std::string_view name, ValueView before, Valu
   if (before.is_null() && speaker_ != Speaker::kLateWrapper) return;
   if (speaker_ == Speaker::kLateWrapper) {
     if (value.is_null()) return;
-    // Also replaces a correction in favour of a wrapper inside the line.
-    corrections_.set(rows_, name, value);
+    // Also replaces an edit in favour of a wrapper inside the line.
+    edits_.set(rows_, name, value);
   }
   if (before.type() == value.type() && have_same_text(before, value)) return;
-  if (speaker_ == Speaker::kLine) corrections_.set_once(rows_, name, before);
+  if (speaker_ == Speaker::kLine) edits_.set_once(rows_, name, before);
   keep_line_value(name, speaker_ == Speaker::kLine ? value : before);
 }
 
@@ -55,7 +54,7 @@ void BatchAssembler::pass_over(Slot slot, ValueView value) {
 }
 
 void BatchAssembler::note_spelling(Slot slot) {
-  if (options_.corrections == Corrections::kNone || !is_field(slot)) return;
+  if (!is_field(slot)) return;
   for (std::size_t i = 0; i < spellings_.size(); ++i) {
     if (std::ranges::count(kKubernetesSpellings[i], name(slot)) == 0) continue;
     // In a fixed order, which decides between spellings of equal depth.
@@ -80,18 +79,16 @@ void BatchAssembler::settle_spellings() {
     const Slot outermost = *std::ranges::min_element(slots, {}, depth_of);
     for (const Slot slot : slots)
       if (const int depth = depth_of(slot); depth != kAbsent && depth > depth_of(outermost))
-        corrections_.yield_to(rows_, name(slot), name(outermost));
+        edits_.yield_to(rows_, name(slot), name(outermost));
   }
 }
 
-void BatchAssembler::correct_host(std::string_view host, std::string_view of_line) {
-  if (options_.corrections == Corrections::kNone || options_.host || host == of_line) return;
-  corrections_.set(rows_, kHost, ValueView::string(label(host)));
+void BatchAssembler::prefer_host(std::string_view host, std::string_view of_line) {
+  if (options_.host || host == of_line) return;
+  edits_.set(rows_, kHost, ValueView::string(label(host)));
 }
 
-void BatchAssembler::correct_to_absent(Slot slot) {
-  if (options_.corrections != Corrections::kNone) corrections_.set(rows_, name(slot), {});
-}
+void BatchAssembler::remove(Slot slot) { edits_.set(rows_, name(slot), {}); }
 
 Value BatchAssembler::list_of(std::span<const ValueView> elements) {
   std::vector<Value> values;
@@ -100,16 +97,15 @@ Value BatchAssembler::list_of(std::span<const ValueView> elements) {
   return Value::list(std::move(values));
 }
 
-void BatchAssembler::end_corrections() {
+void BatchAssembler::end_edits() {
   const std::size_t of_line = std::exchange(line_values_, 0);
   const bool is_full = touched_.size() + unwanted_ + of_line > options_.fields_max;
-  if (is_full) corrections_.forget_line_values(rows_);
+  if (is_full) edits_.forget_line_values(rows_);
   if ((is_full && of_line > 0) || row_dropped_fields_ || row_refused_names_) mark_cut_off();
 }
 
 void BatchAssembler::mark_cut_off() {
-  if (options_.corrections == Corrections::kListed)
-    corrections_.set(rows_, kTruncatedField, ValueView::boolean(true));
+  if (options_.is_for_storage) edits_.set(rows_, kTruncatedField, ValueView::boolean(true));
 }
 
 }  // namespace lynxdb::event

@@ -1,9 +1,9 @@
-// A wrapper's fields win over those of its line, and the uncorrected batch stays as it was.
+// A wrapper's fields win over those of its line.
 #include <gtest/gtest.h>
 
 #include <string>
 
-#include "data/event/parse/field_corrections.h"
+#include "data/event/parse/field_edits.h"
 #include "data/event/parse/parse_testing.h"
 
 namespace lynxdb::event {
@@ -77,21 +77,19 @@ TEST(OriginFields, DoNotIncludeTheMessageLevelOrTime) {
   expect_contest(line, "ts", "2", "null");
 }
 
-TEST(OriginFields, AreListedForTheServerWithTheMarkOfLostFields) {
+TEST(OriginFields, MarkAStoredEventThatLostFields) {
   ParserOptions options = testing::options_for();
-  options.corrections = Corrections::kListed;
+  options.is_for_storage = true;
   options.fields_max = 4;
-  ParsedChunk chunk =
+  const ParsedChunk chunk =
       testing::parse(R"({"_truncated":false,"n":1,"stream":"s","log":"n=2","ns":"hr"})", options);
-  EXPECT_EQ(testing::field(chunk.batch, "n"), "2");
-  std::move(*chunk.corrections).apply(chunk.batch);
   EXPECT_EQ(testing::field(chunk.batch, "n"), "1");
   EXPECT_EQ(testing::field(chunk.batch, "line.n"), "null");
   EXPECT_EQ(testing::field(chunk.batch, "_truncated"), "true");
 }
 
 TEST(OriginFields, KeepTheirCommonNamesIfSomeDoNotFit) {
-  FieldCorrections all;
+  FieldEdits all;
   for (std::size_t row = 0; row < 300; ++row) {
     all.set(row, std::to_string(100 + row), ValueView::integer(1));
     all.set(row, "ms", ValueView::integer(7));
@@ -102,11 +100,9 @@ TEST(OriginFields, KeepTheirCommonNamesIfSomeDoNotFit) {
 }
 
 TEST(OriginFields, AddABoundedNumberOfColumns) {
-  FieldCorrections later;
+  FieldEdits all;
   for (std::size_t row = 0; row < 300; ++row)
-    later.set(row, std::to_string(100 + row), ValueView::integer(1));
-  FieldCorrections all;
-  all.append(std::move(later), 1);
+    all.set(row + 1, std::to_string(100 + row), ValueView::integer(1));
   EventBatch batch(301);
   std::move(all).apply(batch);
   EXPECT_EQ(batch.field_count(), 257U);

@@ -46,7 +46,7 @@ void read_leef_separator(std::string_view text, SecurityHeader& header) {
 
 }  // namespace
 
-std::optional<SecurityHeader> find_security_header(std::string_view text, bool legacy) {
+std::optional<SecurityHeader> find_security_header(std::string_view text) {
   constexpr std::size_t kPrefixBytesMax = 96;
   const std::size_t name = text.substr(0, kPrefixBytesMax).find("EF:");
   if (name == std::string_view::npos || name + 4 >= text.size()) return std::nullopt;
@@ -55,12 +55,12 @@ std::optional<SecurityHeader> find_security_header(std::string_view text, bool l
   const std::size_t begin = name - (is_leef ? 2 : 1);
   if (begin > 0 && !base::is_space(text[begin - 1])) return std::nullopt;
   // Syslog daemons take `CEF:` for a tag and add a space.
-  const std::size_t version = name + (!legacy && text[name + 3] == ' ' ? 4 : 3);
+  const std::size_t version = name + (text[name + 3] == ' ' ? 4 : 3);
   const std::size_t bar = text.find_first_not_of("0123456789.", version);
   if (!base::is_digit(text[version]) || bar == std::string_view::npos || text[bar] != '|')
     return std::nullopt;
   SecurityHeader header{.begin = begin, .end = skip_header_bars(text, bar, is_leef ? 5 : 7)};
-  if (legacy || header.end == std::string_view::npos) return SecurityHeader{};
+  if (header.end == std::string_view::npos) return SecurityHeader{};
   if (is_leef) read_leef_separator(text, header);
   return header;
 }

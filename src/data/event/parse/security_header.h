@@ -17,8 +17,7 @@ struct SecurityHeader {
   char separator = '\0';  // Between pairs. Without one, a value ends at the next key.
 };
 
-// The header at the start of `text`, or after a log's own prefix. With `legacy`
-// (ParserOptions::legacy_routing) only its presence is detected, and the result is empty.
-std::optional<SecurityHeader> find_security_header(std::string_view text, bool legacy);
+// The header at the start of `text`, or after a log's own prefix.
+std::optional<SecurityHeader> find_security_header(std::string_view text);
 
 }  // namespace lynxdb::event

@@ -96,8 +96,7 @@ bool SyslogReader::scan_rfc5424(std::string_view text, const TimestampDefaults& 
   header.procid = take_word(text);
   header.msgid = take_word(text);
   const std::optional<std::size_t> data_size = structured_data_size(text);
-  if (!data_size && !text.starts_with('[') && header.time_ns && !header.host.empty() &&
-      !defaults.legacy_routing) {
+  if (!data_size && !text.starts_with('[') && header.time_ns && !header.host.empty()) {
     // Some senders omit the structured data, and some everything after the host.
     const std::string_view names = after_host.substr(0, after_host.size() - text.size());
     const bool has_names =
@@ -128,8 +127,7 @@ bool SyslogReader::scan_rfc3164(std::string_view text, bool has_pri,
   std::optional<FoundTimestamp> time = bsd_timestamp_at(text, defaults);
   // ISO times in files belong to all kinds of formats; after a PRI they can only be syslog's.
   const bool is_heroku = !time && !has_pri && is_heroku_line(text);
-  if (!time && (has_pri || is_heroku || is_iso_syslog(text) ||
-                (!defaults.legacy_routing && is_untagged_iso_syslog(text))))
+  if (!time && (has_pri || is_heroku || is_iso_syslog(text) || is_untagged_iso_syslog(text)))
     time = iso_timestamp_at(text, defaults);
   if (!time) return false;
   header.time_ns = time->ns;
@@ -155,8 +153,7 @@ bool SyslogReader::scan_rfc3164(std::string_view text, bool has_pri,
   if (tag) {
     header.app_name = tag->app_name;
     header.procid = tag->procid;
-  } else if (!has_pri && !is_repeat_notice(text) &&
-             (defaults.legacy_routing || !is_untagged_message(header.host, text))) {
+  } else if (!has_pri && !is_repeat_notice(text) && !is_untagged_message(header.host, text)) {
     return false;
   }
   header.message = text;
@@ -225,8 +222,8 @@ Wrapper SyslogReader::add(const Header& header) {
   if (!header.host.empty() && header.host != "-") out.host = header.host;
   out.event = header.message;
   // The name of these formats looks like a tag, but their pairs cannot be read without it.
-  if ((header.app_name == "CEF" || header.app_name == "LEEF") && !defaults_.legacy_routing &&
-      !header.message.empty() && base::is_digit(header.message.front()))
+  if ((header.app_name == "CEF" || header.app_name == "LEEF") && !header.message.empty() &&
+      base::is_digit(header.message.front()))
     out.event =
         assembler_.arena().copy(std::string(header.app_name).append(":").append(header.message));
   return out;

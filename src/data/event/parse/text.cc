@@ -22,12 +22,12 @@ bool is_extracted(std::string_view key) {
 
 // ERROR of `ERROR could not set level=debug`, where the pair is part of a sentence. Else "".
 std::string_view level_before_sentence(std::string_view line,
-                                       const std::optional<FoundTimestamp>& time, bool legacy) {
+                                       const std::optional<FoundTimestamp>& time) {
   constexpr std::string_view kKey = " level";
   const std::string_view head = line.substr(0, line.find('='));
   if (!head.ends_with(kKey) || head.size() == line.size()) return {};
   const std::string_view value = line.substr(head.size() + 1);
-  const std::string_view level = level_of_text(head, time, legacy);
+  const std::string_view level = level_of_text(head, time);
   if (level.empty() || head.find(level) == std::string_view::npos ||
       !is_level(value.substr(0, value.find_first_of(" ,;:.)"))))
     return {};
@@ -47,8 +47,7 @@ std::optional<FoundTimestamp> time_of_text(std::string_view line,
   const std::optional<FoundTimestamp> found = find_timestamp(line, defaults);
   if (!found || (found->begin > 1 && tells_exception(line))) return std::nullopt;
   // In a log without times, the lines below a level are its message.
-  if (found->begin > 1 && !defaults.legacy_routing &&
-      line.substr(0, found->begin).find('\n') != std::string_view::npos &&
+  if (found->begin > 1 && line.substr(0, found->begin).find('\n') != std::string_view::npos &&
       !level_prefix(line).empty())
     return std::nullopt;
   // A time that ends with a letter has its zone, unless that is AM or PM.
@@ -107,7 +106,7 @@ class UrlFields {
   // Whoever requests a URL must not choose the level of its log line.
   void remove_levels(BatchAssembler& assembler) const {
     for (std::size_t i = 0; i < size_; ++i)
-      if (is_exported_level_name(assembler.name(slots_[i]))) assembler.correct_to_absent(slots_[i]);
+      if (is_exported_level_name(assembler.name(slots_[i]))) assembler.remove(slots_[i]);
   }
 
  private:
@@ -129,7 +128,7 @@ TextMeta add_key_values(BatchAssembler& assembler, std::string_view text,
   if (!assembler.wants_fields() && !assembler.wants_host() && !assembler.wants_time()) return meta;
   if (text.find('=') == std::string_view::npos) return meta;
   TimeFields times;
-  KeyValueScanner pairs(text, defaults.legacy_routing, defaults.before_level_9);
+  KeyValueScanner pairs(text);
   UrlFields url_fields;
   Slot previous = BatchAssembler::kNoSlot;
   // Pairs are shorter than the members of JSON by half.
@@ -185,9 +184,8 @@ RowHead add_text(BatchAssembler& assembler, std::string_view line,
   const TextMeta meta = add_key_values(assembler, line, defaults,
                                        found_ns != kNoTime ? PairTimes::kChosen : PairTimes::kAll);
   if (has_level) {
-    set_level(assembler, assembler.has(kSlotLevel)
-                             ? level_before_sentence(line, found, defaults.legacy_routing)
-                             : level_of_line(line, found, defaults));
+    set_level(assembler, assembler.has(kSlotLevel) ? level_before_sentence(line, found)
+                                                   : level_of_line(line, found));
   }
   RowHead head;
   head.raw = line;

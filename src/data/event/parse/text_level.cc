@@ -177,8 +177,7 @@ std::string_view search_level(std::string_view text, const auto& level_at_word) 
 }
 
 // `part` is a view into `line`.
-std::string_view level_word(std::string_view line, std::string_view part, bool legacy) {
-  if (legacy) return find_level(part);
+std::string_view level_word(std::string_view line, std::string_view part) {
   return search_level(part, [line](std::string_view text, std::size_t begin) {
     std::string_view level = level_at(text, begin);
     if (level.empty()) level = four_letter_level_at(text, begin);
@@ -319,8 +318,7 @@ bool is_level(std::string_view word) {
          word == kShortInfo;
 }
 
-std::string_view level_of_text(std::string_view text, const std::optional<FoundTimestamp>& time,
-                               bool legacy) {
+std::string_view level_of_text(std::string_view text, const std::optional<FoundTimestamp>& time) {
   const std::string_view line = text.substr(0, text.find('\n'));
   // `E0304 10:00:00.000000` of klog, `[E 2026-01-15 10:00:00.000 ServerApp]` of Jupyter.
   if (time && time->begin == 0 && line.size() > 1 && is_upper(line[0]) && base::is_digit(line[1]))
@@ -329,38 +327,34 @@ std::string_view level_of_text(std::string_view text, const std::optional<FoundT
     return line.substr(1, 1);
   const std::string_view message = line.substr(time ? std::min(time->end, line.size()) : 0);
   std::string_view level = level_at_front(message);
-  if (!legacy && (level.empty() || is_in_url(line, level)))
+  if (level.empty() || is_in_url(line, level))
     level = level_in_header(line, message, time.has_value());
   if (level.empty()) {
     // What follows is SQL or data, whose words say nothing.
     const std::string_view label = postgres_label(message);
     if (!label.empty()) return label == kPostgresLog ? label : std::string_view();
-    level = level_word(line, message, legacy);
+    level = level_word(line, message);
   }
   if (level.empty()) level = level_behind_name(message);
-  if (level.empty() && time) level = level_word(line, line.substr(0, time->begin), legacy);
+  if (level.empty() && time) level = level_word(line, line.substr(0, time->begin));
   if (level.empty()) level = log_label(message);
   const bool has_more = line.size() < text.size();
   return level.empty() && has_more ? level_of_second_line(text.substr(line.size() + 1)) : level;
 }
 
-std::string_view level_of_line(std::string_view text, const std::optional<FoundTimestamp>& time,
-                               const TimestampDefaults& defaults) {
-  if (defaults.before_level_9) return level_of_text(text, time, defaults.legacy_routing);
+std::string_view level_of_line(std::string_view text, const std::optional<FoundTimestamp>& time) {
   const std::string_view message = text.substr(time ? time->end : 0);
   std::string_view level = level_of_stunnel(message);
   if (level.empty() && time) level = level_beside_time(text.substr(0, time->begin), message);
-  if (level.empty()) level = level_of_text(text, time, defaults.legacy_routing);
+  if (level.empty()) level = level_of_text(text, time);
   return level.empty() && time ? level_of_late_column(text, time->end) : level;
 }
 
-std::string_view level_of_syslog(std::string_view line, std::string_view message,
-                                 const TimestampDefaults& defaults) {
-  const bool legacy = defaults.legacy_routing;
+std::string_view level_of_syslog(std::string_view line, std::string_view message) {
   const std::string_view header =
       line.substr(0, line.size() - std::min(line.size(), message.size()));
-  const std::string_view level = legacy ? std::string_view() : level_of_mnemonic(header);
-  return level.empty() ? level_of_line(message, std::nullopt, defaults) : level;
+  const std::string_view level = level_of_mnemonic(header);
+  return level.empty() ? level_of_line(message, std::nullopt) : level;
 }
 
 }  // namespace lynxdb::event

@@ -25,17 +25,15 @@ inline constexpr std::string_view kPostgresLog = "LOG";
 
 // The level of an event whose time stands at `time`: of its letter before the time, of a word with
 // a colon at the front, or the one that find_level() finds behind the time, else before it. Further
-// lines are about something else. It may be kPostgresLog. Unless `legacy`
-// (ParserOptions::legacy_routing), URLs are skipped, and four-letter forms and level_marks.h count.
-std::string_view level_of_text(std::string_view text, const std::optional<FoundTimestamp>& time,
-                               bool legacy = false);
+// lines are about something else. It may be kPostgresLog. URLs are skipped, and four-letter forms
+// and level_marks.h count.
+std::string_view level_of_text(std::string_view text, const std::optional<FoundTimestamp>& time);
 
-// The same with the forms that feature level 9 added, unless `defaults` rule them out.
-std::string_view level_of_line(std::string_view text, const std::optional<FoundTimestamp>& time,
-                               const TimestampDefaults& defaults);
+// The same for a whole line, where stunnel's tag, a mark beside the time or a late column counts
+// too.
+std::string_view level_of_line(std::string_view text, const std::optional<FoundTimestamp>& time);
 
 // The level of a syslog line without a PRI, whose tag may state it.
-std::string_view level_of_syslog(std::string_view line, std::string_view message,
-                                 const TimestampDefaults& defaults);
+std::string_view level_of_syslog(std::string_view line, std::string_view message);
 
 }  // namespace lynxdb::event

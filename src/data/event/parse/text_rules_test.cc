@@ -1,5 +1,5 @@
 // URLs and guessed times decide nothing about an event; logs of devices and logs without times give
-// their fields and whole traces; and legacy routing keeps the earlier hosts and event boundaries.
+// their fields and whole traces.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -21,20 +21,14 @@ void expect_field(std::string_view name, const LineTable& table,
     EXPECT_EQ(field_of(line, name, options), value.empty() ? "null" : '"' + value + '"') << line;
 }
 
-ParserOptions with_legacy_routing() {
-  ParserOptions options = options_for();
-  options.legacy_routing = true;
-  return options;
-}
-
 ParserOptions with_retention() {
   ParserOptions options = options_for();
   options.oldest_ns = options.oldest_guess_ns = kReceipt - 7 * 86'400'000'000'000;
   return options;
 }
 
-std::size_t count_joined(const std::vector<std::string>& lines, const std::string& prefix = "",
-                         const ParserOptions& options = options_for()) {
+std::size_t count_joined(const std::vector<std::string>& lines, const std::string& prefix = "") {
+  const ParserOptions options = options_for();
   std::string input;
   for (const std::string& line : lines) input.append(prefix).append(line).append("\n");
   const auto [text, owner] = chunk_of(input);
@@ -147,17 +141,15 @@ TEST(DeviceLogs, HaveValuesWithSpaces) {
   }
 }
 
-TEST(DeviceLogs, NameTheirHostUnlessRoutingIsLegacy) {
+TEST(DeviceLogs, NameTheirHost) {
   for (const char* line :
        {"Jan  5 10:00:00 fw-1 action=deny", "Jan  5 10:00:00 fw-1 CEF:0|V|P|1|7|x|3|n=1",
         "2026-01-05T10:00:00.123456+01:00 fw-1 date=2026-01-05",
         "<11>1 2026-01-05T10:00:00Z fw-1 app 7 - failed", "LEEF:2.0|V|P|1|7|^|n=1^host=fw-1"}) {
     expect_field(kHost, {{line, "fw-1"}});
-    expect_field(kHost, {{line, ""}}, with_legacy_routing());
   }
   expect_field(kHost,
                {{"Jan  5 10:00:00 login user=amy", ""}, {"Jan  5 10:00:00 eth0 is down", ""}});
-  expect_field(kHost, {{"GET /a?host=db", "db"}}, with_legacy_routing());
 }
 
 TEST(AuditLogs, HavePairsInsideAndAfterTheirMessage) {
@@ -206,7 +198,6 @@ TEST(StackTraces, StayWithTheirErrorUnlessRoutingIsLegacy) {
     lines.insert(lines.end(), {"created by amy", " INFO up"});
     for (const char* prefix : {"", "2026-01-05T10:00:00Z stderr F ", "api-1  | "}) {
       EXPECT_EQ(count_joined(lines, prefix), 3U) << prefix << lines[1];
-      EXPECT_GT(count_joined(lines, prefix, with_legacy_routing()), 3U) << prefix << lines[1];
     }
   }
   EXPECT_EQ(count_joined({"up", "failed", "a.BException: x", "\tat a.B.run(B.java:1)"}), 2U);

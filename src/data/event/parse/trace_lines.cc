@@ -89,7 +89,7 @@ bool tells_exception(std::string_view line) {
          line.starts_with("Unhandled exception. ") || begins_with_exception_class(line);
 }
 
-bool goes_on_with_trace(std::string_view line, bool legacy) {
+bool goes_on_with_trace(std::string_view line) {
   constexpr std::array<std::string_view, 6> kBeginnings = {
       "Caused by:",
       "Traceback (most recent call last):",
@@ -97,7 +97,7 @@ bool goes_on_with_trace(std::string_view line, bool legacy) {
       "The above exception was the direct cause",
       "Stack trace:",
       "--- End of "};
-  if (!legacy && goes_on_with_other_trace(line)) return true;
+  if (goes_on_with_other_trace(line)) return true;
   return begins_with_exception_class(line) || std::ranges::any_of(kBeginnings, [line](auto start) {
            return line.starts_with(start.front()) && line.starts_with(start);
          });

@@ -10,7 +10,6 @@ namespace lynxdb::event {
 bool tells_exception(std::string_view line);
 
 // Whether a line that is not indented goes on with a trace, or with the message above the trace.
-// `legacy` (ParserOptions::legacy_routing) leaves out Go, PHP, Rust and the rarer exception names.
-bool goes_on_with_trace(std::string_view line, bool legacy);
+bool goes_on_with_trace(std::string_view line);
 
 }  // namespace lynxdb::event

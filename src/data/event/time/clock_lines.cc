@@ -158,14 +158,14 @@ std::optional<ClockSpan> clocks_of(std::string_view lines, TimestampDefaults def
   return span;
 }
 
-bool has_clocks_alone(std::string_view sample, bool legacy_routing, bool before_level_9) {
+bool has_clocks_alone(std::string_view sample) {
   constexpr std::size_t kLinesMax = 1'000;
   constexpr TimestampDefaults kAnyYear{.receipt_ns = kSomeDay};
   std::uint64_t clocks = 0;
   constexpr TimestampDefaults kAnyDay{.receipt_ns = kSomeDay, .clock_before_ns = kSomeDay};
   const auto begins_with_clock = [&](std::string_view line) {
     const auto clock = clock_at_start(line, kAnyDay);
-    if (!clock || (!before_level_9 && has_date_behind_name(line.substr(clock->end)))) return false;
+    if (!clock || has_date_behind_name(line.substr(clock->end))) return false;
     std::int64_t ns = 0;  // 10:30:00 15/01/2026 has a date.
     const TimestampText text{line.data(), line.data() + line.size(), kAnyYear};
     return scan_time_first(line.data() + clock->begin, text, ns) == nullptr;
@@ -189,10 +189,7 @@ bool has_clocks_alone(std::string_view sample, bool legacy_routing, bool before_
   std::uint64_t others = 0;
   for_each_of_first([&](std::string_view line, bool /*is_first*/) {
     if (begins_with_clock(line)) return;
-    if (line.front() == '{' || find_timestamp(line, {.receipt_ns = kAnyYear.receipt_ns,
-                                                     .legacy_routing = legacy_routing,
-                                                     .before_level_9 = before_level_9}))
-      ++others;
+    if (line.front() == '{' || find_timestamp(line, kAnyYear)) ++others;
   });
   return clocks > others;
 }

@@ -12,8 +12,7 @@
 namespace lynxdb::event {
 
 // Whether the lines of an input are such. `sample`: its beginning.
-bool has_clocks_alone(std::string_view sample, bool legacy_routing = false,
-                      bool before_level_9 = false);
+bool has_clocks_alone(std::string_view sample);
 
 // Where the time stands that begins a line: behind a bracket, a level, a terminal's colours.
 std::size_t clock_place(std::string_view line);

@@ -212,8 +212,7 @@ bool is_behind_line_number(const char* p, const TimestampText& text) {
 
 // `MainThread::INFO::2026-01-15 10:30:00`, but not the end of the address in `::1 Jan 15 10:30:00`.
 bool is_behind_double_colon(const char* p, const TimestampText& text) {
-  return p - text.begin >= 2 && p[-2] == ':' && text.end - p > 10 && p[1] != ' ' && p[2] != ' ' &&
-         !text.defaults.before_level_9;
+  return p - text.begin >= 2 && p[-2] == ':' && text.end - p > 10 && p[1] != ' ' && p[2] != ' ';
 }
 
 // auditd: msg=audit(1736848800.123:456)
@@ -328,7 +327,7 @@ std::optional<FoundTimestamp> search(std::string_view line, const TimestampDefau
                           static_cast<std::size_t>(end - text.begin)};
   };
   const auto is_outside_urls = [&](std::size_t at) {
-    return at == 0 || defaults.legacy_routing || !UrlFinder(line).contains(at);
+    return at == 0 || !UrlFinder(line).contains(at);
   };
   int words = 0;
   bool at_word_start = false;
@@ -409,7 +408,7 @@ std::optional<FoundTimestamp> find_timestamp(std::string_view line,
     return found && found->begin == clock_place(line) ? found : std::nullopt;
   }
   std::optional<FoundTimestamp> found = search(line, defaults);
-  if (found && found->begin > 3 && line[found->begin - 1] == ' ' && !defaults.before_level_9)
+  if (found && found->begin > 3 && line[found->begin - 1] == ' ')
     apply_leading_zone(line, defaults, *found);
   if (found && defaults.commas_end_times) [[unlikely]]
     give_back_cell(line, *found);

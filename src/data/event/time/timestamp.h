@@ -42,8 +42,6 @@ struct TimestampDefaults {
   // A time that was only guessed (parse/guessed_time.h) is ignored if it is older than this, or
   // in the future. 0: all are taken.
   std::int64_t oldest_guess_ns = 0;
-  bool legacy_routing = false;  // As in ParserOptions. URLs are then searched like other text.
-  bool before_level_9 = false;  // As in ParserOptions.
 };
 
 struct FoundTimestamp {

@@ -58,7 +58,7 @@ const char* scan_month_first(const char* p, const TimestampText& text, Hours hou
     const char* after_year = scan_year(year_at, end, parts.civil.year);
     // Apr-16-26 21:05:29. Before a colon, the two digits are the hour.
     if (after_year == nullptr && separator != ' ' && *p == separator && end - year_at > 2 &&
-        two_digits(year_at) >= 0 && year_at[2] != ':' && !text.defaults.before_level_9) {
+        two_digits(year_at) >= 0 && year_at[2] != ':') {
       parts.civil.year = year_of_two_digits(two_digits(year_at));
       after_year = year_at + 2;
     }

@@ -73,11 +73,10 @@ class LogReader {
                           .message = *log.message,
                           .host = first_of(log.hostname, shared_.hostname, "host"),
                           .source = service.empty() ? ddsource : service};
-    if (!records_.rules().is_legacy())
-      rename_taken(fields_, "attributes.",
-                   {.host = !record.host.empty(),
-                    .source = !record.source.empty(),
-                    .time = record.time_ns.has_value()});
+    rename_taken(fields_, "attributes.",
+                 {.host = !record.host.empty(),
+                  .source = !record.source.empty(),
+                  .time = record.time_ns.has_value()});
     record.fields = fields_;
     records_.add(record);
   }
@@ -99,7 +98,7 @@ class LogReader {
       log.time_ns = time_in(json_text(value, arena_));
       if (log.time_ns) return;
     }
-    if (name == "host" && is_text && !records_.rules().is_legacy()) {
+    if (name == "host" && is_text) {
       log.host = json_text(value, arena_);
       return;
     }

@@ -140,7 +140,7 @@ class EntryReader {
     write(map, members, roles, is_piece);
     record.message = roles.has_text() ? roles.text : document_;
     record.fields = fields_;
-    if (!records_.rules().is_legacy()) complete(record, roles, metadata);
+    complete(record, roles, metadata);
     record.source = TRY(allowed_source(preferred_source(record.source, roles, map)));
     if (is_piece) {
       sender_.partial_lines->add(roles.partial_id, roles.is_last_piece, record, records_);
@@ -157,7 +157,6 @@ class EntryReader {
   }
 
  private:
-  // Adds what the legacy rules lose.
   void complete(ingest::Record& record, const Roles& roles, std::string_view metadata) {
     more_fields_.clear();
     event::JsonWriter more(more_fields_);
@@ -174,7 +173,7 @@ class EntryReader {
 
   std::string_view preferred_source(std::string_view service, const Roles& roles,
                                     std::string_view map) const {
-    if (!records_.rules().container_sources) return roles.source;
+    if (!records_.has_container_sources()) return roles.source;
     if (!service.empty()) return service;
     return container_.empty() ? container_of_docker_record(tag_, map) : container_;
   }

@@ -124,8 +124,8 @@ TEST(Forward, ASourceThatTheKeyForbidsGivesWayToTheTag) {
     if (source.starts_with("kube.")) return {};
     return Error{ErrorCode::kForbidden, "forbidden"};
   }};
-  for (const bool container_sources : {false, true}) {
-    ingest::Records records({}, ingest::Rules{.container_sources = container_sources});
+  for (const auto names : {ingest::SourceNames::kLegacy, ingest::SourceNames::kContainer}) {
+    ingest::Records records({}, names);
     ASSERT_TRUE(add_entries(read_message(bytes).value(), sender, records));
     const Stored event(records);
     EXPECT_EQ(event.first("_source"), tag);

@@ -118,8 +118,7 @@ void add_message(std::string_view json, std::string_view peer, ingest::Records& 
   for (const event::JsonMember& member : *members)
     if (!take(member, said)) write_field(member, out);
   out.member("peer_address", peer);
-  if (!records.rules().is_legacy())
-    rename_taken(fields, "fields.", {.host = !said.host.empty(), .source = true});
+  rename_taken(fields, "fields.", {.host = !said.host.empty(), .source = true});
   const bool has_text = std::ranges::any_of(
       *members, [](const event::JsonMember& member) { return member.name == "short_message"; });
   const std::string text = whole_text(said);

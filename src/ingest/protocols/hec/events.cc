@@ -56,14 +56,6 @@ std::optional<DockerEvent> docker_event(std::string_view event) {
   return docker;
 }
 
-bool is_flat(std::string_view value) {
-  bool is_nested = value.starts_with('{');
-  input::for_each_element(value, [&](std::string_view element) {
-    is_nested = is_nested || element.starts_with('{') || element.starts_with('[');
-  });
-  return !is_nested;
-}
-
 // The OpenTelemetry Collector's levels get the names that they have over OTLP.
 std::string_view field_name(std::string_view name) {
   if (name == "otel.log.severity.text") return "severity_text";
@@ -97,7 +89,7 @@ class EventReader {
     if (!read_fields(envelope.fields))
       return Answer{Code::kInvalidFields,
                     "'fields' must be an object of strings, numbers, bools and lists of them"};
-    if (!records_.rules().is_legacy()) keep_fields(record);
+    keep_fields(record);
     record.fields = fields_;
     records_.add(record);
     return std::nullopt;
@@ -142,9 +134,8 @@ class EventReader {
   }
 
   bool read_fields(std::string_view fields) {
-    bool fits = fields.empty() || fields.starts_with('{');
+    const bool fits = fields.empty() || fields.starts_with('{');
     input::for_each_member(fields, [&](std::string_view name, std::string_view value) {
-      fits = fits && (!records_.rules().is_legacy() || is_flat(value));
       append_member(field_name(name), value, fields_);
     });
     return fits;
@@ -166,7 +157,6 @@ Events read_events(std::string_view body, const ingest::Record& defaults,
   JsonValues values(body);
   std::optional<Answer> fault;
   bool has_valid = false;
-  const bool stops_at_fault = records.rules().is_legacy();
   while (!records.is_too_large()) {
     const std::string_view object = values.next();
     if (object.empty()) break;
@@ -175,11 +165,10 @@ Events read_events(std::string_view body, const ingest::Record& defaults,
     if (!invalid) continue;
     invalid->event_number = records.size();
     if (!fault) fault = invalid;
-    if (stops_at_fault) break;
     records.refuse(reason_of(*invalid));
   }
   // Shippers drop a batch that gets an error, or send all of it again.
-  if (has_valid && !stops_at_fault) fault.reset();
+  if (has_valid) fault.reset();
   if (values.is_broken()) fault = Answer{Code::kInvalidFormat, values.fault(), records.size()};
   if (!fault && records.size() == 0) fault = Answer{Code::kNoData};
   return {.fault = std::move(fault),

@@ -10,13 +10,11 @@ namespace {
 class HecEvents : public StoringTest {
  protected:
   Events send(std::string_view body, const ingest::Record& defaults = {}) {
-    ingest::Records records(ingester_.limits(), rules_);
+    ingest::Records records(ingester_.limits());
     Events events = read_events(body, defaults, records);
     EXPECT_EQ(store(records).refused, 0U);
     return events;
   }
-
-  ingest::Rules rules_;
 };
 
 TEST_F(HecEvents, ComeBackToBackOrInAnArray) {
@@ -89,8 +87,7 @@ TEST_F(HecEvents, FieldsSupplyTheLabelsThatTheEnvelopeLacks) {
   expect("source.ip", {"", "1"});
 }
 
-TEST_F(HecEvents, UnderTheLegacyRulesOnlyThoseBeforeAFaultAreStored) {
-  rules_.version = ingest::Rules::Version::kLevel7;
+TEST_F(HecEvents, ARequestWithoutAValidOneGetsTheCodeOfItsFault) {
   const std::pair<std::string_view, Code> kFaults[] = {
       {R"({"event":"half)", Code::kInvalidFormat},
       {"text", Code::kInvalidFormat},
@@ -98,18 +95,16 @@ TEST_F(HecEvents, UnderTheLegacyRulesOnlyThoseBeforeAFaultAreStored) {
       {"[", Code::kInvalidFormat},
       {R"({"event":"a","time":"noon"})", Code::kInvalidFormat},
       {R"({"event":"a","index":"a b"})", Code::kIncorrectIndex},
-      {R"({"message":"a"}{"event":"behind"})", Code::kEventRequired},
+      {R"({"message":"a"})", Code::kEventRequired},
       {R"({"event":""})", Code::kEventBlank},
       {R"({"event":null})", Code::kEventBlank},
-      {R"({"event":"a","fields":{"a":{"b":1}}})", Code::kInvalidFields},
-      {R"({"event":"a","fields":{"a":[[1]]}})", Code::kInvalidFields},
       {R"({"event":"a","fields":"a"})", Code::kInvalidFields}};
   for (const auto& [text, code] : kFaults) {
-    const Answer fault = send(R"({"event":"good"})" + std::string(text)).fault.value_or(Answer());
+    ingest::Records records(ingester_.limits());
+    const Answer fault = read_events(text, {}, records).fault.value_or(Answer());
     EXPECT_EQ(fault.code, code) << text;
-    EXPECT_EQ(fault.event_number, 1U) << text;
+    EXPECT_EQ(fault.event_number, 0U) << text;
   }
-  expect("_raw", std::vector<std::string>(std::size(kFaults), "good"));
 }
 
 TEST_F(HecEvents, NothingIsNoData) {

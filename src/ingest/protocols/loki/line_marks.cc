@@ -23,15 +23,6 @@ bool is_one_object(std::string_view line) {
   return reader.skip_value() && reader.at_end();
 }
 
-// Only feature level 9 reads this mark, but its size can decide where a large request is split, and
-// so the identity of a retry.
-bool has_only_bare_warn(std::string_view line) {
-  constexpr std::array<std::string_view, 5> kDetected = {"WARN:", "WARNING", "=WARN", "=\"WARN",
-                                                         "warn"};
-  const auto has = [line](std::string_view text) { return line.find(text) != line.npos; };
-  return has("WARN") && std::ranges::none_of(kDetected, has);
-}
-
 // The level that `text` begins with as a whole word, or nothing.
 std::string_view leading_level(std::string_view text) {
   constexpr std::string_view kAfterWord = " \t\n\"=:,!()[]{}";
@@ -82,10 +73,7 @@ void append_line_marks(std::string_view line, std::string& marks) {
   line = line.substr(0, end);
   if (const std::string_view level = first_level_word(line); !level.empty())
     event::append_mark(event::Mark::kLevelWord, level, marks);
-  if (!line.starts_with('{')) {
-    if (has_only_bare_warn(line)) event::append_mark(event::Mark::kBareWarn, "", marks);
-    return;
-  }
+  if (!line.starts_with('{')) return;
   const std::string spacing = event::spacing_of(line);
   // A style changes nothing in a line that has kept its spaces.
   if (spacing.size() == 1 || (!spacing.empty() && is_one_object(line)))

@@ -45,17 +45,16 @@ void StreamWriter::begin_stream(std::span<const Label> labels) {
   labels_.clear();
   append_with_free_names(members, "label.", false, labels_);
   host_ = first_of(labels, {"host", "hostname", "host_name", "nodename", "node_name"});
-  const ingest::Rules& rules = records_.rules();
-  if (host_.empty() && !rules.is_legacy())
+  if (host_.empty())
     host_ = first_of(labels, {"k8s_node_name", "kubernetes_host", "pod_node_name"});
   source_ = first_of(labels, {"source"});
   std::string_view source_field = source_.empty() ? "" : event::kSource;
   // Docker's driver says in `source` what its files call `stream`.
-  if ((source_ == "stdout" || source_ == "stderr") && !rules.is_legacy()) {
+  if (source_ == "stdout" || source_ == "stderr") {
     source_field = first_of(labels, {"stream"}).empty() ? "stream" : "label.source";
     input::begin_member(source_field, labels_);
     event::append_json_string(source_, labels_);
-    if (rules.container_sources) source_.clear();
+    if (records_.has_container_sources()) source_.clear();
   }
   if (source_.empty())
     source_ = first_of(labels, {"service_name", "service", "app", "application", "container",
@@ -63,7 +62,7 @@ void StreamWriter::begin_stream(std::span<const Label> labels) {
   refusal_ =
       labels_.empty() && source_.empty() ? "its stream has no label; give it one, such as job" : "";
   if (source_.empty()) source_ = kSourceWithoutService;
-  if (!rules.is_before_level_9()) mark_labels(labels, source_field);
+  mark_labels(labels, source_field);
 }
 
 void StreamWriter::mark_labels(std::span<const Label> labels, std::string_view source_field) {
@@ -114,7 +113,7 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
 
 // JavaScript's clients fill a batch within one millisecond, and count on Loki to drop its retry.
 bool StreamWriter::is_unique() const {
-  if (records_.rules().is_legacy() || lines_differ_) return times_.all_present();
+  if (lines_differ_) return times_.all_present();
   return times_.identify_batch();
 }
 

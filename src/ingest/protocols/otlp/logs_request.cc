@@ -9,9 +9,7 @@ Result<LogsRequest> read_logs(std::string_view body, Encoding encoding, ingest::
   RecordWriter writer(records);
   TRY(encoding == Encoding::kJson ? read_json_logs(body, writer)
                                   : read_protobuf_logs(body, writer));
-  const BatchTimes& times = writer.times();
-  return LogsRequest{.is_unique =
-                         records.rules().is_legacy() ? times.span_time() : times.identify_batch()};
+  return LogsRequest{.is_unique = writer.times().identify_batch()};
 }
 
 }  // namespace lynxdb::protocols::otlp

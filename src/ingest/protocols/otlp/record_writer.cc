@@ -65,8 +65,8 @@ void RecordWriter::set_resource(std::string_view members) {
       kubernetes_.append(kubernetes_.empty() ? "{\"" : ",\"").append(name).append("\":") += value;
   });
   if (!kubernetes_.empty()) kubernetes_ += '}';
-  if (host_.empty() && !records_.rules().is_legacy()) host_ = node;
-  if (service_.empty() && records_.rules().container_sources) service_ = container;
+  if (host_.empty()) host_ = node;
+  if (service_.empty() && records_.has_container_sources()) service_ = container;
   resource_.clear();
   append_with_free_names(members, "resource.", !host_.empty(), resource_);
 }

@@ -1,8 +1,9 @@
-#include "ingest/core/corrections.h"
+#include "ingest/core/tenant_field.h"
 
 #include <string>
 #include <utility>
 
+#include "data/event/parse/field_edits.h"
 #include "data/event/parse/json_reader.h"
 #include "data/event/parse/label_column.h"
 #include "data/event/stream_marks.h"
@@ -29,8 +30,10 @@ void mark_tenant(event::EventBatch& batch) {
   batch.set(event::kAttachedNames, marked.finish());
 }
 
+}  // namespace
+
 void set_tenant(std::string_view tenant, event::EventBatch& batch) {
-  event::FieldCorrections displaced;
+  event::FieldEdits displaced;
   if (const event::ColumnPtr* const claimed = batch.find(kTenantField))
     for (std::size_t row = 0; row < batch.rows(); ++row)
       displaced.keep_line_value(row, kTenantField, (*claimed)->view(row));
@@ -38,16 +41,6 @@ void set_tenant(std::string_view tenant, event::EventBatch& batch) {
                               event::Value::string(event::with_valid_utf8(tenant)), batch.rows()));
   std::move(displaced).apply(batch);
   mark_tenant(batch);
-}
-
-}  // namespace
-
-void correct_fields(IngestBatch& batch, event::FieldCorrections corrections,
-                    std::string_view tenant) {
-  if (!batch.rules.corrects() || (corrections.empty() && tenant.empty())) return;
-  batch.received = batch.batch;
-  std::move(corrections).apply(batch.batch);
-  if (!tenant.empty()) set_tenant(tenant, batch.batch);
 }
 
 }  // namespace lynxdb::ingest

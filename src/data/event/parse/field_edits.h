@@ -1,6 +1,6 @@
-// Changes to the fields of a parsed batch, kept apart from it. The server identifies a retry by the
-// uncorrected batch, so corrections may differ between releases without a new version of the rules
-// (docs/decisions/049-retry-identity.md).
+// Changes to single cells of a batch. Columns are immutable, so the changes are collected and then
+// applied in one pass. The parser, protocols and pipelines use it to let a shipper's field win over
+// the field of the same name in its line.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,6 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "data/event/event_batch.h"
@@ -22,27 +21,21 @@ inline constexpr std::string_view kLinePrefix = "line.";
 inline constexpr std::string_view kTruncatedField = "_truncated";
 
 // Copies its values. Of two for the same row and name, the later counts. Not thread-safe.
-class FieldCorrections {
+class FieldEdits {
  public:
-  bool empty() const {
-    return values_.empty() && line_values_.empty() && rivals_.empty() && columns_.empty();
-  }
+  bool empty() const { return values_.empty() && line_values_.empty() && rivals_.empty(); }
 
   // Null removes the field.
   void set(std::size_t row, std::string_view name, ValueView value);
   // Does nothing if the last value set for `name` is of this row.
   void set_once(std::size_t row, std::string_view name, ValueView value);
-  // Sets `line.NAME`, unless the corrected event has this value as NAME.
+  // Sets `line.NAME`, unless the edited event has this value as NAME.
   void keep_line_value(std::size_t row, std::string_view name, ValueView value);
-  // Moves the row's value of `name` to `line.NAME` if the corrected event has a different one as
+  // Moves the row's value of `name` to `line.NAME` if the edited event has a different one as
   // `rival`, which is its shipper's spelling of the same field.
   void yield_to(std::size_t row, std::string_view name, std::string_view rival);
   // Takes back the line's values of the latest row.
   void forget_line_values(std::size_t row);
-  // Replaces a whole column. append() does not carry it over.
-  void replace(Field field) { columns_.push_back(std::move(field)); }
-  // Adds the corrections of a batch that begins at `first_row` of this one.
-  void append(FieldCorrections other, std::size_t first_row);
 
   // Columns are dense, so it adds at most 256, and fewer to a long batch. Beyond that, a line's
   // value stays only in `_raw`, and an event that loses another one gets `_truncated`.
@@ -63,7 +56,6 @@ class FieldCorrections {
   static void write(Cells cells, std::string_view name, EventBatch& batch);
   void remove_contradicted(Cells rivals, std::string_view name, EventBatch& batch);
 
-  std::vector<Field> columns_;
   CellsByName values_;
   CellsByName line_values_;  // Without the prefix.
   CellsByName rivals_;       // Their values are names.

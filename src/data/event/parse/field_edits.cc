@@ -1,4 +1,4 @@
-#include "data/event/parse/field_corrections.h"
+#include "data/event/parse/field_edits.h"
 
 #include <algorithm>
 #include <utility>
@@ -21,56 +21,40 @@ bool have_same_text(ValueView a, ValueView b) {
   return text(a) == text(b);
 }
 
-void FieldCorrections::Cells::add(std::size_t row, ValueView value) {
+void FieldEdits::Cells::add(std::size_t row, ValueView value) {
   rows.push_back(static_cast<std::uint32_t>(row));
   values.append(value);
 }
 
-FieldCorrections::Cells& FieldCorrections::cells_of(CellsByName& all, std::string_view name) {
+FieldEdits::Cells& FieldEdits::cells_of(CellsByName& all, std::string_view name) {
   const auto found = all.find(name);
   return found != all.end() ? found->second : all[std::string(name)];
 }
 
-void FieldCorrections::set(std::size_t row, std::string_view name, ValueView value) {
+void FieldEdits::set(std::size_t row, std::string_view name, ValueView value) {
   cells_of(values_, name).add(row, value);
 }
 
-void FieldCorrections::set_once(std::size_t row, std::string_view name, ValueView value) {
+void FieldEdits::set_once(std::size_t row, std::string_view name, ValueView value) {
   Cells& cells = cells_of(values_, name);
   if (!cells.ends_at(row)) cells.add(row, value);
 }
 
-void FieldCorrections::keep_line_value(std::size_t row, std::string_view name, ValueView value) {
+void FieldEdits::keep_line_value(std::size_t row, std::string_view name, ValueView value) {
   if (line_values_.size() < kAddedColumnsMax || line_values_.contains(name))
     cells_of(line_values_, name).add(row, value);
 }
 
-void FieldCorrections::yield_to(std::size_t row, std::string_view name, std::string_view rival) {
+void FieldEdits::yield_to(std::size_t row, std::string_view name, std::string_view rival) {
   cells_of(rivals_, name).add(row, ValueView::string(rival));
 }
 
-void FieldCorrections::forget_line_values(std::size_t row) {
+void FieldEdits::forget_line_values(std::size_t row) {
   for (auto& [name, cells] : line_values_)
     if (cells.ends_at(row)) cells.add(row, {});
 }
 
-void FieldCorrections::append(FieldCorrections other, std::size_t first_row) {
-  if (empty() && first_row == 0) {
-    *this = std::move(other);
-    return;
-  }
-  for (const auto member :
-       {&FieldCorrections::values_, &FieldCorrections::line_values_, &FieldCorrections::rivals_}) {
-    for (auto& [name, cells] : other.*member) {
-      Cells& target = cells_of(this->*member, name);
-      const ColumnPtr values = cells.values.finish();
-      for (std::size_t i = 0; i < cells.rows.size(); ++i)
-        target.add(first_row + cells.rows[i], values->view(i));
-    }
-  }
-}
-
-FieldCorrections::Cells FieldCorrections::differing(Cells cells, const ColumnPtr* column) {
+FieldEdits::Cells FieldEdits::differing(Cells cells, const ColumnPtr* column) {
   Cells kept;
   const ColumnPtr values = cells.values.finish();
   for (std::size_t i = 0; i < cells.rows.size(); ++i) {
@@ -83,7 +67,7 @@ FieldCorrections::Cells FieldCorrections::differing(Cells cells, const ColumnPtr
   return kept;
 }
 
-void FieldCorrections::write(Cells cells, std::string_view name, EventBatch& batch) {
+void FieldEdits::write(Cells cells, std::string_view name, EventBatch& batch) {
   if (cells.rows.empty()) return;
   const ColumnPtr values = cells.values.finish();
   std::vector<std::uint32_t> cell_of_row(batch.rows(), kNoRow);
@@ -98,7 +82,7 @@ void FieldCorrections::write(Cells cells, std::string_view name, EventBatch& bat
   batch.set(name, merged.finish());
 }
 
-void FieldCorrections::remove_contradicted(Cells rivals, std::string_view name, EventBatch& batch) {
+void FieldEdits::remove_contradicted(Cells rivals, std::string_view name, EventBatch& batch) {
   const ColumnPtr* const claimed = batch.find(name);
   if (claimed == nullptr) return;
   const ColumnPtr names = rivals.values.finish();
@@ -116,8 +100,7 @@ void FieldCorrections::remove_contradicted(Cells rivals, std::string_view name, 
   write(std::move(removed), name, batch);
 }
 
-void FieldCorrections::apply(EventBatch& batch) && {
-  for (const Field& field : columns_) batch.set(field.name, field.column);
+void FieldEdits::apply(EventBatch& batch) && {
   std::size_t columns_max = batch.field_count() + std::clamp(kAddedCellsMax / (batch.rows() + 1),
                                                              kAddedColumnsMin, kAddedColumnsMax);
   const auto fits = [&](std::string_view name) {
@@ -135,10 +118,7 @@ void FieldCorrections::apply(EventBatch& batch) && {
     });
   for (auto* const entry : order) {
     auto& [name, cells] = *entry;
-    // The second names of a hit's members at most double the batch.
-    const bool is_exempt =
-        name == kHost || name == "level" || batch.find("_source." + name) != nullptr;
-    if (is_exempt && batch.find(name) == nullptr) ++columns_max;
+    if (name == kHost && batch.find(name) == nullptr) ++columns_max;
     if (fits(name))
       write(std::move(cells), name, batch);
     else
