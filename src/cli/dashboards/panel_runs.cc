@@ -135,9 +135,12 @@ Result<std::string> run_panel_on_files(const Session& session, const PipeInput& 
   event::JsonWriter out(line);
   TRY(server::write_panel_result(out.begin_object(), *query, running->result_type(), page,
                                  interval));
-  out.name("meta").begin_object().name("hints").begin_array();
-  for (const std::string& hint : queries::all_hints(*query, *running)) out.string(hint);
-  out.end_array().end_object().end_object();
+  out.name("meta")
+      .begin_object()
+      .name("hints")
+      .strings(queries::all_hints(*query, *running))
+      .end_object()
+      .end_object();
   return line;
 }
 

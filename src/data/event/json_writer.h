@@ -33,6 +33,12 @@ class JsonWriter {
     append_json_string(text, out_);
     return *this;
   }
+  // An array of the texts in a range.
+  JsonWriter& strings(const auto& texts) {
+    begin_array();
+    for (const auto& text : texts) string(text);
+    return end_array();
+  }
   JsonWriter& boolean(bool value) { return raw(value ? "true" : "false"); }
   JsonWriter& null() { return raw("null"); }
   template <std::integral T>

@@ -299,9 +299,7 @@ void write_attached_names(std::string_view list, const event::EventBatch& batch,
   });
   if (names.empty()) return;
   std::ranges::sort(names);
-  out.name("attached").begin_array();
-  for (const std::string_view name : names) out.string(name);
-  out.end_array();
+  out.name("attached").strings(names);
 }
 
 }  // namespace

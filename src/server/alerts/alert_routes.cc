@@ -23,9 +23,11 @@ Result<Response> AlertRoutes::list(const Request& request) {
   event::JsonWriter out(text);
   out.begin_object().member(
       "can_edit", request.caller == nullptr || request.caller->may(auth::Permission::kAlerts));
-  out.member("evaluator", list.evaluator).name("problems").begin_array();
-  for (const std::string& problem : list.problems) out.string(problem);
-  out.end_array().name("receivers").begin_array();
+  out.member("evaluator", list.evaluator)
+      .name("problems")
+      .strings(list.problems)
+      .name("receivers")
+      .begin_array();
   for (const notify::ReceiverStatus& receiver : parts_.dispatcher.status())
     if (may_notify(access, parts_.dispatcher.teams_of(receiver.name)))
       out.begin_object().member("name", receiver.name).member("type", receiver.type).end_object();

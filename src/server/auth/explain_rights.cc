@@ -19,13 +19,6 @@
 namespace lynxdb::server {
 namespace {
 
-void write_grant_list(event::JsonWriter& out, std::string_view name,
-                      const std::vector<std::string>& items) {
-  out.name(name).begin_array();
-  for (const std::string& item : items) out.string(item);
-  out.end_array();
-}
-
 void write_grant(event::JsonWriter& out, const metadata::ApiKey& key, const auth::Role& grant,
                  std::string_view problem) {
   out.begin_object().member("name", key.name).member("id", key.id);
@@ -39,10 +32,10 @@ void write_grant(event::JsonWriter& out, const metadata::ApiKey& key, const auth
     out.string(auth::kAbilityNames[static_cast<std::size_t>(ability)]);
   out.end_array();
   const bool has_all_indexes = grant.indexes.empty() && !grant.abilities.empty();
-  write_grant_list(out, "indexes", has_all_indexes ? std::vector<std::string>{"*"} : grant.indexes);
-  write_grant_list(out, "sources", grant.sources);
+  out.name("indexes").strings(has_all_indexes ? std::vector<std::string>{"*"} : grant.indexes);
+  out.name("sources").strings(grant.sources);
   out.member("where", grant.where);
-  write_grant_list(out, "hide", grant.hide);
+  out.name("hide").strings(grant.hide);
   out.member("problem", problem).end_object();
 }
 

@@ -39,10 +39,7 @@ Result<std::uint64_t> number_or_zero(const Request& request, std::string_view na
 }
 
 Response binary_response(std::string bytes) {
-  Response response;
-  response.content_type = "application/octet-stream";
-  response.body = std::move(bytes);
-  return response;
+  return Response{.content_type = "application/octet-stream", .body = std::move(bytes)};
 }
 
 std::string segment_audit_text(const metadata::SegmentEntry& segment) {

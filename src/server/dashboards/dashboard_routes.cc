@@ -98,9 +98,7 @@ Result<Response> dashboard_response(const Request& request, const DashboardText&
     out.name("filter_queries").begin_object();
     for (const std::string& field : dashboard.filters)
       out.member(field, filter_values_query(dashboard, field));
-    out.end_object().name("warnings").begin_array();
-    for (const std::string& warning : source.warnings) out.string(warning);
-    out.end_array().end_object();
+    out.end_object().name("warnings").strings(source.warnings).end_object();
     response = data_response(json);
   }
   response.headers.add("Vary", "Accept");

@@ -33,9 +33,11 @@ std::string definition_plan_json(const catalog::Plan& plan, std::string_view aud
   event::JsonWriter out(text);
   out.begin_object().member("dry_run", dry_run).member("destructive", plan.is_destructive);
   auth::write_owner(out, audience, {});
-  out.member("plan", plan.fingerprint()).name("notes").begin_array();
-  for (const std::string& note : plan.notes) out.string(note);
-  out.end_array().name("warnings").begin_array();
+  out.member("plan", plan.fingerprint())
+      .name("notes")
+      .strings(plan.notes)
+      .name("warnings")
+      .begin_array();
   for (const std::string& warning : plan.warnings) out.string(warning);
   out.end_array().name("changes").begin_array();
   for (const catalog::Change& change : plan.changes) {

@@ -55,9 +55,7 @@ std::string delete_meta(const std::vector<std::string>& silent_nodes,
                         std::string_view other_indexes = {}) {
   std::string meta;
   event::JsonWriter out(meta);
-  out.begin_object().name("silent_nodes").begin_array();
-  for (const std::string& node : silent_nodes) out.string(node);
-  out.end_array();
+  out.begin_object().name("silent_nodes").strings(silent_nodes);
   if (!other_indexes.empty()) out.name("other_indexes").raw(other_indexes);
   out.end_object();
   return meta;

@@ -24,10 +24,7 @@ Result<> decode_datadog(const Request& request, std::string_view body, const ing
 }
 
 Response datadog_answer(const Request&, const ingest::RecordsOutcome& outcome) {
-  Response response;
-  response.status = 202;
-  response.body = datadog::accepted_json(outcome);
-  return response;
+  return Response{.status = 202, .body = datadog::accepted_json(outcome)};
 }
 
 Response datadog_refusal(const Request&, const ApiError& error) {

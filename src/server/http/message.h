@@ -91,12 +91,12 @@ inline constexpr std::string_view kPlainText = "text/plain; charset=utf-8";
 struct Response {
   int status = 200;
   std::string content_type{kJson};
-  Headers headers;
-  std::string body;
+  Headers headers{};
+  std::string body{};
   // When set, the body is what comes out of it, chunked; `body` is not used.
-  std::shared_ptr<BodyStream> stream;
-  bool close = false;                     // The connection ends behind it.
-  std::shared_ptr<const ApiError> error;  // The refusal that the body expresses, if known.
+  std::shared_ptr<BodyStream> stream{};
+  bool close = false;                       // The connection ends behind it.
+  std::shared_ptr<const ApiError> error{};  // The refusal that the body expresses, if known.
 };
 
 std::string_view reason_phrase(int status);

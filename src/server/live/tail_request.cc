@@ -42,9 +42,7 @@ ApiError unsupported_error(const std::vector<std::string>& names) {
       .suggestion = "it supports commands that work row by row; lynxdb watch repeats any query",
       .more = "\"details\":"};
   event::JsonWriter out(error.more);
-  out.begin_object().name("unsupported").begin_array();
-  for (const std::string& name : names) out.string(name);
-  out.end_array().end_object();
+  out.begin_object().name("unsupported").strings(names).end_object();
   return error;
 }
 

@@ -36,20 +36,14 @@ Result<std::vector<logql::DetectedField>> detect_fields(const LokiQuery& query,
   return fields.fields();
 }
 
-void write_loki_strings(const std::vector<std::string>& strings, event::JsonWriter& out) {
-  out.begin_array();
-  for (const std::string& text : strings) out.string(text);
-  out.end_array();
-}
-
 void write_detected_field(const logql::DetectedField& field, event::JsonWriter& out) {
   out.begin_object().member("label", field.label).member("type", field.type);
   out.member("cardinality", field.cardinality).name("parsers");
   if (field.parsers.empty())
     out.null();  // This is how Drilldown recognises structured metadata.
   else
-    write_loki_strings(field.parsers, out);
-  if (!field.json_path.empty()) write_loki_strings(field.json_path, out.name("jsonPath"));
+    out.strings(field.parsers);
+  if (!field.json_path.empty()) out.name("jsonPath").strings(field.json_path);
   out.end_object();
 }
 
@@ -74,7 +68,7 @@ Result<std::string> loki_detected_values(const LokiQuery& query) {
   if (fields.empty() || fields.front().values.empty()) return std::string("{}");
   std::string json;
   event::JsonWriter out(json);
-  write_loki_strings(fields.front().values, out.begin_object().name("values"));
+  out.begin_object().name("values").strings(fields.front().values);
   out.member("limit", limit).end_object();
   return json;
 }

@@ -206,18 +206,13 @@ ApiError loki_error(const Error& error, std::string_view text) {
 }
 
 Response loki_json_response(std::string json, int status) {
-  Response response;
-  response.status = status;
-  response.body = std::move(json);
-  return response;
+  return Response{.status = status, .body = std::move(json)};
 }
 
 Response loki_refusal(const Request& /*request*/, const ApiError& error) {
-  Response response;
-  response.status = error.status;
-  response.content_type = kPlainText;
-  response.body = one_line(error) + '\n';
-  return response;
+  return Response{.status = error.status,
+                  .content_type = std::string(kPlainText),
+                  .body = one_line(error) + '\n'};
 }
 
 }  // namespace lynxdb::server

@@ -26,10 +26,7 @@ Error no_rule_groups() { return {ErrorCode::kNotFound, "no rule groups found"}; 
 Error no_such_rule_group() { return {ErrorCode::kNotFound, "group does not exist"}; }
 
 Response ruler_yaml_response(const catalog::Node& tree) {
-  Response response;
-  response.content_type = "application/yaml";
-  response.body = catalog::ruler_yaml(tree);
-  return response;
+  return Response{.content_type = "application/yaml", .body = catalog::ruler_yaml(tree)};
 }
 
 Response accepted_rule_change(const catalog::Plan& plan) {

@@ -34,9 +34,11 @@ std::string lookup_table_json(const LookupTable& table) {
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("name", table.name).member("rows", table.rows);
-  out.member("size_bytes", table.size_bytes).name("columns").begin_array();
-  for (const std::string& column : table.first_columns) out.string(column);
-  out.end_array().member("column_count", table.column_count).member("shared", table.is_shared);
+  out.member("size_bytes", table.size_bytes)
+      .name("columns")
+      .strings(table.first_columns)
+      .member("column_count", table.column_count)
+      .member("shared", table.is_shared);
   out.member("updated_at", event::ValueView::timestamp(table.updated_ns));
   if (!table.updated_by.empty()) out.member("updated_by", table.updated_by);
   if (!table.audience.empty()) out.member("audience", table.audience);

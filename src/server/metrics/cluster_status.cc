@@ -9,13 +9,6 @@
 namespace lynxdb::server {
 namespace {
 
-void write_names(event::JsonWriter& out, std::string_view name,
-                 const std::vector<std::string>& names) {
-  out.name(name).begin_array();
-  for (const std::string& text : names) out.string(text);
-  out.end_array();
-}
-
 std::string_view state_of(const ClusterNodeStatus& node) {
   if (!node.is_alive) return "fenced";
   if (node.is_silent) return "silent";
@@ -36,7 +29,7 @@ void write_load(event::JsonWriter& out, const ClusterNodeLoad& load) {
 void write_node(event::JsonWriter& out, const ClusterNodeStatus& node) {
   out.begin_object().member("node_id", node.name).member("address", node.cluster_address);
   out.member("http_address", node.http_address);
-  write_names(out, "roles", node.roles);
+  out.name("roles").strings(node.roles);
   if (!node.zone.empty()) out.member("zone", node.zone);
   if (node.is_voter) out.member("voter", *node.is_voter);
   out.member("state", state_of(node)).member("node_epoch", node.epoch);
@@ -71,7 +64,7 @@ std::string_view state_of(const ClusterStatus& status) {
 void write_members(event::JsonWriter& out, const FeatureLevelStatus& status) {
   out.member("feature_level", status.level);
   if (status.level < status.newest) out.member("feature_level_newest", status.newest);
-  if (!status.held_by.empty()) write_names(out, "feature_level_held_by", status.held_by);
+  if (!status.held_by.empty()) out.name("feature_level_held_by").strings(status.held_by);
 }
 
 void write_problems(event::JsonWriter& out, const std::vector<ClusterProblem>& problems) {
@@ -126,9 +119,9 @@ void write_json(event::JsonWriter& out, const std::vector<ClusterPartitionStatus
   for (const ClusterPartitionStatus& partition : partitions) {
     out.begin_object().member("partition", partition.id).member("leader", partition.leader);
     out.member("leader_epoch", partition.leader_epoch);
-    write_names(out, "isr", partition.isr);
-    write_names(out, "elr", partition.elr);
-    write_names(out, "replicas", partition.replicas);
+    out.name("isr").strings(partition.isr);
+    out.name("elr").strings(partition.elr);
+    out.name("replicas").strings(partition.replicas);
     out.member("flushed_offset", partition.flushed_offset);
     write_offset(out, "high_watermark", partition.high_watermark);
     write_offset(out, "log_end", partition.log_end);

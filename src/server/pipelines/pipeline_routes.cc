@@ -30,9 +30,7 @@ Result<Response> list_pipeline_steps(rollout::PipelineService& service) {
   out.end_array().end_object();
   std::string meta;
   event::JsonWriter meta_out(meta);
-  meta_out.begin_object().name("silent_nodes").begin_array();
-  for (const std::string& node : status.silent_nodes) meta_out.string(node);
-  meta_out.end_array().end_object();
+  meta_out.begin_object().name("silent_nodes").strings(status.silent_nodes).end_object();
   return data_response(data, meta);
 }
 

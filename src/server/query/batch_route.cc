@@ -143,10 +143,10 @@ class BatchRun {
         out, *query, running->result_type(), page,
         queries::timechart_interval(*query, *running, bounds_, context_.now_ns())));
     out.name("meta").begin_object().member("took_ms", context_.took_ms() - began_ms);
-    out.name("hints").begin_array();
-    for (const std::string& hint : queries::all_hints(*query, *running, page.hints))
-      out.string(hint);
-    out.end_array().end_object().end_object();
+    out.name("hints")
+        .strings(queries::all_hints(*query, *running, page.hints))
+        .end_object()
+        .end_object();
     return line;
   }
 
@@ -195,9 +195,7 @@ Result<> write_panel_result(event::JsonWriter& out, const spl2::Query& query,
   out.name("data").raw(TRY(queries::page_json(page, type, interval)));
   const std::optional<dashboards::Drill> drill = dashboards::drill_of(query, page.columns);
   if (!drill) return {};
-  out.name("drill").begin_object().member("query", drill->query).name("keys").begin_array();
-  for (const std::string& key : drill->keys) out.string(key);
-  out.end_array();
+  out.name("drill").begin_object().member("query", drill->query).name("keys").strings(drill->keys);
   if (!drill->series.empty()) out.member("series", drill->series);
   if (drill->aggregates > 0) out.member("aggregates", drill->aggregates);
   out.end_object();

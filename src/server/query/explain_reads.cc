@@ -125,9 +125,7 @@ class ReadsWriter {
   }
 
   void write_list(std::string_view name, const std::vector<std::string>& texts) {
-    out_.name(name).begin_array();
-    for (const std::string& text : texts) out_.string(text);
-    out_.end_array();
+    out_.name(name).strings(texts);
   }
 
   bool is_withheld() const { return caller_ != nullptr && caller_->is_filtered(); }

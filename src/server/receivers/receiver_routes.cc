@@ -33,9 +33,7 @@ Response receiver_list(const alerting::ReceiverOverview& all) {
   event::JsonWriter out(text);
   out.begin_object().name("receivers").begin_array();
   for (const notify::ReceiverStatus& receiver : all.receivers) write_receiver(out, receiver);
-  out.end_array().name("problems").begin_array();
-  for (const std::string& problem : all.problems) out.string(problem);
-  out.end_array().end_object();
+  out.end_array().name("problems").strings(all.problems).end_object();
   return data_response(text);
 }
 

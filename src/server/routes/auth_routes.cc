@@ -126,9 +126,7 @@ Result<Response> revoke_key(Api& api, const Request& request) {
   request.caller->set_target("revoked " + auth::describe(**revoked));
   if (Result<> paused = hand_over_rules(api, request, key, nullptr); !paused)
     return std::move(paused).error().in("the key is revoked");
-  Response response;
-  response.status = 204;
-  return response;
+  return Response{.status = 204};
 }
 
 // In two steps: one command that succeeded after its 503 would leave nobody with a root key.

@@ -14,13 +14,6 @@ namespace lynxdb::server {
 namespace {
 
 // A parameter that is true, false or absent.
-void write_names(event::JsonWriter& out, std::string_view name,
-                 const std::vector<std::string>& names) {
-  out.name(name).begin_array();
-  for (const std::string& text : names) out.string(text);
-  out.end_array();
-}
-
 void write_salvage(event::JsonWriter& out, const std::vector<SalvagedEvents>& salvage) {
   out.name("salvage").begin_array();
   for (const SalvagedEvents& kept : salvage) {
@@ -37,8 +30,8 @@ Response planned(const ClusterPlan& plan, bool dry_run) {
   out.name("moves").begin_array();
   for (const PlannedMove& move : plan.moves) {
     out.begin_object().member("partition", move.partition);
-    write_names(out, "from", move.from);
-    write_names(out, "to", move.to);
+    out.name("from").strings(move.from);
+    out.name("to").strings(move.to);
     out.member("leader", move.leader).end_object();
   }
   out.end_array();

@@ -28,12 +28,6 @@ std::string_view type_name(query::ResultType type) {
   return "events";
 }
 
-void write_strings(event::JsonWriter& out, std::string_view name, const auto& texts) {
-  out.name(name).begin_array();
-  for (const auto& text : texts) out.string(text);
-  out.end_array();
-}
-
 bool scans_everything(const query::PipelineDescription& pipeline) {
   const query::ScanRequest& scan = pipeline.scan;
   return scan.raw_contains.empty() && scan.filters.empty() && scan.rows_wanted == 0 &&
@@ -59,8 +53,8 @@ void write_parsed(event::JsonWriter& out, std::string_view text, const spl2::Que
   out.member("estimated_cost", has_full_scan && cost == "low" ? "medium" : cost);
   out.member("uses_full_scan", has_full_scan || scans_everything(main));
   const std::vector<std::string> everything = {"*"};
-  write_strings(out, "fields_read", main.scan.all_fields ? everything : main.scan.fields);
-  write_strings(out, "fields_produced", main.columns.value_or(everything));
+  out.name("fields_read").strings(main.scan.all_fields ? everything : main.scan.fields);
+  out.name("fields_produced").strings(main.columns.value_or(everything));
   out.end_object();
 }
 
@@ -72,8 +66,8 @@ void write_distributed(event::JsonWriter& out, const query::PipelineDescription&
     if (step.where.ends_with("coordinator")) coordinator.push_back(step.text);
   }
   out.name("distributed").begin_object();
-  write_strings(out, "shard", shard);
-  write_strings(out, "coordinator", coordinator);
+  out.name("shard").strings(shard);
+  out.name("coordinator").strings(coordinator);
   out.end_object();
   out.name("acceleration").begin_object().member("available", false).end_object();
 }

@@ -109,9 +109,7 @@ std::string histogram_json(Counts counts, bool has_series, const queries::TimeBo
   std::uint64_t total = 0;
   out.begin_object().member("interval", span.text);
   if (has_series) {
-    out.name("series").begin_array();
-    for (const std::string& name : counts.series) out.string(name);
-    out.end_array();
+    out.name("series").strings(counts.series);
   }
   out.name("buckets").begin_array();
   std::optional<std::int64_t> start = query::floor_time(*bounds.from_ns, span, zone);

@@ -23,12 +23,6 @@ void write_losses(event::JsonWriter& out, std::string_view name, const indexes::
   out.end_array();
 }
 
-void write_index_warnings(event::JsonWriter& out, const std::vector<std::string>& warnings) {
-  out.name("warnings").begin_array();
-  for (const std::string& warning : warnings) out.string(warning);
-  out.end_array();
-}
-
 enum class IndexVerb : std::uint8_t { kSet, kDrop, kUndrop, kSkipGrace };
 
 Result<indexes::Outcome> run_index_verb(Api& api, IndexVerb verb,
@@ -68,7 +62,7 @@ Result<Response> change_index(Api& api, IndexVerb verb, const Request& request) 
   out.member("effective_at", indexes::time_text(outcome.effective_ns));
   write_losses(out, "deletions", outcome.deletions);
   write_losses(out, "restored", outcome.restored);
-  write_index_warnings(out, outcome.warnings);
+  out.name("warnings").strings(outcome.warnings);
   out.end_object();
   return data_response(text);
 }
@@ -138,7 +132,7 @@ void write_retention(event::JsonWriter& out, const Api& api, const StoreStatus& 
   for (std::string& warning :
        plan_expiry(snapshot.visible->segments, policy->enforced, snapshot.trusted_ns).warnings)
     warnings.push_back(std::move(warning));
-  if (!warnings.empty()) write_index_warnings(out, warnings);
+  if (!warnings.empty()) out.name("warnings").strings(warnings);
 }
 
 }  // namespace lynxdb::server

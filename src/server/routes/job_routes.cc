@@ -38,17 +38,11 @@ Result<std::string> wanted_status(const Request& request) {
                "status must be running, complete, failed or cancelled"};
 }
 
-void write_silent(event::JsonWriter& out, const std::vector<std::string>& nodes) {
-  out.name("silent_nodes").begin_array();
-  for (const std::string& node : nodes) out.string(node);
-  out.end_array();
-}
-
 Result<Response> list_rates(Api& api) {
   const metering::RateHistory::Lines found = api.rates.collect();
   std::string meta;
   event::JsonWriter out(meta);
-  write_silent(out.begin_object(), found.silent_nodes);
+  out.begin_object().name("silent_nodes").strings(found.silent_nodes);
   out.end_object();
   return data_response(metering::rates_json(found.lines, api.clock.wall_ns()), meta);
 }
@@ -80,7 +74,7 @@ Result<Response> list_activities(Api& api, JobRoute route, const Request& reques
   out.begin_object()
       .member("max_concurrent", api.query.limits().running_max)
       .member("active", active);
-  write_silent(out, found.silent);
+  out.name("silent_nodes").strings(found.silent);
   out.end_object();
   return list_response(page, route == JobRoute::kListJobs ? "jobs" : "queries", items, "", meta);
 }

@@ -37,9 +37,7 @@ std::string language_json() {
   for (const auto& [kind, names] : {std::pair("commands", spl2::command_names()),
                                     {"functions", spl2::function_names()},
                                     {"aggregates", spl2::aggregate_names()}}) {
-    out.name(kind).begin_array();
-    for (const std::string_view name : names) out.string(name);
-    out.end_array();
+    out.name(kind).strings(names);
   }
   write_command_details(out);
   out.end_object();

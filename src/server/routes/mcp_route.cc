@@ -104,10 +104,7 @@ class McpBackend final : public mcp::Backend {
 };
 
 Response mcp_response(int status, std::string json) {
-  Response response;
-  response.status = status;
-  response.body = std::move(json);
-  return response;
+  return Response{.status = status, .body = std::move(json)};
 }
 
 std::string mcp_tool_failure(const mcp::ToolCall& call, const ApiError& error) {

@@ -206,9 +206,7 @@ std::string last_line(queries::QueryContext& context, const Result<std::uint64_t
     if (caller != nullptr && caller->is_bound() && context.scanned() == 0)
       out.member("scanned_withheld", true);
     if (!hints.empty()) {
-      out.name("hints").begin_array();
-      for (const std::string& hint : hints) out.string(hint);
-      out.end_array();
+      out.name("hints").strings(hints);
     }
     context.write_missing(out);
   } else {

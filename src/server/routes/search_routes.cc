@@ -153,9 +153,7 @@ Result<Response> delete_search(Api& api, const Request& request) {
   const metadata::SavedSearch search = TRY(search_to_change(api, request));
   TRY(api.searches.remove(search));
   audit_search_change(request, "delete", search);
-  Response response;
-  response.status = 204;
-  return response;
+  return Response{.status = 204};
 }
 
 template <Result<Response> (*Make)(Api&, const Request&)>

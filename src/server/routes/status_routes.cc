@@ -171,9 +171,7 @@ void write_auth(event::JsonWriter& out, Api& api) {
   if (auto warning = api.metric_names->warning()) warnings.push_back(*std::move(warning));
   if (auto warning = receiver_test_warning(api)) warnings.push_back(*std::move(warning));
   if (!warnings.empty()) {
-    out.name("warnings").begin_array();
-    for (const std::string& warning : warnings) out.string(warning);
-    out.end_array();
+    out.name("warnings").strings(warnings);
   }
   out.end_object();
 }

@@ -29,9 +29,7 @@ std::string list_meta(const Api& api, const shippers::ClusterReports& found, boo
   if (sees_all) out.member("evicted", evicted);
   // Here because even a key that may only write must know for how long it can retry.
   out.member("dedup_window", base::duration_text(api.ingest.limits().dedup_window.count()));
-  out.name("silent_nodes").begin_array();
-  for (const std::string& node : found.silent_nodes) out.string(node);
-  out.end_array().end_object();
+  out.name("silent_nodes").strings(found.silent_nodes).end_object();
   return meta;
 }
 

@@ -137,9 +137,11 @@ Response usage_by_labels(const Request& request, const UsageRequest& asked,
   out.end_array().end_object();
   std::string meta;
   event::JsonWriter meta_out(meta);
-  meta_out.begin_object().member("total", groups.size()).name("silent_nodes").begin_array();
-  for (const std::string& node : all.silent_nodes) meta_out.string(node);
-  meta_out.end_array().end_object();
+  meta_out.begin_object()
+      .member("total", groups.size())
+      .name("silent_nodes")
+      .strings(all.silent_nodes)
+      .end_object();
   return data_response(data, meta);
 }
 

@@ -76,9 +76,11 @@ void write_view_sizes(event::JsonWriter& out, const metadata::ViewParts& parts) 
 }
 
 void write_view_columns(event::JsonWriter& out, const views::Layout& layout) {
-  out.member("bucket", layout.buckets.span.text).name("columns").begin_array();
-  for (const std::string& column : layout.columns) out.string(column);
-  out.end_array().name("group_by").begin_array();
+  out.member("bucket", layout.buckets.span.text)
+      .name("columns")
+      .strings(layout.columns)
+      .name("group_by")
+      .begin_array();
   for (std::size_t i = 0; i + layout.measures.size() < layout.columns.size(); ++i)
     out.string(layout.columns[i]);
   out.end_array().name("aggregations").begin_array();

@@ -79,9 +79,7 @@ Result<Response> patch_view(Api& api, const Request& request) {
 Response view_has_dependents(const std::string& name, const std::vector<std::string>& dependents) {
   std::string more;
   event::JsonWriter out(more);
-  out.name("dependents").begin_array();
-  for (const std::string& dependent : dependents) out.string(dependent);
-  out.end_array();
+  out.name("dependents").strings(dependents);
   return error_response(ApiError{
       .status = 409,
       .code = "HAS_DEPENDENTS",
@@ -102,9 +100,7 @@ Result<Response> delete_view(Api& api, const Request& request) {
   if (plan.is_stale) return stale_plan_response();
   if (edit.dry_run || !plan.warnings.empty())
     return data_response(definition_plan_json(plan, "", edit.dry_run));
-  Response response;
-  response.status = 204;
-  return response;
+  return Response{.status = 204};
 }
 
 template <auto kChange>

@@ -112,13 +112,6 @@ void add_paused_groups(const EvaluatorStatus& status, const auth::Visibility& vi
   }
 }
 
-void write_name_list(event::JsonWriter& out, std::string_view name,
-                     const std::vector<std::string>& texts) {
-  out.name(name).begin_array();
-  for (const std::string& text : texts) out.string(text);
-  out.end_array();
-}
-
 void write_rule_definition(event::JsonWriter& out, const RuleSlot& slot) {
   const alerts::Rule& rule = *slot.rule;
   out.member("group", rule.group).member("name", rule.name);
@@ -139,8 +132,8 @@ void write_rule_definition(event::JsonWriter& out, const RuleSlot& slot) {
   out.member("for", base::duration_text(rule.for_ns));
   out.member("keep_firing_for", base::duration_text(rule.keep_firing_ns));
   out.member("repeat", base::duration_text(rule.repeat_ns));
-  write_name_list(out, "by", rule.query.keys);
-  write_name_list(out, "notify", rule.notify);
+  out.name("by").strings(rule.query.keys);
+  out.name("notify").strings(rule.notify);
   for (const auto& [name, templates] :
        {std::pair("labels", &rule.labels), std::pair("annotations", &rule.annotations)}) {
     out.name(name).begin_object();
@@ -256,7 +249,7 @@ void write_alert_status(const EvaluatorStatus& status, event::JsonWriter& out) {
   out.member("pending", totals.pending).member("queued_messages", totals.queued);
   if (totals.paused_rules > 0) out.member("paused", totals.paused_rules);
   out.member("evaluator", status.evaluator);
-  write_name_list(out, "problems", alert_problems(status, ""));
+  out.name("problems").strings(alert_problems(status, ""));
   out.end_object();
 }
 

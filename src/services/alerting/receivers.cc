@@ -79,9 +79,7 @@ void Receivers::write_status(event::JsonWriter& out) const {
   const auto is_failing = [](const auto& receiver) { return !receiver.error.empty(); };
   out.name("receivers").begin_object().member("total", all.receivers.size());
   out.member("failing", std::ranges::count_if(all.receivers, is_failing));
-  out.name("problems").begin_array();
-  for (const std::string& problem : all.problems) out.string(problem);
-  out.end_array().end_object();
+  out.name("problems").strings(all.problems).end_object();
 }
 
 void Receivers::write_metrics(metrics::MetricsText& out) const {

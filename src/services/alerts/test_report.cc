@@ -73,10 +73,9 @@ Result<std::string> test_rules(const Runner& runner, std::span<const Rule> rules
     out.member("truncated", result->is_truncated);
     write_periods(out, rule, *result, limits.listed_max);
     write_messages(out, *result, limits.listed_max);
-    out.name("hints").begin_array();
-    for (const std::string& hint : test_hints(runner, rule, *result, deadline - Steady::now()))
-      out.string(hint);
-    out.end_array().end_object();
+    out.name("hints")
+        .strings(test_hints(runner, rule, *result, deadline - Steady::now()))
+        .end_object();
   }
   out.end_array().end_object();
   return text;

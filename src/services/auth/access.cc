@@ -21,9 +21,7 @@ constexpr std::size_t kRightsMarkBytes = 16;
 
 void write_sorted(event::JsonWriter& out, std::string_view name,
                   const std::vector<std::string>& items) {
-  out.name(name).begin_array();
-  for (const std::string& item : std::set(items.begin(), items.end())) out.string(item);
-  out.end_array();
+  out.name(name).strings(std::set(items.begin(), items.end()));
 }
 
 std::string audience_of_scope(const Role& scope) {

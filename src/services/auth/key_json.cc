@@ -93,15 +93,11 @@ std::string key_json(const metadata::ApiKey& key, std::int64_t now_ns, std::stri
                                                 : "active");
   for (const auto& [name, patterns] :
        {std::pair("indexes", &key.indexes), {"sources", &key.sources}}) {
-    out.name(name).begin_array();
-    for (const std::string& pattern : *patterns) out.string(pattern);
-    out.end_array();
+    out.name(name).strings(*patterns);
   }
   for (const auto& [name, items] : {std::pair("roles", &key.roles), {"groups", &key.groups}}) {
     if (items->empty()) continue;
-    out.name(name).begin_array();
-    for (const std::string& item : *items) out.string(item);
-    out.end_array();
+    out.name(name).strings(*items);
   }
   for (const auto& [name, ns] : {std::pair("created_at", key.created_ns),
                                  {"expires_at", key.expires_ns},

@@ -92,9 +92,7 @@ std::string encode_reads(std::span<const Role> grants) {
     out.begin_object();
     for (const auto& [name, list] : kGrantLists) {
       if ((grant.*list).empty()) continue;
-      out.name(name).begin_array();
-      for (const std::string& text : grant.*list) out.string(text);
-      out.end_array();
+      out.name(name).strings(grant.*list);
     }
     if (!grant.where.empty()) out.member("where", grant.where);
     out.end_object();

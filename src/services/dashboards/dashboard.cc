@@ -72,9 +72,7 @@ std::string to_json(const Dashboard& dashboard) {
   out.member("refresh", dashboard.refresh).member("comment", dashboard.comment);
   if (dashboard.dialect != spl2::Dialect::kLynx)
     out.member("dialect", spl2::dialect_name(dashboard.dialect));
-  out.name("filters").begin_array();
-  for (const std::string& field : dashboard.filters) out.string(field);
-  out.end_array().name("variables").begin_object();
+  out.name("filters").strings(dashboard.filters).name("variables").begin_object();
   for (const Variable& variable : dashboard.variables) write_variable_json(variable, out);
   out.end_object().name("panels").begin_array();
   for (const Panel& panel : dashboard.panels) write_panel_json(panel, out);

@@ -33,7 +33,7 @@ struct Client {
   std::string address{};
 };
 
-// Whether that node made this id of an activity. Not known of nodes before version 0.5.
+// Whether that node made this id of an activity.
 bool is_activity_of(std::string_view id, std::string_view node);
 
 // Thread-safe. It is running until the first of complete(), fail() and cancel().

@@ -234,9 +234,7 @@ std::string QueryContext::meta_json(std::vector<std::string> hints) const {
   out.begin_object().member("took_ms", took_ms()).member("scanned", scanned());
   out.member("query_id", id());
   if (!hints.empty()) {
-    out.name("hints").begin_array();
-    for (const std::string& hint : hints) out.string(hint);
-    out.end_array();
+    out.name("hints").strings(hints);
   }
   write_missing(out);
   if (view_ != nullptr) write_stats(out, *view_, spilled_bytes_);

@@ -48,9 +48,7 @@ Result<std::string> event_rows(const RowPage& page) {
 
 void write_table(const RowPage& page, const std::vector<std::string>& names, std::string& text,
                  event::JsonWriter& out) {
-  out.name("columns").begin_array();
-  for (const std::string& name : names) out.string(name);
-  out.end_array().name("rows").begin_array();
+  out.name("columns").strings(names).name("rows").begin_array();
   std::vector<const event::Column*> columns(names.size());
   for (const EventBatch& batch : page.batches) {
     for (std::size_t i = 0; i < names.size(); ++i) {

@@ -95,9 +95,7 @@ event::ValueView time_or_null(std::int64_t ns) {
 
 void write_sorted(event::JsonWriter& out, std::vector<std::string> names) {
   std::ranges::sort(names);
-  out.begin_array();
-  for (const std::string& name : names) out.string(name);
-  out.end_array();
+  out.strings(names);
 }
 
 void write_refusals(event::JsonWriter& out, const Refusals& refusals) {

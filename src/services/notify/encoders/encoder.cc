@@ -76,9 +76,7 @@ void write_evidence(event::JsonWriter& out, const Alert& alert) {
   if (alert.value) out.member("value", *alert.value);
   if (alert.count != 0) out.member("count", alert.count);
   if (alert.samples.empty()) return;
-  out.name("samples").begin_array();
-  for (const std::string& line : alert.samples) out.string(line);
-  out.end_array();
+  out.name("samples").strings(alert.samples);
 }
 
 }  // namespace lynxdb::notify
