@@ -23,6 +23,7 @@
 #include "data/event/parse/event_parser.h"
 #include "platform/base/check.h"
 #include "platform/io/file.h"
+#include "storage/segment/search_testing.h"
 #include "storage/segment/segment_reader.h"
 #include "storage/segment/segment_writer.h"
 
@@ -119,7 +120,7 @@ Written write_segment(std::string_view lines) {
 std::size_t count_rows_with(const SegmentReader& reader, const std::string& text) {
   std::size_t rows = 0;
   for (std::size_t group = 0; group < reader.footer().row_groups.size(); ++group)
-    rows += must(reader.rows_containing(group, std::span(&text, 1)), "search").size();
+    rows += must(rows_containing(reader, group, text), "search").size();
   return rows;
 }
 

@@ -73,8 +73,10 @@ void check_segment(const std::string& bytes) {
     for (const ColumnChunk& chunk : (*reader)->footer().row_groups[i].columns)
       if (chunk.value_index.size > 0) (void)(*reader)->blocks_with_values(i, chunk, kHashes);
     for (const std::string& literal : kLiterals) {
-      const auto found = (*reader)->rows_containing(i, std::span(&literal, 1));
-      if (found) LYNXDB_CHECK(found->empty() || found->back() < rows);
+      const auto found = (*reader)->candidates(i, {&literal, 1});
+      if (found && *found) LYNXDB_CHECK((*found)->empty() || (*found)->back() < rows);
+      const auto hits = (*reader)->literal_hits(i, "_raw", {&literal, 1}, 0, rows);
+      if (hits) LYNXDB_CHECK(hits->size() <= rows);
     }
   }
 }

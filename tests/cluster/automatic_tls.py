@@ -131,6 +131,20 @@ def the_port_is_shut_until_the_certificate_is_published(binary):
         assert send_and_count(cluster.nodes) == 90
 
 
+def is_turned_on_and_off_with_all_nodes_stopped(binary):
+    cluster, _ = new_cluster(binary)
+    with cluster:
+        for number, is_on in enumerate([False, True, False, True], 1):
+            cluster.environment["LYNXDB_CLUSTER_TLS_AUTO"] = json.dumps(is_on)
+            cluster.start()
+            for node in cluster.nodes:
+                assert node.status()["tls"] == ("automatic" if is_on else "off")
+                assert is_served(node) != is_on
+            assert send_and_count(cluster.nodes) == 90 * number
+            for node in cluster.nodes:
+                node.kill()
+
+
 def a_node_without_tls_is_told_why_nobody_answers(binary):
     cluster, _ = new_cluster(binary)
     with cluster:
@@ -144,5 +158,6 @@ if __name__ == "__main__":
     run_tests({test.__name__: test for test in [
         trusts_only_its_members,
         the_port_is_shut_until_the_certificate_is_published,
+        is_turned_on_and_off_with_all_nodes_stopped,
         a_node_without_tls_is_told_why_nobody_answers,
     ]})

@@ -13,7 +13,7 @@ from testbed import await_true
 
 EVENTS = 20_000
 # A server of 0.11.0, held at feature level 9, after flush_segment(server, 0, OLDER_EVENTS).
-OLDER_DATA, OLDER_EVENTS = Path(__file__).with_name("level9_data.tar.xz"), 2500
+OLDER_DATA, OLDER_EVENTS = Path(__file__).parent / "data" / "level9_data.tar.xz", 2500
 SETTINGS = {"retention": "0", "storage.row_group_size": 4000, "storage.compaction_interval": "0",
             "storage.l0_threshold": 2}
 MERGING = {"storage.compaction_interval": "200ms"}

@@ -5,25 +5,32 @@
 #include <functional>
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include "platform/io/object_store.h"
 
 namespace lynxdb::io::testing {
 
-// The bytes of the first ```hex block of a page; what follows `|` on a line is explanation.
-inline std::string worked_bytes(const std::string& page_path) {
+// The bytes of each ```hex block of a page. What follows `|` on a line is explanation, and `00*5`
+// is 00 five times.
+inline std::vector<std::string> worked_blocks(const std::string& page_path) {
   std::ifstream page(page_path);
-  std::string line;
-  while (std::getline(page, line) && line != "```hex") {
-  }
-  std::string bytes;
-  while (std::getline(page, line) && line != "```") {
-    std::istringstream digits(line.substr(0, line.find('|')));
-    for (std::string byte; digits >> byte;) {
-      bytes.push_back(static_cast<char>(std::stoi(byte, nullptr, 16)));
+  std::vector<std::string> blocks;
+  for (std::string line; std::getline(page, line);) {
+    if (line != "```hex") continue;
+    blocks.emplace_back();
+    while (std::getline(page, line) && line != "```") {
+      std::istringstream digits(line.substr(0, line.find('|')));
+      for (std::string byte; digits >> byte;)
+        blocks.back().append(byte.size() > 3 ? std::stoul(byte.substr(3)) : 1,
+                             static_cast<char>(std::stoi(byte, nullptr, 16)));
     }
   }
-  return bytes;
+  return blocks;
+}
+
+inline std::string worked_bytes(const std::string& page_path) {
+  return worked_blocks(page_path).at(0);
 }
 
 // Passes everything on to a real store. What derives from it interferes where it wants to.

@@ -111,8 +111,8 @@ class Remote : public ::testing::Test {
 
   // A segment of version 1 with events(number * 100, 1, 60), one in each row group.
   void recorded(int number) {
-    const std::string path = fmt::format("{}/src/storage/segment/testdata/single_rows_{}.lsg",
-                                         LYNXDB_SOURCE_DIR, number);
+    const std::string path =
+        fmt::format("{}/tests/storage/data/single_rows_{}.lsg", LYNXDB_SOURCE_DIR, number);
     put_segment(io::read_file(io::posix(), path, 1U << 20U).value());
     end_ += 60;
     number_ = std::max(number_, (number + 1) * 60);

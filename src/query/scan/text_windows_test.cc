@@ -297,7 +297,7 @@ TEST(TextWindows, HaveTheMatchesOfTheWholeTexts) {
 // Each row group of the file is a batch of WindowLines, in chunks of version 3 or lower.
 TEST(TextWindows, HaveTheMatchesOfTextsWithInlineTemplates) {
   const auto source = segment::LocalByteSource::open(
-      io::posix(), LYNXDB_SOURCE_DIR "/src/storage/segment/testdata/window_lines.lsg");
+      io::posix(), LYNXDB_SOURCE_DIR "/tests/storage/data/window_lines.lsg");
   const auto stored = segment::SegmentReader::open(source.value()).value();
   const auto groups = static_cast<unsigned>(stored->footer().row_groups.size());
   ASSERT_EQ(groups, 12U);

@@ -2,11 +2,10 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <sstream>
 #include <string>
 #include <vector>
 
+#include "platform/io/testing.h"
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/integers.h"
 #include "storage/segment/encoding/residuals.h"
@@ -20,19 +19,7 @@ using event::ColumnPtr;
 
 // The bytes of the ```hex blocks of the page, in order; what follows `|` on a line is explanation.
 std::vector<std::string> worked_bytes() {
-  std::ifstream page(LYNXDB_SOURCE_DIR "/docs/formats/segment-chunks.md");
-  std::vector<std::string> blocks;
-  for (std::string line; std::getline(page, line);) {
-    if (line != "```hex") continue;
-    blocks.emplace_back();
-    while (std::getline(page, line) && line != "```") {
-      std::istringstream digits(line.substr(0, line.find('|')));
-      for (std::string byte; digits >> byte;) {
-        blocks.back().push_back(static_cast<char>(std::stoi(byte, nullptr, 16)));
-      }
-    }
-  }
-  return blocks;
+  return io::testing::worked_blocks(LYNXDB_SOURCE_DIR "/docs/formats/segment-chunks.md");
 }
 
 ColumnPtr levels() {

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "storage/segment/search_testing.h"
 #include "storage/segment/segment_test_support.h"
 
 namespace lynxdb::segment {
@@ -38,9 +39,9 @@ class MappedSource : public ::testing::Test {
 TEST_F(MappedSource, ReadsAsFromMemory) {
   const auto reader = open();
   expect_same_events(read_all(*reader), events_);
-  const auto rows = reader->rows_containing(0, std::vector<std::string>{"GET"});
+  const auto rows = rows_containing(*reader, 0, "GET");
   ASSERT_TRUE(rows.has_value());
-  EXPECT_EQ(*rows, *open_bytes(bytes_)->rows_containing(0, std::vector<std::string>{"GET"}));
+  EXPECT_EQ(*rows, *rows_containing(*open_bytes(bytes_), 0, "GET"));
   EXPECT_TRUE(reader->check_source().has_value());
 }
 
@@ -58,7 +59,7 @@ TEST_F(MappedSource, RefusesBytesThatAreGone) {
   const auto again = reader->read(0, names);
   ASSERT_FALSE(again.has_value());
   EXPECT_EQ(again.error().code, ErrorCode::kIo);
-  EXPECT_FALSE(reader->rows_containing(0, std::vector<std::string>{"GET"}).has_value());
+  EXPECT_FALSE(rows_containing(*reader, 0, "GET").has_value());
   EXPECT_FALSE(reader->check_source().has_value());
 }
 

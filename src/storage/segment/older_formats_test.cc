@@ -1,5 +1,5 @@
 // Segments of versions 1 to 3, with chunks of versions 1 to 4, are read, searched and merged like
-// new ones, and their damage is reported. Nothing writes them any more: the files in testdata/ hold
+// new ones, and their damage is reported. Nothing writes them any more: the stored files hold
 // the rows of recorded_events(), as docs/formats/segment.md describes.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -15,6 +15,7 @@
 #include "storage/segment/band.h"
 #include "storage/segment/encoding/column_body.h"
 #include "storage/segment/encoding/text_hits.h"
+#include "storage/segment/search_testing.h"
 #include "storage/segment/segment_head.h"
 #include "storage/segment/segment_test_support.h"
 #include "storage/segment/value_index.h"
@@ -91,7 +92,7 @@ class OlderSegment : public testing::TestWithParam<RecordedFile> {
   }
 
   const event::EventBatch events_ = recorded_events(GetParam().rows);
-  const std::string bytes_ = test_data(GetParam().name);
+  const std::string bytes_ = stored_segment(GetParam().name);
   const std::shared_ptr<const SegmentReader> reader_ = open_bytes(bytes_);
 };
 
@@ -149,8 +150,7 @@ TEST_P(OlderSegment, FindsExactlyTheRowsOfAText) {
     const std::string_view text = raw->view(recorded_number(i, 20) % raw->size()).as_string();
     const std::string literal(text.substr(recorded_number(i, 21) % text.size(), 1 + i % 25));
     SCOPED_TRACE(literal);
-    ASSERT_EQ(reader_->rows_containing(group, {&literal, 1}).value(),
-              rows_with_literal(*raw, literal));
+    ASSERT_EQ(rows_containing(*reader_, group, literal).value(), rows_with_literal(*raw, literal));
     const std::size_t begin = i % 2 * 40;
     auto hits = reader_->literal_hits(group, "message", {&literal, 1}, begin, raw->size()).value();
     hits.resize(raw->size() - begin);
@@ -250,7 +250,7 @@ TEST_P(OlderSegment, NeverReadsOutsideADamagedChunkWithARightChecksum) {
 }
 
 TEST(OlderIds, AreFoundByTheValueIndexAndInTheDictionary) {
-  const auto reader = open_bytes(test_data("level7.lsg"));
+  const auto reader = open_bytes(stored_segment("level7.lsg"));
   const ColumnChunk& chunk =
       *reader->footer().row_groups[0].find(*reader->footer().column_named("id"));
   ASSERT_NE(chunk.value_index.size, 0U);

@@ -2,11 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <sstream>
 #include <string>
 #include <vector>
 
+#include "platform/io/testing.h"
 #include "storage/segment/footer.h"
 #include "storage/segment/segment_reader.h"
 #include "storage/segment/text_index.h"
@@ -14,27 +13,8 @@
 namespace lynxdb::segment {
 namespace {
 
-// The bytes of each ```hex block of the page; what follows `|` on a line is explanation, and
-// `00*5` is 00 five times.
 std::vector<std::string> worked_bytes() {
-  std::ifstream page(LYNXDB_SOURCE_DIR "/docs/formats/segment.md");
-  std::vector<std::string> blocks;
-  bool inside = false;
-  for (std::string line; std::getline(page, line);) {
-    if (line == "```hex") blocks.emplace_back();
-    if (line.starts_with("```")) {
-      inside = line == "```hex";
-      continue;
-    }
-    if (!inside) continue;
-    std::istringstream digits(line.substr(0, line.find('|')));
-    for (std::string byte; digits >> byte;) {
-      const std::size_t star = byte.find('*');
-      const std::size_t times = star == std::string::npos ? 1 : std::stoul(byte.substr(star + 1));
-      blocks.back().append(times, static_cast<char>(std::stoi(byte.substr(0, 2), nullptr, 16)));
-    }
-  }
-  return blocks;
+  return io::testing::worked_blocks(LYNXDB_SOURCE_DIR "/docs/formats/segment.md");
 }
 
 Footer footer_of_the_page() {

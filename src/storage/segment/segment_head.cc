@@ -88,11 +88,4 @@ Result<Footer> SegmentHead::describe(std::span<const std::size_t> row_groups) co
   return footer;
 }
 
-Result<SharedBytes> SegmentHead::read_section(const Section& section, ByteRange range) const {
-  if (range.offset > section.bytes.size || range.size > section.bytes.size - range.offset)
-    return Error{ErrorCode::kCorruption, "a page lies outside of its section"};
-  if (range.size == 0) return SharedBytes();
-  return source_->read(section.bytes.offset + range.offset, range.size);
-}
-
 }  // namespace lynxdb::segment

@@ -34,10 +34,6 @@ class SegmentHead {
   // What describe() reads for them: nothing, if the first read included their pages.
   std::vector<ByteRange> description_ranges(std::span<const std::size_t> row_groups) const;
 
-  // Bytes of one of footer()'s sections. `range` counts from the section's start; one that exceeds
-  // the section is kCorruption.
-  Result<SharedBytes> read_section(const Section& section, ByteRange range) const;
-
  private:
   SegmentHead(std::shared_ptr<ByteSource> source, Footer footer, std::string pages);
 

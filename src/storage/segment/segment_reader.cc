@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "platform/base/check.h"
-#include "platform/base/text_search.h"
 #include "storage/segment/encoding/dictionary_search.h"
 #include "storage/segment/encoding/text_hits.h"
 #include "storage/segment/range_reader.h"
@@ -95,29 +94,6 @@ std::optional<RowIds> row_ids(RowsFound found, std::size_t row_count) {
               static_cast<std::uint32_t>(begin));
   }
   return rows;
-}
-
-// The rows of a column of text that hold all literals.
-RowIds places_that_hold(const event::Column& raw, std::span<const std::string> literals) {
-  std::vector<base::SubstringFinder> finders;
-  for (const std::string& literal : literals)
-    finders.emplace_back(literal, base::LetterCase::kIgnoreAscii);
-  RowIds holding;
-  std::string other;
-  for (std::size_t i = 0; i < raw.size(); ++i) {
-    const event::ValueView value = raw.view(i);
-    if (value.is_null()) continue;
-    std::string_view text;
-    if (value.type() == event::Type::kString) {
-      text = value.as_string();
-    } else {
-      other = event::text(value);
-      text = other;
-    }
-    const auto stands = [&](const base::SubstringFinder& finder) { return finder.contains(text); };
-    if (std::ranges::all_of(finders, stands)) holding.push_back(static_cast<std::uint32_t>(i));
-  }
-  return holding;
 }
 
 }  // namespace
@@ -266,28 +242,6 @@ Result<std::vector<std::uint8_t>> SegmentReader::literal_hits(
   TRY(source_->check());
   if (!hits) return std::move(hits).error().in(fmt::format("row group {}", row_group));
   return hits;
-}
-
-Result<RowIds> SegmentReader::rows_containing(std::size_t row_group,
-                                              std::span<const std::string> literals) const {
-  const std::optional<RowIds> rows = TRY(candidates(row_group, literals));
-  if (rows && rows->empty()) return RowIds();
-  const std::uint32_t begin = rows ? rows->front() : 0;
-  const std::size_t end = rows ? rows->back() + std::size_t{1} : group_at(row_group).rows;
-  const std::string raw_name(event::kRaw);
-  const std::vector<std::uint8_t> hits =
-      TRY(literal_hits(row_group, raw_name, literals, begin, end));
-  RowIds holding;
-  RowIds in_doubt;
-  for (std::uint32_t i = 0; i < hits.size(); ++i)
-    if (hits[i] != 0) (hits[i] == kHolds ? holding : in_doubt).push_back(begin + i);
-  if (in_doubt.empty()) return holding;
-  const EventBatch batch = TRY(read_rows(row_group, std::span(&raw_name, 1), in_doubt));
-  if (const ColumnPtr* raw = batch.find(event::kRaw))
-    for (const std::uint32_t place : places_that_hold(**raw, literals))
-      holding.push_back(in_doubt[place]);
-  std::ranges::sort(holding);
-  return holding;
 }
 
 Result<std::uint32_t> SegmentReader::blocks_with_values(

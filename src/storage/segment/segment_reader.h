@@ -84,10 +84,6 @@ class SegmentReader {
                                                  std::size_t begin, std::size_t end,
                                                  ParsedChunks* parsed = nullptr,
                                                  std::span<const std::uint32_t> only = {}) const;
-  // Exactly the rows that hold every one of `literals`; asks the index first, then looks at the
-  // encoded text, and builds the text of what is left in doubt.
-  Result<RowIds> rows_containing(std::size_t row_group,
-                                 std::span<const std::string> literals) const;
 
   // --- Ids.
 

@@ -10,6 +10,7 @@
 #include "platform/base/hash.h"
 #include "platform/base/text_search.h"
 #include "platform/io/fault_file.h"
+#include "storage/segment/search_testing.h"
 #include "storage/segment/segment_head.h"
 #include "storage/segment/segment_test_support.h"
 
@@ -102,7 +103,7 @@ RowIds search(const SegmentReader& reader, const std::string& literal) {
   RowIds all;
   std::uint32_t first = 0;
   for (std::size_t i = 0; i < reader.footer().row_groups.size(); ++i) {
-    const Result<RowIds> rows = reader.rows_containing(i, std::span(&literal, 1));
+    const Result<RowIds> rows = rows_containing(reader, i, literal);
     EXPECT_TRUE(rows) << rows.error().message;
     if (rows)
       for (const std::uint32_t row : *rows) all.push_back(first + row);
@@ -340,8 +341,7 @@ TEST(Segment, PassesOnWhatTheSourceSays) {
   source->reads_max = source->reads.size();
   const std::vector<std::string> fields = {"field2"};
   EXPECT_EQ(reader->read(0, fields).error().code, ErrorCode::kIo);
-  const std::vector<std::string> literals = {"text"};
-  EXPECT_EQ(reader->rows_containing(0, literals).error().code, ErrorCode::kIo);
+  EXPECT_EQ(rows_containing(*reader, 0, "text").error().code, ErrorCode::kIo);
   EXPECT_EQ(SegmentReader::open(source).error().code, ErrorCode::kIo);
 }
 
@@ -379,7 +379,7 @@ TEST(Segment, NeverReadsDamageAsData) {
       expect_same_events(*group, events);
     else
       ASSERT_EQ(group.error().code, ErrorCode::kCorruption);
-    const Result<RowIds> rows = (*reader)->rows_containing(0, std::span(&literal, 1));
+    const Result<RowIds> rows = rows_containing(**reader, 0, literal);
     if (rows)
       ASSERT_EQ(*rows, found);
     else
@@ -398,7 +398,7 @@ TEST(Segment, IsNotMistakenForAnotherFile) {
 
 // Written once by the first version, never again: what every later reader must be able to read.
 TEST(Segment, OfTheFirstVersionIsReadForEver) {
-  const auto reader = open_bytes(test_data("v1.lsg"));
+  const auto reader = open_bytes(stored_segment("v1.lsg"));
   ASSERT_NE(reader, nullptr);
   EventBatch events = events_of(test_data("v1.ndjson"));
   // That version did not keep how a float was printed.

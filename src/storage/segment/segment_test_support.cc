@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <iterator>
 #include <numeric>
 #include <random>
 #include <set>
 
 #include "data/event/parse/event_parser.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::segment {
 
@@ -32,9 +31,12 @@ EventBatch events_of(const std::string& lines) {
 std::string test_data(std::string_view name) {
   const std::string path =
       fmt::format("{}/src/storage/segment/testdata/{}", LYNXDB_SOURCE_DIR, name);
-  std::ifstream in(path, std::ios::binary);
-  EXPECT_TRUE(in.good()) << path;
-  return {std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>()};
+  return io::read_file(io::posix(), path, 1U << 20U).value();
+}
+
+std::string stored_segment(std::string_view name) {
+  const std::string path = fmt::format("{}/tests/storage/data/{}", LYNXDB_SOURCE_DIR, name);
+  return io::read_file(io::posix(), path, 1U << 20U).value();
 }
 
 std::string json_lines(std::size_t count, std::uint64_t seed) {

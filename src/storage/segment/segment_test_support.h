@@ -22,6 +22,8 @@ event::EventBatch events_of(const std::string& lines);
 event::EventBatch reversed(const event::EventBatch& batch);
 // Lines of a file of testdata/, each with its LF.
 std::string test_data(std::string_view name);
+// A file of tests/storage/data/.
+std::string stored_segment(std::string_view name);
 
 // JSON lines of an access log, ascending by time.
 std::string json_lines(std::size_t count, std::uint64_t seed);

@@ -127,14 +127,12 @@ TEST(PagedSegment, TellsItsSectionsAboutEncodedAndCopiedRowGroups) {
   EXPECT_EQ(flushed.info.crc32c, base::crc32c(flushed.bytes));
   auto head = open_bytes(flushed.bytes)->head();
   const auto content = [&](const Section& section) {
-    return std::string(head->read_section(section, {0, section.bytes.size})->view);
+    return std::string(head->source()->read(section.bytes.offset, section.bytes.size)->view);
   };
   EXPECT_FALSE(head->footer().key_index.exists());
   const Section summary = head->footer().summary;
   EXPECT_EQ(summary.directory, "130");
   EXPECT_EQ(content(summary), "add 0: 100 rows;add 1: 30 rows;finish");
-  EXPECT_EQ(head->read_section(summary, {1, summary.bytes.size}).error().code,
-            ErrorCode::kCorruption);
 
   options.summary = std::make_shared<DiarySection>();
   options.key_index = std::make_shared<DiarySection>();

@@ -57,7 +57,7 @@ ReaderPtr indexed(const std::vector<Texts>& groups, std::string_view field = eve
 std::string index_bytes(const ReaderPtr& reader) {
   const Section& index = reader->footer().key_index;
   return index.directory +
-         std::string(reader->head()->read_section(index, {0, index.bytes.size})->view);
+         std::string(reader->source()->read(index.bytes.offset, index.bytes.size)->view);
 }
 
 Groups admitted(const ReaderPtr& reader, const KeyQuery& query, std::size_t pages_max = 256) {

@@ -176,12 +176,6 @@ class Planner {
 
 }  // namespace
 
-std::vector<CompactionJob> plan_compaction(const metadata::State& state,
-                                           const CompactionOptions& options, TimeBucket bucket,
-                                           std::int64_t now_ns, MergeOrder order) {
-  return CompactionPlanner().plan(state, options, bucket, now_ns, {}, order);
-}
-
 std::vector<CompactionJob> CompactionPlanner::plan(const metadata::State& state,
                                                    const CompactionOptions& options,
                                                    TimeBucket bucket, std::int64_t now_ns,

@@ -30,16 +30,12 @@ enum class MergeOrder : std::uint8_t {
   kConcurrent,
 };
 
-// Jobs that share no segment. Only neighbours in the order of arrival are merged, so that events of
-// equal times keep their order. `now_ns`: a bucket that is over is merged once more, even when its
-// levels are below their thresholds.
-std::vector<CompactionJob> plan_compaction(const metadata::State& state,
-                                           const CompactionOptions& options, TimeBucket bucket,
-                                           std::int64_t now_ns,
-                                           MergeOrder order = MergeOrder::kSerial);
-
-// Gives the same jobs as plan_compaction(), but skips the time buckets that had nothing left to
-// merge and have not changed since. For one thread, and one set of options.
+// Plans jobs that share no segment. Only neighbours in the order of arrival are merged, so that
+// events of equal times keep their order. `now_ns`: a bucket that is over is merged once more, even
+// when its levels are below their thresholds.
+//
+// It skips the time buckets that had nothing left to merge and have not changed since. For one
+// thread, and one set of options.
 class CompactionPlanner {
  public:
   std::vector<CompactionJob> plan(const metadata::State& state, const CompactionOptions& options,

@@ -31,7 +31,7 @@ class CompactionPlanTest : public ::testing::Test {
   }
 
   std::vector<CompactionJob> plan() const {
-    return plan_compaction(state_, options_, TimeBucket::kDaily, kToday);
+    return CompactionPlanner().plan(state_, options_, TimeBucket::kDaily, kToday);
   }
 
   static std::vector<std::uint64_t> ids(const CompactionJob& job) {

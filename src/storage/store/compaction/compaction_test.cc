@@ -6,6 +6,7 @@
 #include <random>
 #include <thread>
 
+#include "storage/segment/search_testing.h"
 #include "storage/store/object_source.h"
 #include "storage/store/testing.h"
 
@@ -113,8 +114,7 @@ TEST_F(CompactionTest, KeepsOrderAndSizesWhereSegmentsDoNotOverlap) {
   EXPECT_LE(reader->footer().row_groups.size(), 12U) << "32 rows: they fall into small groups";
   std::size_t groups_with_text = 0;
   for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group)
-    groups_with_text +=
-        reader->rows_containing(group, std::vector<std::string>{"event 17"})->size();
+    groups_with_text += segment::rows_containing(*reader, group, "event 17")->size();
   EXPECT_EQ(groups_with_text, 1U) << "text indexes are those of their row groups";
 }
 

@@ -302,8 +302,8 @@ class PlannedSegments {
     add(entry);
   }
   std::vector<CompactionJob> plan(std::int64_t now_ns = 0) const {
-    return plan_compaction(state_, {.l1_threshold = 3, .l2_target_bytes = 12'800},
-                           TimeBucket::kDaily, now_ns, MergeOrder::kConcurrent);
+    return CompactionPlanner().plan(state_, {.l1_threshold = 3, .l2_target_bytes = 12'800},
+                                    TimeBucket::kDaily, now_ns, {}, MergeOrder::kConcurrent);
   }
   // False if another job has taken an input.
   bool commit(const CompactionJob& job) {

@@ -457,7 +457,7 @@ class WalWithHoles : public ::testing::Test {
   // The same records in a file of 0.10.0.
   void write_without_marks() {
     ASSERT_TRUE(disk_.create_directories("wal"));
-    const std::string path = LYNXDB_SOURCE_DIR "/src/storage/store/wal/testdata/without_marks.wal";
+    const std::string path = LYNXDB_SOURCE_DIR "/tests/storage/data/without_marks.wal";
     disk_.set_contents(wal_path("wal", 1), io::read_file(io::posix(), path, 1 << 20).value());
   }
   void overwrite(std::size_t begin, std::size_t end, char with = '\0') {
