@@ -132,8 +132,7 @@ std::vector<FlagHelp> flag_help(void (*declare_flags)(FlagSet&, Arguments&)) {
   FlagSet flags;
   declare_flags(flags, unused);
   std::vector<FlagHelp> help;
-  for (const FlagSet::Flag& flag : flags.flags())
-    if (flag.kind != FlagSet::Kind::kUnbuilt) help.push_back({flag_usage(flag), flag.help});
+  for (const FlagSet::Flag& flag : flags.flags()) help.push_back({flag_usage(flag), flag.help});
   if (flags.takes_settings())
     for (const auto& [usage, description] : kSettingFlags)
       help.push_back({"    " + std::string(usage), std::string(description)});

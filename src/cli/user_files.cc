@@ -11,12 +11,12 @@
 
 namespace lynxdb::cli {
 
-std::string user_config_file(std::string_view name) {
-  const char* xdg = std::getenv("XDG_CONFIG_HOME");
+std::string user_file(const char* variable, std::string_view below_home, std::string_view name) {
+  const char* xdg = std::getenv(variable);
   if (xdg != nullptr && *xdg != '\0') return std::string(xdg) + "/lynxdb/" + std::string(name);
   const char* home = std::getenv("HOME");
   if (home == nullptr || *home == '\0') return "";
-  return std::string(home) + "/.config/lynxdb/" + std::string(name);
+  return std::string(home) + "/" + std::string(below_home) + "/lynxdb/" + std::string(name);
 }
 
 Result<> write_private_file(const std::string& path, std::string_view content) {

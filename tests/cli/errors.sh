@@ -129,10 +129,6 @@ run sample 99999999999999999999 -f app.json
 expect_code 2; expect_err_has 'there cannot be 99999999999999999999 events'
 run query -f app.json --max-memory lots '*'
 expect_code 2; expect_err_has '--max-memory'
-run query -f app.json --copy '*'
-expect_code 2; expect_err_has 'not part of this build'
-run query -f app.json -D a=b '*'
-expect_code 2; expect_err_has 'not part of this build'
 run --since
 expect_code 2
 

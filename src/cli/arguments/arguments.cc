@@ -1,6 +1,32 @@
 #include "cli/arguments/arguments.h"
 
+#include <fmt/format.h>
+
+#include <charconv>
+
+#include "platform/base/units.h"
+
 namespace lynxdb::cli {
+
+Result<std::uint64_t> number_flag(const std::optional<std::string>& text, std::string_view flag,
+                                  std::uint64_t usual, std::uint64_t least, std::uint64_t most) {
+  if (!text) return usual;
+  std::uint64_t value = 0;
+  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), value);
+  if (error == std::errc() && end == text->data() + text->size() && value >= least && value <= most)
+    return value;
+  return Error{
+      ErrorCode::kInvalidArgument,
+      fmt::format("{} must be a number from {} to {}, not '{}'", flag, least, most, *text)};
+}
+
+Result<std::chrono::milliseconds> time_limit(const Arguments& arguments,
+                                             std::chrono::milliseconds usual) {
+  if (!arguments.timeout) return usual;
+  auto limit = base::parse_duration_setting(*arguments.timeout);
+  if (!limit) return std::move(limit).error().in("--timeout");
+  return std::chrono::ceil<std::chrono::milliseconds>(*limit);
+}
 
 void declare_global_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--config", "PATH", arguments.config, "path to the configuration file");

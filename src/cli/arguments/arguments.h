@@ -3,6 +3,8 @@
 #pragma once
 
 #include <any>
+#include <chrono>
+#include <cstdint>
 #include <list>
 #include <optional>
 #include <string>
@@ -84,6 +86,13 @@ class Arguments {
  private:
   std::list<std::any> own_;
 };
+
+// The value of a flag that takes a whole number. Errors: kInvalidArgument.
+Result<std::uint64_t> number_flag(const std::optional<std::string>& text, std::string_view flag,
+                                  std::uint64_t usual, std::uint64_t least, std::uint64_t most);
+// --timeout, rounded up. Errors: kInvalidArgument.
+Result<std::chrono::milliseconds> time_limit(const Arguments& arguments,
+                                             std::chrono::milliseconds usual);
 
 void declare_global_flags(FlagSet& flags, Arguments& arguments);
 // --file, --sourcetype, --encoding, --time-field, --since, --from, --to.

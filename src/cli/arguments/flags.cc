@@ -79,8 +79,6 @@ void FlagSet::choice(std::string_view names, std::vector<std::string_view> choic
   flag.value = &target;
 }
 
-void FlagSet::unbuilt(std::string_view names) { add(Kind::kUnbuilt, names, ""); }
-
 const FlagSet::Flag* FlagSet::find(std::string_view name) const {
   const auto named = [&](const Flag& flag) {
     return std::ranges::find(flag.names, name) != flag.names.end();
@@ -135,7 +133,7 @@ Result<> FlagSet::parse_short(Cursor& cursor) {
     Flag* flag = find(name);
     // `-15m` is no row of flags: the message names what was written.
     if (flag == nullptr) return unknown(i == 1 ? arg : std::string_view(name));
-    if (flag->kind == Kind::kToggle || flag->kind == Kind::kUnbuilt) {
+    if (flag->kind == Kind::kToggle) {
       TRY(set(*flag, name, std::nullopt, cursor));
       continue;
     }
@@ -168,7 +166,6 @@ Result<> FlagSet::set_setting(std::string_view name, std::optional<std::string> 
 Result<> FlagSet::set(Flag& flag, std::string_view name, std::optional<std::string> value,
                       Cursor& cursor) {
   const std::string shown(name);
-  if (flag.kind == Kind::kUnbuilt) return wrong("flag " + shown + " is not part of this build");
   if (flag.kind == Kind::kToggle) {
     const std::optional<bool> on = value ? truth_word(*value) : true;
     if (!on) return wrong("flag " + shown + " must be true or false, not '" + *value + "'");
@@ -225,7 +222,7 @@ Error FlagSet::unknown(std::string_view name) const {
   std::vector<std::string_view> known;
   for (const Flag& flag : flags_)
     for (const std::string_view one : flag.names)
-      if (flag.kind != Kind::kUnbuilt && one.starts_with("--")) known.push_back(one.substr(2));
+      if (one.starts_with("--")) known.push_back(one.substr(2));
   if (settings_ != nullptr)
     for (const std::string_view one : config::flag_names()) known.push_back(one);
   Error error = wrong("unknown flag '" + std::string(name) + "'");

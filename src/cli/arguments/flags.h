@@ -32,8 +32,6 @@ class FlagSet {
   // `--section.key value` for every key of the configuration, in the order given. A key that is
   // true or false may stand without its value.
   void settings(std::vector<std::pair<std::string, std::string>>& target) { settings_ = &target; }
-  // A flag of a later release: using it is an error that says so.
-  void unbuilt(std::string_view names);
 
   // Sets the variables and gives the other arguments, in order. `--` ends flags; `-` alone is no
   // flag; one-letter flags may be joined (`-qv`, `-s15m`). Errors: kInvalidArgument with a
@@ -46,7 +44,7 @@ class FlagSet {
   // About the first flag in `args` with two dashes that is not declared; nullopt when all are.
   std::optional<Error> unknown_flag(std::span<const std::string> args) const;
 
-  enum class Kind { kToggle, kValue, kList, kChoice, kUnbuilt };
+  enum class Kind { kToggle, kValue, kList, kChoice };
   struct Flag {
     Kind kind = Kind::kToggle;
     std::vector<std::string> names;

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <utility>
 
@@ -136,18 +135,6 @@ Result<> delete_backups(const Session& session, backup::Repository& repository,
   return {};
 }
 
-// 0 without --keep.
-Result<std::size_t> backups_to_keep(const Arguments& arguments) {
-  std::size_t count = 0;
-  const auto& own = arguments.own<BackupFlags>();
-  if (!own.keep) return count;
-  const std::string& text = *own.keep;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-  if (error == std::errc() && end == text.data() + text.size() && count > 0) return count;
-  return Error{ErrorCode::kInvalidArgument, "invalid --keep '" + text + "'",
-               "give the number of backups to keep, at least 1"};
-}
-
 Result<int> preview_pruning(const Session& session, const std::string& path, std::size_t keep) {
   const BackupLocation location = TRY(open_backup_location(session, path));
   const CallOutcome status = get_from_server(session, "/api/v1/cluster/status");
@@ -165,7 +152,8 @@ Result<int> preview_pruning(const Session& session, const std::string& path, std
 }
 
 Result<int> create_backup(const Session& session, const std::string& path) {
-  const std::size_t keep = TRY(backups_to_keep(session.arguments));
+  const std::size_t keep =
+      TRY(number_flag(session.arguments.own<BackupFlags>().keep, "--keep", 0, 1, UINT32_MAX));
   if (session.arguments.dry_run) return preview_pruning(session, path, keep);
   RetryingClient api(TRY(client_options(session)));
   TRY(api.call("GET", "/status"));  // Fails on a wrong address or key before anything is created.

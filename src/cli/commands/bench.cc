@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <charconv>
 #include <chrono>
 #include <cstdlib>
 #include <optional>
@@ -159,22 +158,11 @@ Result<> print(const Session& session, const event::EventBatch& batch,
   return sink->reader_gone() ? Result<>{} : flushed;
 }
 
-Result<std::uint64_t> event_count(const Session& session) {
-  constexpr std::uint64_t kMost = 100'000'000;
-  const std::string text = session.arguments.own<BenchFlags>().events.value_or("100000");
-  std::uint64_t events = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), events);
-  const bool number = error == std::errc() && end == text.data() + text.size();
-  if (!number || events == 0 || events > kMost)
-    return Error{ErrorCode::kInvalidArgument,
-                 "--events must be a number from 1 to " + std::to_string(kMost)};
-  return events;
-}
-
 int run_bench_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kBenchCommand, "bench takes no arguments");
-  const Result<std::uint64_t> events = event_count(session);
+  const Result<std::uint64_t> events =
+      number_flag(session.arguments.own<BenchFlags>().events, "--events", 100'000, 1, 100'000'000);
   const Result<query::QueryOptions> options = query_options(session);
   if (!events.has_value() || !options.has_value()) {
     session.console.error(events.has_value() ? options.error() : events.error());

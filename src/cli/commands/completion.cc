@@ -49,8 +49,7 @@ std::string flag_words(const Command& command) {
   const FlagSet flags = all_flags(command, arguments);
   std::string text;
   for (const FlagSet::Flag& flag : flags.flags())
-    if (flag.kind != FlagSet::Kind::kUnbuilt)
-      text += (text.empty() ? "" : " ") + flag.names.front();
+    text += (text.empty() ? "" : " ") + flag.names.front();
   return text;
 }
 
@@ -153,8 +152,7 @@ std::string zsh_script() {
     text += ") _arguments";
     Arguments arguments;
     const FlagSet flags = all_flags(*command, arguments);
-    for (const FlagSet::Flag& flag : flags.flags())
-      if (flag.kind != FlagSet::Kind::kUnbuilt) text += " " + zsh_flag(flag);
+    for (const FlagSet::Flag& flag : flags.flags()) text += " " + zsh_flag(flag);
     if (const std::string words = words_after(*command); !words.empty())
       text += " '1:word:(" + words + ")'";
     if (takes_files(*command)) text += " '*:file:_files'";
@@ -201,8 +199,7 @@ std::string fish_script() {
   for (const Command* command : commands()) {
     Arguments arguments;
     const FlagSet flags = all_flags(*command, arguments);
-    for (const FlagSet::Flag& flag : flags.flags())
-      if (flag.kind != FlagSet::Kind::kUnbuilt) text += fish_flag(*command, flag);
+    for (const FlagSet::Flag& flag : flags.flags()) text += fish_flag(*command, flag);
     if (const std::string words = words_after(*command); !words.empty())
       text += "complete -c lynxdb -n '__fish_seen_subcommand_from " + std::string(command->name) +
               "' -f -a '" + words + "'\n";

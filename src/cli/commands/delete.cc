@@ -71,7 +71,7 @@ int run_delete(const Session& given) {
     if (arguments.dry_run)
       return print_data(session.console, "Dry run. " + text) ? kExitOk : kExitFailure;
     session.console.prompt(text);
-    if (!confirm_delete(session, arguments.own<DeleteFlags>().now
+    if (!session.console.confirm(arguments.own<DeleteFlags>().now
                                      ? "Erase these events now, without undo?"
                                      : "Delete these events?"))
       return kExitFailure;
@@ -120,7 +120,7 @@ int run_deletes(const Session& session) {
     const CallOutcome entry = get_from_server(session, path);
     if (!entry.data) return entry.exit_code;
     session.console.prompt(delete_status_text(*entry.data));
-    if (!confirm_delete(session, "Erase these events now, without undo?")) return kExitFailure;
+    if (!session.console.confirm("Erase these events now, without undo?")) return kExitFailure;
   }
   return show_delete(session, ask_server(session, "POST", path + "/erase"));
 }

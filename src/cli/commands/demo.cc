@@ -1,5 +1,4 @@
 // lynxdb demo: servers with lively logs, to try queries on, and to kill.
-#include <charconv>
 #include <chrono>
 #include <limits>
 #include <memory>
@@ -54,18 +53,6 @@ void declare_demo_flags(FlagSet& flags, Arguments& arguments) {
               "with --nodes: directory for settings, logs and data (default: temporary)");
 }
 
-Result<std::uint64_t> number(const std::optional<std::string>& text, std::string_view flag,
-                             std::uint64_t usual, std::uint64_t least, std::uint64_t most) {
-  if (!text) return usual;
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), value);
-  if (error == std::errc() && end == text->data() + text->size() && value >= least && value <= most)
-    return value;
-  return Error{ErrorCode::kInvalidArgument, std::string(flag) + " must be a number from " +
-                                                std::to_string(least) + " to " +
-                                                std::to_string(most) + ", not '" + *text + "'"};
-}
-
 struct Plan {
   std::uint64_t rate = 200;  // Events per second.
   std::uint64_t events = kNever;
@@ -78,13 +65,14 @@ struct Plan {
 Result<Plan> plan_of(const Arguments& arguments) {
   Plan plan;
   const auto& own = arguments.own<DemoFlags>();
-  plan.nodes = TRY(number(own.nodes, "--nodes", plan.nodes, 1, kNodesMax));
+  plan.nodes = TRY(number_flag(own.nodes, "--nodes", plan.nodes, 1, kNodesMax));
   plan.has_history = plan.nodes == 0 && !own.events;
   if (plan.has_history) plan.rate = kDemoHistoryRate;
-  plan.rate = TRY(number(own.rate, "--rate", plan.rate, plan.nodes == 0 ? 1 : 0, kRateMax));
-  plan.events = TRY(number(own.events, "--events", plan.events, 1, kNever));
+  plan.rate = TRY(number_flag(own.rate, "--rate", plan.rate, plan.nodes == 0 ? 1 : 0, kRateMax));
+  plan.events = TRY(number_flag(own.events, "--events", plan.events, 1, kNever));
   constexpr std::uint64_t kPortMax = 65'535;
-  plan.port = static_cast<std::uint16_t>(TRY(number(own.port, "--port", plan.port, 1, kPortMax)));
+  plan.port =
+      static_cast<std::uint16_t>(TRY(number_flag(own.port, "--port", plan.port, 1, kPortMax)));
   plan.owns_servers = plan.nodes > 0;
   if (plan.nodes == 0 && (own.port || own.directory))
     return Error{ErrorCode::kInvalidArgument, "--port and --dir are for a demo with --nodes"};

@@ -46,12 +46,7 @@ Result<client::HttpClient::Options> health_client_options(const Session& session
 Result<client::Response> ask(const Session& session) {
   client::Request request;
   request.path = "/health";
-  request.total_max = std::chrono::seconds(5);
-  if (session.arguments.timeout) {
-    auto limit = base::parse_duration_setting(*session.arguments.timeout);
-    if (!limit.has_value()) return std::move(limit.error()).in("--timeout");
-    request.total_max = std::chrono::ceil<std::chrono::milliseconds>(*limit);
-  }
+  request.total_max = TRY(time_limit(session.arguments, std::chrono::seconds(5)));
   client::HttpClient client(TRY(health_client_options(session)));
   return client.send(request);
 }

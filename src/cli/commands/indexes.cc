@@ -1,7 +1,5 @@
 // lynxdb indexes: list a server's indexes, limit them and drop them.
-#include <unistd.h>
 
-#include <iostream>
 #include <sstream>
 
 #include "cli/command.h"
@@ -106,18 +104,6 @@ struct IndexCall {
   std::string undo{};  // Empty: it has no grace period.
 };
 
-bool confirm_index_change(const Session& session) {
-  if (::isatty(STDIN_FILENO) != 1) {
-    session.console.error("nothing was changed, because this needs confirmation",
-                          "pass --yes to confirm");
-    return false;
-  }
-  std::cerr << "Continue? [y/N] ";
-  std::string answer;
-  std::getline(std::cin, answer);
-  return answer == "y" || answer == "yes";
-}
-
 int change_indexes(const Session& session, const IndexCall& call) {
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<IndexesFlags>();
@@ -137,7 +123,7 @@ int change_indexes(const Session& session, const IndexCall& call) {
         (lists("warnings") && json_member(*preview.data, "destructive") == "true")) {
       print_index_warnings(session, *preview.data);
       session.console.prompt(index_outcome_text(*preview.data, is_immediate));
-      if (!confirm_index_change(session)) return kExitFailure;
+      if (!session.console.confirm("Continue?")) return kExitFailure;
     }
   }
   const CallOutcome outcome = ask(arguments.dry_run);

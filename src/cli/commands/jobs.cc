@@ -118,10 +118,8 @@ std::vector<std::string> rows_of(const std::string& result) {
 // The job with all its rows, once it has ended or --timeout has passed.
 CallOutcome await_job(const Session& session, const std::string& id) {
   using std::chrono::steady_clock;
-  const auto patience = base::parse_duration_setting(session.arguments.timeout.value_or("0s"));
-  if (!patience)
-    return {std::nullopt, "",
-            report_failure(session.console, Error(patience.error()).in("--timeout"))};
+  const auto patience = time_limit(session.arguments, {});
+  if (!patience) return {std::nullopt, "", report_failure(session.console, patience.error())};
   // --timeout is for the job: a short one must not end the requests about it.
   Session asking = session;
   asking.arguments.timeout.reset();

@@ -1,9 +1,7 @@
 // lynxdb lookups: list, download, upload and delete a server's lookup tables.
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <filesystem>
-#include <iostream>
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
@@ -104,17 +102,6 @@ Result<int> put_lookup(const Session& session, const std::string& name, const st
   return print_data(session.console, text) ? kExitOk : kExitFailure;
 }
 
-bool confirm_lookup_deletion(const Session& session, const std::string& what) {
-  if (::isatty(STDIN_FILENO) != 1) {
-    session.console.error("deleting " + what + " needs confirmation", "pass --yes to confirm");
-    return false;
-  }
-  session.console.prompt("Delete " + what + "? [y/N] ");
-  std::string answer;
-  std::getline(std::cin, answer);
-  return answer == "y" || answer == "yes";
-}
-
 int delete_lookup(const Session& session, const std::string& name) {
   const Arguments& arguments = session.arguments;
   CallOutcome outcome = ask_server(session, "DELETE", lookup_path(session, name, "dry_run=true"));
@@ -122,7 +109,7 @@ int delete_lookup(const Session& session, const std::string& name) {
   const std::string what = fmt::format(
       "'{}' ({})", name, lookup_rows_text(json_member(*outcome.data, "before").value_or("{}")));
   if (!arguments.dry_run) {
-    if (!arguments.yes && !confirm_lookup_deletion(session, what)) return kExitFailure;
+    if (!arguments.yes && !session.console.confirm("Delete " + what + "?")) return kExitFailure;
     outcome = ask_server(session, "DELETE", lookup_path(session, name));
     if (!outcome.data) return outcome.exit_code;
   }

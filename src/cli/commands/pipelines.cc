@@ -1,7 +1,6 @@
 // lynxdb pipelines: what the steps of ingest pipelines have done, and what they would do to a file.
 #include <fmt/format.h>
 
-#include <charconv>
 #include <limits>
 #include <utility>
 
@@ -131,13 +130,8 @@ Result<PreviewPrinter> preview_printer(const Session& session) {
   if (!is_json && format != "auto" && format != "table")
     return Error{ErrorCode::kInvalidArgument, "pipelines test cannot print " + format,
                  "use --format json"};
-  const std::string text =
-      session.arguments.own<PipelinesFlags>().shown_rows.value_or(is_json ? "0" : "10");
-  std::uint64_t limit = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), limit);
-  if (error != std::errc() || end != text.data() + text.size())
-    return Error{ErrorCode::kInvalidArgument, "invalid --limit '" + text + "'",
-                 "use a whole number; 0 shows all events"};
+  const std::uint64_t limit = TRY(number_flag(session.arguments.own<PipelinesFlags>().shown_rows,
+                                              "--limit", is_json ? 0 : 10, 0, UINT32_MAX));
   return PreviewPrinter(session, is_json,
                         limit == 0 ? std::numeric_limits<std::uint64_t>::max() : limit);
 }

@@ -17,8 +17,6 @@ void declare_query_command_flags(FlagSet& flags, Arguments& arguments) {
   declare_index_flag(flags, arguments);
   flags.toggle("--exact", arguments.declare<ExportFlags>().exact,
                "export whole events from a server, so that import restores them unchanged");
-  flags.unbuilt("--copy");
-  flags.unbuilt("-D");
 }
 
 // What a plan alone has no use for: the first of these flags that was given.

@@ -2,7 +2,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <iostream>
 #include <span>
 
 #include "cli/command.h"
@@ -95,10 +94,7 @@ int create(const Session& session, const Command& command, Operands words) {
 
 bool is_confirmed(const Session& session, const std::string& name) {
   if (session.arguments.own<SavedFlags>().force || ::isatty(STDIN_FILENO) != 1) return true;
-  session.console.prompt("Delete the saved search '" + name + "' for everybody? [y/N] ");
-  std::string answer;
-  std::getline(std::cin, answer);
-  return answer == "y" || answer == "yes";
+  return session.console.ask("Delete the saved search '" + name + "' for everybody?");
 }
 
 int remove(const Session& session, Operands words) {

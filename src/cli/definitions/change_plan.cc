@@ -1,11 +1,9 @@
 #include "cli/definitions/change_plan.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <functional>
-#include <iostream>
 #include <map>
 #include <span>
 #include <sstream>
@@ -83,12 +81,7 @@ std::string describe_apply_plan(const std::string& plan) {
 bool confirms_apply(const Session& session, const std::string& plan) {
   if (session.arguments.yes || json_member(plan, "destructive") != "true") return true;
   if (session.arguments.format) session.console.print(describe_apply_plan(plan));
-  if (::isatty(STDIN_FILENO) == 1) {
-    std::cerr << "Apply these changes? [y/N] ";
-    std::string answer;
-    std::getline(std::cin, answer);
-    if (answer == "y" || answer == "yes") return true;
-  }
+  if (session.console.ask("Apply these changes?")) return true;
   session.console.error("nothing was applied: these changes delete definitions or events",
                         "add --yes to confirm them");
   return false;

@@ -1,10 +1,8 @@
 #include "cli/deletes/delete_output.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <chrono>
-#include <iostream>
 #include <thread>
 #include <utility>
 
@@ -169,18 +167,6 @@ int show_delete(const Session& session, CallOutcome outcome) {
     code = kExitFailure;
   if (!others.empty()) session.console.print(others);
   return code;
-}
-
-bool confirm_delete(const Session& session, const std::string& question) {
-  if (::isatty(STDIN_FILENO) != 1) {
-    session.console.error("nothing was changed, because this needs confirmation",
-                          "pass --yes to confirm");
-    return false;
-  }
-  std::cerr << question << " [y/N] ";
-  std::string answer;
-  std::getline(std::cin, answer);
-  return answer == "y" || answer == "yes";
 }
 
 }  // namespace lynxdb::cli

@@ -21,7 +21,4 @@ std::string delete_status_text(const std::string& entry);
 // Prints a delete, with --wait only once it has finished. Gives the exit code.
 int show_delete(const Session& session, CallOutcome outcome);
 
-// Asks on the terminal. False, with an error, if there is none.
-bool confirm_delete(const Session& session, const std::string& question);
-
 }  // namespace lynxdb::cli

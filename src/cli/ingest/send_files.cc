@@ -37,26 +37,6 @@ namespace {
 constexpr std::size_t kLinesMax = 5000;
 constexpr std::int64_t kSecondNs = 1'000'000'000;
 
-Result<std::size_t> batch_lines(const Session& session) {
-  const auto& own = session.arguments.own<SendFlags>();
-  if (!own.batch_size) return kLinesMax;
-  const std::string& text = *own.batch_size;
-  std::size_t lines = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), lines);
-  if (error == std::errc() && end == text.data() + text.size() && lines >= 1 && lines <= kLinesMax)
-    return lines;
-  return Error{ErrorCode::kInvalidArgument,
-               "--batch-size must be a number from 1 to 5000, not '" + text + "'"};
-}
-
-Result<std::chrono::milliseconds> retry_limit(const Session& session) {
-  constexpr std::chrono::milliseconds kUsual{60'000};
-  if (!session.arguments.timeout) return kUsual;
-  auto limit = base::parse_duration_setting(*session.arguments.timeout);
-  if (!limit.has_value()) return std::move(limit.error()).in("--timeout");
-  return std::chrono::duration_cast<std::chrono::milliseconds>(*limit);
-}
-
 Result<> add_label(client::Headers& labels, const char* header, std::string_view flag,
                    const std::string& value) {
   const bool plain = std::ranges::all_of(
@@ -568,10 +548,13 @@ Result<client::Headers> send_labels(const Session& session, const std::string& p
   return labels_of(session, path, false);
 }
 
-Result<std::size_t> send_batch_lines(const Session& session) { return batch_lines(session); }
+Result<std::size_t> send_batch_lines(const Session& session) {
+  return number_flag(session.arguments.own<SendFlags>().batch_size, "--batch-size", kLinesMax, 1,
+                     kLinesMax);
+}
 
 Result<std::chrono::milliseconds> send_time_limit(const Session& session) {
-  return retry_limit(session);
+  return time_limit(session.arguments, std::chrono::seconds(60));
 }
 
 Result<std::vector<std::string>> paths_to_send(const Session& session) {
@@ -590,8 +573,8 @@ int send_files(const Session& session, const std::vector<std::string>& paths,
                const ConvertInput& convert) {
   const auto start = [&]() -> Result<int> {
     BatchSender::Options sender;
-    sender.retry_max = TRY(retry_limit(session));
-    const std::size_t lines = TRY(batch_lines(session));
+    sender.retry_max = TRY(send_time_limit(session));
+    const std::size_t lines = TRY(send_batch_lines(session));
     // All files are there and all labels fit before the first line goes out.
     for (const std::string& path : paths) TRY(labels_of(session, path, false));
     query::Listing listing = TRY(files_to_send(paths));

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -20,13 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // "" when there is no home.
-std::string state_path() {
-  const char* data = std::getenv("XDG_DATA_HOME");
-  if (data != nullptr && *data != '\0') return std::string(data) + "/lynxdb/last";
-  const char* home = std::getenv("HOME");
-  if (home == nullptr || *home == '\0') return "";
-  return std::string(home) + "/.local/share/lynxdb/last";
-}
+std::string state_path() { return user_file("XDG_DATA_HOME", ".local/share", "last"); }
 
 void add_member(std::string& json, std::string_view name, const std::optional<std::string>& value) {
   if (!value) return;

@@ -37,14 +37,8 @@ Result<std::size_t> memory_limit(const Session& session) {
 }
 
 Result<std::optional<std::chrono::milliseconds>> timeout(const Session& session) {
-  std::optional<std::chrono::milliseconds> limit;
-  if (!session.arguments.timeout) return limit;
-  auto duration = base::parse_duration_setting(*session.arguments.timeout);
-  if (!duration.has_value()) return std::move(duration.error()).in("--timeout");
-  if (duration->count() == 0) return limit;  // 0 = off.
-  limit = std::max(std::chrono::duration_cast<std::chrono::milliseconds>(*duration),
-                   std::chrono::milliseconds{1});
-  return limit;
+  const std::chrono::milliseconds limit = TRY(time_limit(session.arguments, {}));
+  return limit.count() == 0 ? std::nullopt : std::optional(limit);
 }
 
 }  // namespace

@@ -1,10 +1,7 @@
 #include "cli/query/remote_query.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <atomic>
-#include <iostream>
 #include <memory>
 #include <optional>
 #include <set>
@@ -181,12 +178,8 @@ class RemoteQuery {
 // After a refusal that a confirmation would lift.
 bool RemoteQuery::confirms_write() {
   refusal_->suggestion = "check what it would write, then add --yes";
-  if (is_confirmed_ || ::isatty(STDIN_FILENO) != 1 || !session_.streams.error_is_terminal)
-    return false;
-  console_.prompt(text_ + "\n" + refusal_->message + ". Run it? [y/N] ");
-  std::string answer;
-  std::getline(std::cin, answer);
-  is_confirmed_ = answer == "y" || answer == "yes";
+  if (is_confirmed_ || !session_.streams.error_is_terminal) return false;
+  is_confirmed_ = console_.ask(text_ + "\n" + refusal_->message + ". Run it?");
   return is_confirmed_;
 }
 

@@ -15,17 +15,6 @@
 namespace lynxdb::cli {
 namespace {
 
-using std::chrono::milliseconds;
-
-Result<milliseconds> time_limit(const Session& session) {
-  constexpr milliseconds kUsual{30'000};
-  if (!session.arguments.timeout) return kUsual;
-  auto limit = base::parse_duration_setting(*session.arguments.timeout);
-  if (!limit.has_value()) return std::move(limit.error()).in("--timeout");
-  if (limit->count() == 0) return milliseconds{0};
-  return std::max(std::chrono::duration_cast<milliseconds>(*limit), milliseconds{1});
-}
-
 Result<client::Response> send(const Session& session, std::string_view method,
                               const std::string& path, std::string_view body) {
   client::Request request;
@@ -33,7 +22,7 @@ Result<client::Response> send(const Session& session, std::string_view method,
   request.path = path;
   request.body = body;
   if (!body.empty()) request.headers.emplace_back("Content-Type", "application/json");
-  request.total_max = TRY(time_limit(session));
+  request.total_max = TRY(time_limit(session.arguments, std::chrono::seconds(30)));
   client::HttpClient client(TRY(client_options(session)));
   return client.send(request);
 }

@@ -3,10 +3,10 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
+#include "cli/user_files.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -16,13 +16,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t kLinesMax = 1000;
 
 // "" when there is no home.
-std::string history_path() {
-  const char* state = std::getenv("XDG_STATE_HOME");
-  if (state != nullptr && *state != '\0') return std::string(state) + "/lynxdb/history";
-  const char* home = std::getenv("HOME");
-  if (home == nullptr || *home == '\0') return "";
-  return std::string(home) + "/.local/state/lynxdb/history";
-}
+std::string history_path() { return user_file("XDG_STATE_HOME", ".local/state", "history"); }
 
 // Queries may hold what is nobody else's business.
 bool write_lines(const std::string& path, const std::string& lines, int flags) {

@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <iostream>
+
 #include <cerrno>
 #include <string>
 
@@ -85,6 +87,20 @@ void Console::debug(std::string_view text) const {
 }
 
 void Console::print(std::string_view text) const { write_line(text); }
+
+bool Console::ask(std::string_view question) const {
+  if (::isatty(STDIN_FILENO) != 1) return false;
+  prompt(std::string(question) + " [y/N] ");
+  std::string answer;
+  std::getline(std::cin, answer);
+  return answer == "y" || answer == "yes";
+}
+
+bool Console::confirm(std::string_view question) const {
+  if (::isatty(STDIN_FILENO) != 1)
+    error("nothing was changed, because this needs confirmation", "pass --yes to confirm");
+  return ask(question);
+}
 
 void Console::prompt(std::string_view text) const { write_message(for_standard_error(text)); }
 

@@ -34,6 +34,10 @@ class Console {
   void debug(std::string_view text) const;   // Only with --debug.
   void print(std::string_view text) const;   // As it stands, always.
   void prompt(std::string_view text) const;  // The same, without a line feed after it.
+  // Asks, and reads the answer from standard input. False unless that is a terminal.
+  bool ask(std::string_view question) const;
+  // The same, but without a terminal it reports an error that names --yes.
+  bool confirm(std::string_view question) const;
 
  private:
   Options options_;
