@@ -33,7 +33,7 @@ def history(db, rule):
 
 
 def delete_odd_event(db):
-    db.post("/api/v1/deletes", {"index": "main", "filter": "user=eve"})
+    db.post("/api/v1/deletes", {"index": "main", "filter": "user=eve", "now": True})
 
 
 def test_a_view_fails_until_the_event_is_deleted(db):
@@ -51,18 +51,30 @@ def test_a_view_fails_until_the_event_is_deleted(db):
     assert db.query("FROM mv_a | stats sum(count) AS paid") == [{"paid": 4}]
 
 
-@pytest.mark.parametrize("ending", ["| stats count | where count = 2", ""], ids=["window", "event"])
-def test_a_rule_fails_until_the_event_is_deleted(db, ending):
-    window = {"window": "1h"} if ending else {}
-    rule = {"alert": "Paid", "expr": f'| where match(text, "{PATTERN}") {ending}', **window}
-    define(db, "alerts", "Paid", interval="1s", query_offset="0s", rules=[rule])
-    await_true("the first tick", lambda: get(db, "alerts")["rules"][0]["last_evaluation"])
-    db.post("/api/v1/ingest", [ODD] + ORDINARY)
+def test_a_window_rule_fails_until_the_event_is_gone(db):
+    db.post("/api/v1/ingest", ORDINARY + [ODD])
+    define_rule(db, "Paid", f'| where match(text, "{PATTERN}") | stats count | where count = 2')
     await_true("the error", lambda: "error" in history(db, "Paid"))
     assert "too complex" in history(db, "Paid")["error"]["detail"]
-
     delete_odd_event(db)
-    await_true("the alert", lambda: {"recovered", "firing" if ending else "matched"} <= history(db, "Paid").keys())
+    await_true("the alert", lambda: {"recovered", "firing"} <= history(db, "Paid").keys())
+
+
+@pytest.mark.parametrize("flushes", [False, True])
+def test_an_event_rule_passes_over_only_that_event(db, flushes):
+    rule = {"alert": "Paid", "expr": f'| where match(text, "{PATTERN}")', "repeat": "1s"}
+    define(db, "alerts", "Paid", interval="1s", query_offset="0s", rules=[rule])
+    await_true("the first tick", lambda: get(db, "alerts")["rules"][0]["last_evaluation"])
+    db.post("/api/v1/ingest", ORDINARY * 2 + [ODD] + ORDINARY * 2)
+    if flushes:
+        db.post("/api/v1/cluster/flush", {})
+
+    def entries(event):
+        return [entry for entry in get(db, "alerts/history?rule=Paid&limit=1000")["history"] if entry["event"] == event]
+
+    await_true("all matches", lambda: sum(int(entry["value"]) for entry in entries("matched")) == 8)
+    [gap] = await_true("the gap", lambda: entries("gap"))
+    assert "one event was not examined" in gap["detail"] and "too complex" in gap["detail"]
 
 
 @pytest.mark.deployment(keys=True)

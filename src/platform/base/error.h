@@ -40,6 +40,7 @@ enum class ErrorCause : std::uint8_t {
   kUnconfirmedWrite = 7,      // A query writes, and the request did not allow that.
   kDamagedSegment = 8,        // The message names the segment.
   kNoQuorum = 9,              // Too few voters still have the metadata.
+  kCostlySearch = 10,  // A regular expression is too complex for one text. Retrying cannot help.
 };
 
 // "invalid_argument", "parse", ...

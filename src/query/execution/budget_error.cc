@@ -7,10 +7,11 @@
 namespace lynxdb::query {
 
 Error costly_search(std::size_t pattern_bytes, std::size_t text_bytes) {
-  return {ErrorCode::kInvalidArgument,
-          fmt::format("a regular expression of {} bytes is too complex for a text of {} bytes",
-                      pattern_bytes, text_bytes),
-          "use smaller repeat counts and fewer groups, or shorten the text first"};
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("a regular expression of {} bytes is too complex for a text of {} bytes",
+                           pattern_bytes, text_bytes),
+               "use smaller repeat counts and fewer groups, or shorten the text first"}
+      .caused_by(ErrorCause::kCostlySearch);
 }
 
 Error out_of_memory(const base::MemoryBudget& budget, std::string_view command) {

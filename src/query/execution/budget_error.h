@@ -12,7 +12,8 @@ namespace lynxdb::query {
 // kOutOfBudget: `command` cannot go on within the query's memory, not even by spilling.
 Error out_of_memory(const base::MemoryBudget& budget, std::string_view command);
 
-// kInvalidArgument. It does not quote the pattern, which may be part of a role's filter.
+// kInvalidArgument, kCostlySearch. It does not quote the pattern, which may be part of a role's
+// filter.
 Error costly_search(std::size_t pattern_bytes, std::size_t text_bytes);
 
 }  // namespace lynxdb::query

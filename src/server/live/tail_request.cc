@@ -23,10 +23,7 @@ Result<> read_tail_parameters(const Request& request, tails::TailQuery& tail,
   if (!tail.zone.empty()) TRY(event::TimeZone::named(tail.zone));
   count = TRY(count_parameter(request, "count", 100, kCountMax, 0));
   tail.value_bytes_max = TRY(count_parameter(request, "max_value_bytes", 0, UINT32_MAX, 0));
-  const std::string_view batch = request.query.get("batch");
-  tail.has_batches = batch == "true" || batch == "1";
-  if (!tail.has_batches && !batch.empty() && batch != "false" && batch != "0")
-    return Error{ErrorCode::kInvalidArgument, "batch must be true or false"};
+  tail.has_batches = TRY(flag_parameter(request, "batch"));
   // A browser sends the header when it comes back, to the address that it began with.
   const std::string_view id =
       request.headers.find("Last-Event-ID").value_or(request.query.get("last_event_id"));

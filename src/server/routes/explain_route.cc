@@ -9,6 +9,7 @@
 #include "query/spl2/expansion/expansion.h"
 #include "query/spl2/parser.h"
 #include "server/query/explain_reads.h"
+#include "server/query/internal_query.h"
 #include "server/query/query_request.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
@@ -128,15 +129,8 @@ struct ExplainOptions {
 };
 
 Result<ExplainOptions> read_explain_options(const Request& request) {
-  const auto flag = [&](const std::string& name, bool fallback) -> Result<bool> {
-    const std::string_view value = request.query.get(name);
-    if (value.empty()) return fallback;
-    if (value == "true" || value == "1") return true;
-    if (value == "false" || value == "0") return false;
-    return Error{ErrorCode::kInvalidArgument, name + " must be true or false"};
-  };
-  const bool analyze = TRY(flag("analyze", false));
-  const bool reads = TRY(flag("reads", true));
+  const bool analyze = TRY(flag_parameter(request, "analyze"));
+  const bool reads = request.query.get("reads").empty() || TRY(flag_parameter(request, "reads"));
   return ExplainOptions{analyze, reads, request.caller};
 }
 

@@ -100,6 +100,7 @@ Result<> Evaluator::try_evaluate(const Job& job, bool is_slow) {
     request.previous_tick_ns = slot.state->tick_ns;
     request.cursor = slot.state->cursor;
     request.failures = slot.state->failures;
+    request.costly_before = slot.costly_before;
     for (const alerts::Alert& alert : slot.state->alerts) request.known.insert(alert.keys);
   }
   alerts::Runner runner =
@@ -125,7 +126,9 @@ void Evaluator::apply(RuleSlot& slot, std::int64_t tick_ns, TickResult result) {
   if (result.lost_events)
     step.history.push_back(
         {.event = "gap", .detail = "a partition was recovered without its last events"});
-  if (result.rows.skipped_lines) ++counters_.skipped_samples;
+  if (!result.gap.empty()) step.history.push_back({.event = "gap", .detail = result.gap});
+  slot.costly_before = std::move(result.costly_before);
+  if (result.rows.skipped_lines || !result.gap.empty()) ++counters_.skipped_samples;
   if (result.rows.skipped_lines && !slot.skips_samples)
     step.history.push_back({.event = "gap",
                             .detail = "some lines were not counted because they have __error__; "

@@ -16,16 +16,54 @@ constexpr std::chrono::seconds kRuleViewTimeout{10};
 constexpr std::chrono::seconds kRuleViewLifetime{5};
 constexpr std::uint64_t kEventsPerEvaluationMax = std::uint64_t{1} << 24U;
 
+std::uint64_t events_between(const query::LogPosition& from, const query::LogPosition& to) {
+  std::uint64_t events = 0;
+  for (std::size_t i = 0; i < std::min(from.size(), to.size()); ++i)
+    events += to[i] - std::min(from[i], to[i]);
+  return events;
+}
+
 // After a long outage an event rule reads the log in parts, and smaller ones if they fail.
 query::LogPosition next_cursor(const TickRequest& request, query::LogPosition end) {
   const std::uint64_t events_max =
       kEventsPerEvaluationMax >> std::min<std::uint64_t>(request.failures, 8);
-  std::uint64_t events = 0;
-  for (std::size_t i = 0; i < end.size(); ++i) events += end[i] - request.cursor[i];
-  const std::uint64_t parts = (events / events_max) + 1;
+  const std::uint64_t parts = (events_between(request.cursor, end) / events_max) + 1;
   for (std::size_t i = 0; i < end.size(); ++i)
     end[i] = request.cursor[i] + ((end[i] - request.cursor[i] + parts - 1) / parts);
   return end;
+}
+
+// The position after the first half of the events, which has at least one.
+query::LogPosition halfway(query::LogPosition from, const query::LogPosition& to) {
+  std::uint64_t left = (events_between(from, to) + 1) / 2;
+  for (std::size_t i = 0; i < std::min(from.size(), to.size()); ++i) {
+    const std::uint64_t step = std::min(left, to[i] - std::min(from[i], to[i]));
+    from[i] += step;
+    left -= step;
+  }
+  return from;
+}
+
+Result<> read_new_matches(const alerts::Runner& runner, const alerts::Rule& rule,
+                          const TickRequest& request, const query::LogPosition& end,
+                          TickResult& result) {
+  const bool is_narrowing =
+      !result.lost_events && events_between(request.cursor, request.costly_before) > 0;
+  if (is_narrowing) result.costly_before = request.costly_before;
+  result.cursor =
+      is_narrowing ? halfway(request.cursor, request.costly_before) : next_cursor(request, end);
+  Result<alerts::Rows> rows =
+      read_matches(runner, rule, request.tick_ns, {request.cursor, result.cursor}, request.known);
+  if (rows || rows.error().cause != ErrorCause::kCostlySearch) {
+    result.rows = TRY(std::move(rows));
+  } else if (events_between(request.cursor, result.cursor) > 1) {
+    result.costly_before = std::exchange(result.cursor, request.cursor);
+  } else {
+    result.costly_before.clear();
+    result.gap = "one event was not examined: " + rows.error().message;
+  }
+  result.is_behind = result.cursor != end;
+  return {};
 }
 
 // A key that can only read, with one role for each of the grants.
@@ -140,26 +178,34 @@ Result<TickResult> RuleReader::read_tick(View& view, const alerts::Runner& rule_
     request.cursor[i] = std::min(request.cursor[i], view.log_end[i]);
   }
   if (rule.is_event_rule()) {
-    result.cursor = next_cursor(request, view.log_end);
-    result.is_behind = result.cursor != view.log_end;
-    result.rows = TRY(read_matches(rule_runner, rule, request.tick_ns,
-                                   {request.cursor, result.cursor}, request.known));
+    TRY(read_new_matches(rule_runner, rule, request, view.log_end, result));
     return result;
   }
   result.rows = TRY(read_window(rule_runner, rule, request.tick_ns, request.known));
-  if (request.cursor == view.log_end) return result;
+  // Unlike one in the window, a late event would fail every tick from now on.
+  if (const Result<> late = read_late(view, rule_runner, rule, request, result); !late) {
+    if (late.error().cause != ErrorCause::kCostlySearch) return late.error();
+    result.gap = "some late events were not examined: " + late.error().message;
+  }
+  return result;
+}
+
+Result<> RuleReader::read_late(View& view, const alerts::Runner& rule_runner,
+                               const alerts::Rule& rule, const TickRequest& request,
+                               TickResult& result) const {
+  if (request.cursor == view.log_end) return {};
   const std::int64_t seen_to_ns = rule.window_to(request.previous_tick_ns);
   const std::optional<std::int64_t> oldest_ns = TRY(find_oldest_late(view, request, seen_to_ns));
-  if (!oldest_ns) return result;
+  if (!oldest_ns) return {};
   const std::int64_t horizon_ns =
       std::min(rule.window_from(request.tick_ns - rule.late_ns), seen_to_ns);
   alerts::Scan late{"", request.tick_ns, horizon_ns, seen_to_ns,
                     query::LogWindow{request.cursor, view.log_end}};
   result.late_times = TRY(read_input_times(rule_runner, rule, late));
-  if (*oldest_ns >= horizon_ns) return result;
+  if (*oldest_ns >= horizon_ns) return {};
   late.to_ns = std::exchange(late.from_ns, std::nullopt);
   result.too_late = TRY(count_inputs(rule_runner, rule, late));
-  return result;
+  return {};
 }
 
 }  // namespace lynxdb::alerting

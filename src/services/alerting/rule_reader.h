@@ -24,6 +24,7 @@ struct TickRequest {
   query::LogPosition cursor{};
   std::set<alerts::Labels> known{};
   std::uint64_t failures = 0;
+  query::LogPosition costly_before{};  // That of the last result.
 };
 
 struct TickResult {
@@ -33,6 +34,10 @@ struct TickResult {
   bool lost_events = false;  // The log now ends before the old cursor.
   std::vector<alerts::TimeRange> late_times{};
   std::uint64_t too_late = 0;
+  // Unless it is empty, an event between `cursor` and this is too costly for an event rule's
+  // regular expression. Each evaluation halves that range, until it can pass over that one event.
+  query::LogPosition costly_before{};
+  std::string gap{};  // What was passed over for that reason, and why; or empty.
 };
 
 // Thread-safe. Its queries take no slot of the query pool, so dashboards cannot starve them.
@@ -71,6 +76,8 @@ class RuleReader {
   void cancel_all() { stopping_.cancel(); }
 
  private:
+  Result<> read_late(View& view, const alerts::Runner& rule_runner, const alerts::Rule& rule,
+                     const TickRequest& request, TickResult& result) const;
   Result<std::optional<std::int64_t>> find_oldest_late(View& view, const TickRequest& request,
                                                        std::int64_t before_ns) const;
 

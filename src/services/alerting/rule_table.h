@@ -67,7 +67,8 @@ struct RuleSlot {
   bool is_redacting = false;
   bool is_replaying = false;
   bool is_slow = false;
-  bool is_behind = false;  // An event rule has more of the log to read.
+  bool is_behind = false;              // An event rule has more of the log to read.
+  query::LogPosition costly_before{};  // As in TickResult.
   std::int64_t failed_tick_ns = 0;
   std::int64_t queued_ns = 0;  // Since when its evaluation has waited for a thread, or 0.
   base::Clock::Monotonic retry_at{};

@@ -8,6 +8,7 @@
 #include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/live_objects.h"
 #include "data/event/attached_fields.h"
+#include "query/execution/budget_error.h"
 #include "query/execution/spill.h"
 #include "query/scan/store_parts.h"
 #include "query/scan/store_source.h"
@@ -256,6 +257,37 @@ TEST_F(Maintaining, AnErasureWaitsForTheViewAndLeavesNoCopy) {
   EXPECT_EQ(read(), left);
   EXPECT_THAT(node.files_with(), ::testing::IsEmpty());
   EXPECT_TRUE(stored().current.uncorrected.empty());
+}
+
+TEST_F(Maintaining, AnErasureDoesNotWaitForBucketsThatAreTooCostlyToRecount) {
+  for (const std::int64_t hour : {1, 2})
+    for (const char* id : {"a", "b"}) add(hour, id);
+  store_all();
+  before_scan = []() -> Result<> { return query::costly_search(1, 1); };
+  node.request_delete(node.filter_for("id=a"));
+  EXPECT_FALSE(node.run_until(metadata::DeletePhase::kPurging));
+  settle();
+  EXPECT_TRUE(node.run_until(metadata::DeletePhase::kDone));
+  before_scan = {};
+  EXPECT_EQ(read(), (Counts{{{1, "b"}, 1}, {{2, "b"}, 1}}));
+}
+
+TEST_F(Maintaining, AnErasureDoesNotWaitForAFailingBackfill) {
+  add(1, "a");
+  add(1, "b");
+  before_scan = []() -> Result<> { return query::costly_search(1, 1); };
+  store_all();
+  ASSERT_THAT(stored().error, ::testing::HasSubstr("too complex"));
+  node.request_delete(node.filter_for("id=a"));
+  EXPECT_FALSE(node.run_until(metadata::DeletePhase::kPurging));
+  node.pass(11s);
+  settle();
+  EXPECT_TRUE(node.run_until(metadata::DeletePhase::kDone));
+  before_scan = {};
+  node.pass(11s);
+  settle();
+  EXPECT_EQ(stored().error, "");
+  EXPECT_EQ(read(), (Counts{{{1, "b"}, 1}}));
 }
 
 TEST_F(Maintaining, ADeleteByKeysKeepsTheEventsThatArrivedAfterIt) {

@@ -44,6 +44,19 @@ void begin_from_history(const ViewVersion& donor, const HidingDeletes& hiding,
         {.from_ns = donor.cursor_ns, .to_ns = INT64_MAX, .ends = donor.checkpoint});
 }
 
+// An erasure waits for every version, and a backfill heeds only the deletes that it began with. So
+// one that is failing begins again, which also takes it past an event that was deleted to free it.
+void restart_failing_backfill(const HidingDeletes& hiding, const ViewVersion* donor,
+                              ViewVersion& version) {
+  const auto is_missed = [&](const auto& entry) {
+    return !can_be_undone(entry.second) && !version.applied.contains(entry.first) &&
+           (donor == nullptr || donor->applied.contains(entry.first));
+  };
+  if (version.phase == ViewPhase::kBackfilling && std::ranges::any_of(hiding, is_missed))
+    version = {
+        .number = version.number, .queries = version.queries, .started_ns = version.started_ns};
+}
+
 // Discards it after an undo, and makes it current once nothing that it hides can come back.
 void settle_masked(const HidingDeletes& hiding, metadata::View& view) {
   std::set<std::string> own = view.masked->applied;
@@ -83,6 +96,10 @@ Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::Sta
   for (const metadata::Delete& entry : metadata::pending_deletes(state))
     if (entry.hides_events()) hiding.emplace(entry.id, entry);
 
+  if (!view.error.empty() && !view.retired) {
+    restart_failing_backfill(hiding, nullptr, view.current);
+    if (view.next) restart_failing_backfill(hiding, &view.current, *view.next);
+  }
   std::vector<metadata::RecordChange> conditions;
   if (view.current.phase == ViewPhase::kNew) {
     if (const auto record = state.records.find(metadata::kViewStateKind, view.source_view)) {

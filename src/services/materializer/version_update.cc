@@ -235,10 +235,25 @@ Result<Rows> VersionUpdate::correct(TimeRange slice) {
   const views::EventScan before = TRY(recount_scan(layout(), version.skipped, slice));
   views::EventScan after = before;
   std::ranges::move(filters_of(state, version.correcting), std::back_inserter(after.hidden));
-  const Rows corrected = TRY(views::aggregate_events(editor.grouping, events, after));
-  const auto counts = views::events_by_bucket(stored);
+  Result<Rows> without = views::aggregate_events(editor.grouping, events, after);
   // As in backfill(), the scan that proves completeness comes second.
-  const Rows recounted = TRY(views::aggregate_events(editor.grouping, events, before));
+  const Result<Rows> with =
+      without ? views::aggregate_events(editor.grouping, events, before) : without;
+  if (!with && with.error().cause != ErrorCause::kCostlySearch) return with.error();
+  // Release 0.11 stored buckets with events that are too costly to search. An erasure must not wait
+  // for such a bucket, so it is corrected like one whose events are gone.
+  if (!with) {
+    const std::int64_t oldest_ns = views::bucket_times(stored).back();
+    if (slice.from_ns < oldest_ns || slice.to_ns > layout().buckets.next(oldest_ns)) {
+      for (const auto& [ns, count] : views::events_by_bucket(stored))
+        TRY(correct({ns, layout().buckets.next(ns)}));
+      return stored;
+    }
+  }
+  const Rows nothing = views::filter_buckets(stored, [](std::int64_t /*ns*/) { return false; });
+  const Rows& corrected = with ? *without : nothing;
+  const Rows& recounted = with ? *with : nothing;
+  const auto counts = views::events_by_bucket(stored);
   const std::set<std::int64_t> incomplete = incomplete_buckets(layout(), stored, recounted);
   const auto is_incomplete = [&](std::int64_t ns) { return incomplete.contains(ns); };
   Rows older = views::filter_buckets(stored, is_incomplete);
