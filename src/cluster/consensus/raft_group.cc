@@ -91,10 +91,7 @@ void RaftGroup::stop() {
 
 void RaftGroup::receive(raft::Message message) {
   const base::MutexLock lock(mutex_);
-  if (messages_.size() >= options_.messages_waiting_max) {
-    ++messages_dropped_;
-    return;
-  }
+  if (messages_.size() >= options_.messages_waiting_max) return;
   messages_.push_back(std::move(message));
   input_.notify_one();
 }

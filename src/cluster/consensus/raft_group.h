@@ -180,7 +180,6 @@ class RaftGroup {
   std::deque<raft::Message> messages_ GUARDED_BY(mutex_);
   std::deque<Input> calls_ GUARDED_BY(mutex_);
   std::vector<Completion> completions_ GUARDED_BY(mutex_);  // At most one per disk task.
-  std::uint64_t messages_dropped_ GUARDED_BY(mutex_) = 0;
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::optional<Error> failure_ GUARDED_BY(mutex_);
   metadata::StatePtr state_ GUARDED_BY(mutex_);

@@ -151,11 +151,6 @@ Result<> EtcdClient::watch(const std::string& begin, const std::string& end, std
   return failed(call, status);
 }
 
-void EtcdClient::end_watch() {
-  const base::MutexLock lock(mutex_);
-  if (watching_ != nullptr) watching_->TryCancel();
-}
-
 void EtcdClient::stop() {
   const base::MutexLock lock(mutex_);
   stopped_ = true;

@@ -35,10 +35,9 @@ class EtcdClient {
   Result<std::int64_t> keep_alive(std::int64_t lease, Deadline deadline);
 
   // Hands every change of the keys [begin, end), from `revision` on, to `take`, until that returns
-  // false, etcd ends it, the stream breaks, or end_watch(). One at a time.
+  // false, etcd ends it, or the stream breaks. One at a time.
   Result<> watch(const std::string& begin, const std::string& end, std::int64_t revision,
                  const std::function<bool(const etcd::WatchResponse&)>& take);
-  void end_watch() EXCLUDES(mutex_);
 
   // Ends what is under way; later calls fail. Idempotent.
   void stop() EXCLUDES(mutex_);

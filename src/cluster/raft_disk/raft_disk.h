@@ -73,8 +73,6 @@ class RaftDisk {
 
   RaftDisk(io::FileSystem& files, RaftDiskOptions options, io::RecordLogWriter log);
 
-  static Result<> read_snapshot(io::FileSystem& files, const std::string& directory,
-                                Opened& opened);
   static Result<> read_logs(io::FileSystem& files, const std::string& directory, Reading& reading);
   static Result<> read_log(io::FileSystem& files, const std::string& path, bool newest,
                            Reading& reading);

@@ -136,21 +136,13 @@ void ReplicaHost::receive(std::span<ReplicaMessage> messages) {
     for (ReplicaMessage& message : messages) {
       // Of an earlier life of this node, or for another: its address has a new owner.
       if (message.to != self_) continue;
-      if (const auto* fetch = std::get_if<replication::Fetch>(&message.what))
-        core.receive(message.from, *fetch);
-      if (auto* answer = std::get_if<replication::FetchAnswer>(&message.what))
-        take_answer(message.from, *answer, is_busy);
       auto* exchange = std::get_if<Exchange>(&message.what);
       if (exchange == nullptr) continue;
       for (const replication::Fetch& fetch : exchange->fetches) core.receive(message.from, fetch);
-      for (auto& answer : exchange->answers) take_answer(message.from, answer, is_busy);
+      for (auto& answer : exchange->answers)
+        if (answer.batches.empty() || !is_busy) core.receive(message.from, std::move(answer));
     }
   });
-}
-
-void ReplicaHost::take_answer(metadata::NodeId from, replication::FetchAnswer& answer,
-                              bool is_busy) {
-  if (answer.batches.empty() || !is_busy) core_.receive(from, std::move(answer));
 }
 
 void ReplicaHost::set_slow_nodes(std::set<metadata::NodeId> nodes) {
@@ -414,11 +406,12 @@ void ReplicaHost::read_and_send(replication::SendAnswer answer) {
     return;
   }
   answer.answer.batches = *std::move(batches);
-  ReplicaMessage message{.from = {}, .to = answer.to, .what = std::move(answer.answer)};
+  const metadata::LeaderEpoch epoch = answer.answer.leader_epoch;
+  ReplicaMessage message{.from = {}, .to = answer.to, .what = Exchange()};
+  std::get<Exchange>(message.what).answers.push_back(std::move(answer.answer));
   {
     const base::MutexLock lock(mutex_);
     const auto role = core_.role(partition);
-    const auto epoch = std::get<replication::FetchAnswer>(message.what).leader_epoch;
     const bool is_current =
         role && role->leads && role->leader_epoch == epoch && role->cuts == answer.cuts;
     if (!is_current) return;

@@ -108,8 +108,6 @@ class ReplicaHost final : public storage::Replicator {
   void tick_when_late() REQUIRES(mutex_);
   void carry_out(storage::Work& work) REQUIRES(mutex_);
   void apply(const metadata::StatePtr& state) REQUIRES(mutex_);
-  void take_answer(metadata::NodeId from, replication::FetchAnswer& answer, bool is_busy)
-      REQUIRES(mutex_);
   // False: its records have to be read first, and it is sent later.
   bool complete(replication::SendAnswer& answer) REQUIRES(mutex_);
   void send(metadata::NodeId to, Exchange exchange) REQUIRES(mutex_);

@@ -199,7 +199,6 @@ void put(const NodeReport& from, v1::ReportReply& to) {
     report.set_partition(copy.partition.value());
     report.set_high_watermark(copy.high_watermark);
     report.set_log_end(copy.log_end);
-    report.set_last_epoch(copy.last_epoch);
     for (const NodeReport::Follower& follower : copy.followers) {
       v1::FollowerReport& entry = *report.add_followers();
       entry.set_node_id(follower.node.value());
@@ -255,7 +254,6 @@ NodeReport read(const v1::ReportReply& from) {
     copy.partition = metadata::PartitionId(report.partition());
     copy.high_watermark = report.high_watermark();
     copy.log_end = report.log_end();
-    copy.last_epoch = report.last_epoch();
     for (const v1::FollowerReport& follower : report.followers())
       copy.followers.push_back({metadata::NodeId(follower.node_id()), follower.log_end()});
     copy.flushed_offset = report.flushed_offset();

@@ -39,8 +39,7 @@ struct NodeReport {
     metadata::PartitionId partition;
     metadata::Offset high_watermark = 0;
     metadata::Offset log_end = 0;
-    std::vector<Follower> followers;       // Of one that leads: those that go along.
-    metadata::LeaderEpoch last_epoch = 0;  // Of the newest events in its log.
+    std::vector<Follower> followers;  // Of one that leads: those that go along.
     // Of one that leads: all from `flushed_offset` on, by index.
     metadata::Offset flushed_offset = 0;
     std::vector<Unflushed> unflushed{};

@@ -153,20 +153,16 @@ std::string encode(const ReplicaMessage& message) {
   v1::ReplicaMessage& bytes = scratch.create();
   bytes.set_from(message.from.value());
   bytes.set_to(message.to.value());
-  if (const auto* fetch = std::get_if<replication::Fetch>(&message.what)) {
-    put(*fetch, *bytes.mutable_fetch());
-  } else if (const auto* forward = std::get_if<Forward>(&message.what)) {
+  if (const auto* forward = std::get_if<Forward>(&message.what)) {
     v1::Forward& to = *bytes.mutable_forward();
     to.set_id(forward->id);
     put_parts(forward->parts, *to.mutable_parts(), *to.mutable_events());
-  } else if (const auto* exchange = std::get_if<Exchange>(&message.what)) {
-    put(*exchange, *bytes.mutable_exchange());
   } else if (const auto* reply = std::get_if<ForwardReply>(&message.what)) {
     bytes.mutable_forward_reply()->set_id(reply->id);
     for (const auto& outcome : reply->outcomes)
       put(outcome, *bytes.mutable_forward_reply()->add_outcomes());
   } else {
-    put(std::get<replication::FetchAnswer>(message.what), *bytes.mutable_answer());
+    put(std::get<Exchange>(message.what), *bytes.mutable_exchange());
   }
   return bytes.SerializeAsString();
 }
@@ -179,9 +175,10 @@ Result<ReplicaMessage> decode_replica_message(std::string_view bytes) {
   ReplicaMessage read_back{
       .from = metadata::NodeId(message.from()), .to = metadata::NodeId(message.to()), .what = {}};
   if (message.has_fetch()) {
-    read_back.what = read(message.fetch());
+    read_back.what = Exchange{.fetches = {read(message.fetch())}, .answers = {}};
   } else if (message.has_answer()) {
-    read_back.what = TRY(read(*message.mutable_answer(), {nullptr}));
+    replication::FetchAnswer answer = TRY(read(*message.mutable_answer(), {nullptr}));
+    std::get<Exchange>(read_back.what).answers.push_back(std::move(answer));
   } else if (message.has_exchange()) {
     read_back.what = TRY(read_exchange(*message.mutable_exchange()));
   } else if (message.has_forward()) {

@@ -35,7 +35,7 @@ struct Exchange {
 struct ReplicaMessage {
   metadata::NodeId from;
   metadata::NodeId to;
-  std::variant<replication::Fetch, replication::FetchAnswer, Forward, ForwardReply, Exchange> what;
+  std::variant<Exchange, Forward, ForwardReply> what;
 };
 
 std::string encode(const ReplicaMessage& message);

@@ -37,12 +37,12 @@ TEST(ReplicaCodec, GivesBackAFetch) {
                                  .durable = 9,
                                  .last_epoch = 10,
                                  .wants_reset = true};
-  const auto back =
-      decode_replica_message(encode({.from = NodeId(1), .to = NodeId(2), .what = fetch}));
+  const auto back = decode_replica_message(
+      encode({.from = NodeId(1), .to = NodeId(2), .what = Exchange{{fetch}, {}}}));
   ASSERT_TRUE(back) << back.error().message;
   EXPECT_EQ(back->from, NodeId(1));
   EXPECT_EQ(back->to, NodeId(2));
-  const auto& read = std::get<replication::Fetch>(back->what);
+  const auto& read = std::get<Exchange>(back->what).fetches.at(0);
   EXPECT_EQ(read.partition, fetch.partition);
   EXPECT_EQ(read.id, fetch.id);
   EXPECT_EQ(read.node_epoch, fetch.node_epoch);
@@ -56,10 +56,10 @@ TEST(ReplicaCodec, GivesBackAFetch) {
 
 TEST(ReplicaCodec, GivesBackAnAnswerWithItsRecords) {
   const replication::FetchAnswer answer = whole_answer();
-  const auto back =
-      decode_replica_message(encode({.from = NodeId(2), .to = NodeId(1), .what = answer}));
+  const auto back = decode_replica_message(
+      encode({.from = NodeId(2), .to = NodeId(1), .what = Exchange{{}, {answer}}}));
   ASSERT_TRUE(back) << back.error().message;
-  const auto& read = std::get<replication::FetchAnswer>(back->what);
+  const auto& read = std::get<Exchange>(back->what).answers.at(0);
   EXPECT_EQ(read.outcome, answer.outcome);
   EXPECT_EQ(read.high_watermark, answer.high_watermark);
   ASSERT_EQ(read.batches.size(), 1U);
@@ -73,22 +73,33 @@ TEST(ReplicaCodec, GivesBackAnAnswerWithItsRecords) {
   EXPECT_EQ(*read.dedup, "ids");
 }
 
+TEST(ReplicaCodec, ReadsWhatTheLatestReleaseSendsOutsideOfAnExchange) {
+  const auto fetch = decode_replica_message("\x1a\x02\x08\x03").value();
+  EXPECT_EQ(std::get<Exchange>(fetch.what).fetches.at(0).partition, PartitionId(3));
+  const auto answer = decode_replica_message("\x22\x04\x08\x03\x20\x01").value();
+  EXPECT_EQ(std::get<Exchange>(answer.what).answers.at(0).partition, PartitionId(3));
+}
+
 TEST(ReplicaCodec, RefusesWhatNoCopyWouldSay) {
   EXPECT_FALSE(decode_replica_message("").has_value());
   EXPECT_FALSE(decode_replica_message("\xff\xff\xff").has_value());
-  const std::string whole = encode({.from = NodeId(2), .to = NodeId(1), .what = whole_answer()});
+  const std::string whole =
+      encode({.from = NodeId(2), .to = NodeId(1), .what = Exchange{{}, {whole_answer()}}});
   for (std::size_t size = 0; size < whole.size(); ++size)
     (void)decode_replica_message(std::string_view(whole).substr(0, size)).has_value();
 
   replication::FetchAnswer no_events = whole_answer();
   no_events.batches[0].count = 0;
-  EXPECT_FALSE(decode_replica_message(encode({.from = {}, .to = {}, .what = no_events})));
+  EXPECT_FALSE(
+      decode_replica_message(encode({.from = {}, .to = {}, .what = Exchange{{}, {no_events}}})));
   replication::FetchAnswer no_order = whole_answer();
   std::swap(no_order.epochs[0], no_order.epochs[1]);
-  EXPECT_FALSE(decode_replica_message(encode({.from = {}, .to = {}, .what = no_order})));
+  EXPECT_FALSE(
+      decode_replica_message(encode({.from = {}, .to = {}, .what = Exchange{{}, {no_order}}})));
   replication::FetchAnswer no_end = whole_answer();
   no_end.batches[0].base = ~0ULL;
-  EXPECT_FALSE(decode_replica_message(encode({.from = {}, .to = {}, .what = no_end})));
+  EXPECT_FALSE(
+      decode_replica_message(encode({.from = {}, .to = {}, .what = Exchange{{}, {no_end}}})));
 }
 
 }  // namespace

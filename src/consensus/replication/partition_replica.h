@@ -46,14 +46,12 @@ struct ReplicaStatus {
   std::uint32_t partition_epoch = 0;
   Offset log_start = 0;
   Offset log_end = 0;
-  LeaderEpoch last_epoch = 0;  // The newest in the log.
   Offset durable = 0;
   Offset high_watermark = 0;
   Offset known_committed = 0;      // Above log_end if the disk has lost committed records.
   EpochStart lost_epoch;           // Of the last of those records.
   std::vector<EpochStart> epochs;  // Only while the partition has no leader.
   Offset flushed_offset = 0;       // As the metadata applied here says.
-  Offset epoch_start = 0;          // Leader: LESO.
   Cuts cuts = 0;
   std::uint32_t losses_accepted = 0;
   std::vector<NodeId> maximal_isr;     // Leader.

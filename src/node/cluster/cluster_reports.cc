@@ -51,8 +51,8 @@ cluster::NodeReport own_report(const StoreMonitor& store, const cluster::Replica
                              .problems = store.node_problems()};
   std::erase_if(report.problems, std::mem_fn(&base::Problem::is_from_metadata));
   for (const auto& [partition, copy] : replicas.status()) {
-    auto& entry = report.copies.emplace_back(cluster::NodeReport::Copy{
-        partition, copy.high_watermark, copy.log_end, {}, copy.last_epoch});
+    auto& entry = report.copies.emplace_back(
+        cluster::NodeReport::Copy{partition, copy.high_watermark, copy.log_end, {}});
     for (const auto& [node, log_end] : copy.followers) entry.followers.push_back({node, log_end});
     if (!copy.leader && !copy.salvage)
       entry.at_rest = {copy.leader_epoch, copy.known_committed, copy.epochs, copy.lost_epoch};

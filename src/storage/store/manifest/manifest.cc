@@ -37,10 +37,6 @@ Result<> adopt_writers(io::ObjectStore& objects, const metadata::Segments& segme
   return {};
 }
 
-std::string founding_mark_key(std::string_view cluster_id) {
-  return fmt::format("clusters/{}", cluster_id);
-}
-
 Error bad_order(std::string_view what) {
   return Error{ErrorCode::kCorruption, fmt::format("{}: {}", kOrderKey, what),
                "run `lynxdb cluster rebuild` again, or delete the object"};
@@ -148,16 +144,6 @@ Result<metadata::Command> founding_command(io::ObjectStore& objects,
   if (!order->with_keys) state.keys.clear();
   metadata::encode(state, restore.left);
   return metadata::Command(std::move(restore));
-}
-
-Result<> put_founding_mark(io::ObjectStore& objects, std::string_view cluster_id) {
-  return objects.put(founding_mark_key(cluster_id), "");
-}
-
-Result<bool> has_founding_mark(io::ObjectStore& objects, std::string_view cluster_id) {
-  auto found = objects.head(founding_mark_key(cluster_id));
-  if (!found && found.error().code != ErrorCode::kNotFound) return std::move(found).error();
-  return found.has_value();
 }
 
 }  // namespace lynxdb::storage

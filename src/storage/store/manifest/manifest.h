@@ -83,9 +83,4 @@ Result<> remove_order(io::ObjectStore& objects, std::string_view cluster_id);
 Result<metadata::Command> founding_command(io::ObjectStore& objects,
                                            metadata::CreateCluster create);
 
-// Marks `objects` as the object store of the cluster. Errors: the store's.
-Result<> put_founding_mark(io::ObjectStore& objects, std::string_view cluster_id);
-// Errors: the store's; then it cannot be told.
-Result<bool> has_founding_mark(io::ObjectStore& objects, std::string_view cluster_id);
-
 }  // namespace lynxdb::storage
