@@ -155,16 +155,15 @@ TEST(StoredLabels, SoHaveTheLinesOfAFile) {
   std::remove(path.c_str());
 }
 
-TEST(StoredLabels, OlderRulesRecordNothingAndTheRecordsAreTheSame) {
+TEST(StoredLabels, EventsStoredWithoutMarksAreFoundAndLookTheSame) {
   const Texts streams = {stream_json(R"({"app":"shop"})", R"({"a": 1})", R"({"m":"x"})")};
-  const ingest::Records older = push_records(streams, {.version = ingest::Rules::Version::kLevel8});
-  EXPECT_EQ(older.text(), push_records(streams).text());
-  EXPECT_THAT(seen(batch_of(older), R"({app="shop", m="x"})"),
+  const event::EventBatch older = batch_of(push_records(streams), false);
+  EXPECT_THAT(seen(older, R"({app="shop", m="x"})"),
               ElementsAre("~app=shop ~detected_level=unknown index=main ~m=x service_name=shop "
                           R"(source=shop | {"a":1})"));
   Stored before;
   Stored after;
-  before.flushed(batch_of(older));
+  before.flushed(older);
   after.flushed(pushed(streams));
   for (const char* search : {"*", "shop", "Lapp", "| head 1 | search app"})
     EXPECT_EQ(scan::stored_testing::rows_of(after, search),

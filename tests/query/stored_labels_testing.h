@@ -37,19 +37,24 @@ inline std::string stream_json(std::string_view labels, std::string_view line,
                      json_string(line), metadata);
 }
 
-inline ingest::Records push_records(const Texts& streams, const ingest::Rules& rules = {},
+inline ingest::Records push_records(const Texts& streams,
+                                    ingest::SourceNames names = ingest::SourceNames::kLegacy,
                                     std::string_view tenant = "") {
-  ingest::Records records({}, rules);
+  ingest::Records records({}, names);
   const std::string body = fmt::format(R"({{"streams":[{}]}})", fmt::join(streams, ","));
   LYNXDB_CHECK(protocols::loki::read_push(body, {.tenant = tenant}, records).has_value());
   return records;
 }
 
-inline event::EventBatch batch_of(const ingest::Records& records) {
+// Without `has_marks`, as feature level 8 stored them.
+inline event::EventBatch batch_of(const ingest::Records& records, bool has_marks = true) {
   event::ParserOptions options;
   options.attached = event::AttachedColumn::kNames;
   options.shipped_line = event::ShippedLine::kLog;
-  return ingest::parse_documents(records.documents(), options).batch;
+  std::vector<ingest::Document> documents = records.documents();
+  if (!has_marks)
+    for (ingest::Document& document : documents) document.marks = {};
+  return ingest::parse_documents(documents, options).batch;
 }
 
 inline event::EventBatch pushed(const Texts& streams) { return batch_of(push_records(streams)); }

@@ -64,7 +64,7 @@ struct AppendRequest {
   // A node of release 0.11 asks whether this id is stored with this checksum, for 25 hours after it
   // left level 8. The part has no rows, and any answer but success fails that node's request.
   bool is_probe = false;
-  // The rows, instead of `batch`. In a cluster from feature level 9 on.
+  // The rows, instead of `batch`. Only in a cluster.
   EventSlice encoded{};
 };
 

@@ -234,8 +234,6 @@ void BatchAssembler::begin_row() {
   depth_ = kDocumentDepth;
 }
 
-void BatchAssembler::drop_row() { begin_row(); }
-
 BatchAssembler::SlotState* BatchAssembler::touch_again(Slot slot, ValueView value) {
   SlotState& state = slots_[slot];
   if (speaker_ != Speaker::kNobody) settle(state, value);

@@ -1,9 +1,9 @@
 // Grows the columns of a batch while rows come in field by field.
 //
 // A row is first collected, then appended: between begin_row() and end_row() a field set twice
-// keeps the last value, and drop_row() forgets everything, so that a line may turn out to be of
-// another format halfway through. Names become slots (small numbers) once; fields mostly come in
-// the order of the row before, so slot_after() finds the slot by one comparison and no hashing.
+// keeps the last value, and another begin_row() forgets everything, so that a line may turn out to
+// be of another format halfway through. Names become slots (small numbers) once; fields mostly come
+// in the order of the row before, so slot_after() finds the slot by one comparison and no hashing.
 //
 //   Slot previous = BatchAssembler::kNoSlot;
 //   assembler.begin_row();
@@ -215,13 +215,9 @@ class BatchAssembler {
   }
   // Keeps so many of the row's fields_max places free, until it is called again.
   void hold_room(std::size_t fields) { held_ = fields; }
-  void set_if_absent(Slot slot, ValueView value) {
-    if (is_field(slot) && !has(slot)) set(slot, value);
-  }
   // The row's value for `slot` is not in its `_raw` (event/attached_fields.h). If such a row loses
   // fields to a limit, it gets `_truncated`.
   void attach(Slot slot) { attached_.push_back(slot); }
-  void drop_row();
   void end_row(const RowHead& head);
   std::size_t rows() const { return rows_; }
   // Rows times columns are as many as a batch may have: no further row should be begun.

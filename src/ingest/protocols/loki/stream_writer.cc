@@ -101,7 +101,7 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
     event::append_json_string(tenant_, fields_);
   }
   line_marks_.clear();
-  if (!marks_.empty()) append_line_marks(line, line_marks_);
+  append_line_marks(line, line_marks_);
   records_.add({.time_ns = time_ns,
                 .message = line,
                 .fields = fields_,

@@ -45,7 +45,7 @@ class StreamWriter {
   std::string host_;
   std::string source_;
   std::string fields_;
-  std::string marks_;  // Of the stream; "" under the rules before level 9.
+  std::string marks_;  // Of the stream.
   std::string line_marks_;
   BatchTimes times_;
   // Of the entries whose time has a fraction of a second.
