@@ -8,7 +8,7 @@
 
 #include "data/input/shape.h"
 #include "platform/base/check.h"
-#include "query/files/decompressor.h"
+#include "query/files/byte_stream.h"
 
 namespace {
 
@@ -73,8 +73,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   (void)convert(input::table_shape(text, std::nullopt), text, 1000);
   // They take much memory to begin with.
   if (text.starts_with("BZh"))
-    check_unpacked(query::open_bzip2(std::make_unique<Bytes>(text), "x"));
+    check_unpacked(
+        query::open_compressed(query::Compression::kBzip2, std::make_unique<Bytes>(text), "x"));
   if (text.starts_with("\xfd\x37"))
-    check_unpacked(query::open_xz(std::make_unique<Bytes>(text), "x"));
+    check_unpacked(
+        query::open_compressed(query::Compression::kXz, std::make_unique<Bytes>(text), "x"));
   return 0;
 }

@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-
+#include "platform/base/numbers.h"
 #include "platform/base/units.h"
 
 namespace lynxdb::cli {
@@ -12,9 +11,7 @@ Result<std::uint64_t> number_flag(const std::optional<std::string>& text, std::s
                                   std::uint64_t usual, std::uint64_t least, std::uint64_t most) {
   if (!text) return usual;
   std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), value);
-  if (error == std::errc() && end == text->data() + text->size() && value >= least && value <= most)
-    return value;
+  if (base::read_number(*text, value) && value >= least && value <= most) return value;
   return Error{
       ErrorCode::kInvalidArgument,
       fmt::format("{} must be a number from {} to {}, not '{}'", flag, least, most, *text)};

@@ -1,5 +1,8 @@
 #include "cli/arguments/flags.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -25,12 +28,7 @@ std::optional<bool> truth_word(std::string_view text) {
 }
 
 std::string joined(const std::vector<std::string_view>& words) {
-  std::string text;
-  for (const std::string_view word : words) {
-    if (!text.empty()) text += ", ";
-    text += word;
-  }
-  return text;
+  return fmt::format("{}", fmt::join(words, ", "));
 }
 
 }  // namespace

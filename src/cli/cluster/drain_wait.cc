@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <chrono>
 #include <thread>
 
@@ -10,6 +9,7 @@
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
+#include "platform/base/json.h"
 #include "platform/base/units.h"
 
 namespace lynxdb::cli {
@@ -19,10 +19,7 @@ constexpr std::chrono::seconds kDrainPollInterval{1};
 constexpr std::chrono::seconds kDrainPollTimeout{10};
 
 std::uint64_t partition_count(const std::string& node, std::string_view name) {
-  const std::string text = json_member(node, name).value_or("0");
-  std::uint64_t count = 0;
-  std::from_chars(text.data(), text.data() + text.size(), count);
-  return count;
+  return base::Json(node)[name].count().value_or(0);
 }
 
 Result<std::uint64_t> replicas_left(const Session& session, const std::string& node) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
@@ -21,6 +20,7 @@
 #include "cli/remote/server_call.h"
 #include "cli/user_files.h"
 #include "data/event/value.h"
+#include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
 #include "platform/config/server_config.h"
 #include "platform/config/setting_keys.h"
@@ -168,8 +168,7 @@ Result<pid_t> server_pid(const std::string& data_dir) {
     return Error{ErrorCode::kUnavailable, "no server is running on " + data_dir,
                  "specify another data directory with --data-dir DIR"};
   pid_t pid = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), pid);
-  if (error != std::errc() || end != text.data() + text.size() || pid <= 1)
+  if (!base::read_number(text, pid) || pid <= 1)
     return Error{ErrorCode::kCorruption, path + " contains no process id"};
   // The number may be another program's by now, which a hangup would end.
   std::string name;

@@ -3,10 +3,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <charconv>
-
 #include "cli/demo/logs.h"
 #include "data/event/value.h"
+#include "platform/base/numbers.h"
 #include "platform/client/server_error.h"
 
 namespace lynxdb::cli {
@@ -35,8 +34,7 @@ Result<std::uint64_t> count_demo_events(client::HttpClient& client) {
   std::uint64_t count = 0;
   const bool is_there = table.rows.size() == 1 && table.rows[0].size() == 1;
   const std::string text = is_there ? table.rows[0][0] : "";
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-  if (error == std::errc() && end == text.data() + text.size()) return count;
+  if (base::read_number(text, count)) return count;
   return Error{ErrorCode::kCorruption, "the response is not a count: '" + text + "'"};
 }
 

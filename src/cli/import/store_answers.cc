@@ -1,12 +1,12 @@
 #include "cli/import/store_answers.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "data/event/value.h"
 #include "data/input/json_members.h"
 #include "platform/base/json.h"
+#include "platform/base/numbers.h"
 #include "platform/client/server_error.h"
 
 namespace lynxdb::cli::answers {
@@ -57,9 +57,7 @@ std::string text(std::string_view string) {
 
 Result<std::int64_t> natural(std::string_view number) {
   if (number.size() > 1 && number.starts_with('"')) number = number.substr(1, number.size() - 2);
-  std::int64_t value = -1;
-  const char* const end = number.data() + number.size();
-  if (std::from_chars(number.data(), end, value).ptr == end && value >= 0) return value;
+  if (std::int64_t value = 0; base::read_number(number, value) && value >= 0) return value;
   return unexpected("a count or a time is missing");
 }
 

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <utility>
 
 #include "cluster/etcd/etcd_client.h"
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
+#include "platform/base/numbers.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -18,13 +18,6 @@ constexpr std::int64_t kEntriesRead = 64;
 constexpr std::size_t kIndexDigits = 20;
 constexpr std::uint64_t kSnapshotBytesMax = std::uint64_t{4} << 30U;
 constexpr std::string_view kLogFolder = "log/";
-
-std::optional<std::uint64_t> parse_number(std::string_view text) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 Error not_ours(const std::string& key) {
   return Error{ErrorCode::kCorruption, "etcd: the value of " + key + " cannot be read",
@@ -84,7 +77,7 @@ Result<std::optional<Checkpoint>> read_checkpoint(const etcd::RangeResponse& ran
   std::uint64_t numbers[4] = {};
   for (std::uint64_t& number : numbers) {
     const auto space = rest.find(' ');
-    const auto value = parse_number(rest.substr(0, space));
+    const auto value = base::to_number<std::uint64_t>(rest.substr(0, space));
     if (!value) return not_ours(key);
     number = *value;
     rest = space == std::string_view::npos ? std::string_view() : rest.substr(space + 1);
@@ -103,7 +96,7 @@ std::string encode_checkpoint(const Checkpoint& checkpoint) {
 
 Result<> read_head(const etcd::RangeResponse& range, LogPicture& picture) {
   if (range.kvs().empty()) return {};
-  const auto head = parse_number(range.kvs(0).value());
+  const auto head = base::to_number<std::uint64_t>(range.kvs(0).value());
   if (!head) return not_ours(range.kvs(0).key());
   picture.head = *head;
   return {};
@@ -145,7 +138,7 @@ Controller decode_controller(std::int64_t term, std::string_view value) {
   const auto space = value.find(' ');
   Controller controller{.term = term, .address = {}, .incarnation = 0};
   if (space == std::string_view::npos) return controller;
-  controller.incarnation = parse_number(value.substr(0, space)).value_or(0);
+  controller.incarnation = base::to_number<std::uint64_t>(value.substr(0, space)).value_or(0);
   controller.address = value.substr(space + 1);
   return controller;
 }
@@ -169,7 +162,7 @@ std::optional<LogIndex> EtcdLog::index_of(std::string_view key) const {
   key.remove_prefix(base_.size());
   if (!key.starts_with(kLogFolder) || key.size() != kLogFolder.size() + kIndexDigits)
     return std::nullopt;
-  return parse_number(key.substr(kLogFolder.size()));
+  return base::to_number<std::uint64_t>(key.substr(kLogFolder.size()));
 }
 
 Result<std::string> EtcdLog::find_cluster(EtcdClient& client, const std::string& prefix,

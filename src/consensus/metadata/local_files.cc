@@ -1,12 +1,12 @@
 #include "consensus/metadata/local_files.h"
 
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "consensus/metadata/command.h"
+#include "platform/base/numbers.h"
 #include "platform/io/whole_file.h"
 
 namespace lynxdb::metadata {
@@ -20,11 +20,7 @@ constexpr std::uint64_t kSnapshotBytesMax = std::uint64_t{1} << 30U;
 std::optional<Version> number_in(std::string_view name, std::string_view prefix) {
   constexpr std::size_t kDigits = 20;
   if (!name.starts_with(prefix) || name.size() != prefix.size() + kDigits) return std::nullopt;
-  Version number = 0;
-  const char* end = name.data() + name.size();
-  const auto read = std::from_chars(name.data() + prefix.size(), end, number);
-  if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
-  return number;
+  return base::to_number<Version>(name.substr(prefix.size()));
 }
 
 std::vector<Version> numbers(const std::vector<std::string>& names, std::string_view prefix) {

@@ -7,16 +7,12 @@
 #include "data/input/row_writer.h"
 #include "data/input/table_record.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::input {
 namespace {
 
 constexpr std::string_view kNumberedEvent = "Event[";
-
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
-}
 
 // Without its spaces: `EventID` for `  Event ID: 7`. Empty if the line has none, or is indented as
 // the rest of a value is.
@@ -43,7 +39,7 @@ void for_each_labelled(std::string_view record, const auto& visit) {
     while (end < record.size() && label_in(record.substr(end)).empty()) end = line_after(end);
     const std::string_view text = record.substr(at, end - at);
     if (!label.empty() && label != kNumberedEvent)
-      visit(label, without_blanks(text.substr(text.find(':') + 1)));
+      visit(label, base::trim(text.substr(text.find(':') + 1), base::kBlanksAndNewlines));
   }
 }
 
@@ -55,7 +51,7 @@ bool labels_time(std::string_view label) {
 
 bool EventText::begins(std::string_view text) {
   constexpr std::size_t kSampleBytes = 8192;
-  text = without_blanks(text.substr(0, kSampleBytes));
+  text = base::trim(text.substr(0, kSampleBytes), base::kBlanksAndNewlines);
   const std::string first = label_in(text);
   if (first == kNumberedEvent || first == "LogName") return text.find("Event ID:") != kNone;
   if (first.empty()) return false;
@@ -78,7 +74,7 @@ void EventText::take_line(std::string_view line, std::string& out) {
 }
 
 void EventText::end_lines(std::string& out) {
-  if (const std::string_view text = without_blanks(record_); !text.empty()) {
+  if (const std::string_view text = base::trim(record_, base::kBlanksAndNewlines); !text.empty()) {
     RecordFields fields;
     for_each_labelled(text, [&](std::string_view label, std::string_view value) {
       if (!value.empty() && value != "N/A")

@@ -2,11 +2,11 @@
 
 #include <simdjson.h>
 
-#include <charconv>
 #include <cmath>
 #include <string>
 
 #include "data/event/parse/json_reader.h"
+#include "platform/base/numbers.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::protocols {
@@ -33,14 +33,10 @@ Result<std::string_view> compact_json_object(std::string_view body, event::Arena
 
 std::optional<std::uint64_t> whole_number(std::string_view json) {
   if (json.size() >= 2 && json.starts_with('"')) json = json.substr(1, json.size() - 2);
-  const char* const end = json.data() + json.size();
-  const auto reads = [&](auto& number) {
-    const std::from_chars_result read = std::from_chars(json.data(), end, number);
-    return read.ec == std::errc() && read.ptr == end;
-  };
-  if (std::uint64_t whole = 0; reads(whole)) return whole;
+  if (std::uint64_t whole = 0; base::read_number(json, whole)) return whole;
   double number = 0;
-  if (!reads(number) || !(number >= 0 && number < 0x1p64) || number != std::floor(number))
+  if (!base::read_number(json, number) || !(number >= 0 && number < 0x1p64) ||
+      number != std::floor(number))
     return std::nullopt;
   return static_cast<std::uint64_t>(number);
 }

@@ -1,7 +1,6 @@
 // JSON as shippers send it: values one behind the other, whose labels and times may be of any type.
 #pragma once
 
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -11,6 +10,7 @@
 #include "data/event/parse/json_reader.h"
 #include "data/event/time/timestamp.h"
 #include "data/input/json_members.h"
+#include "platform/base/numbers.h"
 
 namespace lynxdb::protocols {
 
@@ -64,17 +64,10 @@ inline void append_member(std::string_view name, std::string_view value, std::st
   members.append(members.empty() ? "\"" : ",\"").append(name).append("\":").append(value);
 }
 
-inline std::optional<double> number_in(std::string_view text) {
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
 // An epoch number in any unit, or a date with its time.
 inline std::optional<std::int64_t> time_in(std::string_view text) {
   if (const std::optional<std::int64_t> exact = event::parse_timestamp(text, {})) return exact;
-  const std::optional<double> number = number_in(text);
+  const std::optional<double> number = base::to_number<double>(text);
   return number ? event::timestamp_of_epoch(*number) : std::nullopt;
 }
 

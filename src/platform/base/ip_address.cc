@@ -3,8 +3,9 @@
 #include <arpa/inet.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
+
+#include "platform/base/numbers.h"
 
 namespace lynxdb::base {
 
@@ -46,11 +47,9 @@ std::optional<IpNetwork> parse_ip_network(std::string_view text) {
   const std::optional<IpAddress> address = parse_ip_address(text.substr(0, slash));
   if (!address) return std::nullopt;
   auto prefix_bits = static_cast<std::uint8_t>(address->bits);
-  if (slash != std::string_view::npos) {
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data() + slash + 1, end, prefix_bits);
-    if (error != std::errc() || stop != end || prefix_bits > address->bits) return std::nullopt;
-  }
+  if (slash != std::string_view::npos &&
+      (!read_number(text.substr(slash + 1), prefix_bits) || prefix_bits > address->bits))
+    return std::nullopt;
   return IpNetwork{address->masked(prefix_bits), prefix_bits};
 }
 

@@ -8,17 +8,11 @@
 #include <algorithm>
 #include <charconv>
 
+#include "platform/base/numbers.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::base {
 namespace {
-
-template <typename Number>
-std::optional<Number> json_number(std::string_view token) {
-  Number number = 0;
-  const auto [end, error] = std::from_chars(token.begin(), token.end(), number);
-  return end == token.end() && error == std::errc() ? std::optional(number) : std::nullopt;
-}
 
 // simdjson checks a number only by converting it, which fails for a large one.
 bool is_json_number(std::string_view token) {
@@ -210,10 +204,10 @@ std::string Json::text(std::string_view otherwise) const {
 }
 
 double Json::number(double otherwise) const {
-  return json_number<double>(source()).value_or(otherwise);
+  return to_number<double>(source()).value_or(otherwise);
 }
 
-std::optional<std::uint64_t> Json::count() const { return json_number<std::uint64_t>(source()); }
+std::optional<std::uint64_t> Json::count() const { return to_number<std::uint64_t>(source()); }
 
 std::string Json::compact(std::string_view otherwise) const {
   if (is_missing()) return std::string(otherwise);

@@ -1,17 +1,16 @@
 #include "platform/client/retry.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "platform/base/backoff.h"
+#include "platform/base/numbers.h"
 
 namespace lynxdb::client {
 
 std::optional<std::chrono::milliseconds> parse_retry_after(std::string_view text) {
   constexpr unsigned kSecondsMax = 86'400;
   unsigned seconds = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  if (!base::read_number(text, seconds)) return std::nullopt;
   return std::chrono::seconds(std::min(seconds, kSecondsMax));
 }
 

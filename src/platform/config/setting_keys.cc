@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <chrono>
 #include <vector>
 
+#include "platform/base/numbers.h"
 #include "platform/base/text.h"
 #include "platform/base/units.h"
 #include "platform/base/zone_file.h"
@@ -45,13 +45,6 @@ constexpr FormerKey kFormerKeys[] = {
     {"storage.tiering_parallelism"},       {"views.max_backfill_memory_bytes"},
 };
 
-std::optional<std::uint64_t> parse_unsigned(std::string_view text) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
 bool is_choice(std::string_view choices, std::string_view value) {
   while (!choices.empty()) {
     const std::size_t bar = std::min(choices.find('|'), choices.size());
@@ -81,7 +74,7 @@ bool fits(const SettingKey& key, std::string_view value) {
     case kBool:
       return parse_bool(value).has_value();
     case kInteger: {
-      const std::optional<std::uint64_t> number = parse_unsigned(value);
+      const std::optional<std::uint64_t> number = base::to_number<std::uint64_t>(value);
       return number && is_within(key, *number);
     }
     case kBytes: {
@@ -206,13 +199,13 @@ std::optional<std::string> key_of_flag(std::string_view flag) {
 
 std::string value_of_flag(std::string_view flag, std::string_view value) {
   std::string text(value);
-  if (flag.ends_with("-mb") && parse_unsigned(value)) text += "mb";
+  if (flag.ends_with("-mb") && base::to_number<std::uint64_t>(value)) text += "mb";
   return text;
 }
 
 Result<> check_setting(const SettingKey& key, std::string_view value) {
   if (fits(key, value)) return {};
-  if (key.type == kAddress && parse_unsigned(value))
+  if (key.type == kAddress && base::to_number<std::uint64_t>(value))
     return Error{ErrorCode::kInvalidArgument,
                  "'" + std::string(value) + "' is not a valid value for " + std::string(key.name) +
                      ": an address needs a host or a colon",
@@ -240,7 +233,7 @@ std::optional<std::int32_t> parse_zone_offset(std::string_view text) {
   std::erase(digits, ':');
   if (digits.size() == 2) digits += "00";
   const std::optional<std::uint64_t> hhmm =
-      digits.size() == 4 ? parse_unsigned(digits) : std::nullopt;
+      digits.size() == 4 ? base::to_number<std::uint64_t>(digits) : std::nullopt;
   if (!hhmm || *hhmm / 100 > 14 || *hhmm % 100 > 59) return std::nullopt;
   const auto seconds = static_cast<std::int32_t>(*hhmm / 100 * 3600 + *hhmm % 100 * 60);
   return zone[0] == '-' ? -seconds : seconds;

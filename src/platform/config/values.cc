@@ -1,18 +1,10 @@
 #include "platform/config/values.h"
 
-#include <charconv>
-
+#include "platform/base/numbers.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::config {
 namespace {
-
-std::optional<std::uint16_t> parse_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return port;
-}
 
 bool is_host(std::string_view host) {
   for (const char c : host)
@@ -56,7 +48,8 @@ std::optional<Address> parse_address(std::string_view text,
     if (port.empty() || host.find(':') != std::string_view::npos) return std::nullopt;
   }
   if (!is_host(host) || text.empty() || is_number(text)) return std::nullopt;
-  const std::optional<std::uint16_t> number = port.empty() ? default_port : parse_port(port);
+  const std::optional<std::uint16_t> number =
+      port.empty() ? default_port : base::to_number<std::uint16_t>(port);
   if (!number) return std::nullopt;
   return Address{std::string(host), *number};
 }

@@ -1,10 +1,10 @@
 #include "platform/io/block_files.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 #include <vector>
 
+#include "platform/base/numbers.h"
 #include "platform/io/block_file_format.h"
 #include "platform/io/byte_ranges.h"
 
@@ -16,10 +16,7 @@ constexpr std::string_view kSuffix = ".block";
 std::optional<std::uint64_t> number_of(std::string_view name) {
   if (!name.ends_with(kSuffix)) return std::nullopt;
   name.remove_suffix(kSuffix.size());
-  std::uint64_t number = 0;
-  const auto [stop, error] = std::from_chars(name.data(), name.data() + name.size(), number);
-  if (error != std::errc() || stop != name.data() + name.size()) return std::nullopt;
-  return number;
+  return base::to_number<std::uint64_t>(name);
 }
 
 // A small file still takes whole blocks of its file system.

@@ -1,13 +1,13 @@
 #include "platform/s3/s3_object_store.h"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "platform/base/hex.h"
+#include "platform/base/numbers.h"
 #include "platform/base/stop_scope.h"
 #include "platform/s3/bulk_delete.h"
 #include "platform/s3/checksum.h"
@@ -45,10 +45,8 @@ Result<io::ObjectInfo> object_info(const std::string& key, const HttpResponse& r
   io::ObjectInfo info;
   info.key = key;
   const std::string_view length = response.header("content-length");
-  const auto [stop, error] =
-      std::from_chars(length.data(), length.data() + length.size(), info.size_bytes);
   const auto modified = parse_http_time(response.header("last-modified"));
-  if (error != std::errc() || stop != length.data() + length.size() || !modified) {
+  if (!base::read_number(length, info.size_bytes) || !modified) {
     return Error{ErrorCode::kParse, "the response has no length or time"};
   }
   info.modified_ns = *modified;

@@ -3,11 +3,11 @@
 #include <pugixml.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 
 #include <fmt/format.h>
 
+#include "platform/base/numbers.h"
 #include "platform/s3/iso_time.h"
 #include "platform/s3/uri.h"
 
@@ -53,11 +53,8 @@ Result<io::ObjectInfo> object_of(const pugi::xml_node& contents, bool encoded) {
     object.key = TRY(percent_decode(object.key));
   }
   const std::string_view size = contents.child_value("Size");
-  const auto [stop, error] =
-      std::from_chars(size.data(), size.data() + size.size(), object.size_bytes);
   const auto modified = parse_iso_time(contents.child_value("LastModified"));
-  if (object.key.empty() || error != std::errc() || stop != size.data() + size.size() ||
-      !modified) {
+  if (object.key.empty() || !base::read_number(size, object.size_bytes) || !modified) {
     return Error{ErrorCode::kParse, "an object without key, size or time in <ListBucketResult>"};
   }
   object.modified_ns = *modified;

@@ -4,12 +4,11 @@ lynxdb_module(files
   COMPILE hot
   SOURCES byte_stream.cc chunk_buffer.cc file_source.cc input_file.cc
           line_source.cc mapped_window.cc read_method.cc stream_source.cc
-          bzip2_stream.cc decompressor.cc shaped_stream.cc xz_stream.cc event_cuts.cc clock_dates.cc
+          shaped_stream.cc event_cuts.cc clock_dates.cc
           field_sample.cc ${places}
   TESTS   event_cuts_test.cc file_source_test.cc line_source_test.cc stream_source_test.cc shaped_stream_test.cc
           members_test.cc
-  DEPS    base io s3 event input execution
-  LIBS    PkgConfig::ZSTD ZLIB::ZLIB BZip2::BZip2 LibLZMA::LibLZMA)
+  DEPS    base io s3 event input execution)
 target_link_libraries(lynxdb_files PRIVATE libarchive)
 
 lynxdb_compile_apart(${places})

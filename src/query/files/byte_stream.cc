@@ -1,14 +1,13 @@
 #include "query/files/byte_stream.h"
 
-#include <zlib.h>
-#include <zstd.h>
-
 #include <algorithm>
 #include <array>
 #include <string_view>
 #include <utility>
+#include <vector>
 
-#include "query/files/decompressor.h"
+#include "platform/base/text.h"
+#include "platform/io/stream_decoder.h"
 
 namespace lynxdb::query {
 namespace {
@@ -80,82 +79,39 @@ class PrefixedStream : public ByteStream {
   std::unique_ptr<ByteStream> rest_;
 };
 
-class GzipStream : public Decompressor {
+// Several streams may follow each other, as after `cat a.gz b.gz`.
+class DecompressedStream final : public ByteStream {
  public:
-  GzipStream(std::unique_ptr<ByteStream> input, std::string name)
-      : Decompressor(std::move(input), std::move(name)) {
-    constexpr int kGzipOnly = 16;
-    LYNXDB_CHECK(inflateInit2(&state_, MAX_WBITS + kGzipOnly) == Z_OK);
-  }
-  ~GzipStream() override { inflateEnd(&state_); }
-  GzipStream(const GzipStream&) = delete;
-  GzipStream& operator=(const GzipStream&) = delete;
+  DecompressedStream(io::StreamFormat format, std::unique_ptr<ByteStream> input, std::string name)
+      : decoder_(io::StreamDecoder::open(format, kZstdWindowLogMax)),
+        may_be_padded_(format != io::StreamFormat::kZstd),
+        input_(std::move(input)),
+        name_(std::move(name)) {}
 
- protected:
-  Result<std::size_t> decompress(std::span<char> out) override {
-    if (member_ended_ && !start_member()) return std::size_t{0};
-    const std::span<char> in = pending();
-    state_.next_in = reinterpret_cast<Bytef*>(in.data());
-    state_.avail_in = static_cast<uInt>(in.size());
-    state_.next_out = reinterpret_cast<Bytef*>(out.data());
-    state_.avail_out = static_cast<uInt>(std::min<std::size_t>(out.size(), 1U << 30U));
-    const uInt room = state_.avail_out;
-    const int outcome = inflate(&state_, Z_NO_FLUSH);
-    consume(in.size() - state_.avail_in);
-    if (outcome != Z_OK && outcome != Z_STREAM_END && outcome != Z_BUF_ERROR) {
-      return corruption("has damaged gzip data");
+  Result<std::size_t> read(std::span<char> out) override {
+    while (true) {
+      // Zeros between streams (tapes, and files padded to whole blocks).
+      if (may_be_padded_ && decoder_->is_between_streams())
+        pending_ = base::trim_start(pending_, {"\0", 1});
+      const Result<std::size_t> bytes = decoder_->decode(pending_, out);
+      if (!bytes) return Error{ErrorCode::kCorruption, name_ + " " + bytes.error().message};
+      if (*bytes > 0) return *bytes;
+      if (pending_.empty()) pending_ = {buffer_.data(), TRY(input_->read(buffer_))};
+      if (!pending_.empty()) continue;
+      if (decoder_->is_between_streams()) return std::size_t{0};
+      return Error{ErrorCode::kCorruption, name_ + " ends in the middle of its compressed data"};
     }
-    member_ended_ = outcome == Z_STREAM_END;
-    return std::size_t{room - state_.avail_out};
   }
-  bool between_frames() const override { return member_ended_; }
+  bool ready() const override { return !pending_.empty() || input_->ready(); }
+  std::uint64_t input_bytes() const override { return input_->input_bytes(); }
 
  private:
-  // A gzip file may be several one after the other (`cat a.gz b.gz`), padded with zeros (tapes).
-  bool start_member() {
-    skip_zeros();
-    if (pending().empty()) return false;
-    inflateReset(&state_);
-    member_ended_ = false;
-    return true;
-  }
-
-  z_stream state_{};
-  bool member_ended_ = false;
-};
-
-class ZstdStream : public Decompressor {
- public:
-  ZstdStream(std::unique_ptr<ByteStream> input, std::string name)
-      : Decompressor(std::move(input), std::move(name)), state_(ZSTD_createDStream()) {
-    LYNXDB_CHECK(state_ != nullptr);
-    ZSTD_DCtx_setParameter(state_, ZSTD_d_windowLogMax, kZstdWindowLogMax);
-  }
-  ~ZstdStream() override { ZSTD_freeDStream(state_); }
-  ZstdStream(const ZstdStream&) = delete;
-  ZstdStream& operator=(const ZstdStream&) = delete;
-
- protected:
-  Result<std::size_t> decompress(std::span<char> out) override {
-    const std::span<char> compressed = pending();
-    if (compressed.empty() && !output_left_) return std::size_t{0};
-    ZSTD_inBuffer in{.src = compressed.data(), .size = compressed.size(), .pos = 0};
-    ZSTD_outBuffer decompressed{.dst = out.data(), .size = out.size(), .pos = 0};
-    const std::size_t outcome = ZSTD_decompressStream(state_, &decompressed, &in);
-    consume(in.pos);
-    if (ZSTD_isError(outcome) != 0) {
-      return corruption(std::string("has damaged zstd data: ") + ZSTD_getErrorName(outcome));
-    }
-    frame_ended_ = outcome == 0;
-    output_left_ = outcome != 0 && decompressed.pos == decompressed.size;
-    return decompressed.pos;
-  }
-  bool between_frames() const override { return frame_ended_; }
-
- private:
-  ZSTD_DStream* state_;
-  bool frame_ended_ = false;
-  bool output_left_ = false;  // The frame may have more to give without further input.
+  const std::unique_ptr<io::StreamDecoder> decoder_;
+  const bool may_be_padded_;
+  const std::unique_ptr<ByteStream> input_;
+  const std::string name_;
+  std::vector<char> buffer_ = std::vector<char>(128U << 10U);
+  std::string_view pending_;  // Of buffer_.
 };
 
 bool starts_like(std::string_view start, std::string_view magic) {
@@ -200,19 +156,12 @@ std::unique_ptr<ByteStream> prefixed_stream(std::string start, std::unique_ptr<B
 
 std::unique_ptr<ByteStream> open_compressed(Compression compression,
                                             std::unique_ptr<ByteStream> input, std::string name) {
-  switch (compression) {
-    case Compression::kNone:
-      break;
-    case Compression::kGzip:
-      return std::make_unique<GzipStream>(std::move(input), std::move(name));
-    case Compression::kZstd:
-      return std::make_unique<ZstdStream>(std::move(input), std::move(name));
-    case Compression::kBzip2:
-      return open_bzip2(std::move(input), std::move(name));
-    case Compression::kXz:
-      return open_xz(std::move(input), std::move(name));
-  }
-  return input;
+  if (compression == Compression::kNone) return input;
+  const io::StreamFormat format = compression == Compression::kGzip    ? io::StreamFormat::kGzip
+                                  : compression == Compression::kZstd  ? io::StreamFormat::kZstd
+                                  : compression == Compression::kBzip2 ? io::StreamFormat::kBzip2
+                                                                       : io::StreamFormat::kXz;
+  return std::make_unique<DecompressedStream>(format, std::move(input), std::move(name));
 }
 
 Result<std::unique_ptr<ByteStream>> open_stream(std::shared_ptr<InputFile> input,

@@ -2,8 +2,9 @@
 
 #include <fmt/format.h>
 #include <algorithm>
-#include <charconv>
 #include <cmath>
+
+#include "platform/base/numbers.h"
 
 namespace lynxdb::output {
 
@@ -27,9 +28,7 @@ std::string with_thousands_separators(std::uint64_t number) {
 std::string rounded_number(std::string_view number) {
   constexpr double kNoFraction = 1e15;  // From here on a float is whole.
   double value = 0;
-  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), value);
-  if (error != std::errc() || end != number.data() + number.size() || !std::isfinite(value) ||
-      std::abs(value) >= kNoFraction)
+  if (!base::read_number(number, value) || !std::isfinite(value) || std::abs(value) >= kNoFraction)
     return std::string(number);
   if (std::abs(value) < 1) return fmt::format("{:.3g}", value);
   std::string text = fmt::format("{:.3f}", value);

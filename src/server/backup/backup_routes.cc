@@ -1,10 +1,10 @@
 // /snapshots, /segments and /restore (docs/guide/api-backup.md).
 #include <fmt/format.h>
 
-#include <charconv>
 #include <limits>
 #include <utility>
 
+#include "platform/base/numbers.h"
 #include "server/backup/backup_api.h"
 #include "server/backup/fault_json.h"
 #include "server/query/internal_query.h"
@@ -29,8 +29,7 @@ Result<std::string> snapshot_id_of(const Request& request) {
 Result<std::uint64_t> number_in_path(const Request& request, std::string_view name) {
   const std::string_view text = request.path_parameters.get(name);
   std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc() && end == text.data() + text.size()) return number;
+  if (base::read_number(text, number)) return number;
   return Error{ErrorCode::kInvalidArgument, fmt::format("the {} must be a number", name)};
 }
 

@@ -2,7 +2,6 @@
 
 #include <libdeflate.h>
 #include <zlib.h>
-#include <zstd.h>
 
 #include <algorithm>
 #include <cctype>
@@ -12,13 +11,12 @@
 #include "platform/base/check.h"
 #include "platform/base/string_capacity.h"
 #include "platform/base/text.h"
+#include "platform/io/stream_decoder.h"
 
 namespace lynxdb::server {
 namespace {
 
 constexpr int kGzipWindow = 15 + 16;
-constexpr int kZlibWindow = 15;
-constexpr int kRawWindow = -15;
 // Fast: answers are made while somebody waits.
 constexpr int kLevel = 1;
 
@@ -27,21 +25,9 @@ Bytef* bytes_of(std::string_view text) {
   return const_cast<Bytef*>(reinterpret_cast<const Bytef*>(text.data()));
 }
 
-// An inflating z_stream.
-class Inflater {
- public:
-  explicit Inflater(int window) { LYNXDB_CHECK(::inflateInit2(&stream_, window) == Z_OK); }
-  ~Inflater() { ::inflateEnd(&stream_); }
-  Inflater(const Inflater&) = delete;
-  Inflater& operator=(const Inflater&) = delete;
-  z_stream* operator->() { return &stream_; }
-  z_stream* get() { return &stream_; }
-
- private:
-  z_stream stream_{};
-};
-
-Error malformed() { return Error{ErrorCode::kInvalidArgument, "the compressed body is malformed"}; }
+Error malformed(const std::string& how) {
+  return Error{ErrorCode::kInvalidArgument, "the compressed body is malformed: it " + how};
+}
 
 // How long `out`, which is full, is to be next: doubled, so that a bomb costs no more than it
 // unpacks to.
@@ -95,55 +81,23 @@ std::optional<std::string> inflate_member(std::string_view packed, std::size_t b
   return out;
 }
 
-Result<std::string> inflate_all(std::string_view packed, int window, std::size_t bytes_max,
-                                const HasRoom& has_room) {
-  Inflater in(window);
-  in->next_in = bytes_of(packed);
-  in->avail_in = static_cast<uInt>(packed.size());
-  std::string out;
-  std::size_t size = 0;
-  while (true) {
-    if (size == out.size()) TRY(make_room(out, bytes_max, has_room));
-    in->next_out = reinterpret_cast<Bytef*>(out.data() + size);
-    in->avail_out = static_cast<uInt>(out.size() - size);
-    const int status = ::inflate(in.get(), Z_NO_FLUSH);
-    size = out.size() - in->avail_out;
-    if (size > bytes_max) return too_large_unpacked(bytes_max);
-    if (status == Z_STREAM_END) {
-      if (in->avail_in == 0) break;
-      // Another gzip member; anything else behind the end is none of the body.
-      if (window != kGzipWindow || ::inflateReset(in.get()) != Z_OK) return malformed();
-    } else if (status != Z_OK || (in->avail_in == 0 && in->avail_out != 0)) {
-      return malformed();
-    }
-  }
-  out.resize(size);
-  return out;
-}
-
-Result<std::string> unpack_zstd(std::string_view packed, std::size_t bytes_max,
-                                const HasRoom& has_room) {
+Result<std::string> unpack_streams(std::string_view packed, io::StreamFormat format,
+                                   std::size_t bytes_max, const HasRoom& has_room) {
   // The window is memory beside the budget. 16 MB is twice what level 19 asks for.
-  constexpr int kWindowBitsMax = 24;
-  const std::unique_ptr<ZSTD_DCtx, decltype(&::ZSTD_freeDCtx)> context(::ZSTD_createDCtx(),
-                                                                       ::ZSTD_freeDCtx);
-  LYNXDB_CHECK(context != nullptr);
-  ::ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, kWindowBitsMax);
-  ZSTD_inBuffer in{packed.data(), packed.size(), 0};
+  constexpr int kZstdWindowBitsMax = 24;
+  const auto decoder = io::StreamDecoder::open(format, kZstdWindowBitsMax);
+  const bool may_repeat = format == io::StreamFormat::kGzip || format == io::StreamFormat::kZstd;
   std::string out;
   std::size_t size = 0;
-  while (true) {
+  do {
+    if (decoder->is_between_streams() && !may_repeat) return malformed("goes on after its end");
     if (size == out.size()) TRY(make_room(out, bytes_max, has_room));
-    ZSTD_outBuffer room{out.data(), out.size(), size};
-    const std::size_t wanted = ::ZSTD_decompressStream(context.get(), &room, &in);
-    if (::ZSTD_isError(wanted) != 0)
-      return Error{ErrorCode::kInvalidArgument,
-                   malformed().message + ": " + ::ZSTD_getErrorName(wanted)};
-    size = room.pos;
+    const Result<std::size_t> bytes = decoder->decode(packed, std::span(out).subspan(size));
+    if (!bytes) return malformed(bytes.error().message);
+    size += *bytes;
     if (size > bytes_max) return too_large_unpacked(bytes_max);
-    if (in.pos == in.size && wanted == 0) break;
-    if (in.pos == in.size && size < out.size()) return malformed();
-  }
+  } while (!packed.empty() || (size == out.size() && !decoder->is_between_streams()));
+  if (!decoder->is_between_streams()) return malformed("is truncated");
   out.resize(size);
   return out;
 }
@@ -180,14 +134,14 @@ Result<std::string> unpack(std::string_view packed, ContentCoding coding, std::s
   } else if (coding == ContentCoding::kGzip) {
     if (auto member = inflate_member(packed, bytes_max, padding, has_room))
       return *std::move(member);
-    out = TRY(inflate_all(packed, kGzipWindow, bytes_max, has_room));
+    out = TRY(unpack_streams(packed, io::StreamFormat::kGzip, bytes_max, has_room));
   } else if (coding == ContentCoding::kZstd) {
-    out = TRY(unpack_zstd(packed, bytes_max, has_room));
+    out = TRY(unpack_streams(packed, io::StreamFormat::kZstd, bytes_max, has_room));
   } else {
     // "deflate" means zlib, but some send it without the frame.
-    auto zlib = inflate_all(packed, kZlibWindow, bytes_max, has_room);
+    auto zlib = unpack_streams(packed, io::StreamFormat::kZlib, bytes_max, has_room);
     if (!zlib.has_value() && zlib.error().code == ErrorCode::kInvalidArgument)
-      zlib = inflate_all(packed, kRawWindow, bytes_max, has_room);
+      zlib = unpack_streams(packed, io::StreamFormat::kRawDeflate, bytes_max, has_room);
     out = TRY(std::move(zlib));
   }
   base::pad(out, padding);

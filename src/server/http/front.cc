@@ -1,5 +1,7 @@
 #include "server/http/front.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <random>
 
@@ -56,13 +58,7 @@ bool is_compressible(std::string_view content_type) {
 
 std::string make_request_id() {
   static thread_local std::mt19937_64 random(std::random_device{}());
-  constexpr std::string_view kHex = "0123456789abcdef";
-  std::string id;
-  for (int word = 0; word < 2; ++word) {
-    std::uint64_t bits = random();
-    for (int digit = 0; digit < 16; ++digit, bits >>= 4U) id += kHex[bits & 15U];
-  }
-  return id;
+  return fmt::format("{:016x}{:016x}", random(), random());
 }
 
 Front::Plan Front::plan(Request& head) const {

@@ -1,6 +1,8 @@
 #include "server/http/tls_context.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <openssl/bio.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
@@ -156,14 +158,7 @@ Result<std::string> certificate_fingerprint(const std::string& certificate_file)
   if (certificate == nullptr ||
       ::X509_digest(certificate.get(), ::EVP_sha256(), digest, &size) != 1)
     return tls_error("cannot read the certificate " + certificate_file);
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  std::string text;
-  for (unsigned int i = 0; i < size; ++i) {
-    if (i > 0) text += ':';
-    text += kHex[digest[i] >> 4U];
-    text += kHex[digest[i] & 15U];
-  }
-  return text;
+  return fmt::format("{:02X}", fmt::join(digest, digest + size, ":"));
 }
 
 }  // namespace lynxdb::server

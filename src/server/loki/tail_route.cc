@@ -1,11 +1,11 @@
 #include "server/loki/tail_route.h"
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <utility>
 #include <variant>
 
+#include "platform/base/json.h"
 #include "query/engine/logql/arguments.h"
 #include "query/engine/parse_query.h"
 #include "query/logql/syntax/parser.h"
@@ -35,7 +35,8 @@ class WebSocketTail final : public tails::TailOutput {
     std::size_t bytes = 0;
     for (const tails::TailEvent& event : events) {
       if (event.name == "result") messages_.add(event.data, now_ns);
-      if (event.name == "dropped") messages_.add_dropped(count_in(event.data));
+      if (event.name == "dropped")
+        messages_.add_dropped(base::Json(event.data)["count"].count().value_or(0));
       bytes += event.data.size();
     }
     TRY(send_due());
@@ -49,13 +50,6 @@ class WebSocketTail final : public tails::TailOutput {
   Result<> pause(std::chrono::milliseconds time) override { return stream_.pause(time); }
 
  private:
-  // Of {"count":N}.
-  static std::uint64_t count_in(std::string_view json) {
-    std::uint64_t count = 0;
-    std::from_chars(json.data() + json.find(':') + 1, json.data() + json.size(), count);
-    return count;
-  }
-
   Result<> send_due() {
     while (true) {
       const std::string message = messages_.take(clock_.wall_ns());

@@ -1,9 +1,9 @@
 #include "server/query/internal_query.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "platform/base/index_name.h"
+#include "platform/base/numbers.h"
 
 namespace lynxdb::server {
 
@@ -24,9 +24,7 @@ Result<std::uint64_t> count_parameter(const Request& request, std::string_view n
   const std::string* text = request.query.find(name);
   if (text == nullptr) return otherwise;
   std::uint64_t count = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), count);
-  if (text->empty() || error != std::errc() || end != text->data() + text->size() || count < min ||
-      count > max)
+  if (!base::read_number(*text, count) || count < min || count > max)
     return Error{ErrorCode::kInvalidArgument, std::string(name) + " must be a whole number from " +
                                                   std::to_string(min) + " to " +
                                                   std::to_string(max)};

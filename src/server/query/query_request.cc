@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 
 #include "data/event/json_object.h"
 #include "data/event/time/time_zone.h"
+#include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
 #include "platform/base/units.h"
 #include "server/query/json_values.h"
@@ -51,9 +51,8 @@ Error wrong(const Field& field, std::string_view expected) {
 Result<std::uint64_t> read_count(const Field& field) {
   const std::string text = text_of(field);
   std::uint64_t count = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
   const bool is_number = field.is_text || field.value.type() == event::Type::kInt;
-  if (!is_number || text.empty() || error != std::errc() || end != text.data() + text.size())
+  if (!is_number || !base::read_number(text, count))
     return wrong(field, "a non-negative whole number");
   return count;
 }
@@ -74,12 +73,10 @@ Result<std::optional<std::chrono::nanoseconds>> read_wait(const Field& field) {
   const std::string text = text_of(field);
   if (field.value.is_null() || (field.is_text && text == "null")) return wait;
   double seconds = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
   constexpr double kLongest = 1e6;
   const bool is_number = field.is_text || field.value.type() == event::Type::kInt ||
                          field.value.type() == event::Type::kFloat;
-  if (!is_number || error != std::errc() || end != text.data() + text.size() || seconds < 0 ||
-      seconds > kLongest)
+  if (!is_number || !base::read_number(text, seconds) || seconds < 0 || seconds > kLongest)
     return wrong(field, "null or a number of seconds");
   wait = std::chrono::nanoseconds(std::llround(seconds * 1e9));
   return wait;

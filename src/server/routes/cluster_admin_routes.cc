@@ -1,11 +1,11 @@
 // POST and DELETE /cluster/...: what a person asks of the cluster. 202 with what will move.
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include "consensus/metadata/replication_policy.h"
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
+#include "platform/base/numbers.h"
 #include "server/cluster/cluster_admin.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
@@ -64,9 +64,7 @@ Result<> read_recovery(const Request& request, ClusterWish& wish) {
   if (!accepts) return wanted;
   const std::string_view name = request.path_parameters.get("partition");
   if (name == "all") return {};
-  const auto [end, error] =
-      std::from_chars(name.data(), name.data() + name.size(), wish.partition.emplace());
-  if (error != std::errc() || end != name.data() + name.size())
+  if (!base::read_number(name, wish.partition.emplace()))
     return Error{ErrorCode::kInvalidArgument,
                  "a partition must be a number or 'all', not '" + std::string(name) + "'"};
   return {};
@@ -77,9 +75,7 @@ Result<std::uint32_t> replica_count_parameter(const Request& request, const std:
   const std::string* text = request.query.find(name);
   if (text == nullptr) return 0U;
   std::uint32_t count = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), count);
-  if (error == std::errc() && end == text->data() + text->size() && count >= 1 &&
-      count <= metadata::kReplicationFactorMax)
+  if (base::read_number(*text, count) && count >= 1 && count <= metadata::kReplicationFactorMax)
     return count;
   return Error{ErrorCode::kInvalidArgument,
                name + " must be a number from 1 to 7, not '" + *text + "'"};

@@ -1,9 +1,9 @@
 #include "server/routes/list_response.h"
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 
+#include "platform/base/numbers.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {
@@ -12,9 +12,7 @@ namespace {
 Result<> read_number(const Request& request, std::string_view name, std::uint64_t& number) {
   const std::string* text = request.query.find(name);
   if (text == nullptr) return {};
-  const char* end = text->data() + text->size();
-  const auto [stop, error] = std::from_chars(text->data(), end, number);
-  if (text->empty() || error != std::errc() || stop != end)
+  if (!base::read_number(*text, number))
     return Error{ErrorCode::kInvalidArgument,
                  std::string(name) + " must be a non-negative whole number"};
   return {};

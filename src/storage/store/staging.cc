@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <set>
 #include <span>
@@ -13,6 +12,7 @@
 
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
+#include "platform/base/numbers.h"
 #include "platform/io/whole_file.h"
 
 namespace lynxdb::storage {
@@ -32,10 +32,7 @@ Error damaged(std::string what) { return Error{ErrorCode::kCorruption, std::move
 std::optional<std::uint64_t> manifest_number(std::string_view name) {
   if (!name.starts_with(kManifestPrefix)) return std::nullopt;
   name.remove_prefix(kManifestPrefix.size());
-  std::uint64_t number = 0;
-  const auto parsed = std::from_chars(name.data(), name.data() + name.size(), number);
-  if (parsed.ec != std::errc() || parsed.ptr != name.data() + name.size()) return std::nullopt;
-  return number;
+  return base::to_number<std::uint64_t>(name);
 }
 
 Result<metadata::CommitFlush> read_manifest(io::FileSystem& files, const std::string& path) {

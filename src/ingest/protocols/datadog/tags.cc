@@ -4,17 +4,12 @@
 #include <set>
 
 #include "data/event/value.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::protocols::datadog {
 namespace {
 
 constexpr std::string_view kNameless = "tags";
-
-std::string_view without_spaces(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
-}
 
 bool is_label(std::string_view name) { return name == "host" || name == "source"; }
 
@@ -23,7 +18,7 @@ bool is_label(std::string_view name) { return name == "host" || name == "source"
 void Tags::add(std::string_view list) {
   while (!list.empty() && tags_.size() < kTagsMax) {
     const std::size_t end = std::min(list.find(','), list.size());
-    const std::string_view tag = without_spaces(list.substr(0, end));
+    const std::string_view tag = base::trim(list.substr(0, end), " ");
     list.remove_prefix(std::min(end + 1, list.size()));
     const std::size_t colon = tag.find(':');
     if (colon != std::string_view::npos && colon > 0)

@@ -1,7 +1,6 @@
 #include "ingest/protocols/gelf/messages.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <cstring>
@@ -12,6 +11,7 @@
 #include "data/event/json_writer.h"
 #include "data/event/parse/json_reader.h"
 #include "ingest/protocols/taken_names.h"
+#include "platform/base/numbers.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::protocols::gelf {
@@ -37,8 +37,7 @@ std::optional<std::int64_t> time_of(std::string_view text) {
   constexpr double kMillisecondsFrom = 1e11;
   constexpr double kSecondsMax = 9e9;
   double seconds = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  if (!base::read_number(text, seconds)) return std::nullopt;
   if (seconds >= kMillisecondsFrom) seconds /= 1000;
   if (seconds > 0 && seconds < kSecondsMax) return std::llround(seconds * 1e6) * 1000;
   return std::nullopt;

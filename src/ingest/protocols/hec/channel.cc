@@ -1,11 +1,10 @@
 #include "ingest/protocols/hec/channel.h"
 
-#include <charconv>
-
 #include "data/event/json_writer.h"
 #include "ingest/protocols/json_values.h"
 #include "platform/base/hash.h"
 #include "platform/base/hex.h"
+#include "platform/base/numbers.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::protocols::hec {
@@ -56,8 +55,7 @@ Result<std::string> Acks::answer(std::string_view channel, std::string_view ques
   JsonValues ids(list);
   for (std::string_view digits = ids.next(); !digits.empty(); digits = ids.next()) {
     std::uint64_t id = 0;
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), id);
-    if (error != std::errc() || end != digits.data() + digits.size()) return no_question();
+    if (!base::read_number(digits, id)) return no_question();
     out.member(digits, was_given(channel, id));
   }
   out.end_object().end_object();

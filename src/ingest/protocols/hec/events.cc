@@ -7,6 +7,7 @@
 #include "ingest/protocols/json_values.h"
 #include "ingest/protocols/taken_names.h"
 #include "platform/base/index_name.h"
+#include "platform/base/numbers.h"
 
 namespace lynxdb::protocols::hec {
 namespace {
@@ -106,7 +107,7 @@ class EventReader {
   // Senders that have no time leave it out, or write 0.
   bool read_time(std::string_view text, ingest::Record& record) {
     const std::optional<std::int64_t> time_ns = time_in(text);
-    if (!time_ns && !text.empty() && !number_in(text)) return false;
+    if (!time_ns && !text.empty() && !base::to_number<double>(text)) return false;
     times_.add(time_ns);
     if (time_ns) record.time_ns = time_ns;
     return true;

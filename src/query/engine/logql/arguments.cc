@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
+#include "platform/base/numbers.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/option_parser.h"
 
@@ -39,9 +39,7 @@ bool read_quoted_list(spl2::Context& context, LogqlArguments::List& list) {
 bool read_signed_number(spl2::Context& context, std::int64_t& number) {
   const std::optional<spl2::OptionValue> value = spl2::read_value(context);
   if (!value) return false;
-  const char* const end = value->text.data() + value->text.size();
-  const auto [last, error] = std::from_chars(value->text.data(), end, number);
-  if (error == std::errc() && last == end) return true;
+  if (base::read_number(value->text, number)) return true;
   return context.fail(value->span, fmt::format("expected a whole number, not '{}'", value->text));
 }
 

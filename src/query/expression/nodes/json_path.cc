@@ -2,9 +2,10 @@
 
 #include <simdjson.h>
 
-#include <charconv>
 #include <cstring>
 #include <utility>
+
+#include "platform/base/numbers.h"
 
 namespace lynxdb::query {
 
@@ -29,10 +30,7 @@ std::optional<JsonPath::Step> bracket(std::string_view path, std::size_t& at) {
     return step;
   }
   step.kind = JsonPath::Step::Kind::kIndex;
-  const auto [end, error] =
-      std::from_chars(inside.data(), inside.data() + inside.size(), step.index);
-  if (inside.empty() || error != std::errc{} || end != inside.data() + inside.size())
-    return std::nullopt;
+  if (!base::read_number(inside, step.index)) return std::nullopt;
   return step;
 }
 

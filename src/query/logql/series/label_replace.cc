@@ -1,12 +1,12 @@
 // label_replace: sets a label from the groups that a regular expression finds in another.
 #include <algorithm>
-#include <charconv>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "platform/base/ascii.h"
+#include "platform/base/numbers.h"
 #include "query/logql/series/operators.h"
 #include "query/regex/bounded_regex.h"
 
@@ -29,8 +29,7 @@ std::string_view take_group_reference(std::string_view& rest) {
 std::string_view referenced_group(const query::BoundedRegex& regex,
                                   std::span<const std::string_view> groups, std::string_view name) {
   std::size_t number = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
-  if (error != std::errc() || end != name.data() + name.size()) {
+  if (!base::read_number(name, number)) {
     const auto named = regex.group_numbers().find(std::string(name));
     if (named == regex.group_numbers().end()) return {};
     number = static_cast<std::size_t>(named->second);

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
+#include "platform/base/numbers.h"
 #include "platform/base/text_hash.h"
 #include "query/logql/stages/json_cursor.h"
 #include "query/logql/stages/line_state.h"
@@ -21,8 +21,7 @@ using KeysOfLabels = std::map<std::string_view, std::vector<std::string_view>>;
 bool is_int64_text(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
   std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size();
+  return base::read_number(text, number);
 }
 
 std::string_view detected_type_of(std::string_view value) {

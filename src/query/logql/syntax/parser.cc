@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <limits>
 #include <memory>
@@ -13,6 +12,7 @@
 #include <utility>
 #include <variant>
 
+#include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
 #include "query/logql/syntax/log_parser.h"
 #include "query/logql/syntax/names.h"
@@ -228,8 +228,7 @@ class ExpressionReader {
     constexpr std::string_view kUsage = "write the number of series first, as in topk(10, ...)";
     const std::string_view text = in_.peek().text;
     std::int64_t count = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-    if (error != std::errc{} || end != text.data() + text.size() || count < 1)
+    if (!base::read_number(text, count) || count < 1)
       return in_.expected("a positive integer", kUsage);
     in_.next();
     TRY(in_.expect(",", kUsage));

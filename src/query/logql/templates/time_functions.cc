@@ -1,6 +1,5 @@
 // Functions and methods on times. The local zone is UTC, so that all nodes agree.
 #include <array>
-#include <charconv>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -9,6 +8,7 @@
 
 #include "data/event/time/civil.h"
 #include "data/event/time/time_zone.h"
+#include "platform/base/numbers.h"
 #include "query/logql/templates/functions.h"
 #include "query/logql/templates/time_layout.h"
 
@@ -47,8 +47,7 @@ Returned epoch_number(const Call& call) {
 Returned time_of_epoch(const Call& call) {
   const std::string_view text = call.text(0);
   std::int64_t ticks = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), ticks);
-  switch (error == std::errc{} && end == text.data() + text.size() ? text.size() : 0) {
+  switch (base::read_number(text, ticks) ? text.size() : 0) {
     case 5:
       return Time{ticks * event::kSecondsPerDay};
     case 10:

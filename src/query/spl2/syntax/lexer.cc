@@ -1,9 +1,9 @@
 #include "query/spl2/syntax/lexer.h"
 
-#include <charconv>
 #include <cmath>
 #include <limits>
 
+#include "platform/base/numbers.h"
 #include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::spl2 {
@@ -208,15 +208,9 @@ std::optional<Literal> parse_number(std::string_view text) {
   const bool negative = text.starts_with('-');
   if (number_length(text.substr(negative ? 1 : 0)) + (negative ? 1 : 0) != text.size())
     return std::nullopt;
-  if (text.empty()) return std::nullopt;
-  const char* const end = text.data() + text.size();
-  std::int64_t whole = 0;
-  const auto [int_end, int_error] = std::from_chars(text.data(), end, whole);
-  if (int_error == std::errc{} && int_end == end) return Literal{whole};
+  if (std::int64_t whole = 0; base::read_number(text, whole)) return Literal{whole};
   double number = 0;
-  const auto [end_of_float, float_error] = std::from_chars(text.data(), end, number);
-  if (float_error != std::errc{} || end_of_float != end || !std::isfinite(number))
-    return std::nullopt;
+  if (!base::read_number(text, number) || !std::isfinite(number)) return std::nullopt;
   return Literal{number};
 }
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <limits>
 #include <span>
 
+#include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
 #include "platform/base/units.h"
 #include "query/spl2/expansion/variables.h"
@@ -79,10 +79,7 @@ std::optional<std::uint64_t> read_count(Context& context, std::uint64_t min,
   const std::optional<OptionValue> value = read_value(context);
   if (!value) return std::nullopt;
   std::uint64_t count = 0;
-  const char* const end = value->text.data() + value->text.size();
-  const auto [last, error] = std::from_chars(value->text.data(), end, count);
-  const bool fits = count <= static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
-  if (error != std::errc{} || last != end || !fits)
+  if (!base::read_number(value->text, count) || !std::in_range<std::int64_t>(count))
     return context.fail(value->span, fmt::format("expected a whole number, not '{}'", value->text));
   if (count < min)
     return context.fail(value->span, fmt::format("{} must be at least {}", what, min));

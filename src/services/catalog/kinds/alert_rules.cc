@@ -2,11 +2,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 #include <utility>
 
+#include "platform/base/numbers.h"
 #include "platform/base/stop_scope.h"
 #include "platform/base/units.h"
 #include "query/spl2/expansion/expansion.h"
@@ -50,8 +50,7 @@ Result<> read_rule_duration(const Node* node, std::int64_t min_ns, std::int64_t&
 Result<> read_rule_count(const Node* node, std::size_t max, std::size_t& count) {
   if (node == nullptr) return {};
   const std::string text = TRY(node->scalar());
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), count);
-  if (failure == std::errc() && end == text.data() + text.size() && count <= max) return {};
+  if (base::read_number(text, count) && count <= max) return {};
   return node->error(fmt::format("invalid {} '{}'", node->key, text),
                      fmt::format("write a whole number up to {}", max));
 }

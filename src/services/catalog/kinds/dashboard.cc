@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
 #include "data/event/time/time_expression.h"
 #include "platform/base/ascii.h"
+#include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
 #include "platform/base/units.h"
 #include "platform/base/utf8.h"
@@ -57,9 +57,7 @@ Result<> read_size_member(const Node& parent, std::string_view key, std::size_t 
                           std::size_t& size) {
   const Node* const node = parent.find(key);
   if (node == nullptr) return {};
-  const char* const end = node->text.data() + node->text.size();
-  const auto [last, error] = std::from_chars(node->text.data(), end, size);
-  if (error == std::errc() && last == end && size >= 1 && size <= max) return {};
+  if (base::read_number(node->text, size) && size >= 1 && size <= max) return {};
   return node->error(fmt::format("invalid {} '{}'", key, node->text),
                      fmt::format("use a whole number from 1 to {}", max));
 }
@@ -131,9 +129,7 @@ Result<std::optional<double>> read_panel_threshold(const Node& parent, std::stri
   const Node* const node = parent.find(key);
   if (node == nullptr) return std::optional<double>();
   double value = 0;
-  const char* const end = node->text.data() + node->text.size();
-  const auto [last, error] = std::from_chars(node->text.data(), end, value);
-  if (error == std::errc() && last == end && std::isfinite(value)) return std::optional(value);
+  if (base::read_number(node->text, value) && std::isfinite(value)) return std::optional(value);
   return node->error("invalid threshold '" + node->text + "'", "use a number without a unit");
 }
 

@@ -1,10 +1,10 @@
 #include "services/catalog/kinds/quota.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/numbers.h"
 #include "platform/base/units.h"
 #include "services/catalog/kinds/index.h"
 
@@ -60,9 +60,7 @@ Result<usage::LimitSettings> read_limit_settings(const Node& document) {
   usage::LimitSettings settings{.bytes_per_second = TRY(read_quota_bytes(document, "ingest_rate")),
                                 .daily_bytes = TRY(read_quota_bytes(document, "daily_bytes"))};
   if (const Node* const node = document.find("max_queries")) {
-    const char* const end = node->text.data() + node->text.size();
-    const auto [last, error] = std::from_chars(node->text.data(), end, settings.queries.emplace());
-    if (error != std::errc() || last != end)
+    if (!base::read_number(node->text, settings.queries.emplace()))
       return node->error("invalid max_queries '" + node->text + "'",
                          "use a whole number; 0 means no limit");
   }

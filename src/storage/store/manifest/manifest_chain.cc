@@ -2,11 +2,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <utility>
 
 #include "consensus/metadata/state_delta.h"
+#include "platform/base/numbers.h"
 #include "storage/store/manifest/manifest.h"
 #include "storage/store/manifest/manifest_links.h"
 
@@ -19,11 +19,8 @@ constexpr std::size_t kManifestObjectsMax = 100'000;
 constexpr std::size_t kManifestDigits = 20;
 
 std::optional<metadata::Version> parse_manifest_version(std::string_view digits) {
-  metadata::Version version = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto parsed = std::from_chars(digits.data(), end, version);
-  if (digits.size() != kManifestDigits || parsed.ec != std::errc() || parsed.ptr != end) return {};
-  return version;
+  if (digits.size() != kManifestDigits) return {};
+  return base::to_number<metadata::Version>(digits);
 }
 
 // The name is VERSION or VERSION-BASE.
