@@ -183,6 +183,9 @@ ColumnPtr take(const ColumnPtr& column, std::span<const std::uint32_t> rows);
 ColumnPtr slice(const ColumnPtr& column, std::size_t begin, std::size_t size);
 // One after the other. Mixes types into kMixed when they differ.
 ColumnPtr concat(std::span<const ColumnPtr> columns);
+// The kind that all columns share (nulls aside, dictionaries as strings), or kMixed.
+Kind common_kind(std::span<const ColumnPtr> columns);
+bool holds_lists(const ColumnPtr& column);
 // A kDictionary column as kString; others as they are.
 ColumnPtr flatten(const ColumnPtr& column);
 // Whether a float, also within a list, has fraction digits to keep.

@@ -43,6 +43,23 @@ ColumnPtr take_lists(const Column& column, std::span<const std::uint32_t> rows) 
 
 }  // namespace
 
+bool holds_lists(const ColumnPtr& column) {
+  if (column->kind() != Kind::kMixed) return column->kind() == Kind::kList;
+  return std::ranges::count(column->mixed_values(), Type::kList, &Value::type) > 0;
+}
+
+Kind common_kind(std::span<const ColumnPtr> columns) {
+  Kind common = Kind::kNull;
+  for (const ColumnPtr& column : columns) {
+    Kind kind = column->kind();
+    if (kind == Kind::kDictionary) kind = Kind::kString;
+    if (kind == Kind::kNull) continue;
+    if (common == Kind::kNull) common = kind;
+    if (common != kind) return Kind::kMixed;
+  }
+  return common;
+}
+
 ColumnPtr take(const ColumnPtr& column, std::span<const std::uint32_t> rows) {
   const Column& from = *column;
   switch (from.kind()) {
@@ -134,19 +151,6 @@ void append_values(std::vector<T>& out, std::span<const T> values, std::size_t r
     out.resize(out.size() + rows);  // A column of nulls among typed ones.
   else
     out.insert(out.end(), values.begin(), values.end());
-}
-
-// The kind that all columns share (nulls aside, dictionaries as strings), or kMixed.
-Kind common_kind(std::span<const ColumnPtr> columns) {
-  Kind common = Kind::kNull;
-  for (const ColumnPtr& column : columns) {
-    Kind kind = column->kind();
-    if (kind == Kind::kDictionary) kind = Kind::kString;
-    if (kind == Kind::kNull) continue;
-    if (common == Kind::kNull) common = kind;
-    if (common != kind) return Kind::kMixed;
-  }
-  return common;
 }
 
 bool same_dictionary(std::span<const ColumnPtr> columns) {

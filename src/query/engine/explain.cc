@@ -96,12 +96,6 @@ class Describer {
   const base::FeatureLevel level_;
 };
 
-std::string join(const std::vector<std::string>& parts) {
-  std::string text;
-  for (const std::string& part : parts) text += (text.empty() ? "" : ", ") + part;
-  return text;
-}
-
 // Texts of calls may stand among the fields (they could be columns made upstream); users meet
 // fields.
 std::string fields_text(const ScanRequest& scan) {
@@ -109,7 +103,7 @@ std::string fields_text(const ScanRequest& scan) {
   std::vector<std::string> names;
   std::copy_if(scan.fields.begin(), scan.fields.end(), std::back_inserter(names),
                [](const std::string& name) { return name.find('(') == std::string::npos; });
-  return names.empty() ? "none (counts events)" : join(names);
+  return names.empty() ? "none (counts events)" : fmt::format("{}", fmt::join(names, ", "));
 }
 
 void render_pipeline(const PipelineDescription& pipeline, std::size_t depth, std::string& out) {
@@ -184,7 +178,7 @@ std::string render(const std::vector<PipelineDescription>& pipelines) {
   const PipelineDescription& main = pipelines.back();
   constexpr std::array<std::string_view, 3> kTypes = {"events", "aggregate", "timechart"};
   out += fmt::format("result: {}", kTypes[static_cast<std::size_t>(main.result_type)]);
-  if (main.columns) out += " (" + join(*main.columns) + ")";
+  if (main.columns) out += fmt::format(" ({})", fmt::join(*main.columns, ", "));
   out += fmt::format("\ncost: {}\n", estimated_cost(pipelines));
   return out;
 }

@@ -32,17 +32,6 @@ namespace {
 // them; this does, far above what anyone writes.
 constexpr int kDepthMax = 1200;
 
-Value literal_value(const spl2::Literal& literal) {
-  struct Visitor {
-    Value operator()(std::monostate) const { return {}; }
-    Value operator()(bool v) const { return Value::boolean(v); }
-    Value operator()(std::int64_t v) const { return Value::integer(v); }
-    Value operator()(double v) const { return Value::floating(v); }
-    Value operator()(const std::string& v) const { return Value::string(v); }
-  };
-  return std::visit(Visitor{}, literal);
-}
-
 // Names of aggregates, p99 and perc99.9 included.
 bool is_aggregate_name(std::string_view name) {
   const std::vector<std::string_view> names = spl2::aggregate_names();
@@ -177,6 +166,17 @@ class Compiler {
 };
 
 }  // namespace
+
+Value literal_value(const spl2::Literal& literal) {
+  struct Visitor {
+    Value operator()(std::monostate) const { return {}; }
+    Value operator()(bool v) const { return Value::boolean(v); }
+    Value operator()(std::int64_t v) const { return Value::integer(v); }
+    Value operator()(double v) const { return Value::floating(v); }
+    Value operator()(const std::string& v) const { return Value::string(v); }
+  };
+  return std::visit(Visitor{}, literal);
+}
 
 Result<ExpressionPtr> compile(const Expr& expr, std::int64_t now_ns,
                               const std::set<std::string>& upstream_columns) {

@@ -11,6 +11,8 @@
 
 namespace lynxdb::query {
 
+event::Value literal_value(const spl2::Literal& literal);
+
 // Compiles a checked syntax tree. Constant subtrees are folded; literal regexes, LIKE patterns and
 // formats are compiled once. `now_ns` is what now() gives. Calls whose call_text is in
 // `upstream_columns` read that column. Errors: kInvalidArgument with a message fit for the user

@@ -150,15 +150,10 @@ void decide_by_order_of_rows(const GroupTable& table, FirstChoice& choice) {
   }
 }
 
-bool has_lists(const event::Column& column) {
-  return column.kind() == event::Kind::kList ||
-         std::ranges::count(column.mixed_values(), event::Type::kList, &event::Value::type) > 0;
-}
-
 // False when the order of the key at that place is not known here.
 bool decide_by_steps(const PassingGroups& passing, std::size_t key, const FirstRows::By& by,
                      FirstChoice& choice) {
-  if (by.column.empty() || has_lists(*passing.order[key])) return false;
+  if (by.column.empty() || event::holds_lists(passing.order[key])) return false;
   std::vector<std::uint32_t> row_of(passing.groups.back() + std::size_t{1});
   for (std::uint32_t row = 0; row < passing.groups.size(); ++row) row_of[passing.groups[row]] = row;
   std::vector<std::uint32_t> rows(choice.level().size());

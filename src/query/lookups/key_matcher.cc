@@ -229,11 +229,6 @@ std::vector<std::uint32_t> exact_entries(const KeyMatcher& matcher,
   return entries;
 }
 
-bool holds_lists(const ColumnPtr& column) {
-  return column->kind() == event::Kind::kList ||
-         std::ranges::count(column->mixed_values(), event::Type::kList, &event::Value::type) > 0;
-}
-
 }  // namespace
 
 KeyBlock encode_keys(std::span<const MatchMode> modes, std::span<const ColumnPtr> columns,
@@ -265,7 +260,7 @@ Result<Matches> KeyMatcher::match(std::span<const ColumnPtr> values, std::uint64
       first.dictionary()->size() < first.size())
     return TRY(match({&first.dictionary(), 1}, matches_max, budget)).expanded(first);
   const bool is_exact =
-      std::ranges::none_of(modes, is_pattern) && std::ranges::none_of(values, holds_lists);
+      std::ranges::none_of(modes, is_pattern) && std::ranges::none_of(values, event::holds_lists);
   const auto entries = is_exact ? exact_entries(*this, values) : std::vector<std::uint32_t>();
   Matches matches(first.size());
   base::MemoryReservation memory(budget);

@@ -39,7 +39,8 @@ std::vector<std::string> fields_in_segment(SegmentOpener& opener,
   return names;
 }
 
-// Without the segment itself, which its inner piece has counted as cached, skipped or scanned.
+}  // namespace
+
 void add_edge_work(const event::ScanCounters& edge, event::ScanCounters& all) {
   using Counters = event::ScanCounters;
   for (const auto count :
@@ -50,8 +51,6 @@ void add_edge_work(const event::ScanCounters& edge, event::ScanCounters& all) {
   for (std::size_t i = 0; i < event::kSkips; ++i)
     all.row_groups_skipped[i] += edge.row_groups_skipped[i];
 }
-
-}  // namespace
 
 // What the threads that fill the cache share.
 struct SegmentGroups::Filling {

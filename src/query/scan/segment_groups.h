@@ -20,6 +20,9 @@
 
 namespace lynxdb::scan {
 
+// Adds the work of reading the edge of a time range, without counting its segments a second time.
+void add_edge_work(const event::ScanCounters& edge, event::ScanCounters& all);
+
 // Belongs to the thread that pulls the query.
 class SegmentGroups final : public query::RemoteGroups {
  public:

@@ -16,6 +16,7 @@
 #include "query/scan/deleted_rows.h"
 #include "query/scan/heads_ahead.h"
 #include "query/scan/jobs_ahead.h"
+#include "query/scan/segment_groups.h"
 #include "query/scan/store_source.h"
 #include "query/scan/unit_scan.h"
 #include "storage/segment/segment_head.h"
@@ -44,18 +45,6 @@ struct HeadVerdict {
 
 bool may_have_summary(const metadata::SegmentPtr& entry) {
   return entry->rows >= segment::summary_rows_min();
-}
-
-// Its segments have been counted as summarized.
-void count_edge(const event::ScanCounters& edge, event::ScanCounters& all) {
-  using Counters = event::ScanCounters;
-  for (const auto count :
-       {&Counters::row_groups_total, &Counters::row_groups_skipped_by_keys, &Counters::rows_read,
-        &Counters::bytes_read, &Counters::fetch_requests, &Counters::fetch_bytes,
-        &Counters::fetch_cache_hits, &Counters::fetch_wait_us})
-    all.*count += edge.*count;
-  for (std::size_t why = 0; why < event::kSkips; ++why)
-    all.row_groups_skipped[why] += edge.row_groups_skipped[why];
 }
 
 // The weighted rows of all segments, in any order.
@@ -278,7 +267,7 @@ Result<> SummaryGroups::collect(query::PartialAggregation& merged) {
                                KeepOrder::kNo);
     };
     TRY(run(open_edge, execution_.threads, merged));
-    count_edge(of_edge, counters_);
+    add_edge_work(of_edge, counters_);
   }
   return {};
 }

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -66,6 +67,9 @@ enum class Op : std::uint8_t {
   kConcat
 };
 
+// The comparison that holds with its sides swapped.
+Op mirrored(Op op);
+
 struct Expr;
 using ExprPtr = std::shared_ptr<const Expr>;
 
@@ -85,6 +89,8 @@ struct Expr {
   std::uint32_t height = 1;  // Levels of the tree from here down; the parser allows 1000.
   PipelinePtr sub{};         // Of a null literal that stands for the value of this subsearch.
 };
+
+void collect_field_names(const Expr& expr, std::set<std::string>& names);
 
 // --- Search expressions (start of a query, `search`)
 // -----------------------------------------------

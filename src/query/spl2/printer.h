@@ -5,11 +5,13 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "query/spl2/ast.h"
 
 namespace lynxdb::spl2 {
 
+std::string_view op_text(Op op);
 std::string to_text(const Expr& expr);
 std::string to_text(const SearchExpr& expr);
 std::string to_text(const Aggregate& aggregate);

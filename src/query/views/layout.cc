@@ -266,7 +266,7 @@ spl2::ExprPtr bucket_expr(const Buckets& buckets) {
   return std::make_shared<const spl2::Expr>(std::move(call));
 }
 
-Result<spl2::Pipeline> parse_view_query(const std::string& text) {
+Result<spl2::Pipeline> parse_view_query(const std::string& text, base::FeatureLevel store_level) {
   spl2::ParseOptions options;
   options.level = kViewLevel;
   auto parsed = spl2::parse(text, options);
@@ -277,6 +277,10 @@ Result<spl2::Pipeline> parse_view_query(const std::string& text) {
   const auto tree = std::make_shared<const spl2::Query>(std::get<spl2::Query>(std::move(parsed)));
   if (!tree->ctes.empty()) return invalid_view("a view's query cannot define $names");
   TRY(check_view_commands(*tree->main));
+  if (tree->needs > std::max(store_level, base::kFloorFeatureLevel))
+    return invalid_view(
+        fmt::format("this query needs feature level {}", base::number_of(tree->needs)),
+        "upgrade all nodes first");
   if (const Result<> checked = query::check(tree, {}); !checked)
     return invalid_view(checked.error().message, checked.error().suggestion);
   return *tree->main;
@@ -315,10 +319,11 @@ Result<LayoutPtr> make_layout(const spl2::Pipeline& pipeline, LayoutPtr parent) 
   return std::make_shared<const Layout>(std::move(layout));
 }
 
-Result<LayoutPtr> make_layout(std::span<const std::string> queries) {
+Result<LayoutPtr> make_layout(std::span<const std::string> queries,
+                              base::FeatureLevel store_level) {
   LayoutPtr layout;
   for (const std::string& text : queries) {
-    const spl2::Pipeline pipeline = TRY(parse_view_query(text));
+    const spl2::Pipeline pipeline = TRY(parse_view_query(text, store_level));
     layout = TRY(make_layout(pipeline, layout));
   }
   return layout;

@@ -60,10 +60,12 @@ struct Layout : query::ViewSchema {
 };
 
 // Errors of all three: kInvalidArgument, with a message for the user.
-Result<spl2::Pipeline> parse_view_query(const std::string& text);
+Result<spl2::Pipeline> parse_view_query(const std::string& text,
+                                        base::FeatureLevel store_level = base::kNewestFeatureLevel);
 Result<LayoutPtr> make_layout(const spl2::Pipeline& pipeline, LayoutPtr parent);
-// Of metadata::ViewVersion::queries.
-Result<LayoutPtr> make_layout(std::span<const std::string> queries);
+// Of metadata::ViewVersion::queries. `store_level`: refuses what nodes at that level cannot run.
+Result<LayoutPtr> make_layout(std::span<const std::string> queries,
+                              base::FeatureLevel store_level = base::kNewestFeatureLevel);
 
 spl2::ExprPtr field_expr(std::string name);
 // The start of the bucket that holds `_time`.

@@ -4,15 +4,14 @@
 #include <cmath>
 #include <map>
 
+#include "query/expression/nodes/values.h"
+
 namespace lynxdb::query::leads {
 namespace {
 
 std::optional<double> number_at(const Timeline& timeline, const Timeline::Field& field,
                                 std::size_t place) {
-  const event::ValueView number = event::to_number(timeline.terms[field.terms[place]].value);
-  if (number.is_null()) return std::nullopt;
-  return number.type() == event::Type::kInt ? static_cast<double>(number.as_int())
-                                            : number.as_float();
+  return real_of(timeline.terms[field.terms[place]].value);
 }
 
 double quantile_of(std::span<const double> values, double share) {

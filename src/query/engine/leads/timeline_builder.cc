@@ -11,6 +11,7 @@
 #include "query/engine/stages/messages.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/level.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::query::leads {
 namespace {

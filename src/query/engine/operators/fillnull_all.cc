@@ -8,6 +8,7 @@
 #include "query/engine/rows/batch_spool.h"
 #include "query/engine/transforms/fill_column.h"
 #include "query/execution/budget_error.h"
+#include "query/expression/compile.h"
 
 namespace lynxdb::query {
 namespace {

@@ -10,6 +10,7 @@
 #include "query/engine/rows/external_sort.h"
 #include "query/engine/rows/ordinal.h"
 #include "query/engine/rows/partition_files.h"
+#include "query/engine/rows/row_spool.h"
 #include "query/execution/budget_error.h"
 
 namespace lynxdb::query {
@@ -75,7 +76,7 @@ class JoinOperator final : public Operator {
       right_ordered_ = right_ordered_ || batch->ordered();
       set_ordinals(*batch, kSecondOrdinalField, rows);
       rows += static_cast<std::int64_t>(batch->rows());
-      keys.encode(key_columns(*batch, command_.fields), batch->rows());
+      keys.encode(resolve_fields(*batch, command_.fields), batch->rows());
       if (!build->add(*batch, keys))
         return join_on_disk(std::move(build), *std::move(batch), *right, rows);
     }
@@ -167,7 +168,7 @@ class JoinOperator final : public Operator {
   // Gives the rows with a null key.
   Result<event::EventBatch> put(const event::EventBatch& batch, PartitionFiles& files) {
     RowKeys keys;
-    keys.encode(key_columns(batch, command_.fields), batch.rows());
+    keys.encode(resolve_fields(batch, command_.fields), batch.rows());
     std::vector<std::uint32_t> rows;
     std::vector<std::uint32_t> null_rows;
     for (std::uint32_t row = 0; row < batch.rows(); ++row)
@@ -199,7 +200,7 @@ class JoinOperator final : public Operator {
     FileOperator right_rows(std::move(right));
     while (std::optional<event::EventBatch> batch = TRY(right_rows.next())) {
       TRY(execution_.cancellation.check());
-      keys.encode(key_columns(*batch, command_.fields), batch->rows());
+      keys.encode(resolve_fields(*batch, command_.fields), batch->rows());
       if (build->add(*batch, keys)) continue;
       // Rows of one key cannot be spread any further.
       const bool one_key = build->keys() < 2 && !build->empty();
@@ -265,7 +266,7 @@ class JoinOperator final : public Operator {
         rest = *std::move(batch);
       }
       const event::EventBatch part = rest.slice(0, std::min(size, rest.rows()));
-      keys.encode(key_columns(part, command_.fields), part.rows());
+      keys.encode(resolve_fields(part, command_.fields), part.rows());
       if (build.has_room(part, keys)) {
         if (!build.add(part, keys)) return out_of_memory(execution_.memory, kJoinCommand);
         rest = rest.slice(part.rows(), rest.rows() - part.rows());

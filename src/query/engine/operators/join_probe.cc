@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "query/engine/rows/lists.h"
+#include "query/engine/rows/row_spool.h"
 #include "query/execution/execution.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/field.h"
@@ -22,21 +23,13 @@ std::vector<const event::Column*> columns_copied_by_join(const event::EventBatch
 
 }  // namespace
 
-std::vector<event::ColumnPtr> key_columns(const event::EventBatch& batch,
-                                          const std::vector<std::string>& fields) {
-  std::vector<event::ColumnPtr> columns;
-  columns.reserve(fields.size());
-  for (const std::string& field : fields) columns.push_back(resolve_field(batch, field));
-  return columns;
-}
-
 JoinProbe::JoinProbe(const JoinBuild& build, const spl2::JoinCommand& command)
     : build_(build), command_(command) {
   if (command.type == spl2::JoinCommand::Type::kFull) matched_.resize(build.rows().rows());
 }
 
 std::vector<std::uint32_t> JoinProbe::first_partners(const event::EventBatch& left) {
-  const std::vector<event::ColumnPtr> columns = key_columns(left, command_.fields);
+  const std::vector<event::ColumnPtr> columns = resolve_fields(left, command_.fields);
   const event::ColumnPtr entries =
       columns.size() == 1 && columns[0]->kind() == event::Kind::kDictionary
           ? columns[0]->dictionary()

@@ -11,10 +11,6 @@
 
 namespace lynxdb::query {
 
-// The columns that form a row's key.
-std::vector<event::ColumnPtr> key_columns(const event::EventBatch& batch,
-                                          const std::vector<std::string>& fields);
-
 // Belongs to one thread. The build must outlive it.
 class JoinProbe {
  public:

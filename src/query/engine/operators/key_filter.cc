@@ -5,6 +5,7 @@
 
 #include "query/engine/operators/join_probe.h"
 #include "query/engine/rows/lists.h"
+#include "query/engine/rows/row_spool.h"
 #include "query/groups/keys/value_hash.h"
 
 namespace lynxdb::query {
@@ -48,7 +49,7 @@ KeyFilter::KeyFilter(std::vector<std::string> fields, std::size_t rows)
     : fields_(std::move(fields)), words_(std::bit_ceil(rows / kKeysPerWordMax + 1)) {}
 
 void KeyFilter::add(const event::EventBatch& batch) {
-  for (const std::uint64_t hash : hashes_of_keys(key_columns(batch, fields_), batch.rows()))
+  for (const std::uint64_t hash : hashes_of_keys(resolve_fields(batch, fields_), batch.rows()))
     words_[word_of(hash)] |= bits_of_key(hash);
 }
 
@@ -57,7 +58,7 @@ bool KeyFilter::has(std::uint64_t hash) const {
 }
 
 std::vector<std::uint32_t> KeyFilter::passing_rows(const event::EventBatch& batch) const {
-  const std::vector<event::ColumnPtr> columns = key_columns(batch, fields_);
+  const std::vector<event::ColumnPtr> columns = resolve_fields(batch, fields_);
   std::vector<std::uint32_t> rows(batch.rows());
   std::size_t size = 0;
   const auto keep_if = [&](std::size_t row, bool passes) {

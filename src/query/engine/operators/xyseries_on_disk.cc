@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "query/engine/rows/ordinal.h"
+#include "query/execution/expression_memory.h"
 #include "query/groups/keys/key_encoder.h"
 
 namespace lynxdb::query {
@@ -20,14 +21,6 @@ constexpr std::size_t kBuiltBytesMax = std::size_t{1} << 20U;
 // Fields of cells. Encoded keys begin with a tag byte: none is taken for a number by the sort.
 const std::string kKey = "key";
 enum CellField : std::size_t { kKeyOfX, kOrdinal, kX, kColumn, kValue };
-
-std::size_t bytes_of(ValueView value) {
-  std::size_t bytes = sizeof(Value);
-  if (value.type() == event::Type::kString) bytes += value.as_string().size();
-  if (value.type() == event::Type::kList)
-    for (std::size_t i = 0; i < value.list_size(); ++i) bytes += bytes_of(value.list_at(i));
-  return bytes;
-}
 
 }  // namespace
 
@@ -107,10 +100,10 @@ Result<> XyseriesOnDisk::add_row(Row& row) {
   if (!row.open) return {};
   builders_[0].append_int(row.ordinal);
   builders_[1].append(row.x);
-  built_bytes_ += bytes_of(row.x);
+  built_bytes_ += made_bytes(row.x);
   for (std::size_t c = 0; c < row.cells.size(); ++c) {
     builders_[c + 2].append(row.cells[c]);
-    built_bytes_ += bytes_of(row.cells[c]);
+    built_bytes_ += made_bytes(row.cells[c]);
   }
   ++built_;
   if (built_ < kBatchRows && built_bytes_ < kBuiltBytesMax) return {};

@@ -56,22 +56,6 @@ void add(const spl2::SearchExpr& expr, std::int64_t now_ns, std::vector<ScanFilt
 
 // --- where
 
-// `number op field` read the other way round.
-spl2::Op mirrored(spl2::Op op) {
-  switch (op) {
-    case spl2::Op::kLt:
-      return spl2::Op::kGt;
-    case spl2::Op::kLe:
-      return spl2::Op::kGe;
-    case spl2::Op::kGt:
-      return spl2::Op::kLt;
-    case spl2::Op::kGe:
-      return spl2::Op::kLe;
-    default:
-      return op;
-  }
-}
-
 std::optional<IntRange> ints_of(const spl2::Expr& expr, std::int64_t now_ns) {
   if (expr.kind != spl2::ExprKind::kCompare || expr.op == spl2::Op::kNe) return std::nullopt;
   const bool left = expr.args[0]->kind == spl2::ExprKind::kField;

@@ -350,14 +350,6 @@ Result<> aggregate_share(Source& source, const std::vector<TransformPtr>& transf
 
 }  // namespace
 
-Result<EventBatch> apply_all(const std::vector<TransformPtr>& transforms, EventBatch batch) {
-  for (const TransformPtr& transform : transforms) {
-    if (batch.rows() == 0) break;
-    batch = TRY(transform->apply(std::move(batch)));
-  }
-  return batch;
-}
-
 OperatorPtr make_parallel_scan(SourcePtr source, std::vector<TransformPtr> transforms,
                                Execution& execution, bool wants_few) {
   if (execution.threads <= 1)

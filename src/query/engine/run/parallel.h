@@ -12,10 +12,6 @@
 
 namespace lynxdb::query {
 
-// Applies `transforms` in order; stops early when no rows are left.
-Result<event::EventBatch> apply_all(const std::vector<TransformPtr>& transforms,
-                                    event::EventBatch batch);
-
 // Rows in source order. Holds at most a few batches per worker: a worker that runs ahead waits for
 // the reader. With execution.threads == 1 everything runs in the caller's thread; so does the
 // first batch for who `wants_few` rows, and may need no other.

@@ -2,11 +2,8 @@
 #pragma once
 
 #include "data/event/column.h"
-#include "query/spl2/ast.h"
 
 namespace lynxdb::query {
-
-event::Value literal_value(const spl2::Literal& literal);
 
 // `column` with `value` in place of every null; the same column when there is none.
 event::ColumnPtr fill_nulls(const event::ColumnPtr& column, const event::Value& value);

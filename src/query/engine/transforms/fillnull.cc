@@ -3,6 +3,7 @@
 
 #include "query/engine/transforms/fill_column.h"
 #include "query/engine/transforms/transforms.h"
+#include "query/expression/compile.h"
 #include "query/expression/nodes/columns.h"
 #include "query/expression/nodes/field.h"
 
@@ -26,17 +27,6 @@ class FillnullTransform final : public Transform {
 };
 
 }  // namespace
-
-event::Value literal_value(const spl2::Literal& literal) {
-  struct Convert {
-    event::Value operator()(std::monostate) const { return {}; }
-    event::Value operator()(bool v) const { return event::Value::boolean(v); }
-    event::Value operator()(std::int64_t v) const { return event::Value::integer(v); }
-    event::Value operator()(double v) const { return event::Value::floating(v); }
-    event::Value operator()(const std::string& v) const { return event::Value::string(v); }
-  };
-  return std::visit(Convert{}, literal);
-}
 
 event::ColumnPtr fill_nulls(const event::ColumnPtr& column, const event::Value& value) {
   const std::size_t nulls = column->null_count();

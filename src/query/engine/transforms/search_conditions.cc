@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "data/event/time/time_expression.h"
+#include "platform/base/text.h"
 #include "query/engine/transforms/scalar_condition.h"
 #include "query/engine/transforms/text_pattern.h"
 #include "query/expression/patterns/like_pattern.h"
@@ -128,7 +129,7 @@ std::optional<FloatRange> floats_that_fit(spl2::Op op, ValueView bound) {
 int compare_folded(std::string_view text, std::string_view folded) {
   const std::size_t size = std::min(text.size(), folded.size());
   for (std::size_t i = 0; i < size; ++i) {
-    const char c = text[i] >= 'A' && text[i] <= 'Z' ? static_cast<char>(text[i] + 32) : text[i];
+    const char c = base::to_lower(text[i]);
     if (c != folded[i])
       return static_cast<unsigned char>(c) < static_cast<unsigned char>(folded[i]) ? -1 : 1;
   }
@@ -178,7 +179,7 @@ class AnyOfCondition final : public ScalarCondition {
         patterns_.push_back(equals_condition(value, now_ns));
         continue;
       }
-      texts_.insert(fold_ascii(value.pieces.empty() ? std::string() : value.pieces.front()));
+      texts_.insert(base::lower_case(value.pieces.empty() ? std::string() : value.pieces.front()));
       if (const auto time = time_of(value, now_ns)) times_.insert(*time);
       if (const auto number = number_of(value)) add_number(*number);
     }
@@ -187,7 +188,7 @@ class AnyOfCondition final : public ScalarCondition {
   }
 
   bool text(std::string_view text) const override {
-    if (outlines_.test(outline_of(text)) && texts_.contains(fold_ascii(text))) return true;
+    if (outlines_.test(outline_of(text)) && texts_.contains(base::lower_case(text))) return true;
     return any_pattern([&](const ScalarCondition& condition) { return condition.text(text); });
   }
 
@@ -200,7 +201,7 @@ class AnyOfCondition final : public ScalarCondition {
 
   bool timestamp(std::int64_t ns) const override {
     if (times_.contains(ns)) return true;
-    if (texts_.contains(fold_ascii(event::text(ValueView::timestamp(ns))))) return true;
+    if (texts_.contains(base::lower_case(event::text(ValueView::timestamp(ns))))) return true;
     return any_pattern([&](const ScalarCondition& condition) { return condition.timestamp(ns); });
   }
 
@@ -253,7 +254,7 @@ class OrderCondition final : public ScalarCondition {
  public:
   OrderCondition(spl2::Op op, const spl2::SearchPattern& value, std::int64_t now_ns)
       : op_(op),
-        folded_(fold_ascii(value.text)),
+        folded_(base::lower_case(value.text)),
         number_(number_of(value)),
         time_(time_of(value, now_ns)) {}
 

@@ -1,12 +1,10 @@
-#include "platform/base/ascii.h"
 #include "query/engine/transforms/text_pattern.h"
+#include "platform/base/ascii.h"
 
 #include <algorithm>
 
 namespace lynxdb::query {
 namespace {
-
-constexpr char fold(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
 
 // What ends a term (docs/guide/search.md).
 constexpr bool is_breaker(char c) {
@@ -33,15 +31,10 @@ bool follows_escape(std::string_view text, std::size_t place) {
 
 }  // namespace
 
-std::string fold_ascii(std::string_view text) {
-  std::string folded(text);
-  std::transform(folded.begin(), folded.end(), folded.begin(), fold);
-  return folded;
-}
-
 bool equals_ignoring_case(std::string_view a, std::string_view b) {
-  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
-                                            [](char x, char y) { return fold(x) == fold(y); });
+  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(), [](char x, char y) {
+           return base::to_lower(x) == base::to_lower(y);
+         });
 }
 
 WildcardPattern::WildcardPattern(const spl2::SearchPattern& pattern, base::LetterCase letter_case)

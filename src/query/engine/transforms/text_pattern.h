@@ -10,8 +10,6 @@
 
 namespace lynxdb::query {
 
-// ASCII letters in lower case, other bytes as they are.
-std::string fold_ascii(std::string_view text);
 bool equals_ignoring_case(std::string_view a, std::string_view b);
 
 // Literal pieces with any run of characters between them. `matches` wants the whole text (a piece

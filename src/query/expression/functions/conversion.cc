@@ -28,12 +28,6 @@ namespace {
 
 using Arguments = std::span<const ValueView>;
 
-ValueView to_plain_number(ValueView value) {
-  if (value.type() == Type::kTimestamp)
-    return ValueView::floating(event::epoch_seconds(value.as_int()));
-  return event::to_number(value);
-}
-
 // Digits of `base` with sign and outer spaces; null for anything else and beyond 64 bits.
 ValueView parse_in_base(std::string_view text, int base) {
   while (text.starts_with(' ')) text.remove_prefix(1);
@@ -52,11 +46,11 @@ ValueView parse_in_base(std::string_view text, int base) {
 }
 
 void tonumber(Arguments arguments, ColumnBuilder& out) {
-  if (arguments.size() == 1) return out.append(to_plain_number(arguments[0]));
+  if (arguments.size() == 1) return out.append(plain_number(arguments[0]));
   const ValueView base = event::to_number(arguments[1]);
   if (base.type() != Type::kInt || base.as_int() < 2 || base.as_int() > 36)
     return out.append_null();
-  if (base.as_int() == 10) return out.append(to_plain_number(arguments[0]));
+  if (base.as_int() == 10) return out.append(plain_number(arguments[0]));
   std::string scratch;
   out.append(parse_in_base(text_of(arguments[0], scratch), static_cast<int>(base.as_int())));
 }
@@ -100,7 +94,7 @@ void tostring(Arguments arguments, ColumnBuilder& out) {
 void splunk_tostring(Arguments arguments, ColumnBuilder& out) {
   const ValueView value = single(arguments[0]);
   if (value.type() == Type::kBool) return out.append_string(value.as_bool() ? "True" : "False");
-  tostring(std::array{value.type() == Type::kTimestamp ? to_plain_number(value) : value}, out);
+  tostring(std::array{value.type() == Type::kTimestamp ? plain_number(value) : value}, out);
 }
 
 void append_text_or_null(const std::optional<std::string>& text, ColumnBuilder& out) {

@@ -22,13 +22,6 @@ namespace {
 // Beyond it, a float is not known to the unit, and no int holds it for sure.
 constexpr double kWholeMax = 9e18;
 
-std::optional<double> real_of(event::ValueView value) {
-  const event::ValueView number = event::to_number(value);
-  if (number.is_null()) return std::nullopt;
-  return number.type() == event::Type::kInt ? static_cast<double>(number.as_int())
-                                            : number.as_float();
-}
-
 std::optional<std::int64_t> whole_of(event::ValueView value) {
   const event::ValueView number = event::to_number(value);
   if (number.type() == event::Type::kInt) return number.as_int();

@@ -25,17 +25,6 @@ namespace {
 
 using Arguments = std::span<const ValueView>;
 
-// What acts as a number (numeric text, bools, times as epoch seconds), or null.
-ValueView number_of(ValueView value) {
-  if (value.type() == Type::kTimestamp)
-    return ValueView::floating(event::epoch_seconds(value.as_int()));
-  return event::to_number(value);
-}
-
-double as_double(ValueView number) {
-  return number.type() == Type::kInt ? static_cast<double>(number.as_int()) : number.as_float();
-}
-
 // 2^63: every whole float below it in magnitude is an int.
 constexpr double kIntLimit = 9223372036854775808.0;
 
@@ -100,10 +89,14 @@ ValueView floor(ValueView number) {
 
 // Domain errors give NaN or infinity, which is null.
 ValueView square_root(ValueView number) {
-  return ValueView::floating(std::sqrt(as_double(number)));
+  return ValueView::floating(std::sqrt(number_as_double(number)));
 }
-ValueView exponential(ValueView number) { return ValueView::floating(std::exp(as_double(number))); }
-ValueView natural_log(ValueView number) { return ValueView::floating(std::log(as_double(number))); }
+ValueView exponential(ValueView number) {
+  return ValueView::floating(std::exp(number_as_double(number)));
+}
+ValueView natural_log(ValueView number) {
+  return ValueView::floating(std::log(number_as_double(number)));
+}
 
 // floor (-1), round (0) or ceil (1) without a call, which they are before SSE4.1. Null for other
 // columns than those of floats below 2^51.
@@ -135,7 +128,7 @@ ColumnPtr whole_column(const event::Column& column) {
 template <ValueView (*Compute)(ValueView), ColumnPtr (*Shortcut)(const event::Column&) = nullptr>
 Result<ExpressionPtr> build_unary(FunctionArguments arguments, const FunctionContext&) {
   const auto row = [](Arguments values, ColumnBuilder& out) {
-    const ValueView number = number_of(values[0]);
+    const ValueView number = plain_number(values[0]);
     out.append(number.is_null() ? number : Compute(number));
   };
   const auto all = [](const event::Column& column) {
@@ -211,14 +204,14 @@ double round_float(double value, std::int64_t digits) {
 
 ValueView round_number(ValueView number, std::int64_t digits) {
   digits = std::clamp<std::int64_t>(digits, -kFloatDigits - 1, kFloatDigits + 1);
-  if (digits > 0) return ValueView::floating(round_float(as_double(number), digits));
+  if (digits > 0) return ValueView::floating(round_float(number_as_double(number), digits));
   if (number.type() == Type::kFloat) return whole(round_float(number.as_float(), digits));
   return digits == 0 ? number : round_int(number.as_int(), -digits);
 }
 
 void round_row(Arguments values, ColumnBuilder& out) {
-  const ValueView number = number_of(values[0]);
-  const ValueView digits = values.size() > 1 ? number_of(values[1]) : ValueView::integer(0);
+  const ValueView number = plain_number(values[0]);
+  const ValueView digits = values.size() > 1 ? plain_number(values[1]) : ValueView::integer(0);
   if (number.is_null() || digits.is_null()) return out.append_null();
   if (digits.type() == Type::kInt) return out.append(round_number(number, digits.as_int()));
   if (std::abs(digits.as_float()) > kFloatDigits) return out.append_null();
@@ -241,11 +234,11 @@ Result<ExpressionPtr> build_round(FunctionArguments arguments, const FunctionCon
 // -------------------------------------------------------------------------------------
 
 void log_row(Arguments values, ColumnBuilder& out) {
-  const ValueView number = number_of(values[0]);
-  const ValueView base = number_of(values[1]);
+  const ValueView number = plain_number(values[0]);
+  const ValueView base = plain_number(values[1]);
   if (number.is_null() || base.is_null()) return out.append_null();
-  const double x = as_double(number);
-  const double b = as_double(base);
+  const double x = number_as_double(number);
+  const double b = number_as_double(base);
   if (x <= 0 || b <= 0 || b == 1) return out.append_null();
   if (b == 10) return out.append_float(std::log10(x));
   if (b == 2) return out.append_float(std::log2(x));
@@ -253,7 +246,7 @@ void log_row(Arguments values, ColumnBuilder& out) {
 }
 
 ValueView common_log(ValueView number) {
-  return ValueView::floating(std::log10(as_double(number)));
+  return ValueView::floating(std::log10(number_as_double(number)));
 }
 
 Result<ExpressionPtr> build_log(FunctionArguments arguments, const FunctionContext& context) {
@@ -262,10 +255,10 @@ Result<ExpressionPtr> build_log(FunctionArguments arguments, const FunctionConte
 }
 
 void pow_row(Arguments values, ColumnBuilder& out) {
-  const ValueView x = number_of(values[0]);
-  const ValueView y = number_of(values[1]);
+  const ValueView x = plain_number(values[0]);
+  const ValueView y = plain_number(values[1]);
   if (x.is_null() || y.is_null()) return out.append_null();
-  out.append_float(std::pow(as_double(x), as_double(y)));
+  out.append_float(std::pow(number_as_double(x), number_as_double(y)));
 }
 
 Result<ExpressionPtr> build_pow(FunctionArguments arguments, const FunctionContext&) {

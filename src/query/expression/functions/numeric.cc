@@ -11,12 +11,7 @@
 namespace lynxdb::query {
 namespace {
 
-std::optional<double> double_of(event::ValueView value) {
-  const event::ValueView number = event::to_number(single(value));
-  if (number.is_null()) return std::nullopt;
-  return number.type() == event::Type::kInt ? static_cast<double>(number.as_int())
-                                            : number.as_float();
-}
+std::optional<double> double_of(event::ValueView value) { return real_of(single(value)); }
 
 template <bool IsAverage>
 void total_row(RowValues values, event::ColumnBuilder& out) {

@@ -149,19 +149,6 @@ ColumnPtr gather_entries(const ColumnPtr& per_entry, const Column& codes) {
 
 namespace {
 
-// The kind that all chosen sources share, dictionaries as strings, all-null ones aside.
-Kind common_kind(std::span<const ColumnPtr> sources) {
-  Kind common = Kind::kNull;
-  for (const ColumnPtr& source : sources) {
-    Kind kind = source->kind();
-    if (kind == Kind::kNull) continue;
-    if (kind == Kind::kDictionary) kind = Kind::kString;
-    if (common == Kind::kNull) common = kind;
-    if (common != kind) return Kind::kMixed;
-  }
-  return common;
-}
-
 bool all_dictionaries(std::span<const ColumnPtr> sources) {
   for (const ColumnPtr& source : sources)
     if (source->kind() != Kind::kNull && source->kind() != Kind::kDictionary) return false;
@@ -279,7 +266,7 @@ ColumnPtr first_present(std::span<const ColumnPtr> sources) {
 
 ColumnPtr choose(std::span<const ColumnPtr> sources, std::span<const std::uint8_t> choice) {
   const auto ints = [](const Column& c) { return c.int_values(); };
-  switch (common_kind(sources)) {
+  switch (event::common_kind(sources)) {
     case Kind::kNull:
       return Column::nulls(choice.size());
     case Kind::kBool:

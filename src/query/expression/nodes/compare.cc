@@ -19,21 +19,6 @@ using spl2::Op;
 
 namespace {
 
-Op mirrored(Op op) {
-  switch (op) {
-    case Op::kLt:
-      return Op::kGt;
-    case Op::kLe:
-      return Op::kGe;
-    case Op::kGt:
-      return Op::kLt;
-    case Op::kGe:
-      return Op::kLe;
-    default:
-      return op;
-  }
-}
-
 // Calls `function` with the comparison as a functor, so that the loop inside is compiled per
 // operator.
 template <typename Function>

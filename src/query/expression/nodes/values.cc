@@ -233,10 +233,6 @@ ValueView float_arithmetic(Op op, double a, double b) {
   }
 }
 
-double as_double(ValueView number) {
-  return number.type() == Type::kInt ? static_cast<double>(number.as_int()) : number.as_float();
-}
-
 ValueView seconds_between(__int128 from_ns, __int128 to_ns) {
   return ValueView::floating(static_cast<double>(to_ns - from_ns) /
                              static_cast<double>(kNsPerSecond));
@@ -249,7 +245,7 @@ ValueView move_timestamp(std::int64_t ns, ValueView seconds, bool forward, TimeO
       seconds.type() == Type::kInt ? timestamp_of_seconds(seconds.as_int())
       : is_duration                ? timestamp_of_seconds(seconds.as_float())
                                    : rounded_timestamp_of_seconds(seconds.as_float());
-  const double back = forward ? -as_double(seconds) : as_double(seconds);
+  const double back = forward ? -number_as_double(seconds) : number_as_double(seconds);
   if (!is_duration && back >= (operand == TimeOperand::kData ? 1e8 : 9e8))
     return distance ? seconds_between(forward ? -*distance : *distance, ns)
                     : ValueView::floating(event::epoch_seconds(ns) - back);
@@ -258,12 +254,6 @@ ValueView move_timestamp(std::int64_t ns, ValueView seconds, bool forward, TimeO
   const bool overflow = forward ? __builtin_add_overflow(ns, *distance, &result)
                                 : __builtin_sub_overflow(ns, *distance, &result);
   return overflow ? ValueView() : ValueView::timestamp(result);
-}
-
-ValueView number_of(ValueView value) {
-  if (value.type() == Type::kTimestamp)
-    return ValueView::floating(event::epoch_seconds(value.as_int()));
-  return event::to_number(value);
 }
 
 }  // namespace
@@ -275,8 +265,8 @@ ValueView arithmetic_values(Op op, ValueView a, ValueView b, std::string& joined
   const bool a_is_time = a.type() == Type::kTimestamp;
   const bool b_is_time = b.type() == Type::kTimestamp;
   if (a_is_time && b_is_time && op == Op::kSub) return seconds_between(b.as_int(), a.as_int());
-  const ValueView x = number_of(a);
-  const ValueView y = number_of(b);
+  const ValueView x = plain_number(a);
+  const ValueView y = plain_number(b);
   if (x.is_null() || y.is_null()) {
     if (op != Op::kAdd || a.type() != Type::kString || b.type() != Type::kString) return {};
     joined.assign(a.as_string()).append(b.as_string());
@@ -288,11 +278,11 @@ ValueView arithmetic_values(Op op, ValueView a, ValueView b, std::string& joined
     return move_timestamp(b.as_int(), x, true, operand);
   if (x.type() == Type::kInt && y.type() == Type::kInt)
     return int_arithmetic(op, x.as_int(), y.as_int());
-  return float_arithmetic(op, as_double(x), as_double(y));
+  return float_arithmetic(op, number_as_double(x), number_as_double(y));
 }
 
 ValueView negate_value(ValueView value) {
-  const ValueView number = number_of(single(value));
+  const ValueView number = plain_number(single(value));
   if (number.type() == Type::kInt) return int_arithmetic(Op::kSub, 0, number.as_int());
   return number.is_null() ? number : ValueView::floating(-number.as_float());
 }

@@ -12,6 +12,21 @@
 
 namespace lynxdb::query {
 
+// What acts as a number (numeric text, bools, times as epoch seconds), or null.
+inline event::ValueView plain_number(event::ValueView value) {
+  if (value.type() != event::Type::kTimestamp) return event::to_number(value);
+  return event::ValueView::floating(event::epoch_seconds(value.as_int()));
+}
+// Of an int or a float.
+inline double number_as_double(event::ValueView number) {
+  return number.type() == event::Type::kInt ? static_cast<double>(number.as_int())
+                                            : number.as_float();
+}
+inline std::optional<double> real_of(event::ValueView value) {
+  const event::ValueView number = event::to_number(value);
+  return number.is_null() ? std::nullopt : std::optional(number_as_double(number));
+}
+
 // `a op b` for the comparison operators; nullopt = null (an operand is null, or they have no
 // order). Lists: true when any element fits; `!=` when none is equal. `now_ns` gives relative times
 // in text

@@ -16,11 +16,6 @@ using event::ValueView;
 // What a key takes in one row, and then in the table of groups.
 constexpr double kExplodedKeyBytes = 64;
 
-bool holds_lists(const ColumnPtr& column) {
-  if (column->kind() != event::Kind::kMixed) return column->kind() == event::Kind::kList;
-  return std::ranges::count(column->mixed_values(), event::Type::kList, &event::Value::type) > 0;
-}
-
 // The values of one key: at least one for each event.
 struct KeyElements {
   std::uint32_t first(std::uint32_t row) const { return offsets.empty() ? row : offsets[row]; }
@@ -78,7 +73,7 @@ KeyElements elements_of_lists(const event::Column& column, bool keeps_repeats) {
 }
 
 KeyElements elements_of_key(const ColumnPtr& key, bool keeps_repeats) {
-  if (!holds_lists(key)) return {key};
+  if (!event::holds_lists(key)) return {key};
   return key->kind() == event::Kind::kList ? elements_of_lists(*key, keeps_repeats)
                                            : elements_of_mixed(*key, keeps_repeats);
 }
@@ -184,7 +179,9 @@ std::vector<bool> repeats_of(const KeyElements& last_key, std::span<const std::u
 
 }  // namespace
 
-bool may_explode(std::span<const ColumnPtr> keys) { return std::ranges::any_of(keys, holds_lists); }
+bool may_explode(std::span<const ColumnPtr> keys) {
+  return std::ranges::any_of(keys, event::holds_lists);
+}
 
 ExplodedKeys explode_lists(std::vector<ColumnPtr> keys, const ExplodeOptions& options) {
   ExplodedKeys result;

@@ -19,11 +19,6 @@
 namespace lynxdb::spl2 {
 namespace {
 
-bool at_quote(Cursor& cursor) {
-  const char c = cursor.peek();
-  return c == '"' || c == '\'';
-}
-
 // `eval count(x)`: a call where a field should be set.
 bool fail_call_as_target(Context& context) {
   Cursor& cursor = context.cursor;
@@ -251,7 +246,7 @@ bool parse_rex_command(Context& context, std::string_view, std::vector<Command>&
   while (!context.at_command_end()) {
     if (at_option(context)) {
       if (!parse_rex_option(context, command)) return false;
-    } else if (command.regex_span.length == 0 && at_quote(context.cursor)) {
+    } else if (command.regex_span.length == 0 && context.cursor.at_quote()) {
       if (!set_regex(context, command)) return false;
     } else if (command.regex_span.length == 0 && context.splunk()) {
       set_bare_regex(context, command);

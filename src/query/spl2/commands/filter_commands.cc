@@ -68,8 +68,7 @@ bool parse_where_command(Context& context, std::string_view, std::vector<Command
 bool parse_regex_command(Context& context, std::string_view, std::vector<Command>& commands) {
   Cursor& cursor = context.cursor;
   RegexCommand command;
-  const auto at_quote = [&] { return cursor.peek() == '"' || cursor.peek() == '\''; };
-  if (!at_quote()) {
+  if (!cursor.at_quote()) {
     std::optional<FieldName> field = parse_field_name(context, false);
     if (!field) return false;
     if (context.at_command_end())
@@ -81,7 +80,8 @@ bool parse_regex_command(Context& context, std::string_view, std::vector<Command
       return context.fail_here("expected = or !=", "regex field=\"...\"");
     command.negated = op.op == Op::kNe;
     cursor.seek(cursor.position() + op.length);
-    if (!at_quote() && !context.splunk()) return context.fail_here("expected a regex in quotes");
+    if (!cursor.at_quote() && !context.splunk())
+      return context.fail_here("expected a regex in quotes");
   }
   const std::size_t start = cursor.position();
   if (!read_text(context, command.regex)) return false;

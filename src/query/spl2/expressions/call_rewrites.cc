@@ -28,11 +28,6 @@ void note_call(Context& context, Expr& call) {
     context.needs = std::max(context.needs, signature->level);
 }
 
-void collect_field_names(const Expr& expr, std::set<std::string>& names) {
-  if (expr.kind == ExprKind::kField) names.insert(expr.name);
-  for (const ExprPtr& arg : expr.args) collect_field_names(*arg, names);
-}
-
 // No rewrite repeats an argument: nested calls would grow exponentially.
 class CallRewriter {
  public:

@@ -19,11 +19,6 @@ ExprPtr parse_and(Context& context);
 ExprPtr parse_not(Context& context);
 ExprPtr parse_unary(Context& context);
 
-bool at_quote(Cursor& cursor) {
-  const char c = cursor.peek();
-  return c == '"' || c == '\'';
-}
-
 // OR and AND collect their operands in one node: long chains stay flat.
 ExprPtr parse_list(Context& context, std::string_view keyword, ExprKind kind,
                    ExprPtr (*parse_operand)(Context&)) {
@@ -261,7 +256,7 @@ ExprPtr parse_primary(Context& context) {
     PipelinePtr sub = parse_inner_subsearch(context, true);
     return sub ? finish(context, {.sub = std::move(sub)}, start) : nullptr;
   }
-  if (at_quote(cursor)) return parse_string_literal(context);
+  if (cursor.at_quote()) return parse_string_literal(context);
   if (c == '`') return parse_quoted_field(context);
   if (is_digit(c)) return parse_number_literal(context, cursor.position());
   if (c == '$' && !cursor.word_at(cursor.position() + 1).empty() && !context.at_command_end())

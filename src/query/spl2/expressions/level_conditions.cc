@@ -25,12 +25,6 @@ LevelNames levels_that_fit(Op op, std::size_t place) {
   return op == Op::kLt || op == Op::kLe ? all.first(border) : all.subspan(border);
 }
 
-Op with_sides_swapped(Op op) {
-  if (op == Op::kLt || op == Op::kGt) return op == Op::kLt ? Op::kGt : Op::kLt;
-  if (op == Op::kLe || op == Op::kGe) return op == Op::kLe ? Op::kGe : Op::kLe;
-  return op;
-}
-
 std::optional<std::size_t> place_or_hint(Context& context, std::string_view word, Span span) {
   const std::optional<std::size_t> place = level_place(word);
   if (!place)
@@ -144,7 +138,7 @@ void spell_out_levels(Context& context, Expr& condition) {
   if (condition.kind == ExprKind::kCompare && !holds_levels(context, *args[0]) &&
       holds_levels(context, *args[1]) && level_word_of(context, *args[0])) {
     std::swap(args[0], args[1]);
-    condition.op = with_sides_swapped(condition.op);
+    condition.op = mirrored(condition.op);
   }
   const bool is_range = condition.kind == ExprKind::kBetween || asks_for_order(condition.op);
   if (!holds_levels(context, *args[0])) {

@@ -16,18 +16,13 @@
 namespace lynxdb::spl2 {
 namespace {
 
-void collect_read_fields(const Expr& expr, std::set<std::string>& names) {
-  if (expr.kind == ExprKind::kField) names.insert(expr.name);
-  for (const ExprPtr& arg : expr.args) collect_read_fields(*arg, names);
-}
-
 // `let a = b, b = a` does not swap. `existing`: fields known to exist before the command.
 void hint_at_overwritten_fields(Context& context, const EvalCommand& let,
                                 std::set<std::string> existing) {
   std::map<std::string, std::set<std::string>> inputs;  // Of each field that was set so far.
   for (const EvalCommand::Assignment& assignment : let.assignments) {
     std::set<std::string> read;
-    collect_read_fields(*assignment.expr, read);
+    collect_field_names(*assignment.expr, read);
     for (const std::string& name : read) {
       const auto set = inputs.find(name);
       if (set == inputs.end())

@@ -51,6 +51,31 @@ Level level_of(const Expr& expr) {
   return kPrimaryLevel;
 }
 
+std::string operand(const Expr& expr, int level) {
+  std::string text = to_text(expr);
+  return level_of(expr) < level ? "(" + text + ")" : text;
+}
+
+std::string joined(const std::vector<ExprPtr>& args, std::size_t first, std::string_view separator,
+                   int level) {
+  std::string result;
+  for (std::size_t i = first; i < args.size(); ++i) {
+    if (i > first) result += separator;
+    result += operand(*args[i], level);
+  }
+  return result;
+}
+
+std::string two_sided(const Expr& expr, std::string_view op, int left, int right) {
+  return fmt::format("{} {} {}", operand(*expr.args[0], left), op, operand(*expr.args[1], right));
+}
+
+std::string keyword(const Expr& expr, std::string_view word) {
+  return expr.negated ? fmt::format("NOT {}", word) : std::string(word);
+}
+
+}  // namespace
+
 std::string_view op_text(Op op) {
   switch (op) {
     case Op::kEq:
@@ -82,31 +107,6 @@ std::string_view op_text(Op op) {
   }
   return "";
 }
-
-std::string operand(const Expr& expr, int level) {
-  std::string text = to_text(expr);
-  return level_of(expr) < level ? "(" + text + ")" : text;
-}
-
-std::string joined(const std::vector<ExprPtr>& args, std::size_t first, std::string_view separator,
-                   int level) {
-  std::string result;
-  for (std::size_t i = first; i < args.size(); ++i) {
-    if (i > first) result += separator;
-    result += operand(*args[i], level);
-  }
-  return result;
-}
-
-std::string two_sided(const Expr& expr, std::string_view op, int left, int right) {
-  return fmt::format("{} {} {}", operand(*expr.args[0], left), op, operand(*expr.args[1], right));
-}
-
-std::string keyword(const Expr& expr, std::string_view word) {
-  return expr.negated ? fmt::format("NOT {}", word) : std::string(word);
-}
-
-}  // namespace
 
 std::string to_text(const Expr& expr) {
   const Level level = level_of(expr);

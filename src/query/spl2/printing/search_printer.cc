@@ -6,23 +6,6 @@
 namespace lynxdb::spl2 {
 namespace {
 
-std::string_view op_text(Op op) {
-  switch (op) {
-    case Op::kNe:
-      return "!=";
-    case Op::kLt:
-      return "<";
-    case Op::kLe:
-      return "<=";
-    case Op::kGt:
-      return ">";
-    case Op::kGe:
-      return ">=";
-    default:
-      return "=";
-  }
-}
-
 std::string starred(std::string_view piece) {
   std::string result;
   for (const char c : piece) {

@@ -42,6 +42,7 @@ class Cursor {
     skip_space();
     return at(position_);
   }
+  bool at_quote() { return peek() == '"' || peek() == '\''; }
   bool at_text_end() {
     skip_space();
     return position_ >= text_.size();

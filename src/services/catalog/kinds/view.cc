@@ -205,7 +205,7 @@ Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definiti
     return Error{ErrorCode::kConflict,
                  fmt::format("view '{}' is built on '{}'", view.name, view.source_view),
                  "drop it first, or drop both with `lynxdb mv drop --force`"};
-  if (const auto layout = views::make_layout(chain.queries); !layout)
+  if (const auto layout = views::make_layout(chain.queries, proposal.state.feature_level); !layout)
     return Error(layout.error()).in(fmt::format("view '{}'", view.name));
   const metadata::View before = view;
   view.source_view = chain.source_view;
