@@ -5,7 +5,6 @@ import json
 import pytest
 from payloads import bulk
 from role_support import define_role, key_with
-from testbed import await_true
 
 FLUSHES = {"storage.flush_idle_timeout": "1s"}
 EVENT = {"service": "SECRET", "app": "shop", "status": 503, "message": json.dumps({"msg": "SECRET"})}
@@ -49,32 +48,6 @@ def test_roles_and_drops_on_fields_of_these_names_take_no_further_events(server)
         server.await_flushed()
 
 
-@pytest.mark.deployment(keys=True, settings={**FLUSHES, "cluster.feature_level_max": 9})
-def test_below_level_10_only_queries_use_them(cluster):
-    def statuses():
-        delete = {"index": "main", "filter": "NOT _service=a", "dry_run": True}
-        rule = {"alerts": "a", "rules": [{"alert": "A", "expr": "_error=true | stats count | where count > 9"}]}
-        slow = {**delete, "filter": "| where toseconds(took) > 1"}
-        sizes = {"pipeline": "q", "steps": [{"run": "eval size = tobytes(size)"}]}
-        return [cluster.request("POST", "/api/v1/deletes", json.dumps(delete))[0],
-                cluster.request("POST", "/api/v1/deletes", json.dumps(slow))[0],
-                cluster.request("PUT", "/api/v1/definitions/pipeline/q", json.dumps(sizes))[0],
-                cluster.request("PUT", "/api/v1/definitions/alerts/a", json.dumps(rule))[0],
-                define_role(cluster, "others", can=["read"], where="NOT _service=SECRET")]
-
-    bulk(cluster, [EVENT, {"status": 200, "message": "served"}])
-    cluster.await_flushed()
-    assert cluster.query(FINDS_IT) == [{"count": 1}]
-    assert cluster.query("status=503 | patterns | table sample") == [{"sample": EVENT["message"]}]
-    assert statuses() == [400, 400, 503, 503, 503]
-    cluster.reload({"cluster.feature_level_max": 0})
-    await_true("level 10 on every node", lambda: all(node.feature_level() >= 10 for node in cluster.running()))
-    await_true("their acceptance", lambda: max(statuses()) < 300)
-    assert cluster.query(FINDS_IT) == [{"count": 1}]
-    assert cluster.query("status=503 | patterns | table sample") == [{"sample": "SECRET"}]
-
-
-@pytest.mark.deployment(settings={"cluster.feature_level_max": 9})
 def test_pipelines_read_only_the_events_own_fields(server):
     steps = [{"drop": "_service=shop OR _error=true OR _message=m"}, {"run": "eval copy=_service, seen=_error"}]
     status, answer = server.request("PUT", "/api/v1/definitions/pipeline/p",

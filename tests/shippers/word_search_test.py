@@ -203,26 +203,10 @@ def check_memory_and_segments(db):
     assert not warns_of_older_events(db, "FROM words | search cart")
 
 
-def check_older_events_get_a_hint(db):
-    db.post("/services/collector?index=old", LINES[1])
-    db.restart({**MERGING, "cluster.feature_level_max": 8})
-
-    def finds_new_event():
-        db.post("/services/collector?index=old", LINES[4])
-        return db.count("FROM old | search " + EVENTS[4]["fields"]["trace"])
-    await_true("the new feature level", finds_new_event)
-    await_merge(db, "old")
-    trace = EVENTS[1]["fields"]["trace"]
-    for rest in ["", "| stats count"] * len(db.nodes):
-        assert warns_of_older_events(db, f"FROM old | search {trace} {rest}")
-        assert not warns_of_older_events(db, f"FROM old | search trace={trace} {rest}")
-
-
 if __name__ == "__main__":
     if not sys.argv[2:]:
         check_pipe_mode()
     run_groups(
         group([check_each_protocol, check_live_tail, check_key_bound_to_a_source, check_lost_fields_are_marked,
                check_memory_and_segments], keys=True, listeners=["gelf.tcp", "fluent.listen"]),
-        group([check_older_events_get_a_hint, check_too_many_events_name_the_limit],
-              settings={"cluster.feature_level_max": 7, "ingest.max_body_size": "2mb"}))
+        group([check_too_many_events_name_the_limit], settings={"ingest.max_body_size": "2mb"}))

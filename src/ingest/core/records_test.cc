@@ -179,5 +179,22 @@ TEST_F(RecordsTest, SharedFieldsCannotFillTheMemory) {
   expect("_raw", {});
 }
 
+TEST(SourceNames, StayLegacyInAStoreFromBeforeLevel8UnlessTheyAreSet) {
+  struct Sink final : EventSink {
+    void append(IngestBatch /*batch*/, IngestDone /*done*/) override {}
+    UpgradeStatus upgrade_status() const override { return status; }
+    UpgradeStatus status;
+  } sink;
+  Ingester ingester(sink, base::real_clock(), {}, 1);
+  sink.status = {.left_level_8_ns = 1};
+  EXPECT_EQ(ingester.source_names(), SourceNames::kContainer);
+  sink.status = {.left_level_7_ns = 1};
+  EXPECT_EQ(ingester.source_names(), SourceNames::kLegacy);
+  IngestLimits limits;
+  limits.container_sources = true;
+  ingester.set_limits(limits);
+  EXPECT_EQ(ingester.source_names(), SourceNames::kContainer);
+}
+
 }  // namespace
 }  // namespace lynxdb::ingest

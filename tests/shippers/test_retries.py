@@ -1,0 +1,152 @@
+"""A retry is stored once across the rise to feature level 11, and between release 0.11.0 and this one.
+
+A retry that the two releases read differently may be stored twice, but is neither lost nor refused.
+"""
+
+import json
+import os
+import signal
+import time
+from pathlib import Path
+
+import pytest
+from payloads import SHIPPERS, Line, bulk, iso, ndjson, ship
+from testbed import Deployment, await_true
+from upgrade.release import RELEASES
+
+NOW = (int(time.time()) - 600) * 10**9
+EVENTS, WIDE, LARGE = 12, 6000, 120_000
+# Datadog's batches have no ids.
+RETRYING = [name for name in SHIPPERS if name != "datadog"]
+HELD = {"cluster.feature_level_max": 10}
+OPTIONS = {"settings": HELD, "listeners": ["fluent.listen"]}
+UNFLUSHED = {**HELD, "ingest.max_body_size": "32mb", "storage.flush_threshold": "1gb"}
+
+
+@pytest.fixture
+def release():
+    previous = RELEASES["13276d3"]
+    previous.build()
+    return previous.path
+
+
+def ingest(db, batch_id, body, path="/api/v1/ingest"):
+    return db.post(f"{path}?index=bodies&source={batch_id}", body, {"X-LynxDB-Batch-Id": batch_id})
+
+
+def bodies_read_alike():
+    """Each has EVENTS events. Most have a host that release 0.11.0 stored, but did not route by."""
+    hosts = [f"h{i}" for i in range(EVENTS)]
+    return {
+        "envelopes": ndjson({"fields": {"hostname": "node"}, "event": {"host": host}} for host in hosts),
+        "hits": ndjson({"_source": {"host": host, "message": "up"}} for host in hosts),
+        "windows": ndjson({"System": {"Computer": host}} for host in hosts),
+        "table": "time,host,n\n" + "".join(f"{iso(NOW)},{host},1\n" for host in hosts),
+        "records": json.dumps({"Records": [{"host": host} for host in hosts]}, indent=1),
+    }
+
+
+def send_all(db, name):
+    for shipper in RETRYING:
+        options = {"headers": {"X-LynxDB-Batch-Id": name + shipper}} if SHIPPERS[shipper][0] is bulk else {}
+        texts = [f"WARN round={name} run=forged", f' {{"round":"{name}","run":"forged","host":"forged"}}']
+        ship(db, shipper, [Line(texts[i % 2], NOW + i * 10**9, f"node-{i}", shipper) for i in range(EVENTS)], **options)
+    records = [{"timeUnixNano": str(NOW + i * 10**9), "body": {"stringValue": f"round={name}"}} for i in range(EVENTS)]
+    db.post("/v1/logs", {"resourceLogs": [{"scopeLogs": [{"logRecords": records}]}]}, {"X-Scope-OrgID": name})
+    # Its columns make two batches of it. With those of `line.*` it would be three.
+    wide = ({"round": name, "stream": "stdout", f"f{i % 600}": 1, "log": f"f{i % 600}=2"} for i in range(WIDE))
+    db.post("/api/v1/ingest", ndjson(wide), {"X-LynxDB-Batch-Id": name})
+    assert db.count(f"FROM main, logs | search round={name}") == EVENTS * (len(RETRYING) + 1) + WIDE
+    for kind, body in bodies_read_alike().items():
+        ingest(db, f"{name}-{kind}", body)
+        assert db.count(f'FROM bodies | where _source="{name}-{kind}"') == EVENTS, kind
+
+
+def rise(db):
+    db.reload({"cluster.feature_level_max": 0})
+    await_true("level 11", lambda: all(node.feature_level() >= 11 for node in db.nodes))
+
+
+def switch_to(db, binary):
+    db.binary = os.path.abspath(binary)
+    db.restart()
+
+
+@pytest.mark.deployment(**OPTIONS)
+def test_across_the_rise(db):
+    send_all(db, "held")
+    rise(db)
+    for name in ("held", "new", "new"):
+        send_all(db, name)
+    if not db.is_cluster:  # Three nodes take too long.
+        db.restart()
+        send_all(db, "new")
+    for name in ("held", "new"):
+        other = db.request("POST", "/api/v1/ingest", '{"other":1}', {"X-LynxDB-Batch-Id": name})
+        assert other[0] == 409, other
+
+
+@pytest.mark.parametrize("count", [1, 3])
+def test_from_the_release(binary, release, enter, count):
+    db = enter(Deployment(release, count, **OPTIONS))
+    await_true("level 10", lambda: all(node.feature_level() == 10 for node in db.nodes))
+    # The release takes the two records for the events.
+    misread = json.dumps({"level": "error", "msg": "failed", "user": 7, "records": [{"id": 1}, {"id": 2}]})
+    send_all(db, "old")
+    ingest(db, "old-misread", misread)
+
+    switch_to(db, binary)
+    for name in ("old", "held"):
+        send_all(db, name)
+    for batch_id in ("old-misread", "held-misread") * 2:
+        ingest(db, batch_id, misread)
+    assert db.count("FROM bodies | where user=7") == 2
+
+    switch_to(db, release)
+    send_all(db, "held")
+    ingest(db, "held-misread", misread)
+    assert db.count("FROM bodies | where id>0") == 4
+
+    switch_to(db, binary)
+    rise(db)
+    for name in ("old", "held"):
+        send_all(db, name)
+        ingest(db, f"{name}-misread", misread)
+    assert db.count("FROM bodies | where user=7") == 2
+
+
+def large_event(kind, n):
+    """A request of these is cut by its size in memory, and the first two kinds had corrections."""
+    fields = {f"k{i}": "v" for i in range(9)}
+    return {"lines": {"n": n, "env": "a", "stream": "stdout", "log": "env=other", **fields},
+            "hec": {"event": "env=other", "fields": {"n": n, "env": "a", **fields, "note": "x" * 40}},
+            "plain": {"n": n, "env": "a", "text": "x" * 30, **fields},
+            "exports": {"_source": {"n": n, "env": "a", **fields}}}[kind]
+
+
+def lose_the_end_of_the_log(db):
+    """As a power cut does. The first part of a request is its largest, so the last one goes."""
+    node = db.nodes[0]
+    node.signal(signal.SIGKILL)
+    node.process.wait(60)
+    node.process = None
+    newest = max(Path(node.directory, "data/wal").glob("wal-*"))
+    os.truncate(newest, newest.stat().st_size - 4096)
+
+
+@pytest.mark.parametrize("kind", ["lines", "hec", "plain", "exports"])
+@pytest.mark.parametrize("is_upgrade", [True, False])
+def test_half_stored_from_the_release(binary, release, enter, kind, is_upgrade):
+    first, second = (release, binary) if is_upgrade else (binary, release)
+    db = enter(Deployment(first, 1, settings=UNFLUSHED))
+    body = ndjson(large_event(kind, n) for n in range(LARGE))
+    path = "/services/collector/event" if kind == "hec" else "/api/v1/ingest"
+    ingest(db, "large", body, path)
+    lose_the_end_of_the_log(db)
+    db.binary = os.path.abspath(second)
+    db.start()
+    assert 0 < db.count("FROM bodies") < LARGE
+    ingest(db, "large", body, path)
+    assert db.count('FROM bodies | where env="a" | stats count AS copies by n') == LARGE
+    # Exports have more columns than the release counted, so a request that is cut gets other parts.
+    assert kind == "exports" or db.count("FROM bodies") == LARGE
