@@ -209,6 +209,24 @@ def test_a_node_leaves_its_data_alone_below_the_floor_with_0_11(of_0_11, binary,
     assert node.query("FROM main | table _raw") == [{"_raw": "kept"}]
 
 
+def test_a_node_that_waits_notices_older_ones_that_start_later_with_0_11(of_0_11, binary):
+    of_0_11.cluster_settings.append("feature_level_max: 8")
+    of_0_11.start()
+    for node in of_0_11.nodes:
+        node.kill()
+    first, *others = of_0_11.nodes
+    with starting(of_0_11, binary):
+        first.start()
+    await_true("a node that waits", lambda: "waiting for" in awaited_by(first))
+    for node in others:
+        node.start()
+    assert first.process.wait(60) != 0
+    first.kill()
+    assert "stop all nodes" in first.log_text()
+    first.start()
+    of_0_11.await_whole()
+
+
 @pytest.mark.parametrize("new_nodes", [1, 2])
 def test_a_cluster_is_founded_at_the_floor_with_0_11(of_0_11, binary, new_nodes):
     for node in of_0_11.nodes[new_nodes:]:
