@@ -91,7 +91,7 @@ Result<bool> Maintainer::advance(const metadata::State& state, const metadata::V
                                  Pace& pace) {
   if (TRY(follow_grace(state, stored))) return true;
   metadata::View view = stored;
-  std::vector<metadata::RecordChange> changes = TRY(make_transitions(state, view));
+  std::vector<metadata::RecordChange> changes = TRY(make_transitions(state, view, pace.is_stuck));
   const auto now = parts_.clock.monotonic();
   // A version that fails must not hold up the others: the old one still serves.
   std::optional<Error> failure;
@@ -208,6 +208,7 @@ Result<bool> Maintainer::update(const metadata::State& state, const metadata::Vi
 void Maintainer::note_failure(metadata::View view, const Error& error, Pace& pace) {
   if (is_stopping_) return;
   pace.failed = parts_.clock.monotonic();
+  pace.is_stuck = error.cause == ErrorCause::kCostlySearch;
   if (!pace.failing_since) pace.failing_since = pace.failed;
   if (error.code == ErrorCode::kOutOfBudget || error.code == ErrorCode::kTimeout) {
     pace.sweep_span_ns = std::max(pace.sweep_span_ns / 4, kSweepSpanMinNs);

@@ -56,6 +56,7 @@ class Maintainer {
     std::int64_t sweep_span_ns = 3'600'000'000'000;
     std::uint64_t events_max = 50'000'000;
     bool has_restarted_next = false;
+    bool is_stuck = false;  // The last failure was a costly search, which no retry gets past.
     metadata::Version idle_in = 0;  // There was nothing to do.
     base::Clock::Monotonic idle_until{};
     std::optional<base::Clock::Monotonic> stored{};

@@ -45,16 +45,20 @@ void begin_from_history(const ViewVersion& donor, const HidingDeletes& hiding,
 }
 
 // An erasure waits for every version, and a backfill heeds only the deletes that it began with. So
-// one that is failing begins again, which also takes it past an event that was deleted to free it.
-void restart_failing_backfill(const HidingDeletes& hiding, const ViewVersion* donor,
-                              ViewVersion& version) {
+// one that is stuck begins again, which also takes it past an event that was deleted to free it.
+Result<> restart_stuck_backfill(const HidingDeletes& hiding, const ViewVersion* donor,
+                                ViewVersion& version) {
+  if (version.phase != ViewPhase::kBackfilling) return {};
+  const views::LayoutPtr layout = TRY(views::make_layout(version.queries));
   const auto is_missed = [&](const auto& entry) {
     return !can_be_undone(entry.second) && !version.applied.contains(entry.first) &&
+           layout->reads(entry.second.filter.index) &&
            (donor == nullptr || donor->applied.contains(entry.first));
   };
-  if (version.phase == ViewPhase::kBackfilling && std::ranges::any_of(hiding, is_missed))
+  if (std::ranges::any_of(hiding, is_missed))
     version = {
         .number = version.number, .queries = version.queries, .started_ns = version.started_ns};
+  return {};
 }
 
 // Discards it after an undo, and makes it current once nothing that it hides can come back.
@@ -90,15 +94,15 @@ Result<> begin_correction(const HidingDeletes& hiding, bool hides_all, ViewVersi
 }  // namespace
 
 Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::State& state,
-                                                             metadata::View& view) {
+                                                             metadata::View& view, bool is_stuck) {
   TRY(metadata::check_hiding_records(state));
   HidingDeletes hiding;
   for (const metadata::Delete& entry : metadata::pending_deletes(state))
     if (entry.hides_events()) hiding.emplace(entry.id, entry);
 
-  if (!view.error.empty() && !view.retired) {
-    restart_failing_backfill(hiding, nullptr, view.current);
-    if (view.next) restart_failing_backfill(hiding, &view.current, *view.next);
+  if (is_stuck && !view.error.empty() && !view.retired) {
+    TRY(restart_stuck_backfill(hiding, nullptr, view.current));
+    if (view.next) TRY(restart_stuck_backfill(hiding, &view.current, *view.next));
   }
   std::vector<metadata::RecordChange> conditions;
   if (view.current.phase == ViewPhase::kNew) {

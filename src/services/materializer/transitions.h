@@ -12,8 +12,9 @@
 namespace lynxdb::materializer {
 
 // Makes the transitions that are due. Returns what else must still hold when they are committed.
+// `is_stuck`: the view's error is an event that is too costly to search.
 Result<std::vector<metadata::RecordChange>> make_transitions(const metadata::State& state,
-                                                             metadata::View& view);
+                                                             metadata::View& view, bool is_stuck);
 
 // Those of the deletes that still hide events.
 std::vector<metadata::DeleteFilter> filters_of(const metadata::State& state,
