@@ -13,7 +13,6 @@
 namespace lynxdb::server {
 namespace {
 
-// A parameter that is true, false or absent.
 void write_salvage(event::JsonWriter& out, const std::vector<SalvagedEvents>& salvage) {
   out.name("salvage").begin_array();
   for (const SalvagedEvents& kept : salvage) {
