@@ -174,7 +174,7 @@ void RaftMetadata::meet(const std::vector<raft::NodeId>& others,
   for (const raft::NodeId member : others) {
     std::string place = links_.address_of(member);
     const auto there = at.find(place);
-    // Earlier versions do not say which member they are.
+    // A node that is still starting does not say which member it is.
     if (there == at.end() || (there->second != member && there->second != raft::kNobody)) {
       const auto found =
           std::ranges::find_if(at, [&](const auto& a) { return a.second == member; });

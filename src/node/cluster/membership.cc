@@ -167,6 +167,7 @@ Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_st
     waits(stage);
     if (must_stop()) return Error{ErrorCode::kCancelled, "stopped while waiting for its cluster"};
     if (base::steady_now() < report) continue;
+    TRY(migration.look_for_older_nodes());
     log_.note(stage.reason);
     report = cluster::in(kFormingReport);
   }

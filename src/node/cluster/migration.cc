@@ -172,12 +172,25 @@ Result<metadata::StatePtr> Migration::step() {
         number_of(base::kFloorFeatureLevel),
         std::chrono::ceil<std::chrono::seconds>(attendance.patience).count());
   } else if (metadata_.leads()) {
+    if (!plan.is_new && !plan.missing.empty()) TRY(look_for_older_nodes());
     if (const Result<> raised = raise(state, plan); !raised)
       awaited = "cannot set the feature level yet: " + raised.error().message;
   }
   const metadata::StatePtr next = metadata_.wait_beyond(state.version, kMigrationPause);
   if (next->feature_level >= base::kFloorFeatureLevel) return next;
   return Error{ErrorCode::kUnavailable, std::move(awaited)};
+}
+
+Result<> Migration::look_for_older_nodes() {
+  const metadata::StatePtr state = metadata_.state();
+  if (state->feature_level >= base::kFloorFeatureLevel) return {};
+  SeedAnswers answers = addresses_to_ask(config_, *state, {});
+  ask_silent_nodes(metadata_.links(), answers);
+  if (uses_tls_) ask_in_plain_text(answers);
+  if (check_releases(*state, answers)) return {};
+  // Without a leader, the end of this node's log may not have been applied.
+  const Result<metadata::State> stored = read_own_metadata(config_);
+  return check_releases(stored ? *stored : *state, answers);
 }
 
 Attendance Migration::take_attendance(const metadata::State& state) {
@@ -191,7 +204,6 @@ Attendance Migration::take_attendance(const metadata::State& state) {
   std::erase(attendance.unregistered_members, metadata_.address());
   attendance.answers = addresses_to_ask(config_, state, attendance.unregistered_members);
   ask_silent_nodes(metadata_.links(), attendance.answers);
-  if (uses_tls_ && !state.nodes.empty()) ask_in_plain_text(attendance.answers);
   return attendance;
 }
 

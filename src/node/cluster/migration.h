@@ -57,6 +57,9 @@ class Migration {
   // Returns the state once it is at the floor or above, and otherwise waits a moment. Errors:
   // kUnavailable says what is awaited, call again; those of cluster::check_no_older_node().
   Result<metadata::StatePtr> step();
+  // For every few seconds of a wait, also without a leader, which older nodes may be unable to
+  // elect with this one. Errors: those of cluster::check_no_older_node().
+  Result<> look_for_older_nodes();
 
  private:
   Attendance take_attendance(const metadata::State& state);
