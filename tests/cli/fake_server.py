@@ -156,6 +156,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return self.stream(json.loads(body))
         if self.path == "/api/v1/ingest/raw":
             return self.ingest(body)
+        if self.path == "/api/v1/ingest/raw?format=files":
+            texts = b""
+            while body:
+                head, body = body.split(b"\n", 1)
+                size = int(head.split()[0])
+                texts, body = texts + body[:size], body[size:]
+            return self.ingest(texts)
         if self.path == "/api/v1/cluster/nodes/b/drain?dry_run=true":
             return self.answer(200, {"data": {"note": "1 copies leave node 'b'", "moves": [
                 {"partition": 1, "from": ["a", "b"], "to": ["a"], "leader": "a"}]}, "meta": {}})

@@ -119,7 +119,8 @@ def test_each_event_arrives_once_through_an_upgrade_and_a_rollback(binary, serve
     site = enter(Site(server, tmp_path))
     command = prepare(site, deploy)
     assert site.start(previous, command, kill_at=5).wait(60) == -signal.SIGKILL
-    assert site.start(binary, command, kill_at=8 if "--follow" not in command else 3).wait(60) == -signal.SIGKILL
+    repeats_batches = prepare in (one_file, small_files)
+    assert site.start(binary, command, kill_at=8 if repeats_batches else 3).wait(60) == -signal.SIGKILL
     stored = server.count("*")
     assert stored < EVENTS
     # A file that 0.11.0 has begun keeps its journal until there is something to add to it.

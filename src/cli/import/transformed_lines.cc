@@ -52,18 +52,18 @@ void append_with_marked_zeros(std::string_view json, std::string& out) {
   out += json.substr(copied);
 }
 
-// These commands were added in 0.9.0. Without a pipe, their words and misspellings of them still
-// begin a search.
-bool is_newer_command(std::string_view word) {
-  constexpr std::array kReleased = {
-      "accum", "addcoltotals", "addtotals", "bucket", "chart", "compare", "context", "convert",
-      "delta", "extract", "facets", "filldown", "makemv", "mvexpand", "nomv", "patterns", "regex",
-      "replace", "reverse", "spath", "spotlight", "strcat", "transpose", "unroll",
-      // Errors before 0.9.0.
-      "fieldformat", "foreach", "iplocation", "json", "kv", "lookup", "rangemap", "select"};
+// Without a pipe, only the listed commands and those that may lead a query are commands. The names
+// of the others, such as `keep` and `parse`, begin a search (docs/guide/load-files.md).
+bool needs_pipe(std::string_view word) {
+  constexpr std::array kWithoutPipe = {
+      "accum",   "addcoltotals", "addtotals", "bucket",      "chart",    "compare",    "context",
+      "convert", "delta",        "extract",   "facets",      "filldown", "makemv",     "mvexpand",
+      "nomv",    "patterns",     "regex",     "replace",     "reverse",  "spath",      "spotlight",
+      "strcat",  "transpose",    "unroll",    "fieldformat", "foreach",  "iplocation", "json",
+      "kv",      "lookup",       "rangemap",  "select"};
   const std::string lower = spl2::to_lower(word);
   return spl2::is_command(lower) && !spl2::is_leading_command(lower) &&
-         std::ranges::find(kReleased, lower) == kReleased.end();
+         std::ranges::find(kWithoutPipe, lower) == kWithoutPipe.end();
 }
 
 // Written as behind a query, or as a query. A first word that is near no command begins a search.
@@ -72,13 +72,13 @@ Result<spl2::Query> parse_transform(const std::string& given) {
   const bool has_pipe = given[begin] == '|';
   const std::string text = given.substr(has_pipe ? begin + 1 : begin);
   const std::string word = text.substr(0, text.find_first_of(" \t\r\n|"));
-  const bool is_search = !has_pipe && (begins_with_search(text) || is_newer_command(word));
+  const bool is_search = !has_pipe && (begins_with_search(text) || needs_pipe(word));
   auto parsed = spl2::parse((is_search ? "| search " : "| ") + text);
   using Errors = std::vector<spl2::ParseError>;
   if (const auto* errors = std::get_if<Errors>(&parsed);
       errors != nullptr && !has_pipe && !text.starts_with("not ") &&
       !spl2::is_command(spl2::to_lower(word)) && errors->at(0).span.offset == 2 &&
-      (errors->at(0).suggestion.empty() || is_newer_command(errors->at(0).suggestion)))
+      (errors->at(0).suggestion.empty() || needs_pipe(errors->at(0).suggestion)))
     parsed = spl2::parse("| search " + text);
   if (const auto* errors = std::get_if<Errors>(&parsed))
     return Error{ErrorCode::kInvalidArgument, "--transform: " + errors->at(0).message,
