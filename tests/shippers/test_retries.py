@@ -62,6 +62,12 @@ def send_all(db, name):
         assert db.count(f'FROM bodies | where _source="{name}-{kind}"') == EVENTS, kind
 
 
+def send_latin_1(db):
+    """The release ignores the charset."""
+    db.post("/services/collector/event?index=latin", b'{"event":"caf\xe9"}',
+            {"X-LynxDB-Batch-Id": "latin", "Content-Type": "application/json; charset=ISO-8859-1"})
+
+
 def rise(db):
     db.reload({"cluster.feature_level_max": 0})
     await_true("level 11", lambda: all(node.feature_level() >= 11 for node in db.nodes))
@@ -94,13 +100,18 @@ def test_from_the_release(binary, release, enter, count):
     misread = json.dumps({"level": "error", "msg": "failed", "user": 7, "records": [{"id": 1}, {"id": 2}]})
     send_all(db, "old")
     ingest(db, "old-misread", misread)
+    send_latin_1(db)
 
     switch_to(db, binary)
     for name in ("old", "held"):
         send_all(db, name)
     for batch_id in ("old-misread", "held-misread") * 2:
         ingest(db, batch_id, misread)
-    assert db.count("FROM bodies | where user=7") == 2
+    assert db.count("FROM bodies | where user=7 AND isnull(id)") == 2
+
+    for _ in range(2):
+        send_latin_1(db)
+    assert db.count('FROM latin | where _raw="caf\u00e9"') == 1
 
     switch_to(db, release)
     send_all(db, "held")
@@ -112,7 +123,7 @@ def test_from_the_release(binary, release, enter, count):
     for name in ("old", "held"):
         send_all(db, name)
         ingest(db, f"{name}-misread", misread)
-    assert db.count("FROM bodies | where user=7") == 2
+    assert db.count("FROM bodies | where user=7 AND isnull(id)") == 2
 
 
 def large_event(kind, n):

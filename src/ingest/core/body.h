@@ -14,6 +14,7 @@ namespace lynxdb::ingest {
 struct Body {
   std::shared_ptr<std::string> bytes;  // event::EventParser::kPaddingBytes more than `size`.
   std::size_t size = 0;
+  bool is_recoded = false;  // Its charset has made other bytes of those that were sent.
 
   std::string_view view() const { return std::string_view(*bytes).substr(0, size); }
 };

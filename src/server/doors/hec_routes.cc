@@ -86,6 +86,7 @@ class HecCall {
     origin.source = request.headers.get("X-Source");
     origin.sourcetype = request.headers.get("X-Source-Type");
     origin.index = request.headers.get("X-Index");
+    separate_if_recoded(body, origin);
     if (!origin.batch_id.empty()) origin.wire_crc = ingest::content_crc(origin, body.view());
     ingest::Records records(
         ingester_.limits(), ingester_.source_names(),
@@ -101,6 +102,7 @@ class HecCall {
 
   void store_raw(const ingest::Body& body) const {
     ingest::Origin origin = origin_of(exchange_->request());
+    separate_if_recoded(body, origin);
     ingest::LinesDone done = [call = *this](const ingest::LinesOutcome& outcome) {
       if (outcome.refusal) return call.refuse(*outcome.refusal);
       call.answer(hec::answer_to(outcome));

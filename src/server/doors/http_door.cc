@@ -41,6 +41,7 @@ void take_at_door(const HttpDoor& door, ingest::Ingester& ingester, const Exchan
   const Result<> decoded =
       door.decode(request, without_byte_order_mark(bytes), limits, records, origin);
   if (!decoded) return refuse_at_door(door, *exchange, decoding_error(decoded.error()));
+  separate_if_recoded(std::get<ingest::Body>(body), origin);
   ingest::RecordsDone done = [door, exchange](const ingest::RecordsOutcome& outcome) {
     if (outcome.refusal) return refuse_at_door(door, *exchange, door_error(*outcome.refusal));
     exchange->respond(door.answer(exchange->request(), outcome));

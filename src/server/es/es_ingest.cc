@@ -168,6 +168,7 @@ void store(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange
     request.delivery->on_events_refused(ingest::Reason::kInvalid, unstorable,
                                         ingest::first_unstorable(pending->items));
   ingest::Origin origin = origin_of(request);
+  separate_if_recoded(body, origin);
   origin.shipped_line = event::ShippedLine::kLogOrMessage;
   ingest::DocumentsDone done = [pending](const ingest::DocumentsOutcome& outcome) {
     pending->respond(outcome);

@@ -7,6 +7,7 @@
 
 #include "data/event/parse/event_parser.h"
 #include "data/input/encoding.h"
+#include "ingest/core/records.h"
 #include "platform/base/hash.h"
 #include "platform/base/text.h"
 #include "platform/config/values.h"
@@ -94,10 +95,17 @@ std::variant<ingest::Body, ApiError> unpacked_text(Exchange& exchange, std::size
   const auto* const body = std::get_if<ingest::Body>(&result);
   if (body == nullptr) return result;
   input::LabelledText text = input::decode_labelled(body->view(), charset_of(exchange.request()));
-  if (!text.utf8) return result;
+  if (!text.utf8 || *text.utf8 == body->view()) return result;
   if (!exchange.body_memory().add(text.utf8->size()))
     return unpack_failure({ErrorCode::kOutOfBudget, "too many request bodies are being processed"});
-  return ingest::make_body(*std::move(text.utf8));
+  ingest::Body recoded = ingest::make_body(*std::move(text.utf8));
+  recoded.is_recoded = true;
+  return recoded;
+}
+
+void separate_if_recoded(const ingest::Body& body, ingest::Origin& origin) {
+  if (body.is_recoded && !origin.batch_id.empty())
+    origin.batch_id = ingest::batch_id_of("charset", origin.batch_id);
 }
 
 std::optional<ingest::Refusal> submit_request(ingest::Ingester& ingester, const Request& request,

@@ -38,6 +38,9 @@ std::optional<ingest::Refusal> submit_request(ingest::Ingester& ingester, const 
 
 // Labels and batch id, from headers and parameters.
 ingest::Origin origin_of(const Request& request);
+// Release 0.11 ignored the charset, so it took another checksum of a body that unpacked_text() has
+// changed. Such a batch gets another id, or its retry would be refused as other content.
+void separate_if_recoded(const ingest::Body& body, ingest::Origin& origin);
 // X-Format or `format`; "" = none.
 std::string_view format_of(const Request& request);
 
