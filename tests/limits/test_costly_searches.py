@@ -47,8 +47,17 @@ def test_a_view_fails_until_the_event_is_deleted(db):
     await_true("the view's error", lambda: "too complex" in str(get(db, "views/mv_a")))
 
     delete_odd_event(db)
-    await_true("the recovery", lambda: all("too complex" not in str(get(db, "views/mv_a")) for _ in db.nodes))
-    assert db.query("FROM mv_a | stats sum(count) AS paid") == [{"paid": 4}]
+
+    def has_recovered():
+        try:
+            paid = db.query("FROM mv_a | stats sum(count) AS paid")
+        except Refused as refusal:
+            assert "too complex" in str(refusal)  # Until the event's segment is rewritten.
+            return False
+        assert paid == [{"paid": 4}]
+        return "too complex" not in str(get(db, "views/mv_a"))
+
+    await_true("the recovery", has_recovered)
 
 
 def test_a_window_rule_fails_until_the_event_is_gone(db):

@@ -55,9 +55,8 @@ class BoundedRegex {
   // Error: kInvalidArgument if the search would cost too much.
   Result<bool> try_find(std::string_view text, std::span<std::string_view> groups = {},
                         std::size_t start = 0) const;
-  // For code that cannot return an error: it goes to fail_query(), unless the query skips such
-  // searches. If the thread has no query, the search runs to its end, because a false "no match"
-  // could expose what a mask should hide.
+  // For code that cannot return an error: it goes to fail_query(). If the thread has no query, the
+  // search runs to its end, because a false "no match" could expose what a mask should hide.
   bool find(std::string_view text, std::span<std::string_view> groups = {},
             std::size_t start = 0) const;
 

@@ -109,8 +109,9 @@ class RowFilter {
     TRY(reader_.settle(condition, mask, passing));
     const std::size_t count = mask.count();
     if (count > 0) TRY(use_windows(condition.fields, count));
+    // A single row is tested alone, so that an event rule can tell which event is too costly.
     if (count == mask.rows() ||
-        (count * kSparseRows > mask.rows() && reader_.is_cheap(condition.fields))) {
+        (count > 1 && count * kSparseRows > mask.rows() && reader_.is_cheap(condition.fields))) {
       condition.test->filter(TRY(read(condition.fields, nullptr)), mask);
     } else if (count > 0) {
       const segment::RowIds rows = reader_.in_order(mask);
