@@ -89,7 +89,7 @@ def test_across_the_rise(db):
         send_all(db, "new")
     for name in ("held", "new"):
         other = db.request("POST", "/api/v1/ingest", '{"other":1}', {"X-LynxDB-Batch-Id": name})
-        assert other[0] == 409, other
+        assert other[0] == 422, other
 
 
 @pytest.mark.parametrize("count", [1, 3])
