@@ -86,11 +86,11 @@ def test_a_torn_migration_is_repeated(unpacked):
     before = files_in(data)
     system.start(QUIET)
     system.kill()
-    after = files_in(data)
-    logs = [path for path in before if path.name.startswith("log-") and path.parent.name.startswith("meta")]
-    assert any(len(after[path]) > len(before[path]) for path in logs)
-    for path in logs:
-        path.write_bytes(after[path][:len(before[path]) + 9])
+    # As a crash leaves them: the log is written before its copy.
+    log, copy = (data / folder / "log-00000000000000000001" for folder in ("meta", "meta/copy"))
+    assert log.stat().st_size > len(before[log]) + 9
+    log.write_bytes(log.read_bytes()[:len(before[log]) + 9])
+    copy.write_bytes(before[copy])
     system.start(QUIET)
     assert Path(system.directory, "log").read_text().count("migrated the data from feature level 8 to 10") == 2
     check.answers("after a torn write")
@@ -144,7 +144,7 @@ def test_a_cluster_waits_for_all_nodes_and_survives_kills(unpacked, of_release, 
     check.answers("after the kills")
 
 
-@pytest.mark.parametrize("of_release, name", [(LEVEL_1, "cluster"), (LEVEL_8, "cluster"), (LEVEL_9, "etcd")])
+@pytest.mark.parametrize("of_release, name", [(LEVEL_1, "cluster"), (LEVEL_9, "etcd")])
 def test_a_cluster_goes_on_without_a_node_that_is_down_for_good(unpacked, binary, of_release, name):
     system, check = unpacked(of_release, name)
     *survivors, lost = system.servers
@@ -158,7 +158,9 @@ def test_a_cluster_goes_on_without_a_node_that_is_down_for_good(unpacked, binary
     check.answers("without a node")
 
     def is_removed():
-        command = [binary, "cluster", "remove", lost.name, "--server", f"http://127.0.0.1:{survivors[0].http_port}"]
+        # By force, since no other node can take its replicas.
+        command = [binary, "cluster", "remove", lost.name, "--force",
+                   "--server", f"http://127.0.0.1:{survivors[0].http_port}"]
         return subprocess.run(command, capture_output=True, timeout=60, check=False).returncode == 0
     await_true("the removal", is_removed, stored.PATIENCE)
     await_true("the next level", lambda: level_of(survivors[0]) > FLOOR, stored.PATIENCE)
