@@ -267,7 +267,9 @@ Shape table_shape(std::string_view start, std::optional<char> delimiter, const E
 }
 
 std::string description(const Shape& shape) {
-  std::string text = shape.encoding.is_utf8() ? "" : std::string(shape.encoding.name()) + ", ";
+  const std::string_view encoding =
+      shape.encoding.newline().size() == 2 ? "UTF-16" : shape.encoding.name();
+  std::string text = shape.encoding.is_utf8() ? "" : std::string(encoding) + ", ";
   if (shape.has_cr_lines) text += "CR line endings, ";
   switch (shape.kind) {
     case Kind::kLines:

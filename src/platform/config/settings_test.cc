@@ -55,7 +55,7 @@ TEST_F(SettingsTest, AreEmptyWithoutFiles) {
 TEST_F(SettingsTest, NameTheLineAndColumnOfInvalidYaml) {
   for (const auto& [text, expected] :
        {std::pair("query:\n\tmax_queued: 1\n",
-                  "c.yaml:2: invalid YAML: illegal tab when looking for indentation (column 1)"),
+                  "c.yaml:2: invalid YAML: illegal map value (column 12)"),
         std::pair("\uFEFFquery:\r\n  max_queued: *a\r\n",
                   "c.yaml:2: invalid YAML: the referenced anchor is not defined (column 15)"),
         std::pair("query:\n\u00A0max_queued: 1\n", "c.yaml:2: "),

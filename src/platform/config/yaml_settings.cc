@@ -110,9 +110,13 @@ Result<std::vector<YamlSetting>> parse_settings(const std::string& path, const s
     if (!root.IsMap()) return wrong(path, 1, "expected `key: value` lines");
     TRY(Flattener(path, settings).add_map(root, "", 0));
   } catch (const YAML::Exception& e) {
-    return wrong(path, static_cast<std::size_t>(std::max(e.mark.line, 0)) + 1,
-                 "invalid YAML: " + e.msg + " (column " +
-                     std::to_string(std::max(e.mark.column, 0) + 1) + ")");
+    Error error = wrong(path, static_cast<std::size_t>(std::max(e.mark.line, 0)) + 1,
+                        "invalid YAML: " + e.msg + " (column " +
+                            std::to_string(std::max(e.mark.column, 0) + 1) + ")");
+    error.suggestion =
+        "check the indentation (spaces, not tabs), and put values with special characters in "
+        "single quotes";
+    return error;
   }
   return settings;
 }

@@ -327,7 +327,8 @@ TEST(Descriptors, AreNotSentToNodesBelowTheLevelThatTheyNeed) {
     describe_shard(plan, {});
     return plan.scan.shard_text;
   };
-  EXPECT_EQ(sent(spl2::query_of("| explode a | stats count by a")), "explode a | stats count by a");
+  EXPECT_EQ(sent(spl2::query_of("| explode a, b | stats count by a")),
+            "| explode a, b | stats count by a");
   const spl2::Query beyond = spl2::query_of("| iplocation a | stats count by City");
   EXPECT_GT(beyond.needs, base::kNewestFeatureLevel);
   EXPECT_EQ(sent(beyond), "");
