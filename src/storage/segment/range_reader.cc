@@ -5,6 +5,9 @@
 #include <cstdint>
 #include <numeric>
 
+#include "platform/base/stop_scope.h"
+#include "storage/segment/encoding/limits.h"
+
 namespace lynxdb::segment {
 
 namespace {
@@ -56,6 +59,7 @@ Result<std::vector<SharedBytes>> ByteSource::read_many(std::span<const ByteRange
                   bytes.owner};
     }
     rest = rest.subspan(joined.count);
+    if (!rest.empty() && base::must_stop()) return stopped_decoding();
   }
   return parts;
 }
