@@ -179,7 +179,7 @@ TEST(SearchMigration, EachLevelRefusesTheFormOfTheOther) {
 TEST(SearchMigration, ExceedsTheQuotaRatherThanLoseASearch) {
   State state = at_level_10();
   for (const char* name : {"a", "b"})  // Escapes make each document four times as long.
-    state = *sent_to(state, SaveSearch{{name, "full", name, std::string(52'420, '\1')}});
+    state = *sent_to(state, SaveSearch{{name, "full", name, std::string(52'419, '\1')}});
   state = *sent_to(state, SaveSearch{{"c", "full", "c", "\1"}});
   state = at_level_11(state);
   ASSERT_EQ(state.records.list(kSavedSearchKind).size(), 5U);

@@ -624,6 +624,7 @@ TEST_F(Forked, CommittedEventsAreSalvagedEvenIfTheirOffsetsHaveBeenFlushedSince)
 }
 
 TEST_F(Forked, ALeadersStaleTailHidesNoCommittedEvents) {
+  cluster.raise_level();
   for (const std::uint32_t id : {1U, 2U, 3U}) cluster.fence(id);
   for (const std::uint32_t id : {1U, 3U}) cluster.restart(id);
   const LogSummaries logs{{node(1), {.end = 6, .epochs = EpochHistory({{1, 0}, {2, 4}})}}};

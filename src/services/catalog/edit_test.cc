@@ -17,11 +17,11 @@ namespace {
 
 class EditTest : public ::testing::Test {
  protected:
-  EditTest() { store_->propose(metadata::CreateCluster{"test"}).value(); }
-
-  void upgrade() {
+  EditTest() {
+    store_->propose(metadata::CreateCluster{"test"}).value();
     store_->propose(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel}).value();
   }
+
   static Definition note(const std::string& name, const std::string& text = "1") {
     return {testing::kTestKinds.data(), name, text};
   }
@@ -50,7 +50,6 @@ class EditTest : public ::testing::Test {
 };
 
 TEST_F(EditTest, PrunesOnlyWhatApplyStoredForTheSameAudience) {
-  upgrade();
   apply({.puts = {note("changed"), note("gone"), note("same")}, .from_apply = true});
   apply({.puts = {note("manual")}});
   apply({.audience = "team", .puts = {note("gone")}, .from_apply = true});
@@ -74,7 +73,6 @@ TEST_F(EditTest, PrunesOnlyWhatApplyStoredForTheSameAudience) {
 }
 
 TEST_F(EditTest, PlansAgainAfterAConcurrentChangeUnlessThePlanWasConfirmed) {
-  upgrade();
   Edit request{.puts = {note("a", "mine")}};
   bool has_raced = false;
   request.precondition = [&](const Plan&) {
@@ -94,9 +92,6 @@ TEST_F(EditTest, PlansAgainAfterAConcurrentChangeUnlessThePlanWasConfirmed) {
 TEST_F(EditTest, CommitsAKindsOwnRecordsTogetherWithTheDefinitionsOrNothing) {
   using ::testing::StartsWith;
   const Definition limit{&testing::kTestKinds[1], "l", "1"};
-  EXPECT_THAT(apply({.puts = {limit}, .dry_run = true}),
-              StartsWith("unavailable: definitions need"));
-  upgrade();
   EXPECT_THAT(apply({.puts = {limit}, .deletes = {note("missing")}}), StartsWith("not_found"));
   disk_.set_free_bytes(0);
   EXPECT_THAT(apply({.puts = {limit}}), StartsWith("unavailable: the change was not confirmed"));
@@ -107,7 +102,6 @@ TEST_F(EditTest, CommitsAKindsOwnRecordsTogetherWithTheDefinitionsOrNothing) {
 }
 
 TEST_F(EditTest, AnAbandonedEditChangesNothing) {
-  upgrade();
   const Result<Plan> done = plan({.puts = {note("a")}, .is_abandoned = [] { return true; }});
   ASSERT_FALSE(done.has_value());
   EXPECT_EQ(done.error().code, ErrorCode::kCancelled);

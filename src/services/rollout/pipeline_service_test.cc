@@ -114,6 +114,7 @@ TEST_F(PipelineServiceTest, OtherNodesLoadAChangeAtTheBarrierOrAreNamedInAWarnin
                              }};
   const messages::ChangeBarrier barrier(
       a_.messenger, {.peers = [&b] { return std::vector{b}; }, .log = log_, .timeout = {}});
+  const messages::ChangeBarrier answering(b_.messenger, {.log = log_});
   define_mask();
   EXPECT_TRUE(a_.service.await_nodes(barrier).empty());
   EXPECT_THAT(b_.service.message_masker()("password=hunter2"),

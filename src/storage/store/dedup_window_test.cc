@@ -8,6 +8,7 @@
 #include <deque>
 #include <random>
 
+#include "platform/base/random_id.h"
 #include "storage/store/testing.h"
 
 namespace lynxdb::storage {
@@ -107,7 +108,9 @@ TEST(DedupSnapshot, ALargeOneIsRewrittenOnlyWhenATrimFreesMore) {
   const std::size_t bytes = store_and_flush(many);
   EXPECT_GT(bytes, 1U << 20U);
   EXPECT_EQ(store_and_flush(testing::request(testing::events({"a"}), "small")), bytes);
-  EXPECT_GT(store_and_flush(testing::request(testing::events({std::string(bytes, 'x')}))), bytes);
+  std::string text;  // Random digits, which the log compresses to no less than half.
+  while (text.size() < 3 * bytes) text += base::random_id();
+  EXPECT_GT(store_and_flush(testing::request(testing::events({text}))), bytes);
   EXPECT_EQ(node.store->stats().wal_files, 1U);
 }
 

@@ -8,6 +8,7 @@
 
 #include <thread>
 
+#include "platform/base/random_id.h"
 #include "storage/store/partition_log.h"
 #include "storage/store/replicated_testing.h"
 
@@ -189,7 +190,9 @@ TEST(ReplicatedLogDisk, ThatIsFullWhenTheStoreStopsEndsWithWhatWasWritten) {
   node.lead(2);
   node.append_and_commit({"a"});
   node.disk.set_free_bytes(400);
-  auto large = node.send(retry_of({std::string(1000, 'x')}, "large"));
+  std::string text;  // Random, because the log compresses it.
+  while (text.size() < 2000) text += base::random_id();
+  auto large = node.send(retry_of({text}, "large"));
   while (node.store->takes_events().has_value()) {
   }
   node.change({kOnly, 0, EpochBegan{3, 2}});  // Small enough for what is left.

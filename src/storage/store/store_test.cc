@@ -632,7 +632,10 @@ TEST(Store, RefusesToOpenWithoutAFileOfItsLog) {
   restart(*node);
   for (const char* id : {"a", "b", "c"}) append(*node, request(events({id})));
   node->close();
-  ASSERT_TRUE(node->disk.remove("data/wal/wal-00000000000000000002"));
+  std::vector<std::string> names = node->disk.list("data/wal").value();
+  std::erase_if(names, [](const std::string& name) { return !name.starts_with("wal-"); });
+  ASSERT_GE(names.size(), 3U);
+  ASSERT_TRUE(node->disk.remove("data/wal/" + names[names.size() - 2]));
   const auto opened = node->open();
   ASSERT_FALSE(opened);
   EXPECT_EQ(opened.error().code, ErrorCode::kCorruption);

@@ -411,7 +411,7 @@ TEST(Wal, CutsTheLogAtAcceptedDamageAndKeepsTheRestAside) {
   }
   EXPECT_THAT(open(disk).replayed, ElementsAre("new"));
   EXPECT_THAT(*disk.list("wal"), ElementsAre("wal-00000000000000000001",
-                                             EndsWith("1-at-24.damaged"), EndsWith("3.damaged")));
+                                             EndsWith("1-at-24.damaged"), EndsWith("4.damaged")));
 }
 
 TEST(Wal, AcceptsDamageAgainAfterAStartThatWasInterrupted) {
