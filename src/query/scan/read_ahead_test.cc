@@ -415,13 +415,17 @@ TEST_F(Remote, ManyScansShareWhatMayWaitInTheCache) {
 TEST_F(Remote, KeepsCachedBytesUntilItReadsThem) {
   constexpr int kSegments = 48;
   flushed(events(1'000, 1, 400, 1'000), 16, kSegments);
-  const std::uint64_t stored_bytes = kSegments * state_.segments.begin()->second->size_bytes;
   const std::string query = "| stats max(noise), sum(n)";
   const std::string expected = *ask(query, local_);
+  // The first run also fetches the heads, which the opener keeps. The second fetches what a scan
+  // needs.
+  restart(kSegments * state_.segments.begin()->second->size_bytes / 4);
+  for (int run = 0; run < 2; ++run) ask(query);
+  const std::uint64_t needed_bytes = bytes_;
   // In a cache that is just too small, each fetch evicts what the scan needs next.
   for (const std::uint64_t percent : {40, 96, 98}) {
     SCOPED_TRACE(percent);
-    restart(stored_bytes * percent / 100);
+    restart(needed_bytes * percent / 100);
     EXPECT_EQ(ask(query), expected);
     const std::uint64_t cold_requests = requests_;
     for (int run = 0; run < 3; ++run) {

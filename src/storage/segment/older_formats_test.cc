@@ -23,19 +23,23 @@
 namespace lynxdb::segment {
 namespace {
 
-// The stored files depend on every value of these two functions.
+// The stored files depend on every value of these three functions.
 std::uint64_t recorded_number(std::uint64_t row, std::uint64_t salt) {
   std::uint64_t n = (row * 31 + salt + 1) * 0x9e37'79b9'7f4a'7c15U;
   n = (n ^ n >> 29U) * 0xd6e8'feb8'6659'fd93U;
   return n ^ n >> 32U;
 }
 
+// Repeats are adjacent, so that the writer makes a dictionary. Each id has a letter, because a
+// dictionary is searched only if all its entries fit one template.
+std::uint64_t recorded_id(std::uint64_t row) { return recorded_number(row / 2, 1) | 0xa000U; }
+
 event::EventBatch recorded_events(std::size_t rows) {
   std::map<std::string, event::ColumnBuilder> columns;
   for (std::size_t row = 0; row < rows; ++row) {
     const auto n = [row](std::uint64_t salt) { return recorded_number(row, salt); };
     const std::string host = fmt::format("web-{:02}", n(0) % 7);
-    const std::string id = fmt::format("{:016X}", recorded_number(row % 1100, 1));
+    const std::string id = fmt::format("{:016X}", recorded_id(row));
     const auto status = static_cast<std::int64_t>(n(2) % 9 == 0 ? 500 : 200);
     const std::uint64_t took = n(3) % 3000;
     const std::string messages[] = {
@@ -254,13 +258,13 @@ TEST(OlderIds, AreFoundByTheValueIndexAndInTheDictionary) {
   const ColumnChunk& chunk =
       *reader->footer().row_groups[0].find(*reader->footer().column_named("id"));
   ASSERT_NE(chunk.value_index.size, 0U);
-  for (std::uint32_t row = 200; row < 1100; row += 37) {
-    const std::string id = fmt::format("{:016x}", recorded_number(row, 1));
+  for (std::uint32_t row = 0; row < 2400; row += 74) {
+    const std::string id = fmt::format("{:016x}", recorded_id(row));
     const std::uint64_t hash = value_hash(id);
     const std::uint32_t blocks = reader->blocks_with_values(0, chunk, {&hash, 1}).value();
     EXPECT_NE(blocks & 1U << (row / value_block_rows(2400)), 0U) << row;
     EXPECT_LT(std::popcount(blocks), 8);
-    EXPECT_EQ(reader->rows_with_texts(0, "id", {&id, 1}).value(), (RowIds{row, row + 1100}));
+    EXPECT_EQ(reader->rows_with_texts(0, "id", {&id, 1}).value(), (RowIds{row, row + 1}));
   }
 }
 
