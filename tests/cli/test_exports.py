@@ -42,9 +42,9 @@ def test_every_way_in_finds_the_original_event(server, binary, tmp_path):
         assert server.query(f"source={name} {query}") == [row, row], name
 
 
-def test_a_body_with_a_batch_id_keeps_its_boundaries_and_says_so(server):
+def test_a_body_with_a_batch_id_is_read_like_any_other(server):
     event = {"level": "info", "msg": "updated", "records": [{"a": 1}, {"a": 2}]}
     server.post("/api/v1/ingest?source=plain", event)
     answer = server.post("/api/v1/ingest?source=retried", event, {"X-LynxDB-Batch-Id": "one"})
-    assert "lynxdb ingest" in json.dumps(answer)
-    assert (server.count("source=plain"), server.count("source=retried")) == (1, 2)
+    assert answer == {"data": {"accepted": 1, "failed": 0}}
+    assert (server.count("source=plain"), server.count("source=retried")) == (1, 1)

@@ -129,8 +129,9 @@ def check_command_line(db):
 def check_words_remain_searches(db):
     log = Path(db.directory, "app.log")
     log.write_text("mv views materialize dropview found\n")
-    assert "found" in cli(db, "mv", text=log.read_text())
-    for search in "mv", "views", "materialize found", 'dropview "found"', "| eval views=2 | views > 1":
+    assert "found" in cli(db, "query", "mv", text=log.read_text())
+    assert "dropview found" in cli(db, "query", "mv", "-f", log)
+    for search in "views", "materialize found", 'dropview "found"', "| eval views=2 | views > 1":
         assert "dropview found" in cli(db, search, log)
     for command in "| views", "| dropview a", "| stats count | materialize a":
         assert "only on a server" in cli(db, command, log, code=4)

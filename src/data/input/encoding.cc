@@ -153,6 +153,9 @@ std::size_t Decoder::take_records(std::string_view text, bool is_end, std::strin
 }
 
 std::string invalid_bytes_hint(const Encoding& encoding, std::string_view option) {
+  if (encoding.is_utf8() && !Encoding::named("CP1252"))
+    return "some lines are not UTF-8, and were kept as they are because iconv cannot load "
+           "Windows-1252; install glibc's gconv modules";
   const std::string what =
       encoding.is_utf8()
           ? "some lines are not UTF-8, and were read as Windows-1252 where possible"

@@ -61,7 +61,7 @@ Result<> Clustered::open(config::ServerConfig config, StartOptions start) {
   listener_ = TRY(server::Listener::start(config_, progress));
   progress->set({.waits_for = "object_store", .reason = "opening the object store"});
   objects_ = TRY(open_objects(config_));
-  TRY(check_release_of_peers(config_, *objects_, tls));
+  TRY(check_release_of_peers(config_, io::posix(), *objects_, tls));
   if (tls == nullptr && config_.cluster.auto_tls) tls = std::make_shared<cluster::ClusterTls>();
   node_ = std::make_unique<ClusterNode>(config_, Environment(), *objects_, log_);
   TRY(node_->start(std::move(tls), start, progress));

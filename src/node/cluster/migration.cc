@@ -73,11 +73,12 @@ Result<> check_releases(const metadata::State& state, const SeedAnswers& answers
   return cluster::check_no_older_node(own, metadata::may_be_new(state), answers);
 }
 
-Result<metadata::State> read_own_metadata(const config::ServerConfig& config) {
+Result<metadata::State> read_own_metadata(const config::ServerConfig& config,
+                                          io::FileSystem& files) {
   if (config.cluster.metadata == config::MetadataEngine::kRaft)
-    return cluster::replay_member_log(TRY(cluster::open_member_files(
-        io::posix(), config.data_dir, cluster::MemberAccess::kReadOnly)));
-  const cluster::Identity own = TRY(cluster::read_identity(io::posix(), config.data_dir));
+    return cluster::replay_member_log(
+        TRY(cluster::open_member_files(files, config.data_dir, cluster::MemberAccess::kReadOnly)));
+  const cluster::Identity own = TRY(cluster::read_identity(files, config.data_dir));
   const cluster::EtcdMetadataOptions options = etcd_metadata_options(config);
   return *TRY(cluster::read_etcd_state(options, own.cluster_id, options.call_timeout)).state;
 }
@@ -90,10 +91,10 @@ bool was_never_placed(const metadata::State& state) {
 
 }  // namespace
 
-Result<> check_release_of_peers(const config::ServerConfig& config, io::ObjectStore& objects,
-                                const cluster::ClusterTlsPtr& tls) {
+Result<> check_release_of_peers(const config::ServerConfig& config, io::FileSystem& files,
+                                io::ObjectStore& objects, const cluster::ClusterTlsPtr& tls) {
   // The metadata engine reports what cannot be read. Until then, only the other nodes tell.
-  const Result<metadata::State> stored = read_own_metadata(config);
+  const Result<metadata::State> stored = read_own_metadata(config, files);
   const metadata::State state = stored ? *stored : metadata::State();
   if (state.feature_level >= base::kFloorFeatureLevel) return {};
   SeedAnswers answers = addresses_to_ask(config, state, {});
@@ -105,7 +106,7 @@ Result<> check_release_of_peers(const config::ServerConfig& config, io::ObjectSt
       return cluster::is_over(end);
     };
     const base::StopScope scope(is_late);
-    own = offline_credentials(config, io::posix(), objects);
+    own = offline_credentials(config, files, objects);
   }
   if (own != nullptr || !is_automatic) {
     cluster::PeerLinks links({.own_address = {}, .tls = own});

@@ -18,6 +18,7 @@
 #include "node/cluster/node_log.h"
 #include "platform/base/runtime.h"
 #include "platform/config/server_config.h"
+#include "platform/io/file.h"
 #include "platform/io/object_store.h"
 
 namespace lynxdb::node {
@@ -25,8 +26,8 @@ namespace lynxdb::node {
 // Asks the other nodes for their release, if this node's metadata is below the floor. Writes
 // nothing, so the previous binary can be put back. `tls`: the configured one, or null. Errors:
 // those of cluster::check_no_older_node().
-Result<> check_release_of_peers(const config::ServerConfig& config, io::ObjectStore& objects,
-                                const cluster::ClusterTlsPtr& tls);
+Result<> check_release_of_peers(const config::ServerConfig& config, io::FileSystem& files,
+                                io::ObjectStore& objects, const cluster::ClusterTlsPtr& tls);
 
 // What a node has found out about a cluster below the floor.
 struct Attendance {
