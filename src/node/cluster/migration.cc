@@ -190,7 +190,7 @@ Result<> Migration::look_for_older_nodes() {
   if (uses_tls_) ask_in_plain_text(answers);
   if (check_releases(*state, answers)) return {};
   // Without a leader, the end of this node's log may not have been applied.
-  const Result<metadata::State> stored = read_own_metadata(config_);
+  const Result<metadata::State> stored = read_own_metadata(config_, files_);
   return check_releases(stored ? *stored : *state, answers);
 }
 

@@ -51,9 +51,9 @@ RaisePlan plan_raise(const metadata::State& state, const Attendance& attendance,
 class Migration {
  public:
   // `uses_tls`: the links of `metadata` do, so they cannot reach the oldest releases.
-  Migration(const config::ServerConfig& config, cluster::MetadataEngine& metadata, bool uses_tls,
-            const NodeLog& log)
-      : config_(config), metadata_(metadata), uses_tls_(uses_tls), log_(log) {}
+  Migration(const config::ServerConfig& config, io::FileSystem& files,
+            cluster::MetadataEngine& metadata, bool uses_tls, const NodeLog& log)
+      : config_(config), files_(files), metadata_(metadata), uses_tls_(uses_tls), log_(log) {}
 
   // Returns the state once it is at the floor or above, and otherwise waits a moment. Errors:
   // kUnavailable says what is awaited, call again; those of cluster::check_no_older_node().
@@ -67,6 +67,7 @@ class Migration {
   Result<> raise(const metadata::State& state, const RaisePlan& plan);
 
   const config::ServerConfig& config_;
+  io::FileSystem& files_;
   cluster::MetadataEngine& metadata_;
   const bool uses_tls_;
   const NodeLog& log_;
