@@ -40,11 +40,23 @@ def test_one_founder_holds_the_level_for_all(unstarted):
     assert [first_level(node) for node in unstarted.nodes] == [10, 10, 10]
 
 
-def test_a_dead_founder_does_not_hold_the_level_back(unstarted):
-    first, second, dead = unstarted.nodes
-    dead.start()
-    await_true("its cluster port", lambda: "cluster port" in dead.log_text())
-    dead.kill()
-    for node in (first, second):
+@pytest.mark.parametrize("engine", ["raft", "etcd"])
+def test_a_dead_founder_does_not_hold_the_level_back(monkeypatch, binary, enter, engine):
+    monkeypatch.setattr(options, "engine", engine)
+    # With Raft, the fifth seed never starts, which prolongs the moment between the founding and the level.
+    founders = enter(Cluster(binary, count=5, cluster_settings=["partition_count: 3"])).nodes[:4]
+
+    def has_joined(node):
+        with contextlib.suppress(OSError):
+            body = node.request("GET", "/health", seconds=5)[1]
+            return b"waiting a moment for the seeds" in body or node.status()
+
+    for node in founders:
         node.start()
-    assert min(first_level(node) for node in (first, second)) > 10
+    for node in founders:
+        await_true(f"{node.name} in the cluster", lambda: has_joined(node))
+    for node in founders:
+        node.kill()
+    for node in founders[:3]:
+        node.start()
+    assert min(first_level(node) for node in founders[:3]) > 10

@@ -21,6 +21,8 @@ using progress::SentFile;
 constexpr std::chrono::nanoseconds kRemembered = std::chrono::hours(24);
 constexpr const char* kDirectoryLock = "/.lock";  // Held while journals are read or replaced.
 
+std::string journal_name(const SentFile& first) { return fmt::format("{:016x}", first.key()); }
+
 // Null if the file cannot be opened or locked.
 std::shared_ptr<std::FILE> lock_file(const std::string& path, const char* mode, int how) {
   std::FILE* const opened = std::fopen(path.c_str(), mode);
@@ -47,10 +49,13 @@ Result<> IngestJournal::edit_idle(const std::function<bool(const std::string&, P
       continue;
     }
     const bool is_bundles = name.ends_with(".bundles");
-    std::optional<Progress> journal = TRY(progress::load(
+    Result<std::optional<Progress>> loaded = progress::load(
         files, path, is_bundles ? progress::read_old_bundles : progress::read_old_journal,
-        "delete it; the files of that interrupted run will then be sent from their start"));
-    if (!journal) continue;
+        "delete it; the files of that interrupted run will then be sent from their start");
+    if (!loaded && unreadable_.try_emplace(name, loaded.error()).second && warn_)
+      warn_(loaded.error().message + "; if it is from an interrupted run, that cannot be resumed");
+    if (!loaded || !*loaded) continue;
+    std::optional<Progress>& journal = *loaded;
     for (SentFile& file : *journal->mutable_sent())
       if (file.key() == 0) file.set_key(std::strtoull(name.c_str(), nullptr, 16));
     if (!edit(path, *journal)) continue;
@@ -104,7 +109,7 @@ bool IngestJournal::forget(Progress& journal, bool taken_ones, std::uint64_t bun
 // 0.11.0 looks for a journal under each file's key. Finding this format at the first file makes it
 // fail, instead of sending everything again under new ids.
 Result<> IngestJournal::create(const Progress& first) {
-  const std::string named = fmt::format("{}/{:016x}", *directory_, first.sent(0).key());
+  const std::string named = *directory_ + "/" + journal_name(first.sent(0));
   TRY(io::posix().create_directories(*directory_));
   TRY(edit_idle([&](const std::string& path, Progress&) { return path == named; }));
   const Lock directory = lock_file(*directory_ + kDirectoryLock, "ae", LOCK_EX);
@@ -118,8 +123,13 @@ Result<> IngestJournal::create(const Progress& first) {
 
 Result<> IngestJournal::add(std::span<const SentFile> files) {
   Progress more;
-  for (const SentFile& file : files)
-    if (file.key() != 0) *more.add_sent() = file;
+  for (const SentFile& file : files) {
+    if (file.key() == 0) continue;
+    // Sending it under new ids would store its beginning twice.
+    if (const auto own = unreadable_.find(journal_name(file)); own != unreadable_.end())
+      return own->second;
+    *more.add_sent() = file;
+  }
   if (more.sent().empty()) return {};
   if (own_lock_) return progress::append(io::posix(), own_path_, more);
   if (const Result<> created = directory_ ? create(more) : Result<>(); !created)

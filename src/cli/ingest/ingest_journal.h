@@ -31,7 +31,8 @@ class IngestJournal {
   IngestJournal(Result<std::string> directory, std::function<void(const std::string&)> warn)
       : directory_(std::move(directory)), warn_(std::move(warn)) {}
 
-  // Before anything else. Also removes journals that are older than a day.
+  // Before anything else. Also removes journals that are older than a day. Calls `warn` for each
+  // that cannot be read; add() then refuses the file that it is named after.
   Result<> load();
   // What an interrupted run has sent of a file. That now belongs to this run.
   Earlier take(std::uint64_t key);
@@ -65,6 +66,7 @@ class IngestJournal {
   Lock own_lock_;
   std::multimap<std::uint64_t, EarlierFile> earlier_;  // By key.
   std::map<std::uint64_t, bool> earlier_bundles_;      // Whether each is committed.
+  std::map<std::string, Error> unreadable_;            // By name.
 };
 
 }  // namespace lynxdb::cli

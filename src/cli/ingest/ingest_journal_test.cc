@@ -102,11 +102,27 @@ TEST_F(Journals, OfTheLastReleaseAreResumedAndConvertedWhenTheyChange) {
   EXPECT_TRUE(start().was_committed(0x88dd4daa85714d5d));
 }
 
-TEST_F(Journals, ThatAreDamagedStopARunUntilTheyExpire) {
-  std::ofstream(directory_ + "/1") << "damaged";
-  EXPECT_EQ(IngestJournal(directory_, {}).load().error().message, directory_ + "/1 is damaged");
+TEST_F(Journals, ThatCannotBeReadOnlyWarnARunOfOtherFiles) {
+  ASSERT_TRUE(start().add(alone(2, 5)));
+  std::ofstream(directory_ + "/0000000000000001") << "damaged";
+  std::ofstream(directory_ + "/notes.txt") << "not a journal";
+  int warnings = 0;
+  IngestJournal run(directory_, [&](const std::string&) { ++warnings; });
+  ASSERT_TRUE(run.load());
+  EXPECT_TRUE(run.take(2).alone);
+  EXPECT_TRUE(run.add(alone(2, 9)) && run.complete());
+  EXPECT_EQ(warnings, 2);
+  EXPECT_THAT(names(), ::testing::ElementsAre(".lock", "0000000000000001", "notes.txt"));
+}
+
+TEST_F(Journals, ThatAreDamagedStopARunOfTheirFileUntilTheyExpire) {
+  const std::string path = directory_ + "/0000000000000001";
+  std::ofstream(path) << "damaged";
+  IngestJournal run(directory_, {});
+  ASSERT_TRUE(run.load());
+  EXPECT_EQ(run.add(alone(1, 10)).error().message, path + " is damaged");
   std::filesystem::last_write_time(
-      directory_ + "/1", std::filesystem::file_time_type::clock::now() - std::chrono::hours(25));
+      path, std::filesystem::file_time_type::clock::now() - std::chrono::hours(25));
   start();
   EXPECT_THAT(names(), ::testing::ElementsAre(".lock"));
 }

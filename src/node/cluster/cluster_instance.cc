@@ -65,6 +65,8 @@ Result<> Clustered::open(config::ServerConfig config, StartOptions start) {
   if (tls == nullptr && config_.cluster.auto_tls) tls = std::make_shared<cluster::ClusterTls>();
   node_ = std::make_unique<ClusterNode>(config_, Environment(), *objects_, log_);
   TRY(node_->start(std::move(tls), start, progress));
+  if (const Result<> marked = mark_floor_reached(config_, io::posix()); !marked)
+    log_(Severity::kWarning, marked.error().message);
   ClusterApi& api = node_->api();
   frontend_ =
       TRY(Frontend::start(config_, api.service_parts(std::move(start.root_key)),

@@ -108,7 +108,6 @@ server::StartStage Membership::forming_stage(const Error& obstacle) const {
 // means that this node has another store.
 Result<> Membership::await_published(const std::function<bool()>& must_stop,
                                      const std::function<void(server::StartStage)>& waits) {
-  Migration migration(config_, environment_.files, *metadata_, tls_ != nullptr, log_);
   cluster::Deadline report = cluster::in(kFormingReport);
   while (automatic_tls_ != nullptr && !automatic_tls_->admission().is_published) {
     const server::StartStage stage =

@@ -18,6 +18,7 @@
 #include "platform/base/clock.h"
 #include "platform/base/stop_scope.h"
 #include "platform/base/thread.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::node {
 namespace {
@@ -83,6 +84,19 @@ Result<metadata::State> read_own_metadata(const config::ServerConfig& config,
   return *TRY(cluster::read_etcd_state(options, own.cluster_id, options.call_timeout)).state;
 }
 
+std::string floor_mark_path(const config::ServerConfig& config) {
+  return config.data_dir + "/feature-floor";
+}
+
+std::string floor_mark() { return fmt::format("{}\n", number_of(base::kFloorFeatureLevel)); }
+
+bool has_floor_mark(const config::ServerConfig& config, io::FileSystem& files) {
+  constexpr std::uint64_t kFloorMarkBytesMax = 16;
+  const Result<std::string> mark =
+      io::read_file(files, floor_mark_path(config), kFloorMarkBytesMax);
+  return mark && *mark == floor_mark();
+}
+
 bool was_never_placed(const metadata::State& state) {
   for (const auto& [id, partition] : state.partitions)
     if (!partition.copies.replicas.empty()) return false;
@@ -91,8 +105,14 @@ bool was_never_placed(const metadata::State& state) {
 
 }  // namespace
 
+Result<> mark_floor_reached(const config::ServerConfig& config, io::FileSystem& files) {
+  if (has_floor_mark(config, files)) return {};
+  return io::replace_file(files, floor_mark_path(config), floor_mark());
+}
+
 Result<> check_release_of_peers(const config::ServerConfig& config, io::FileSystem& files,
                                 io::ObjectStore& objects, const cluster::ClusterTlsPtr& tls) {
+  if (has_floor_mark(config, files)) return {};
   // The metadata engine reports what cannot be read. Until then, only the other nodes tell.
   const Result<metadata::State> stored = read_own_metadata(config, files);
   const metadata::State state = stored ? *stored : metadata::State();

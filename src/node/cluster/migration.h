@@ -28,6 +28,9 @@ namespace lynxdb::node {
 // those of cluster::check_no_older_node().
 Result<> check_release_of_peers(const config::ServerConfig& config, io::FileSystem& files,
                                 io::ObjectStore& objects, const cluster::ClusterTlsPtr& tls);
+// Notes in the data directory that the cluster is at the floor, so that later checks need not read
+// the metadata. Errors: kIo.
+Result<> mark_floor_reached(const config::ServerConfig& config, io::FileSystem& files);
 
 // What a node has found out about a cluster below the floor.
 struct Attendance {

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "consensus/replication/testing.h"
+#include "platform/io/fault_file.h"
 
 namespace lynxdb::node {
 namespace {
@@ -87,6 +88,17 @@ TEST_F(RaisePlanning, NobodyWaitsForAMemberThatARecoveryRemoved) {
   state_.nodes.at(metadata::NodeId(4)).raft_id = 4;
   state_.removed_members.insert(4);
   EXPECT_TRUE(plan().command);
+}
+
+TEST(FloorMark, NamesTheFloorAndIsWrittenOnce) {
+  io::FaultFileSystem files;
+  config::ServerConfig config;
+  config.data_dir = "data";
+  ASSERT_TRUE(files.create_directories("data"));
+  ASSERT_TRUE(mark_floor_reached(config, files));
+  EXPECT_EQ(files.contents("data/feature-floor"), "10\n");
+  files.stop_after(0);
+  EXPECT_TRUE(mark_floor_reached(config, files));  // It is not written again.
 }
 
 }  // namespace
