@@ -92,6 +92,19 @@ def test_across_the_rise(db):
         assert other[0] == 422, other
 
 
+def test_an_id_is_refused_for_the_same_body_with_other_headers_or_parameters(server):
+    await_true("level 11", lambda: server.nodes[0].feature_level() >= 11)
+    push = {"streams": [{"stream": {"a": "b"}, "values": [[str(NOW), "line"]]}]}
+    for path, body, header in [("/services/collector/event?index={}", {"event": "same"}, None),
+                               ("/api/v2/logs?service={}", [{"message": "same"}], None),
+                               ("/loki/api/v1/push", push, "X-Scope-OrgID")]:
+        def status(name):
+            headers = {"X-LynxDB-Batch-Id": path, **({header: name} if header else {})}
+            return server.request("POST", path.format(name), body, headers)[0]
+        assert [status(name) // 100 for name in ("one", "one", "two")] == [2, 2, 4], path
+    assert server.count("FROM *") == 3
+
+
 @pytest.mark.parametrize("count", [1, 3])
 def test_from_the_release(binary, release, enter, count):
     db = enter(Deployment(release, count, **OPTIONS))

@@ -99,6 +99,12 @@ void RowWriter::find_time(const std::vector<TableCell>& cells) {
     std::vector<std::string> zones;
     for (std::string& name : names) zones.push_back(take_zone(name));
     time_ = find_time_columns(names, cells);
+    if (names != names_) {
+      const TimeColumns plain = find_time_columns(names_, cells);
+      has_read_export_ |= plain.kind != time_.kind || plain.date != time_.date ||
+                          plain.clock != time_.clock ||
+                          plain.have_day_first != time_.have_day_first;
+    }
     const bool has_clock = time_.kind == TimeColumns::Kind::kDateAndClock;
     named_zone_ = zones[has_clock && zones[time_.date].empty() ? time_.clock : time_.date];
     // `Mar 15, 2026 @ 10:00:01.000`
@@ -147,8 +153,9 @@ void RowWriter::append(const std::vector<TableCell>& cells, std::string& out) {
   char before = '{';
   if (time_.kind > TimeColumns::Kind::kNamed) {
     if (std::string time = time_of(cells); !time.empty()) {
+      const std::size_t bytes = time.size();
       add_named_zone(time);
-      has_read_export_ |= !named_zone_.empty();
+      has_read_export_ |= time.size() != bytes;
       out += std::exchange(before, ',');
       out += "\"_time\":";
       event::append_json_string(time, out);

@@ -94,9 +94,6 @@ bool TableLines::take_record(std::string_view behind, bool is_end, std::string& 
     take_header();
     return true;
   }
-  // Release 0.11 took such names for a header only above three columns or more, with a value.
-  if (std::exchange(has_at_name_, false))
-    differs_ |= cells_.size() < 3 || std::ranges::none_of(cells_, is_value, &TableCell::text);
   change_.note_row(cells_);
   if (!is_skipped) rows_.append(cells_, out);
   return true;
@@ -137,7 +134,6 @@ void TableLines::take_header() {
     std::string name = cell_text(cell);
     name.erase(0, std::min(name.find_first_not_of(" \t"), name.size()));
     name.erase(name.find_last_not_of(" \t") + 1);
-    has_at_name_ |= name.starts_with('@');
     names.push_back(std::move(name));
   }
   while (names.size() > 1 && names.back().empty()) names.pop_back();

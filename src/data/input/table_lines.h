@@ -49,7 +49,6 @@ class TableLines final : public RecordConverter {
   Trouble trouble_;
   bool awaits_next_row_ = false;  // To tell whether the held record is a header.
   bool skips_row_ = false;
-  bool has_at_name_ = false;  // Such as `@timestamp`, until the first row.
   bool differs_ = false;
 };
 

@@ -7,9 +7,11 @@
 
 #include "data/event/parse/json_reader.h"
 #include "data/input/encoding.h"
+#include "data/input/json_members.h"
 #include "data/input/json_responses.h"
 #include "data/input/nul_runs.h"
 #include "data/input/shape.h"
+#include "data/input/table_header.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::ingest {
@@ -42,46 +44,121 @@ Body in_utf8(Body body, std::vector<std::string>& hints) {
   return converted ? make_body(std::move(*converted)) : std::move(body);
 }
 
-// Release 0.11 opened the wrappers that find_records() knows, and the results of Splunk.
+// Release 0.11 opened the wrappers that find_records() knows, and else every `result` of Splunk.
 bool is_opened_differently(std::string_view object) {
-  const input::JsonRecords now = input::find_events(object, true);
-  if (input::is_search_result(object) && !now.lines.empty()) return false;
-  const input::JsonRecords then = input::find_records(object, true);
-  return now.found != then.found || now.form != then.form || now.begin != then.begin;
+  using input::JsonRecords;
+  const JsonRecords now = input::find_events(object, true);
+  const JsonRecords then = input::find_records(object, true);
+  bool has_result = false;
+  if (then.found != JsonRecords::Found::kYes && input::is_search_result(object))
+    input::for_each_member(object, [&](std::string_view name, std::string_view value) {
+      has_result |= name == "result" && value.starts_with('{');
+    });
+  if (has_result) return now.form != JsonRecords::Form::kLines || now.lines.empty();
+  const auto name = &input::JsonMember::name;
+  return now.found != then.found || now.form != then.form || now.begin != then.begin ||
+         now.open_objects != then.open_objects ||
+         !std::ranges::equal(now.labels, then.labels, {}, name, name);
 }
 
-// Text that is not JSON counts as a difference: storing it twice is safer than guessing.
+bool has_row_of_pairs(std::string_view array) {
+  bool has_any = false;
+  input::for_each_element(array, [&](std::string_view element) {
+    has_any |= element.starts_with('[') && input::has_rows_of_pairs('[' + std::string(element));
+  });
+  return has_any;
+}
+
 bool are_opened_differently(std::string_view documents) {
   while (true) {
     documents.remove_prefix(std::min(documents.find_first_not_of(" \t\r\n\x1e"), documents.size()));
     if (documents.empty()) return false;
     event::JsonReader reader(documents);
-    if (!reader.skip_value()) return true;
+    // After a syntax error, whatever might be a wrapper counts: twice is safer than lost.
+    if (!reader.skip_value())
+      return documents.find('[') != input::kNone || documents.find("\"preview\"") != input::kNone;
     const std::string_view value(documents.data(), reader.position());
-    if (value.starts_with('{') ? is_opened_differently(value) : input::has_rows_of_pairs(value))
+    if (value.starts_with('{') ? is_opened_differently(value) : has_row_of_pairs(value))
       return true;
     documents.remove_prefix(value.size());
   }
 }
 
-// For tables, the converter tells.
-bool is_read_differently(std::string_view text, const input::Shape& shape, input::Kinds kinds) {
-  if (shape.kind == input::Kind::kEventText) return true;
+// Release 0.11 took `@` for part of a column's name, as both take `~`.
+bool at_signs_decide_table(std::string_view start, std::string_view head, bool is_all) {
+  const auto begins_cell = [](std::string_view text, std::size_t at) {
+    return at == 0 || std::string_view("\n,;\t|\" ").find(text[at - 1]) != input::kNone;
+  };
+  std::string masked;
+  for (std::size_t at = head.find('@'); at != input::kNone; at = head.find('@', at + 1)) {
+    if (!begins_cell(head, at) || (at > 0 && head.substr(at - 1, 3) == " @ ")) continue;
+    if (masked.empty()) masked = start;
+    masked[at] = '~';
+  }
+  if (masked.empty()) return false;
+  const input::TableGuess now = input::guess_table(start, {.is_all = is_all});
+  const input::TableGuess then = input::guess_table(masked, {.is_all = is_all});
+  return now.is_table != then.is_table || now.dialect.delimiter != then.dialect.delimiter ||
+         now.dialect.lines_above != then.dialect.lines_above;
+}
+
+// Release 0.11 took a header directly below another for a row, and so may have seen a table.
+bool has_two_headers(std::string_view head) {
+  for (const char delimiter : {',', ';', '\t', '|'}) {
+    if (head.find(delimiter) == input::kNone) continue;
+    const input::RecordSyntax syntax{.delimiter = delimiter, .is_padded = delimiter != '\t'};
+    std::vector<input::TableCell> above;
+    std::vector<input::TableCell> cells;
+    for (std::string_view rest = head; !rest.empty();) {
+      const std::size_t bytes = input::read_record(rest, syntax, true, cells);
+      if (bytes == input::kNone || bytes == 0) break;
+      rest.remove_prefix(bytes);
+      if (input::is_blank(cells)) continue;
+      const auto text = &input::TableCell::text;
+      if (above.size() > 1 && input::look_at_header(above, syntax, false).is_likely &&
+          !std::ranges::equal(above, cells, {}, text, text) &&
+          input::HeaderChange(above).judge(cells) != input::HeaderChange::Verdict::kRow)
+        return true;
+      std::swap(above, cells);
+    }
+  }
+  return false;
+}
+
+// Whether the two releases may disagree that `text` is a table, or on its header.
+bool is_detected_differently(std::string_view text) {
+  const std::string_view start = text.substr(0, input::kBeginningBytes);
+  std::size_t end = 0;
+  for (std::size_t lines = 0; lines < input::kTitlesMax + 3 && end < start.size(); ++lines) {
+    end = std::min(start.find_first_not_of("\r\n", end), start.size());
+    end = std::min(start.find('\n', end), start.size() - 1) + 1;
+  }
+  const std::string_view head = start.substr(0, end);
+  return at_signs_decide_table(start, head, start.size() == text.size()) || has_two_headers(head);
+}
+
+// The converter of a table tells the rest.
+bool is_read_differently(std::string_view text, input::Shape shape, input::Kinds kinds) {
+  using input::Kind;
+  const Kind kind = std::exchange(shape.kind, Kind::kLines);
+  if (kind == Kind::kEventText) return true;
+  if (kinds == input::Kinds::kLines || shape.has_pieces ||
+      (kind != Kind::kLines && kind != Kind::kDocuments && kind != Kind::kTable))
+    return false;
   std::string decoded;
-  if (shape.kind == input::Kind::kDocuments && !shape.encoding.is_utf8()) {
-    const auto decoder = input::make_converter({.encoding = shape.encoding});
+  if (!shape.is_plain()) {
+    const std::unique_ptr<input::Converter> decoder = input::make_converter(shape);
     decoder->take(text, decoded);
     decoder->end(decoded);
     text = decoded;
   }
   if (text.starts_with(base::kByteOrderMark)) text.remove_prefix(base::kByteOrderMark.size());
-  if (shape.kind == input::Kind::kDocuments) return are_opened_differently(text);
-  if (shape.kind != input::Kind::kLines || shape.has_pieces || kinds == input::Kinds::kLines)
-    return false;
-  text = text.substr(0, input::kBeginningBytes);
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
-  return text.starts_with('{') &&
-         input::find_records(text, false).found == input::JsonRecords::Found::kYes;
+  if (kind == Kind::kDocuments) return are_opened_differently(text);
+  const std::string_view json =
+      text.substr(std::min(text.find_first_not_of(" \t\r\n"), text.size()), input::kBeginningBytes);
+  if (json.starts_with('{'))
+    return input::find_records(json, false).found == input::JsonRecords::Found::kYes;
+  return kinds == input::Kinds::kAll && is_detected_differently(text);
 }
 
 // Release 0.11 ignored `charset=`, but recognised UTF-16 and Windows-1252.

@@ -41,5 +41,31 @@ TEST(BodyLines, WhatWasMisreadIsKnownToDiffer) {
   EXPECT_TRUE(differs_from_level_10("\xe4\xe0\n", {.charset = "windows-1251"}));
 }
 
+TEST(BodyLines, AWrapperThatOnlyOneReleaseOpensDiffersInAnyEncoding) {
+  for (const std::string body :
+       {R"({"preview":false,"result":{"host":"a"},"level":"info","msg":"x","host":"b"})",
+        R"({"preview":false,"fields":["a","b"],"columns":[[1,2],[3,4]]})",
+        R"({"level":"error","msg":"x","records":[{"a":1}]})",
+        R"({"Records":[{"a":1}]} [{"a":1},[{"field":"a","value":"1"}]])"}) {
+    std::string utf16 = "\xff\xfe";
+    for (const char c : body) utf16.append(1, c).append(1, '\0');
+    for (const std::string& text : {body, utf16, std::string(100, '\0') + body})
+      EXPECT_TRUE(differs_from_level_10(text)) << body;
+  }
+}
+
+TEST(BodyLines, TextThatOnlyOneReleaseTakesForATableDiffers) {
+  for (const char* body :
+       {"@,a,b\n2026-01-05 08:00:00,x,y\n", "@a,@b,@c\nx,y,z\nu,v,w\n", "a,b,c\nb,c,a\nx,y,z\n"})
+    EXPECT_TRUE(differs_from_level_10(body)) << body;
+  for (const char* body : {"mail from @amy, to @bo\nsent, done\n", "a,b,c\na,b,c\n1,2,3\n"})
+    EXPECT_FALSE(differs_from_level_10(body)) << body;
+}
+
+TEST(BodyLines, ASyntaxErrorDiffersOnlyIfAWrapperMayFollow) {
+  EXPECT_FALSE(differs_from_level_10("{\n  \"a\": NaN\n}\n"));
+  EXPECT_TRUE(differs_from_level_10("{\n  \"a\": NaN,\n  \"records\": [{\"b\": 1}]\n}\n"));
+}
+
 }  // namespace
 }  // namespace lynxdb::ingest

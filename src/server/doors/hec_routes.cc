@@ -87,7 +87,7 @@ class HecCall {
     origin.sourcetype = request.headers.get("X-Source-Type");
     origin.index = request.headers.get("X-Index");
     separate_if_recoded(body, origin);
-    if (!origin.batch_id.empty()) origin.wire_crc = ingest::content_crc(origin, body.view());
+    origin.wire_crc = wire_crc(request, origin, body.view());
     ingest::Records records(
         ingester_.limits(), ingester_.source_names(),
         [this](std::size_t bytes) { return exchange_->body_memory().add(bytes); });

@@ -35,7 +35,7 @@ void take_at_door(const HttpDoor& door, ingest::Ingester& ingester, const Exchan
     return refuse_at_door(door, *exchange, *error);
   const std::string_view bytes = std::get<ingest::Body>(body).view();
   ingest::Origin origin = origin_of(request);
-  if (!origin.batch_id.empty()) origin.wire_crc = ingest::content_crc(origin, bytes);
+  origin.wire_crc = wire_crc(request, origin, bytes);
   ingest::Records records(limits, ingester.source_names(),
                           [&](std::size_t more) { return exchange->body_memory().add(more); });
   const Result<> decoded =

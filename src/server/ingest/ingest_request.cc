@@ -103,6 +103,23 @@ std::variant<ingest::Body, ApiError> unpacked_text(Exchange& exchange, std::size
   return recoded;
 }
 
+std::uint32_t wire_crc(const Request& request, const ingest::Origin& origin,
+                       std::string_view body) {
+  // A header that is missing here costs only this checksum: that of the records still matches.
+  constexpr std::string_view kIgnored[] = {
+      "authorization", "connection",  "cookie",     "date",         "forwarded",
+      "host",          "traceparent", "tracestate", "x-request-id", "x-forwarded-for",
+      "x-real-ip",     "via"};
+  if (origin.batch_id.empty()) return 0;
+  std::string head = origin.key + '\n';
+  for (const auto& [name, value] : request.query.all())
+    head.append(name).append("=").append(value) += '\n';
+  for (const auto& [name, value] : request.headers.all())
+    if (const std::string lower = base::lower_case(name); std::ranges::count(kIgnored, lower) == 0)
+      head.append(lower).append(":").append(value) += '\n';
+  return base::crc32c(head, ingest::content_crc(origin, body));
+}
+
 void separate_if_recoded(const ingest::Body& body, ingest::Origin& origin) {
   if (body.is_recoded && !origin.batch_id.empty())
     origin.batch_id = ingest::batch_id_of("charset", origin.batch_id);

@@ -38,6 +38,9 @@ std::optional<ingest::Refusal> submit_request(ingest::Ingester& ingester, const 
 
 // Labels and batch id, from headers and parameters.
 ingest::Origin origin_of(const Request& request);
+// For Origin::wire_crc: of everything that a protocol's decoder could read, which is the body, the
+// query and all headers but those that change between attempts. 0 without a batch id.
+std::uint32_t wire_crc(const Request& request, const ingest::Origin& origin, std::string_view body);
 // Release 0.11 ignored the charset, so it took another checksum of a body that unpacked_text() has
 // changed. Such a batch gets another id, or its retry would be refused as other content.
 void separate_if_recoded(const ingest::Body& body, ingest::Origin& origin);
