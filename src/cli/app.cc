@@ -120,6 +120,15 @@ constexpr auto kNamesForTypos = std::to_array<std::string_view>(
      "server", "status",     "health",  "cluster", "config",   "doctor", "demo",
      "bench",  "completion", "version", "help"});
 
+// For a hint only. Other forms of a name, such as "deleted" and "key", are ordinary search words.
+std::optional<std::string> command_one_typo_away(const std::string& word) {
+  for (const Command* command : commands())
+    if (base::edit_distance(word, command->name) == 1 && !word.starts_with(command->name) &&
+        word + "s" != command->name)
+      return std::string(command->name);
+  return std::nullopt;
+}
+
 // No command word: `lynxdb --help`, `lynxdb --version`, data on standard input, or nothing at all.
 Request without_command(const StandardStreams& streams, std::vector<std::string> arguments) {
   Request request;
@@ -176,8 +185,9 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
     if (auto flag = misspelt_flag(std::span(arguments).first(*position))) return *std::move(flag);
     return unknown_command(word);
   }
-  if (nearest && !names_file(word))
-    request.hint = "'" + word + "' is treated as a query; for the command, write " + *nearest;
+  if (const auto meant = nearest ? nearest : command_one_typo_away(word);
+      meant && !names_file(word))
+    request.hint = "'" + word + "' is treated as a query; for the command, write " + *meant;
   request.command = &kQueryCommand;
   request.arguments = std::move(arguments);
   return request;

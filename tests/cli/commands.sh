@@ -113,7 +113,7 @@ printf '{"level":"info","msg":"apply"}\n{"msg":"restore deletes"}\n' >wrong.json
 run apply wrong.json
 expect_code 2; expect_out ''; expect_err_has 'wrong.json'
 run restore wrong.json
-expect_code 1; expect_err_has 'no backups found'
+expect_code 2; expect_err_has 'not a file'; expect_err_has 'lynxdb query restore wrong.json'
 run usage -f words.log
 expect_code 2; expect_err_has "lynxdb query 'QUERY' FILE"
 unset LYNXDB_SERVER
@@ -122,6 +122,11 @@ for word in shipper deleted backups; do
   echo "one $word" >words.log
   run $word words.log --format raw
   expect_code 0; expect_out "one $word"; expect_err_lacks 'treated as'
+done
+for pair in aply:apply appyl:apply bakup:backup restor:restore delet:delete; do
+  echo "one ${pair%:*}" >words.log
+  run "${pair%:*}" words.log --format raw
+  expect_code 0; expect_out "one ${pair%:*}"; expect_err_has "for the command, write ${pair#*:}"
 done
 run help nonsense
 expect_code 2

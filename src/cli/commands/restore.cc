@@ -1,5 +1,6 @@
 // lynxdb restore: fills an empty store from a backup.
 #include "storage/backup/restore.h"
+#include <filesystem>
 
 #include <fmt/format.h>
 
@@ -153,6 +154,10 @@ int run_restore(const Session& session) {
     return wrong_arguments(session, kRestoreCommand,
                            "cannot restore into a running server; name the new server's "
                            "configuration with --config");
+  if (std::error_code ignored;
+      std::filesystem::is_regular_file(arguments.positionals.front(), ignored))
+    return wrong_arguments(session, kRestoreCommand,
+                           "a backup's location is s3://... or a directory, not a file");
   return backup_exit_code(session, restore_backup(session, arguments.positionals.front()));
 }
 

@@ -76,8 +76,11 @@ Result<> check_no_older_node(const Introduction& own, bool may_be_new,
                     peer.introduction->node_name, peer.address,
                     known < base::kFloorFeatureLevel ? "a release before 0.11.0" : "0.11.0",
                     number_of(level), number_of(base::kFloorFeatureLevel)),
-        "upgrade all nodes to 0.11.0 and let the feature level rise first, or stop all nodes and "
-        "then start them with this version"};
+        fmt::format("{}, or stop all nodes and then start them with this version",
+                    known < base::kFloorFeatureLevel
+                        ? "upgrade all nodes to 0.11.0 and let the feature level rise first"
+                        : "run 0.11.0 on all nodes without cluster.feature_level_max until the "
+                          "feature level has risen")};
   }
   return {};
 }

@@ -73,6 +73,9 @@ TEST(Forming, ANewNodeDoesNotJoinAClusterBelowTheFloorThatOlderNodesRun) {
         ::testing::HasSubstr(known == 9 ? "'node-2' at seed-2 runs a release before 0.11.0"
                                         : "runs 0.11.0, and the cluster is at feature level 9"));
     EXPECT_THAT(decision.error().suggestion, ::testing::HasSubstr("stop all nodes"));
+    EXPECT_THAT(decision.error().suggestion,
+                ::testing::HasSubstr(known == 9 ? "upgrade all nodes"
+                                                : "without cluster.feature_level_max"));
   }
 }
 

@@ -174,9 +174,13 @@ Result<metadata::StatePtr> Migration::step() {
   const auto newest = metadata_.read_state(cluster::in(kReleaseTimeout));
   if (!newest) {
     base::sleep_for(kMigrationPause);
-    return Error{ErrorCode::kUnavailable,
-                 "waiting for a metadata leader to set the feature level: start the other nodes"};
+    const metadata::StatePtr own = metadata_.state();
+    const std::vector<std::string> missing = plan_raise(*own, take_attendance(*own), 0).missing;
+    std::string awaited = "waiting for a metadata leader to set the feature level";
+    if (!missing.empty()) awaited += fmt::format("; no answer from {}", fmt::join(missing, ", "));
+    return Error{ErrorCode::kUnavailable, std::move(awaited)};
   }
+  if (!led_since_) led_since_ = base::steady_now();
   const metadata::State& state = **newest;
   if (state.feature_level >= base::kFloorFeatureLevel) return *newest;
   const Attendance attendance = take_attendance(state);
@@ -215,11 +219,11 @@ Result<> Migration::look_for_older_nodes() {
 }
 
 Attendance Migration::take_attendance(const metadata::State& state) {
-  if (!led_since_) led_since_ = base::steady_now();
+  const base::SteadyTime now = base::steady_now();
   Attendance attendance{.own_name = config_.cluster.node_id,
                         .own_limit = wanted_level(config_.cluster.feature_level_max),
                         .unregistered_members = metadata_.unregistered_members(),
-                        .waited = base::steady_now() - *led_since_,
+                        .waited = now - led_since_.value_or(now),
                         .patience = kMissingNodeTimeouts * config_.cluster.fence_timeout};
   // It may not reach itself by its name.
   std::erase(attendance.unregistered_members, metadata_.address());
