@@ -1,8 +1,9 @@
 // lynxdb restore: fills an empty store from a backup.
 #include "storage/backup/restore.h"
-#include <filesystem>
 
 #include <fmt/format.h>
+
+#include <filesystem>
 
 #include "cli/backup/location.h"
 #include "cli/backup/object_tally.h"
