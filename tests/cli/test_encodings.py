@@ -116,6 +116,30 @@ def test_the_charset_of_a_request_is_honoured(server, encoding):
     assert server.query("FROM * | stats count, dc(n) by text") == summary(encoding, len(requests))
 
 
+@each_encoding
+def test_lookup_tables_are_decoded(cli, server, encoding):
+    table = f"n,text\n1,{WORDS[encoding]}\n".encode(encoding)
+    (cli.home / "a.csv").write_bytes(table)
+    cli.run("lookups", "put", address(server), "--encoding", encoding, "a.csv")
+    assert HINT not in cli.said
+    assert server.request("PUT", "/api/v1/lookups/b", table, {"Content-Type": f"text/csv; charset={encoding}"})[0] < 300
+    for name in "a", "b":
+        assert server.query(f"| inputlookup {name}") == [{"n": 1, "text": WORDS[encoding]}]
+    if not encoding.startswith("utf"):
+        cli.run("lookups", "put", address(server), "a.csv")
+        assert f"{HINT} --encoding" in cli.said
+
+
+def test_a_wrong_name_does_not_spoil_utf8_silently(cli):
+    line = "café 错\n".encode()
+    for name in "UTF-16", "windows-1252":
+        assert cli.rows("--encoding", name, "| table _raw", piped=line) == [{"_raw": "café 错"}]
+    cli.rows("--encoding", "KOI8-R", "| table _raw", piped=line)
+    assert "looks like UTF-8, but is read as KOI8-R" in cli.said
+    cli.rows("--encoding", "Shift_JIS", "| table _raw", piped=b"a\x81\n")
+    assert "not valid Shift_JIS" in cli.said
+
+
 def test_a_wrong_label_does_not_spoil_utf8(server):
     labels = ["ISO-8859-1", "us-ascii", "UTF-16", "no-such-charset", ""]
     for label in labels:

@@ -5,10 +5,12 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "cli/query/pipe_input.h"
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
 #include "platform/base/percent_encoding.h"
+#include "platform/base/utf8.h"
 #include "query/lookups/directory.h"
 
 namespace lynxdb::cli {
@@ -27,6 +29,8 @@ void declare_lookups_flags(FlagSet& flags, Arguments& arguments) {
               "get, delete: a table of restricted keys, with the audience that list --all shows");
   declare_team_flag(flags, arguments);
   flags.toggle("--shared", own.shared, "put: let everyone read the table");
+  flags.value("--encoding", "NAME", arguments.encoding,
+              "put: encoding of the file (default UTF-8)");
   flags.value("--output,-o", "FILE", arguments.output, "get: write the CSV to a file");
   flags.toggle("--dry-run", arguments.dry_run, "put, delete: show the change without making it");
   flags.toggle("--yes", arguments.yes, "delete: do not ask for confirmation");
@@ -73,12 +77,26 @@ Result<int> get_lookup(const Session& session, const std::string& name) {
   return kExitOk;
 }
 
+// Without a named encoding it stays as it is: the server reads UTF-16 and Windows-1252 itself.
+std::string table_in_utf8(const Session& session, std::string csv, const input::Encoding& named) {
+  const input::Encoding encoding = input::guess_encoding(csv, named);
+  if (encoding.is_utf8() && !base::is_utf8(csv))
+    session.console.hint(input::invalid_bytes_hint(encoding));
+  if (encoding.is_utf8() || named.is_utf8()) return csv;
+  input::Decoder decoder(encoding);
+  std::string text;
+  decoder.decode(csv, text);
+  if (decoder.met_invalid_bytes()) session.console.hint(input::invalid_bytes_hint(encoding));
+  return text;
+}
+
 Result<int> put_lookup(const Session& session, const std::string& name, const std::string& file) {
   constexpr std::uint64_t kUploadBytesMax = std::uint64_t{2} << 30U;
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<LookupsFlags>();
-  const std::string csv =
-      TRY(lookups::read_table_file(file, kUploadBytesMax, query::Cancellation()));
+  const input::Encoding named = TRY(input_encoding(arguments));
+  const std::string csv = table_in_utf8(
+      session, TRY(lookups::read_table_file(file, kUploadBytesMax, query::Cancellation())), named);
   client::Request request;
   request.method = "PUT";
   request.path = lookup_path(session, name,

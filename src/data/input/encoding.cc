@@ -32,6 +32,13 @@ std::string bare_name(std::string_view name) {
   return bare;
 }
 
+// glibc's Shift_JIS has a yen sign for the backslash, which would break JSON and paths.
+std::string iconv_name(const Encoding& encoding) {
+  constexpr std::array kShiftJis = {"shiftjis"sv, "sjis"sv, "mskanji"sv, "csshiftjis"sv};
+  const bool is_shift_jis = std::ranges::count(kShiftJis, bare_name(encoding.name())) > 0;
+  return is_shift_jis ? "CP932" : std::string(encoding.name());
+}
+
 // HTTP libraries send these by default, whatever the body is.
 bool is_default_label(std::string_view charset) {
   constexpr std::array kLabels = {"iso88591"sv, "latin1"sv,      "usascii"sv,
@@ -60,14 +67,21 @@ bool is_ascii(std::string_view text) {
 
 bool is_valid(std::string_view text) { return simdjson::validate_utf8(text.data(), text.size()); }
 
+// Whether its first lines are UTF-8, and could hardly be text in `named`.
+bool refutes(std::string_view start, const Encoding& named) {
+  if (start.starts_with(base::kByteOrderMark)) return true;
+  const std::string_view lines = start.substr(0, start.rfind('\n') + 1);
+  if (lines.empty() || !is_valid(lines)) return false;
+  // A line feed in UTF-16 or UTF-32 has a zero.
+  if (named.newline().size() > 1) return start.find('\0') == std::string_view::npos;
+  return is_default_label(named.name()) && !is_ascii(lines);
+}
+
 }  // namespace
 
 Result<Encoding> Encoding::named(std::string_view name) {
   const std::string bare = bare_name(name);
   if (bare == "utf8") return Encoding();
-  // glibc's Shift_JIS has a yen sign for the backslash, which would break JSON and paths.
-  const bool is_shift_jis =
-      bare == "shiftjis" || bare == "sjis" || bare == "mskanji" || bare == "csshiftjis";
   // iconv reads an empty name as the locale's encoding, and what follows a slash as options.
   const bool is_name = !bare.empty() && std::ranges::all_of(name, [](char c) {
     return base::is_alphanumeric(c) || "-_.:"sv.find(c) != std::string_view::npos;
@@ -75,7 +89,7 @@ Result<Encoding> Encoding::named(std::string_view name) {
   for (const std::string_view newline :
        {"\n"sv, kNewline16Le, kNewline16Be, kNewline32Le, kNewline32Be, kNewlineEbcdic}) {
     if (!is_name) break;
-    Encoding encoding(is_shift_jis ? "CP932" : std::string(name), newline);
+    Encoding encoding(std::string(name), newline);
     std::string decoded;
     Decoder(encoding).decode(newline, decoded);
     if (decoded == "\n") return encoding;
@@ -90,6 +104,7 @@ Encoding guess_encoding(std::string_view start, const Encoding& named) {
     return is_big_endian ? Encoding("UTF-16BE", kNewline16Be) : Encoding("UTF-16LE", kNewline16Le);
   };
   if (!named.is_utf8()) {
+    if (refutes(start, named)) return {};
     // A followed file is decoded from any position, where there is no byte order mark.
     const std::string bare = bare_name(named.name());
     if (bare == "utf32")
@@ -112,7 +127,7 @@ Encoding guess_encoding(std::string_view start, const Encoding& named) {
 }
 
 Decoder::Decoder(const Encoding& encoding)
-    : descriptor_(::iconv_open("UTF-8", std::string(encoding.name()).c_str())),
+    : descriptor_(::iconv_open("UTF-8", iconv_name(encoding).c_str())),
       unit_bytes_(encoding.newline().size()) {}
 
 Decoder::~Decoder() {

@@ -96,6 +96,16 @@ TEST(NamedEncoding, KeepsTheLineBreakAfterInvalidBytes) {
   EXPECT_EQ(decoded_as("GB18030", "\x81\x30\n"), "\uFFFD0\n");
 }
 
+TEST(NamedEncoding, GivesWayToUtf8ThatRefutesIt) {
+  for (const char* name : {"UTF-16", "UTF-32BE", "windows-1252"})
+    EXPECT_TRUE(guess_encoding("café\n", Encoding::named(name).value()).is_utf8()) << name;
+  EXPECT_TRUE(guess_encoding("\uFEFFa", Encoding::named("GBK").value()).is_utf8());
+  EXPECT_EQ(decoded_as("GBK", "\xcf\xb5\n"), "系\n");
+  EXPECT_EQ(decoded_as("windows-1252", "caf\xe9\n"), "café\n");
+  EXPECT_EQ(decoded_as("UTF-16", utf16(u"a\n", false)), "a\n");
+  EXPECT_EQ(Encoding::named("Shift_JIS")->name(), "Shift_JIS");
+}
+
 TEST(NamedEncoding, MustBeKnownAndHaveNoOptions) {
   for (const char* name : {"", "-", "klingon", "GBK//IGNORE", "GBK "})
     EXPECT_EQ(Encoding::named(name).error().message,

@@ -67,6 +67,18 @@ TEST_F(SettingsTest, NameTheLineAndColumnOfInvalidYaml) {
   }
 }
 
+TEST_F(SettingsTest, RefuseAQuoteThatSwallowsTheRest) {
+  for (const std::string quote : {"\"", "'"}) {
+    put("c.yaml", "listen: :1\ndata_dir: " + quote + "/tmp/x\nauth:\n  enabled: true\n");
+    EXPECT_THAT(load("c.yaml").error().message,
+                HasSubstr("c.yaml:2: invalid YAML: a quote is never closed"));
+    put("c.yaml", "data_dir: " + quote + "/tmp/x" + quote + " # it's\n...\n");
+    EXPECT_TRUE(load("c.yaml").has_value());
+  }
+  put("c.yaml", "query:\n\tmax_queued: 1\n");
+  EXPECT_THAT(load("c.yaml").error().suggestion, HasSubstr("not tabs"));
+}
+
 TEST_F(SettingsTest, RefuseAKeyThatIsSetTwice) {
   for (const std::string text :
        {"retention: 1d\nretention: 2d\n", "query: {max_queued: 1}\nquery: {max_concurrent: 1}\n",

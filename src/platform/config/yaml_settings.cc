@@ -97,6 +97,17 @@ Result<> check_utf8(const std::string& path, std::string_view text) {
   return {};
 }
 
+// yaml-cpp lets the end of the text close a quote, which then swallows all later settings. An end
+// marker makes that an error. `text` is otherwise valid.
+bool has_unclosed_quote(const std::string& text) {
+  try {
+    YAML::Load(text + "\n...\n");
+    return false;
+  } catch (const YAML::Exception&) {
+    return true;
+  }
+}
+
 Result<std::vector<YamlSetting>> parse_settings(const std::string& path, const std::string& text) {
   std::vector<YamlSetting> settings;
   try {
@@ -109,13 +120,18 @@ Result<std::vector<YamlSetting>> parse_settings(const std::string& path, const s
     if (root.IsNull()) return settings;
     if (!root.IsMap()) return wrong(path, 1, "expected `key: value` lines");
     TRY(Flattener(path, settings).add_map(root, "", 0));
+    if (has_unclosed_quote(text)) {
+      Error error = wrong(path, settings.empty() ? 1 : settings.back().line,
+                          "invalid YAML: a quote is never closed");
+      error.suggestion = "add the closing quote";
+      return error;
+    }
   } catch (const YAML::Exception& e) {
     Error error = wrong(path, static_cast<std::size_t>(std::max(e.mark.line, 0)) + 1,
                         "invalid YAML: " + e.msg + " (column " +
                             std::to_string(std::max(e.mark.column, 0) + 1) + ")");
     error.suggestion =
-        "check the indentation (spaces, not tabs), and put values with special characters in "
-        "single quotes";
+        "indent with spaces, not tabs, and quote values that begin with | * ! { or contain \": \"";
     return error;
   }
   return settings;

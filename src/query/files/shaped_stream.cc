@@ -12,6 +12,12 @@
 namespace lynxdb::query {
 namespace {
 
+// Whether the whole lines of `start` are UTF-8, and more than ASCII.
+bool has_utf8_text(std::string_view start) {
+  const std::string_view lines = start.substr(0, start.rfind('\n') + 1);
+  return base::is_utf8(lines) && std::ranges::any_of(lines, base::is_continuation);
+}
+
 // An input whose beginning was read, made into lines if it needs that.
 class ShapedStream final : public ByteStream {
  public:
@@ -24,6 +30,9 @@ class ShapedStream final : public ByteStream {
         has_ended_(beginning.is_all) {
     if (converter_ == nullptr) return;
     const std::string text = std::exchange(made_, {});
+    if (encoding_.newline() == "\n" && !encoding_.is_utf8() && options_.tell && has_utf8_text(text))
+      options_.tell("some input looks like UTF-8, but is read as " + std::string(encoding_.name()) +
+                    "; check --encoding");
     converter_->take(text, made_);
     if (has_ended_) converter_->end(made_);
   }

@@ -145,7 +145,7 @@ Result<Response> put_lookup_table(Api& api, Exchange& exchange) {
   LookupTable table = TRY(table_to_upload(api, request));
   const std::uint64_t bytes_max = api.lookups.config().table_bytes_max;
   ingest::IngestCounters uncounted;
-  auto body = unpacked(exchange, bytes_max, uncounted);
+  auto body = unpacked_text(exchange, bytes_max, uncounted);
   if (auto* refusal = std::get_if<ApiError>(&body)) {
     if (refusal->status == 413) refusal->suggestion = "raise lookups.max_table_size";
     return error_response(*refusal);

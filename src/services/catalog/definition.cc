@@ -55,6 +55,16 @@ Error too_many_of(const Kind& kind, std::string_view path, std::size_t line) {
           "apply fewer"};
 }
 
+// yaml-cpp lets the end of the text close a quote, which then swallows all later keys. An end
+// marker makes that an error. Stored texts were accepted without this check, and still load.
+Result<> check_quotes_are_closed(const Node& root, const std::string& text) {
+  constexpr std::string_view kEnd = "\n...\n";
+  if (parse_document(text + std::string(kEnd), 1, text.size() + kEnd.size())) return {};
+  const Node* last = &root;
+  while (!last->children.empty()) last = &last->children.back();
+  return last->error("invalid YAML: a quote is never closed", "add the closing quote");
+}
+
 // Where a definition begins. The line is 0 if it came alone, and not from a file.
 struct Origin {
   const SourceFile& file;
@@ -67,6 +77,7 @@ Result<Definition> checked_definition(const Kind& kind, Node root, const Node& n
   if (!file.dialect.empty() && kind.name == kAlertsKind.name) set_default_dialect(file, root, text);
   // Keys may have been added to it.
   if (text.size() > kDocumentBytesMax) return parse_document(text, root.line).error();
+  TRY(check_quotes_are_closed(root, text));
   Definition definition{&kind, TRY(read_name(kind, root, name)), std::move(text)};
   Warnings warnings;
   TRY(kind.check(root, warnings));

@@ -31,6 +31,13 @@ TEST(Definition, ReadsJsonWithTabsAndSurrogatePairs) {
   EXPECT_EQ(check_text(json).definitions.at(0).name, "😀 \\ud83dé");
 }
 
+TEST(Definition, MayEndInAnyWayThatClosesItsQuotes) {
+  for (const char* text : {"note: a\ntext: \"b\n c\"", "note: a\ntext: |+\n  \"b\n\n",
+                           "note: a\n...\n", "note: a\n---\n# it's", R"({"note": "a"})"})
+    EXPECT_TRUE(read_definition(testing::kTestKinds, {text})) << text;
+  EXPECT_TRUE(parse_document("note: a\ntext: \"stored by 0.11\n"));
+}
+
 TEST(Definition, ErrorsHaveAPlaceAndARemedy) {
   std::string aliases = "[&a0 x";
   for (int i = 1; i < 25; ++i) aliases += fmt::format(", &a{0} [*a{1}, *a{1}]", i, i - 1);
@@ -44,6 +51,8 @@ TEST(Definition, ErrorsHaveAPlaceAndARemedy) {
       {"note: a\ntext: \xFF", "f:2: invalid UTF-8"},
       {"note: &a [*a]", "f:1: invalid YAML: an alias"},
       {",", "f:1: invalid YAML"},
+      {"note: a\ntext: \"b\nmore: c\n", "f:2: invalid YAML: a quote is never closed"},
+      {"note: a\r\ntext: 'b\r\n", "f:2: invalid YAML: a quote is never closed"},
       {std::string(5000, '['), "f:1: invalid YAML: the document is nested"},
       {aliases + "]", "f:1: invalid YAML: the document expands"},
       {std::string(kDocumentBytesMax + 1, 'a'), "f:1: the definition is larger"}};

@@ -221,10 +221,10 @@ Result<Node> parse_document(std::string_view text, std::size_t first_line, std::
     }
   } catch (const YAML::Exception& failure) {
     place.line = builder.line_at(failure.mark);
-    return place.error(fmt::format("invalid YAML: {} (column {})", failure.msg,
-                                   std::max(failure.mark.column, 0) + 1),
-                       "check the indentation (spaces, not tabs), and put values with special "
-                       "characters in single quotes");
+    return place.error(
+        fmt::format("invalid YAML: {} (column {})", failure.msg,
+                    std::max(failure.mark.column, 0) + 1),
+        "indent with spaces, not tabs, and quote values that begin with | * ! { or contain \": \"");
   }
   return builder.take_root();
 }
