@@ -54,6 +54,28 @@ def check_event_rule_reports_each_new_event_once_however_late(db):
     assert db.count('FROM * | search "matched"') == 0
 
 
+def check_a_renamed_rule_keeps_its_alerts_silences_and_history(db):
+    def store(name, window="1h"):
+        group = {"alerts": "renaming", "interval": "1s", "query_offset": "0s", "notify": ["hook"],
+                 "rules": [{"alert": name, "expr": "FROM renaming | stats count by host", "window": window}]}
+        eventually(f"the rule {name}", lambda: db.request("PUT", "/api/v1/definitions/alerts/renaming", group)[0] == 200)
+
+    send(db, "renaming", {"host": "a"}, age=5)
+    store("First")
+    [fired] = eventually("the alert", lambda: inbox.alerts("First"))
+    await_ticks(db, "First", 0)
+    db.post("/api/v1/silences", {"rule": "Firs*", "labels": {"host": "b"}, "for": "1h"})
+    store("Second")
+    store("Third")
+    send(db, "renaming", {"host": "b"}, age=5)
+    eventually("the silenced alert", lambda: history(db, "Third", "silenced"))
+    eventually("both names' history", lambda: [one["rule"] for one in history(db, "Third", "firing")] == ["Third", "First"])
+    store("Third", window="1s")
+    [resolved] = eventually("the recovery", lambda: inbox.alerts("Third"))
+    assert (resolved["status"], resolved["fingerprint"]) == ("resolved", fired["fingerprint"])
+    assert inbox.alerts("First") == [fired] and not inbox.alerts("Second")
+
+
 def check_overlapping_windows_fire_once_with_lines_and_recover(db):
     text = 'boom "1" \\ 😀 {{ $value }}'
     events = [{"service": text, "status": 500, "n": n} for n in range(5)]

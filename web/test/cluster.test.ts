@@ -109,6 +109,15 @@ suite(
         await me.click("Cancel");
         await me.page.getByText(/These rates exclude node-4/).waitFor();
         await Promise.all(nodes.slice(1).map((node) => node.kill()));
+        await comesToMatch(() => me.page.locator(".tiles").innerText(), /1 of 4 nodes are up/);
+        await me.click("Show all 12");
+        const partitions = me.page.getByRole("region", { name: "Partitions" });
+        const column = (at: number) => partitions.locator(`td:nth-child(${at})`).allInnerTexts();
+        const inSync = (await column(3)).filter(Boolean);
+        assert.deepEqual([...new Set(inSync)], ["node-1"]);
+        const [unknown, lags] = [await column(5), await column(6)];
+        assert.ok(unknown.some(Boolean));
+        assert.ok(unknown.every((names, i) => !names || lags[i] === "unknown"));
         await me.page.goto(`${self.server.url}/ui/${THE_HOUR}`);
         await comesToMatch(me.notice, /partitions? are missing/);
         // A toast may be gone before the download has arrived.

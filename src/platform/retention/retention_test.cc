@@ -4,6 +4,7 @@
 #include <random>
 
 #include "platform/retention/history.h"
+#include "platform/retention/lowerings.h"
 #include "platform/retention/period.h"
 
 namespace lynxdb::retention {
@@ -123,6 +124,22 @@ TEST(History, UsesTheLongestOfAllNodesUnlessADefinitionOverridesIt) {
   const Wanted wanted{.nodes = {{"a", parsed("1d, of x 9d, of y 9d")}, {"b", parsed("2d")}},
                       .definitions = parsed("0, of y 1h")};
   EXPECT_EQ(policy_of(advance({}, wanted, 0, 0s), wanted).enforced, parsed("2d, of x 9d, of y 1h"));
+}
+
+TEST(Lowerings, NameTheHighestEarlierLimitAndItsEnd) {
+  History history = advance({}, alone("7d, of web 90d, of db 30d"), 0, 0s);
+  std::int64_t now_ns = 0;
+  for (const std::string web : {"9d", "6m", "9d"})
+    history = advance(history, alone("7d, of db 30d, of web " + web), ++now_ns, 100ns);
+  history = advance(history, alone("7d, of web 9d"), 50, 100ns);
+  const std::vector<Lowering> all = lowerings_of(history);
+  std::vector<std::string> texts;
+  for (const Lowering& each : all)
+    texts.push_back(each.pattern + " " + each.earlier + " " + each.current + " " +
+                    std::to_string(each.at_ns));
+  EXPECT_EQ(texts, (std::vector<std::string>{"db 30d 7d 150", "web 90d 9d 101"}));
+  EXPECT_EQ(lowering_for(all, "web", false), &all.back());
+  EXPECT_EQ(lowering_for(all, "web", true), nullptr);
 }
 
 TEST(History, StartsAGracePeriodWhenAPauseEnds) {

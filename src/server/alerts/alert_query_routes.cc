@@ -12,6 +12,7 @@
 #include "server/auth/named_audience.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
+#include "services/alerts/former_names.h"
 #include "services/alerts/test_report.h"
 #include "services/auth/audience.h"
 #include "services/catalog/kinds/alerts.h"
@@ -43,6 +44,23 @@ std::string history_filter(std::string_view field, const std::vector<std::string
   for (const std::string& value : values)
     list += (list.empty() ? "" : ", ") + queries::spl2_string(value);
   return list.empty() ? "false" : fmt::format("`{}` IN ({})", field, list);
+}
+
+// The entries of a rule, also from before it was renamed.
+std::string rule_history_filter(const metadata::Records& records, std::string_view rule) {
+  constexpr std::int64_t kWritingSeconds = 5;  // An entry is written after its change is stored.
+  std::string filter = "`rule` = " + queries::spl2_string(rule);
+  for (const metadata::RecordPtr& record : records.list(alerts::kFormerNamesKind)) {
+    const std::size_t slash = record->name.find('/');
+    if (record->name.substr(slash + 1) != rule) continue;
+    for (const alerts::FormerName& former : alerts::decode_former_names(record->body))
+      filter += fmt::format(
+          R"( OR (`rule` = {} AND `group` = {} AND coalesce(audience, "") = {} AND _time < {}))",
+          queries::spl2_string(former.name), queries::spl2_string(record->name.substr(0, slash)),
+          queries::spl2_string(record->audience),
+          former.until_ns / alerts::kSecondNs + kWritingSeconds);
+  }
+  return filter;
 }
 
 // Entries are left out before the limit applies, which would otherwise count the hidden ones.
@@ -88,9 +106,10 @@ Result<Response> AlertRoutes::history(const Request& request, queries::QueryCont
   if (!named.empty() || !access.sees_all)
     query += " | where " +
              history_filter("audience", named.empty() ? access.audiences : std::vector{named});
-  for (const char* name : {"rule", "group"})
-    if (const std::string_view wanted = request.query.get(name); !wanted.empty())
-      query += fmt::format(" | where `{}` = {}", name, queries::spl2_string(wanted));
+  if (const std::string_view rule = request.query.get("rule"); !rule.empty())
+    query += " | where " + rule_history_filter(parts_.metadata.state()->records, rule);
+  if (const std::string_view group = request.query.get("group"); !group.empty())
+    query += " | where `group` = " + queries::spl2_string(group);
   const std::uint64_t limit = TRY(count_parameter(request, "limit", 100, 1000));
   // The caller's own view may not include the index; the audience takes its place.
   const std::shared_ptr<queries::QueryView> view = TRY(parts_.reader.view());

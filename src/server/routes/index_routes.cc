@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "platform/retention/lowerings.h"
 #include "server/query/internal_query.h"
 #include "services/indexes/changes.h"
 #include "services/messages/change_barrier.h"
@@ -19,6 +20,35 @@ void write_losses(event::JsonWriter& out, std::string_view name, const indexes::
     out.member("first_event", indexes::time_text(loss.first_ns));
     out.member("last_event", indexes::time_text(loss.last_ns));
     out.member("delete_at", indexes::time_text(loss.at_ns)).end_object();
+  }
+  out.end_array();
+}
+
+void write_lowerings(event::JsonWriter& out, const retention::History& history,
+                     const indexes::Losses& losses) {
+  const std::vector<retention::Lowering> lowerings = lowerings_of(history);
+  if (lowerings.empty()) return;
+  out.name("lowered").begin_array();
+  for (const retention::Lowering& each : lowerings) {
+    const std::string_view reason = !each.is_size          ? metadata::kByAge
+                                    : each.pattern.empty() ? metadata::kByTotalSize
+                                                           : metadata::kByIndexSize;
+    std::uint64_t events = 0;
+    bool is_exact = true;
+    for (const metadata::Loss& loss : losses) {
+      if (loss.reason != reason) continue;
+      if (reason != metadata::kByTotalSize &&
+          lowering_for(lowerings, loss.index, each.is_size) != &each)
+        continue;
+      events += loss.events;
+      is_exact = is_exact && loss.is_exact;
+    }
+    out.begin_object();
+    if (!each.pattern.empty()) out.member("index", each.pattern);
+    out.member("setting", each.is_size ? "max_size" : "retention");
+    out.member("before", each.earlier).member("after", each.current);
+    out.member("events", events).member("exact", is_exact);
+    out.member("delete_at", indexes::time_text(each.at_ns)).end_object();
   }
   out.end_array();
 }
@@ -126,13 +156,16 @@ void write_retention(event::JsonWriter& out, const Api& api, const StoreStatus& 
         "held_for_seconds",
         std::chrono::ceil<std::chrono::seconds>(grace_left(snapshot.time, snapshot.grace)).count());
   }
-  if (const auto losses = pending_losses(snapshot, unflushed_entries(store)); !losses.empty())
-    write_losses(out, "pending", losses);
+  const indexes::Losses losses = pending_losses(snapshot, unflushed_entries(store));
+  if (!losses.empty()) write_losses(out, "pending", losses);
+  write_lowerings(out, snapshot.history, losses);
   std::vector<std::string> warnings = api.retention->warnings();
   for (std::string& warning :
        plan_expiry(snapshot.visible->segments, policy->enforced, snapshot.trusted_ns).warnings)
     warnings.push_back(std::move(warning));
   if (!warnings.empty()) out.name("warnings").strings(warnings);
+  if (!snapshot.history.holds.empty())
+    out.member("grace_warning", indexes::grace_text(snapshot.history));
 }
 
 }  // namespace lynxdb::server

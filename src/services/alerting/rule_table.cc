@@ -308,6 +308,9 @@ void RuleTable::sync_states() {
     slot_for({record->name, record->audience});
   for (const auto& [key, slot] : slots_) {
     const metadata::RecordPtr record = records_.find(alerts::kStateKind, key.first, key.second);
+    // Its alerts have moved to a renamed rule, which sends their reminders from now on.
+    if (slot->is_deleted && record == nullptr && slot->state && !slot->state->alerts.empty())
+      has_superseded_offers_ = true;
     if (slot->is_committing || slot->revision == (record ? record->revision : 0)) continue;
     if (!slot->offered.empty()) has_superseded_offers_ = true;
     load_state(record.get(), *slot);

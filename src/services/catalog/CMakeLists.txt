@@ -4,7 +4,7 @@ lynxdb_module(catalog NO_TSAN
           kinds/dashboard.cc kinds/search.cc search_queries.cc search_table.cc
           kinds/macros.cc splunk_conf.cc
           kinds.cc kinds/index.cc
-          list_items.cc kinds/alerts.cc kinds/alert_rules.cc kinds/loki_groups.cc
+          list_items.cc kinds/alerts.cc kinds/alert_rules.cc kinds/loki_groups.cc kinds/rule_renames.cc
           kinds/pipeline.cc kinds/quota.cc kinds/retired_views.cc kinds/role.cc kinds/view.cc
           role_changes.cc kinds/tracing.cc switches.cc
   TESTS   definition_test.cc edit_test.cc kinds_test.cc kinds/alerts_test.cc kinds/dashboard_test.cc

@@ -1,6 +1,7 @@
 #include "services/indexes/changes.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
@@ -208,6 +209,11 @@ Result<Outcome> set_limits(RetentionManager& manager, const ChangeRequest& reque
                                           after.enforced, snapshot.now_ns)
                           : compare_rules(snapshot, request.unflushed, before.configured,
                                           after.configured, snapshot.grace_end_ns);
+    if (!request.skips_grace)
+      std::ranges::move(catalog::still_lowered_warnings(
+                            snapshot.visible->segments, request.unflushed, before.enforced,
+                            before.configured, after.configured, snapshot.grace_end_ns),
+                        std::back_inserter(warnings));
     outcome.warnings.insert(outcome.warnings.begin(), warnings.begin(), warnings.end());
     return outcome;
   });

@@ -6,13 +6,15 @@
 #include <utility>
 
 #include "consensus/metadata/safety_records.h"
+#include "platform/retention/lowerings.h"
 #include "services/catalog/kinds/index.h"
 
 namespace lynxdb::indexes {
 namespace {
 
-constexpr const char* kHistoryKind = "_retention";
-constexpr const char* kHistoryName = "history";
+using retention::kHistoryKind;
+using retention::kHistoryName;
+
 constexpr const char* kRestoreKind = "_restore";
 constexpr std::size_t kUnauditedMax = 1000;
 

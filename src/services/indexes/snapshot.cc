@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "data/event/value.h"
+#include "platform/retention/lowerings.h"
 #include "platform/retention/now.h"
 #include "services/indexes/clock_jump.h"
 
@@ -86,11 +87,14 @@ std::string disagreement_text(const retention::Wanted& wanted) {
 
 std::string grace_text(const retention::History& history) {
   if (history.holds.empty()) return {};
-  const retention::Hold& last = history.holds.back();
+  const retention::Rules held = held_rules(history);
   const std::string before =
-      last.rules == retention::Rules{} ? "unlimited or not recorded" : brief_text(last.rules);
+      held == retention::Rules{} ? "unlimited or not recorded" : brief_text(held);
+  std::int64_t first_ns = history.holds.back().until_ns;
+  for (const retention::Lowering& each : lowerings_of(history))
+    first_ns = std::min(first_ns, each.at_ns);
   return "lower retention limits (" + brief_text(history.latest) + "; before: " + before +
-         ") take effect at " + time_text(last.until_ns) +
+         ") take effect at " + time_text(first_ns) +
          " unless the setting is restored; see `lynxdb indexes pending`";
 }
 

@@ -72,6 +72,17 @@ void put_firing_first(std::vector<Alert>& alerts) {
   alerts = std::move(firing);
 }
 
+// An alert keeps its `alertname` if its rule is renamed, so that its end closes the same incident.
+// Rules that share that label differ by a number, as in "Errors (2)".
+std::string first_rule_name(const Message& message, const Alert& alert) {
+  const std::string first(value_of(alert.labels, "alertname"));
+  const std::string& rule = message.rule;
+  const bool is_numbered =
+      rule.starts_with(absl::StrCat(first, " (")) && rule.ends_with(')') &&
+      rule.find_first_not_of("0123456789", first.size() + 2) == rule.size() - 1;
+  return first.empty() || is_numbered ? rule : first;
+}
+
 }  // namespace
 
 std::string_view to_string(Kind kind) {
@@ -114,7 +125,7 @@ std::string identity(const Message& message, const Alert& alert) {
   if (const auto kept = alert.labels.find("_fingerprint"); kept != alert.labels.end())
     return kept->second;
   // 0xff never occurs in UTF-8.
-  std::string key = absl::StrCat(message.group, "\xff", message.rule);
+  std::string key = absl::StrCat(message.group, "\xff", first_rule_name(message, alert));
   for (const auto& [name, value] : alert.labels) absl::StrAppend(&key, "\xff", name, "\xff", value);
   return stable_hash(key);
 }

@@ -1,11 +1,11 @@
 // State changes and deliveries, newest first.
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type HistoryEntry, loadHistory, type Rule } from "../api/alerts";
-import { Button, Fault } from "../editing/controls";
+import { Button } from "../editing/controls";
 import { Link } from "../editing/link";
 import { rounded } from "../format/number";
 import { Load, poll } from "../state/load";
-import { describe } from "../ui/toast";
+import { LastKnown } from "../ui/last_known";
 import { LabelList, Rows, State, When } from "./parts";
 import { overview, POLL_MS, placeOf } from "./state";
 
@@ -51,7 +51,7 @@ export function History({ rule }: { rule?: Rule }) {
   return (
     <section aria-label="History">
       {rule && <h2>History</h2>}
-      <Fault>{load.error.value && describe(load.error.value)}</Fault>
+      <LastKnown of={[load]} />
       {entries?.length === 0 && <p class="faint">Nothing has happened in the last {DAYS} days.</p>}
       {entries && entries.length > 0 && (
         <Rows class="history-rows" head={["Time", "Event", ...(rule ? [] : ["Rule"]), "Details"]}>

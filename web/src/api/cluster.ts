@@ -13,6 +13,8 @@ export interface ClusterNode {
   disk?: { used_bytes: number; total_bytes: number };
 }
 
+export const isUp = ({ state }: { state: string }) => state === "alive" || state === "draining";
+
 export interface ClusterStatus {
   status: "healthy" | "degraded" | "unavailable";
   problems: { message: string; advice?: string; since?: string }[];

@@ -1,9 +1,11 @@
 // Questions that may take long. They are asked plainly first; one that is slow becomes a job, which
 // shows partial results and does not depend on a proxy's patience.
-import { ApiError, type Meta, type Reply, request, sleep } from "./http";
+import { ApiError, type Meta, type Reply, request, sleep, within } from "./http";
 import { numberOf, type Value } from "./values";
 
 const PATIENCE_MS = 700;
+/** Long enough to fetch a large result over a slow line. */
+const TIMEOUT_MS = 60_000;
 
 export interface Progress<T> {
   percent: number;
@@ -48,8 +50,9 @@ async function follow<T>(id: string, limit: number | undefined, watcher: Watcher
   const { signal } = watcher;
   for (let pauseMs = 40; ; pauseMs = Math.min(500, pauseMs * 1.5)) {
     await sleep(pauseMs, signal);
-    const call = { parameters: { limit }, signal, exact: true };
-    const { data: job, bytes } = await request<Job<T>>(`query/jobs/${id}`, call);
+    const { data: job, bytes } = await within(TIMEOUT_MS, signal, (signal) =>
+      request<Job<T>>(`query/jobs/${id}`, { parameters: { limit }, signal, exact: true }),
+    );
     if (job.status !== "running") running.delete(id);
     if (job.status === "complete") return { data: job.results as T, meta: job.meta ?? {}, bytes };
     if (job.status !== "running")
@@ -64,7 +67,10 @@ async function follow<T>(id: string, limit: number | undefined, watcher: Watcher
 
 export async function askAsJob<T>(question: Question, watcher: Watcher<T>): Promise<Reply<T>> {
   // Not aborted: only its answer says which job there is to cancel.
-  const id = ((await question.ask({ wait: 0 })).data as Job<T>).job_id;
+  const started = await within(TIMEOUT_MS, new AbortController().signal, (signal) =>
+    question.ask({ wait: 0 }, signal),
+  );
+  const id = (started.data as Job<T>).job_id;
   running.add(id);
   try {
     const reply = await follow(id, question.limit, watcher);

@@ -1,7 +1,7 @@
 import { loadClusterStatus } from "../api/cluster";
 import { usePoll } from "../state/load";
 import { server } from "../state/session";
-import { describe } from "../ui/toast";
+import { LastKnown } from "../ui/last_known";
 import { Nodes } from "./nodes";
 import { Overview } from "./overview";
 import { Partitions } from "./partitions";
@@ -13,23 +13,18 @@ export function ClusterPage() {
   const load = usePoll(loadClusterStatus, 2000);
   const cluster = load.data.value;
   const status = server.data.value;
-  const error = load.error.value;
   return (
     <main class="scroll">
       <div class="cluster">
         <h1 class="unseen">Cluster</h1>
-        {error && (
-          <p role="alert" class="problems">
-            {describe(error)} {cluster && "Showing the last known state."}
-          </p>
-        )}
+        <LastKnown of={[load, server]} />
         {cluster && status && (
           <>
             <Overview cluster={cluster} server={status} />
             <Rates />
             <Nodes cluster={cluster} server={status} />
             <Queries />
-            {status.cluster && <Partitions />}
+            {status.cluster && <Partitions nodes={cluster.nodes} />}
           </>
         )}
       </div>

@@ -1,8 +1,7 @@
 import { useState } from "preact/hooks";
-import type { Change, ClusterNode, ClusterStatus, ServerStatus } from "../api/cluster";
+import { type Change, type ClusterNode, type ClusterStatus, isUp, type ServerStatus } from "../api/cluster";
 import { bytes, percent, rounded } from "../format/number";
 import { ChangeDialog, VERBS } from "./change_dialog";
-import { isUp } from "./overview";
 import { type Column, PlainTable } from "./plain_table";
 
 const known = (number: number | undefined) => (number === undefined ? "–" : rounded(number));

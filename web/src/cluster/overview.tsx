@@ -1,5 +1,5 @@
 // One glance: are all nodes there, can events be taken, does anything wait?
-import type { ClusterStatus, ServerStatus } from "../api/cluster";
+import { type ClusterStatus, isUp, type ServerStatus } from "../api/cluster";
 import { now } from "../api/http";
 import { bytes, counted, rounded } from "../format/number";
 import { moment } from "../format/time";
@@ -7,8 +7,6 @@ import { utc } from "../state/settings";
 import { sentence } from "../ui/toast";
 
 export type Mood = "good" | "wary" | "bad";
-
-export const isUp = ({ state }: { state: string }) => state === "alive" || state === "draining";
 
 const withOwnTimes = (text: string) =>
   text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => moment(Date.parse(time), now(), utc.value));

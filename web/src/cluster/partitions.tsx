@@ -1,36 +1,57 @@
 import { useState } from "preact/hooks";
-import { loadPartitions, type Partition } from "../api/cluster";
+import { type ClusterNode, isUp, loadPartitions, type Partition } from "../api/cluster";
 import { rounded } from "../format/number";
 import { usePoll } from "../state/load";
+import { LastKnown } from "../ui/last_known";
 import { type Column, PlainTable } from "./plain_table";
 
 const FIRST_ROWS = 8;
 
-const trouble = ({ leader, isr, replicas }: Partition) =>
-  leader ? replicas.length - isr.length : 100;
+/** The metadata keeps a node in sync until a majority takes it out, and its last report ages. */
+function asKnown(partition: Partition, down: string[]) {
+  const { leader, isr, replicas } = partition;
+  const unknown = isr.filter((node) => down.includes(node));
+  const isLeaderDown = down.includes(leader);
+  return {
+    ...partition,
+    isLeaderDown,
+    unknown,
+    inSync: isr.filter((node) => !unknown.includes(node)),
+    outOfSync: replicas.filter((node) => !isr.includes(node)),
+    lag_events: isLeaderDown || unknown.length > 0 ? null : partition.lag_events,
+  };
+}
+type Known = ReturnType<typeof asKnown>;
 
-const COLUMNS: Column<Partition>[] = [
+const trouble = ({ leader, isLeaderDown, inSync, replicas }: Known) =>
+  leader && !isLeaderDown ? replicas.length - inSync.length : 100;
+
+const Failing = ({ names }: { names: string[] }) => <span class="error">{names.join(", ")}</span>;
+
+const COLUMNS: Column<Known>[] = [
   { name: "Partition", isNumber: true, cell: (row) => row.partition },
-  { name: "Leader", cell: (row) => row.leader || <span class="error">none</span> },
-  { name: "In-sync replicas", cell: (row) => row.isr.join(", ") },
   {
-    name: "Out-of-sync replicas",
-    cell: ({ replicas, isr }) => (
-      <span class="error">{replicas.filter((node) => !isr.includes(node)).join(", ")}</span>
-    ),
+    name: "Leader",
+    cell: ({ leader, isLeaderDown }) =>
+      leader && !isLeaderDown ? leader : <Failing names={[leader ? `${leader} (down)` : "none"]} />,
   },
+  { name: "In-sync replicas", cell: (row) => row.inSync.join(", ") },
+  { name: "Out-of-sync replicas", cell: (row) => <Failing names={row.outOfSync} /> },
+  { name: "Unknown (node down)", cell: (row) => <Failing names={row.unknown} /> },
   {
     name: "Lag (events)",
     isNumber: true,
-    cell: ({ lag_events }) => (lag_events === null ? "–" : rounded(lag_events)),
+    cell: ({ lag_events }) => (lag_events === null ? "unknown" : rounded(lag_events)),
   },
 ];
 
-export function Partitions() {
+export function Partitions({ nodes }: { nodes: ClusterNode[] }) {
   const [showsAll, setShowsAll] = useState(false);
-  const rows = [...(usePoll(loadPartitions, 5000).data.value ?? [])].sort(
-    (a, b) => trouble(b) - trouble(a),
-  );
+  const load = usePoll(loadPartitions, 5000);
+  const down = nodes.filter((node) => !isUp(node)).map((node) => node.node_id);
+  const rows = (load.data.value ?? [])
+    .map((partition) => asKnown(partition, down))
+    .sort((a, b) => trouble(b) - trouble(a));
   return (
     <section>
       <div class="heading">
@@ -43,6 +64,7 @@ export function Partitions() {
           </button>
         )}
       </div>
+      <LastKnown of={[load]} />
       <PlainTable
         label="Partitions"
         columns={COLUMNS}

@@ -5,7 +5,8 @@ import { bytes, duration } from "../format/number";
 import { moment } from "../format/time";
 import { type Load, usePoll } from "../state/load";
 import { utc } from "../state/settings";
-import { describe, say, sayFailure } from "../ui/toast";
+import { LastKnown } from "../ui/last_known";
+import { say, sayFailure } from "../ui/toast";
 import { type Column, PlainTable } from "./plain_table";
 
 const COLUMNS: Column<Activity>[] = [
@@ -56,13 +57,12 @@ function QueryTable({
   return (
     <section>
       <h2>{title}</h2>
+      <LastKnown of={[load]} />
       {rows.length > 0 && (
         <PlainTable label={title} columns={columns} rows={rows} keyOf={(row) => row.id} />
       )}
       <p class="faint">
-        {load.error.value
-          ? describe(load.error.value)
-          : rows.length === 0 && load.data.value && "None."}
+        {rows.length === 0 && load.data.value && "None."}
         {silent.length > 0 && ` No response from ${silent.join(", ")}.`}
       </p>
     </section>

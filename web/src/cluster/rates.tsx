@@ -3,6 +3,7 @@ import { loadRates, type Rates as Points } from "../api/cluster";
 import { TimeChart } from "../chart/time_chart";
 import { rounded } from "../format/number";
 import { usePoll } from "../state/load";
+import { LastKnown } from "../ui/last_known";
 
 function Rate({ rates, of, title }: { rates: Points; of: "events" | "queries"; title: string }) {
   const data = useMemo(
@@ -35,9 +36,10 @@ export function Rates() {
   const load = usePoll(loadRates, 10_000);
   const rates = load.data.value;
   const silent = load.meta.value.silent_nodes ?? [];
-  if (!rates) return null;
+  if (!rates) return load.error.value && <div><LastKnown of={[load]} /></div>;
   return (
-    <>
+    <div>
+      <LastKnown of={[load]} />
       <div class="pair">
         <Rate rates={rates} of="events" title="Events per second" />
         <Rate rates={rates} of="queries" title="Queries per second" />
@@ -45,6 +47,6 @@ export function Rates() {
       {silent.length > 0 && (
         <p class="faint">These rates exclude {silent.join(", ")} (no response).</p>
       )}
-    </>
+    </div>
   );
 }

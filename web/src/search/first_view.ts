@@ -1,13 +1,15 @@
-// Makes sure that somebody who has not asked for anything sees events.
+// Makes sure that somebody who has not asked for anything, or for all time, sees the events.
 
 import { effect, untracked } from "@preact/signals";
 import { now } from "../api/http";
+import { loadIndexes } from "../api/search";
 import { DAY_MS, iso } from "../format/time";
 import { ALL_INDEXES } from "../spl/index_scope";
 import type { Place } from "../state/address";
 import { adjust, isFirstVisit, place } from "../state/place";
 import { indexes, isEmpty, isFilling, storedRange } from "../state/session";
 import { isHeld } from "./live/live";
+import { askedAt, isAllTime, range } from "./question";
 
 /** The first file may take a while to arrive. A stream that never ends is not followed for ever. */
 const FILLING_MS = 120_000;
@@ -59,8 +61,33 @@ function look() {
   if (!filling) isFilling.value = false;
 }
 
+let checkedAt = "";
+
+/** "All time" is the span of the stored events, which may have grown since it was last fetched. */
+async function widenAllTime(at: string) {
+  // The poll of the same route reports a failure.
+  const reply = await loadIndexes(new AbortController().signal).catch(() => null);
+  if (reply) indexes.data.value = reply.data;
+  const [stored, asked] = [storedRange.value, range.value];
+  if (!stored || at !== askedAt.value || !isAllTime.value) return;
+  if (stored.from >= asked.from && stored.to < Math.max(asked.to, now())) return;
+  // Only once, or a steady stream of such events would never let the search finish.
+  checkedAt = iso(now());
+  adjust({ at: checkedAt });
+}
+
 /** Gives the function that ends it. */
-export const showFirstEvents = () =>
-  effect(() => {
-    if (indexes.data.value) untracked(look);
-  });
+export function showFirstEvents() {
+  const ends = [
+    effect(() => {
+      if (indexes.data.value) untracked(look);
+    }),
+    effect(() => {
+      const at = askedAt.value;
+      if (isAllTime.value && at !== checkedAt) untracked(() => widenAllTime(at));
+    }),
+  ];
+  return () => {
+    for (const end of ends) end();
+  };
+}

@@ -9,6 +9,8 @@ import { ask, hasOwnRange, isAllTime, range, readsView } from "./question";
 import { RejectionsNote } from "./rejections/rejections";
 import { SearchAllIndexes } from "./scope/index_picker";
 
+const AHEAD_MS_MIN = 600_000;
+
 export function NothingFound() {
   if (allLoads.value.some((load) => load.meta.value.partial))
     return (
@@ -27,6 +29,9 @@ export function NothingFound() {
       <h2>{readsView.value ? "No rows match" : "No events match"}</h2>
       {all && all.to < from && (
         <p>The newest stored event is from {moment(all.to, now(), utc.value)}.</p>
+      )}
+      {all && all.to >= to && all.to > now() + AHEAD_MS_MIN && (
+        <p>Some events are stamped in the future. Check the time zone of their source.</p>
       )}
       <RejectionsNote />
       <div class="actions">

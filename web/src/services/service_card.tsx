@@ -48,6 +48,11 @@ export function ServiceCard({ service, source, search, pattern }: ServiceCardPro
   // The onset is this service's, but its cause is often in the logs of another.
   useEffect(() => {
     if (!isLooking) return;
+    // Only beside the events of other services does a silence show.
+    if (silentSince !== undefined) {
+      const selection = selectionOf({ from: silentSince, to: times.to });
+      return go({ ...logs(source.q), tab: "changes", selection });
+    }
     const asking = new AbortController();
     const q = piped(eventsOf(source, search), "spotlight * limit=0");
     loadRows("service-onset", q, times, asking)

@@ -1,5 +1,6 @@
 import { apiKey, now } from "../api/http";
-import { isUp, type Mood } from "../cluster/overview";
+import { isUp } from "../api/cluster";
+import type { Mood } from "../cluster/overview";
 import { iso, zoneName } from "../format/time";
 import { RejectionsButton } from "../search/rejections/rejections";
 import { formatAddress, NOTHING_OPEN } from "../state/address";

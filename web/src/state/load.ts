@@ -1,7 +1,7 @@
 // Something that comes from the server. What was there stays until the next has arrived.
 import { batch, signal, untracked } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
-import { type ApiError, asApiError, type Meta, type Reply } from "../api/http";
+import { type ApiError, asApiError, type Meta, now, type Reply, within } from "../api/http";
 import type { Watcher } from "../api/jobs";
 
 export type Loader<T> = (watcher: Required<Watcher<T>>) => Promise<Reply<T>>;
@@ -15,6 +15,8 @@ export class Load<T> {
   readonly progress = signal<number | null>(null);
   /** What is shown belongs to the question before: the last one has given nothing yet. */
   readonly isBehind = signal(false);
+  /** When the data arrived, or 0. */
+  answeredAt = 0;
   private running: AbortController | undefined;
 
   /** Cancels the one before. */
@@ -41,6 +43,7 @@ export class Load<T> {
       update(() => {
         this.data.value = data;
         this.meta.value = meta;
+        this.answeredAt = now();
         this.finish(null);
       });
     } catch (error) {
@@ -85,7 +88,13 @@ export function useLoad<T>(loader: Loader<T>, inputs: unknown[]): Load<T> {
   return load;
 }
 
-/** Loads now, and again after each pause while the tab is visible. Gives the function that ends it. */
+const TIMEOUT_MS = 10_000;
+const TIMEOUT_MS_MAX = 80_000;
+
+/**
+ * Loads now, and again after each pause while the tab is visible. Gives the function that ends it.
+ * A turn without an answer fails, which `LastKnown` shows. The next one waits longer.
+ */
 export function poll<T>(
   load: Load<T>,
   get: (signal: AbortSignal) => Promise<Reply<T>>,
@@ -93,9 +102,11 @@ export function poll<T>(
 ) {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isEnded = false;
+  let timeoutMs = TIMEOUT_MS;
   const turn = async () => {
     if (!document.hidden || load.data.peek() === undefined)
-      await load.start(({ signal }) => get(signal));
+      await load.start(({ signal }) => within(timeoutMs, signal, get));
+    timeoutMs = load.error.peek() ? Math.min(2 * timeoutMs, TIMEOUT_MS_MAX) : TIMEOUT_MS;
     if (!isEnded && load.error.peek()?.status !== 403) timer = setTimeout(turn, pauseMs());
   };
   turn();

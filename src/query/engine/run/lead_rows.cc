@@ -46,10 +46,24 @@ ValueView services_cell(std::size_t count) {
   return count > 1 ? ValueView::integer(static_cast<std::int64_t>(count)) : ValueView();
 }
 
+// The search works on coarse slots, and a share is not known to fall while nothing is logged. So a
+// period can reach the end although its events stopped long before.
+Period without_quiet_end(const Timeline& timeline, const Symptom& symptom) {
+  const Period period = symptom.period;
+  const RowSpan rows = timeline.within(symptom.rows, period);
+  if (symptom.signal == Signal::kSilence || period.to < timeline.length || rows.empty())
+    return period;
+  const double last = timeline.seconds[rows.back()];
+  double patience = std::max(60.0, 10 * (last - period.from) / size_of(rows));
+  for (std::size_t i = 1; i < rows.size(); ++i)
+    patience = std::max(patience, 2 * (timeline.seconds[rows[i]] - timeline.seconds[rows[i - 1]]));
+  return period.to - last > patience ? Period{period.from, last + 1e-3} : period;
+}
+
 Result<> add_onset(const Timeline& timeline, const Symptom& symptom, ValueView number,
                    RowSpool& out) {
   constexpr std::array kNames = {"errors", "latency", "warnings", "volume", "silence"};
-  const Period period = symptom.period;
+  const Period period = without_quiet_end(timeline, symptom);
   const RowSpan rows = timeline.within(symptom.rows, period);
   const double count = timeline.total(rows);
   const MainSource source =

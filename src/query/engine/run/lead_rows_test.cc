@@ -114,6 +114,15 @@ std::string failing(const std::string& condition, const std::string& service,
                      condition, service, message);
 }
 
+TEST_F(Spotlight, SlownessEndsWithTheLastSlowEvent) {
+  const std::string slow = R"(eval ms = if(_t >= 2400, 900, ms) | )";
+  const std::string ending = R"(coalesce(until - time, 0) > 0)";
+  const std::string onset = R"(spotlight | where kind = "latency")";
+  EXPECT_THAT(run(slow + onset, ending), ElementsAre("false"));
+  EXPECT_THAT(run(slow + R"(eval service = if(_t >= 3000, "other", service) | )" + onset, ending),
+              ElementsAre("true"));
+}
+
 TEST_F(Spotlight, ANewErrorComesBeforeARareLine) {
   EXPECT_THAT(run(kRotation + "spotlight"),
               ElementsAre("errors -", "new wrong password", "rare ledger password rotated"));

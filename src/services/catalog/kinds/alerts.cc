@@ -16,6 +16,7 @@
 #include "services/auth/reads.h"
 #include "services/catalog/kinds/loki_groups.h"
 #include "services/catalog/kinds/role.h"
+#include "services/catalog/kinds/rule_renames.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -142,6 +143,8 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
   Effects effects;
   std::optional<Result<query::LogPosition>> log_end;
   std::set<std::string> receivers;
+  std::vector<metadata::RecordChange> new_states;
+  forget_deleted_groups(proposal, effects);
   const auth::RoleSet roles = auth::is_role_audience(proposal.audience)
                                   ? auth::read_roles(proposal.after, read_role)
                                   : auth::RoleSet();
@@ -151,17 +154,19 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
     if (record->revision <= proposal.state.records.revision()) continue;
     TRY(check_rule_roles(proposal, roles, *record, effects));
     const std::vector<alerts::Rule> rules = TRY(read_rules(record->body, definitions));
+    const std::set<std::string> renamed = follow_renames(proposal, *record, rules, effects);
     for (const alerts::Rule& rule : rules) {
       TRY(check_receivers(proposal, rule));
       warn_about_view_buckets(stored_views, rule, effects);
       receivers.insert(rule.notify.begin(), rule.notify.end());
       if (rule.is_recording()) receivers.insert(rule.write_to);
       const std::string name = state_name(rule);
-      if (!proposal.log_end || proposal.after.find(alerts::kStateKind, name, record->audience))
+      if (!proposal.log_end || renamed.contains(rule.name) ||
+          proposal.after.find(alerts::kStateKind, name, record->audience))
         continue;
       if (!log_end) log_end = proposal.log_end();
       if (!*log_end) continue;
-      effects.records.push_back(
+      new_states.push_back(
           {.record = {.kind = std::string(alerts::kStateKind),
                       .name = name,
                       .audience = record->audience,
@@ -171,8 +176,9 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
     }
   }
   // The states of deleted rules take up room until the evaluator has removed them.
-  if (!proposal.after.with(effects.records)) {
-    effects.records.clear();
+  effects.records.insert(effects.records.end(), new_states.begin(), new_states.end());
+  if (!new_states.empty() && !proposal.after.with(effects.records)) {
+    effects.records.resize(effects.records.size() - new_states.size());
     effects.warnings.emplace_back(
         "there is no room yet for the states of the new rules, so they start at their first "
         "evaluation and can miss events until then; `lynxdb alerts` shows if room stays short");

@@ -1,5 +1,7 @@
 #include "services/catalog/kinds/index.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <span>
 #include <utility>
@@ -10,6 +12,7 @@
 #include "platform/base/units.h"
 #include "platform/config/server_config.h"
 #include "platform/retention/history.h"
+#include "platform/retention/lowerings.h"
 #include "platform/retention/period.h"
 #include "services/catalog/kinds/quota.h"
 
@@ -90,25 +93,57 @@ Result<> check_index(const Node& document, Warnings& warnings) {
   return {};
 }
 
+retention::Rules rules_in_grace(const metadata::Records& records, const retention::Rules& current) {
+  const metadata::RecordPtr record = records.find(retention::kHistoryKind, retention::kHistoryName);
+  if (record == nullptr) return current;
+  const Result<retention::History> history = retention::decode_history(record->body);
+  return history ? longest(current, held_rules(*history)) : current;
+}
+
 Result<Effects> preview_flushed(const Proposal& proposal) { return preview_index(proposal, {}); }
 
 }  // namespace
 
 const Kind kIndexKind = {.name = "index", .check = check_index, .preview = preview_flushed};
 
+std::vector<std::string> still_lowered_warnings(const metadata::Segments& segments,
+                                                std::span<const metadata::SegmentEntry> unflushed,
+                                                const retention::Rules& held,
+                                                const retention::Rules& before,
+                                                const retention::Rules& after, std::int64_t at_ns) {
+  std::vector<std::string> warnings;
+  if (covers(before, held)) return warnings;
+  for (const metadata::Loss& loss : forecast_losses(segments, unflushed, held, after, at_ns)) {
+    const auto limit = [&](const retention::Rules& rules) {
+      return limit_text(rules, loss.index, loss.reason != metadata::kByAge);
+    };
+    if (limit(before) == limit(after) || limit(before) == limit(held)) continue;
+    warnings.push_back(fmt::format("{} of {} still deletes {}; to keep them, set `{}` back to {}",
+                                   loss.reason != metadata::kByAge ? "the size limit"
+                                   : after.period_of(loss.index) == after.all
+                                       ? "the default retention"
+                                       : "the retention",
+                                   limit(after), loss_text(loss), loss.reason, limit(held)));
+  }
+  return warnings;
+}
+
 Effects preview_index(const Proposal& proposal, std::span<const metadata::SegmentEntry> unflushed) {
   const auto before =
       with_overrides(proposal.config.retention, index_rules(proposal.state.records));
   const auto after = with_overrides(proposal.config.retention, index_rules(proposal.after));
-  if (covers(after, before)) return Effects{};
   const config::Duration grace = proposal.config.storage.deletion_grace;
-  Effects effects{.notes = {"lower limits take effect after a grace period of " +
-                            base::duration_text(grace.count())},
-                  .is_destructive = true};
+  const std::int64_t at_ns = retention::grace_end_ns(proposal.now_ns, grace);
   const metadata::StatePtr visible = metadata::VisibleStates().filter(proposal.state);
-  for (const metadata::Loss& loss :
-       forecast_losses(visible == nullptr ? proposal.state.segments : visible->segments, unflushed,
-                       before, after, retention::grace_end_ns(proposal.now_ns, grace)))
+  const metadata::Segments& segments = visible ? visible->segments : proposal.state.segments;
+  const retention::Rules held = rules_in_grace(proposal.state.records, before);
+  Effects effects{.warnings =
+                      still_lowered_warnings(segments, unflushed, held, before, after, at_ns)};
+  if (covers(after, before)) return effects;
+  effects.is_destructive = true;
+  effects.notes = {"lower limits take effect after a grace period of " +
+                   base::duration_text(grace.count())};
+  for (const metadata::Loss& loss : forecast_losses(segments, unflushed, before, after, at_ns))
     effects.notes.push_back(loss_text(loss) + " will then be deleted (" + std::string(loss.reason) +
                             ")");
   if (!unflushed.empty() && after.bytes_by_index != before.bytes_by_index)

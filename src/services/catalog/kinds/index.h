@@ -14,6 +14,14 @@ namespace lynxdb::catalog {
 
 extern const Kind kIndexKind;
 
+// Warnings for a change from `before` to `after` that does not go back as far as `held`, the limits
+// that a grace period keeps in force. Such a change is easily taken for an undo.
+std::vector<std::string> still_lowered_warnings(const metadata::Segments& segments,
+                                                std::span<const metadata::SegmentEntry> unflushed,
+                                                const retention::Rules& held,
+                                                const retention::Rules& before,
+                                                const retention::Rules& after, std::int64_t at_ns);
+
 // The kind's preview, which also counts `unflushed`; see metadata::forecast_losses().
 Effects preview_index(const Proposal& proposal, std::span<const metadata::SegmentEntry> unflushed);
 

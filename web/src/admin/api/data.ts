@@ -22,11 +22,24 @@ export interface Deletion {
   delete_at?: string;
 }
 
+/** A limit in its grace period. Without `index`, it is that of the whole server. */
+export interface Lowering {
+  index?: string;
+  setting: "retention" | "max_size";
+  before: string;
+  after: string;
+  events: number;
+  exact: boolean;
+  delete_at: string;
+}
+
 export interface StorageStatus {
   last_backup?: string;
   /** Present until a restore is finished. */
   restore?: string;
-  retention: { policy: string; configured: string; pending?: Deletion[]; warnings?: string[] };
+  retention: { policy: string; configured: string; pending?: Deletion[]; lowered?: Lowering[];
+/** The one of `warnings` that says what `lowered` does. */
+grace_warning?: string; warnings?: string[] };
 }
 
 export const loadStoredIndexes = (signal: AbortSignal) =>
@@ -34,6 +47,12 @@ export const loadStoredIndexes = (signal: AbortSignal) =>
 
 export const loadStorageStatus = (signal: AbortSignal) =>
   request<StorageStatus>("status", { signal });
+
+export const restoreLimit = (index: string, setting: Lowering["setting"], value: string) =>
+  request<{ warnings: string[] }>(`indexes/${encodeURIComponent(index)}`, {
+    method: "PUT",
+    body: { [setting]: value },
+  });
 
 export type IndexVerb = "drop" | "undrop" | "skip-grace";
 

@@ -11,6 +11,7 @@ import { Listing } from "../parts/listing";
 import { LoadState, Notes } from "../parts/notes";
 import { may, openDialog, sectionAt, useCurrent, useWatched } from "../state";
 import { Deletions, IndexDialog, UNFLUSHED } from "./deletions";
+import { LoweredLimits } from "./lowered";
 
 export const INDEX: Kind = {
   id: "index",
@@ -109,16 +110,17 @@ const pendingActions = ({ index, reason }: Deletion) => (
 
 function Retention() {
   const status = useWatched(loadStorageStatus, [], () => 2000);
-  const { pending, warnings, policy } = status.data.value?.retention ?? {};
+  const { pending, lowered, grace_warning, warnings, policy } = status.data.value?.retention ?? {};
   return (
     <>
       <LoadState load={status} />
+      <LoweredLimits of={lowered} />
       <Deletions
         title="Waiting to be deleted"
         rows={pending}
         actions={may("admin") && pendingActions}
       />
-      <Notes texts={warnings} />
+      <Notes texts={warnings?.filter((text) => text !== grace_warning)} />
       <DefinitionList
         title="Index policies"
         of={useDefinitions(INDEX)}

@@ -3,6 +3,7 @@ import { Fault } from "../../editing/controls";
 import type { Load } from "../../state/load";
 import { copy } from "../../ui/clipboard";
 import { IconButton } from "../../ui/icon";
+import { LastKnown } from "../../ui/last_known";
 import { describe, sentence } from "../../ui/toast";
 
 /** The server's messages have commands between backticks. */
@@ -35,6 +36,7 @@ export function Notes({
 /** Says that a load is on its way, has failed, or lacks some nodes. */
 export function LoadState<T>({ load }: { load: Load<T> }) {
   const { silent_nodes = [], partial } = load.meta.value;
+  if (load.error.value && load.answeredAt) return <LastKnown of={[load]} />;
   if (load.error.value) return <Fault>{describe(load.error.value)}</Fault>;
   if (load.data.value === undefined) return <p class="stale">Loading…</p>;
   const silent = silent_nodes.join(", ") || (partial && "a part of the cluster");

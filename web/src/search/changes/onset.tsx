@@ -1,13 +1,34 @@
 // The tab as it opens: one query finds the onsets and compares the time after each with the time before.
 import { rowsOf } from "../../api/search";
+import { withoutFilters } from "../../spl/index_scope";
+import { inScope, narrow, range } from "../question";
 import { useTabQuery } from "../tab_query";
-import { select } from "../time/zoom";
+import { select, selectionOf } from "../time/zoom";
 import { compareErrors } from "./comparison";
+import { clock, useStop } from "./ending";
 import { findingsOf, LEAD_ROWS } from "./leads";
 import { LeadsCards, periodOf } from "./leads_card";
 
 const NO_ONSET =
   "No clear change in errors, latency or volume. Choose a time range that starts well before the trouble.";
+
+function NoOnset({ events, base }: { events: string; base: string }) {
+  const stop = useStop(events);
+  if (stop === undefined) return <>Comparing…</>;
+  if (stop === null) return <>{NO_ONSET}</>;
+  const unfiltered = withoutFilters(inScope(base));
+  const selection = selectionOf({ from: stop, to: range.value.to });
+  return (
+    <>
+      These events stop at {clock(stop)}. Until then, nothing changed clearly.{" "}
+      {unfiltered !== null && (
+        <button type="button" class="link" onClick={() => narrow(unfiltered, { selection })}>
+          See what changed in other events then
+        </button>
+      )}
+    </>
+  );
+}
 
 export function Onset({ events, base }: { events: string; base: string }) {
   const load = useTabQuery("changes", "spotlight * limit=0", LEAD_ROWS, events);
@@ -46,7 +67,7 @@ export function Onset({ events, base }: { events: string; base: string }) {
           <LeadsCards {...findings} base={base} otherwise="No clear onset, but these changed" />
         </section>
       ) : (
-        <p class="placeholder">{load.busy.value ? "Comparing…" : result && NO_ONSET}</p>
+        <p class="placeholder">{load.busy.value ? "Comparing…" : result && <NoOnset events={events} base={base} />}</p>
       )}
     </>
   );

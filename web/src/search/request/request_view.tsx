@@ -3,12 +3,10 @@ import { useMemo } from "preact/hooks";
 import type { Meta } from "../../api/http";
 import { type Result, rowsOf, runQuery } from "../../api/search";
 import { cell } from "../../api/values";
-import { counted, rounded } from "../../format/number";
-import { stamp } from "../../format/time";
+import { rounded } from "../../format/number";
 import { NO_REQUEST } from "../../state/address";
 import { useLoad } from "../../state/load";
 import { adjust, go, part } from "../../state/place";
-import { utc } from "../../state/settings";
 import { Dialog } from "../../ui/dialog";
 import { addStyles } from "../../ui/on_demand";
 import { describe, sentence } from "../../ui/toast";
@@ -17,32 +15,15 @@ import { TraceLinks } from "../event/trace_links";
 import { timeOf } from "../events/event_line";
 import { withLevel } from "../events/pages";
 import { isAllTime, narrow, range } from "../question";
-import { elapsed, type Step, stepsOf } from "./lanes";
+import { stepsOf } from "./lanes";
 import css from "./request.css" with { type: "text" };
 import { EVENTS_MAX, idFields, requestRange, requestSearch, timesOf } from "./request_query";
 import { Steps } from "./steps";
+import { Summary } from "./summary";
 
 addStyles(css);
 
 const [seenAt, seenIn] = [part("request_at"), part("request_field")];
-
-function Summary({ steps }: { steps: Step[] }) {
-  const services = new Set(steps.map(({ service }) => service));
-  const error = steps.find((step) => step.isError);
-  return (
-    <>
-      <b>{counted(steps.length, "event")}</b> from {counted(services.size, "service")} in{" "}
-      {elapsed(steps.at(-1)?.ms ?? 0)}, starting {stamp(timeOf(steps[0]?.row), utc.value)}.{" "}
-      {error ? (
-        <span class="failure">
-          First error in {error.service}, after {elapsed(error.ms)}.
-        </span>
-      ) : (
-        "No errors."
-      )}
-    </>
-  );
-}
 
 /** Nobody typed the fields that the id is sought in, so hints about them would only confuse. */
 function notesOf(result: Result, { partial, missing = [], hints = [] }: Meta, fields: string[]) {
@@ -61,7 +42,8 @@ function Request({ id, at, field }: { id: string; at: string; field: string }) {
   const within = useMemo(() => requestRange(at, isAllTime.peek() ? null : range.peek()), []);
   const { from = "all", to = "now" } = timesOf(within);
   const fields = idFields(id, field);
-  const q = withLevel(`${requestSearch(id, fields)} | sort _time, _id | head ${EVENTS_MAX + 1}`);
+  const all = { q: requestSearch(id, fields), ...timesOf(within) };
+  const q = withLevel(`${all.q} | sort _time, _id | head ${EVENTS_MAX + 1}`);
   const { data, meta, error, progress } = useLoad<Result>(
     ({ signal, onProgress }) =>
       runQuery(
@@ -108,7 +90,7 @@ function Request({ id, at, field }: { id: string; at: string; field: string }) {
           ) : steps.length === 0 ? (
             `No events have this id${within ? ` ${margin}` : ""}.`
           ) : (
-            <Summary steps={steps} />
+            <Summary steps={steps} all={result.has_more ? all : undefined} />
           )}{" "}
           <span class="caveat">{notes.join(" ")}</span>
         </p>
