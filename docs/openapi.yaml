@@ -1144,6 +1144,8 @@ paths:
         - $ref: "#/components/parameters/team"
         - {name: shared, in: query, description: "Let everyone read it.", schema: {type: boolean}}
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/If-Match"
+        - $ref: "#/components/parameters/If-None-Match"
       requestBody:
         required: true
         content:
@@ -1151,6 +1153,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/LookupChange"}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "412": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
     delete:
@@ -1161,8 +1164,10 @@ paths:
         - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/audience"
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/If-Match"
       responses:
         "200": {$ref: "#/components/responses/LookupChange"}
+        "412": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/queries:
@@ -4028,7 +4033,7 @@ components:
     If-Match:
       name: If-Match
       in: header
-      description: Proceed only if the definition has this quoted revision.
+      description: Proceed only if the definition or table has this quoted revision.
       schema: {type: string}
     X-Allow-Writes:
       name: X-Allow-Writes
@@ -4038,7 +4043,7 @@ components:
     If-None-Match:
       name: If-None-Match
       in: header
-      description: With `*`, proceed only if the definition does not exist.
+      description: With `*`, proceed only if the definition or table does not exist.
       schema: {type: string}
     ingest_index:
       name: index
@@ -4499,6 +4504,7 @@ components:
         size_bytes: {type: integer}
         columns: {type: array, items: {type: string}, description: "The first ones, if there are many."}
         column_count: {type: integer}
+        revision: {type: integer, description: "For `If-Match`. Missing in the `after` of a dry run."}
         shared: {type: boolean}
         updated_at: {type: string, format: date-time}
         updated_by: {type: string}

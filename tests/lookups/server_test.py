@@ -213,6 +213,23 @@ def downloads_can_be_made_safe_for_spreadsheets(place):
     assert place.request("DELETE", "/lookups/formulas")[0] == 200
 
 
+def conditions_guard_an_upload_and_a_delete(place):
+    def put(value, headers):
+        return place.request("PUT", "/lookups/guarded", f"v\n{value}\n", headers)[0]
+
+    assert put("none", {"If-Match": "*"}) == 412
+    assert put("first", {"If-None-Match": "*"}) == 200
+    assert put("second", {"If-None-Match": "*"}) == 412
+    seen = next({"If-Match": f'"{table["revision"]}"'} for table in place.tables() if table["name"] == "guarded")
+    assert put("third", seen) == 200
+    assert put("fourth", seen) == 412
+    assert place.request("DELETE", "/lookups/guarded", None, seen)[0] == 412
+    assert place.values("| inputlookup guarded") == [["third"]]
+    revision = place.put("guarded", "v\nfifth\n")["after"]["revision"]
+    current = {"If-Match": f'"{revision}"'}
+    assert place.request("DELETE", "/lookups/guarded", None, current)[0] == 200
+
+
 def keeps_its_limits(place):
     place.put("keys", "k,v\n" + "".join(f"key-{n},value-{n}\n" for n in range(60_000)))
     query = '| makeresults | eval k="key-5" | lookup keys k | table v'
@@ -228,5 +245,6 @@ with tempfile.NamedTemporaryFile(suffix=".mmdb") as geo:
     run([on_servers(check) for check in CHECKS + [
         other_nodes_join_and_caches_stay_fresh, an_index_stands_in_for_a_table, only_a_posted_query_writes,
         keys_see_their_own_tables, collect_stores_rows_once, tails_and_rules_follow_the_table,
-        manages_tables, downloads_can_be_made_safe_for_spreadsheets, keeps_its_limits]],
+        manages_tables, downloads_can_be_made_safe_for_spreadsheets, conditions_guard_an_upload_and_a_delete,
+        keeps_its_limits]],
         settings={"retention": "0", "geoip.city_file": geo.name, "lookups.max_table_size": "2mb"}, keys=True)

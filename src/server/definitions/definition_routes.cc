@@ -13,6 +13,7 @@
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
 #include "server/routes/long_request.h"
+#include "server/routes/revision_conditions.h"
 #include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
 #include "services/auth/audience.h"
@@ -37,21 +38,6 @@ Result<> require_of_caller(const Request& request, auth::Permission permission) 
 
 const auth::Rights* rights_of_caller(const Request& request) {
   return request.caller == nullptr ? nullptr : &request.caller->rights();
-}
-
-// Whether a header such as `"3", "4"` has the revision. Proxies that compress add `W/`.
-bool lists_revision(std::string_view tags, std::uint64_t revision) {
-  if (tags == "*") return revision != 0;
-  return tags == std::to_string(revision) ||
-         tags.find(fmt::format("\"{}\"", revision)) != std::string_view::npos;
-}
-
-bool meets_conditions(const Request& request, const catalog::Plan& plan) {
-  const std::uint64_t revision = plan.changes.front().revision;
-  const auto match = request.headers.find("If-Match");
-  const auto none_match = request.headers.find("If-None-Match");
-  return (!match || lists_revision(*match, revision)) &&
-         (!none_match || !lists_revision(*none_match, revision));
 }
 
 catalog::CheckedFiles check_unless_abandoned(catalog::Kinds kinds,
@@ -86,7 +72,8 @@ void add_revision_tag(std::uint64_t revision, Response& response) {
 std::function<bool(const catalog::Plan&)> definition_conditions(const Request& request) {
   return [&request](const catalog::Plan& plan) {
     const std::string* const seen = request.query.find("plan");
-    return meets_conditions(request, plan) && (seen == nullptr || plan.fingerprint() == *seen);
+    return meets_revision_conditions(request, plan.changes.front().revision) &&
+           (seen == nullptr || plan.fingerprint() == *seen);
   };
 }
 

@@ -19,6 +19,7 @@
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
 #include "server/routes/long_request.h"
+#include "server/routes/revision_conditions.h"
 #include "server/routes/route_queue.h"
 #include "services/auth/caller.h"
 #include "services/catalog/sharing.h"
@@ -39,6 +40,7 @@ std::string lookup_table_json(const LookupTable& table) {
       .strings(table.first_columns)
       .member("column_count", table.column_count)
       .member("shared", table.is_shared);
+  if (table.revision != 0) out.member("revision", table.revision);
   out.member("updated_at", event::ValueView::timestamp(table.updated_ns));
   if (!table.updated_by.empty()) out.member("updated_by", table.updated_by);
   if (!table.audience.empty()) out.member("audience", table.audience);
@@ -52,6 +54,14 @@ Response table_change_response(const std::optional<LookupTable>& before,
   return data_response(fmt::format(R"({{"dry_run":{},"before":{},"after":{}}})", is_dry_run,
                                    before ? lookup_table_json(*before) : "null",
                                    after ? lookup_table_json(*after) : "null"));
+}
+
+Response stale_table_response(const std::string& name) {
+  return error_response(
+      ApiError{.status = 412,
+               .code = "PRECONDITION_FAILED",
+               .message = fmt::format("the lookup table '{}' changed since you read it", name),
+               .suggestion = "review the current version, then try again"});
 }
 
 Result<LookupTable> addressed_table(Api& api, const Request& request) {
@@ -160,9 +170,13 @@ Result<Response> put_lookup_table(Api& api, Exchange& exchange) {
   const auto before =
       metadata::find_lookup_table(api.lookups.current(), table.name, table.audience);
   if (before) TRY(tables::LookupStore::check_readable(*before, auth::Access(request.caller.get())));
+  const std::uint64_t revision = before ? before->revision : 0;
+  if (!meets_revision_conditions(request, revision)) return stale_table_response(table.name);
   TRY(api.lookups.describe(builder, object, author, /*is_result=*/false, table));
   if (!is_dry_run) {
-    TRY(api.lookups.publish(table, object, std::nullopt, author));
+    const auto expected = has_revision_conditions(request) ? std::optional(revision) : std::nullopt;
+    const bool is_stored = TRY(api.lookups.publish(table, object, expected, author));
+    if (!is_stored) return stale_table_response(table.name);
     api.barrier.await_nodes();
   }
   return table_change_response(before, table, is_dry_run);
@@ -180,6 +194,7 @@ Result<Response> delete_lookup_table(Api& api, Exchange& exchange) {
                  fmt::format("the table '{}' is only shared with this audience", table.name),
                  "delete it with a key of its owners, or name its team with an unrestricted key"};
   TRY(require_change_in(request, access, table.audience, auth::Permission::kTables));
+  if (!meets_revision_conditions(request, table.revision)) return stale_table_response(table.name);
   if (!is_dry_run) {
     TRY(api.lookups.remove(table, author));
     api.barrier.await_nodes();

@@ -6,6 +6,7 @@ import { Page } from "../editing/page";
 import { scopedQuery } from "../spl/index_scope";
 import { LOGQL } from "../spl/logql";
 import { part, place } from "../state/place";
+import { LastKnown } from "../ui/last_known";
 import { addStyles } from "../ui/on_demand";
 import { describe, sentence } from "../ui/toast";
 import css from "./alerts.css" with { type: "text" };
@@ -102,8 +103,7 @@ function Content({ data }: { data: Overview }) {
   }
   if (!opened.value) return <Lists {...data} />;
   const rule = data.rules.find((each) => keyOf(each) === opened.value);
-  if (rule) return view.value === "edit" ? <EditRule rule={rule} /> : <RuleView rule={rule} />;
-  return (
+  const missing = (
     <div class="placeholder">
       <h2>There is no rule named {opened.value}</h2>
       <Link class="link" to={pageAt("alerts")}>
@@ -111,21 +111,20 @@ function Content({ data }: { data: Overview }) {
       </Link>
     </div>
   );
+  if (view.value === "edit")
+    return <EditRule name={opened.value} rule={rule} otherwise={missing} />;
+  return rule ? <RuleView rule={rule} /> : missing;
 }
 
 export function AlertsPage() {
   useEffect(watchAlerts, []);
-  const [data, error] = [overview.data.value, overview.error.value];
+  const data = overview.data.value;
   return (
     <Page
       key={`${opened.value} ${view.value.startsWith("new") || view.value === "edit"}`}
       class="alerts"
     >
-      {error && (
-        <p role="alert" class="banner bad">
-          {describe(error)} {data && "Showing the last known state."}
-        </p>
-      )}
+      <LastKnown of={[overview, silences]} />
       {data && <Content data={data} />}
     </Page>
   );

@@ -1,35 +1,32 @@
 // Creates or changes a rule, as a form or as its group's YAML.
 
+import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { type Group, loadGroup, type Rule, saveGroup } from "../api/alerts";
-import { ApiError } from "../api/http";
+import { type Group, loadGroup, type Rule } from "../api/alerts";
+import { ApiError, asApiError } from "../api/http";
+import { Conflict } from "../editing/conflict";
 import { Button, describeWithoutLine, Fault, useAction } from "../editing/controls";
+import { Resumed } from "../editing/drafts";
 import { Link, pageAt } from "../editing/link";
-import { useUnsavedWarning } from "../editing/page";
 import { downloadYaml, lineOfError, YamlEditor } from "../editing/yaml_editor";
 import { LOGQL } from "../spl/logql";
-import { useLoad } from "../state/load";
+import { draftOf } from "../state/drafts";
+import { type Loader, useLoad } from "../state/load";
 import { go } from "../state/place";
-import { describe, say } from "../ui/toast";
+import { type Drafted, useDraft } from "../state/use_draft";
+import { describe, say, sentence } from "../ui/toast";
 import { isRowWise } from "./condition";
 import { IndexNote } from "./index_note";
 import { Preview, usePreview } from "./preview";
+import { saveRules } from "./renaming";
+import { draftFrom, merged, NO_GROUP, newDraft, type RuleDraft, textOf } from "./rule_draft";
 import { RuleFields } from "./rule_fields";
 import { outlineOf, type RuleForm, readRule, withRules, writeRule } from "./rule_text";
-import { alertReceivers, canEdit, keyOf, placeOf, reload } from "./state";
-import { BLANK_RULE } from "./templates";
+import { alertReceivers, canEdit, placeOf, reload } from "./state";
 
-interface Draft {
-  /** The group's text. The form is written over it, unless the user is editing it as YAML. */
-  text: string;
-  revision: number;
-  index: number;
-  form: RuleForm;
-  isYaml: boolean;
-}
-
-/** The last unsaved draft, so that it survives a look at the events behind the preview. */
-let kept: { id: string; draft: Draft } | undefined;
+/** Kept with the draft, since the rule itself may be renamed or deleted meanwhile. */
+type Edited = Pick<Rule, "group" | "name" | "audience" | "type" | "from_apply">;
+type Draft = RuleDraft & { rule?: Edited };
 
 const refusal = (message: string) => new ApiError(400, { code: "INVALID", message });
 
@@ -40,12 +37,6 @@ function orRefuse<T>(read: () => T): T {
     throw refusal((error as Error).message);
   }
 }
-
-/** A new rule gets a group of its own. */
-const textOf = ({ text, index, form, isYaml, revision }: Draft) =>
-  isYaml
-    ? text
-    : writeRule(text, index, form, revision ? undefined : form.name.trim().replaceAll("/", "-"));
 
 /** Only this rule, under a fixed name, so that typing its name does not replay it. */
 function previewTextOf({ text, index, form, isYaml }: Draft): string {
@@ -77,20 +68,22 @@ function replayIndexOf({ text, index }: Draft): number {
   }
 }
 
-function Editor({ id, first, rule }: { id: string; first: Draft; rule?: Rule }) {
-  const [draft, setDraft] = useState(kept?.id === id ? kept.draft : first);
-  const update = (changes: (draft: Draft) => Partial<Draft>) =>
-    setDraft((before) => {
-      kept = { id, draft: { ...before, ...changes(before) } };
-      return kept.draft;
-    });
-  useUnsavedWarning(kept?.id === id);
+interface EditorProps {
+  kept: Drafted<Draft>;
+  /** The group as it is stored now, and a way to ask again. */
+  stored?: { now?: Group; check: () => Promise<void> };
+}
+
+function Editor({ kept, stored }: EditorProps) {
+  const draft = kept.value;
+  const { rule, base } = draft;
+  const update = kept.change;
   const { isYaml, index } = draft;
   const previewText = useMemo(() => previewTextOf(draft), [draft]);
   const query = queryOf(draft);
   const records = rule?.type === "record";
   const preview = usePreview(records ? "" : previewText, isYaml ? replayIndexOf(draft) : 0, query);
-  const { error, run, submit } = useAction();
+  const { isBusy, error, run, submit } = useAction();
 
   const show = (asYaml: boolean) =>
     run(async () => {
@@ -102,26 +95,32 @@ function Editor({ id, first, rule }: { id: string; first: Draft; rule?: Rule }) 
       update(() => ({ text, index: at, form, isYaml: asYaml }));
     });
   const leave = (to: Parameters<typeof go>[0]) => {
-    kept = undefined;
+    kept.drop();
     go(to);
   };
   const save = async () => {
     const text = textOf(draft);
     const outline = orRefuse(() => outlineOf(text));
-    const address = { group: rule?.group ?? outline.group, audience: rule?.audience };
-    await saveGroup(address, { text, revision: draft.revision }).catch((thrown) => {
-      if (thrown.status !== 412) throw thrown;
-      throw refusal(
-        rule
-          ? "somebody else has changed this group. Copy your changes, cancel, and edit it again"
-          : `a rule or group named ${address.group} already exists. Choose another name`,
-      );
-    });
+    const group = rule && base.revision ? rule.group : outline.group;
+    const address = { group, audience: rule?.audience };
+    const warnings = await saveRules(address, { text, revision: base.revision }).catch(
+      async (thrown) => {
+        if (thrown.status !== 412 && thrown.status !== 404) throw thrown;
+        await stored?.check();
+        throw refusal(
+          base.revision
+            ? "somebody else has changed this group. Choose above which version to keep"
+            : `a rule or group named ${address.group} already exists. Choose another name`,
+        );
+      },
+    );
     await reload();
     const name = outline.rules[index] ?? outline.rules[0] ?? "";
-    say(`Saved ${name}.`);
+    say([`Saved ${name}`, ...warnings].map(sentence).join(" "));
     leave(placeOf({ ...address, name }));
   };
+  const now = !isBusy && stored?.now?.revision !== base.revision && stored?.now;
+  const both = now && merged(draft, now);
   const explain = isYaml ? describe : describeWithoutLine;
   return (
     <>
@@ -141,6 +140,19 @@ function Editor({ id, first, rule }: { id: string; first: Draft; rule?: Rule }) 
           This rule comes from a file, and the next lynxdb apply will overwrite changes made here.
           Download the changed file to keep them.
         </p>
+      )}
+      <Resumed draft={kept} />
+      {now && (
+        <Conflict
+          noun="rule or its group"
+          before={base.text}
+          now={now.revision ? now.text : null}
+          outcome={
+            both ? "If you keep your version, your edits are added to this change." : undefined
+          }
+          onKeep={() => run(async () => kept.change(() => both || { base: now }))}
+          onDiscard={() => leave(pageAt("alerts"))}
+        />
       )}
       <div class="rule-editor">
         <form class="stack" aria-label="Rule" onSubmit={submit(save)}>
@@ -198,30 +210,45 @@ function Editor({ id, first, rule }: { id: string; first: Draft; rule?: Rule }) 
 export function NewRule({ id, form }: { id: string; form: RuleForm }) {
   const receivers = alertReceivers();
   const notify = receivers.length === 1 ? receivers.map(({ name }) => name) : [];
-  const first = { text: "", revision: 0, index: 0, form: { ...form, notify }, isYaml: false };
-  return <Editor key={id} id={id} first={first} />;
+  const first = newDraft({ ...form, notify });
+  return <Editor kept={useDraft<Draft>(`rule ${id}`, first, "a new rule")} />;
 }
 
-export function EditRule({ rule }: { rule: Rule }) {
-  const load = useLoad<Group>(({ signal }) => loadGroup(rule, signal), []);
-  const first = useMemo((): Draft | undefined => {
-    if (!load.data.value) return;
-    const { text, revision } = load.data.value;
-    try {
-      const index = Math.max(0, outlineOf(text).rules.indexOf(rule.name));
-      const form = readRule(text, index);
-      return {
-        text,
-        revision,
-        index,
-        form,
-        isYaml: form.dialect === LOGQL || rule.type === "record",
-      };
-    } catch {
-      // The server's YAML parser is more lenient than the page's.
-      return { text, revision, index: 0, form: BLANK_RULE, isYaml: true };
-    }
-  }, [load.data.value]);
-  if (!first) return <Fault>{load.error.value && describe(load.error.value)}</Fault>;
-  return <Editor id={`edit ${keyOf(rule)}`} first={first} rule={rule} />;
+async function currentGroup(rule: Edited, signal: AbortSignal) {
+  try {
+    return await loadGroup(rule, signal);
+  } catch (error) {
+    if (asApiError(error).status !== 404) throw error;
+    return { data: NO_GROUP, meta: {}, bytes: 0 };
+  }
+}
+
+/** Stays open when `rule` goes. `otherwise` is shown if there never was one, nor a draft of it. */
+export function EditRule(props: { name: string; rule?: Rule; otherwise: VNode }) {
+  const id = `rule edit ${props.name}`;
+  const [rule] = useState(() => {
+    if (!props.rule) return draftOf<Draft>(id)?.rule;
+    const { group, name, audience, type, from_apply } = props.rule;
+    return { group, name, audience, type, from_apply };
+  });
+  return rule ? <Editing id={id} rule={rule} listed={props.rule} /> : props.otherwise;
+}
+
+function Editing({ id, rule, listed }: { id: string; rule: Edited; listed?: Rule }) {
+  const get: Loader<Group> = ({ signal }) => currentGroup(rule, signal);
+  // The list is polled, and shows most changes to the rule. Saving finds the others.
+  const load = useLoad(get, [listed?.expr, listed?.window, listed?.for, listed?.notify]);
+  const now = load.data.value;
+  const first = useMemo(
+    () => ({ ...draftFrom(now ?? NO_GROUP, rule.name), rule }),
+    [now === undefined],
+  );
+  const kept = useDraft<Draft>(id, first, `the rule ${rule.name}`);
+  if (kept.value === first && !first.base.revision)
+    return (
+      <Fault>
+        {load.error.value ? describe(load.error.value) : now && "This rule has been deleted."}
+      </Fault>
+    );
+  return <Editor kept={kept} stored={{ now, check: () => load.start(get) }} />;
 }

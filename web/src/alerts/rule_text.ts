@@ -132,6 +132,21 @@ export function writeRule(text: string, index: number, form: RuleForm, groupName
   return print(document);
 }
 
+/** The group with one rule of another group's text at its end. */
+export function withRuleOf(text: string, other: string, index: number): string {
+  const { document, rules } = open(text);
+  rules.items.push(open(other).rules.items[index]);
+  rules.flow = false;
+  return print(document);
+}
+
+export function withName(text: string, index: number, name: string): string {
+  const { document, rules } = open(text);
+  const rule = rules.items[index];
+  if (isMap(rule)) rule.set(rule.has("record") ? "record" : "alert", name);
+  return print(document);
+}
+
 /** The group with only the rules that `keep` picks by position. */
 export function withRules(text: string, keep: (index: number) => boolean): string {
   const { document, rules } = open(text);

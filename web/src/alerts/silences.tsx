@@ -1,14 +1,14 @@
 // Silences mute notifications. Their rules keep being checked.
-import { useState } from "preact/hooks";
 import { addSilence, endSilence, type Labels, type Rule, type Silence } from "../api/alerts";
 import { Button, Fault, Field, useAction } from "../editing/controls";
 import { counted } from "../format/number";
 import { spanName } from "../format/time";
 import { useLoad } from "../state/load";
+import { binder, ending, useDraft } from "../state/use_draft";
 import { Dialog } from "../ui/dialog";
 import { describe, say, sayFailure } from "../ui/toast";
 import { LabelList, ownLabels, Rows, When } from "./parts";
-import { canEdit, reload } from "./state";
+import { canEdit, keyOf, reload } from "./state";
 
 const DURATIONS = ["30m", "2h", "8h", "1d", "7d", "30d"].map(
   (span) => [span, spanName(span).replace(/^\D/, "1 $&")] as const,
@@ -16,9 +16,14 @@ const DURATIONS = ["30m", "2h", "8h", "1d", "7d", "30d"].map(
 
 export function SilenceDialog(props: { rule: Rule; labels: Labels; onClose: () => void }) {
   const { rule, onClose } = props;
-  const [dropped, setDropped] = useState<string[]>([]);
-  const [duration, setDuration] = useState("2h");
-  const [comment, setComment] = useState("");
+  const draft = useDraft(`silence ${keyOf(rule)} ${JSON.stringify(props.labels)}`, {
+    dropped: [] as string[],
+    duration: "2h",
+    comment: "",
+  });
+  const { dropped, duration, comment } = draft.value;
+  const bind = binder(draft);
+  const finish = ending(draft, onClose);
   // The rule's own labels are the same for all of its alerts.
   const offered = ownLabels(props.labels).filter(([name, value]) => rule.labels[name] !== value);
   const labels = Object.fromEntries(offered.filter(([name]) => !dropped.includes(name)));
@@ -30,12 +35,14 @@ export function SilenceDialog(props: { rule: Rule; labels: Labels; onClose: () =
     await addSilence(silence);
     await reload();
     say(`Silenced ${name}.`);
-    onClose();
+    finish();
   };
   const toggle = (label: string) =>
-    setDropped(
-      dropped.includes(label) ? dropped.filter((each) => each !== label) : [...dropped, label],
-    );
+    draft.change({
+      dropped: dropped.includes(label)
+        ? dropped.filter((each) => each !== label)
+        : [...dropped, label],
+    });
   const matches = preview.data.value?.matches;
   return (
     <Dialog title={`Silence ${name}`} onClose={onClose}>
@@ -57,19 +64,8 @@ export function SilenceDialog(props: { rule: Rule; labels: Labels; onClose: () =
             ))}
           </fieldset>
         )}
-        <Field
-          label="Duration"
-          isFirst
-          value={duration}
-          options={DURATIONS}
-          onChange={setDuration}
-        />
-        <Field
-          label="Comment"
-          value={comment}
-          placeholder="Why it is silenced"
-          onChange={setComment}
-        />
+        <Field label="Duration" isFirst options={DURATIONS} {...bind("duration")} />
+        <Field label="Comment" placeholder="Why it is silenced" {...bind("comment")} />
         <p class="soft" role="status">
           {matches !== undefined &&
             `This mutes ${counted(matches, "active alert")}, and any that match later. `}
@@ -77,7 +73,7 @@ export function SilenceDialog(props: { rule: Rule; labels: Labels; onClose: () =
         </p>
         <Fault>{error && describe(error)}</Fault>
         <div class="buttons">
-          <Button onClick={onClose}>Cancel</Button>
+          <Button onClick={finish}>Cancel</Button>
           <Button kind="primary">Silence</Button>
         </div>
       </form>

@@ -59,6 +59,9 @@ export const apiKey = signal("");
 /** Why the server wants another key. */
 export const refusal = signal<ApiError | null>(null);
 
+/** The page holds something that the server gave to whoever is using it. */
+export let hasAnswers = false;
+
 let keyIsNewUntil = 0;
 /** Behind a balancer, the next node may need a moment to learn of a key that was just made. */
 export function expectNewKey() {
@@ -116,6 +119,7 @@ export async function send(path: string, call: Call = {}): Promise<Response> {
     cache: "no-store",
   });
   noteClock(response, sentMs);
+  hasAnswers ||= response.ok && !/^auth\/(sign-in|session)$/.test(path);
   if (response.ok) return response;
   const error = new ApiError(response.status, await failureOf(response));
   call.signal?.throwIfAborted();

@@ -1,5 +1,5 @@
 // Stored lookup tables.
-import { request, send } from "./http";
+import { ifUnchanged, request, send } from "./http";
 
 export interface LookupTable {
   name: string;
@@ -9,6 +9,8 @@ export interface LookupTable {
   columns: string[];
   column_count: number;
   shared: boolean;
+  /** Missing in the `after` of a dry run. */
+  revision?: number;
   updated_at: string;
   updated_by?: string;
 }
@@ -20,13 +22,19 @@ export interface LookupChange {
 
 const pathOf = (name: string) => `lookups/${encodeURIComponent(name)}`;
 
+/** Older nodes give no revision, and ignore the header. */
+const ifStill = (table: LookupTable | null) =>
+  table && !table.revision ? {} : ifUnchanged(table?.revision ?? 0);
+
 export const loadLookups = (signal: AbortSignal) =>
   request<{ lookups: LookupTable[] }>("lookups", { signal });
 
+/** `replaced`: the table that the user has agreed to replace, or null for none. */
 export const putLookup = (
   name: string,
   file: File,
   parameters: { shared?: boolean; dry_run?: boolean },
+  replaced?: LookupTable | null,
 ) =>
   request<LookupChange>(pathOf(name), {
     method: "PUT",
@@ -34,10 +42,12 @@ export const putLookup = (
     file,
     headers: {
       "Content-Type": "text/csv",
+      ...(replaced !== undefined && ifStill(replaced)),
       ...(file.name.endsWith(".gz") && { "Content-Encoding": "gzip" }),
     },
   });
 
-export const deleteLookup = (name: string) => request(pathOf(name), { method: "DELETE" });
+export const deleteLookup = (table: LookupTable) =>
+  request(pathOf(table.name), { method: "DELETE", headers: ifStill(table) });
 
 export const lookupAsCsv = async (name: string) => (await send(pathOf(name))).blob();

@@ -17,7 +17,12 @@ export const beginSignIn = () =>
 export const openSession = (attempt: string, answer: string) =>
   request<{ token: string }>("auth/session", { body: { attempt, answer } });
 
-export const endSession = () => request("auth/session", { method: "DELETE" });
+export const endSession = (token: string) =>
+  request("auth/session", {
+    method: "DELETE",
+    headers: { "X-LynxDB-Token": token },
+    keepalive: true,
+  });
 
 export interface Visitor {
   /** Missing for an API key. */

@@ -10,9 +10,10 @@ export interface SearchToSave {
 }
 export interface SavedSearch extends SearchToSave {
   id: string;
+  updated_at?: string;
 }
 
-export const loadSavedSearches = (signal: AbortSignal) =>
+export const loadSavedSearches = (signal?: AbortSignal) =>
   request<{ queries: SavedSearch[] }>("queries", { signal });
 
 let opened: SavedSearch | undefined;

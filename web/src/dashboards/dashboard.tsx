@@ -2,7 +2,8 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { type Dashboard, deleteDashboard, loadDashboard } from "../api/dashboards";
-import { now } from "../api/http";
+import { asApiError, now } from "../api/http";
+import { Conflict } from "../editing/conflict";
 import { Button, Confirm } from "../editing/controls";
 import { Link, pageAt } from "../editing/link";
 import { Page } from "../editing/page";
@@ -14,11 +15,12 @@ import { type Load, useLoad } from "../state/load";
 import { go, linkTo, place } from "../state/place";
 import { canEdit, server } from "../state/session";
 import { utc, zone } from "../state/settings";
+import { useOnScreen } from "../state/use_draft";
 import { copy } from "../ui/clipboard";
 import { IconButton } from "../ui/icon";
-import { describe, say } from "../ui/toast";
+import { describe, say, sayFailure } from "../ui/toast";
 import { CopyDialog } from "./dialogs";
-import { beginEditing, drafts, edit } from "./draft";
+import { beginEditing, dashboardDraft, draftIdOf, edit, endEditing, rebase } from "./draft";
 import { Editor } from "./editor";
 import { Filters } from "./filters";
 import { Grid } from "./grid";
@@ -73,7 +75,7 @@ function Staleness({ results }: { results: Results }) {
   );
 }
 
-function Actions({ dashboard }: { dashboard: Dashboard }) {
+function Actions({ dashboard, onEdit }: { dashboard: Dashboard; onEdit: () => void }) {
   const { name, spec, text, builtin, from_apply } = dashboard;
   const [dialog, setDialog] = useState<"copy" | "delete" | null>(null);
   const close = () => setDialog(null);
@@ -96,7 +98,7 @@ function Actions({ dashboard }: { dashboard: Dashboard }) {
   };
   return (
     <>
-      {canEdit.value && <Button onClick={() => beginEditing(dashboard)}>Edit</Button>}
+      {canEdit.value && <Button onClick={onEdit}>Edit</Button>}
       <ActionMenu name="Dashboard actions" class="button" actions={actions} />
       {dialog === "copy" && (
         <CopyDialog draft={{ base: dashboard, spec, earlier: [] }} onClose={close} />
@@ -129,7 +131,7 @@ function useEscapeFromKiosk(isKiosk: boolean) {
 
 function Loaded({ dashboard, load }: { dashboard: Dashboard; load: Load<Dashboard> }) {
   const isKiosk = place.value.kiosk !== "";
-  const draft = isKiosk ? undefined : drafts.value.get(dashboard.name);
+  const draft = isKiosk ? undefined : dashboardDraft(dashboard.name);
   const { spec } = draft ?? dashboard;
   const scope = scopeOf(spec, place.value, zone.value);
   const refresh = refreshOf(spec, place.value);
@@ -145,13 +147,25 @@ function Loaded({ dashboard, load }: { dashboard: Dashboard; load: Load<Dashboar
   const [opened, setOpened] = useState<number | null>(null);
   useEscapeFromKiosk(isKiosk);
   const onSaved = (saved: Dashboard) => {
-    load.stop();
+    load.rest();
     load.data.value = saved;
   };
-  const addPanel = () => {
-    if (!draft) beginEditing(dashboard);
-    setOpened(0);
+  // What is on screen may be hours old.
+  const begin = async () => {
+    const current = await loadDashboard(dashboard.name).then(
+      ({ data }) => data,
+      (error) => {
+        if (asApiError(error).status !== 404) throw error;
+        return { ...dashboard, revision: 0 };
+      },
+    );
+    if (current.revision || current.builtin) onSaved(current);
+    else await followEdits();
+    if (!dashboardDraft(current.name)) beginEditing(current);
   };
+  const addPanel = () => (draft ? setOpened(0) : begin().then(() => setOpened(0), sayFailure));
+  const isDeleted = load.error.value?.status === 404;
+  const stored = isDeleted ? { ...dashboard, revision: 0 } : dashboard;
   return (
     <>
       <div class="page-head">
@@ -179,13 +193,29 @@ function Loaded({ dashboard, load }: { dashboard: Dashboard; load: Load<Dashboar
             <>
               <RangeMenu spec={spec} />
               <IconButton class="button" icon="refresh" label="Refresh" onClick={reload} />
-              {!draft && <Actions dashboard={dashboard} />}
+              {!draft && <Actions dashboard={dashboard} onEdit={() => begin().catch(sayFailure)} />}
             </>
           )}
         </div>
       </div>
+      {draft && draft.base.revision !== stored.revision && (
+        <Conflict
+          noun="dashboard"
+          before={draft.base.text}
+          now={isDeleted ? null : stored.text}
+          onKeep={() => rebase(draft, stored)}
+          onDiscard={() => endEditing(stored.name)}
+        />
+      )}
       {draft && (
-        <Editor draft={draft} scope={scope} opened={opened} onOpen={setOpened} onSaved={onSaved} />
+        <Editor
+          draft={draft}
+          scope={scope}
+          opened={opened}
+          onOpen={setOpened}
+          onSaved={onSaved}
+          onConflict={followEdits}
+        />
       )}
       {!isKiosk && (
         <div class="filter-bar">
@@ -193,9 +223,7 @@ function Loaded({ dashboard, load }: { dashboard: Dashboard; load: Load<Dashboar
           {spec.description && <span class="faint about">{spec.description}</span>}
         </div>
       )}
-      {load.error.value?.status === 404 && !draft && (
-        <p class="banner wary">This dashboard has been deleted.</p>
-      )}
+      {isDeleted && !draft && <p class="banner wary">This dashboard has been deleted.</p>}
       {isKiosk && <Staleness results={results} />}
       <Trouble results={results} onRetry={reload} />
       <Grid
@@ -222,7 +250,11 @@ const RETRY_MS = 5000;
 export function DashboardView({ name }: { name: string }) {
   const [attempt, setAttempt] = useState(0);
   const load = useLoad<Dashboard>(({ signal }) => loadDashboard(name, signal), [attempt]);
-  const [dashboard, error] = [load.data.value, load.error.value];
+  const error = load.error.value;
+  // A draft outlasts its dashboard.
+  const dashboard =
+    load.data.value ?? (error?.status === 404 ? dashboardDraft(name)?.base : undefined);
+  useOnScreen(draftIdOf(name));
   // Nobody is there to reload a kiosk that started while the server was away.
   useEffect(() => {
     if (dashboard || !error || (error.status >= 400 && error.status < 500)) return;

@@ -9,7 +9,7 @@ import { useLoad } from "../state/load";
 import { canEdit, NEEDS_EDIT } from "../state/session";
 import { describe } from "../ui/toast";
 import { NewDashboardDialog } from "./dialogs";
-import { drafts } from "./draft";
+import { dashboardDraft } from "./draft";
 
 const FEW = 8;
 
@@ -25,7 +25,7 @@ const Cards = ({ dashboards }: { dashboards: Listed[] }) => (
         <small>
           {counted(panels, "panel")}
           {from_apply && " · from a file"}
-          {drafts.value.has(name) && " · being edited"}
+          {dashboardDraft(name) && " · being edited"}
         </small>
       </Link>
     ))}

@@ -4,15 +4,10 @@ import { addStyles } from "../ui/on_demand";
 import { DashboardView } from "./dashboard";
 import { DashboardList } from "./dashboard_list";
 import css from "./dashboards.css" with { type: "text" };
-import { drafts } from "./draft";
 
 export { AddToDashboard } from "./add_dialog";
 
 addStyles(css);
-
-addEventListener("beforeunload", (event) => {
-  if ([...drafts.peek().values()].some(({ earlier }) => earlier.length > 0)) event.preventDefault();
-});
 
 const opened = part("name");
 

@@ -2,6 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { checkDashboard, type Spec, saveDashboard } from "../api/dashboards";
 import { ApiError } from "../api/http";
+import { Conflict } from "../editing/conflict";
 import {
   Button,
   describeWithoutLine,
@@ -10,9 +11,11 @@ import {
   splitNames,
   useAction,
 } from "../editing/controls";
+import { Resumed } from "../editing/drafts";
 import { pageAt } from "../editing/link";
 import { downloadYaml, lineOfError, YamlEditor } from "../editing/yaml_editor";
 import { go } from "../state/place";
+import { ending, useDraft } from "../state/use_draft";
 import { Dialog } from "../ui/dialog";
 import { describe } from "../ui/toast";
 import { beginEditing, type Draft, edit, endEditing } from "./draft";
@@ -33,23 +36,26 @@ export const yamlOf = async ({ base, spec, text }: Draft) =>
 
 export function SettingsDialog({ draft, onClose }: DraftDialogProps) {
   const { title, description, since, refresh, filters } = draft.spec;
-  const [form, setForm] = useState({
-    title,
-    description,
-    since,
-    refresh,
-    filters: filters.join(", "),
-  });
+  const { name } = draft.base;
+  const current = { title, description, since, refresh, filters: filters.join(", ") };
+  // Only what was typed, so that the other settings follow the dashboard.
+  const typed = useDraft<Partial<typeof current>>(
+    `settings ${name}`,
+    {},
+    `the settings of ${name}`,
+  );
+  const form = { ...current, ...typed.value };
   const { error, submit } = useAction();
   const bind = (key: keyof typeof form) => ({
     value: form[key],
-    onChange: (value: string) => setForm({ ...form, [key]: value }),
+    onChange: (value: string) => typed.change({ [key]: value }),
   });
-  const apply = () =>
-    editChecked(draft, { ...form, filters: splitNames(form.filters) }).then(onClose);
+  const end = ending(typed, onClose);
+  const apply = () => editChecked(draft, { ...form, filters: splitNames(form.filters) }).then(end);
   return (
     <Dialog title="Dashboard settings" onClose={onClose}>
       <form class="stack" onSubmit={submit(apply)}>
+        <Resumed draft={typed} />
         <Field label="Title" isFirst required {...bind("title")} />
         <Field label="Description" {...bind("description")} />
         <div class="form-row">
@@ -75,7 +81,7 @@ export function SettingsDialog({ draft, onClose }: DraftDialogProps) {
         />
         <Fault>{error && describeWithoutLine(error)}</Fault>
         <div class="buttons">
-          <Button onClick={onClose}>Cancel</Button>
+          <Button onClick={end}>Cancel</Button>
           <Button kind="primary">Apply</Button>
         </div>
       </form>
@@ -84,24 +90,44 @@ export function SettingsDialog({ draft, onClose }: DraftDialogProps) {
 }
 
 export function YamlDialog({ draft, onClose }: DraftDialogProps) {
-  const [text, setText] = useState(draft.text);
+  const { name } = draft.base;
+  const [current, setCurrent] = useState(draft.text);
+  const typed = useDraft(`yaml ${name}`, { begun: current, text: current }, `the YAML of ${name}`);
+  const { begun, text } = typed.value;
   const { error, run, submit } = useAction();
-  useEffect(() => void run(() => yamlOf(draft).then(setText)), []);
+  useEffect(() => void run(() => yamlOf(draft).then(setCurrent)), []);
+  const end = ending(typed, onClose);
   const apply = async () => {
     if (text === undefined) return;
-    edit(draft, (await checkDashboard(draft.base.name, text)).data.spec, text);
-    onClose();
+    edit(draft, (await checkDashboard(name, text)).data.spec, text);
+    end();
   };
   return (
     <Dialog title="Edit YAML" onClose={onClose}>
       <form class="stack" onSubmit={submit(apply)}>
+        <Resumed draft={typed} />
+        {current !== undefined && begun !== current && (
+          <Conflict
+            noun="dashboard"
+            before={begun ?? ""}
+            now={current}
+            onKeep={() => typed.change({ begun: current })}
+            onDiscard={typed.drop}
+          />
+        )}
         {text !== undefined && (
-          <YamlEditor text={text} onChange={setText} faultyLine={lineOfError(error)} />
+          <YamlEditor
+            text={text}
+            onChange={(changed) => typed.change({ text: changed })}
+            faultyLine={lineOfError(error)}
+          />
         )}
         <Fault>{error && describe(error)}</Fault>
         <div class="buttons">
-          <Button onClick={onClose}>Cancel</Button>
-          <Button kind="primary">Apply</Button>
+          <Button onClick={end}>Cancel</Button>
+          <Button kind="primary" disabled={begun !== current}>
+            Apply
+          </Button>
         </div>
       </form>
     </Dialog>
@@ -121,10 +147,12 @@ export async function createDashboard(name: string, spec: Partial<Spec>) {
 export const NEW_SPEC = { refresh: "30s" };
 
 export function NewDashboardDialog({ onClose }: { onClose: () => void }) {
-  const [name, setName] = useState("");
+  const typed = useDraft("new-dashboard", "");
+  const { value: name, set: setName } = typed;
   const { error, submit } = useAction();
   const create = async () => {
     beginEditing(await createDashboard(name.trim(), NEW_SPEC));
+    typed.drop();
     go(pageAt("dashboards", { name: name.trim() }));
   };
   return (
@@ -133,7 +161,7 @@ export function NewDashboardDialog({ onClose }: { onClose: () => void }) {
         <Field label="Name" isFirst required value={name} onChange={setName} />
         <Fault>{error && describeWithoutLine(error)}</Fault>
         <div class="buttons">
-          <Button onClick={onClose}>Cancel</Button>
+          <Button onClick={ending(typed, onClose)}>Cancel</Button>
           <Button kind="primary">Create</Button>
         </div>
       </form>
@@ -144,11 +172,13 @@ export function NewDashboardDialog({ onClose }: { onClose: () => void }) {
 /** `reason` says why the draft cannot replace the original. */
 export function CopyDialog({ draft, reason, onClose }: DraftDialogProps & { reason?: string }) {
   const original = draft.base.name;
-  const [name, setName] = useState(`${original} copy`);
+  const typed = useDraft(`copy ${original}`, `${original} copy`);
+  const { value: name, set: setName } = typed;
   const { error, run, submit } = useAction();
   const save = async () => {
     await createDashboard(name.trim(), draft.spec);
     go({ name: name.trim() });
+    typed.drop();
     endEditing(original);
   };
   return (
@@ -163,7 +193,7 @@ export function CopyDialog({ draft, reason, onClose }: DraftDialogProps & { reas
               Download changed file
             </Button>
           )}
-          <Button onClick={onClose}>Cancel</Button>
+          <Button onClick={ending(typed, onClose)}>Cancel</Button>
           <Button kind="primary">Save copy</Button>
         </div>
       </form>

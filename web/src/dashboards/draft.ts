@@ -1,6 +1,8 @@
 // A dashboard while it is being edited. Nothing is stored until it is saved.
-import { signal } from "@preact/signals";
 import type { Dashboard, PanelSpec, Source, Spec } from "../api/dashboards";
+import { pageAt } from "../editing/link";
+import { formatAddress, parseAddress } from "../state/address";
+import { draftOf, drafts, dropDraft, keepDraft } from "../state/drafts";
 
 const UNDO_STEPS = 50;
 export const COLUMNS = 12;
@@ -16,6 +18,12 @@ export const keyOf = (panel: Keyed, index: number) => panel[KEY] ?? index;
 /** For a panel that is new, or a copy. */
 export const withNewKey = (panel: PanelSpec): Keyed => ({ ...panel, [KEY]: --lastKey });
 
+/** For a panel from a form, which replaces `old` if there is one. */
+export const withKeyOf = (old: Keyed | undefined, panel: PanelSpec): Keyed => ({
+  ...panel,
+  [KEY]: old?.[KEY] ?? --lastKey,
+});
+
 interface Version {
   spec: Spec;
   /** The YAML exactly as it was typed, until the next change with a form or the mouse. */
@@ -27,12 +35,16 @@ export interface Draft extends Version {
   earlier: Version[];
 }
 
-/** By dashboard name. They outlive a look at the events behind a panel. */
-export const drafts = signal<ReadonlyMap<string, Draft>>(new Map());
+export const draftIdOf = (name: string) => `dashboard ${name}`;
 
-const keep = (draft: Draft) => {
-  drafts.value = new Map(drafts.peek()).set(draft.base.name, draft);
-};
+export const dashboardDraft = (name: string) => draftOf<Draft>(draftIdOf(name));
+
+const keep = (draft: Draft) =>
+  keepDraft(draftIdOf(draft.base.name), {
+    value: draft,
+    title: draft.earlier.length > 0 ? `the dashboard ${draft.spec.title}` : undefined,
+    address: formatAddress({ ...parseAddress(""), ...pageAt("dashboards"), name: draft.base.name }),
+  });
 
 const keyed = (spec: Spec): Spec => ({
   ...spec,
@@ -42,8 +54,16 @@ const keyed = (spec: Spec): Spec => ({
 export const beginEditing = (base: Dashboard) =>
   keep({ base, spec: keyed(base.spec), text: base.text, earlier: [] });
 
-export function endEditing(name: string) {
-  drafts.value = new Map([...drafts.peek()].filter(([each]) => each !== name));
+// A reload has taken the panels' keys.
+for (const [id, { value }] of Object.entries(drafts.peek()))
+  if (id.startsWith(draftIdOf("")))
+    keep({ ...(value as Draft), spec: keyed((value as Draft).spec) });
+
+export const endEditing = (name: string) => dropDraft(draftIdOf(name));
+
+/** Saving then replaces `base`. That is a change in itself, even if the draft has no other. */
+export function rebase({ earlier, spec, text }: Draft, base: Dashboard) {
+  keep({ base, spec, text, earlier: earlier.length > 0 ? earlier : [{ spec, text }] });
 }
 
 export function edit({ base, earlier, ...before }: Draft, changes: Partial<Spec>, text?: string) {

@@ -6,13 +6,13 @@ import { Button, Confirm, describeWithoutLine, Fault, useAction } from "../editi
 import { counted } from "../format/number";
 import { say, sentence } from "../ui/toast";
 import { CopyDialog, editChecked, SettingsDialog, YamlDialog } from "./dialogs";
-import { type Draft, endEditing, sourceOf, undo, withNewKey } from "./draft";
+import { type Draft, endEditing, sourceOf, undo, withKeyOf } from "./draft";
 import { PanelDialog } from "./panel_dialog";
 
 const FROM_FILE =
   "This dashboard comes from a file, and the next lynxdb apply would overwrite your changes. Save a copy, or download the changed file and apply it.";
 const CONFLICT =
-  "Somebody else changed or deleted this dashboard while you were editing it. Save your version as a copy, or download it.";
+  "Somebody else changed or deleted this dashboard while you were editing it. Save your version as a copy, download it, or cancel to see their change.";
 
 interface EditorProps {
   draft: Draft;
@@ -21,9 +21,10 @@ interface EditorProps {
   opened: number | null;
   onOpen: (index: number | null) => void;
   onSaved: (dashboard: Dashboard) => void;
+  onConflict: () => void;
 }
 
-export function Editor({ draft, scope, opened, onOpen, onSaved }: EditorProps) {
+export function Editor({ draft, scope, opened, onOpen, onSaved, onConflict }: EditorProps) {
   const { base, spec, earlier } = draft;
   const [dialog, setDialog] = useState<"settings" | "yaml" | "discard" | null>(null);
   const [whyCopy, setWhyCopy] = useState("");
@@ -43,15 +44,12 @@ export function Editor({ draft, scope, opened, onOpen, onSaved }: EditorProps) {
       if (failure.code === "MANAGED_BY_APPLY") setWhyCopy(FROM_FILE);
       else if (status === 412) setWhyCopy(CONFLICT);
       else throw thrown;
+      onConflict();
     }
   };
   const applyPanel = (index: number, panel: PanelSpec) =>
     editChecked(draft, {
-      panels: spec.panels.toSpliced(
-        index,
-        1,
-        index < spec.panels.length ? panel : withNewKey(panel),
-      ),
+      panels: spec.panels.toSpliced(index, 1, withKeyOf(spec.panels[index], panel)),
     });
   return (
     <section class="edit-bar" aria-label="Editing">
@@ -75,6 +73,7 @@ export function Editor({ draft, scope, opened, onOpen, onSaved }: EditorProps) {
       </div>
       {opened !== null && (
         <PanelDialog
+          of={{ name: base.name, panels: spec.panels }}
           panel={spec.panels[opened]}
           scope={scope}
           onApply={(panel) => applyPanel(opened, panel)}

@@ -3,8 +3,11 @@
 import { useEffect, useState } from "preact/hooks";
 import type { PanelSpec, PanelType, Scope } from "../api/dashboards";
 import { Button, describeWithoutLine, Fault, Field, useAction } from "../editing/controls";
+import { Resumed } from "../editing/drafts";
 import { UNITS } from "../format/units";
 import { LOGQL } from "../spl/logql";
+import { drafts } from "../state/drafts";
+import { ending, useDraft } from "../state/use_draft";
 import { Dialog } from "../ui/dialog";
 import { COLUMNS } from "./draft";
 import { Panel } from "./panel";
@@ -102,13 +105,35 @@ export function PanelPreview({ panel, scope }: { panel: PanelSpec; scope: Scope 
   );
 }
 
+/**
+ * A draft belongs to what a panel says, so it follows a move and never covers somebody else's edit.
+ * One whose panel has changed or gone continues as a new panel.
+ */
+function draftIdOf(name: string, panels: PanelSpec[], panel?: PanelSpec) {
+  const prefix = `panel ${JSON.stringify(name)} `;
+  const idOf = ({ title, query, text }: PanelSpec) => prefix + JSON.stringify([title, query, text]);
+  if (panel) return idOf(panel);
+  const taken = panels.map(idOf);
+  const ids = Object.keys(drafts.peek());
+  return ids.find((id) => id.startsWith(prefix) && !taken.includes(id)) ?? prefix;
+}
+
 export function PanelDialog(props: {
+  of: { name: string; panels: PanelSpec[] };
   panel?: PanelSpec;
   scope: Scope;
   onApply: (panel: PanelSpec) => Promise<void>;
   onClose: () => void;
 }) {
-  const [panel, setPanel] = useState(props.panel ?? { title: "", width: 6, height: 2 });
+  const { name, panels } = props.of;
+  const [id] = useState(() => draftIdOf(name, panels, props.panel));
+  const draft = useDraft<PanelSpec>(
+    id,
+    props.panel ?? { title: "", width: 6, height: 2 },
+    `${props.panel ? `the panel ${props.panel.title}` : "a new panel"} of ${name}`,
+  );
+  const { value: panel, set: setPanel } = draft;
+  const end = ending(draft, props.onClose);
   const { error, submit } = useAction();
   const bind = (key: "title" | "query" | "text" | "description") => ({
     value: panel[key] ?? "",
@@ -116,7 +141,8 @@ export function PanelDialog(props: {
   });
   return (
     <Dialog title={props.panel ? "Edit panel" : "Add panel"} onClose={props.onClose}>
-      <form class="stack" onSubmit={submit(() => props.onApply(tidy(panel)).then(props.onClose))}>
+      <form class="stack" onSubmit={submit(() => props.onApply(tidy(panel)).then(end))}>
+        <Resumed draft={draft} />
         <Field label="Title" isFirst required {...bind("title")} />
         {panel.type === "text" ? (
           <Field label="Text" required rows={3} {...bind("text")} />
@@ -140,7 +166,7 @@ export function PanelDialog(props: {
         <PanelPreview panel={panel} scope={props.scope} />
         <Fault>{error && describeWithoutLine(error)}</Fault>
         <div class="buttons">
-          <Button onClick={props.onClose}>Cancel</Button>
+          <Button onClick={end}>Cancel</Button>
           <Button kind="primary">Apply</Button>
         </div>
       </form>

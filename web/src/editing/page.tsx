@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import { UnsavedDrafts } from "./drafts";
 import "./styles";
 
 /** Give it a `key` for each view: it takes the focus when the link that led here has gone. */
@@ -10,17 +11,8 @@ export function Page({ children, ...rest }: { class: string; children: Component
   }, []);
   return (
     <main ref={main} class="page scroll" tabIndex={-1}>
+      <UnsavedDrafts />
       <div class={rest.class}>{children}</div>
     </main>
   );
-}
-
-/** Makes the browser ask before it closes the tab. */
-export function useUnsavedWarning(hasChanges: boolean) {
-  useEffect(() => {
-    if (!hasChanges) return;
-    const warn = (event: Event) => event.preventDefault();
-    addEventListener("beforeunload", warn);
-    return () => removeEventListener("beforeunload", warn);
-  }, [hasChanges]);
 }

@@ -118,7 +118,7 @@ export function LookupsPage() {
         <Confirm
           title={`Delete ${doomed.name}?`}
           verb="Delete"
-          onConfirm={() => deleteLookup(doomed.name).then(reload)}
+          onConfirm={() => deleteLookup(doomed).finally(reload)}
           onClose={() => setDoomed(null)}
         >
           <p>

@@ -7,13 +7,13 @@ import { readsView, text } from "../search/question";
 import { Rejections } from "../search/rejections/rejections";
 import { SearchPage } from "../search/search_page";
 import { isAddingPanel } from "../search/share/watch_buttons";
+import { isLeaving } from "../state/person";
 import { part } from "../state/place";
 import { isArriving, isEmpty, watchServer } from "../state/session";
 import { onDemand } from "../ui/on_demand";
 import { Toast } from "../ui/toast";
 import { Header, page } from "./header";
 import { Help } from "./shortcuts";
-import { SignIn } from "./sign_in";
 import { Welcome } from "./welcome";
 import "./shell.css";
 
@@ -29,6 +29,7 @@ const PAGES = new Map([
 const AddToDashboard = onDemand(
   async () => (await import("../dashboards/dashboards")).AddToDashboard,
 );
+const SignIn = onDemand(async () => (await import("./sign_in")).SignIn);
 const opened = part("name");
 const kiosk = part("kiosk");
 
@@ -52,11 +53,11 @@ effect(() => {
   const name = PAGES.has(page.value)
     ? opened.value || page.value.replace("-", " ").replace(/^./, (first) => first.toUpperCase())
     : text.value.trim().slice(0, 80);
-  document.title = name ? `${name} · LynxDB` : "LynxDB";
+  document.title = name && !refusal.value ? `${name} · LynxDB` : "LynxDB";
 });
 
 export const App = () =>
-  isArriving.value ? (
+  isLeaving.value ? null : isArriving.value ? (
     <main class="sign-in">
       <p role="status">Signing in…</p>
     </main>

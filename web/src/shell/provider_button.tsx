@@ -2,10 +2,9 @@ import { useEffect } from "preact/hooks";
 import { apiKey, asApiError, refusal } from "../api/http";
 import { beginSignIn, type WaysIn } from "../api/people";
 import { depart, departFrom, isSentToDepart } from "../state/journey";
-import { isFirstVisit, place } from "../state/place";
+import { firstPlace, isFirstVisit, place } from "../state/place";
 import { providerSignOut, signOutOfProvider } from "../state/session";
 
-const firstPlace = place.peek();
 let departsAtOnce = isSentToDepart;
 
 export function ProviderButton({ provider, page = "" }: WaysIn) {

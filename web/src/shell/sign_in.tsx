@@ -2,6 +2,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { apiKey, refusal } from "../api/http";
 import { loadWaysIn, type WaysIn } from "../api/people";
 import { useLoad } from "../state/load";
+import { whyKeyEnded } from "../state/person";
 import { signIn } from "../state/session";
 import { Logo } from "../ui/logo";
 import { sentence } from "../ui/toast";
@@ -9,7 +10,8 @@ import { ProviderButton } from "./provider_button";
 
 function trouble() {
   const error = refusal.value;
-  if (!error || error.failure.code === "AUTH_REQUIRED") return "";
+  if (!error || error.failure.code === "AUTH_REQUIRED")
+    return whyKeyEnded.value && sentence(whyKeyEnded.value);
   const { message, suggestion } = error.failure;
   return sentence(message) + (suggestion && error.status !== 401 ? ` ${sentence(suggestion)}` : "");
 }

@@ -60,7 +60,8 @@ function arrive(isReload: boolean): Place {
 /** Nobody has said what to show yet. */
 export const isFirstVisit = history.state === null && location.hash.length <= 1;
 
-export const place = signal(arrive(true));
+export const firstPlace = arrive(true);
+export const place = signal(firstPlace);
 addEventListener("popstate", () => {
   place.value = arrive(false);
 });

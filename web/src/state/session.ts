@@ -1,29 +1,19 @@
 // The key, and what all pages want to know about the server.
 import { batch, computed, effect, signal } from "@preact/signals";
 import { loadServerStatus, type ServerStatus } from "../api/cluster";
-import { apiKey, asApiError, expectNewKey, refusal, within } from "../api/http";
+import { apiKey, asApiError, expectNewKey, refusal } from "../api/http";
 import { endSession, loadVisitor, openSession, type Visitor } from "../api/people";
 import { type Index, loadIndexes } from "../api/search";
 import { arrival } from "./journey";
 import { Load, poll } from "./load";
-import { stored } from "./stored";
+import { leave, notePerson, takeKey } from "./person";
+import { recall, stored } from "./stored";
 
-const STATUS_TIMEOUT_MS = 10_000;
-
-const keyOfTab = stored("key", "", () => sessionStorage);
-const keyOfBrowser = stored("key", "");
-/** The key that a sign-in with the provider has made. */
-const session = stored("session", "");
 export const providerSignOut = stored("provider-sign-out", "");
-effect(() => {
-  apiKey.value = keyOfTab.value || keyOfBrowser.value || session.value;
-});
 
-export function signIn(key: string, remember: boolean) {
+export function signIn(key: string, remember: boolean, name?: "session") {
   batch(() => {
-    keyOfTab.value = remember ? "" : key;
-    keyOfBrowser.value = remember ? key : "";
-    session.value = "";
+    takeKey(key, remember || !key, name);
     visitor.data.value = undefined;
     refusal.value = indexes.error.value = server.error.value = null;
   });
@@ -35,9 +25,8 @@ async function arrive(attempt: string, answer: string) {
   try {
     const { data, meta } = await openSession(attempt, answer);
     expectNewKey();
-    signIn("", false);
-    session.value = data.token;
     providerSignOut.value = meta.sign_out_url ?? "";
+    signIn(data.token, true, "session");
   } catch (error) {
     refusal.value = asApiError(error);
   }
@@ -51,12 +40,11 @@ export function signOutOfProvider() {
   if (/^https?:/.test(url)) location.assign(url);
 }
 
-export async function signOut() {
+export function signOut() {
   // If the server cannot be told, the key is forgotten all the same, and nobody else has it.
-  if (session.value) await endSession().catch(() => {});
-  signIn("", false);
-  // Nothing that the key has read stays in memory.
-  location.reload();
+  const session = recall("session", "");
+  if (session) endSession(session).catch(() => {});
+  leave();
 }
 
 export const indexes = new Load<{ indexes: Index[] }>();
@@ -92,11 +80,7 @@ export function watchServer() {
     poll(indexes, loadIndexes, () =>
       isEmpty.peek() || isFilling.peek() || indexes.error.peek() ? 1000 : 15_000,
     ),
-    poll(
-      server,
-      (signal) => within(STATUS_TIMEOUT_MS, signal, loadServerStatus),
-      () => 3000,
-    ),
+    poll(server, loadServerStatus, () => 3000),
     // Who may only send events, or nothing, has no use for the page.
     effect(() => {
       if (indexes.error.value?.status === 403) refusal.value = indexes.error.value;
@@ -104,6 +88,7 @@ export function watchServer() {
     effect(() => {
       if (usesKeys.value) visitor.start(loadVisitor);
     }),
+    visitor.data.subscribe((known) => known?.person && !apiKey.peek() && notePerson(known.person)),
   ];
   return () => {
     for (const end of ends) end();

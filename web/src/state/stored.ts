@@ -1,26 +1,78 @@
+// What this browser remembers, where it may: settings, and what belongs to the person using it.
 import { effect, type Signal, signal } from "@preact/signals";
 
-/** A signal that this browser remembers, where it may. */
-export function stored<T>(
-  name: string,
-  otherwise: T,
-  area: () => Storage = () => localStorage,
-): Signal<T> {
-  // Several servers may share an origin behind one proxy.
-  const key = `lynxdb:${location.pathname}:${name}`;
-  const kept = signal(otherwise);
+type Area = () => Storage;
+export const TAB: Area = () => sessionStorage;
+export const BROWSER: Area = () => localStorage;
+
+/** Several servers may share an origin behind one proxy. */
+export const PREFIX = `lynxdb:${location.pathname}:`;
+
+export function recall<T>(name: string, otherwise: T, area = BROWSER): T {
   try {
-    const value = JSON.parse(area().getItem(key) ?? "null");
-    if (value !== null && typeof value === typeof otherwise) kept.value = value;
+    const value = JSON.parse(area().getItem(PREFIX + name) ?? "null");
+    if (value !== null && typeof value === typeof otherwise) return value;
   } catch {
-    return kept;
+    // Forbidden or damaged.
   }
+  return otherwise;
+}
+
+/** Undefined removes it. */
+export function store(name: string, value: unknown, area = BROWSER) {
+  try {
+    if (value === undefined) area().removeItem(PREFIX + name);
+    else area().setItem(PREFIX + name, JSON.stringify(value));
+  } catch {
+    // Full or forbidden: it lasts until the page is left.
+  }
+}
+
+/** A setting, which stays when its user signs out. For anything else, use `personal`. */
+export function stored<T>(name: string, otherwise: T, area = BROWSER): Signal<T> {
+  const kept = signal(recall(name, otherwise, area));
+  effect(() => store(name, kept.value, area));
+  return kept;
+}
+
+/** Listed here, since the parts of the page that use them may not be loaded when they must go. */
+const PERSONAL = [
+  "key",
+  "session",
+  "person",
+  "history",
+  "drafts",
+  "dashboard",
+  "column-widths",
+] as const;
+
+const rereads: (() => void)[] = [];
+
+/** What belongs to a person is kept where their key is, so that it never outlasts the key. */
+export const home = () => (recall("key", "", TAB) ? TAB : BROWSER);
+
+/** A signal that is remembered until `forget`. */
+export function personal<T>(name: (typeof PERSONAL)[number], otherwise: T, area?: Area): Signal<T> {
+  const read = () => recall(name, otherwise, area ?? home());
+  let known = read();
+  const kept = signal(known);
+  rereads.push(() => {
+    known = read();
+    kept.value = known;
+  });
   effect(() => {
-    try {
-      area().setItem(key, JSON.stringify(kept.value));
-    } catch {
-      // Full or forbidden: it lasts until the tab closes.
-    }
+    if (kept.value !== known) store(name, kept.value, area ?? home());
+    known = kept.value;
   });
   return kept;
+}
+
+/** After `home` has changed. */
+export function reread() {
+  for (const each of rereads) each();
+}
+
+export function forget(...areas: Area[]) {
+  for (const area of areas) for (const name of PERSONAL) store(name, undefined, area);
+  reread();
 }

@@ -11,13 +11,13 @@ import {
 import { cell, type Row, textOf } from "../../api/values";
 import type { Column } from "../../cluster/plain_table";
 import { Button, Field } from "../../editing/controls";
+import { diffTexts } from "../../editing/diff";
+import { DiffView } from "../../editing/diff_view";
 import { Link, searchFor } from "../../editing/link";
 import { useLoad } from "../../state/load";
 import { zone } from "../../state/settings";
 import { Action, Facts, Noted, State, When } from "../parts/cells";
 import { Details } from "../parts/dialogs";
-import { diffTexts } from "../parts/diff";
-import { DiffView } from "../parts/diff_view";
 import { Listing } from "../parts/listing";
 import { LoadState } from "../parts/notes";
 import { PERIODS } from "../parts/periods";

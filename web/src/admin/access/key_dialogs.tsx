@@ -1,6 +1,7 @@
 // Creating and revoking a key.
 import { useState } from "preact/hooks";
 import { Button, Fault, Field, splitNames, useAction } from "../../editing/controls";
+import { binder, ending, useDraft } from "../../state/use_draft";
 import { Dialog } from "../../ui/dialog";
 import { describe } from "../../ui/toast";
 import { createKey, type Key, loadRulesOfKey, type NewKey, revokeKey } from "../api/access";
@@ -44,20 +45,20 @@ function RoleChoice(props: { chosen: string[]; onChange: (roles: string[]) => vo
 }
 
 export function NewKeyDialog({ onCreated }: { onCreated: (key: NewKey) => void }) {
-  const [form, setForm] = useState({
+  const draft = useDraft("new-key", {
     name: "",
     description: "",
     access: "ingest",
     indexes: "",
     sources: "",
     lifetime: "",
+    roles: [] as string[],
   });
-  const [roles, setRoles] = useState<string[]>([]);
+  const form = draft.value;
+  const { roles } = form;
   const { isBusy, error, submit } = useAction();
-  const bind = (name: keyof typeof form) => ({
-    value: form[name],
-    onChange: (value: string) => setForm({ ...form, [name]: value }),
-  });
+  const bind = binder(draft);
+  const end = ending(draft, closeDialog);
   const rights = () => {
     if (form.access === "roles") return { roles };
     if (form.access === "root") return { root: true };
@@ -75,7 +76,7 @@ export function NewKeyDialog({ onCreated }: { onCreated: (key: NewKey) => void }
       ...rights(),
     });
     onCreated(data);
-    closeDialog();
+    end();
     refresh();
   };
   // With neither roles nor a scope, a key would get the default scope, which allows everything.
@@ -89,7 +90,7 @@ export function NewKeyDialog({ onCreated }: { onCreated: (key: NewKey) => void }
         </div>
         <Field label="Description" {...bind("description")} />
         <Field label="Access" options={ACCESS} {...bind("access")} />
-        {form.access === "roles" && <RoleChoice chosen={roles} onChange={setRoles} />}
+        {form.access === "roles" && <RoleChoice chosen={roles} onChange={bind("roles").onChange} />}
         {"scope" in rights() && (
           <div class="form-row">
             <Field
@@ -108,7 +109,7 @@ export function NewKeyDialog({ onCreated }: { onCreated: (key: NewKey) => void }
         )}
         <Fault>{error && describe(error)}</Fault>
         <div class="buttons">
-          <Button onClick={closeDialog}>Cancel</Button>
+          <Button onClick={end}>Cancel</Button>
           <Button kind="primary" disabled={isBusy || lacksRoles}>
             Create key
           </Button>

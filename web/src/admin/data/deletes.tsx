@@ -1,11 +1,11 @@
 // Deleting events by a filter. The filter may be a secret, so it stays out of the address.
-import { useState } from "preact/hooks";
 import { now } from "../../api/http";
 import type { Column } from "../../cluster/plain_table";
 import { Button, Field } from "../../editing/controls";
 import { rounded } from "../../format/number";
 import { indexes } from "../../state/session";
 import { zone } from "../../state/settings";
+import { binder, useDraft } from "../../state/use_draft";
 import { type Delete, loadDeletes } from "../api/data";
 import { Action, Noted, State, shortened, When } from "../parts/cells";
 import { Listing } from "../parts/listing";
@@ -16,11 +16,9 @@ import { ChangeDeleteDialog, NewDeleteDialog, ReceiptDialog } from "./delete_dia
 const BLANK = { index: "", filter: "", from: "", to: "" };
 
 function DeleteForm() {
-  const [form, setForm] = useState(BLANK);
-  const bind = (name: keyof typeof form) => ({
-    value: form[name],
-    onChange: (value: string) => setForm({ ...form, [name]: value }),
-  });
+  const draft = useDraft("delete", BLANK);
+  const form = draft.value;
+  const bind = binder(draft);
   const preview = (event: Event) => {
     event.preventDefault();
     const wanted = {
@@ -30,7 +28,7 @@ function DeleteForm() {
       to: form.to.trim() || undefined,
       tz: zone.value,
     };
-    openDialog(<NewDeleteDialog wanted={wanted} onDone={() => setForm(BLANK)} />);
+    openDialog(<NewDeleteDialog wanted={wanted} onDone={draft.drop} />);
   };
   return (
     <form class="admin-card" onSubmit={preview}>

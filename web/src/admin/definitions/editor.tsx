@@ -1,17 +1,19 @@
 // Edits a definition of any kind, as a form and as YAML side by side.
-import { useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
+import { Conflict } from "../../editing/conflict";
 import { Button, Fault } from "../../editing/controls";
+import { Resumed } from "../../editing/drafts";
 import { Link } from "../../editing/link";
-import { useUnsavedWarning } from "../../editing/page";
 import { YamlEditor } from "../../editing/yaml_editor";
 import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
+import { ending, useDraft } from "../../state/use_draft";
 import { type Definition, loadDefinitions, loadVersions } from "../api/definitions";
 import { Action, When } from "../parts/cells";
 import { Details } from "../parts/dialogs";
 import { Listing } from "../parts/listing";
 import { LoadState } from "../parts/notes";
-import { closeDialog, openDialog } from "../state";
+import { closeDialog, dialog, openDialog } from "../state";
 import { SettingsForm } from "./form";
 import type { Kind } from "./kind";
 import { PlanDialog } from "./plan_dialog";
@@ -48,13 +50,25 @@ const Versions = ({ of, onChoose }: { of: Definition; onChoose: (text: string) =
 );
 
 function Draft({ section, kind, stored }: { section: string; kind: Kind; stored: Definition }) {
-  const [text, setText] = useState(stored.text);
-  useUnsavedWarning(text !== stored.text);
+  const base = { text: stored.text, revision: stored.revision };
+  const draft = useDraft(
+    `definition ${kind.id}/${stored.name}`,
+    { base, text: stored.text },
+    stored.name ? `the ${kind.noun} ${stored.name}` : `a new ${kind.noun}`,
+  );
+  const { text, base: begun } = draft.value;
+  const setText = (typed: string) => draft.change({ text: typed });
+  const leave = ending(draft, () => go(LIST));
+  const isOvertaken = begun.revision !== stored.revision;
+  // A save went through after its dialog was closed.
+  const isSaved = isOvertaken && text === stored.text;
+  useEffect(() => void (isSaved && draft.drop()), [isSaved]);
   const settings = settingsOf(text);
   const name = stored.name || settings.text(kind.id);
   const review = (event: Event) => {
     event.preventDefault();
-    openDialog(<PlanDialog kind={kind} edit={{ ...stored, name, text }} onDone={() => go(LIST)} />);
+    const edit = { ...stored, revision: begun.revision, name, text };
+    openDialog(<PlanDialog kind={kind} edit={edit} onDone={leave} />);
   };
   const form = (
     <SettingsForm kind={kind} hasName={stored.name !== ""} text={text} onChange={setText} />
@@ -82,12 +96,22 @@ function Draft({ section, kind, stored }: { section: string; kind: Kind; stored:
               History
             </Button>
           )}
-          <Button onClick={() => go(LIST)}>Cancel</Button>
+          <Button onClick={leave}>Cancel</Button>
           <Button kind="primary" disabled={!name && settings.problem !== ""}>
             Review and save
           </Button>
         </div>
       </div>
+      <Resumed draft={draft} />
+      {isOvertaken && !isSaved && (
+        <Conflict
+          noun={kind.noun}
+          before={begun.revision ? begun.text : ""}
+          now={stored.revision ? stored.text : null}
+          onKeep={() => draft.change({ base })}
+          onDiscard={draft.drop}
+        />
+      )}
       <div class="admin-halves">
         <div class="stack">
           {form}
@@ -101,10 +125,10 @@ function Draft({ section, kind, stored }: { section: string; kind: Kind; stored:
 
 export function Editor({ name, ...props }: { section: string; kind: Kind; name: string }) {
   const { id, template = "" } = props.kind;
-  // Loaded once: a newer revision would let the draft overwrite somebody else's change.
+  // Again around each review, which is where a change by somebody else comes to light.
   const load = useLoad<{ definitions: Definition[] }>(
     ({ signal }) => loadDefinitions(id, signal),
-    [],
+    [dialog.value === null],
   );
   if (!load.data.value) return <LoadState load={load} />;
   const blank = { kind: id, name, revision: 0, text: withSetting("", id, name) + template };

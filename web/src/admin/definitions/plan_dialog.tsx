@@ -1,10 +1,10 @@
 // The server's plan for saving or deleting a definition. Only that plan can be confirmed.
 import { ApiError, asApiError } from "../../api/http";
+import { diffTexts } from "../../editing/diff";
+import { DiffView } from "../../editing/diff_view";
 import { sentence } from "../../ui/toast";
 import { changeDefinition, type Edit, type Plan } from "../api/definitions";
 import { Preview } from "../parts/dialogs";
-import { diffTexts } from "../parts/diff";
-import { DiffView } from "../parts/diff_view";
 import { Notes } from "../parts/notes";
 import type { Kind } from "./kind";
 
@@ -54,7 +54,7 @@ export function PlanDialog({
   const explainConflict = (error: unknown): never => {
     if (asApiError(error).status !== 412) throw error;
     const message = edit.revision
-      ? "Somebody else has changed it meanwhile. Copy any text that you want to keep, and reload the page"
+      ? "Somebody else has changed it meanwhile. Close this dialog to see the current version"
       : `A definition named ${edit.name} already exists. Edit that one, or choose another name`;
     throw new ApiError(412, { code: "CONFLICT", message });
   };

@@ -1,14 +1,15 @@
 // Runs the pipeline on the server as it is typed. No events are stored.
-import { useState } from "preact/hooks";
 import { sleep } from "../../api/http";
 import { Field } from "../../editing/controls";
+import type { DiffLine } from "../../editing/diff";
+import { DiffView } from "../../editing/diff_view";
 import { counted } from "../../format/number";
 import { indexes } from "../../state/session";
+import { useDraft } from "../../state/use_draft";
 import { type TestedEvent, testPipeline } from "../api/ingest";
 import { settingsOf, withSetting } from "../definitions/text";
 import { State, shortened } from "../parts/cells";
-import { type DiffLine, diffEvents } from "../parts/diff";
-import { DiffView } from "../parts/diff_view";
+import { diffEvents } from "../parts/diff";
 import { LoadState } from "../parts/notes";
 import { useCurrent } from "../state";
 import { Steps } from "./steps";
@@ -56,9 +57,9 @@ function Tested({ outcome, before, after }: TestedEvent) {
 }
 
 export function LiveTest({ text }: { text: string }) {
-  const [events, setEvents] = useState("");
-  const [index, setIndex] = useState("");
-  const [source, setSource] = useState("");
+  const { value: events, set: setEvents } = useDraft("test events", "");
+  const { value: index, set: setIndex } = useDraft("test index", "");
+  const { value: source, set: setSource } = useDraft("test source", "");
   const load = useCurrent(
     async (signal) => {
       await sleep(TYPING_PAUSE_MS, signal);

@@ -1,6 +1,6 @@
 // The cells of the chosen columns, and the edges that resize them.
 
-import { stored } from "../../state/stored";
+import { personal } from "../../state/stored";
 import { isLongName, TAIL_LENGTH } from "../../ui/clipped_name";
 import { isFailure } from "../failure";
 
@@ -8,7 +8,7 @@ const WIDTH_MIN = 40;
 const WIDTH_MAX = 800;
 const KEY_STEP = 24;
 
-const widths = stored<[name: string, px: number][]>("column-widths", []);
+const widths = personal<[name: string, px: number][]>("column-widths", []);
 
 export const chosenWidth = (name: string) => widths.value.find(([each]) => each === name)?.[1];
 

@@ -3,6 +3,7 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { cell, numberOf, type Row, textOf } from "../../api/values";
 import { withCommand } from "../../spl/pipeline";
 import { useLoad } from "../../state/load";
+import { ending, useDraft } from "../../state/use_draft";
 import { Dialog } from "../../ui/dialog";
 import { knownFields } from "../fields/field_data";
 import { columns, narrow, text as query } from "../question";
@@ -51,8 +52,13 @@ function Form({ field, selected }: { field: string; selected: Selected }) {
   const derived = useMemo(() => derivePattern(selected), []);
   const offered = useParser(field, selected, text);
   const [wantsPattern, setWantsPattern] = useState(false);
-  const [pattern, setPattern] = useState(derived.pattern);
-  const [typedName, setName] = useState<string>();
+  const typed = useDraft<{ pattern: string; name?: string }>(`field ${field} ${derived.pattern}`, {
+    pattern: derived.pattern,
+  });
+  const { pattern, name: typedName } = typed.value;
+  const setPattern = (value: string) => typed.change({ pattern: value });
+  const setName = (value: string) => typed.change({ name: value });
+  const finish = ending(typed, close);
   const parser = wantsPattern ? null : offered;
   const name = typedName ?? parser?.key ?? suggestedName(selected, derived.kind);
   const fault =
@@ -72,7 +78,7 @@ function Form({ field, selected }: { field: string; selected: Selected }) {
   const [isAccepted, setAccepted] = useState(false);
   useEffect(() => {
     if (!isAccepted || !preview.isReady) return;
-    close();
+    finish();
     narrow(withCommand(query.peek(), commands), {
       columns: [...new Set([...columns.peek(), name])],
     });
@@ -137,7 +143,7 @@ function Form({ field, selected }: { field: string; selected: Selected }) {
       )}
       {!fault && parser !== undefined && <code class="added faint">| {commands}</code>}
       <div class="buttons">
-        <button type="button" class="button" onClick={close}>
+        <button type="button" class="button" onClick={finish}>
           Cancel
         </button>
         <button type="submit" class="button primary" disabled={Boolean(fault || preview.error)}>

@@ -66,6 +66,13 @@ function SavedSearches({ close }: { close: () => void }) {
   const namesake = searches.find((search) => search.name === name.trim());
   const showFault = (error: unknown) => setFault(describe(asApiError(error)));
   const save = async () => {
+    if (namesake) {
+      const now = (await loadSavedSearches()).data.queries.find(({ id }) => id === namesake.id);
+      if (now?.updated_at !== namesake.updated_at || now?.q !== namesake.q) {
+        setChanges(changes + 1);
+        return setFault("Somebody else has just changed this search. Check it below first.");
+      }
+    }
     await saveSearch(searchToSave(name.trim()), namesake?.id);
     noteOpened();
     say(`Saved as ${name.trim()}.`);
