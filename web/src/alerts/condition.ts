@@ -1,9 +1,18 @@
 // A rule's query as the form shows it: a search, and a condition on what it finds.
 
 import { tokenize } from "../spl/lexer";
-import { eventsQuery, givesEvents, piped, stagesOf, withoutTimeOptions } from "../spl/pipeline";
+import {
+  givesEvents,
+  listsAllMatches,
+  matchesQuery,
+  onlyOrders,
+  piped,
+  stagesOf,
+  withoutTimeOptions,
+  withStages,
+} from "../spl/pipeline";
 import { quoteField, unquote } from "../spl/quote";
-import { endOfRowWise } from "../spl/row_wise";
+import { commandsLeftOut, cutsList, endOfRowWise } from "../spl/row_wise";
 
 export interface Condition {
   query: string;
@@ -23,10 +32,14 @@ export const isRowWise = (query: string) => endOfRowWise(query) === undefined;
 
 export const isEventRule = ({ query, test }: Condition) => test === "any" && isRowWise(query);
 
+export const isNumber = (threshold: string) => /^-?(\d+\.?\d*|\.\d+)$/.test(threshold.trim());
+
 export function exprOf({ query, test, column, threshold, by }: Condition): string {
   const search = query.trim() || "*";
   if (test === "any") return search;
-  const compared = (name: string) => `where ${quoteField(name)} ${test} ${threshold.trim()}`;
+  // The server would take `ten` for a field. Without a threshold, it refuses the rule.
+  const limit = isNumber(threshold) ? threshold.trim() : "";
+  const compared = (name: string) => `where ${quoteField(name)} ${test} ${limit}`;
   if (!isRowWise(search)) return piped(search, compared(column));
   // A group without events has no row, so a count below a threshold can only be a total.
   const keys = test === ">" ? by.split(",").flatMap((name) => name.trim() || []) : [];
@@ -62,12 +75,30 @@ function withoutTimechart(query: string): string {
   );
 }
 
-/** What "Alert on this" starts with. Sorting and `head` only served the list on screen. */
+/** Without what only served the list on screen: its last `sort` and `head`, and a needless order. */
+function withoutListing(query: string): string {
+  const last = stagesOf(query).findLastIndex((stage) => !onlyOrders(stage) && !cutsList(stage));
+  const all = withStages(query, (_, at) => at <= last);
+  return listsAllMatches(all) ? matchesQuery(all) : all;
+}
+
+/** What "Alert on this" starts with. */
 export function conditionForSearch(search: string): Condition {
   const query = withoutTimechart(withoutTimeOptions(search.trim()));
-  const isList = givesEvents(query) && !/\|\s*(eventstats|streamstats|join)\b/i.test(query);
-  if (isList) return { ...ANY, query: eventsQuery(query) };
+  if (givesEvents(query)) return { ...ANY, query: withoutListing(query) };
   const last = stagesOf(query).at(-1);
   const isStatistic = ["stats", "top", "rare"].includes(last?.command ?? "");
   return isStatistic ? { ...ANY, query, test: ">", threshold: "0" } : { ...ANY, query };
+}
+
+/** A sentence for each way in which `conditionForSearch` departs from the search. */
+export function departuresFrom(search: string): string[] {
+  const timeless = withoutTimeOptions(search.trim());
+  const query = withoutTimechart(timeless);
+  const leftOut = commandsLeftOut(query, conditionForSearch(search).query);
+  return [
+    timeless !== search.trim() && "The rule checks new events, not the search's time range.",
+    query !== timeless && "The rule computes stats over its window in place of the timechart.",
+    leftOut.length > 0 && `The rule checks every match, so it leaves out ${leftOut.join(" | ")}.`,
+  ].flatMap((sentence) => sentence || []);
 }

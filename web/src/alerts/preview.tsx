@@ -9,13 +9,14 @@ import { Fault } from "../editing/controls";
 import { searchFor } from "../editing/link";
 import { counted, rounded } from "../format/number";
 import { iso, moment, type Range, spanMs, spanName } from "../format/time";
-import { eventsQuery } from "../spl/pipeline";
+import { matchesQuery } from "../spl/pipeline";
 import { useLoad } from "../state/load";
 import { go } from "../state/place";
 import { utc, zone } from "../state/settings";
 import { firingPerBucket } from "./firing";
 import { LabelList, Rows, State, When } from "./parts";
 import { TYPING_PAUSE_MS } from "./rule_fields";
+import { readRule } from "./rule_text";
 
 const SPANS = ["1h", "24h", "7d"];
 const ALERTS_SHOWN = 8;
@@ -26,7 +27,17 @@ interface Outcome {
   range: Range;
   /** Null if they cannot be counted. */
   events: string | null;
+  dialect?: string;
   histogram?: Histogram;
+}
+
+function dialectOf(text: string, index: number) {
+  try {
+    return readRule(text, index).dialect;
+  } catch {
+    // The replay explains what is wrong with the text.
+    return undefined;
+  }
 }
 
 /** `text` is a group with one rule. Nothing is asked while it is empty. */
@@ -37,8 +48,9 @@ export function usePreview(text: string, index: number, query: string | null) {
       if (!text) return { data: null, meta: {}, bytes: 0 };
       await sleep(TYPING_PAUSE_MS, watcher.signal);
       const range = { from: now() - (spanMs(span) ?? 0), to: now() };
-      const events = query === null ? null : eventsQuery(query);
-      const asked = { from: `-${span}`, tz: zone.peek(), by: "_level", buckets: 120 };
+      const events = query === null ? null : matchesQuery(query);
+      const dialect = dialectOf(text, index);
+      const asked = { dialect, from: `-${span}`, tz: zone.peek(), by: "_level", buckets: 120 };
       const [tested, counts] = await Promise.all([
         testRules(text, `-${span}`, watcher.signal),
         // The replay explains what is wrong with a query.
@@ -49,7 +61,9 @@ export function usePreview(text: string, index: number, query: string | null) {
             ),
       ]);
       const replay = tested.data.rules[index] ?? tested.data.rules[0];
-      const data = replay ? { replay, span, range, events, histogram: counts?.data } : null;
+      const data = replay
+        ? { replay, span, range, events, dialect, histogram: counts?.data }
+        : null;
       return { ...tested, data };
     },
     [text, index, span],
@@ -81,7 +95,8 @@ function verdictOf({ replay, span }: Outcome): string {
 function Result({ outcome }: { outcome: Outcome }) {
   const [firing, events] = useMemo(() => chartsOf(outcome), [outcome]);
   const show = ({ from, to }: Range) => {
-    if (outcome.events !== null) go(searchFor({ q: outcome.events, from: iso(from), to: iso(to) }));
+    const { events: q, dialect = "" } = outcome;
+    if (q !== null) go(searchFor({ q, dialect, from: iso(from), to: iso(to) }));
   };
   const alerts = outcome.replay.messages
     .flatMap(({ time, alerts }) => alerts.map((alert) => ({ time, ...alert })))

@@ -5,9 +5,10 @@ import { sleep } from "../api/http";
 import { type Result, runQuery } from "../api/search";
 import { Field } from "../editing/controls";
 import { useLoad } from "../state/load";
-import { type Condition, isEventRule, isRowWise } from "./condition";
+import { type Condition, isEventRule, isNumber, isRowWise } from "./condition";
 import { IndexNote } from "./index_note";
 import type { RuleForm } from "./rule_text";
+import { SearchNote } from "./search_note";
 import { alertReceivers } from "./state";
 
 interface FieldsProps {
@@ -110,6 +111,7 @@ export function RuleFields({ form, change, groupSize }: FieldsProps & { groupSiz
         placeholder="FROM * | search status>=500"
         {...bind("query")}
       />
+      <SearchNote query={form.query} />
       <IndexNote
         query={form.query}
         dialect={form.dialect}
@@ -132,7 +134,13 @@ export function RuleFields({ form, change, groupSize }: FieldsProps & { groupSiz
         <div class="form-row">
           {!countsEvents && <ColumnField form={form} change={change} />}
           {form.test !== "any" && (
-            <Field label="Threshold" required isCode {...bind("threshold")} />
+            <Field
+              label="Threshold"
+              required
+              isCode
+              fault={isNumber(form.threshold) ? "" : "Enter a number, such as 10 or 0.5."}
+              {...bind("threshold")}
+            />
           )}
           {countsEvents && form.test !== "<" && (
             <Field label="One alert for each" isCode placeholder="host, service" {...bind("by")} />

@@ -168,7 +168,7 @@ export const loadLanguage = (signal: AbortSignal) => request<Language>("language
 
 /** Only parses the query. Its hints are in `meta`. */
 export const explainQuery = (q: string, dialect: string | undefined, signal: AbortSignal) =>
-  request("query/explain", { parameters: { q, dialect, reads: false }, signal });
+  request<Explanation>("query/explain", { parameters: { q, dialect, reads: false }, signal });
 
 interface Estimate {
   unavailable?: undefined;
@@ -191,6 +191,8 @@ export type Read = (Estimate | { unavailable: string }) & {
 export interface Explanation {
   errors: { message: string }[];
   reads?: Read[];
+  /** Of a valid query, with its macros and saved searches filled in. */
+  parsed?: { result_type: Result["type"]; fields_produced: string[] };
 }
 
 export const loadReads = (query: Query, signal: AbortSignal) =>

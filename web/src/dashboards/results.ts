@@ -7,11 +7,19 @@ import { type Result, VALUE_BYTES } from "../api/search";
 import { iso } from "../format/time";
 import { isOfView } from "../search/view_source";
 import { LOGQL } from "../spl/logql";
-import { givesEvents, piped } from "../spl/pipeline";
+import { piped } from "../spl/pipeline";
+import { reallyGivesEvents } from "../spl/stored_parts";
+import { withLiterals } from "./search_query";
 
 /** `_level` comes only when a query names it. */
 const LEVEL = "eval _level=_level";
 const LAST_LEVEL = / *\| *eval _level *= *_level$/;
+
+async function withLevel(q: string, { dialect, variables }: Scope, signal: AbortSignal) {
+  if (dialect === LOGQL || isOfView(q)) return q;
+  const isList = await reallyGivesEvents(withLiterals(q, variables), dialect, signal);
+  return isList ? piped(q, LEVEL) : q;
+}
 
 export const ROWS_MAX = 1000;
 /** How long a refresh holds early results back, so that the panels change together. */
@@ -146,8 +154,9 @@ export class Results {
     apply: (change: () => void) => void,
   ) {
     if (queries.length === 0) return;
-    const asked = queries.map((q) => ({
-      q: scope.dialect !== LOGQL && givesEvents(q) && !isOfView(q) ? piped(q, LEVEL) : q,
+    const texts = await Promise.all(queries.map((q) => withLevel(q, scope, signal)));
+    const asked = texts.map((q) => ({
+      q,
       limit: ROWS_MAX,
       max_value_bytes: VALUE_BYTES,
     }));

@@ -4,7 +4,7 @@ import { tokenize } from "../spl/lexer";
 import { quoteString } from "../spl/quote";
 import { endOfRowWise } from "../spl/row_wise";
 
-function withLiterals(query: string, variables: Scope["variables"]): string {
+export function withLiterals(query: string, variables: Scope["variables"]): string {
   const literal = (whole: string, name: string) => {
     const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
     if (value === undefined) return whole;

@@ -13,6 +13,8 @@ interface FieldProps {
   /** On Enter, and on leaving it after a change. */
   onCommit?: () => void;
   hint?: string;
+  /** Why the value will not do. It replaces the hint, and keeps the form from being sent. */
+  fault?: string;
   placeholder?: string;
   required?: boolean;
   isCode?: boolean;
@@ -26,11 +28,15 @@ interface FieldProps {
 }
 
 export function Field(props: FieldProps) {
-  const { label, value, onChange, hint, options, rows, suggestions } = props;
+  const { label, value, onChange, fault = "", options, rows, suggestions } = props;
+  const hint = fault || props.hint;
   const id = useId();
   const common = {
     id,
     value,
+    ref: (control: Pick<HTMLInputElement, "setCustomValidity"> | null) =>
+      control?.setCustomValidity(fault),
+    "aria-invalid": fault ? true : undefined,
     required: props.required,
     autofocus: props.isFirst,
     class: props.isCode ? "mono" : undefined,
@@ -63,7 +69,11 @@ export function Field(props: FieldProps) {
           ))}
         </datalist>
       )}
-      {hint && <small id={`${id}-hint`}>{hint}</small>}
+      {hint && (
+        <small id={`${id}-hint`} class={fault ? "error" : undefined}>
+          {hint}
+        </small>
+      )}
     </div>
   );
 }

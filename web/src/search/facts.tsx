@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import { counted, duration, rounded } from "../format/number";
 import { COUNT_OVER_TIME, withRecipe } from "../spl/chart_recipe";
-import { keepsTimeOrder } from "../spl/pipeline";
+import { listsAllMatches } from "../spl/pipeline";
 import type { Tab } from "../state/address";
 import { go, linkTo, pinned, place } from "../state/place";
 import { copy } from "../ui/clipboard";
@@ -15,6 +15,7 @@ import { LiveControls } from "./live/live_controls";
 import { histogram, main } from "./loads";
 import {
   asksForEvents,
+  hidesEvents,
   isLive,
   isLogql,
   narrow,
@@ -22,6 +23,7 @@ import {
   tab,
   text,
   typedText,
+  wantsLive,
 } from "./question";
 import { ExplainButton } from "./reads/reads";
 import { DownloadMenu } from "./share/download_menu";
@@ -30,9 +32,9 @@ import { WatchButtons } from "./share/watch_buttons";
 import { openChanges } from "./time/zoom";
 
 function found(): string {
-  if (readsView.value)
+  if (hidesEvents.value)
     return drawing.value && !main.value.isBehind.value
-      ? `${counted(drawing.value.table.rows.length, "row")} from a view`
+      ? `${counted(drawing.value.table.rows.length, "row")}${readsView.value ? " from a view" : ""}`
       : "";
   const total = histogram.data.value?.total;
   if (total === undefined || main.value.error.value) return "";
@@ -43,15 +45,9 @@ function found(): string {
     return drawing.value && !main.value.isBehind.value
       ? `${counted(drawing.value.table.rows.length, "row")} from ${events}`
       : events;
-  if (
-    isLive.value ||
-    isLogql.value ||
-    keepsTimeOrder(text.value) ||
-    rest.value !== "none" ||
-    entries.value.length === total
-  )
-    return events;
-  return `${rounded(entries.value.length)} of ${events}`;
+  const listed = entries.value.length;
+  if (isLogql.value || listsAllMatches(text.value) || listed === total) return events;
+  return `${rounded(listed)}${rest.value === "none" ? "" : "+"} of ${events}`;
 }
 
 function Tabs() {
@@ -64,8 +60,8 @@ function Tabs() {
           ["table", "Table"],
         ]
       : [["", "Table"]];
-  const tabs: [Tab, string][] = readsView.value ? own : [...own, ["events", "Events"]];
-  if (!isLogql.value && !readsView.value)
+  const tabs: [Tab, string][] = hidesEvents.value ? own : [...own, ["events", "Events"]];
+  if (!isLogql.value && !hidesEvents.value)
     tabs.push(["patterns", "Patterns"], ["changes", "What changed?"]);
   const current = tabs.some(([name]) => name === tab.value) ? tab.value : tabs[0]?.[0];
   return (
@@ -116,9 +112,9 @@ export function Facts({
           </span>
         )}
       </span>
-      {(isLive.value || !readsView.value) && <LiveControls />}
+      {(wantsLive.value || !hidesEvents.value) && <LiveControls />}
       <div class="keep">
-        {!readsView.value && (
+        {!hidesEvents.value && (
           <button
             type="button"
             class="quiet fields-switch"
@@ -128,7 +124,7 @@ export function Facts({
             Fields
           </button>
         )}
-        {!readsView.value && <ExplainButton />}
+        {!hidesEvents.value && <ExplainButton />}
         <WatchButtons />
         <SavedMenu />
         <DownloadMenu />

@@ -7,30 +7,34 @@ import { loadViews } from "../api/views";
 import { iso, spanMs } from "../format/time";
 import { offsetOfByte } from "../spl/cursor";
 import { typedOffset } from "../spl/index_scope";
-import { stagesOf } from "../spl/pipeline";
+import { reallyGivesEvents } from "../spl/stored_parts";
 import { Load } from "../state/load";
 import { adjust, part } from "../state/place";
 import { indexes, server } from "../state/session";
-import { refreshEvery, zone } from "../state/settings";
+import { refreshEvery } from "../state/settings";
+import { answerQueryOf } from "./answer_query";
 import { firstPage, startPages, stopPages, withLevel } from "./events/pages";
 import { FIELD_SAMPLE, fields } from "./fields/field_data";
-import { fittedRange, loadEnds, loadFitted } from "./histogram/fitted";
+import { fittedRange, loadFitted } from "./histogram/fitted";
 import { isHeld, LiveSession, liveError } from "./live/live";
 import {
   askedAt,
   asksForEvents,
+  awaitsVerdict,
   dialect,
+  doubtful,
   eventsText,
+  hidesEvents,
   inScope,
   isAllTime,
   isLive,
   isLogql,
   isOldestFirst,
   queryOf,
-  readsView,
   scoped,
   tab,
   text,
+  verdict,
 } from "./question";
 import { possibleView, views } from "./view_source";
 
@@ -60,6 +64,7 @@ export const allLoads = computed(() => [
   firstPage,
   histogram,
   fields,
+  verdict,
 ]);
 /** The server wants the user's consent before the query writes. */
 export const asksToWrite = computed(() => main.value.error.value?.failure.code === "CONFIRM_WRITE");
@@ -78,11 +83,11 @@ export const fault = computed(() => {
 });
 
 const listText = computed(() => {
-  if (isLive.value) return null;
+  if (isLive.value || awaitsVerdict.value) return null;
   if (asksForEvents.value) return text.value;
   return tab.value === "events" ? eventsText.value : null;
 });
-const answerText = computed(() => (asksForEvents.value ? null : text.value));
+const answerText = computed(() => (asksForEvents.value || awaitsVerdict.value ? null : text.value));
 
 const unknownSource = computed(() =>
   indexes.data.value ? possibleView(text.value, dialect.value) : "",
@@ -100,10 +105,10 @@ function followLive() {
   if (!isLive.value) return;
   const session = new LiveSession();
   const end = effect(() => {
-    const q = scoped(eventsText.value);
+    // Not the time range, which moves on every few seconds.
+    scoped(eventsText.value);
     askedAgain.value;
-    const name = dialect.value || undefined;
-    untracked(() => session.follow(q, zone.value, name));
+    untracked(() => session.follow(queryOf(eventsText.value)));
   });
   return () => {
     end();
@@ -150,17 +155,18 @@ export function startSearching() {
     }),
     whenAsked(() => {
       if (answerText.value === null) return answer.rest();
-      const { q, tz, dialect, ...times } = queryOf(answerText.value);
-      // Without a range, `timechart` fits its buckets to the events.
-      const has = (word: string) => stagesOf(q).some(({ command }) => command === word);
-      const isFitted = isAllTime.value && !isLogql.value && has("timechart");
-      const query = { q, tz, dialect, ...(!isFitted && times), limit: ANSWER_ROWS };
-      // But `compare` needs one.
-      const events = isFitted && has("compare") && queryOf(eventsText.value);
-      answer.start(async (watcher) => {
-        const ends = events && (await loadEnds(events, watcher.signal));
-        const within = ends ? { from: iso(ends.from), to: iso(ends.to) } : events && times;
-        return runQuery("answer", { ...query, ...within }, watcher);
+      const prepare = answerQueryOf(answerText.value);
+      answer.start(async (watcher) =>
+        runQuery("answer", { ...(await prepare(watcher.signal)), limit: ANSWER_ROWS }, watcher),
+      );
+    }),
+    whenAsked(() => {
+      const q = doubtful.value;
+      if (!q) return verdict.rest();
+      const asked = [scoped(q), dialect.value || undefined] as const;
+      verdict.start(async ({ signal }) => {
+        const givesEvents = await reallyGivesEvents(...asked, signal);
+        return { data: { q, givesEvents }, meta: {}, bytes: 0 };
       });
     }),
     whenAsked(() => {
@@ -168,7 +174,7 @@ export function startSearching() {
     }),
     whenAsked(() => {
       fittedRange.value = null;
-      if (readsView.value) return histogram.rest();
+      if (hidesEvents.value || awaitsVerdict.value) return histogram.rest();
       const query = {
         ...queryOf(eventsText.value),
         by: colouredBy.value,
@@ -181,6 +187,7 @@ export function startSearching() {
       );
     }),
     whenAsked(() => {
+      if (awaitsVerdict.value || (hidesEvents.value && doubtful.value)) return fields.rest();
       const query = {
         ...queryOf(withLevel(eventsText.value, dialect.value)),
         sample: FIELD_SAMPLE,
@@ -196,6 +203,6 @@ export function startSearching() {
   return () => {
     for (const end of ends) end();
     stopPages();
-    for (const load of [answer, histogram, fields, views]) load.rest();
+    for (const load of [answer, histogram, fields, views, verdict]) load.rest();
   };
 }

@@ -9,6 +9,7 @@ import { counted, duration, rounded } from "../format/number";
 import { type Rewrite, rewriteOf } from "../spl/habits";
 import { LOGQL, looksLikeLogql } from "../spl/logql";
 import { withFieldRenamed } from "../spl/pipeline";
+import { onDemand } from "../ui/on_demand";
 import { describe, sentence } from "../ui/toast";
 import { firstPage } from "./events/pages";
 import { fields, knownFields } from "./fields/field_data";
@@ -24,10 +25,12 @@ import {
   main,
   retry,
 } from "./loads";
-import { ask, asksForEvents, draft, isLive, isLogql, text } from "./question";
+import { ask, asksForEvents, draft, isLive, isLogql, text, wantsLive } from "./question";
 import { ReadsNote } from "./reads/reads";
 import { SearchAllIndexes } from "./scope/index_picker";
 import { useTypedHints } from "./scope/typed_hints";
+
+const LiveRefusal = onDemand(async () => (await import("./live/live_refusal")).LiveRefusal);
 
 const SLOW_MS = 3000;
 const MANY_EVENTS = 100_000;
@@ -209,6 +212,8 @@ export function Notice() {
             <Failure error={error} />
           )}
         </span>
+      ) : wantsLive.value && !isLive.value ? (
+        <LiveRefusal />
       ) : (
         (progressNote() ?? <AnswerNotes rewrite={rewrite} />)
       )}

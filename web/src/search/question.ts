@@ -7,21 +7,25 @@ import { iso, parseTime, type Range } from "../format/time";
 import { reachOf, type Scoped, scopedQuery, withIndexChosen } from "../spl/index_scope";
 import { ALL_STREAMS, isLabel, isLogQuery, LOGQL, logsOf, withLabelFilter } from "../spl/logql";
 import {
-  eventsQuery,
   type Filter,
   givesEvents,
   keepsTimeOrder,
+  matchesQuery,
   optionOf,
   piped,
   withFilter,
   withoutTimeOptions,
 } from "../spl/pipeline";
 import { quoting } from "../spl/quote";
+import { endOfRowWise } from "../spl/row_wise";
+import { doubtfulPart } from "../spl/stored_parts";
 import { NO_REQUEST, type Place } from "../state/address";
+import { draftOf, dropDraft, keepDraft } from "../state/drafts";
+import { Load } from "../state/load";
 import { go, part, place } from "../state/place";
 import { storedRange } from "../state/session";
 import { utc, zone } from "../state/settings";
-import { stored } from "../state/stored";
+import { personal } from "../state/stored";
 import { isOfView } from "./view_source";
 
 const HISTORY_LENGTH = 50;
@@ -30,11 +34,20 @@ export const text = part("q");
 export const dialect = part("dialect");
 /** Then nothing may add SPL2 to the query, or read it as SPL2. */
 export const isLogql = computed(() => dialect.value === LOGQL);
-/** Then there are no events to list, count or compare. */
 export const readsView = computed(() => isOfView(text.value, dialect.value));
+/** The part of the query of which only the server can say whether it gives events. */
+export const doubtful = computed(() => (isLogql.value ? "" : doubtfulPart(text.value)));
+export const verdict = new Load<{ q: string; givesEvents: boolean }>();
+export const awaitsVerdict = computed(
+  () => doubtful.value !== "" && verdict.data.value?.q !== doubtful.value,
+);
+const isStoredTable = (q: string) =>
+  verdict.data.value?.givesEvents === false && verdict.data.value.q === doubtfulPart(q);
+/** Then there are no events to list, count or compare. */
+export const hidesEvents = computed(() => readsView.value || isStoredTable(text.value));
 const chosenTab = part("tab");
 export const tab = computed(() =>
-  (readsView.value && chosenTab.value !== "table") ||
+  (hidesEvents.value && chosenTab.value !== "table") ||
   (isLogql.value && ["patterns", "changes"].includes(chosenTab.value))
     ? ""
     : chosenTab.value,
@@ -42,7 +55,7 @@ export const tab = computed(() =>
 dialect.subscribe((name) => {
   quoting.dots = name === "splunk";
 });
-export const isLive = part("live");
+export const wantsLive = part("live");
 const chosenColumns = part("columns");
 /** Those that suit the events, until somebody chooses. */
 export const defaultColumns = signal<string[]>([]);
@@ -53,11 +66,17 @@ const from = part("from");
 const to = part("to");
 
 const listsEvents = (q: string) =>
-  isLogql.value ? isLogQuery(q) : givesEvents(q) && !isOfView(q, dialect.value);
+  isLogql.value
+    ? isLogQuery(q)
+    : givesEvents(q) && !isOfView(q, dialect.value) && !isStoredTable(q);
 export const asksForEvents = computed(() => listsEvents(text.value));
-export const eventsText = computed(() => (isLogql.value ? logsOf : eventsQuery)(text.value));
+export const eventsText = computed(() => (isLogql.value ? logsOf : matchesQuery)(text.value));
 /** The events that the list shows: with `dedup` or `head` where the query ends in events. */
 export const listedText = computed(() => (asksForEvents.value ? text.value : eventsText.value));
+/** A tail sees one event at a time, so it cannot list what `dedup` or `head` would. */
+const canFollow = (q: string) =>
+  isLogql.value || !(isStoredTable(q) || (listsEvents(q) && endOfRowWise(q) !== undefined));
+export const isLive = computed(() => wantsLive.value && canFollow(text.value));
 /** `earliest=` and `latest=` win over the time picker. */
 export const hasOwnRange = computed(
   () =>
@@ -127,9 +146,14 @@ export const draft = signal<string | null>(null);
 text.subscribe(() => {
   draft.value = null;
 });
+const [typedAfter, typed = null] = draftOf<string[]>("query") ?? [];
+if (typedAfter === text.peek()) draft.value = typed;
+draft.subscribe((unsent) =>
+  unsent === null ? dropDraft("query") : keepDraft("query", { value: [text.peek(), unsent] }),
+);
 export const typedText = () => draft.peek() ?? text.peek();
 
-export const pastQueries = stored<string[]>("history", []);
+export const pastQueries = personal<string[]>("history", []);
 
 export function ask(changes: Partial<Place>) {
   const q = changes.q?.trim();
@@ -182,14 +206,12 @@ export function toggleColumn(name: string) {
   go({ columns: shown.includes(name) ? shown.filter((each) => each !== name) : [...shown, name] });
 }
 
-export const toggleLive = () =>
-  ask(
-    isLive.peek()
-      ? { live: false }
-      : {
-          q: typedText(),
-          live: true,
-          tab: "events",
-          ...(to.peek() !== "now" && { from: "-15m", to: "now" }),
-        },
-  );
+export const goLive = (q: string) =>
+  ask({
+    q,
+    live: true,
+    tab: "events",
+    ...(to.peek() !== "now" && canFollow(q) && { from: "-15m", to: "now" }),
+  });
+
+export const toggleLive = () => (wantsLive.peek() ? ask({ live: false }) : goLive(typedText()));

@@ -13,7 +13,7 @@ import { Histogram } from "./histogram/histogram";
 import { allLoads, answer, asksToWrite, startSearching } from "./loads";
 import { NewField } from "./new_field/start";
 import { Notice } from "./notice";
-import { asksForEvents, readsView, tab, text } from "./question";
+import { asksForEvents, hidesEvents, tab, text } from "./question";
 import "./search.css";
 
 const Answer = onDemand(async () => (await import("./answer/answer")).Answer);
@@ -88,10 +88,10 @@ export function SearchPage() {
       <QueryBar />
       <FilterChips />
       <Facts showsFields={showsFields} toggleFields={() => setShowsFields(!showsFields)} />
-      {!readsView.value && <Histogram />}
+      {!hidesEvents.value && <Histogram />}
       <Notice />
-      <div class={`panes ${showsFields && !readsView.value ? "with-fields" : ""}`}>
-        {!readsView.value && <FieldList />}
+      <div class={`panes ${showsFields && !hidesEvents.value ? "with-fields" : ""}`}>
+        {!hidesEvents.value && <FieldList />}
         <Results />
         <OpenedEvent />
       </div>

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { recipeOf, withRecipe } from "./chart_recipe";
+import { COUNT_OVER_TIME, recipeOf, withRecipe } from "./chart_recipe";
 
 test("a recipe is read back from its query, whatever the fields are called", () => {
   for (const field of ["", "ms", "a | b", "by"])
@@ -19,6 +19,15 @@ test("a recipe is read back from its query, whatever the fields are called", () 
         assert.match(query, /^error \| eval a=1 \| (stats|timechart) /);
         assert.deepEqual(recipeOf(query), recipe, query);
       }
+});
+
+test("a chart counts the events that the list shows", () => {
+  for (const [list, counted] of [
+    ["a | sort -ms | where ms>8", "a | where ms>8"],
+    ["a | dedup host", "a | dedup host"],
+    ["a | sort -ms | head 5 | table ms", "a | sort -ms | head 5"],
+  ] as const)
+    assert.equal(withRecipe(list, COUNT_OVER_TIME), `${counted} | timechart count`);
 });
 
 test("a query that says more has no recipe", () => {

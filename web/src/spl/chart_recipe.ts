@@ -1,6 +1,13 @@
 // The choices of the chart builder, as a query and back. The query is their only store.
 import { comparisonOf, groupingOf } from "./grouping";
-import { eventsQuery, leadingStages, piped, stagesOf } from "./pipeline";
+import {
+  leadingStages,
+  listQuery,
+  listsAllMatches,
+  matchesQuery,
+  piped,
+  stagesOf,
+} from "./pipeline";
 import { quoteField } from "./quote";
 
 export interface Recipe {
@@ -36,8 +43,9 @@ export function withRecipe(query: string, recipe: Recipe) {
     ? aggregates.split(",").map((name) => `${name}(${value})`)
     : [count === "count" ? count : `count AS ${count}`];
   const measures = calls.join(", ") + (split && ` by ${quoteField(split)}`);
+  const list = listQuery(query);
   return piped(
-    eventsQuery(query),
+    listsAllMatches(list) ? matchesQuery(list) : list,
     overTime
       ? `timechart ${span && `span=${span} `}${measures}${shift && ` | compare ${shift}`}`
       : `stats ${measures}${split && ` | sort -${field ? calls[0] : count}`}`,
@@ -61,6 +69,7 @@ export function recipeOf(query: string): Recipe | null {
   if (!grouping) return null;
   const typed = computing(query);
   const [first = ""] = typed;
+  if (!/^(stats|timechart) /.test(first)) return null;
   const overTime = first.startsWith("timechart");
   const recipe = {
     aggregates: grouping.measures.map(({ aggregate }) => aggregate).join(),

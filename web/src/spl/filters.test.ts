@@ -38,16 +38,41 @@ test("a filter is inverted as a whole, and back", () => {
   assert.deepEqual(inverted("a=1 NOT b=2"), ["NOT a=1 NOT b=2", "a=1 b=2"]);
   assert.deepEqual(inverted("a=1 OR b=2"), ["NOT (a=1 OR b=2)"]);
   assert.deepEqual(inverted("NOT (a=1 OR b=2)"), ["(a=1 OR b=2)"]);
-  assert.deepEqual(inverted("| where f(a) and g(b)"), ["| where NOT (f(a) and g(b))"]);
-  assert.deepEqual(inverted('| where NOT haspattern(msg, "a OR b")'), [
-    '| where haspattern(msg, "a OR b")',
-  ]);
+});
+
+test("an inverted where keeps the events for which it is neither true nor false", () => {
+  const inverted = (query: string) => filtersOf(query).map((term) => withTermInverted(query, term));
+  for (const [one, other] of [
+    ["f(a) and g(b)", "NOT coalesce(f(a) and g(b), false)"],
+    ["NOT a OR b", "NOT coalesce(NOT a OR b, false)"],
+    ['NOT haspattern(msg, "a OR b")', 'coalesce(haspattern(msg, "a OR b"), true)'],
+    ["coalesce(a, b, true)", "NOT coalesce(coalesce(a, b, true), false)"],
+  ]) {
+    assert.deepEqual(inverted(`| where ${one}`), [`| where ${other}`]);
+    assert.deepEqual(inverted(`| where ${other}`), [`| where ${one}`]);
+  }
+  assert.deepEqual(inverted("| where coalesce(a OR b, true)"), ["| where NOT (a OR b)"]);
+  assert.deepEqual(inverted("| ms > 5"), ["| where NOT coalesce(ms > 5, false)"]);
+});
+
+test("a ticked value is told from those that a search takes for it", () => {
+  const among = ["Bob", "bob", "amy", "007", 7];
+  const tick = (query: string, value: string) =>
+    withValueToggled(query, { field: "u", value, among });
+  const exact = '| where coalesce(tostring(u), "")';
+  assert.equal(tick("x", "Bob"), `x ${exact} = "Bob"`);
+  assert.equal(tick("x u=AMY | top u", "007"), `x ${exact} IN ("amy", "007") | top u`);
+  assert.equal(tick("x u=bob", "bob"), `x ${exact} = "Bob"`);
+  assert.equal(tick(tick(tick("x", "Bob"), "amy"), "Bob"), `x ${exact} = "amy"`);
+  assert.equal(tick(tick("x", "Bob"), "Bob"), "x");
+  const choice = choiceOf(tick("x", "Bob"), "u");
+  assert.deepEqual([isChosen(choice, "Bob"), isChosen(choice, "bob")], [true, false]);
 });
 
 test("ticked values become a list, and stay text", () => {
   let query = "x | top h";
   const steps = ["a", 'b" *', "a", 'b" *'].map((value) => {
-    query = withValueToggled(query, "h", value);
+    query = withValueToggled(query, { field: "h", value });
     return query;
   });
   assert.deepEqual(steps, [

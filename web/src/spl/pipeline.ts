@@ -24,7 +24,7 @@ export function stagesOf(query: string): Stage[] {
 /** The commands at the start that choose events and give them fields. */
 export function leadingStages(query: string): Stage[] {
   const stages = stagesOf(query);
-  const end = stages.findIndex((stage) => !hasTraits(stage.command, "row_wise", "keeps_events"));
+  const end = stages.findIndex((stage) => !choosesEvents(stage));
   return end < 0 ? stages : stages.slice(0, end);
 }
 
@@ -32,6 +32,45 @@ export const endOf = (stages: Stage[]) => stages.at(-1)?.tokens.at(-1)?.to ?? 0;
 
 /** The query whose rows are the events that this one looks at. */
 export const eventsQuery = (query: string) => query.slice(0, endOf(leadingStages(query))) || "*";
+
+/** With only the commands that `keep` picks. */
+export function withStages(query: string, keep: (stage: Stage, at: number) => boolean): string {
+  const pieces = stagesOf(query).map((stage, at, all) => {
+    if (keep(stage, at)) return query.slice(endOf(all.slice(0, at)), endOf([stage]));
+    return at > 0 ? "" : `${query.slice(0, stage.tokens[0]?.from).replace(/\|\s*$/, "")}*`;
+  });
+  return pieces.join("") || "*";
+}
+
+/** Up to the first command that `goesOn` refuses. */
+export function startOf(query: string, goesOn: (stage: Stage) => boolean): string {
+  const stages = stagesOf(query);
+  const end = stages.findIndex((stage) => !goesOn(stage));
+  return query.slice(0, endOf(end < 0 ? stages : stages.slice(0, end))) || "*";
+}
+
+/** `sort 5 f` and `sort limit=5 f` also drop rows. */
+export const onlyOrders = ({ command, tokens }: Stage) =>
+  /^(sort|order|reverse)$/.test(command) &&
+  !/^[1-9]/.test(tokens[1]?.text ?? "") &&
+  !tokens.some(({ text }) => text === "=");
+
+const choosesEvents = ({ command }: Stage) => hasTraits(command, "row_wise", "keeps_events");
+
+/** Like `eventsQuery`, but with the filters behind a sort. So it is not always a prefix. */
+export const matchesQuery = (query: string) =>
+  withStages(
+    startOf(query, (stage) => choosesEvents(stage) || onlyOrders(stage)),
+    choosesEvents,
+  );
+
+/** The part that still gives events, with its `dedup` or `head`. */
+export const listQuery = (query: string) =>
+  startOf(query, ({ command }) => hasTraits(command, "keeps_events"));
+
+/** It has all events of `matchesQuery`, and no others. */
+export const listsAllMatches = (query: string) =>
+  stagesOf(query).every((stage) => choosesEvents(stage) || onlyOrders(stage));
 
 export const piped = (query: string, commands: string) =>
   `${query.slice(0, endOf(stagesOf(query))) || "*"} | ${commands}`;
@@ -125,8 +164,8 @@ export function withFieldRenamed(query: string, name: string, other: string): st
 /** Sorted by one column, instead of how its last command sorted it. */
 export function withSort(query: string, field: string, sign: number): string {
   const stages = stagesOf(query);
-  const kept =
-    stages.at(-1)?.command === "sort" ? query.slice(0, endOf(stages.slice(0, -1))) : query;
+  const last = stages.at(-1);
+  const kept = last && onlyOrders(last) ? query.slice(0, endOf(stages.slice(0, -1))) : query;
   return piped(kept, `sort ${sign < 0 ? "-" : ""}${quoteField(field)}`);
 }
 
@@ -159,25 +198,32 @@ export interface Filter {
   isCut?: boolean;
   /** The values that are listed beside it, which it must be told from. */
   among?: Value[];
+  /** The server has found a value that a search would take for this one. */
+  hasLookalike?: boolean;
 }
 
 /** A search takes Bob for bob, and 007 for 7. */
-function isAmbiguous(value: Value, among: Value[]): boolean {
+export const isAlike = (a: string, b: string) =>
+  a.toLowerCase() === b.toLowerCase() || (a !== "" && b !== "" && Number(a) === Number(b));
+
+/** Whether `field=value` in a search would mean something else. */
+export function needsExactTest({ field, value, among = [], hasLookalike, isCut }: Filter) {
   const text = textOf(value);
-  const isAlike = (other: string) =>
-    other.toLowerCase() === text.toLowerCase() ||
-    (other !== "" && text !== "" && Number(other) === Number(text));
-  return among.map(textOf).some((other) => other !== text && isAlike(other));
+  return (
+    // In a search these three are options, not fields.
+    /^(earliest|latest|index)$/i.test(field) ||
+    (hasLookalike && !isCut) ||
+    among.map(textOf).some((other) => other !== text && isAlike(other, text))
+  );
 }
 
-export function withFilter(
-  query: string,
-  { field, value, exclude, isCut, among = [] }: Filter,
-): string {
+export const exactText = (field: string) => `coalesce(tostring(${quoteField(field)}), "")`;
+
+export function withFilter(query: string, by: Filter): string {
+  const { field, value, exclude, isCut } = by;
   const name = quoteField(field);
-  // In a search these three are options, not fields.
-  if (/^(earliest|latest|index)$/i.test(field) || isAmbiguous(value, among)) {
-    const test = `coalesce(tostring(${name}), "") ${exclude ? "!=" : "="} ${quoteString(textOf(value))}`;
+  if (needsExactTest(by)) {
+    const test = `${exactText(field)} ${exclude ? "!=" : "="} ${quoteString(textOf(value))}`;
     return withCommand(query, `where ${test}`);
   }
   if (value === null) return withTerm(query, `${exclude ? "" : "NOT "}${name}=*`);

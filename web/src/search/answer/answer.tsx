@@ -1,4 +1,5 @@
 // Answers that are not events draw themselves.
+import { useEffect } from "preact/hooks";
 import type { Row } from "../../api/values";
 import { iso, type Range } from "../../format/time";
 import { recipeOf } from "../../spl/chart_recipe";
@@ -6,7 +7,8 @@ import { comparisonOf } from "../../spl/grouping";
 import { withSort } from "../../spl/pipeline";
 import { answer } from "../loads";
 import { NothingFound } from "../nothing_found";
-import { isLogql, narrow, range, readsView, tab, text } from "../question";
+import { hidesEvents, isLogql, narrow, range, tab, text } from "../question";
+import { clickedOrder } from "../share/shown";
 import { Bars } from "./bars";
 import { ChartBuilder } from "./chart_builder";
 import { DataTable } from "./data_table";
@@ -15,6 +17,7 @@ import { drillOf, type Target } from "./drill";
 import { isMisaligned } from "./earlier";
 import { lacksPairs, NoPairs } from "./no_pairs";
 import { Numbers } from "./numbers";
+import type { Order } from "./order";
 import { KindButtons, SeriesChart } from "./series_chart";
 import "./answer.css";
 
@@ -28,15 +31,29 @@ function showEvents({ q, range: bucket, earlierMs = 0 }: Target) {
   narrow(q, { tab: "", live: false, ...times });
 }
 
-/** The rows that belong at the top may not be here. */
-function sortOnServer(name: string, sign: number) {
-  if (answer.data.peek()?.has_more && !isLogql.peek()) narrow(withSort(text.peek(), name, sign));
+/** Of a result that is cut, the rows that belong at the top may not be here. So the server sorts. */
+function SortedTable(props: Parameters<typeof DataTable>[0]) {
+  const isCut = answer.data.value?.has_more === true && !isLogql.value;
+  const sorted = ({ name, sign }: Order) => withSort(text.value, name, sign);
+  const clicked = clickedOrder.value;
+  const order = clicked && (!isCut || sorted(clicked) === text.value) ? clicked : undefined;
+  const onSort = (next: Order) => {
+    clickedOrder.value = next;
+    if (isCut) narrow(sorted(next));
+  };
+  useEffect(
+    () => () => {
+      clickedOrder.value = undefined;
+    },
+    [],
+  );
+  return <DataTable {...props} sorting={{ order, isDone: isCut, onSort }} />;
 }
 
 function Drawn() {
   if (!drawing.value) return null;
   const { query, table, shape, covered, format } = drawing.value;
-  const drill = isLogql.value || readsView.value ? null : drillOf(query, table, shape);
+  const drill = isLogql.value || hidesEvents.value ? null : drillOf(query, table, shape);
   const recipe = recipeOf(query);
   if (recipe && tab.value !== "table" && !answer.busy.value && lacksPairs(recipe, table))
     return <NoPairs recipe={recipe} />;
@@ -57,7 +74,7 @@ function Drawn() {
             match.
           </p>
         )}
-        <DataTable table={table} onPick={onPick} onSort={sortOnServer} />
+        <SortedTable table={table} onPick={onPick} />
       </>
     );
   if (shape.kind === "time")
@@ -70,7 +87,7 @@ function Drawn() {
 function Controls() {
   if (tab.value === "table") return null;
   // Its count would be that of a view's rows, not of events.
-  const recipe = !isLogql.value && !readsView.value && recipeOf(text.value);
+  const recipe = !isLogql.value && !hidesEvents.value && recipeOf(text.value);
   if (recipe) return <ChartBuilder recipe={recipe} />;
   return drawing.value?.shape.kind === "time" ? (
     <div class="toolbar">

@@ -1,21 +1,15 @@
 // biome-ignore-all lint/a11y: the rows of a virtual list cannot be a <table>, so they have its roles
 import { useMemo, useState } from "preact/hooks";
-import { cell, numberOf, type Row, textOf, type Value } from "../../api/values";
+import { cell, numberOf, type Row, textOf } from "../../api/values";
 import { rounded } from "../../format/number";
 import { VirtualList } from "../../ui/virtual_list";
 import { Cell } from "./cell";
+import { inOrder, type Order } from "./order";
 import { isNumeric, type Table } from "./shape";
 import "./answer.css";
 
 const COLUMNS_MAX = 50;
 const ROW_HEIGHT = 26;
-let collator: Intl.Collator | undefined;
-
-function compare(a: Value, b: Value): number {
-  const [x, y] = [numberOf(a), numberOf(b)];
-  collator ??= new Intl.Collator("en", { numeric: true });
-  return x !== null && y !== null ? x - y : collator.compare(textOf(a), textOf(b));
-}
 
 /** Tab goes from row to row, and the arrow keys along one. */
 function moveAlongRow(event: KeyboardEvent) {
@@ -31,11 +25,13 @@ function moveAlongRow(event: KeyboardEvent) {
 interface DataTableProps {
   table: Table;
   onPick?: (row: Row, column: string) => void;
-  onSort?: (column: string, sign: number) => void;
+  /** Given by an owner that keeps the order. With `isDone`, the rows come in it. */
+  sorting?: { order?: Order; isDone: boolean; onSort: (order: Order) => void };
 }
 
-export function DataTable({ table, onPick, onSort }: DataTableProps) {
-  const [order, setOrder] = useState<{ name: string; sign: number }>();
+export function DataTable({ table, onPick, sorting }: DataTableProps) {
+  const [ownOrder, setOwnOrder] = useState<Order>();
+  const { order, isDone, onSort } = sorting ?? { order: ownOrder, onSort: setOwnOrder };
   const columns = useMemo(
     () =>
       table.columns.slice(0, COLUMNS_MAX).map((name) => {
@@ -54,17 +50,10 @@ export function DataTable({ table, onPick, onSort }: DataTableProps) {
       }),
     [table],
   );
-  const rows = useMemo(() => {
-    if (!order) return table.rows;
-    return [...table.rows].sort((first, second) => {
-      const [a, b] = [cell(first, order.name), cell(second, order.name)];
-      return Number(a === null) - Number(b === null) || order.sign * compare(a, b);
-    });
-  }, [table, order]);
-  const sortBy = (name: string, sign: number) => {
-    setOrder({ name, sign });
-    onSort?.(name, sign);
-  };
+  const rows = useMemo(
+    () => (order && !isDone ? [...table.rows].sort(inOrder(order)) : table.rows),
+    [table, order, isDone],
+  );
   const header = (
     <div role="row" class="table-row table-head" aria-rowindex={1}>
       {columns.map(({ name, isNumber, ...column }) => {
@@ -80,7 +69,7 @@ export function DataTable({ table, onPick, onSort }: DataTableProps) {
               type="button"
               class="clip"
               title={name}
-              onClick={() => sortBy(name, -sign || (isNumber ? -1 : 1))}
+              onClick={() => onSort({ name, sign: -sign || (isNumber ? -1 : 1) })}
             >
               {name}
             </button>

@@ -1,18 +1,16 @@
 // The onsets and their likeliest causes, each one click from its events.
 import { useEffect, useState } from "preact/hooks";
-import { now } from "../../api/http";
 import { rowsOf, runQuery } from "../../api/search";
 import { type Row, textOf } from "../../api/values";
-import { iso, moment, type Range } from "../../format/time";
-import { piped, withCommand, withFilter } from "../../spl/pipeline";
-import { quoteField } from "../../spl/quote";
+import { iso, type Range } from "../../format/time";
+import { piped } from "../../spl/pipeline";
 import { useLoad } from "../../state/load";
-import { utc } from "../../state/settings";
 import { listedOnsets } from "../histogram/onsets";
-import { patternFilter } from "../patterns/pattern_query";
 import { askedAt, narrow, queryOf, range } from "../question";
 import { select } from "../time/zoom";
 import type { Comparison } from "./comparison";
+import { clock, Ending } from "./ending";
+import { eventsOf } from "./lead_events";
 import {
   type Findings,
   figuresOf,
@@ -20,7 +18,6 @@ import {
   isOfErrors,
   LEAD_ROWS,
   type Lead,
-  MESSAGE_DURATION,
   titleOf,
 } from "./leads";
 import { messagesOf } from "./ranking";
@@ -29,10 +26,6 @@ const ROWS_FOLDED = 6;
 /** With several onsets, so that the next one stays in view. */
 const LATER_ROWS_FOLDED = 3;
 const WEAK = "This changed too, but not with a clear onset, so it may be chance";
-/** The engine keeps 300 bytes of a value, less a split character. */
-const CUT_BYTES_MIN = 297;
-
-const clock = (time: number) => moment(time, now(), utc.value, true);
 
 export const periodOf = ({ time, until }: Lead): Range => ({
   from: time,
@@ -55,21 +48,6 @@ export function useFindings(news: Comparison["news"]) {
   );
   const rows = load.isBehind.value ? [] : (load.data.value ?? []);
   return { findings: findingsOf(rows, news?.end), error: load.error.value };
-}
-
-function eventsOf(lead: Lead, base: string): string {
-  const { kind, service, field, value, before, after } = lead;
-  if (isOfErrors(lead))
-    return withFilter(withFilter(base, { field, value }), { field: "_service", value: service });
-  const messages = messagesOf(field);
-  const text = textOf(value);
-  if (messages) return withCommand(base, patternFilter({ text, fields: [messages] }, false));
-  if (field === MESSAGE_DURATION)
-    return withCommand(base, 'where like(template(_raw), "%<duration>%")');
-  if (value !== null)
-    return withFilter(base, { field, value, isCut: new Blob([text]).size >= CUT_BYTES_MIN });
-  const halfway = Number(((before + after) / 2).toPrecision(4));
-  return withCommand(base, `where ${quoteField(field)} ${kind === "lower" ? "<" : ">"} ${halfway}`);
 }
 
 function LeadRow({ lead, base }: { lead: Lead; base: string }) {
@@ -138,8 +116,7 @@ function LeadsCard({ onset, leads, base, otherwise }: CardProps) {
             {titleOf(onset)} at {clock(onset.time)}{" "}
             <span class="faint">
               {figuresOf(onset)}
-              {onset.until > 0 ? `, until ${clock(onset.until)}` : ", ongoing"}
-              {onset.isCut && ", where the selection ends"}
+              <Ending onset={onset} />
               {leads.length === 0 && ". Nothing else clearly changed with it."}
             </span>
           </h2>

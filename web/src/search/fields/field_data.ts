@@ -10,6 +10,7 @@ import { Load } from "../../state/load";
 import { queryOf } from "../question";
 
 export const FIELD_SAMPLE = 2000;
+const VALUES_COMPARED = 10_000;
 const HIDDEN = ["_time", "_raw", "_id", "_cut"];
 
 export const fields = new Load<Fields>();
@@ -50,6 +51,8 @@ export interface TopValue {
   /** How many different values there are. */
   among: number;
   isCut: boolean;
+  /** As Bob has in bob, which may be too rare to be listed. */
+  hasLookalike: boolean;
 }
 
 export async function topValues(
@@ -63,7 +66,9 @@ export async function topValues(
   const q = piped(
     matching,
     `where isnotnull(${name}) | stats count AS _events by ${name} | ` +
-      `eventstats sum(_events) AS _all, count AS _values | sort -_events | head ${limit}`,
+      `eventstats sum(_events) AS _all, count AS _values | sort -_events | ` +
+      `head ${VALUES_COMPARED} | eval _folded=coalesce(tostring(tonumber(${name})), lower(tostring(${name}))) | ` +
+      `eventstats count AS _alike by _folded | head ${limit} | fields - _folded`,
   );
   const valuesOf = (result: Result) =>
     rowsOf(result).map((row) => ({
@@ -72,6 +77,7 @@ export async function topValues(
       share: (100 * (numberOf(row._events) ?? 0)) / (numberOf(row._all) ?? 1),
       among: numberOf(row._values) ?? 0,
       isCut: cutFields(row).length > 0,
+      hasLookalike: (numberOf(row._alike) ?? 0) > 1,
     }));
   const reply = await runQuery(
     "values",

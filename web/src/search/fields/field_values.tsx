@@ -109,6 +109,7 @@ export function FieldValues({ field }: { field: Field }) {
   const shown = found?.filter(
     ({ share }) => !isMeasure(field) || limit > VALUES_SHOWN || share >= MEASURE_SHARE_MIN,
   );
+  const among = found?.map(({ value }) => value);
   const more = (found?.[0]?.among ?? 0) - (shown?.length ?? 0);
   return (
     <div class={values.busy.value ? "values stale" : "values"}>
@@ -116,7 +117,7 @@ export function FieldValues({ field }: { field: Field }) {
       {found?.length === 0 && <p class="faint">No event has this field.</p>}
       {!found && values.busy.value && <p class="faint">Counting…</p>}
       {isMeasure(field) && <Spread field={field.name} />}
-      {shown?.map(({ value, count, share, isCut }) => (
+      {shown?.map(({ value, count, share, isCut, hasLookalike }) => (
         <div
           key={textOf(value)}
           class="value has-tools"
@@ -127,14 +128,18 @@ export function FieldValues({ field }: { field: Field }) {
               type="checkbox"
               checked={isChosen(choice, value)}
               disabled={isCut || /^(index|earliest|latest)$/i.test(field.name)}
-              onChange={() => narrow(withValueToggled(text.peek(), field.name, value))}
+              onChange={() =>
+                narrow(
+                  withValueToggled(text.peek(), { field: field.name, value, among, hasLookalike }),
+                )
+              }
             />
             <ClippedName name={textOf(value).slice(0, 100) || "(empty)"} />
           </label>
           <span class="faint number">{percent(share)}</span>
           <span class="tools">
             <FilterButtons
-              by={{ field: field.name, value, isCut, among: found?.map((each) => each.value) }}
+              by={{ field: field.name, value, isCut, among, hasLookalike }}
               apply={apply}
             />
           </span>

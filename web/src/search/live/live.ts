@@ -1,6 +1,7 @@
 // Fills the list from the live tail. While somebody reads, the list holds still and new events wait.
 import { batch, computed, signal } from "@preact/signals";
 import { type ApiError, asApiError } from "../../api/http";
+import type { Query } from "../../api/search";
 import { type TailListener, type TailPosition, tail } from "../../api/tail";
 import { counted } from "../../format/number";
 import { place } from "../../state/place";
@@ -51,7 +52,7 @@ export class LiveSession {
   private isCaughtUp = false;
   private filter: string | undefined;
 
-  follow(q: string, tz: string, dialect?: string) {
+  follow({ q, from, tz, dialect }: Query) {
     this.connection?.abort();
     this.connection = new AbortController();
     const { signal } = this.connection;
@@ -77,11 +78,11 @@ export class LiveSession {
         if (isUp) this.filter = q;
       },
     };
-    tail({ q: withLevel(q, dialect), tz, dialect }, this.position, listener, signal).catch(
-      (error) => {
-        if (!signal.aborted) liveError.value = asApiError(error);
-      },
-    );
+    // The earlier matches come from the search's time range.
+    const query = { q: withLevel(q, dialect), from, tz, dialect };
+    tail(query, this.position, listener, signal).catch((error) => {
+      if (!signal.aborted) liveError.value = asApiError(error);
+    });
   }
 
   end() {

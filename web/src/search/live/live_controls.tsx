@@ -1,7 +1,7 @@
 import { counted } from "../../format/number";
 import { adjust } from "../../state/place";
 import { returnToTop } from "../events/entries";
-import { isLive, toggleLive } from "../question";
+import { isLive, toggleLive, wantsLive } from "../question";
 import { isConnected, isHeld, isPaused, liveError, waitingCount } from "./live";
 
 function resume() {
@@ -15,16 +15,16 @@ function pause() {
 }
 
 export function LiveControls() {
-  const state = !isLive.value
+  const state = !wantsLive.value
     ? ""
-    : liveError.value || !isConnected.value
+    : !isLive.value || liveError.value || !isConnected.value
       ? "bad"
       : isHeld.value
         ? "wary"
         : "good";
   return (
     <>
-      <button type="button" class="quiet" aria-pressed={isLive.value} onClick={toggleLive}>
+      <button type="button" class="quiet" aria-pressed={wantsLive.value} onClick={toggleLive}>
         <i class={`dot ${state}`} />
         Live
       </button>

@@ -1,6 +1,6 @@
 // The SPL2 that makes a field.
 import { quoteField, quoteString } from "../../spl/quote";
-import { NUMBER, type Selected } from "./pattern";
+import { GROUPED_NUMBER, NUMBER, type Selected } from "./pattern";
 
 export interface Parser {
   format: "json" | "logfmt";
@@ -49,6 +49,9 @@ export function parseCommand(field: string, { format, key }: Parser, name: strin
 export function rexCommand(field: string, pattern: string, name: string, example: string): string {
   const named = withGroup(pattern, name);
   const rex = `rex field=${quoteField(field)} ${quoteString(named)}`;
-  const isNumber = named.includes(`(?<${name}>${NUMBER})`) && !/^0\d|\d{16}/.test(example);
-  return isNumber ? `${rex} | eval ${quoteField(name)}=tonumber(${quoteField(name)})` : rex;
+  const captures = (value: string) => named.includes(`(?<${name}>${value})`);
+  const made = quoteField(name);
+  if (captures(GROUPED_NUMBER)) return `${rex} | eval ${made}=tonumber(replace(${made}, ",", ""))`;
+  const isNumber = captures(NUMBER) && !/^0\d|\d{16}/.test(example);
+  return isNumber ? `${rex} | eval ${made}=tonumber(${made})` : rex;
 }

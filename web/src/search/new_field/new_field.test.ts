@@ -14,6 +14,9 @@ const pickedText = ({ text, start, end }: Selected) => text.slice(start, end);
 /** The selection, its kind, and other lines: with what the pattern should find in them, if anything. */
 const CASES = [
   ["charged «12» items", "number", "12:00 charged  «-3.5» items, 4 left", "refunded 12 items"],
+  ["sent «893» bytes", "number", "sent «7».", "sent 79,412 bytes", "sent 1.2.3", "sent 5k"],
+  ["sent «79,412» bytes", "number", "sent «893» bytes", "sent «1,000,000»", "sent 1,5 bytes"],
+  ["row=«200»,512", "number", "row=«404»,7"],
   ["took «12»ms", "number", "took «7»ms", "took 7s"],
   ["Waited for «90.8ms» due to", "duration", "Waited for «1m2.5s»", "Waited for «900µs»", "for 5s"],
   ["dial tcp «10.0.0.1:80»: refused", "address", "dial tcp «192.168.1.20»: timeout"],

@@ -9,8 +9,11 @@ export interface Selected {
 }
 
 export const NUMBER = String.raw`-?\d+(?:\.\d+)?`;
+/** Only where the selected number has commas: in some languages, 1,234 is less than 2. */
+export const GROUPED_NUMBER = String.raw`-?\d+(?:,\d{3})*(?:\.\d+)?`;
 const KINDS: [kind: string, pattern: string][] = [
   ["number", NUMBER],
+  ["number", GROUPED_NUMBER],
   ["duration", String.raw`(?:[\d.]+(?:[nuµμm]?s|m|h))+`],
   ["duration", String.raw`[\d.]+ (?:[nuµμm]?s|min|h)\b`],
   ["address", String.raw`\d+\.\d+\.\d+\.\d+(?::\d+)?`],
@@ -113,6 +116,19 @@ function contextsOf(before: Token[], after: Token[], needsEnd: boolean): [number
 /** The server's `\s` is only ASCII, so other spaces must not count as such here. */
 const asInRe2 = (text: string) => text.replace(/(?=\s)\P{ASCII}/gu, "\ue000");
 
+/**
+ * What must follow a number, so that 79 is not found in 79,412 or 79k. The server has no lookahead.
+ * `context` is the pattern that follows it so far, and `rest` the text.
+ */
+function endOfNumber(context: string, rest: string): string {
+  const end = /^(,|\\\.|:)$/.test(context)
+    ? String.raw`(?:\D|$)`
+    : context
+      ? ""
+      : String.raw`(?:[^\w,.:]|[,.:]\D|[,.:]?$)`;
+  return new RegExp(`^${context}${end}`).test(rest) ? end : "";
+}
+
 export interface Derived {
   kind: string;
   /** With one group, `(?<value>…)`. */
@@ -134,7 +150,10 @@ export function derivePattern(selected: Selected): Derived {
   const join = (tokens: Token[]) => tokens.map(({ pattern }) => pattern).join("");
   for (const [kind, value] of valuePatterns(selected))
     for (const [from, to] of contextsOf(before, after, value.endsWith("+?"))) {
-      const pattern = `${join(before.slice(0, from).reverse())}(?<value>${value})${join(after.slice(0, to))}`;
+      const next = join(after.slice(0, to));
+      const isMeasured = kind === "number" || kind === "duration";
+      const last = isMeasured ? endOfNumber(next, text.slice(end, end + 2)) : "";
+      const pattern = `${join(before.slice(0, from).reverse())}(?<value>${value})${next}${last}`;
       const [found, foundEnd] = new RegExp(asInRe2(pattern), "d").exec(sample)?.indices?.[1] ?? [];
       if (found === start - offset && foundEnd === end - offset) return { kind, pattern };
     }

@@ -34,7 +34,7 @@ test("ids are found in a text, which stays whole", () => {
 
 test("the shorter an id, the more strictly it is sought", () => {
   const searchFor = (id: string, field: string) => requestSearch(id, idFields(id, field));
-  assert.equal(searchFor(ID, "trace_id"), `FROM * | search "${ID}" OR trace_id=${ID}`);
+  assert.equal(searchFor(ID, "trace_id"), `FROM * | search TERM("${ID}", word) OR trace_id=${ID}`);
   assert.match(searchFor("ab12cd34", ""), /search TERM\("ab12cd34", word\) OR trace_id=/);
   assert.match(searchFor("42", "x.req_id"), /search x\.req_id=42 OR trace_id=42 OR/);
   assert.match(searchFor('*"|', "a b"), /search `a b`="\\\*\\"\|" OR/);

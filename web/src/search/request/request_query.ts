@@ -6,9 +6,8 @@ import { quoteField, quotePieces, quoteValue } from "../../spl/quote";
 export const EVENTS_MAX = 1000;
 /** A request can begin before the time that is looked at, and end after it. */
 export const MARGIN_MS = 3_600_000;
-/** Shorter ids occur by chance: as other numbers, or inside longer ids. */
+/** Shorter ids occur by chance, as other numbers. */
 const WORD_LENGTH_MIN = 8;
-const TEXT_LENGTH_MIN = 16;
 const SPELLINGS = [
   ...["trace_id", "traceID", "traceId", "trace.id"],
   ...["request_id", "requestId", "requestID", "req_id", "correlation_id"],
@@ -24,8 +23,8 @@ export function idFields(id: string, field: string): string[] {
 }
 
 export function requestSearch(id: string, fields: string[]): string {
-  const phrase = quotePieces([id]);
-  const inText = id.length >= TEXT_LENGTH_MIN ? phrase : `TERM(${phrase}, word)`;
+  // A phrase would also be found inside a longer id.
+  const inText = `TERM(${quotePieces([id])}, word)`;
   const terms = fields.map((name) => `${quoteField(name)}=${quoteValue(id)}`);
   return `FROM * | search ${(id.length < WORD_LENGTH_MIN ? terms : [inText, ...terms]).join(" OR ")}`;
 }

@@ -1,8 +1,11 @@
 // The whole result as a file. Its pieces are blobs, which a browser can keep on disk.
+import { now } from "../../api/http";
 import { type Query, streamQuery } from "../../api/search";
 import { linesOf } from "../../api/streams";
 import { cell, parseExact, type Row } from "../../api/values";
 import { csvLine } from "../../format/csv";
+import { iso } from "../../format/time";
+import { inOrder, type Order } from "../answer/order";
 
 export type FileFormat = "ndjson" | "csv";
 
@@ -35,11 +38,21 @@ async function csvOf(ndjson: Blob, columns: string[], signal: AbortSignal): Prom
   return out.finish("text/csv");
 }
 
+/** It holds all rows at once, so it is for a table that the page has sorted itself. */
+async function* sorted(pieces: AsyncIterable<string[]>, order: Order): AsyncGenerator<string[]> {
+  const all: { line: string; row: Row }[] = [];
+  for await (const lines of pieces)
+    for (const line of lines) all.push({ line, row: parseExact(line) as Row });
+  const compare = inOrder(order);
+  yield all.sort((a, b) => compare(a.row, b.row)).map(({ line }) => line);
+}
+
 interface Download {
   query: Query & { partial_results?: boolean };
   format: FileFormat;
   /** Those that are known to come first. The others show only when all rows are there. */
   columns: string[];
+  order?: Order;
   signal: AbortSignal;
   onRows: (count: number) => void;
 }
@@ -48,13 +61,15 @@ export async function download({
   query,
   format,
   columns,
+  order,
   signal,
   onRows,
 }: Download): Promise<number> {
   const out = new BlobWriter();
   const names = new Set(columns);
   let count = 0;
-  for await (const lines of streamQuery(query, signal)) {
+  const pieces = streamQuery(query, signal);
+  for await (const lines of order ? sorted(pieces, order) : pieces) {
     for (const line of lines) {
       out.write(`${line}\n`);
       if (format === "csv") for (const name in JSON.parse(line)) names.add(name);
@@ -67,7 +82,7 @@ export async function download({
   link.href = URL.createObjectURL(
     format === "csv" ? await csvOf(ndjson, [...names], signal) : ndjson,
   );
-  link.download = `lynxdb-${query.to?.slice(0, 19).replaceAll(":", "")}.${format}`;
+  link.download = `lynxdb-${(query.to ?? iso(now())).slice(0, 19).replaceAll(":", "")}.${format}`;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
   return count;

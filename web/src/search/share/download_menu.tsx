@@ -6,7 +6,6 @@ import { Menu } from "../../ui/menu";
 import { say, sayFailure, sentence } from "../../ui/toast";
 import { main } from "../loads";
 import { queryOf } from "../question";
-import { download } from "./download";
 import { type Offer, offers } from "./shown";
 
 export function DownloadMenu() {
@@ -14,15 +13,17 @@ export function DownloadMenu() {
   // The server refuses the whole result while nodes are missing.
   const [wasRefused, setRefused] = useState(false);
   const isPartial = wasRefused || main.value.meta.value.partial === true;
-  const start = async ({ q, format, columns }: Offer) => {
+  const start = async ({ q, format, columns, order, prepare }: Offer) => {
     const abort = new AbortController();
-    const query = queryOf(q);
     setRunning({ rows: 0, abort });
     try {
+      const query = prepare ? await prepare(abort.signal) : queryOf(q);
+      const { download } = await import("./download");
       const rows = await download({
         query: isPartial ? { ...query, partial_results: true } : query,
         format,
         columns,
+        order,
         signal: abort.signal,
         onRows: (rows) => setRunning({ rows, abort }),
       });

@@ -1,8 +1,12 @@
 // What the open view shows, as the queries that download it.
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
+import type { Query } from "../../api/search";
 import { piped } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { drawing } from "../answer/drawing";
+import type { Order } from "../answer/order";
+import { answerQueryOf } from "../answer_query";
+import { answer } from "../loads";
 import { asksForEvents, columns, inListOrder, isLogql, listedText, tab, text } from "../question";
 import type { FileFormat } from "./download";
 
@@ -12,7 +16,17 @@ export interface Offer {
   q: string;
   /** Those that are known to come first. */
   columns: string[];
+  /** Makes the request, where `queryOf(q)` is not the one on screen. */
+  prepare?: (signal: AbortSignal) => Promise<Query>;
+  order?: Order;
 }
+
+/** Set by a click on a heading of the result's table. */
+export const clickedOrder = signal<Order | undefined>(undefined);
+/** The same, unless it is part of the query. */
+export const localOrder = computed(() =>
+  answer.data.value?.has_more && !isLogql.value ? undefined : clickedOrder.value,
+);
 
 /** Set by a tab that shows a table of its own. */
 export const tabTable = signal<Omit<Offer, "format"> | null>(null);
@@ -28,6 +42,8 @@ export function offers(): Offer[] {
     return inBothFormats({
       name: "Full result",
       q: text.value,
+      prepare: answerQueryOf(text.value),
+      order: localOrder.value,
       columns: drawing.value?.table.columns ?? [],
     });
   const q = inListOrder(listedText.value);
