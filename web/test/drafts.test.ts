@@ -10,7 +10,7 @@ const field = (me: Visitor, label: string) => me.page.getByLabel(label, { exact:
 const holds = (me: Visitor, label: string, value: string) =>
   becomes(() => field(me, label).inputValue(), value);
 const follow = (me: Visitor, name: string) =>
-  me.page.getByRole("main").getByRole("link", { name, exact: true }).first().click();
+  me.page.getByRole("main").getByRole("link", { name }).first().click();
 const conflict = (me: Visitor, wanted: RegExp) =>
   comesToMatch(() => me.page.getByRole("region", { name: "Conflict" }).innerText(), wanted);
 
@@ -127,7 +127,7 @@ suite("drafts", start, (self) => {
     await clickBeside(me);
     await me.click("YAML");
     await holds(me, "YAML", typed);
-    await me.click("Cancel");
+    await me.page.getByRole("dialog").getByRole("button", { name: "Cancel" }).click();
     await write("dashboards/kept");
     await me.page.reload();
     await conflict(me, /was deleted/);

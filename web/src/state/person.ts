@@ -1,8 +1,10 @@
 // Who is using the page: their key, and forgetting them, in every tab, when they are gone.
 import { effect, signal, untracked } from "@preact/signals";
 import { ApiError, apiKey, hasAnswers, refusal } from "../api/http";
+import { arrival } from "./journey";
 import { BROWSER, forget, home, PREFIX, recall, reread, store, stored, TAB } from "./stored";
 
+export const isArriving = signal(arrival !== null);
 /** The page is about to load anew, and shows nothing meanwhile. */
 export const isLeaving = signal(false);
 /** The server's words, for the sign-in form. The key that would get them again is forgotten. */
@@ -94,7 +96,7 @@ endings.onmessage = ({ data: [key, failure] }) => {
 function endKey({ failure }: ApiError) {
   const key = apiKey.peek();
   if (followOtherTabs()) return;
-  if (!isKeyShared) forget(TAB);
+  if (!isKeyShared || storedKey() !== key) forget(TAB);
   else if (key) forgetEverywhere("shared-key");
   else forget(TAB, BROWSER);
   if (key) whyKeyEnded.value = failure.message;
@@ -103,6 +105,7 @@ function endKey({ failure }: ApiError) {
 
 effect(() => {
   const error = refusal.value;
-  // A proxy that wants its password again says nothing about the key.
-  if (error?.status === 401 && error.failure.code !== "HTTP") untracked(() => endKey(error));
+  // Neither a proxy that wants its password again nor a failed sign-in says that the key has ended.
+  if (error?.status === 401 && error.failure.code !== "HTTP" && !isArriving.peek())
+    untracked(() => endKey(error));
 });

@@ -6,7 +6,7 @@ import { endSession, loadVisitor, openSession, type Visitor } from "../api/peopl
 import { type Index, loadIndexes } from "../api/search";
 import { arrival } from "./journey";
 import { Load, poll } from "./load";
-import { leave, notePerson, takeKey } from "./person";
+import { isArriving, leave, notePerson, takeKey } from "./person";
 import { recall, stored } from "./stored";
 
 export const providerSignOut = stored("provider-sign-out", "");
@@ -18,8 +18,6 @@ export function signIn(key: string, remember: boolean, name?: "session") {
     refusal.value = indexes.error.value = server.error.value = null;
   });
 }
-
-export const isArriving = signal(arrival !== null);
 
 async function arrive(attempt: string, answer: string) {
   try {
