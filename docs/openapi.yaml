@@ -744,6 +744,7 @@ paths:
       tags: [Alerts]
       operationId: listAlertHistory
       summary: List state changes and deliveries
+      description: The history of a renamed rule includes the entries under its former names.
       parameters:
         - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/audience"
@@ -2585,6 +2586,8 @@ paths:
                     properties:
                       mode: {type: string, enum: ["off", observe, enforce]}
                       can_edit: {type: boolean, description: Whether the caller may change dashboards and saved searches.}
+                      can_edit_alerts: {type: boolean, description: Whether the caller may change alert rules and silences.}
+                      can_change_cluster: {type: boolean, description: "Whether the caller may drain, remove and rebalance nodes."}
                       can_edit_lookups: {type: boolean, description: Whether the caller may change lookup tables.}
                       person: {type: string}
                       key: {oneOf: [{$ref: "#/components/schemas/Key"}, {type: "null"}]}
@@ -5471,6 +5474,20 @@ components:
             clock_ahead_seconds: {type: integer}
             held_for_seconds: {type: integer, description: Running time until the jump is accepted.}
             pending: {type: array, items: {$ref: "#/components/schemas/Deletion"}}
+            lowered:
+              description: The limits that are in their grace period. Setting one back to `before` saves all its events.
+              type: array
+              items:
+                type: object
+                properties:
+                  index: {type: string, description: A name or pattern. Absent for a limit of the whole server.}
+                  setting: {type: string, enum: [retention, max_size]}
+                  before: {type: string, description: The highest earlier limit that still applies. 0 is unlimited.}
+                  after: {type: string}
+                  events: {type: integer, description: Its share of `pending`.}
+                  exact: {type: boolean, description: Otherwise `events` is an upper bound.}
+                  delete_at: {type: string, format: date-time, description: When the first events can be deleted.}
+            grace_warning: {type: string, description: The entry of `warnings` that sums up `lowered`.}
             warnings: {type: array, items: {type: string}}
             oldest_event: {type: [string, "null"], format: date-time}
 

@@ -63,7 +63,10 @@ suite("what is shown is true", start, (self) => {
   /** 88 events that are 30 days old, and 12 of today. */
   const fillFor90Days = async (index: string) => {
     await setRetention(index, "90d");
-    for (const events of [Array(88).fill({ time: ago(30 * DAY) }), Array(12).fill({ time: ago(0) })]) {
+    for (const events of [
+      Array(88).fill({ time: ago(30 * DAY) }),
+      Array(12).fill({ time: ago(0) }),
+    ]) {
       await self.server.ingest(events, { "X-Index": index });
       await self.server.call("cluster/flush", "");
     }
@@ -133,7 +136,7 @@ suite("what is shown is true", start, (self) => {
     await admin.fill({ Name: "New", Threshold: "2" });
     await me.click("Save rule");
     await me.page.getByRole("heading", { name: "New" }).waitFor();
-    await admin.lists("History", /firing.*value 3001/);
+    await admin.lists("History", /Firing value 3001/);
     const savedAt = Date.now();
     await eventually(async () => assert.ok(Date.parse((await rule()).last_evaluation) > savedAt));
     const { name, expr, alerts } = await rule();
@@ -185,9 +188,12 @@ suite("what is shown is true", start, (self) => {
     "events from the future are found, with a word about zones",
     async (me) => {
       const ahead = (hours: number) =>
-        Array.from({ length: 10 }, (_, i) => `${ago(-60 * hours * MINUTE - 1000 * i).slice(0, 19)} up`);
+        Array.from(
+          { length: 10 },
+          (_, i) => `${ago(-60 * hours * MINUTE - 1000 * i).slice(0, 19)} up`,
+        );
       await me.page.getByText("Waiting for new events…").waitFor();
-      await self.server.ingest(ahead(2), { "X-Index": "east" });
+      await self.server.ingest(ahead(2), { "X-Index": "east", "Content-Type": "text/plain" });
       await me.page.getByText(/in the future.*ingest\.default_timezone/).waitFor();
       await me.page.getByRole("link", { name: "10 new events in east" }).click();
       await me.finds(10);
@@ -195,7 +201,7 @@ suite("what is shown is true", start, (self) => {
       // The page has the span of the stored events from before these arrive.
       await visit(me, "in=east&from=all&q=up");
       await me.finds(10);
-      await self.server.ingest(ahead(5), { "X-Index": "east" });
+      await self.server.ingest(ahead(5), { "X-Index": "east", "Content-Type": "text/plain" });
       await me.run("up");
       await me.finds(20);
     },
@@ -209,7 +215,10 @@ suite("what is shown is true", start, (self) => {
       await me.page.getByText("The server is up").waitFor();
       self.server.process?.kill("SIGSTOP");
       try {
-        await comesToMatch(() => note.innerText(), /not responding.*last known state, from .*\d:\d\d/);
+        await comesToMatch(
+          () => note.innerText(),
+          /not responding.*last known state, from .*\d:\d\d/,
+        );
       } finally {
         self.server.process?.kill("SIGCONT");
       }

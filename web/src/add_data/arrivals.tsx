@@ -44,7 +44,10 @@ export function Arrivals() {
   const counts = new Map(indexes.map(({ name, event_count }) => [name, event_count ?? 0]));
   atFirst.current ??= counts;
   const grown = indexes
-    .map((index) => ({ index, added: (index.event_count ?? 0) - (atFirst.current?.get(index.name) ?? 0) }))
+    .map((index) => ({
+      index,
+      added: (index.event_count ?? 0) - (atFirst.current?.get(index.name) ?? 0),
+    }))
     .filter(({ added }) => added > 0);
   return (
     <>

@@ -68,7 +68,11 @@ export const loadGroup = ({ group, audience }: GroupAddress, signal?: AbortSigna
 
 const definitionOf = (group: string) => `definitions/alerts/${encodeURIComponent(group)}`;
 
-export const saveGroup = ({ group, audience }: GroupAddress, { text, revision }: Group, isDryRun = false) =>
+export const saveGroup = (
+  { group, audience }: GroupAddress,
+  { text, revision }: Group,
+  isDryRun = false,
+) =>
   request<{ changes: { revision: number }[]; warnings: string[] }>(definitionOf(group), {
     method: "PUT",
     parameters: { audience, dry_run: isDryRun || undefined },

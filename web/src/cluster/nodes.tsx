@@ -1,5 +1,11 @@
 import { useState } from "preact/hooks";
-import { type Change, type ClusterNode, type ClusterStatus, isUp, type ServerStatus } from "../api/cluster";
+import {
+  type Change,
+  type ClusterNode,
+  type ClusterStatus,
+  isUp,
+  type ServerStatus,
+} from "../api/cluster";
 import { bytes, percent, rounded } from "../format/number";
 import { ChangeDialog, VERBS } from "./change_dialog";
 import { type Column, PlainTable } from "./plain_table";

@@ -36,7 +36,14 @@ export function Rates() {
   const load = usePoll(loadRates, 10_000);
   const rates = load.data.value;
   const silent = load.meta.value.silent_nodes ?? [];
-  if (!rates) return load.error.value && <div><LastKnown of={[load]} /></div>;
+  if (!rates)
+    return (
+      load.error.value && (
+        <div>
+          <LastKnown of={[load]} />
+        </div>
+      )
+    );
   return (
     <div>
       <LastKnown of={[load]} />

@@ -108,7 +108,8 @@ export const range = computed((): Range => {
     from: 0,
     to: at,
   };
-  const last = end ?? Math.max(at, all.to + 1);
+  // "All time" includes the events that are stamped in the future.
+  const last = (isAllTime.value ? null : end) ?? Math.max(at, all.to + 1);
   return { from: Math.min(start ?? all.from, last - 1), to: last };
 });
 

@@ -1,5 +1,5 @@
-import { apiKey, now } from "../api/http";
 import { isUp } from "../api/cluster";
+import { apiKey, now } from "../api/http";
 import type { Mood } from "../cluster/overview";
 import { iso, zoneName } from "../format/time";
 import { RejectionsButton } from "../search/rejections/rejections";

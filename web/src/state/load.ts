@@ -72,6 +72,8 @@ export class Load<T> {
 
   private finish(error: ApiError | null) {
     this.error.value = error;
+    // What the key may no longer read does not stay under the refusal.
+    if (error?.status === 403) [this.data.value, this.answeredAt] = [undefined, 0];
     if (!error) this.isBehind.value = false;
     this.busy.value = false;
     this.progress.value = null;

@@ -37,9 +37,15 @@ export interface StorageStatus {
   last_backup?: string;
   /** Present until a restore is finished. */
   restore?: string;
-  retention: { policy: string; configured: string; pending?: Deletion[]; lowered?: Lowering[];
-/** The one of `warnings` that says what `lowered` does. */
-grace_warning?: string; warnings?: string[] };
+  retention: {
+    policy: string;
+    configured: string;
+    pending?: Deletion[];
+    lowered?: Lowering[];
+    /** The one of `warnings` that says what `lowered` does. */
+    grace_warning?: string;
+    warnings?: string[];
+  };
 }
 
 export const loadStoredIndexes = (signal: AbortSignal) =>

@@ -21,5 +21,8 @@ test("a limit of the whole server is changed in the file, and an estimate says s
   };
   assert.equal(settingInFile(lowering), "storage.max_size");
   assert.equal(settingInFile({ ...lowering, index: "web-*" }), "");
-  assert.match(storyOf(lowering, "noon"), /from no limit to 1gb\. From noon on.*up to 1,200 events/);
+  assert.match(
+    storyOf(lowering, "noon"),
+    /from no limit to 1gb\. From noon on.*up to 1,200 events/,
+  );
 });

@@ -67,7 +67,9 @@ export function Onset({ events, base }: { events: string; base: string }) {
           <LeadsCards {...findings} base={base} otherwise="No clear onset, but these changed" />
         </section>
       ) : (
-        <p class="placeholder">{load.busy.value ? "Comparing…" : result && <NoOnset events={events} base={base} />}</p>
+        <p class="placeholder">
+          {load.busy.value ? "Comparing…" : result && <NoOnset events={events} base={base} />}
+        </p>
       )}
     </>
   );
