@@ -49,10 +49,12 @@ async function start() {
   await server.ingest([{ time: at(-3 * 86_400), message: "long ago" }]);
   await server.ingest(SHOP, { "X-Index": "shop" });
   await server.ingest(INCIDENT, { "X-Index": "incident" });
-  const traced = [ID, `${ID}eeeeffff00001111`].map((id, i) => ({
-    time: at(i),
-    message: `request ${i}. of ${id}`,
-  }));
+  const traced = [ID, `${ID}eeeeffff00001111`, `ffff${ID}`, `\x1b[0m${ID}`, `id%3D${ID}`].map(
+    (id, i) => ({
+      time: at(i),
+      message: `request ${i}. of ${id}`,
+    }),
+  );
   await server.ingest(traced, { "X-Index": "traced" });
   await server.call("queries", { name: "n5", q: "FROM shop | search ms>500 | stats count" });
   const table = "service,team\ncart,red\npay,blue\nmail,red\n";
@@ -304,8 +306,8 @@ suite(
         await me.editor.fill(ID);
         await me.press("Enter");
         const timeline = () => me.page.getByRole("dialog").innerText();
-        await comesToMatch(timeline, /request 0\./);
-        assert.doesNotMatch(await timeline(), /request 1\./);
+        const shown = async () => [...new Set((await timeline()).match(/request \d\./g))];
+        await becomes(shown, ["request 0.", "request 3.", "request 4."]);
       },
       { address: "#in=traced&from=-6h" },
     );

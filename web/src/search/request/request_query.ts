@@ -1,13 +1,16 @@
 // The search for the events of one request.
 import type { Query } from "../../api/search";
 import { iso, type Range } from "../../format/time";
-import { quoteField, quotePieces, quoteValue } from "../../spl/quote";
+import { escapeRegex } from "../../spl/pipeline";
+import { quoteField, quotePieces, quoteString, quoteValue } from "../../spl/quote";
 
 export const EVENTS_MAX = 1000;
 /** A request can begin before the time that is looked at, and end after it. */
 export const MARGIN_MS = 3_600_000;
 /** Shorter ids occur by chance, as other numbers. */
 const WORD_LENGTH_MIN = 8;
+/** An encoded `=` and a colour code end in a letter, so an id behind them is no word. */
+const GLUE = String.raw`(?i)(%3D|\[[\d;]*m)`;
 const SPELLINGS = [
   ...["trace_id", "traceID", "traceId", "trace.id"],
   ...["request_id", "requestId", "requestID", "req_id", "correlation_id"],
@@ -24,7 +27,9 @@ export function idFields(id: string, field: string): string[] {
 
 export function requestSearch(id: string, fields: string[]): string {
   // A phrase would also be found inside a longer id.
-  const inText = `TERM(${quotePieces([id])}, word)`;
+  const phrase = quotePieces([id]);
+  const glued = quoteString(`${GLUE}${escapeRegex(id)}\\b`);
+  const inText = `(${phrase} _raw=~${glued}) OR TERM(${phrase}, word)`;
   const terms = fields.map((name) => `${quoteField(name)}=${quoteValue(id)}`);
   return `FROM * | search ${(id.length < WORD_LENGTH_MIN ? terms : [inText, ...terms]).join(" OR ")}`;
 }
