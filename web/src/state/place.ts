@@ -7,6 +7,7 @@ import { ALL_INDEXES, harmlessScope } from "../spl/index_scope";
 import { LOGQL } from "../spl/logql";
 import { optionOf, withoutTimeOptions } from "../spl/pipeline";
 import { formatAddress, type Place, parseAddress } from "./address";
+import { dropDraft } from "./drafts";
 import "./journey";
 import { utc } from "./settings";
 
@@ -59,6 +60,9 @@ function arrive(isReload: boolean): Place {
 
 /** Nobody has said what to show yet. */
 export const isFirstVisit = history.state === null && location.hash.length <= 1;
+
+// A link shows its own query. Only a reload or Back returns to what was typed and not run.
+if (history.state === null) dropDraft("query");
 
 export const firstPlace = arrive(true);
 export const place = signal(firstPlace);
