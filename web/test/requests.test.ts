@@ -98,7 +98,7 @@ suite(
       await becomes(() => dialogOf(me).count(), 0);
 
       await me.run(BUSY);
-      await comesToMatch(statusOf(me), /^1,000 events .* Showing only the oldest 1,000 events\.$/);
+      await comesToMatch(statusOf(me), /^1,001 events .* Showing only the oldest 1,000 events\.$/);
       await me.press("Escape");
       await me.run("f".repeat(32));
       await comesToMatch(statusOf(me), /^No events have this id within an hour of .*range\.\s*$/);

@@ -16,8 +16,8 @@ const SILENCE_IN_USUAL_PAUSES = 10;
 
 export const clock = (time: number) => moment(time, now(), utc.value, true);
 
-/** The time of the last event, if it is well before the end of the range. Undefined while unknown. */
-export function useStop(events: string): number | null | undefined {
+/** `stop` is the time of the last event, or null if that is near the end of the range. */
+export function useStop(events: string) {
   const commands = "stats count, min(_time) AS first, max(_time) AS last";
   const query = { ...queryOf(piped(events, commands)), limit: 1 };
   const load = useLoad<number | null>(
@@ -32,12 +32,12 @@ export function useStop(events: string): number | null | undefined {
     },
     [query, askedAt.value],
   );
-  return load.isBehind.value ? undefined : load.data.value;
+  return { stop: load.isBehind.value ? undefined : load.data.value, error: load.error.value };
 }
 
 function OpenEnd({ onset }: { onset: Lead }) {
-  const stop = useStop(comparison.value.news?.events ?? "*");
-  if (stop === undefined) return null;
+  const { stop, error } = useStop(comparison.value.news?.events ?? "*");
+  if (stop === undefined) return error && <>, end unknown: {error.message}</>;
   if (stop !== null && onset.kind !== "silence")
     return <>, until {clock(stop)}, when these events stop</>;
   const isPast = range.value.to < now() - SILENCE_MS_MIN;
