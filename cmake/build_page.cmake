@@ -54,11 +54,11 @@ ${entries}  };
 endfunction()
 
 file(LOCK "${shared}/lock" GUARD PROCESS)
-file(GLOB_RECURSE inputs "${web}/src/*")
+file(GLOB_RECURSE inputs "${web}/src/*" "${SOURCE_DIR}/docs/guide/*")
 list(FILTER inputs EXCLUDE REGEX "/\\.[^/]*$")  # Lock files of editors.
 set(sums "")
-foreach(input IN LISTS inputs ITEMS "${web}/build.mjs" "${web}/tsconfig.json" "${web}/package-lock.json"
-        "${CMAKE_CURRENT_LIST_FILE}")
+foreach(input IN LISTS inputs ITEMS "${web}/build.mjs" "${web}/manual.mjs" "${web}/tsconfig.json"
+        "${web}/package-lock.json" "${CMAKE_CURRENT_LIST_FILE}")
   file(SHA256 "${input}" sum)
   string(APPEND sums "${sum} ${input}\n")
 endforeach()

@@ -4,6 +4,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { brotliCompressSync, gzipSync } from "node:zlib";
 import { build } from "esbuild";
+import { buildManual } from "./manual.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));
 
@@ -100,5 +101,10 @@ if (resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
     writeFileSync(join(folder, name), bytes);
     writeFileSync(join(folder, `${name}.gz`), gzipSync(bytes, { level: 9 }));
     writeFileSync(join(folder, `${name}.br`), brotliCompressSync(bytes));
+  }
+  // Without Brotli, which would add seconds to each build.
+  for (const [name, bytes] of buildManual()) {
+    writeFileSync(join(folder, name), bytes);
+    writeFileSync(join(folder, `${name}.gz`), gzipSync(bytes));
   }
 }

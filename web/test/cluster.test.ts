@@ -6,35 +6,9 @@ import { it } from "node:test";
 import { Visitor } from "./support/browser";
 import { becomes, comesToMatch, eventually } from "./support/eventually";
 import { countOf, LOGS, THE_HOUR } from "./support/ferries";
-import {
-  end,
-  freePort,
-  launch,
-  ROOT,
-  type Server,
-  scratch,
-  startCluster,
-  startServer,
-} from "./support/server";
+import { behindNginx } from "./support/nginx";
+import { type Server, scratch, startCluster, startServer } from "./support/server";
 import { suite } from "./support/suite";
-
-async function behindNginx(servers: Server[], test: (url: string) => Promise<void>) {
-  const listen = `127.0.0.1:${await freePort()}`;
-  const nodes = servers.map(({ port }) => `127.0.0.1:${port}`);
-  const nginx = launch("python3", [
-    join(ROOT, "tests/testbed/balancer.py"),
-    "nginx",
-    join(scratch, listen),
-    listen,
-    ...nodes,
-  ]);
-  try {
-    await eventually(() => fetch(`http://${listen}/health`));
-    await test(`http://${listen}/logs`);
-  } finally {
-    await end(nginx, "SIGTERM");
-  }
-}
 
 let nodes: Server[] = [];
 

@@ -32,6 +32,8 @@ TEST(RootException, IsTheInnermostOneInEachLanguage) {
 TEST(RootException, NarrowsAPatternOnlyIfThePatternNamesOne) {
   const std::string_view message = "job 7 failed\njava.io.EOFException: x";
   EXPECT_TRUE(has_pattern(message, "job <*> failed"));
+  EXPECT_TRUE(has_pattern("resp=500 bytes=9932", "resp=<*> bytes=<*>"));
+  EXPECT_TRUE(has_pattern("resp=500 bytes=9932", "resp=<size>=<*>"));  // As 0.11.0 wrote it.
   EXPECT_TRUE(has_pattern(message, with_exception("job <*> failed", "EOFException")));
   EXPECT_FALSE(has_pattern(message, with_exception("job <*> failed", "IOException")));
 }

@@ -44,6 +44,10 @@ bool has_pattern(std::string_view message, std::string_view pattern) {
   const std::string own = template_of(head_of_message(message));
   const Words words = words_of(own);
   if (std::ranges::equal(words, words_of(pattern), word_fits)) return true;
+  if (pattern.find(">=") != kNowhere) {
+    const std::string joined = with_keys_as_units(own);
+    if (std::ranges::equal(words_of(joined), words_of(pattern), word_fits)) return true;
+  }
   const auto [head, exception] = split_exception(pattern);
   return !exception.empty() && std::ranges::equal(words, words_of(head), word_fits) &&
          hidden_root_exception(message) == exception;

@@ -51,6 +51,7 @@ TEST(Template, MasksWhatLooksLikeAValue) {
            {"0xff at deadbeef is -3.5 of 1,234,567 (12%)", "<*> at <*> is <*> of <*> (<*>%)"},
            {"wrote 4 MiB in 1m2.5s, then 8k in 3 µs at 5 MB/s",
             "wrote <size> in <duration>, then <size> in <duration> at <*> MB/s"},
+           {"resp=500 bytes=9932 try 2 ms=7", "resp=<*> bytes=<*> try <*> ms=<*>"},
            {"utf8 job_-42 api-6f7d-x1 core12.gz k3Zp9Qa", "utf8 job_<*> api-<*> core<*> <*>"},
            {"nodes [10.0.0.1, 10.0.0.2] sent 1 2 and 3 4 5",
             "nodes [<host>] sent <*> <*> and <*>"}})

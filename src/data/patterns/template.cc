@@ -107,8 +107,8 @@ class PartCutter {
   std::size_t groups_end_ = 0;
 };
 
-// `<*> KB,` becomes `<size>,`.
-std::string join_units(std::string_view masked) {
+// `<*> KB,` becomes `<size>,`. In `<*> bytes=<*>`, the word is a key.
+std::string join_units(std::string_view masked, bool joins_keys = false) {
   constexpr std::string_view kNumber = "<*> ";
   std::string out;
   bool follows_number = false;
@@ -118,7 +118,8 @@ std::string join_units(std::string_view masked) {
     while (word.substr(length).starts_with("µ"))
       length += 2 + run_length(word, length + 2, kLetter);
     const std::string_view unit = follows_number ? placeholder_of_unit(word.substr(0, length)) : "";
-    if (unit.empty() || is_at(word, length, kWord | kSlash | kMinus))
+    if (unit.empty() || is_at(word, length, kWord | kSlash | kMinus) ||
+        (!joins_keys && is_at(word, length, '=')))
       out += word;
     else
       out.replace(begin -= kNumber.size(), kNumber.size(), unit).append(word.substr(length));
@@ -151,6 +152,8 @@ std::string_view ValueMasker::mask(std::string_view message) {
   PartCutter(text, out).run();
   return out.finish();
 }
+
+std::string with_keys_as_units(std::string_view text) { return join_units(text, true); }
 
 std::string template_of_masked(std::string_view masked) {
   constexpr std::size_t kWordsMax = 100;

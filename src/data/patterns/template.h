@@ -27,4 +27,7 @@ inline std::string template_of(std::string_view message) {
   return template_of_masked(ValueMasker().mask(message));
 }
 
+// A template as 0.11.0 wrote it, with `<size>=` for `<*> bytes=`. Saved queries hold such patterns.
+std::string with_keys_as_units(std::string_view text);
+
 }  // namespace lynxdb::patterns

@@ -117,8 +117,8 @@ Result<Removal> plan_removal(const State& state, const ClusterWish& wish) {
                  "start it again; if it is lost, `lynxdb cluster recover-partition`"};
   TRY(take(metadata::RemoveNode{node}));
   ClusterPlan plan = plan_between(state, cluster::placed(after, {}));
-  plan.note = fmt::format("node '{}' was removed: it can rejoin with an empty data_dir{}",
-                          wish.node, missing_copies(after));
+  plan.note = fmt::format("node '{}' {} removed: it can rejoin with an empty data_dir{}", wish.node,
+                          wish.dry_run ? "would be" : "was", missing_copies(after));
   if (forked > 0) plan.note += "; " + stranded + ", and they cannot be salvaged after the removal";
   return Removal{std::move(commands), std::move(plan)};
 }
@@ -201,8 +201,9 @@ Result<ClusterPlan> ClusterAdmin::rebalance(const State& state, bool dry_run) {
   State wanted = state;
   if (!state.rebalance_wanted) wanted = TRY(metadata::apply_command(state, command));
   ClusterPlan plan = plan_between(state, cluster::placed(wanted, {}));
-  plan.note =
-      plan.moves.empty() ? "replicas and leaders are spread evenly" : "replicas are being moved";
+  plan.note = plan.moves.empty() ? "replicas and leaders are spread evenly"
+              : dry_run          ? "replicas would be moved"
+                                 : "replicas are being moved";
   if (!dry_run && !plan.moves.empty() && !state.rebalance_wanted) TRY(metadata_.propose(command));
   return plan;
 }
@@ -229,9 +230,10 @@ Result<ClusterPlan> ClusterAdmin::drain(const State& state, const ClusterWish& w
   } else if (copies_on(state, node) == 0) {
     plan.note = fmt::format("node '{}' has no replicas: stop it, and it is removed", wish.node);
   } else {
-    plan.note = fmt::format(
-        "{} replicas are moving off node '{}'; once it has none, stop it, and it is removed{}",
-        copies_on(state, node), wish.node, missing_copies(wanted));
+    plan.note =
+        fmt::format("{} replicas {} off node '{}'; once it has none, stop it, and it is removed{}",
+                    copies_on(state, node), wish.dry_run && !is_so ? "would move" : "are moving",
+                    wish.node, missing_copies(wanted));
   }
   if (!wish.dry_run && !is_so) TRY(metadata_.propose(command));
   return plan;

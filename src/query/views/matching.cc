@@ -76,7 +76,8 @@ Error history_would_be_lost(std::string_view view) {
   return {
       ErrorCode::kInvalidArgument,
       "the new query would lose history of view '" + std::string(view) + "' whose events are gone",
-      "create a second view instead, or accept the loss with --force or `drop_history: true`"};
+      "create a second view instead, or accept the loss with `drop_history: true`, or with "
+      "--force"};
 }
 
 bool can_answer(const Layout& view, spl2::Pipeline pipeline) {

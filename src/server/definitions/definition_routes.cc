@@ -241,9 +241,9 @@ Result<Response> DefinitionRoutes::put(const Request& request) {
   catalog::Definition definition = TRY(read_definition(parts_.kinds, {request.body_view()}));
   if (definition.kind != kind || definition.name != name)
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("the body defines {} '{}', but the URL names {} '{}'",
+                 fmt::format("the text defines {} '{}', but would be saved as {} '{}'",
                              definition.kind->name, definition.name, kind->name, name),
-                 "use the same kind and name in both"};
+                 "use the same kind and name in the text, or create a new one with the other name"};
   catalog::Edit edit{.audience = TRY(audience_to_change(request, *kind, /*may_create=*/true))};
   edit.puts.push_back(std::move(definition));
   return commit(request, std::move(edit));

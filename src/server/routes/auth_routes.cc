@@ -178,6 +178,8 @@ void auth_status(Api& api, const ExchangePtr& exchange) {
   if (key != nullptr && auth::is_person(*key)) out.member("person", key->name);
   out.name("key").raw(key == nullptr ? "null" : auth::key_json(*key, api.clock.wall_ns()));
   out.member("can_edit", caller.may(auth::Permission::kEdit));
+  out.member("can_edit_alerts", caller.may(auth::Permission::kAlerts));
+  out.member("can_change_cluster", caller.may(auth::Permission::kCluster));
   out.member("can_edit_lookups", caller.may(auth::Permission::kTables)).end_object();
   exchange->respond(data_response(text));
 }

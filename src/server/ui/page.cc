@@ -126,7 +126,7 @@ Response page_file_response(std::span<const PageFile> files, const PageFile& fil
   response.headers.add("X-Content-Type-Options", "nosniff");
   response.headers.add("Referrer-Policy", "no-referrer");
   response.headers.add("Vary", "Accept-Encoding");
-  if (file.name == kPageIndex) {
+  if (file.name.ends_with(".html")) {
     const std::string tag = fmt::format("\"{:016x}\"", base::xxh3(file.bytes));
     response.headers.add("Cache-Control", "no-cache");
     response.headers.add("ETag", "W/" + tag);  // Weak: it is that of all codings.

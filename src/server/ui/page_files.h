@@ -11,7 +11,8 @@ struct PageFile {
   std::string_view bytes;
 };
 
-// index.html, and files with a hash of their content in the name; each also as NAME.gz and NAME.br.
+// index.html, the manual's HTML files, and files with a hash of their content in the name. Each may
+// also be there as NAME.gz and NAME.br.
 // None when the program was built without the page.
 std::span<const PageFile> page_files();
 

@@ -3,13 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
+#include <span>
 #include <utility>
 
 #include "query/engine/plan/plan.h"
 #include "query/spl2/expansion/expansion.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/printing/name_printer.h"
+#include "query/spl2/traits.h"
 
 namespace lynxdb::dashboards {
 namespace {
@@ -45,10 +48,35 @@ ExprPtr field_condition(const std::string& name, const std::vector<spl2::Literal
   return joined_conditions(ExprKind::kOr, std::move(choices));
 }
 
+bool leaves_field_alone(const spl2::Command& command, const std::string& field) {
+  if (const auto* eval = std::get_if<spl2::EvalCommand>(&command.node))
+    return std::ranges::count(eval->assignments, field, &spl2::EvalCommand::Assignment::field) == 0;
+  return std::holds_alternative<spl2::LookupCommand>(command.node) ||
+         spl2::traits_of(command).filters();
+}
+
+// The number of commands up to the last lookup that adds `field`, or 0. What a glob adds is not
+// known yet, so it counts only where a stored field of that name would arrive unchanged.
+std::size_t end_of_lookups(const std::vector<spl2::Command>& commands, const std::string& field) {
+  std::size_t end = 0;
+  bool is_as_stored = true;
+  for (std::size_t i = 0; i < commands.size(); ++i) {
+    const auto* lookup = std::get_if<spl2::LookupCommand>(&commands[i].node);
+    if (lookup != nullptr &&
+        std::ranges::count(lookup->keys, field, &spl2::LookupCommand::Key::field) > 0)
+      break;
+    if (lookup != nullptr &&
+        (std::ranges::count(lookup->fields(), field) > 0 || (is_as_stored && lookup->has_globs())))
+      end = i + 1;
+    is_as_stored = is_as_stored && leaves_field_alone(commands[i], field);
+  }
+  return end;
+}
+
 class FilterInserter {
  public:
-  explicit FilterInserter(ExprPtr condition)
-      : filter_{.node = spl2::WhereCommand{std::move(condition)}, .name = "where"} {}
+  explicit FilterInserter(std::map<std::string, ExprPtr> conditions)
+      : conditions_(std::move(conditions)) {}
 
   spl2::PipelinePtr filtered(spl2::Pipeline pipeline, const SourceNames& inherited) {
     const SourceNames sources = query::sources_of(pipeline, inherited);
@@ -57,11 +85,7 @@ class FilterInserter {
       if (!std::ranges::all_of(sources, &spl2::SourceName::cte))
         read_through_ctes(sources, pipeline);
     } else if (!sources.empty()) {
-      auto place = pipeline.commands.begin();
-      if (place != pipeline.commands.end() &&
-          std::holds_alternative<spl2::SearchCommand>(place->node))
-        ++place;
-      pipeline.commands.insert(place, filter_);
+      insert_filters(pipeline.commands);
     }
     return std::make_shared<const spl2::Pipeline>(std::move(pipeline));
   }
@@ -69,6 +93,19 @@ class FilterInserter {
   std::vector<spl2::Cte> take_ctes() { return std::move(ctes_); }
 
  private:
+  void insert_filters(std::vector<spl2::Command>& commands) const {
+    const std::size_t first =
+        !commands.empty() && std::holds_alternative<spl2::SearchCommand>(commands[0].node) ? 1 : 0;
+    std::map<std::size_t, std::vector<ExprPtr>, std::greater<>> by_place;
+    for (const auto& [field, condition] : conditions_)
+      by_place[std::max(first, end_of_lookups(commands, field))].push_back(condition);
+    for (const auto& [place, conditions] : by_place)
+      commands.insert(
+          commands.begin() + static_cast<std::ptrdiff_t>(place),
+          spl2::Command{.node = spl2::WhereCommand{joined_conditions(ExprKind::kAnd, conditions)},
+                        .name = "where"});
+  }
+
   void filter_subsearches(spl2::Command& command, const SourceNames& inherited) {
     if (auto* join = std::get_if<spl2::JoinCommand>(&command.node))
       join->sub = filtered(*join->sub, inherited);
@@ -94,13 +131,14 @@ class FilterInserter {
         continue;
       }
       const std::string name = fmt::format("filtered events {}", ctes_.size() + 1);
-      const spl2::Pipeline stored{{std::exchange(next, end), end}, true, {filter_}, {}};
+      spl2::Pipeline stored{{std::exchange(next, end), end}, true, {}, {}};
+      insert_filters(stored.commands);
       ctes_.push_back({name, std::make_shared<const spl2::Pipeline>(stored), {}});
       pipeline.sources.push_back({name, false, true, {}});
     }
   }
 
-  const spl2::Command filter_;
+  const std::map<std::string, ExprPtr> conditions_;  // By field.
   std::vector<spl2::Cte> ctes_;
 };
 
@@ -110,14 +148,27 @@ void add_indexes(const spl2::Pipeline& pipeline, SourceNames& indexes) {
       indexes.push_back(source);
 }
 
+// Appends the lookups that add `field`, and the commands before them that may compute their keys.
+void add_lookups(const spl2::Pipeline& panel, const std::string& field, spl2::Pipeline& values) {
+  if (end_of_lookups(values.commands, field) > 0) return;
+  for (const spl2::Command& command :
+       std::span(panel.commands).first(end_of_lookups(panel.commands, field))) {
+    const spl2::Traits traits = spl2::traits_of(command);
+    const auto* lookup = std::get_if<spl2::LookupCommand>(&command.node);
+    if (traits.is_row_wise() && traits.keeps_row_count() && traits.keeps_events() &&
+        (lookup == nullptr || !lookup->is_cte))
+      values.commands.push_back(command);
+  }
+}
+
 }  // namespace
 
 spl2::Query with_filters(spl2::Query query, const Filters& filters) {
-  std::vector<ExprPtr> conditions;
+  std::map<std::string, ExprPtr> conditions;
   for (const auto& [field, values] : filters)
-    if (!values.empty()) conditions.push_back(field_condition(field, values));
+    if (!values.empty()) conditions.emplace(field, field_condition(field, values));
   if (conditions.empty()) return query;
-  FilterInserter inserter(joined_conditions(ExprKind::kAnd, std::move(conditions)));
+  FilterInserter inserter(std::move(conditions));
   for (spl2::Cte& cte : query.ctes) cte.pipeline = inserter.filtered(*cte.pipeline, {});
   query.main = inserter.filtered(*query.main, {});
   const std::vector<spl2::Cte> added = inserter.take_ctes();
@@ -141,6 +192,8 @@ std::string filter_values_query(const Dashboard& dashboard, const std::string& f
     if (query == nullptr || panel.is_text()) continue;
     for (const spl2::Cte& cte : query->ctes) add_indexes(*cte.pipeline, from.sources);
     add_indexes(*query->main, from.sources);
+    // The other filters narrow the values, so their fields are needed too.
+    for (const std::string& each : dashboard.filters) add_lookups(*query->main, each, from);
   }
   from.sources = query::sources_of(from, {});
   const bool is_count = field == "count";

@@ -18,9 +18,11 @@ using Filters = std::map<std::string, std::vector<spl2::Literal>>;
 inline constexpr std::size_t kFiltersMax = 10;
 
 // Adds the filters to every pipeline that reads stored events, including subsearches and CTEs.
+// A filter on a field that a lookup adds goes behind that lookup.
 spl2::Query with_filters(spl2::Query query, const Filters& filters);
 
-// Lists the most frequent values of `field` in the indexes that the panels read.
+// Lists the most frequent values of `field` in the indexes that the panels read, after their
+// lookups.
 std::string filter_values_query(const Dashboard& dashboard, const std::string& field);
 
 }  // namespace lynxdb::dashboards

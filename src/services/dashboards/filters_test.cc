@@ -91,6 +91,20 @@ TEST(DashboardFilters, ValuesAndVariablesMatchOnlyThemselves) {
   }
 }
 
+TEST(DashboardFilters, FollowTheLookupThatAddsTheirField) {
+  const std::string owners =
+      "$o = | makeresults | eval service=\"api\", team=\"core\" | table service, team; FROM main ";
+  const std::string lookup = "| lookup $o service OUTPUT team ";
+  for (const std::string& rest :
+       {lookup + "| stats count",
+        "| stats count AS c by service " + lookup + "| stats sum(c) AS count"}) {
+    const spl2::Query query = parsed_query(owners + rest);
+    EXPECT_EQ(
+        answer(with_filters(query, {{"team", {"core"}}, {"n", {std::int64_t{1}}}}), kServices),
+        "count=2 ");
+  }
+}
+
 TEST(DashboardFilters, OfferTheValuesInTheIndexesOfAllPanels) {
   const std::pair<std::vector<std::string>, std::string> cases[] = {
       {{}, "FROM main"},

@@ -29,6 +29,8 @@ export interface Visitor {
   person?: string;
   key: { scope: string } | null;
   can_edit?: boolean;
+  can_edit_alerts?: boolean;
+  can_change_cluster?: boolean;
   can_edit_lookups?: boolean;
 }
 

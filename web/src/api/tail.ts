@@ -18,6 +18,8 @@ export interface TailListener {
   onCaughtUp(): void;
   onDropped(count: number): void;
   onConnection(isUp: boolean): void;
+  /** The server no longer has the position, so the tail begins again with the earlier matches. */
+  onRestart(): void;
 }
 
 /** False: the tail has ended. */
@@ -41,10 +43,12 @@ export async function tail(
     const hangUp = () => connection.abort();
     let watchdog = setTimeout(hangUp, SILENCE_MS);
     signal.addEventListener("abort", hangUp);
+    let isAccepted = false;
     try {
       const options = { batch: true, count: EARLIER_EVENTS, max_value_bytes: VALUE_BYTES };
       const parameters = { ...query, ...options, last_event_id: position.id };
       const { body } = await send("tail", { parameters, signal: connection.signal });
+      isAccepted = true;
       listener.onConnection(true);
       if (body)
         for await (const events of eventsOf(body)) {
@@ -59,7 +63,10 @@ export async function tail(
         }
     } catch (error) {
       const { status } = asApiError(error);
-      if (status >= 400 && status < 500 && status !== 429) throw error;
+      if (status === 409 && !isAccepted && position.id && !signal.aborted) {
+        position.id = undefined;
+        listener.onRestart();
+      } else if (status >= 400 && status < 500 && status !== 429) throw error;
     } finally {
       clearTimeout(watchdog);
       signal.removeEventListener("abort", hangUp);

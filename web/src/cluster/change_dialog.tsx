@@ -5,7 +5,8 @@ import { asApiError } from "../api/http";
 import { counted } from "../format/number";
 import { useLoad } from "../state/load";
 import { Dialog } from "../ui/dialog";
-import { describe, say } from "../ui/toast";
+import { Failure } from "../ui/failure";
+import { describe, say, sentence } from "../ui/toast";
 import { type Column, PlainTable } from "./plain_table";
 
 export const VERBS = {
@@ -32,7 +33,7 @@ export function ChangeDialog({ wanted, onClose }: { wanted: Change; onClose: () 
   const carryOut = async () => {
     setState({ isSent: true, fault: "" });
     try {
-      say((await changeCluster(change, false)).data.note);
+      say(sentence((await changeCluster(change, false)).data.note));
       onClose();
     } catch (error) {
       setState({ isSent: false, fault: describe(asApiError(error)) });
@@ -47,7 +48,7 @@ export function ChangeDialog({ wanted, onClose }: { wanted: Change; onClose: () 
           move.
         </p>
       )}
-      {plan && <p class="faint">{plan.note}</p>}
+      {plan && <p class="faint">{sentence(plan.note)}</p>}
       {plan && plan.moves.length > 0 && (
         <PlainTable
           label="Moves"
@@ -57,8 +58,9 @@ export function ChangeDialog({ wanted, onClose }: { wanted: Change; onClose: () 
         />
       )}
       <p role="alert" class="error">
-        {state.fault || (preview.error.value && describe(preview.error.value))}
+        {state.fault}
       </p>
+      <Failure of={[preview]} />
       {change.kind === "remove" && (force || preview.error.value?.status === 409) && (
         <label>
           <input type="checkbox" checked={force} onChange={() => setForce(!force)} /> Force removal

@@ -7,8 +7,17 @@ import {
   type ServerStatus,
 } from "../api/cluster";
 import { bytes, percent, rounded } from "../format/number";
+import { canChangeCluster } from "../state/session";
 import { ChangeDialog, VERBS } from "./change_dialog";
 import { type Column, PlainTable } from "./plain_table";
+
+const MEANINGS: Record<string, string> = {
+  draining: "Its replicas are moving to other nodes.",
+  fenced:
+    "The cluster lost contact and took it out of service. It rejoins by itself when it is back.",
+  silent:
+    "It does not answer the node that serves this page. Check that it is running and reachable.",
+};
 
 const known = (number: number | undefined) => (number === undefined ? "–" : rounded(number));
 
@@ -27,6 +36,7 @@ function Disk({ share }: { share: number | undefined }) {
 export function Nodes({ cluster, server }: { cluster: ClusterStatus; server: ServerStatus }) {
   const [change, setChange] = useState<Change | null>(null);
   const isAlone = !server.cluster;
+  const isChangeable = !isAlone && canChangeCluster.value;
   const action = (node: ClusterNode) => {
     const kind = node.state === "draining" ? "keep" : isUp(node) ? "drain" : "remove";
     return (
@@ -85,13 +95,13 @@ export function Nodes({ cluster, server }: { cluster: ClusterStatus; server: Ser
         />
       ),
     },
-    ...(isAlone ? [] : [{ name: "Actions", cell: action }]),
+    ...(isChangeable ? [{ name: "Actions", cell: action }] : []),
   ];
   return (
     <section>
       <div class="heading">
         <h2>Nodes</h2>
-        {!isAlone && (
+        {isChangeable && (
           <button type="button" class="link" onClick={() => setChange({ kind: "rebalance" })}>
             Rebalance…
           </button>
@@ -103,6 +113,14 @@ export function Nodes({ cluster, server }: { cluster: ClusterStatus; server: Ser
         rows={cluster.nodes}
         keyOf={(node) => node.node_id}
       />
+      {cluster.nodes.map(
+        ({ node_id, state }) =>
+          MEANINGS[state] && (
+            <p key={node_id} class="faint">
+              {node_id} is {state}. {MEANINGS[state]}
+            </p>
+          ),
+      )}
       {change && <ChangeDialog wanted={change} onClose={() => setChange(null)} />}
     </section>
   );

@@ -6,7 +6,7 @@ import { asApiError, now } from "../api/http";
 import { Conflict } from "../editing/conflict";
 import { Button, Confirm } from "../editing/controls";
 import { Link, pageAt } from "../editing/link";
-import { Page } from "../editing/page";
+import { Page, useFocusAfter } from "../editing/page";
 import { downloadYaml } from "../editing/yaml_editor";
 import { counted, duration } from "../format/number";
 import { moment } from "../format/time";
@@ -146,6 +146,7 @@ function Loaded({ dashboard, load }: { dashboard: Dashboard; load: Load<Dashboar
   const { results, reload } = useResults(spec.panels, scope, refresh, followEdits);
   const [opened, setOpened] = useState<number | null>(null);
   useEscapeFromKiosk(isKiosk);
+  useFocusAfter(!draft, draft ? ".edit-bar button" : "main.page");
   const onSaved = (saved: Dashboard) => {
     load.rest();
     load.data.value = saved;

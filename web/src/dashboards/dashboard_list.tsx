@@ -1,13 +1,13 @@
 // The stored dashboards, and the built-in ones that fit the data.
 import { useState } from "preact/hooks";
 import { type Listed, loadDashboards } from "../api/dashboards";
-import { Button, Fault } from "../editing/controls";
+import { Button } from "../editing/controls";
 import { Link, pageAt } from "../editing/link";
 import { Page } from "../editing/page";
 import { counted } from "../format/number";
 import { useLoad } from "../state/load";
 import { canEdit, NEEDS_EDIT } from "../state/session";
-import { describe } from "../ui/toast";
+import { Failure } from "../ui/failure";
 import { NewDashboardDialog } from "./dialogs";
 import { dashboardDraft } from "./draft";
 
@@ -42,7 +42,6 @@ export function DashboardList() {
   const found = (own ?? []).filter(({ name, title, description }) =>
     `${name} ${title} ${description}`.toLowerCase().includes(words.trim().toLowerCase()),
   );
-  const error = stored.error.value ?? all.error.value;
   return (
     <Page class="dashboard-list">
       <div class="page-head">
@@ -66,7 +65,7 @@ export function DashboardList() {
           )}
         </div>
       </div>
-      <Fault>{error && describe(error)}</Fault>
+      <Failure of={[stored, all]} />
       {found.length > 0 && <Cards dashboards={found} />}
       {words && found.length === 0 && <p class="faint">No dashboards match.</p>}
       {own?.length === 0 && (

@@ -11,15 +11,14 @@ import {
 } from "../api/dashboards";
 import { ApiError } from "../api/http";
 import { isSpelled, numberOf, textOf, type Value } from "../api/values";
-import { Fault } from "../editing/controls";
 import { rounded } from "../format/number";
 import { LOGQL } from "../spl/logql";
 import { quoteField } from "../spl/quote";
 import { useLoad } from "../state/load";
 import { go, place } from "../state/place";
+import { Failure } from "../ui/failure";
 import { Icon } from "../ui/icon";
 import { Menu } from "../ui/menu";
-import { describe } from "../ui/toast";
 import { encodeValue, typedLike, withValues } from "./scope";
 
 const VALUES_MAX = 200;
@@ -106,7 +105,13 @@ function Values(props: FilterProps) {
       {counts?.size === VALUES_MAX && (
         <p class="faint">These are the {VALUES_MAX} most frequent values.</p>
       )}
-      <Fault>{load.error.value && describe(load.error.value)}</Fault>
+      {counts?.size === 1 && counts.has(null) && (
+        <p class="faint">
+          No event in this range has {field}. A filter sees stored fields and those that a panel's
+          lookup adds. For a computed field, use a variable.
+        </p>
+      )}
+      <Failure of={[load]} />
     </div>
   );
 }

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { deleteLookup, type LookupTable, loadLookups, lookupAsCsv } from "../api/lookups";
 import { type Column, PlainTable } from "../cluster/plain_table";
-import { Button, Confirm, Fault } from "../editing/controls";
+import { Button, Confirm } from "../editing/controls";
 import { Link, searchFor } from "../editing/link";
 import { Page } from "../editing/page";
 import { bytes, counted, rounded } from "../format/number";
@@ -10,8 +10,9 @@ import { stamp } from "../format/time";
 import { useLoad } from "../state/load";
 import { canEditLookups } from "../state/session";
 import { utc } from "../state/settings";
+import { Failure } from "../ui/failure";
 import { addStyles } from "../ui/on_demand";
-import { describe, sayFailure } from "../ui/toast";
+import { sayFailure } from "../ui/toast";
 import css from "./lookups.css" with { type: "text" };
 import { columnsText, UploadDialog } from "./upload_dialog";
 
@@ -95,7 +96,7 @@ export function LookupsPage() {
           )}
         </div>
       </div>
-      <Fault>{load.error.value && describe(load.error.value)}</Fault>
+      <Failure of={[load]} />
       {tables?.length === 0 && (
         <div class="placeholder">
           <h2>No lookup tables yet</h2>

@@ -1,6 +1,6 @@
 // An overview to start from: each service with its volume, errors and a new pattern.
 import { useEffect, useState } from "preact/hooks";
-import { Button, Fault, Field } from "../editing/controls";
+import { Button, Field } from "../editing/controls";
 import { Link } from "../editing/link";
 import { Page } from "../editing/page";
 import { counted, rounded } from "../format/number";
@@ -10,8 +10,8 @@ import { ALL_INDEXES } from "../spl/index_scope";
 import { eventsQuery, withoutTimeOptions } from "../spl/pipeline";
 import { go, part } from "../state/place";
 import { indexes, isEmpty } from "../state/session";
+import { Failure } from "../ui/failure";
 import { addStyles } from "../ui/on_demand";
-import { describe } from "../ui/toast";
 import { ServiceCard } from "./service_card";
 import { SAMPLE_EVENTS, SERVICES_MAX, type Service, searchOf } from "./service_queries";
 import css from "./services.css" with { type: "text" };
@@ -58,7 +58,6 @@ export function ServicesPage() {
   const [wanted, setWanted] = useState("");
   const [order, setOrder] = useState("Errors");
   const [shown, setShown] = useState(CARDS_AT_ONCE);
-  const error = [services, earlier, patterns, fields].map((load) => load.error.value).find(Boolean);
   const names = all.map(({ name }) => name);
   const found = all
     .filter(({ name }) => name.toLowerCase().includes(wanted.toLowerCase()))
@@ -123,7 +122,7 @@ export function ServicesPage() {
           onChange={setOrder}
         />
       </div>
-      <Fault>{error && describe(error)}</Fault>
+      <Failure of={[services, earlier, patterns, fields]} />
       {[services, earlier, patterns].some(({ meta }) => meta.value.partial) && (
         <p class="banner wary">
           Some partitions cannot be reached, so their newest events are missing.

@@ -7,7 +7,7 @@ import { formatAddress, NOTHING_OPEN } from "../state/address";
 import { go, part, place } from "../state/place";
 import { server, signOut, visitor } from "../state/session";
 import { switchTheme, theme, utc, zone } from "../state/settings";
-import { IconButton } from "../ui/icon";
+import { Icon, IconButton } from "../ui/icon";
 import { Logo } from "../ui/logo";
 import { FiringCount } from "./firing_count";
 import { showsHelp } from "./shortcuts";
@@ -118,6 +118,16 @@ export function Header() {
         label={theme.value === "dark" ? "Light theme" : "Dark theme"}
         onClick={switchTheme}
       />
+      <a
+        class="icon-button"
+        href="manual.html"
+        target="_blank"
+        rel="noreferrer"
+        aria-label="Manual"
+        title="Manual"
+      >
+        <Icon name="book" />
+      </a>
       <IconButton
         icon="help"
         label="Shortcuts and help"

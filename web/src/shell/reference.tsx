@@ -1,17 +1,17 @@
 // The documentation that the server itself has.
 import { type Language, loadLanguage } from "../api/search";
 import { useLoad } from "../state/load";
-import { describe } from "../ui/toast";
+import { Failure } from "../ui/failure";
 
 export function Reference() {
-  const { data, error } = useLoad<Language>(({ signal }) => loadLanguage(signal), []);
+  const load = useLoad<Language>(({ signal }) => loadLanguage(signal), []);
   return (
     <>
       <h3>Documentation</h3>
       <details class="reference">
         <summary>All commands</summary>
-        {error.value && <p class="error">{describe(error.value)}</p>}
-        {Object.entries(data.value?.command_details ?? {}).map(([name, command]) => (
+        <Failure of={[load]} />
+        {Object.entries(load.data.value?.command_details ?? {}).map(([name, command]) => (
           <p key={name}>
             <code>
               <b>{name}</b> {command.arguments}
@@ -25,7 +25,11 @@ export function Reference() {
         HTTP API reference (OpenAPI)
       </a>
       <p class="faint">
-        To read and search the manual, open <code>/usr/share/doc/lynxdb/manual/index.html</code>{" "}
+        The{" "}
+        <a class="link" href="manual.html" target="_blank" rel="noreferrer">
+          manual
+        </a>{" "}
+        is on this server. To search it, open <code>/usr/share/doc/lynxdb/manual/index.html</code>{" "}
         where the package is installed, or <code>manual/index.html</code> from the archive.
       </p>
     </>

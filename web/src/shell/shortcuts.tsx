@@ -1,4 +1,4 @@
-// Single keys, and the page that lists them.
+// Single keys, and the dialog that lists them.
 import { signal } from "@preact/signals";
 import { SEARCH_KEYS } from "../search/keys";
 import { place } from "../state/place";
@@ -6,25 +6,11 @@ import { stored } from "../state/stored";
 import { Dialog } from "../ui/dialog";
 import { onDemand } from "../ui/on_demand";
 
-const Reference = onDemand(async () => (await import("./reference")).Reference);
+const HelpText = onDemand(async () => (await import("./help_text")).HelpText);
 
 export const showsHelp = signal(false);
 /** Speech input would press them by accident. */
-const usesLetters = stored("letters", true);
-
-const EDITOR_KEYS = [
-  ["Enter", "Run"],
-  ["Shift Enter", "New line"],
-  ["Tab", "Autocomplete"],
-  ["↑ ↓", "Query history"],
-];
-const EXAMPLES = [
-  ['timeout "connection refused"', "Words and phrases"],
-  ["host=web-* status>=500 NOT path=/health", "Fields"],
-  ["_level>=warn | stats count by host", "Count"],
-  ["| timechart p95(ms) by service", "Chart"],
-  ['| rex "user (?<name>\\w+)" | top name', "Extract a field"],
-];
+export const usesLetters = stored("letters", true);
 
 export function onShortcut(event: KeyboardEvent) {
   const target = event.composedPath()[0] as HTMLElement;
@@ -44,49 +30,14 @@ export function onShortcut(event: KeyboardEvent) {
   event.preventDefault();
 }
 
-function Keys({ title, keys, as: Tag }: { title: string; keys: string[][]; as: "kbd" | "code" }) {
-  return (
-    <>
-      <h3>{title}</h3>
-      <dl class="keys">
-        {keys.map(([key, does]) => (
-          <div key={key}>
-            <dt>
-              <Tag>{key}</Tag>
-            </dt>
-            <dd>{does}</dd>
-          </div>
-        ))}
-      </dl>
-    </>
-  );
-}
-
 export function Help() {
   if (!showsHelp.value) return null;
   const close = () => {
     showsHelp.value = false;
   };
-  const toggleLetters = () => {
-    usesLetters.value = !usesLetters.value;
-  };
   return (
     <Dialog title="Shortcuts and help" onClose={close}>
-      <Keys
-        title="On the page"
-        as="kbd"
-        keys={[
-          ...Object.entries(SEARCH_KEYS).map(([key, { does }]) => [key, does]),
-          ["?", "This help"],
-        ]}
-      />
-      <Keys title="In the query" as="kbd" keys={EDITOR_KEYS} />
-      <Keys title="Queries" as="code" keys={EXAMPLES} />
-      <Reference />
-      <label>
-        <input type="checkbox" checked={usesLetters.value} onChange={toggleLetters} /> Enable
-        single-key shortcuts
-      </label>
+      <HelpText />
     </Dialog>
   );
 }

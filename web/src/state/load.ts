@@ -18,9 +18,11 @@ export class Load<T> {
   /** When the data arrived, or 0. */
   answeredAt = 0;
   private running: AbortController | undefined;
+  private loader: Loader<T> | undefined;
 
   /** Cancels the one before. */
   async start(loader: Loader<T>): Promise<void> {
+    this.loader = loader;
     this.running?.abort();
     this.running = new AbortController();
     const { signal } = this.running;
@@ -49,6 +51,11 @@ export class Load<T> {
     } catch (error) {
       update(() => this.finish(asApiError(error)));
     }
+  }
+
+  /** Repeats the last load. */
+  again() {
+    if (this.loader) this.start(this.loader);
   }
 
   stop() {

@@ -55,6 +55,8 @@ export const usesKeys = computed(
 /** Of dashboards and saved searches. False only once the server has said so. */
 export const canEdit = computed(() => visitor.data.value?.can_edit !== false);
 export const canEditLookups = computed(() => visitor.data.value?.can_edit_lookups !== false);
+export const canEditAlerts = computed(() => visitor.data.value?.can_edit_alerts !== false);
+export const canChangeCluster = computed(() => visitor.data.value?.can_change_cluster !== false);
 export const NEEDS_EDIT = "Read-only: changes need a role that can edit.";
 
 /** The server was empty when the page came, and its first events may still be arriving. */

@@ -1,6 +1,7 @@
 // A short word on what a click or key has done.
 import { signal } from "@preact/signals";
 import { type ApiError, asApiError } from "../api/http";
+import { adviceForPage } from "../format/advice";
 
 const said = signal("");
 let timer: ReturnType<typeof setTimeout> | undefined;
@@ -21,8 +22,11 @@ export const sentence = (text: string) =>
   text.replace(/^[a-z](?=[a-z]*[ :,])/, (first) => first.toUpperCase()) +
   (/[.?!]$/.test(text) ? "" : ".");
 
-export const describe = ({ failure }: ApiError) =>
-  sentence(failure.suggestion ? `${failure.message} (${failure.suggestion})` : failure.message);
+export function describe({ failure: { message, suggestion = "", position } }: ApiError) {
+  // A suggestion for a query may quote it.
+  const advice = position === undefined ? adviceForPage(suggestion) : suggestion;
+  return sentence(advice ? `${message} (${advice})` : message);
+}
 
 export const sayFailure = (error: unknown) => say(describe(asApiError(error)));
 

@@ -22,7 +22,7 @@ import { Listing } from "../parts/listing";
 import { LoadState } from "../parts/notes";
 import { PERIODS } from "../parts/periods";
 import { openDialog, refresh, refreshes } from "../state";
-import { auditQuery, TOPICS } from "./audit_query";
+import { actionOf, auditQuery, TOPICS } from "./audit_query";
 
 const LIMIT = 500;
 
@@ -51,7 +51,10 @@ const COLUMNS: Column<Row>[] = [
       </Noted>
     ),
   },
-  { name: "Action", cell: (row) => `${first(row, "change")} ${first(row, "action")}` },
+  {
+    name: "Action",
+    cell: (row) => `${first(row, "change")} ${actionOf(first(row, "action"), first(row, "route"))}`,
+  },
   {
     name: "What",
     cell: (row) => (

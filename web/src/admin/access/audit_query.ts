@@ -12,11 +12,26 @@ export const TOPICS: Record<string, string> = {
   ]
     .map((condition) => `NOT ${condition}`)
     .join(" "),
+  Deletes: '(action IN (erase, delete, drop, undrop) OR route="* /api/v1/deletes*")',
   Searches: "action=query query=*",
   Refusals: "action=refused",
   "Sign-ins": 'action IN ("sign-in", "sign-out")',
   Everything: "*",
 };
+
+/** The log files a request under the right that it needs, and all of these need `cluster`. */
+const SUBJECTS: Record<string, string> = {
+  deletes: "delete events",
+  indexes: "index",
+  retention: "retention",
+  definitions: "definition",
+  pipelines: "pipeline",
+  views: "view",
+  cache: "cache",
+};
+
+export const actionOf = (action: string, route: string) =>
+  (action === "cluster" && SUBJECTS[route.split("/")[3] ?? ""]) || action;
 
 export function auditQuery({ topic, who, text }: { topic: string; who: string; text: string }) {
   const terms = [

@@ -2,10 +2,12 @@
 import { ApiError, asApiError } from "../../api/http";
 import { diffTexts } from "../../editing/diff";
 import { DiffView } from "../../editing/diff_view";
+import { indexes } from "../../state/session";
 import { sentence } from "../../ui/toast";
 import { changeDefinition, type Edit, type Plan } from "../api/definitions";
 import { Preview } from "../parts/dialogs";
 import { Notes } from "../parts/notes";
+import { cautionsOf } from "./cautions";
 import type { Kind } from "./kind";
 
 export const isUnchanged = ({ changes }: Plan) =>
@@ -51,6 +53,7 @@ export function PlanDialog({
   onDone?: () => void;
 }) {
   const verb = edit.text === null ? "Delete" : "Save";
+  const stored = indexes.data.value?.indexes.map(({ name }) => name);
   const explainConflict = (error: unknown): never => {
     if (asApiError(error).status !== 412) throw error;
     const message = edit.revision
@@ -73,7 +76,20 @@ export function PlanDialog({
       commit={commit}
       onDone={onDone}
     >
-      {(plan) => <PlanView plan={plan} isFromFile={edit.from_apply} />}
+      {(plan) => (
+        <>
+          <PlanView plan={plan} isFromFile={edit.from_apply} />
+          <Notes
+            texts={
+              isUnchanged(plan)
+                ? []
+                : plan.changes.flatMap(({ before, after }) =>
+                    cautionsOf(kind.id, before, after, stored),
+                  )
+            }
+          />
+        </>
+      )}
     </Preview>
   );
 }

@@ -1,10 +1,10 @@
 // Warnings, errors and commands.
-import { Fault } from "../../editing/controls";
 import type { Load } from "../../state/load";
 import { copy } from "../../ui/clipboard";
+import { Failure } from "../../ui/failure";
 import { IconButton } from "../../ui/icon";
 import { LastKnown } from "../../ui/last_known";
-import { describe, sentence } from "../../ui/toast";
+import { sentence } from "../../ui/toast";
 
 /** The server's messages have commands between backticks. */
 export const Prose = ({ text }: { text: string }) => (
@@ -37,7 +37,7 @@ export function Notes({
 export function LoadState<T>({ load }: { load: Load<T> }) {
   const { silent_nodes = [], partial } = load.meta.value;
   if (load.error.value && load.answeredAt) return <LastKnown of={[load]} />;
-  if (load.error.value) return <Fault>{describe(load.error.value)}</Fault>;
+  if (load.error.value) return <Failure of={[load]} />;
   if (load.data.value === undefined) return <p class="stale">Loading…</p>;
   const silent = silent_nodes.join(", ") || (partial && "a part of the cluster");
   return <Notes texts={[silent && `This is incomplete: ${silent} did not answer`]} />;

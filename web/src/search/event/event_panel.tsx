@@ -8,10 +8,11 @@ import { go, linkTo, part, pinned, place } from "../../state/place";
 import { utc } from "../../state/settings";
 import { stored } from "../../state/stored";
 import { copy } from "../../ui/clipboard";
+import { Failure } from "../../ui/failure";
 import { IconButton } from "../../ui/icon";
 import { onDemand } from "../../ui/on_demand";
 import { Splitter } from "../../ui/splitter";
-import { describe, sayFailure } from "../../ui/toast";
+import { sayFailure } from "../../ui/toast";
 import { cursor, entries } from "../events/entries";
 import { Level } from "../events/event_line";
 import { closeEvent, neighbour } from "../events/moves";
@@ -123,11 +124,11 @@ export function useEvent(address: EventAddress, listed = listedRow(address)) {
       values: { ...(before?.id === address.id && before.values), ...data },
     }));
   };
-  return { row, error: fetched.error.value, loadWhole };
+  return { row, fetched, loadWhole };
 }
 
 export function EventPanel({ address }: { address: EventAddress }) {
-  const { row, error, loadWhole } = useEvent(address);
+  const { row, fetched, loadWhole } = useEvent(address);
   openedRow.current = row;
   const ms = Date.parse(address.time);
   const offset = zoneName(utc.value, ms);
@@ -143,7 +144,11 @@ export function EventPanel({ address }: { address: EventAddress }) {
         </div>
         {row && <Actions address={address} row={row} />}
         {row && <FieldTree row={row} onWhole={(field) => loadWhole(field).catch(sayFailure)} />}
-        {!row && error && <p class="placeholder">{describe(error)}</p>}
+        {!row && fetched.error.value && (
+          <p class="placeholder">
+            <Failure of={[fetched]} />
+          </p>
+        )}
       </aside>
       {row && isAround.value && <Surroundings address={address} event={row} />}
     </>

@@ -9,7 +9,7 @@ import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
 import { wrap } from "../../state/settings";
 import { Dialog } from "../../ui/dialog";
-import { describe } from "../../ui/toast";
+import { Failure } from "../../ui/failure";
 import { type ListHandle, VirtualList } from "../../ui/virtual_list";
 import { EventLine, layoutOf, timeOf } from "../events/event_line";
 import { LINE_HEIGHT } from "../events/event_list";
@@ -97,7 +97,7 @@ export function Surroundings({ address, event }: { address: EventAddress; event:
           </button>
         )}
       </div>
-      {load.error.value && <p class="error">{describe(load.error.value)}</p>}
+      <Failure of={[load]} />
       {!result && load.busy.value && <p class="placeholder">Loading…</p>}
       <div
         class={`events surroundings ${wraps ? "wraps" : ""} ${load.busy.value ? "stale" : ""}`}

@@ -11,7 +11,7 @@ import { quoteField } from "../../spl/quote";
 import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
 import { ClippedName } from "../../ui/clipped_name";
-import { describe } from "../../ui/toast";
+import { Failure } from "../../ui/failure";
 import { Cell } from "../answer/cell";
 import { columns, eventsText, isLive, narrow, queryOf, text, toggleColumn } from "../question";
 import { isMeasure, type TopValue, topValues } from "./field_data";
@@ -113,7 +113,7 @@ export function FieldValues({ field }: { field: Field }) {
   const more = (found?.[0]?.among ?? 0) - (shown?.length ?? 0);
   return (
     <div class={values.busy.value ? "values stale" : "values"}>
-      {values.error.value && <p class="error">{describe(values.error.value)}</p>}
+      <Failure of={[values]} />
       {found?.length === 0 && <p class="faint">No event has this field.</p>}
       {!found && values.busy.value && <p class="faint">Counting…</p>}
       {isMeasure(field) && <Spread field={field.name} />}

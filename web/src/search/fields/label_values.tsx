@@ -7,7 +7,7 @@ import { isLabel } from "../../spl/logql";
 import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
 import { ClippedName } from "../../ui/clipped_name";
-import { describe } from "../../ui/toast";
+import { Failure } from "../../ui/failure";
 import { columns, eventsText, isLive, narrow, queryOf, range, toggleColumn } from "../question";
 import { FilterButtons } from "./filter_buttons";
 
@@ -34,7 +34,7 @@ export function LabelValues({ name }: { name: string }) {
   const more = field ? field.distinct - field.top_values.length : 0;
   return (
     <div class={load.busy.value ? "values stale" : "values"}>
-      {load.error.value && <p class="error">{describe(load.error.value)}</p>}
+      <Failure of={[load]} />
       {load.data.value && !field && <p class="faint">No event has this label.</p>}
       {field?.top_values.map(({ value, count }) => (
         <div key={textOf(value)} class="value has-tools" title={textOf(value)}>

@@ -71,6 +71,7 @@ export class LiveSession {
         leftOut.value += count;
         this.note(`${counted(count, "event")} skipped: the page could not keep up`);
       },
+      onRestart: () => this.note("The server has lost events. Starting again with its newest"),
       onConnection: (isUp) => {
         isConnected.value = isUp;
         if (isUp && this.filter !== undefined && this.filter !== q)

@@ -2,8 +2,9 @@ import { type Explanation, loadReads, type Query, type Read } from "../../api/se
 import { bytes, counted } from "../../format/number";
 import { useLoad } from "../../state/load";
 import { Dialog } from "../../ui/dialog";
+import { Failure } from "../../ui/failure";
 import { addStyles } from "../../ui/on_demand";
-import { describe, sentence } from "../../ui/toast";
+import { sentence } from "../../ui/toast";
 import css from "./reads.css" with { type: "text" };
 
 addStyles(css);
@@ -58,9 +59,11 @@ const Scan = ({ read }: { read: Read }) => (
 export function ReadsDialog({ query, onClose }: { query: Query; onClose: () => void }) {
   const load = useLoad<Explanation>(({ signal }) => loadReads(query, signal), [query]);
   const { reads, errors = [] } = load.data.value ?? {};
-  const fault = load.error.value
-    ? describe(load.error.value)
-    : errors[0] && sentence(errors[0].message);
+  const fault = load.error.value ? (
+    <Failure of={[load]} />
+  ) : (
+    errors[0] && sentence(errors[0].message)
+  );
   return (
     <Dialog title="What this search will read" onClose={onClose}>
       {reads?.map((read) => (

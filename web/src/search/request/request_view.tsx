@@ -8,8 +8,9 @@ import { NO_REQUEST } from "../../state/address";
 import { useLoad } from "../../state/load";
 import { adjust, go, part } from "../../state/place";
 import { Dialog } from "../../ui/dialog";
+import { Failure } from "../../ui/failure";
 import { addStyles } from "../../ui/on_demand";
-import { describe, sentence } from "../../ui/toast";
+import { sentence } from "../../ui/toast";
 import { traceOf } from "../event/trace";
 import { TraceLinks } from "../event/trace_links";
 import { timeOf } from "../events/event_line";
@@ -44,7 +45,7 @@ function Request({ id, at, field }: { id: string; at: string; field: string }) {
   const fields = idFields(id, field);
   const all = { q: requestSearch(id, fields), ...timesOf(within) };
   const q = withLevel(`${all.q} | sort _time, _id | head ${EVENTS_MAX + 1}`);
-  const { data, meta, error, progress } = useLoad<Result>(
+  const load = useLoad<Result>(
     ({ signal, onProgress }) =>
       runQuery(
         "request",
@@ -54,6 +55,7 @@ function Request({ id, at, field }: { id: string; at: string; field: string }) {
       ),
     [],
   );
+  const { data, meta, error, progress } = load;
   const result = data.value;
   const steps = useMemo(() => stepsOf(result ? rowsOf(result) : []), [result]);
   const traced = useMemo(
@@ -84,7 +86,7 @@ function Request({ id, at, field }: { id: string; at: string; field: string }) {
       <div class="request-facts">
         <p role="status">
           {error.value ? (
-            <span class="failure">{describe(error.value)}</span>
+            <Failure of={[load]} />
           ) : !result ? (
             `Searching all indexes…${percent}`
           ) : steps.length === 0 ? (

@@ -5,7 +5,7 @@ import { counted } from "../../format/number";
 import { stamp } from "../../format/time";
 import { useLoad } from "../../state/load";
 import { utc } from "../../state/settings";
-import { describe } from "../../ui/toast";
+import { Failure } from "../../ui/failure";
 import { timeOf } from "../events/event_line";
 import { elapsed, type Step } from "./lanes";
 
@@ -67,7 +67,7 @@ function CountedSummary({ steps, all }: { steps: Step[]; all: Query }) {
       <b>More than {counted(shown.events, "event")}.</b>{" "}
       {load.error.value ? (
         <span class="failure">
-          The rest could not be checked for errors. {describe(load.error.value)}
+          The rest could not be checked for errors. <Failure of={[load]} />
         </span>
       ) : (
         "Checking the rest for errors…"

@@ -14,6 +14,7 @@ import { formatAddress, parseAddress } from "../../state/address";
 import { useLoad } from "../../state/load";
 import { place } from "../../state/place";
 import { canEdit, NEEDS_EDIT } from "../../state/session";
+import { Failure } from "../../ui/failure";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { describe, say } from "../../ui/toast";
@@ -108,7 +109,7 @@ function SavedSearches({ close }: { close: () => void }) {
         </form>
       )}
       <p role="alert" class="error">
-        {fault || (load.error.value && describe(load.error.value))}
+        {fault || <Failure of={[load]} />}
       </p>
       {searches.map((search) => (
         <div key={search.id} class="choices saved-search">

@@ -3,7 +3,7 @@
 import { signal } from "@preact/signals";
 import { NOTHING_OPEN } from "../../state/address";
 import { go } from "../../state/place";
-import { canEdit } from "../../state/session";
+import { canEdit, canEditAlerts } from "../../state/session";
 import { IconButton } from "../../ui/icon";
 import { isLogql } from "../question";
 
@@ -11,7 +11,7 @@ export const isAddingPanel = signal(false);
 
 export const WatchButtons = () => (
   <>
-    {!isLogql.value && (
+    {!isLogql.value && canEditAlerts.value && (
       <IconButton
         icon="bell"
         label="Alert on this"
