@@ -56,7 +56,12 @@ export function drawingOf(
   // The server writes `drill` in the default dialect, which cannot be mixed with another.
   const search = isLogql
     ? withLogqlVariables(query, answer.variables)
-    : searchQueryOf(query, answer.dialect ? undefined : answer.drill?.query, answer.variables);
+    : searchQueryOf(
+        query,
+        answer.dialect ? undefined : answer.drill?.query,
+        answer.variables,
+        answer.filters,
+      );
   const table = tableOf(answer.data);
   const shape = shapeOf(answer.data, table, isLogql ? "" : search);
   const drill =

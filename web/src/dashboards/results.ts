@@ -33,6 +33,7 @@ export interface Answer extends Omit<BatchResult, "error" | "id"> {
   from: number | null;
   to: number;
   variables: Scope["variables"];
+  filters: Scope["filters"];
   dialect?: string;
 }
 
@@ -177,13 +178,13 @@ export class Results {
     query: string,
     { data, error, drill: found, ...rest }: BatchResult,
     snapshot: Pick<Answer, "at" | "from" | "to">,
-    { variables, dialect }: Scope,
+    { variables, filters, dialect }: Scope,
   ) {
     const slot = this.slot(query);
     const { answer, isBehind } = slot.peek();
     const drill = found && { query: found.query.replace(LAST_LEVEL, "") };
     slot.value = data
-      ? { answer: { ...rest, ...snapshot, data, drill, variables, dialect } }
+      ? { answer: { ...rest, ...snapshot, data, drill, variables, filters, dialect } }
       : { answer: isBehind ? undefined : answer, error };
     this.shownAt.value = snapshot.at;
   }

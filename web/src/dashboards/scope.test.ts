@@ -48,6 +48,19 @@ test("the search for a panel has its filters, and its variables as literals", ()
   assert.equal(searchQueryOf("$a = x; FROM $a", undefined, {}), "$a = x; FROM $a");
 });
 
+test("the search for a panel keeps a filter on a field that a late lookup adds", () => {
+  const rest = "stats count by host | lookup owners host OUTPUT name AS team";
+  assert.equal(
+    searchQueryOf(
+      `| ${rest} | head 3`,
+      "FROM main",
+      {},
+      { team: ["a", null], name: ["x"], host: [1] },
+    ),
+    `FROM main | ${rest} | where team="a" OR isnull(team) | head 3`,
+  );
+});
+
 test("units scale, and an unknown one is a suffix", () => {
   const shown = (unit: string, value: number) => formatFor(unit)?.(value);
   assert.deepEqual(
