@@ -74,6 +74,22 @@ def check_a_renamed_rule_keeps_its_alerts_silences_and_history(db):
     [resolved] = eventually("the recovery", lambda: inbox.alerts("Third"))
     assert (resolved["status"], resolved["fingerprint"]) == ("resolved", fired["fingerprint"])
     assert inbox.alerts("First") == [fired] and not inbox.alerts("Second")
+    assert db.request("DELETE", "/api/v1/definitions/alerts/renaming/versions")[0] == 200
+    eventually("the former names to go", lambda: [one["rule"] for one in history(db, "Third", "firing")] == ["Third"])
+
+
+def check_a_team_renames_no_silence_for_all_teams(db):
+    team = {"Authorization": "Bearer " + db.create_key(name="renamer", scope="alerts", indexes=["renamer"])}
+
+    def store(name):
+        group = {"alerts": "common", "rules": [{"alert": name, "expr": "FROM renamer | search nothing"}]}
+        status, body = db.request("PUT", "/api/v1/definitions/alerts/common", group, team)
+        return status == 200 and json.loads(body)["data"]
+
+    eventually("the team's rule", lambda: store("Hushed"))
+    eventually("the silence", lambda: db.request("POST", "/api/v1/silences", {"rule": "Hushed", "for": "1h"})[0] < 300)
+    assert "a silence for all teams covers rule Hushed" in " ".join(store("Theirs")["warnings"])
+    assert "Theirs" not in [one["rule"] for one in get(db, "/silences")["silences"]]
 
 
 def check_overlapping_windows_fire_once_with_lines_and_recover(db):

@@ -221,6 +221,12 @@ suite(
         await me.click("Add to dashboard");
         const panel = me.page.getByRole("dialog").getByRole("note").locator("code");
         assert.match(await panel.innerText(), /\| sort -ms$/);
+
+        await me.click("Cancel");
+        await me.run("* | table message, user, service, status | sort user");
+        await me.page.getByRole("columnheader", { name: "ms" }).waitFor({ state: "detached" });
+        await me.click("Add to dashboard");
+        assert.match(await panel.innerText(), /\| sort user$/);
       },
       { query: "* | table message, user, service, status, ms" },
     );

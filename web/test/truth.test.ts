@@ -129,6 +129,11 @@ suite("what is shown is true", start, (self) => {
       `  expr: FROM stopping | stats count | where count > ${threshold}\n`;
     await define(self.server, group("Old", 1));
     await becomes(() => received.length, 1);
+    // A message whose delivery is not stored yet would be sent again under the new name.
+    await eventually(async () => {
+      const { history } = await self.server.call("alerts/history?rule=Old");
+      assert.ok(history.some(({ event }: { event: string }) => event === "delivered"));
+    });
     await self.server.call("silences", { rule: "Old", group: "mail", for: "1h" });
     const [{ since }] = (await rule()).alerts;
 

@@ -287,9 +287,14 @@ suite(
       assert.doesNotMatch(await dialogText(me)(), /--force/);
       await me.page.getByLabel("Force removal").check();
       await eventually(async () => {
-        if (await me.button("Try again").isVisible()) await me.click("Try again");
-        assert.match(await dialogText(me)(), /Nothing has changed yet.*would be removed/s);
+        const plan = me.page.getByRole("dialog").getByText("would be removed");
+        // The last refusal stays until the next answer, so its button can go at any moment.
+        await plan.waitFor({ timeout: 5000 }).catch(async (late) => {
+          await me.button("Try again").evaluateAll((all: HTMLElement[]) => all[0]?.click());
+          throw late;
+        });
       });
+      await comesToMatch(dialogText(me), /Nothing has changed yet.*would be removed/s);
       await me.leave();
       await Promise.all(nodes.map((node) => node.kill()));
     });

@@ -15,6 +15,8 @@
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
+#include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/rule_renames.h"
 #include "services/catalog/search_table.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
@@ -103,7 +105,10 @@ Result<Response> DefinitionRoutes::forget_versions(const Request& request) {
        addressed_versions(request, parts_.metadata.state()->records, *kind, audience))
     changes.push_back(catalog::version_removal(*version.record));
   const std::size_t count = changes.size();
-  if (count > 0) TRY(metadata::change_records(parts_.metadata, std::move(changes)));
+  if (kind->name == catalog::kAlertsKind.name)
+    catalog::forget_former_names(parts_.metadata.state()->records,
+                                 request.path_parameters.get("name"), audience, changes);
+  if (!changes.empty()) TRY(metadata::change_records(parts_.metadata, std::move(changes)));
   if (count > 0 && request.caller != nullptr)
     request.caller->audit_change(
         "definition", {.fields = {{"change", "forget versions"},

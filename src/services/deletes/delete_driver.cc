@@ -24,16 +24,18 @@ constexpr std::chrono::seconds kRewriteTurn{2};
 // A turn may take this much longer for segments that have been searched already.
 constexpr std::chrono::seconds kRewriteOvertime{20};
 constexpr std::chrono::seconds kSearchIntervalMax{30};
+// As in services/alerts/former_names.h, on which this module does not depend.
+constexpr std::string_view kFormerRuleNamesKind = "_alert_names";
 
 std::string driver_step_name(const metadata::Delete& entry) { return "delete " + entry.id; }
 
 // Someone may have edited a definition to take the erased text out of it. Runs before the
 // metadata's history is scrubbed, so that no copy stays there either.
-Result<> remove_definition_versions(metadata::MetadataStore& store) {
+Result<> remove_earlier_texts(metadata::MetadataStore& store, std::string_view kind) {
   const metadata::StatePtr state = store.state();
   std::vector<metadata::RecordChange> changes;
   std::size_t bytes = 0;
-  for (const metadata::RecordPtr& record : state->records.list(metadata::kDefinitionVersionKind)) {
+  for (const metadata::RecordPtr& record : state->records.list(kind)) {
     changes.push_back(
         {.action = metadata::RecordChange::Action::kDelete,
          .record = {.kind = record->kind, .name = record->name, .audience = record->audience}});
@@ -164,7 +166,8 @@ Result<Pace> DeleteDriver::sweep(const metadata::Delete& entry) {
   sweep.was_done_early = true;
   if (!unclean.empty()) return Pace::kIdle;
   if (entry.phase == DeletePhase::kPurging) {
-    TRY(remove_definition_versions(parts_.metadata));
+    TRY(remove_earlier_texts(parts_.metadata, metadata::kDefinitionVersionKind));
+    TRY(remove_earlier_texts(parts_.metadata, kFormerRuleNamesKind));
     metadata::Delete next = entry;
     next.forget_filter();
     return store(entry, next);

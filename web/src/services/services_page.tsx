@@ -7,7 +7,7 @@ import { counted, rounded } from "../format/number";
 import { askFor, isAllTime } from "../search/question";
 import { TimePicker } from "../search/time/time_picker";
 import { ALL_INDEXES } from "../spl/index_scope";
-import { eventsQuery, withoutTimeOptions } from "../spl/pipeline";
+import { matchesQuery, withoutTimeOptions } from "../spl/pipeline";
 import { go, part } from "../state/place";
 import { indexes, isEmpty } from "../state/session";
 import { Failure } from "../ui/failure";
@@ -47,7 +47,7 @@ const NoEvents = () => (
 export function ServicesPage() {
   const [filter = ""] = filters.value;
   const source = {
-    q: eventsQuery(withoutTimeOptions(filter)),
+    q: matchesQuery(withoutTimeOptions(filter)),
     in: scope.value || ALL_INDEXES,
     field: groupedBy.value || "_service",
   };

@@ -48,8 +48,14 @@ void move_rule_silences(const Proposal& proposal, const RuleRename& rename, Effe
         !silence->covers(rename.audience, rename.from) ||
         silence->covers(rename.audience, rename.to))
       continue;
-    const bool is_own = silence->rule == rename.from.name && !silence->group.empty() &&
-                        silence->audience == rename.audience;
+    // A copy would mute other teams' rules of the new name, or show its text to this team.
+    if (silence->audience != rename.audience) {
+      effects.warnings.push_back(
+          fmt::format("a silence for all teams covers rule {}, but not {}; silence it again",
+                      rename.from.name, rename.to.name));
+      continue;
+    }
+    const bool is_own = silence->rule == rename.from.name && !silence->group.empty();
     if (!is_own) {
       const std::string seed =
           fmt::format("{}/{}/{}", silence->id, state_name(rename.to), proposal.after.revision());
@@ -131,6 +137,13 @@ std::set<std::string> follow_renames(const Proposal& proposal, const metadata::R
                     gone.name, heir->name));
   }
   return moved;
+}
+
+void forget_former_names(const metadata::Records& records, std::string_view group,
+                         std::string_view audience, std::vector<metadata::RecordChange>& changes) {
+  for (const metadata::RecordPtr& names : records.list(alerts::kFormerNamesKind))
+    if (names->audience == audience && names->name.starts_with(fmt::format("{}/", group)))
+      changes.push_back(removal_of(*names));
 }
 
 void forget_deleted_groups(const Proposal& proposal, Effects& effects) {

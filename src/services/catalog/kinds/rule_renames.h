@@ -3,6 +3,7 @@
 
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "services/alerts/rule.h"
@@ -18,5 +19,9 @@ std::set<std::string> follow_renames(const Proposal& proposal, const metadata::R
 
 // Forgets the former names of the rules in groups that the proposal deletes.
 void forget_deleted_groups(const Proposal& proposal, Effects& effects);
+
+// Adds the changes that forget the former names of one group's rules.
+void forget_former_names(const metadata::Records& records, std::string_view group,
+                         std::string_view audience, std::vector<metadata::RecordChange>& changes);
 
 }  // namespace lynxdb::catalog

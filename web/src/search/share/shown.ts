@@ -23,10 +23,12 @@ export interface Offer {
 
 /** Set by a click on a heading of the result's table. */
 export const clickedOrder = signal<Order | undefined>(undefined);
-/** The same, unless it is part of the query. */
-export const localOrder = computed(() =>
-  answer.data.value?.has_more && !isLogql.value ? undefined : clickedOrder.value,
-);
+/** The same, unless it is part of the query, or its column went with an earlier query. */
+export const localOrder = computed(() => {
+  const order = clickedOrder.value;
+  if (answer.data.value?.has_more && !isLogql.value) return undefined;
+  return order && drawing.value?.table.columns.includes(order.name) ? order : undefined;
+});
 
 /** Set by a tab that shows a table of its own. */
 export const tabTable = signal<Omit<Offer, "format"> | null>(null);
