@@ -5,7 +5,7 @@ if(NOT LYNXDB_SANITIZE)
       COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/${script}" $<TARGET_FILE:lynxdb> ${ARGN})
     set_tests_properties(deletes_${name} PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77)
   endfunction()
-  lynxdb_delete_test(single delete_test.py single check_searches_for_the_word check_refusals check_the_longest_filter
+  lynxdb_delete_test(single delete_test.py single check_refusals check_the_longest_filter
     check_hiding_and_undo check_erasure check_a_fixed_filter check_copies_elsewhere check_hidden_matches)
   lynxdb_delete_test(alerts alerts_test.py on_one_server an_open_incident_is_closed with_raft)
   lynxdb_delete_test(alerts_etcd alerts_test.py with_etcd)

@@ -2,9 +2,9 @@
 
 Each archive in data/ (make_data.py) is unpacked and started with BINARY. The questions beside it must have
 the answers that the release gave: as the directory is found, after new events, a flush, merges, an orderly
-restart and a death. Its keys and saved searches must be as they were. What the release's clients had sent and
-send again is not stored twice. From 0.9.0 on, definitions and lookup tables must work, a pending delete must finish,
-and a backup must restore all of that. From 0.10.0 on, there are also views, roles, Loki streams and automatic TLS.
+restart and a death. Its keys and saved searches must be as they were. From 0.9.0 on, definitions and lookup tables
+must work, a pending delete must finish, and a backup must restore all of that. From 0.10.0 on, there are also views,
+roles, Loki streams and automatic TLS, and what the release's clients send again is not stored twice.
 """
 
 import glob
@@ -25,6 +25,7 @@ import cluster as c
 import definitions_and_deletes
 import loki_streams
 import peer_tls
+import release
 import roles_and_teams
 import views
 from keys_and_searches import check_as_definitions, seen_with
@@ -128,6 +129,7 @@ class Check:
         self.servers = servers
         self.later = 0
         self.rounds = 0
+        self.knows_retries = release.COMMITS[release.RELEASES[about["release"]].commit] >= 9
 
     def answers(self, when):
         """From every server first, later from each in turn."""
@@ -153,11 +155,23 @@ class Check:
             peer_tls.check(self.servers, self.about["tls_keys"])
 
     def send_again(self):
+        if not self.knows_retries:
+            return
         for i, before in enumerate(self.about["answered"]):
             got = send(self.servers[i % len(self.servers)], before["request"])
             assert got[0] == before["status"] and holds(got[1], before["answer"]), (
                 f"sent again: {json.dumps(before['request'])[:300]}\n  {before['status']} "
                 f"{json.dumps(before['answer'])[:1000]}\n  now: {got[0]} {json.dumps(got[1])[:1000]}")
+
+    def send_unknown_retry(self):
+        """It is refused or stored whole, and never acknowledged in part."""
+        [request] = [each["request"] for each in self.about["answered"]
+                     if each["request"]["headers"].get("X-Index") == "audit"]
+        status, answer = send(self.servers[0], request)
+        assert status in (200, 422), (status, answer)
+        copies = 2 if status == 200 else 1
+        found = ask(self.servers[-1], "FROM audit | stats count")["rows"]
+        assert found == [[copies * len(request["body"].splitlines())]], (status, found)
 
     def add_later_events(self, count=300):
         events = [{"_time": BORDER[:-3] + f"{n % 60:02d}.{n:06d}Z", "n": n, "later": True, "host": f"host-{n % 20}",
@@ -192,6 +206,8 @@ def opens(binary, archive):
         system.start(QUIET)
         check.send_again()
         check.answers("after a death")
+        if not check.knows_retries:
+            check.send_unknown_retry()
         check_changes_and_keys(binary, system, about)
     if about.get("has_backup"):
         restores(binary, archive, about)
