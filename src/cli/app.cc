@@ -122,11 +122,13 @@ constexpr auto kNamesForTypos = std::to_array<std::string_view>(
 
 // For a hint only. Other forms of a name, such as "deleted" and "key", are ordinary search words.
 std::optional<std::string> command_one_typo_away(const std::string& word) {
-  for (const Command* command : commands())
-    if (base::edit_distance(word, command->name) == 1 && !word.starts_with(command->name) &&
-        word + "s" != command->name)
-      return std::string(command->name);
-  return std::nullopt;
+  std::optional<std::string> meant;
+  for (const Command* command : commands()) {
+    if (base::edit_distance(word, command->name) != 1) continue;
+    if (word.starts_with(command->name) || word + "s" == command->name) return std::nullopt;
+    if (!meant) meant = command->name;
+  }
+  return meant;
 }
 
 // No command word: `lynxdb --help`, `lynxdb --version`, data on standard input, or nothing at all.

@@ -58,7 +58,8 @@ def check_a_renamed_rule_keeps_its_alerts_silences_and_history(db):
     def store(name, window="1h"):
         group = {"alerts": "renaming", "interval": "1s", "query_offset": "0s", "notify": ["hook"],
                  "rules": [{"alert": name, "expr": "FROM renaming | stats count by host", "window": window}]}
-        eventually(f"the rule {name}", lambda: db.request("PUT", "/api/v1/definitions/alerts/renaming", group)[0] == 200)
+        eventually(f"the rule {name}",
+                   lambda: db.request("PUT", "/api/v1/definitions/alerts/renaming", group)[0] == 200)
 
     send(db, "renaming", {"host": "a"}, age=5)
     store("First")
@@ -69,7 +70,8 @@ def check_a_renamed_rule_keeps_its_alerts_silences_and_history(db):
     store("Third")
     send(db, "renaming", {"host": "b"}, age=5)
     eventually("the silenced alert", lambda: history(db, "Third", "silenced"))
-    eventually("both names' history", lambda: [one["rule"] for one in history(db, "Third", "firing")] == ["Third", "First"])
+    eventually("both names' history",
+               lambda: [one["rule"] for one in history(db, "Third", "firing")] == ["Third", "First"])
     store("Third", window="1s")
     [resolved] = eventually("the recovery", lambda: inbox.alerts("Third"))
     assert (resolved["status"], resolved["fingerprint"]) == ("resolved", fired["fingerprint"])

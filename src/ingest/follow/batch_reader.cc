@@ -417,9 +417,10 @@ Result<Chunk> read_chunk(LogFile& file, const Position& position, const Layout& 
   if (bytes.size() < before || !head.starts_with(position.head) ||
       base::crc32c(std::string_view(bytes).substr(0, before)) != position.tail_crc)
     return Error{ErrorCode::kNotFound, "the file was truncated"};
+  if (!cut.table) cut.table = layout.table;
   Chunk chunk{.next = position,
               .columns = layout.columns,
-              .table = cut.table ? std::move(cut.table) : layout.table,
+              .table = std::move(cut.table),
               .fragment = std::move(cut.fragment),
               .is_held = cut.is_held,
               .is_forced = cut.is_forced};

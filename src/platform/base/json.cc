@@ -138,7 +138,7 @@ class Json::Builder {
 
   Result<> read_items(simdjson::ondemand::value value, std::size_t depth, Node& node) {
     simdjson::ondemand::array array = TRY(checked_json(value.get_array()));
-    for (auto item : array) TRY(add_child("", TRY(checked_json(std::move(item))), depth, node));
+    for (auto item : array) TRY(add_child("", TRY(checked_json(item)), depth, node));
     return {};
   }
 
