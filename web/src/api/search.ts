@@ -192,7 +192,11 @@ export interface Explanation {
   errors: { message: string }[];
   reads?: Read[];
   /** Of a valid query, with its macros and saved searches filled in. */
-  parsed?: { result_type: Result["type"]; fields_produced: string[] };
+  parsed?: {
+    result_type: Result["type"];
+    fields_produced: string[];
+    pipeline: { type: string; text: string }[];
+  };
 }
 
 export const loadReads = (query: Query, signal: AbortSignal) =>

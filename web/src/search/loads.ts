@@ -7,7 +7,7 @@ import { loadViews } from "../api/views";
 import { iso, spanMs } from "../format/time";
 import { offsetOfByte } from "../spl/cursor";
 import { typedOffset } from "../spl/index_scope";
-import { reallyGivesEvents } from "../spl/stored_parts";
+import { verdictOn } from "../spl/stored_parts";
 import { Load } from "../state/load";
 import { adjust, part } from "../state/place";
 import { indexes, server } from "../state/session";
@@ -105,6 +105,7 @@ function followLive() {
   if (!isLive.value) return;
   const session = new LiveSession();
   const end = effect(() => {
+    if (awaitsVerdict.value) return;
     // Not the time range, which moves on every few seconds.
     scoped(eventsText.value);
     askedAgain.value;
@@ -165,8 +166,7 @@ export function startSearching() {
       if (!q) return verdict.rest();
       const asked = [scoped(q), dialect.value || undefined] as const;
       verdict.start(async ({ signal }) => {
-        const givesEvents = await reallyGivesEvents(...asked, signal);
-        return { data: { q, givesEvents }, meta: {}, bytes: 0 };
+        return { data: { q, ...(await verdictOn(...asked, signal)) }, meta: {}, bytes: 0 };
       });
     }),
     whenAsked(() => {

@@ -18,7 +18,7 @@ import {
 } from "../spl/pipeline";
 import { quoting } from "../spl/quote";
 import { endOfRowWise } from "../spl/row_wise";
-import { doubtfulPart } from "../spl/stored_parts";
+import { doubtfulPart, type Verdict } from "../spl/stored_parts";
 import { NO_REQUEST, type Place } from "../state/address";
 import { draftOf, dropDraft, keepDraft } from "../state/drafts";
 import { Load } from "../state/load";
@@ -37,12 +37,13 @@ export const isLogql = computed(() => dialect.value === LOGQL);
 export const readsView = computed(() => isOfView(text.value, dialect.value));
 /** The part of the query of which only the server can say whether it gives events. */
 export const doubtful = computed(() => (isLogql.value ? "" : doubtfulPart(text.value)));
-export const verdict = new Load<{ q: string; givesEvents: boolean }>();
+export const verdict = new Load<Verdict & { q: string }>();
 export const awaitsVerdict = computed(
   () => doubtful.value !== "" && verdict.data.value?.q !== doubtful.value,
 );
-const isStoredTable = (q: string) =>
-  verdict.data.value?.givesEvents === false && verdict.data.value.q === doubtfulPart(q);
+export const verdictFor = (q: string) =>
+  verdict.data.value?.q === doubtfulPart(q) ? verdict.data.value : undefined;
+const isStoredTable = (q: string) => verdictFor(q)?.givesEvents === false;
 /** Then there are no events to list, count or compare. */
 export const hidesEvents = computed(() => readsView.value || isStoredTable(text.value));
 const chosenTab = part("tab");
@@ -75,7 +76,12 @@ export const eventsText = computed(() => (isLogql.value ? logsOf : matchesQuery)
 export const listedText = computed(() => (asksForEvents.value ? text.value : eventsText.value));
 /** A tail sees one event at a time, so it cannot list what `dedup` or `head` would. */
 const canFollow = (q: string) =>
-  isLogql.value || !(isStoredTable(q) || (listsEvents(q) && endOfRowWise(q) !== undefined));
+  isLogql.value ||
+  !(
+    isStoredTable(q) ||
+    verdictFor(q)?.blocking.length ||
+    (listsEvents(q) && endOfRowWise(q) !== undefined)
+  );
 export const isLive = computed(() => wantsLive.value && canFollow(text.value));
 /** `earliest=` and `latest=` win over the time picker. */
 export const hasOwnRange = computed(

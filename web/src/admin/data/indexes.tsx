@@ -13,6 +13,9 @@ import { may, openDialog, sectionAt, useCurrent, useWatched } from "../state";
 import { Deletions, IndexDialog, UNFLUSHED } from "./deletions";
 import { LoweredLimits } from "./lowered";
 
+/** A bare 0 reads as if nothing were kept. */
+const keptFor = (retention: string) => (/^0s?$/.test(retention) ? "forever" : retention);
+
 export const INDEX: Kind = {
   id: "index",
   noun: "index policy",
@@ -24,12 +27,14 @@ export const INDEX: Kind = {
       label: "Retention",
       placeholder: "Inherited",
       hint: "Such as 30d, 6mon or 1y. 6m is six minutes, and 0 keeps events forever.",
+      shown: keptFor,
     },
     {
       key: "max_size",
       label: "Size limit",
       placeholder: "Inherited",
       hint: "After compression, such as 200gb. The earliest arrivals make room. 0 means no limit.",
+      shown: (size) => (size === "0" ? "no limit" : size),
     },
   ],
 };
@@ -62,7 +67,7 @@ const columnsFor = (totalBytes: number): Column<StoredIndex>[] => [
         </>
       ),
   },
-  { name: "Retention", cell: ({ retention }) => (/^0s?$/.test(retention) ? "forever" : retention) },
+  { name: "Retention", cell: ({ retention }) => keptFor(retention) },
   {
     name: "Size limit",
     cell: ({ max_size_bytes: limit, days_that_fit: days }) =>
@@ -128,8 +133,8 @@ function Retention() {
       />
       {policy && (
         <p class="admin-footnote">
-          The default retention is {policy}. An exact name wins over a pattern, and a longer pattern
-          over a shorter one.
+          The default retention is {keptFor(policy)}. An exact name wins over a pattern, and a
+          longer pattern over a shorter one.
         </p>
       )}
     </>

@@ -8,46 +8,16 @@ import { YamlEditor } from "../../editing/yaml_editor";
 import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
 import { ending, useDraft } from "../../state/use_draft";
-import { type Definition, loadDefinitions, loadVersions } from "../api/definitions";
-import { Action, When } from "../parts/cells";
-import { Details } from "../parts/dialogs";
-import { Listing } from "../parts/listing";
+import { type Definition, loadDefinitions } from "../api/definitions";
 import { LoadState } from "../parts/notes";
-import { closeDialog, dialog, openDialog } from "../state";
+import { dialog, openDialog } from "../state";
 import { SettingsForm } from "./form";
 import type { Kind } from "./kind";
 import { PlanDialog } from "./plan_dialog";
 import { settingsOf, withSetting } from "./text";
+import { Versions } from "./versions";
 
 const LIST = { name: "" };
-
-const Versions = ({ of, onChoose }: { of: Definition; onChoose: (text: string) => void }) => (
-  <Details title={`History of ${of.name}`} get={(signal) => loadVersions(of, signal)}>
-    {({ versions }) => (
-      <Listing
-        title="Earlier versions"
-        rows={versions}
-        keyOf={({ revision }) => revision}
-        empty="There are no earlier versions."
-        columns={[
-          { name: "Text", cell: ({ text }) => <pre>{text}</pre> },
-          { name: "Saved", cell: ({ saved_at }) => <When time={saved_at} /> },
-          { name: "By", cell: ({ author }) => author || "–" },
-        ]}
-        actions={({ revision, text }) => (
-          <Action
-            verb="Load"
-            of={`revision ${revision}`}
-            onClick={() => {
-              onChoose(text);
-              closeDialog();
-            }}
-          />
-        )}
-      />
-    )}
-  </Details>
-);
 
 function Draft({ section, kind, stored }: { section: string; kind: Kind; stored: Definition }) {
   const base = { text: stored.text, revision: stored.revision };
@@ -92,7 +62,9 @@ function Draft({ section, kind, stored }: { section: string; kind: Kind; stored:
         <h1>{stored.name || `New ${kind.noun}`}</h1>
         <div class="buttons">
           {stored.revision > 0 && (
-            <Button onClick={() => openDialog(<Versions of={stored} onChoose={setText} />)}>
+            <Button
+              onClick={() => openDialog(<Versions of={stored} typed={text} onChoose={setText} />)}
+            >
               History
             </Button>
           )}

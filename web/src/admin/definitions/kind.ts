@@ -8,6 +8,8 @@ export interface Setting {
   label: string;
   hint?: string;
   placeholder?: string;
+  /** How the list words a value. */
+  shown?: (text: string) => string;
   /** Makes it a text area. */
   rows?: number;
   isCode?: boolean;

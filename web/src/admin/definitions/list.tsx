@@ -25,9 +25,9 @@ export function useDefinitions(kind: Kind) {
 
 /** One for each setting of the form. */
 const columnsOf = ({ settings = [] }: Kind): Column<Listed>[] =>
-  settings.map(({ key, label }) => ({
+  settings.map(({ key, label, shown = String }) => ({
     name: label,
-    cell: (row) => row.settings.text(key) || <span class="faint">–</span>,
+    cell: (row) => shown(row.settings.text(key)) || <span class="faint">–</span>,
   }));
 
 export function DefinitionList(props: {

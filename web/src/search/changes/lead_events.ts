@@ -10,7 +10,11 @@ import { messagesOf } from "./ranking";
 /** The engine keeps 300 bytes of a value, less a split character. */
 const CUT_BYTES_MIN = 297;
 
-function withSubject({ kind, field, value, before, after }: Lead, base: string): string {
+/** Of a number that moved. */
+export const halfwayOf = ({ before, after }: Lead) => Number(((before + after) / 2).toPrecision(4));
+
+function withSubject(lead: Lead, base: string): string {
+  const { kind, field, value } = lead;
   const messages = messagesOf(field);
   const text = textOf(value);
   if (messages) return withCommand(base, patternFilter({ text, fields: [messages] }, false));
@@ -18,8 +22,10 @@ function withSubject({ kind, field, value, before, after }: Lead, base: string):
     return withCommand(base, 'where like(template(_raw), "%<duration>%")');
   if (value !== null)
     return withFilter(base, { field, value, isCut: new Blob([text]).size >= CUT_BYTES_MIN });
-  const halfway = Number(((before + after) / 2).toPrecision(4));
-  return withCommand(base, `where ${quoteField(field)} ${kind === "lower" ? "<" : ">"} ${halfway}`);
+  return withCommand(
+    base,
+    `where ${quoteField(field)} ${kind === "lower" ? "<" : ">"} ${halfwayOf(lead)}`,
+  );
 }
 
 export function eventsOf(lead: Lead, base: string): string {

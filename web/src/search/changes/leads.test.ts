@@ -44,7 +44,7 @@ test("each kind of lead has its own unit", () => {
     "seen 20 times before",
     "9 events",
     "20% → 80% affected",
-    "20 → 80 in 9 events",
+    "20 → 80",
     "20 → 80 events a minute",
   ]);
 });

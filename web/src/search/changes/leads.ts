@@ -80,7 +80,7 @@ export function figuresOf(lead: Lead): string {
       return `${percent(before)} → ${percent(after)} affected`;
     case "higher":
     case "lower":
-      return `${change} in ${counted(count, "event")}`;
+      return change;
     default:
       return `${change} ${ONSETS[kind]?.counts ?? (isOfErrors(lead) ? "errors" : "events")} a minute`;
   }

@@ -11,6 +11,7 @@ import { select } from "../time/zoom";
 import type { Comparison } from "./comparison";
 import { clock, Ending } from "./ending";
 import { eventsOf } from "./lead_events";
+import { MovedEvents } from "./lead_figures";
 import {
   type Findings,
   figuresOf,
@@ -90,6 +91,7 @@ function LeadRow({ lead, base }: { lead: Lead; base: string }) {
       </span>
       <span class="faint figures">
         {[host.slice(-24), figuresOf(lead)].filter(Boolean).join(", ")}
+        {(kind === "higher" || kind === "lower") && <MovedEvents lead={lead} base={base} />}
       </span>
     </button>
   );

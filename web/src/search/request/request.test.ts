@@ -34,11 +34,15 @@ test("ids are found in a text, which stays whole", () => {
 
 test("the shorter an id, the more strictly it is sought", () => {
   const searchFor = (id: string, field: string) => requestSearch(id, idFields(id, field));
-  for (const id of [ID, "ab12cd34"])
+  for (const id of [ID, UUID])
     assert.equal(
       searchFor(id, "trace_id"),
       String.raw`FROM * | search ("${id}" _raw=~"(?i)(%3D|\\[[\\d;]*m)${id}\\b") OR TERM("${id}", word) OR trace_id=${id}`,
     );
+  assert.match(
+    searchFor("ab12cd34", ""),
+    /search \("ab12cd34" _raw=~"[^"]+"\) OR trace_id=ab12cd34$/,
+  );
   assert.match(searchFor("42", "x.req_id"), /search x\.req_id=42 OR trace_id=42 OR/);
   assert.match(searchFor('*"|', "a b"), /search `a b`="\\\*\\"\|" OR/);
 });

@@ -10,7 +10,9 @@ export const MARGIN_MS = 3_600_000;
 /** Shorter ids occur by chance, as other numbers. */
 const WORD_LENGTH_MIN = 8;
 /** An encoded `=` and a colour code end in a letter, so an id behind them is no word. */
-const GLUE = String.raw`(?i)(%3D|\[[\d;]*m)`;
+const GLUE = String.raw`%3D|\[[\d;]*m`;
+/** No other id contains one of these, but a `traceparent` or a file name may join it to more. */
+const UNIQUE = /^[\da-f-]{16,}$/i;
 const SPELLINGS = [
   ...["trace_id", "traceID", "traceId", "trace.id"],
   ...["request_id", "requestId", "requestID", "req_id", "correlation_id"],
@@ -25,13 +27,23 @@ export function idFields(id: string, field: string): string[] {
   );
 }
 
-export function requestSearch(id: string, fields: string[]): string {
-  // A phrase would also be found inside a longer id.
+/** A phrase alone would also be found inside a longer id. */
+function textSearch(id: string): string {
   const phrase = quotePieces([id]);
-  const glued = quoteString(`${GLUE}${escapeRegex(id)}\\b`);
-  const inText = `(${phrase} _raw=~${glued}) OR TERM(${phrase}, word)`;
+  const between = (before: string, after: string) =>
+    `(${phrase} _raw=~${quoteString(`(?i)${before}${escapeRegex(id)}${after}`)})`;
+  return UNIQUE.test(id)
+    ? `${between(`(${GLUE})`, "\\b")} OR TERM(${phrase}, word)`
+    : // `req-7` is a word of `req-7-2`, which is another request.
+      between(
+        String.raw`(^|[^\w-]|\\[nrt]|\\u[\da-f]{4}|${GLUE})[-_]*`,
+        String.raw`[-_]*([^\w-]|$)`,
+      );
+}
+
+export function requestSearch(id: string, fields: string[]): string {
   const terms = fields.map((name) => `${quoteField(name)}=${quoteValue(id)}`);
-  return `FROM * | search ${(id.length < WORD_LENGTH_MIN ? terms : [inText, ...terms]).join(" OR ")}`;
+  return `FROM * | search ${(id.length < WORD_LENGTH_MIN ? terms : [textSearch(id), ...terms]).join(" OR ")}`;
 }
 
 /** Around `at`, the time of one of its events, or else around the search. Null is all time. */
