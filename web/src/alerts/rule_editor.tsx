@@ -14,6 +14,7 @@ import { draftOf } from "../state/drafts";
 import { type Loader, useLoad } from "../state/load";
 import { go } from "../state/place";
 import { type Drafted, useDraft } from "../state/use_draft";
+import { Failure } from "../ui/failure";
 import { describe, say, sentence } from "../ui/toast";
 import { isRowWise } from "./condition";
 import { IndexNote } from "./index_note";
@@ -245,10 +246,12 @@ function Editing({ id, rule, listed }: { id: string; rule: Edited; listed?: Rule
   );
   const kept = useDraft<Draft>(id, first, `the rule ${rule.name}`);
   if (kept.value === first && !first.base.revision)
-    return (
-      <Fault>
-        {load.error.value ? describe(load.error.value) : now && "This rule has been deleted."}
-      </Fault>
+    return load.error.value ? (
+      <p class="fault">
+        <Failure of={[load]} />
+      </p>
+    ) : (
+      <Fault>{now && "This rule has been deleted."}</Fault>
     );
   return <Editor kept={kept} stored={{ now, check: () => load.start(get) }} />;
 }

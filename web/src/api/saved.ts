@@ -10,7 +10,8 @@ export interface SearchToSave {
 }
 export interface SavedSearch extends SearchToSave {
   id: string;
-  updated_at?: string;
+  /** Its audience, if it belongs to a team or to restricted keys. */
+  bound_to?: object;
 }
 
 export const loadSavedSearches = (signal?: AbortSignal) =>
@@ -32,5 +33,3 @@ export const asSaved = (q: string): { q: string; headers: Record<string, string>
 /** With an id, it replaces that search. */
 export const saveSearch = (body: SearchToSave, id?: string) =>
   request(id ? `queries/${id}` : "queries", { method: id ? "PUT" : "POST", body });
-
-export const deleteSearch = (id: string) => request(`queries/${id}`, { method: "DELETE" });

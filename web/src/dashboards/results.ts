@@ -17,7 +17,10 @@ const LAST_LEVEL = / *\| *eval _level *= *_level$/;
 
 async function withLevel(q: string, { dialect, variables }: Scope, signal: AbortSignal) {
   if (dialect === LOGQL || isOfView(q)) return q;
-  const isList = await reallyGivesEvents(withLiterals(q, variables), dialect, signal);
+  // Without a verdict the panel runs as written, and the batch gives it its own answer or error.
+  const isList = await reallyGivesEvents(withLiterals(q, variables), dialect, signal).catch(
+    () => false,
+  );
   return isList ? piped(q, LEVEL) : q;
 }
 

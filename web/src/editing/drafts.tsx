@@ -1,6 +1,6 @@
 // What tells a person that they have unsaved work.
 import { parseAddress } from "../state/address";
-import { drafts, dropDraft } from "../state/drafts";
+import { areStored, drafts, dropDraft, NOT_STORED } from "../state/drafts";
 import { place } from "../state/place";
 import { onScreen } from "../state/use_draft";
 import { Link } from "./link";
@@ -20,9 +20,11 @@ export function UnsavedDrafts() {
   const waiting = Object.entries(drafts.value).filter(
     ([id, { title }]) => title && !onScreen.value.includes(id),
   );
-  if (waiting.length === 0 || place.value.kiosk) return null;
+  const isAtRisk = !areStored.value && Object.keys(drafts.value).length > 0;
+  if ((waiting.length === 0 && !isAtRisk) || place.value.kiosk) return null;
   return (
     <section class="banner unsaved" aria-label="Unsaved drafts">
+      {isAtRisk && <p class="error">{NOT_STORED}</p>}
       {waiting.map(([id, { title, address = "" }]) => (
         <p key={id}>
           Not saved yet:{" "}

@@ -18,20 +18,22 @@ export function recall<T>(name: string, otherwise: T, area = BROWSER): T {
   return otherwise;
 }
 
-/** Undefined removes it. */
+/** Undefined removes it. Says whether that worked. */
 export function store(name: string, value: unknown, area = BROWSER) {
   try {
     if (value === undefined) area().removeItem(PREFIX + name);
     else area().setItem(PREFIX + name, JSON.stringify(value));
+    return true;
   } catch {
     // Full or forbidden: it lasts until the page is left.
+    return false;
   }
 }
 
 /** A setting, which stays when its user signs out. For anything else, use `personal`. */
 export function stored<T>(name: string, otherwise: T, area = BROWSER): Signal<T> {
   const kept = signal(recall(name, otherwise, area));
-  effect(() => store(name, kept.value, area));
+  effect(() => void store(name, kept.value, area));
   return kept;
 }
 
@@ -52,7 +54,12 @@ const rereads: (() => void)[] = [];
 export const home = () => (recall("key", "", TAB) ? TAB : BROWSER);
 
 /** A signal that is remembered until `forget`. */
-export function personal<T>(name: (typeof PERSONAL)[number], otherwise: T, area?: Area): Signal<T> {
+export function personal<T>(
+  name: (typeof PERSONAL)[number],
+  otherwise: T,
+  area?: Area,
+  onStore?: (isStored: boolean) => void,
+): Signal<T> {
   const read = () => recall(name, otherwise, area ?? home());
   let known = read();
   const kept = signal(known);
@@ -61,7 +68,10 @@ export function personal<T>(name: (typeof PERSONAL)[number], otherwise: T, area?
     kept.value = known;
   });
   effect(() => {
-    if (kept.value !== known) store(name, kept.value, area ?? home());
+    if (kept.value !== known) {
+      const isStored = store(name, kept.value, area ?? home());
+      onStore?.(isStored);
+    }
     known = kept.value;
   });
   return kept;

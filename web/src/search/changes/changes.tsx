@@ -1,7 +1,7 @@
 // What changed: the onset and its leads, or all fields of a selection against the other events.
 import { rowsOf } from "../../api/search";
+import { Failure } from "../../ui/failure";
 import { addStyles } from "../../ui/on_demand";
-import { describe } from "../../ui/toast";
 import { useTabQuery } from "../tab_query";
 import css from "./changes.css" with { type: "text" };
 import { comparison } from "./comparison";
@@ -33,8 +33,8 @@ function Differences() {
   const sides = comparison.value;
   const { events, condition, news, baseline, threshold } = sides;
   const isOfErrors = !baseline && !threshold;
-  const { findings, error: leadsError } = useFindings(news);
-  const { shifts, sizes, error: shiftsError } = useShifts(events, condition);
+  const { findings, load: leadsLoad } = useFindings(news);
+  const { shifts, sizes, load: shiftsLoad } = useShifts(events, condition);
   const load = useTabQuery(
     "changes",
     `spotlight ${condition} rank=true limit=${ROWS}`,
@@ -64,11 +64,15 @@ function Differences() {
     <>
       <div class="toolbar">
         <Sides {...sides} sizes={sizes} />
-        {leadsError && !load.error.value && (
-          <span class="error">Leads could not be listed. {describe(leadsError)}</span>
+        {leadsLoad.error.value && !load.error.value && (
+          <span class="error">
+            Leads could not be listed. <Failure of={[leadsLoad]} />
+          </span>
         )}
-        {shiftsError && !load.error.value && (
-          <span class="error">Numbers could not be compared. {describe(shiftsError)}</span>
+        {shiftsLoad.error.value && !load.error.value && (
+          <span class="error">
+            Numbers could not be compared. <Failure of={[shiftsLoad]} />
+          </span>
         )}
       </div>
       {cards.length + findings.leads.length > 0 ? (

@@ -6,6 +6,7 @@ import { moment } from "../../format/time";
 import { piped } from "../../spl/pipeline";
 import { useLoad } from "../../state/load";
 import { utc } from "../../state/settings";
+import { Failure } from "../../ui/failure";
 import { askedAt, queryOf, range } from "../question";
 import { comparison } from "./comparison";
 import type { Lead } from "./leads";
@@ -32,12 +33,19 @@ export function useStop(events: string) {
     },
     [query, askedAt.value],
   );
-  return { stop: load.isBehind.value ? undefined : load.data.value, error: load.error.value };
+  return { stop: load.isBehind.value ? undefined : load.data.value, load };
 }
 
 function OpenEnd({ onset }: { onset: Lead }) {
-  const { stop, error } = useStop(comparison.value.news?.events ?? "*");
-  if (stop === undefined) return error && <>, end unknown: {error.message}</>;
+  const { stop, load } = useStop(comparison.value.news?.events ?? "*");
+  if (stop === undefined)
+    return (
+      load.error.value && (
+        <>
+          , end unknown: <Failure of={[load]} />
+        </>
+      )
+    );
   if (stop !== null && onset.kind !== "silence")
     return <>, until {clock(stop)}, when these events stop</>;
   const isPast = range.value.to < now() - SILENCE_MS_MIN;

@@ -48,7 +48,7 @@ export function useFindings(news: Comparison["news"]) {
     [query, askedAt.value],
   );
   const rows = load.isBehind.value ? [] : (load.data.value ?? []);
-  return { findings: findingsOf(rows, news?.end), error: load.error.value };
+  return { findings: findingsOf(rows, news?.end), load };
 }
 
 function LeadRow({ lead, base }: { lead: Lead; base: string }) {

@@ -1,7 +1,7 @@
 // The tab as it opens: one query finds the onsets and compares the time after each with the time before.
 import { rowsOf } from "../../api/search";
 import { withoutFilters } from "../../spl/index_scope";
-import { describe } from "../../ui/toast";
+import { Failure } from "../../ui/failure";
 import { inScope, narrow, range } from "../question";
 import { useTabQuery } from "../tab_query";
 import { select, selectionOf } from "../time/zoom";
@@ -14,8 +14,8 @@ const NO_ONSET =
   "No clear change in errors, latency or volume. Choose a time range that starts well before the trouble.";
 
 function NoOnset({ events, base }: { events: string; base: string }) {
-  const { stop, error } = useStop(events);
-  if (stop === undefined) return <>{error ? describe(error) : "Comparing…"}</>;
+  const { stop, load } = useStop(events);
+  if (stop === undefined) return load.error.value ? <Failure of={[load]} /> : <>Comparing…</>;
   if (stop === null) return <>{NO_ONSET}</>;
   const unfiltered = withoutFilters(inScope(base));
   const selection = selectionOf({ from: stop, to: range.value.to });

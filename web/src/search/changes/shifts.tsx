@@ -84,7 +84,7 @@ export function useShifts(events: string, condition: string) {
     [query, askedAt.value],
   );
   const summary = load.isBehind.value ? undefined : load.data.value;
-  return { shifts: summary?.shifts ?? [], sizes: summary?.sizes, error: load.error.value };
+  return { shifts: summary?.shifts ?? [], sizes: summary?.sizes, load };
 }
 
 export function ShiftCard({ field, values }: Shift) {

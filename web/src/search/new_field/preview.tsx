@@ -7,7 +7,7 @@ import { counted, percent, rounded } from "../../format/number";
 import { piped } from "../../spl/pipeline";
 import { quoteField, quoteString } from "../../spl/quote";
 import { useLoad } from "../../state/load";
-import { describe } from "../../ui/toast";
+import { Failure } from "../../ui/failure";
 import { FIELD_SAMPLE, type TopValue, topValues } from "../fields/field_data";
 import { eventsText, queryOf } from "../question";
 
@@ -84,15 +84,15 @@ export function usePreview(recipe: Recipe | null) {
   const isCurrent = !load.busy.value && recipe !== null && tried.current === recipe.commands;
   const [outcome, error] = [load.data.value, isCurrent ? load.error.value : null];
   const isReady = isCurrent && !error;
-  return { outcome, error, isReady, isPartial: load.meta.value.partial };
+  return { load, outcome, error, isReady, isPartial: load.meta.value.partial };
 }
 
 export function Preview(props: ReturnType<typeof usePreview> & { field: string }) {
-  const { outcome, error, isReady, isPartial, field } = props;
+  const { load, outcome, error, isReady, isPartial, field } = props;
   if (error || !outcome)
     return (
       <p role="status" class={error ? "error" : "faint stale"}>
-        {error ? describe(error) : "Trying it on your events…"}
+        {error ? <Failure of={[load]} /> : "Trying it on your events…"}
       </p>
     );
   const { own, sampled, matched, top, misses } = outcome;

@@ -2,13 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { asApiError } from "../../api/http";
-import {
-  deleteSearch,
-  loadSavedSearches,
-  noteOpened,
-  type SavedSearch,
-  saveSearch,
-} from "../../api/saved";
+import { loadSavedSearches, noteOpened, type SavedSearch, saveSearch } from "../../api/saved";
 import { harmlessScope, typedQuery } from "../../spl/index_scope";
 import { formatAddress, parseAddress } from "../../state/address";
 import { useLoad } from "../../state/load";
@@ -65,16 +59,17 @@ function SavedSearches({ close }: { close: () => void }) {
   );
   const searches = load.data.value?.queries ?? [];
   const namesake = searches.find((search) => search.name === name.trim());
-  const showFault = (error: unknown) => setFault(describe(asApiError(error)));
+  /** A change may have failed because the list is out of date. */
+  const relist = (error?: unknown) => {
+    setFault(error ? describe(asApiError(error)) : "");
+    setDoomed("");
+    setChanges((count) => count + 1);
+  };
+  const remove = async (seen: SavedSearch) => (await import("./saved_changes")).deleteSearch(seen);
   const save = async () => {
-    if (namesake) {
-      const now = (await loadSavedSearches()).data.queries.find(({ id }) => id === namesake.id);
-      if (now?.updated_at !== namesake.updated_at || now?.q !== namesake.q) {
-        setChanges(changes + 1);
-        return setFault("Somebody else has just changed this search. Check it below first.");
-      }
-    }
-    await saveSearch(searchToSave(name.trim()), namesake?.id);
+    const search = searchToSave(name.trim());
+    if (namesake) await (await import("./saved_changes")).replaceSearch(namesake, search);
+    else await saveSearch(search);
     noteOpened();
     say(`Saved as ${name.trim()}.`);
     close();
@@ -89,7 +84,7 @@ function SavedSearches({ close }: { close: () => void }) {
             event.preventDefault();
             if (namesake)
               setFault("This name is already in use. Replacing the search affects everyone.");
-            else save().catch(showFault);
+            else save().catch(relist);
           }}
         >
           <input
@@ -102,7 +97,7 @@ function SavedSearches({ close }: { close: () => void }) {
           <button
             type={namesake ? "button" : "submit"}
             class="button"
-            onClick={() => namesake && save().catch(showFault)}
+            onClick={() => namesake && save().catch(relist)}
           >
             {namesake ? "Replace" : "Save"}
           </button>
@@ -124,11 +119,7 @@ function SavedSearches({ close }: { close: () => void }) {
             <span class="clip mono faint">{search.q}</span>
           </button>
           {doomed === search.id ? (
-            <button
-              type="button"
-              class="error"
-              onClick={() => deleteSearch(search.id).then(() => setChanges(changes + 1), showFault)}
-            >
+            <button type="button" class="error" onClick={() => remove(search).then(relist, relist)}>
               Delete for everyone
             </button>
           ) : (
