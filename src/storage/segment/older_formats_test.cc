@@ -240,7 +240,8 @@ TEST_P(OlderSegment, NeverReadsOutsideADamagedChunkWithARightChecksum) {
     const std::size_t content = range.size - 4;
     for (std::size_t at = 0; at < content; at += at < 60 ? 1 : content / 60 + 1) {
       std::string damaged = bytes_;
-      damaged[range.offset + at] ^= at % 2 == 0 ? '\x01' : '\x84';
+      damaged[range.offset + at] =
+          static_cast<char>(damaged[range.offset + at] ^ (at % 2 == 0 ? 0x01 : 0x84));
       const std::uint32_t crc =
           base::crc32c(std::string_view(damaged).substr(range.offset, content));
       std::memcpy(damaged.data() + range.offset + content, &crc, sizeof crc);
