@@ -5584,7 +5584,7 @@ components:
         tls:
           description: How the cluster port of this node is protected. Absent on a single server.
           type: string
-          enum: [automatic, configured, pending, "off"]
+          enum: [automatic, configured, "off"]
         metadata_hash: {type: string}
         metadata_version: {type: integer}
         replication_factor: {type: integer}
