@@ -102,8 +102,6 @@ TEST(Flags, ThatAreUnknownGetTheNearestName) {
   EXPECT_EQ(parse({"--coppy"}).error->suggestion, "");
 }
 
-TEST(Flags, OfLaterReleasesAreReported) {}
-
 TEST(Flags, WithoutTheirValueAreReported) {
   EXPECT_EQ(parse({"--since"}).error->message, "flag --since needs a value");
   EXPECT_TRUE(parse({"--quiet=perhaps"}).error.has_value());
