@@ -166,7 +166,7 @@ suite("what is shown is true", start, (self) => {
     await visit(me, "page=admin&view=indexes");
     await admin.lists(
       "Lowered limits",
-      /^The retention of web was lowered from 90 days to 9 days\. From .+ on, events older than 9 days will be deleted for good\. That is 88 events /,
+      /^The retention of web was lowered from 90 days to 9 days\. From .+ on, events older than 9 days will be deleted for good\. This affects 88 events /,
     );
     assert.doesNotMatch(await me.page.locator("main").innerText(), /before: /);
     await me.checkAccessibility("lowered limits", "[aria-label='Lowered limits']");

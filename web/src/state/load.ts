@@ -113,9 +113,12 @@ export function poll<T>(
   let isEnded = false;
   let timeoutMs = TIMEOUT_MS;
   const turn = async () => {
+    const began = performance.now();
     if (!document.hidden || load.data.peek() === undefined)
       await load.start(({ signal }) => within(timeoutMs, signal, get));
-    timeoutMs = load.error.peek() ? Math.min(2 * timeoutMs, TIMEOUT_MS_MAX) : TIMEOUT_MS;
+    // A route that is always slow keeps the time that it needs.
+    const neededMs = load.error.peek() ? timeoutMs : performance.now() - began;
+    timeoutMs = Math.min(Math.max(2 * neededMs, TIMEOUT_MS), TIMEOUT_MS_MAX);
     if (!isEnded && load.error.peek()?.status !== 403) timer = setTimeout(turn, pauseMs());
   };
   turn();

@@ -12,7 +12,8 @@ export const TOPICS: Record<string, string> = {
   ]
     .map((condition) => `NOT ${condition}`)
     .join(" "),
-  Deletes: '(action IN (erase, delete, drop, undrop) OR route="* /api/v1/deletes*")',
+  Deletes:
+    '(action IN (erase, delete, drop, undrop) OR route="* /api/v1/deletes*") NOT route="GET *"',
   Searches: "action=query query=*",
   Refusals: "action=refused",
   "Sign-ins": 'action IN ("sign-in", "sign-out")',
@@ -31,7 +32,8 @@ const SUBJECTS: Record<string, string> = {
 };
 
 export const actionOf = (action: string, route: string) =>
-  (action === "cluster" && SUBJECTS[route.split("/")[3] ?? ""]) || action;
+  (action === "cluster" && !route.startsWith("GET ") && SUBJECTS[route.split("/")[3] ?? ""]) ||
+  action;
 
 export function auditQuery({ topic, who, text }: { topic: string; who: string; text: string }) {
   const terms = [

@@ -29,7 +29,7 @@ export function storyOf(lowering: Lowering, when: string): string {
   const limit = limitOf(setting, after);
   const victims = isAge ? `events older than ${limit}` : "the earliest events beyond that size";
   const stored = events
-    ? `That is ${exact ? "" : "up to "}${counted(events, "event")} of those stored now.`
-    : "No event that is stored now is affected then.";
+    ? `This affects ${exact ? "" : "up to "}${counted(events, "event")} stored now.`
+    : "None of the events stored now will be affected.";
   return `${subject} was lowered from ${limitOf(setting, before)} to ${limit}. From ${when} on, ${victims} will be deleted for good. ${stored}`;
 }

@@ -71,7 +71,7 @@ export class LiveSession {
         leftOut.value += count;
         this.note(`${counted(count, "event")} skipped: the page could not keep up`);
       },
-      onRestart: () => this.note("The server has lost events. Starting again with its newest"),
+      onRestart: () => this.note("The server has lost events. Restarting from the latest events"),
       onConnection: (isUp) => {
         isConnected.value = isUp;
         if (isUp && this.filter !== undefined && this.filter !== q)
