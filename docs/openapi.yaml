@@ -4895,6 +4895,7 @@ components:
             estimated_cost: {type: string}
             uses_full_scan: {type: boolean}
             fields_read: {type: array, items: {type: string}}
+            scan: {type: array, items: {type: string}, description: What the scan does to read less.}
             fields_produced: {type: array, items: {type: string}}
             pipeline:
               type: array

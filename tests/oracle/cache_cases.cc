@@ -29,8 +29,7 @@ bool aggregates_in_any_order(const std::string& text) {
   const auto parsed = spl2::parse(text);
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr || !query->ctes.empty() || query::stored_scans(*query) != 1) return false;
-  const query::Plan plan = query::make_plan(*query->main, query::FieldSet::everything(), {}, 0,
-                                            [](const auto&) { return query::Shape(); });
+  const query::Plan plan = *query::make_plan(*query->main, {}, {});
   return plan.partial_aggregation && plan.scan.any_order;
 }
 

@@ -57,7 +57,7 @@ lynxdb_module(query
           stages/top_candidates.cc
           operators/sorted_walk.cc
           plan/like_case.cc plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc plan/view_states.cc
-          plan/delete_filter.cc
+          plan/delete_filter.cc plan/fragment_text.cc
           plan/attached_values.cc plan/dedup_ahead.cc plan/row_condition.cc plan/store_shortcuts.cc transforms/mask_kernels.cc
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc run/query_hints.cc

@@ -5,8 +5,6 @@
 #include <fmt/format.h>
 
 #include "query/engine/plan/attached_values.h"
-#include "query/engine/plan/store_shortcuts.h"
-#include "query/engine/run/shard_text.h"
 #include "query/spl2/printer.h"
 
 namespace lynxdb::query {
@@ -24,49 +22,42 @@ std::string text_of(const Sources& sources) {
 class Describer {
  public:
   Describer(const spl2::Query& query, const QueryOptions& options)
-      : options_(options), ctes_(query), level_(query.level) {}
+      : options_(options),
+        ctes_(query),
+        level_(query.level),
+        searches_other_scans_(searches_other_scans(query)) {
+    options_.describes_shards = options.newest_first;
+  }
 
   PipelineDescription describe(std::string label, const spl2::Pipeline& pipeline,
                                const FieldSet& needed, const Sources& defaults) const {
-    const Plan plan = make_plan(pipeline, needed, defaults, options_.now_ns, cte_shape());
+    // Only the binding of tables can fail.
+    const Plan plan = *make_plan(pipeline, options_,
+                                 {.needed = needed,
+                                  .default_sources = defaults,
+                                  .cte = cte_shape(),
+                                  .level = level_,
+                                  .searches_other_scans = searches_other_scans_});
     PipelineDescription result;
     result.label = std::move(label);
     result.sources = text_of(plan.sources);
     result.scan = plan.scan;
-    result.scan.from_ns =
-        std::max(result.scan.from_ns, options_.from_ns.value_or(result.scan.from_ns));
-    result.scan.to_ns = std::min(result.scan.to_ns, options_.to_ns.value_or(result.scan.to_ns));
+    result.indexes = plan.sources;
+    std::erase_if(result.indexes, [](const spl2::SourceName& name) { return name.cte; });
+    result.rereads = std::ranges::any_of(plan.commands, rereads, &PlannedCommand::command);
     result.result_type = plan.shapes.back().type;
     result.columns = plan.shapes.back().columns;
 
-    std::vector<FieldSet> behind(plan.commands.size() + 1, needed);
-    for (std::size_t i = plan.commands.size(); i-- > 0;)
-      behind[i] = fields_before(plan.commands[i].command, behind[i + 1]);
     for (std::size_t i = 0; i < plan.commands.size(); ++i) {
       result.steps.push_back(describe_step(plan, i));
-      add_subs(plan.commands[i].command, behind[i + 1], plan.sources, result.subs);
+      add_subs(plan.commands[i].command, plan.needed[i + 1], plan.sources, result.subs);
     }
-    if (options_.newest_first) describe_stored_scan(plan, needed, result);
     return result;
   }
 
   ShapeOfCte cte_shape() const { return ctes_.lookup(); }
 
  private:
-  // Follows PipelineBuilder::open_pipeline().
-  void describe_stored_scan(Plan plan, const FieldSet& needed, PipelineDescription& out) const {
-    plan.scan.level = level_;
-    plan_store_shortcuts(plan, needed, options_.now_ns);
-    request_attached_values(plan, false);
-    describe_shard(plan, options_);
-    out.indexes = std::move(plan.sources);
-    std::erase_if(out.indexes, [](const spl2::SourceName& name) { return name.cte; });
-    out.stored_scan = std::move(plan.scan);
-    out.stored_scan.from_ns = out.scan.from_ns;
-    out.stored_scan.to_ns = out.scan.to_ns;
-    out.rereads = std::ranges::any_of(plan.commands, rereads, &PlannedCommand::command);
-  }
-
   static StepDescription describe_step(const Plan& plan, std::size_t i) {
     StepDescription step;
     step.text = spl2::to_text(plan.commands[i].command);
@@ -91,18 +82,23 @@ class Describer {
         subs.push_back(describe("multisearch", *sub, needed, sources));
   }
 
-  const QueryOptions& options_;
+  QueryOptions options_;
   const CteShapes ctes_;
   const base::FeatureLevel level_;
+  const bool searches_other_scans_;
 };
 
-// Texts of calls may stand among the fields (they could be columns made upstream); users meet
-// fields.
+// Without the engine's own columns, and the texts of calls, which could be columns made upstream.
+std::vector<std::string> user_fields(std::vector<std::string> names) {
+  std::erase_if(names, [](const std::string& name) {
+    return name.find_first_of("(#\x01") != std::string::npos;
+  });
+  return names;
+}
+
 std::string fields_text(const ScanRequest& scan) {
-  if (scan.all_fields) return "all";
-  std::vector<std::string> names;
-  std::copy_if(scan.fields.begin(), scan.fields.end(), std::back_inserter(names),
-               [](const std::string& name) { return name.find('(') == std::string::npos; });
+  if (scan.all_fields && scan.field_patterns.empty()) return "all";
+  const std::vector<std::string> names = fields_read(scan);
   return names.empty() ? "none (counts events)" : fmt::format("{}", fmt::join(names, ", "));
 }
 
@@ -113,20 +109,8 @@ void render_pipeline(const PipelineDescription& pipeline, std::size_t depth, std
   if (!pipeline.sources.empty()) {
     out += fmt::format("{}  from {}\n{}    fields read: {}\n", indent, pipeline.sources, indent,
                        fields_text(scan));
-    if (!scan.raw_contains.empty()) {
-      std::string literals = fmt::format("{}", fmt::join(scan.raw_contains, ", "));
-      for (std::size_t at = 0; (at = literals.find('\n', at)) != std::string::npos;)
-        literals.replace(at, 1, " or ");
-      out += fmt::format("{}    skips lines without: {}\n", indent, literals);
-    }
-    if (scan.from_ns != std::numeric_limits<std::int64_t>::min())
-      out += fmt::format("{}    from time: {}\n", indent,
-                         event::text(event::ValueView::timestamp(scan.from_ns)));
-    if (scan.to_ns != std::numeric_limits<std::int64_t>::max())
-      out += fmt::format("{}    to time: {}\n", indent,
-                         event::text(event::ValueView::timestamp(scan.to_ns)));
-    if (scan.rows_wanted > 0)
-      out += fmt::format("{}    stops after {} events\n", indent, scan.rows_wanted);
+    for (const std::string& measure : scan_measures(scan))
+      out += fmt::format("{}    {}\n", indent, measure);
   }
   for (const StepDescription& step : pipeline.steps)
     out += fmt::format("{}  | {}  [{}{}{}]\n", indent, step.text, step.where,
@@ -143,18 +127,48 @@ bool blocks(const StepDescription& step) {
 
 }  // namespace
 
+std::vector<std::string> fields_read(const ScanRequest& scan) {
+  if (scan.all_fields && scan.field_patterns.empty()) return {"*"};
+  return user_fields(scan.all_fields ? scan.field_patterns : scan.fields);
+}
+
+std::vector<std::string> scan_measures(const ScanRequest& scan) {
+  std::vector<std::string> lines;
+  const auto add = [&](std::string_view what, const std::vector<std::string>& items) {
+    if (!items.empty()) lines.push_back(fmt::format("{}: {}", what, fmt::join(items, ", ")));
+  };
+  std::vector<std::string> literals = scan.raw_contains;
+  for (std::string& literal : literals)
+    for (std::size_t at = 0; (at = literal.find('\n', at)) != std::string::npos;)
+      literal.replace(at, 1, " or ");
+  add("skips lines without", literals);
+  if (scan.from_ns != INT64_MIN)
+    add("from time", {event::text(event::ValueView::timestamp(scan.from_ns))});
+  if (scan.to_ns != INT64_MAX)
+    add("to time", {event::text(event::ValueView::timestamp(scan.to_ns))});
+  std::vector<std::string> filters;
+  for (const ScanFilter& filter : scan.filters) filters.push_back(filter.text);
+  if (scan.whole_filters > 0) add("filters while reading", filters);
+  add("reads only to filter", user_fields(scan.only_filtered_by));
+  if (scan.thinning) add("keeps few events for each", user_fields(scan.thinning->fields));
+  std::vector<std::string> keys;
+  for (const ScanExtreme& extreme : scan.extremes) keys.push_back(extreme.field);
+  add("looks only for the extremes of", keys);
+  if (scan.limit && !scan.limit->order.empty())
+    lines.push_back(fmt::format("keeps the best {} events by {}", scan.limit->rows,
+                                scan.limit->order[0].field));
+  if (scan.passing_wanted > 0)
+    lines.push_back(fmt::format("stops after {} events", scan.passing_wanted));
+  return lines;
+}
+
 std::vector<PipelineDescription> describe(const spl2::Query& query, const QueryOptions& options) {
   const Describer describer(query, options);
   std::vector<PipelineDescription> pipelines;
   for (const spl2::Cte& cte : query.ctes)
     pipelines.push_back(
         describer.describe("$" + cte.name, *cte.pipeline, FieldSet::everything(), {}));
-  const Shape shape = shape_of(*query.main, describer.cte_shape());
-  FieldSet printed = FieldSet::everything();
-  if (shape.columns) {
-    printed = FieldSet();
-    for (const std::string& name : *shape.columns) printed.add(name);
-  }
+  const FieldSet printed = printed_fields(shape_of(*query.main, describer.cte_shape()));
   pipelines.push_back(describer.describe("main", *query.main, printed, {}));
   return pipelines;
 }
@@ -167,8 +181,10 @@ std::string_view estimated_cost(const std::vector<PipelineDescription>& pipeline
                    [](const StepDescription& step) { return step.where == "shard + coordinator"; });
   if (several || (events && std::any_of(main.steps.begin(), main.steps.end(), blocks)))
     return "high";
-  const bool narrowed =
-      main.scan.rows_wanted > 0 || !main.scan.raw_contains.empty() || main.scan.count_only();
+  const ScanRequest& scan = main.scan;
+  const bool only_counts = !scan.all_fields && scan.fields.size() == scan.only_filtered_by.size();
+  const bool narrowed = !scan.raw_contains.empty() ||
+                        (scan.filters.empty() && (scan.passing_wanted > 0 || only_counts));
   return narrowed ? "low" : "medium";
 }
 

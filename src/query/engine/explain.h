@@ -21,10 +21,8 @@ struct PipelineDescription {
   std::string label;    // "main", "$name", "join", "append", "multisearch".
   std::string sources;  // "main", "$x"; empty when the first command makes the rows.
   ScanRequest scan;
-  // With QueryOptions::newest_first: the sources that are no CTEs, and what a store is asked.
-  std::vector<spl2::SourceName> indexes;
-  ScanRequest stored_scan;
-  bool rereads = false;  // A command such as `compare` scans again.
+  std::vector<spl2::SourceName> indexes;  // The sources that are no CTEs.
+  bool rereads = false;                   // A command such as `compare` scans again.
   std::vector<StepDescription> steps;
   ResultType result_type = ResultType::kEvents;
   std::optional<std::vector<std::string>> columns;
@@ -33,6 +31,11 @@ struct PipelineDescription {
 
 // CTEs in their order, then main.
 std::vector<PipelineDescription> describe(const spl2::Query& query, const QueryOptions& options);
+
+// The stored fields that the scan reads, as users name them: patterns too, and "*" for all.
+std::vector<std::string> fields_read(const ScanRequest& scan);
+// What the scan does to read less, a line for each measure.
+std::vector<std::string> scan_measures(const ScanRequest& scan);
 
 // How much work the query is: "low" (stops early or is narrowed by literals or time), "medium"
 // (one pass), "high" (several passes or blocking commands over events).

@@ -12,6 +12,7 @@
 
 #include "platform/base/feature_level.h"
 #include "platform/base/match_automaton.h"
+#include "platform/base/wildcard.h"
 #include "query/execution/int_range.h"
 #include "query/execution/operator.h"
 #include "query/execution/store_part.h"
@@ -84,6 +85,9 @@ struct ScanRequest {
   // groups of the keys that it does not read.
   bool sums_view_rows = false;
   std::vector<std::string> fields;
+  // With `all_fields`: if there are any, only fields that match one of them are read. See
+  // platform/base/wildcard.h.
+  std::vector<std::string> field_patterns{};
   // Every event that can pass has a `_raw` that contains each of these (ASCII case ignored); of one
   // with several lines, one of them.
   std::vector<std::string> raw_contains;
@@ -132,6 +136,11 @@ struct ScanRequest {
 
   bool wants_segment(std::uint64_t id) const {
     return !segments || std::ranges::binary_search(*segments, id);
+  }
+  bool matches_patterns(std::string_view field) const {
+    return field_patterns.empty() || std::ranges::any_of(field_patterns, [&](const auto& pattern) {
+             return base::matches_wildcards(pattern, field);
+           });
   }
   bool wants_unflushed() const { return !segments || segments->empty(); }
   // Only the number of events matters: no field is read at all.

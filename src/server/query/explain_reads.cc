@@ -93,7 +93,7 @@ class ReadsWriter {
 
  private:
   void write_scan(const query::PipelineDescription& pipeline) {
-    const query::ScanRequest& request = pipeline.stored_scan;
+    const query::ScanRequest& request = pipeline.scan;
     const Result<scan::ReadEstimate> estimate = estimate_scan(pipeline);
     out_.begin_object().member("pipeline", pipeline.label).member("from", pipeline.sources);
     if (estimate)
@@ -150,7 +150,7 @@ class ReadsWriter {
     for (const spl2::SourceName& index : pipeline.indexes)
       if (caller_ != nullptr && !index.glob) TRY(caller_->check_read(index.name));
     std::vector<metadata::SegmentPtr> segments;
-    for (const query::SegmentSize& size : events.segments(pipeline.indexes, pipeline.stored_scan))
+    for (const query::SegmentSize& size : events.segments(pipeline.indexes, pipeline.scan))
       if (const metadata::SegmentId id(size.id); events.state()->segments.contains(id))
         segments.push_back(events.state()->segments.at(id));
     return segments;
@@ -163,7 +163,7 @@ class ReadsWriter {
     if (opener == nullptr) return scan::ReadEstimate();
     if (!must_stop()) {
       auto segments = TRY(segments_of(pipeline));
-      auto estimate = scan::estimate_reads(*opener, std::move(segments), pipeline.stored_scan,
+      auto estimate = scan::estimate_reads(*opener, std::move(segments), pipeline.scan,
                                            context_.now_ns(), [this] { return must_stop(); });
       if (estimate || !must_stop()) return estimate;
     }

@@ -54,7 +54,8 @@ void write_parsed(event::JsonWriter& out, std::string_view text, const spl2::Que
   out.member("estimated_cost", has_full_scan && cost == "low" ? "medium" : cost);
   out.member("uses_full_scan", has_full_scan || scans_everything(main));
   const std::vector<std::string> everything = {"*"};
-  out.name("fields_read").strings(main.scan.all_fields ? everything : main.scan.fields);
+  out.name("fields_read").strings(query::fields_read(main.scan));
+  out.name("scan").strings(query::scan_measures(main.scan));
   out.name("fields_produced").strings(main.columns.value_or(everything));
   out.end_object();
 }

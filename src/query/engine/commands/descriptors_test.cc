@@ -321,11 +321,9 @@ TEST(Descriptors, RaiseTheLevelThatAQueryNeeds) {
 
 TEST(Descriptors, AreNotSentToNodesBelowTheLevelThatTheyNeed) {
   const auto sent = [](const spl2::Query& query) {
-    Plan plan =
-        make_plan(*query.main, FieldSet::everything(), {}, 0, [](const auto&) { return Shape(); });
-    plan.scan.level = base::kNewestFeatureLevel;
-    describe_shard(plan, {});
-    return plan.scan.shard_text;
+    QueryOptions options;
+    options.describes_shards = true;
+    return make_plan(*query.main, options, {.level = base::kNewestFeatureLevel})->scan.shard_text;
   };
   EXPECT_EQ(sent(spl2::query_of("| explode a, b | stats count by a")),
             "| explode a, b | stats count by a");

@@ -5,6 +5,7 @@
 
 #include "data/event/common_fields.h"
 #include "data/event/event_batch.h"
+#include "platform/base/wildcard.h"
 #include "query/engine/plan/command_descriptor.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/aggregates/aggregate.h"
@@ -14,10 +15,19 @@ namespace lynxdb::query {
 void FieldSet::add(const FieldSet& other) {
   if (other.all_) return add_all();
   for (const std::string& name : other.names_) add(name);
+  for (const std::string& pattern : other.patterns_) add_pattern(pattern);
+}
+
+void FieldSet::add_pattern(std::string_view pattern) {
+  if (pattern.find_first_not_of('*') == std::string_view::npos) add_all();
+  if (!all_) patterns_.emplace(pattern);
 }
 
 bool FieldSet::may_read(std::string_view stored) const {
-  if (all_) return true;
+  const auto matches = [&](const std::string& pattern) {
+    return base::matches_wildcards(pattern, stored);
+  };
+  if (all_ || std::ranges::any_of(patterns_, matches)) return true;
   return std::any_of(names_.begin(), names_.end(), [&](const std::string& name) {
     const std::vector<std::string> read = stored_fields_of(name);
     return std::find(read.begin(), read.end(), stored) != read.end();

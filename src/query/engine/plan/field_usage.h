@@ -9,7 +9,7 @@
 
 namespace lynxdb::query {
 
-// A set of field names as the query writes them, or all fields.
+// A set of field names as the query writes them, and of patterns of stored names; or all fields.
 class FieldSet {
  public:
   static FieldSet everything() {
@@ -18,7 +18,11 @@ class FieldSet {
     return set;
   }
 
-  bool all() const { return all_; }
+  // Whether it holds more than names(). If so, it may still be bounded by patterns().
+  bool all() const { return all_ || !patterns_.empty(); }
+  const std::set<std::string>& patterns() const { return patterns_; }
+  // See platform/base/wildcard.h.
+  void add_pattern(std::string_view pattern);
   const std::set<std::string>& names() const { return names_; }
   void add(std::string_view name) {
     if (!all_) names_.emplace(name);
@@ -27,6 +31,7 @@ class FieldSet {
   void add_all() {
     all_ = true;
     names_.clear();
+    patterns_.clear();
   }
   void erase(const std::string& name) { names_.erase(name); }
   // Reading some name of the set may read the stored field `stored` (aliases, paths into JSON
@@ -36,6 +41,7 @@ class FieldSet {
  private:
   bool all_ = false;
   std::set<std::string> names_;
+  std::set<std::string> patterns_;
 };
 
 FieldSet fields_of(const spl2::Expr& expr);

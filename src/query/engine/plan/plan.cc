@@ -6,8 +6,12 @@
 #include <utility>
 
 #include "platform/base/shortcuts.h"
+#include "query/engine/plan/attached_values.h"
 #include "query/engine/plan/command_descriptor.h"
+#include "query/engine/plan/fragment_text.h"
 #include "query/engine/plan/like_case.h"
+#include "query/engine/plan/store_shortcuts.h"
+#include "query/engine/plan/view_states.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {
@@ -101,6 +105,72 @@ bool allow_any_order(PlannedCommands& commands, bool any_order) {
   return any_order;
 }
 
+// Rewrites that change the cost of the commands, and never their answer.
+void rewrite_commands(Plan& plan, const FieldSet& needed, std::int64_t now_ns) {
+  if (base::is_enabled(base::Shortcut::kFoldConditions)) fold_conditions(plan.commands, now_ns);
+  if (base::is_enabled(base::Shortcut::kFilterPushdown)) push_down_filters(plan.commands);
+  if (base::is_enabled(base::Shortcut::kLikeCase) &&
+      std::ranges::none_of(plan.sources, &spl2::SourceName::cte))
+    ignore_case_instead_of_changing_it(plan.commands);
+  if (base::is_enabled(base::Shortcut::kSortLimit)) limit_sorts(plan.commands);
+  if (base::is_enabled(base::Shortcut::kDeadEvals)) drop_dead_evals(plan.commands, needed);
+  narrow_descriptors(plan.commands, needed);
+}
+
+// Files end where their events end, not now.
+void fit_to_time_range(PlannedCommands& commands, const QueryOptions& options) {
+  if (!options.from_ns || (!options.to_ns && !options.newest_first)) return;
+  for (PlannedCommand& planned : commands)
+    if (const CommandDescriptor* descriptor = find_descriptor(planned.command))
+      if (auto fitted =
+              descriptor->for_time_range(*options.from_ns, options.to_ns.value_or(options.now_ns)))
+        planned.command.node = spl2::DescriptorCommand{std::move(fitted)};
+}
+
+void find_shapes(Plan& plan, spl2::Pipeline start, const ShapeOfCte& cte) {
+  start.commands.clear();
+  start.sources = plan.sources;
+  plan.shapes.push_back(shape_of(start, cte));
+  for (const PlannedCommand& planned : plan.commands)
+    plan.shapes.push_back(shape_after(planned.command, plan.shapes.back(), cte));
+}
+
+void find_shard_part(Plan& plan) {
+  if (plan.sources.empty()) return;
+  while (plan.transforms < plan.commands.size() &&
+         is_transform(plan.commands[plan.transforms].command))
+    ++plan.transforms;
+  plan.partial_aggregation = plan.transforms < plan.commands.size() &&
+                             is_aggregating(plan.commands[plan.transforms].command);
+}
+
+// The range counts as one more whole filter, so a store that applies it need not deliver `_time`.
+void narrow_to_time_range(ScanRequest& scan, const QueryOptions& options) {
+  if (!options.from_ns && !options.to_ns) return;
+  scan.from_ns = std::max(scan.from_ns, options.from_ns.value_or(scan.from_ns));
+  scan.to_ns = std::min(scan.to_ns, options.to_ns.value_or(scan.to_ns));
+  scan.rows_wanted = 0;  // Rows outside the range do not count.
+  if (!scan.field_patterns.empty()) scan.field_patterns.emplace_back(event::kTime);
+  if (scan.all_fields || std::ranges::count(scan.fields, event::kTime) > 0) return;
+  scan.fields.emplace_back(event::kTime);
+  if (!options.newest_first || !base::is_enabled(base::Shortcut::kScanFilters) ||
+      !base::is_enabled(base::Shortcut::kWholeFilters))
+    return;
+  ++scan.whole_filters;
+  scan.only_filtered_by.emplace_back(event::kTime);
+}
+
+// What the source is asked. The commands are final by now.
+void plan_scan(Plan& plan, const QueryOptions& options, const PlanContext& context) {
+  if (options.newest_first) plan_store_shortcuts(plan, context.needed, options.now_ns);
+  plan.whole_filters = plan.scan.whole_filters;
+  request_attached_values(plan, context.searches_other_scans);
+  request_view_states(plan);
+  if (options.describes_shards) describe_shard(plan, options);
+  if (options.describes_shards && !context.has_private_filter) describe_limit(plan);
+  narrow_to_time_range(plan.scan, options);
+}
+
 }  // namespace
 
 FieldSet fields_of_sub(const spl2::Command& command, const FieldSet& needed) {
@@ -118,41 +188,42 @@ std::vector<spl2::SourceName> sources_of(const spl2::Pipeline& pipeline,
   return {{"main", false, false, {}}};
 }
 
-Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
-               const std::vector<spl2::SourceName>& default_sources, std::int64_t now_ns,
-               const ShapeOfCte& cte, bool any_order) {
+FieldSet printed_fields(const Shape& shape) {
+  if (!shape.columns) return FieldSet::everything();
+  FieldSet printed;
+  for (const std::string& name : *shape.columns) printed.add(name);
+  return printed;
+}
+
+std::vector<FieldSet> needed_along(const PlannedCommands& commands, const FieldSet& needed) {
+  std::vector<FieldSet> along(commands.size() + 1, needed);
+  for (std::size_t i = commands.size(); i-- > 0;)
+    along[i] = fields_before(commands[i].command, along[i + 1]);
+  return along;
+}
+
+Result<Plan> make_plan(const spl2::Pipeline& pipeline, const QueryOptions& options,
+                       const PlanContext& context) {
   Plan plan;
   for (const spl2::Command& command : pipeline.commands)
     plan.commands.push_back({.command = command});
-  plan.sources = sources_of(pipeline, default_sources);
+  plan.sources = sources_of(pipeline, context.default_sources);
 
-  if (base::is_enabled(base::Shortcut::kFoldConditions)) fold_conditions(plan.commands, now_ns);
-  if (base::is_enabled(base::Shortcut::kFilterPushdown)) push_down_filters(plan.commands);
-  if (base::is_enabled(base::Shortcut::kLikeCase) &&
-      std::ranges::none_of(plan.sources, &spl2::SourceName::cte))
-    ignore_case_instead_of_changing_it(plan.commands);
-  if (base::is_enabled(base::Shortcut::kSortLimit)) limit_sorts(plan.commands);
-  if (base::is_enabled(base::Shortcut::kDeadEvals)) drop_dead_evals(plan.commands, needed);
-  narrow_descriptors(plan.commands, needed);
-  any_order =
-      base::is_enabled(base::Shortcut::kAnyOrder) && allow_any_order(plan.commands, any_order);
+  rewrite_commands(plan, context.needed, options.now_ns);
+  const bool any_order = base::is_enabled(base::Shortcut::kAnyOrder) &&
+                         allow_any_order(plan.commands, context.any_order);
   if (any_order) base::note_taken(base::Shortcut::kAnyOrder);
-  plan.scan = scan_request(plan.commands, needed, now_ns);
+  plan.scan = scan_request(plan.commands, context.needed, options.now_ns);
+  plan.scan.any_order = any_order && !plan.sources.empty();
+  plan.scan.level = context.level;
+  plan.scan.sums_view_rows = context.reads_view && sums_view_rows(pipeline);
+  find_shapes(plan, pipeline, context.cte);
+  find_shard_part(plan);
 
-  spl2::Pipeline start = pipeline;
-  start.commands.clear();
-  start.sources = plan.sources;
-  plan.shapes.push_back(shape_of(start, cte));
-  for (const PlannedCommand& planned : plan.commands)
-    plan.shapes.push_back(shape_after(planned.command, plan.shapes.back(), cte));
-
-  if (plan.sources.empty()) return plan;
-  while (plan.transforms < plan.commands.size() &&
-         is_transform(plan.commands[plan.transforms].command))
-    ++plan.transforms;
-  plan.partial_aggregation = plan.transforms < plan.commands.size() &&
-                             is_aggregating(plan.commands[plan.transforms].command);
-  plan.scan.any_order = any_order;
+  fit_to_time_range(plan.commands, options);
+  if (context.bind_tables) TRY(context.bind_tables(plan.commands, context.needed));
+  plan.needed = needed_along(plan.commands, context.needed);
+  plan_scan(plan, options, context);
   return plan;
 }
 

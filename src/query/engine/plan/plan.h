@@ -2,11 +2,13 @@
 // behind them.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/plan/shape.h"
+#include "query/engine/run/query_options.h"
 #include "query/spl2/ast.h"
 
 namespace lynxdb::query {
@@ -15,12 +17,29 @@ namespace lynxdb::query {
 // coordinator part runs once over the merged rows. Indexes into `commands`.
 struct Plan {
   std::vector<spl2::SourceName> sources;  // Empty: the first command makes the rows (multisearch).
-  ScanRequest scan;
+  ScanRequest scan;                       // Exactly what the stored sources are asked.
   PlannedCommands commands;
+  std::size_t whole_filters = 0;     // commands[0, whole_filters) let marked batches through.
   std::size_t transforms = 0;        // commands[0, transforms) are transforms.
   bool partial_aggregation = false;  // commands[transforms] is stats, timechart or top.
   // Columns made before each command, for calls that mean them; one more for behind the last.
   std::vector<Shape> shapes;
+  // Fields that each command must get; one more for the reader of the result.
+  std::vector<FieldSet> needed;
+};
+
+// What a plan depends on, beside its pipeline and the query's options.
+struct PlanContext {
+  FieldSet needed = FieldSet::everything();         // What the reader of the pipeline's rows uses.
+  bool any_order = false;                           // That reader does not mind their order.
+  std::vector<spl2::SourceName> default_sources{};  // See sources_of().
+  ShapeOfCte cte = [](const std::string&) { return Shape(); };
+  base::FeatureLevel level = base::kFloorFeatureLevel;  // Of the query's text.
+  bool searches_other_scans = false;                    // See attached_values.h.
+  bool reads_view = false;                              // See view_states.h.
+  bool has_private_filter = false;  // The scan gets a filter that other nodes are not told of.
+  // Binds `lookup` commands to their tables. Empty: they stay as they are.
+  std::function<Result<>(PlannedCommands&, FieldSet needed)> bind_tables{};
 };
 
 // Where a pipeline reads: empty when its first command makes the rows. `default_sources`: those of
@@ -28,11 +47,15 @@ struct Plan {
 std::vector<spl2::SourceName> sources_of(const spl2::Pipeline& pipeline,
                                          const std::vector<spl2::SourceName>& default_sources);
 
-// `needed`: fields that the reader of the pipeline's rows uses. `default_sources` as above.
-// `any_order`: that reader does not mind their order.
-Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
-               const std::vector<spl2::SourceName>& default_sources, std::int64_t now_ns,
-               const ShapeOfCte& cte, bool any_order = false);
+// Makes every decision that does not depend on the stored data. Nothing changes a plan afterwards:
+// `explain` shows it, and the coordinator and other nodes run it. Errors: those of `bind_tables`.
+Result<Plan> make_plan(const spl2::Pipeline& pipeline, const QueryOptions& options,
+                       const PlanContext& context);
+
+// The fields that a result of this shape prints.
+FieldSet printed_fields(const Shape& shape);
+// Plan::needed for these commands, if `needed` are read behind the last.
+std::vector<FieldSet> needed_along(const PlannedCommands& commands, const FieldSet& needed);
 
 // Fields that the subsearch of a command must deliver when `needed` are read behind the command.
 FieldSet fields_of_sub(const spl2::Command& command, const FieldSet& needed);

@@ -32,8 +32,7 @@ std::vector<std::string> steps(std::string_view text) {
 }
 
 std::vector<std::string> fields_read(std::string_view text) {
-  const ScanRequest scan = describe_main(text).scan;
-  return scan.all_fields ? std::vector<std::string>{"*"} : scan.fields;
+  return query::fields_read(describe_main(text).scan);
 }
 
 TEST(Optimiser, MovesFiltersTowardsTheSource) {

@@ -258,7 +258,8 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
     read = fields_before(commands[i].command, std::move(read));
   request.all_fields = read.all();
   const std::set<std::string> stored = stored_fields(read);
-  request.fields.assign(stored.begin(), stored.end());
+  (read.all() ? request.field_patterns : request.fields).assign(stored.begin(), stored.end());
+  std::ranges::copy(read.patterns(), std::back_inserter(request.field_patterns));
   request.matched = matched_fields(commands, needed);
   if (base::is_enabled(base::Shortcut::kSkipRaw))
     request.instead_of_raw = fields_instead_of_raw(commands);

@@ -25,13 +25,13 @@ Result<> PipelineBuilder::check_single_writes(const spl2::Pipeline& pipeline) {
   return {};
 }
 
-Result<> PipelineBuilder::bind_tables(Plan& plan, FieldSet needed) {
+Result<> PipelineBuilder::bind_tables(PlannedCommands& commands, FieldSet needed) {
   const auto add_cte = [&](const auto* command) -> Result<> {
     if (command == nullptr || !command->is_cte || execution_.lookups->has_table(command->table))
       return {};
     return execution_.lookups->add_table(command->table, *TRY(open_cte(command->table.substr(1))));
   };
-  for (PlannedCommand& planned : std::views::reverse(plan.commands)) {
+  for (PlannedCommand& planned : std::views::reverse(commands)) {
     spl2::Command& command = planned.command;
     auto* const lookup = std::get_if<spl2::LookupCommand>(&command.node);
     TRY(add_cte(std::get_if<spl2::InputLookupCommand>(&command.node)));

@@ -9,12 +9,10 @@ namespace lynxdb::query {
 namespace {
 
 // The query's range, narrowed by the search's earliest= and latest=.
-spl2::TimeBounds searched_range(const Plan& plan, const QueryOptions& options) {
+spl2::TimeBounds searched_range(const Plan& plan) {
   spl2::TimeBounds range;
-  const std::int64_t from_ns = std::max(plan.scan.from_ns, options.from_ns.value_or(INT64_MIN));
-  const std::int64_t to_ns = std::min(plan.scan.to_ns, options.to_ns.value_or(INT64_MAX));
-  if (from_ns != INT64_MIN) range.from_ns = from_ns;
-  if (to_ns != INT64_MAX) range.to_ns = to_ns;
+  if (plan.scan.from_ns != INT64_MIN) range.from_ns = plan.scan.from_ns;
+  if (plan.scan.to_ns != INT64_MAX) range.to_ns = plan.scan.to_ns;
   return range;
 }
 
@@ -40,8 +38,8 @@ OperatorPtr PipelineBuilder::add_nested(const Plan& plan, std::size_t place, Ope
   };
   if (const auto* appendpipe = std::get_if<spl2::AppendpipeCommand>(&command.node))
     return make_appendpipe(std::move(input), *appendpipe, std::move(run), execution_);
-  return make_deferred_command(std::move(input), command, searched_range(plan, options_),
-                               std::move(run), execution_);
+  return make_deferred_command(std::move(input), command, searched_range(plan), std::move(run),
+                               execution_);
 }
 
 Result<OperatorPtr> PipelineBuilder::continue_pipeline(Plan plan, std::size_t place,
@@ -50,27 +48,25 @@ Result<OperatorPtr> PipelineBuilder::continue_pipeline(Plan plan, std::size_t pl
                                                        const FieldSet& needed) {
   spl2::Pipeline written;
   written.commands = commands;
-  Plan added;
+  PlannedCommands added;
   const spl2::Pipeline* bound = TRY(with_subsearch_results(written, plan.sources));
   for (const spl2::Command& command : bound->commands) {
     if (rereads(command))
       return placed(Error{ErrorCode::kInvalidArgument,
                           fmt::format("{} cannot run inside appendpipe or foreach", command.name)},
                     command.span);
-    added.commands.push_back({.command = command});
+    added.push_back({.command = command});
   }
   TRY(bind_tables(added, needed));
   plan.commands.resize(place);
   plan.shapes.resize(place + 1);
-  for (PlannedCommand& planned : added.commands) {
+  for (PlannedCommand& planned : added) {
     plan.shapes.push_back(shape_after(planned.command, plan.shapes.back(), ctes_.lookup()));
     plan.commands.push_back(std::move(planned));
   }
-  std::vector<FieldSet> needed_behind(plan.commands.size() + 1, needed);
-  for (std::size_t i = plan.commands.size(); i-- > place;)
-    needed_behind[i] = fields_before(plan.commands[i].command, needed_behind[i + 1]);
+  plan.needed = needed_along(plan.commands, needed);
   for (std::size_t i = place; i < plan.commands.size(); ++i)
-    rows = TRY(add_operator(plan, i, std::move(rows), needed_behind[i + 1], nullptr));
+    rows = TRY(add_operator(plan, i, std::move(rows), nullptr));
   return rows;
 }
 

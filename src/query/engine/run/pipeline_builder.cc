@@ -19,7 +19,6 @@
 #include "query/engine/run/parallel.h"
 #include "query/engine/run/rows_behind.h"
 #include "query/engine/run/series_first.h"
-#include "query/engine/run/shard_text.h"
 #include "query/engine/stages/timechart_span.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/allocation_meter.h"
@@ -64,27 +63,6 @@ class TimeRangeSource final : public Source {
   TransformPtr range_;
   bool keeps_mark_;
 };
-
-// The range counts as one more whole filter, so a store that applies it need not deliver `_time`.
-void request_time_for_range(ScanRequest& request, bool is_stored) {
-  if (request.all_fields || std::ranges::count(request.fields, event::kTime) > 0) return;
-  request.fields.emplace_back(event::kTime);
-  if (!is_stored || !base::is_enabled(base::Shortcut::kScanFilters) ||
-      !base::is_enabled(base::Shortcut::kWholeFilters))
-    return;
-  ++request.whole_filters;
-  request.only_filtered_by.emplace_back(event::kTime);
-}
-
-// Files end where their events end, not now.
-void fit_to_time_range(Plan& plan, const QueryOptions& options) {
-  if (!options.from_ns || (!options.to_ns && !options.newest_first)) return;
-  for (PlannedCommand& planned : plan.commands)
-    if (const CommandDescriptor* descriptor = find_descriptor(planned.command))
-      if (auto fitted =
-              descriptor->for_time_range(*options.from_ns, options.to_ns.value_or(options.now_ns)))
-        planned.command.node = spl2::DescriptorCommand{std::move(fitted)};
-}
 
 // The others only pass rows on, run pipelines of their own, or wait for the object store.
 bool computes_in_turns(const spl2::Command& command) {
@@ -155,13 +133,7 @@ StepCountersPtr PipelineBuilder::step(const spl2::Command& command, std::string 
 
 Result<OperatorPtr> PipelineBuilder::open_main() {
   if (options_.find_view) main_view_ = TRY(options_.find_view(query_->main->sources));
-  const Shape shape = main_shape();
-  FieldSet printed = FieldSet::everything();
-  if (shape.columns) {
-    printed = FieldSet();
-    for (const std::string& name : *shape.columns) printed.add(name);
-  }
-  return open_pipeline(*query_->main, {printed}, {});
+  return open_pipeline(*query_->main, {printed_fields(main_shape())}, {});
 }
 
 // --- Checking
@@ -197,27 +169,19 @@ Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
 // --- Sources
 // -------------------------------------------------------------------------------------------
 
-Result<SourcePtr> PipelineBuilder::open_stored(const Sources& names, const ScanRequest& request) {
-  ScanRequest narrowed = request;
-  const bool ranged = options_.from_ns || options_.to_ns;
-  if (ranged) {
-    narrowed.from_ns = std::max(narrowed.from_ns, options_.from_ns.value_or(narrowed.from_ns));
-    narrowed.to_ns = std::min(narrowed.to_ns, options_.to_ns.value_or(narrowed.to_ns));
-    narrowed.rows_wanted = 0;  // Rows outside the range do not count.
-    request_time_for_range(narrowed, options_.newest_first);
-  }
-  SourcePtr source = TRY(unmetered([&] { return open_(names, narrowed, execution_); }));
+Result<SourcePtr> PipelineBuilder::open_stored(const Sources& names, const Plan& plan) {
+  SourcePtr source = TRY(unmetered([&] { return open_(names, plan.scan, execution_); }));
   remote_groups_ = source->remote_groups();
   profile_.add_source(source);
   std::string text = "scan";
   for (const spl2::SourceName& name : names) text += ' ' + name.name;
   source = profiled(std::move(source), profile_.add_step(std::move(text), "scan"));
-  if (!ranged) return source;
+  if (!options_.from_ns && !options_.to_ns) return source;
   const TransformPtr range =
       make_time_range(options_.from_ns.value_or(std::numeric_limits<std::int64_t>::min()),
                       options_.to_ns.value_or(std::numeric_limits<std::int64_t>::max()));
   return SourcePtr(
-      std::make_shared<TimeRangeSource>(std::move(source), range, request.whole_filters > 0));
+      std::make_shared<TimeRangeSource>(std::move(source), range, plan.whole_filters > 0));
 }
 
 Result<SourcePtr> PipelineBuilder::open_cte(const std::string& name) {
@@ -243,11 +207,11 @@ Result<SourcePtr> PipelineBuilder::open_source(const Plan& plan) {
       stored.push_back(name);
       continue;
     }
-    if (!stored.empty()) sources.push_back(TRY(open_stored(stored, plan.scan)));
+    if (!stored.empty()) sources.push_back(TRY(open_stored(stored, plan)));
     stored.clear();
     sources.push_back(TRY(open_cte(name.name)));
   }
-  if (!stored.empty()) sources.push_back(TRY(open_stored(stored, plan.scan)));
+  if (!stored.empty()) sources.push_back(TRY(open_stored(stored, plan)));
   return concat_sources(std::move(sources));
 }
 
@@ -264,8 +228,8 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
     const spl2::Command& command = plan.commands[i].command;
     TransformPtr transform = hints_.watch_quotes(
         command, TRY(compile_transform(command, context(command, plan.shapes[i]))));
-    if (i < plan.scan.whole_filters)
-      transform = unless_filtered(std::move(transform), i + 1 == plan.scan.whole_filters);
+    if (i < plan.whole_filters)
+      transform = unless_filtered(std::move(transform), i + 1 == plan.whole_filters);
     shard.transforms.push_back(profiled(std::move(transform), step(command, "shard")));
     hints_.watch_extracted(plan, i, shard.transforms);
   }
@@ -278,10 +242,9 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
 }
 
 Result<OpenShard> PipelineBuilder::open_main_shard() {
-  Plan plan = make_plan(*query_->main, FieldSet::everything(), {}, options_.now_ns, ctes_.lookup());
-  if (options_.newest_first) plan_store_shortcuts(plan, FieldSet::everything(), options_.now_ns);
-  request_attached_values(plan, false);
-  return open_shard(plan);
+  QueryOptions options = options_;
+  options.describes_shards = false;
+  return open_shard(TRY(make_plan(*query_->main, options, {.level = query_->level})));
 }
 
 Result<const spl2::Pipeline*> PipelineBuilder::with_view_states(const spl2::Pipeline& pipeline,
@@ -307,34 +270,29 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
                                                    const Sources& default_sources) {
   const spl2::Pipeline& searched = *TRY(with_subsearch_results(written, default_sources));
   const spl2::Pipeline& pipeline = *TRY(with_view_states(searched, default_sources));
-  const FieldSet& needed = reader.needed;
-  Plan plan = make_plan(pipeline, needed, default_sources, options_.now_ns, ctes_.lookup(),
-                        reader.any_order);
-  plan.scan.level = query_->level;
-  fit_to_time_range(plan, options_);
-  TRY(bind_tables(plan, needed));
-  if (options_.newest_first) plan_store_shortcuts(plan, needed, options_.now_ns);
-  request_attached_values(plan, searches_other_scans_);
-  request_view_states(plan);
-  plan.scan.sums_view_rows = &pipeline != &searched && sums_view_rows(pipeline);
-  if (options_.describes_shards) describe_shard(plan, options_);
-  // A reading may have a filter that other nodes are not told of.
-  if (options_.describes_shards && !is_reading_) describe_limit(plan);
-  // Fields that are read behind each command: what subsearches must deliver.
-  std::vector<FieldSet> needed_behind(plan.commands.size() + 1, needed);
-  for (std::size_t i = plan.commands.size(); i-- > 0;)
-    needed_behind[i] = fields_before(plan.commands[i].command, needed_behind[i + 1]);
+  const bool reads_view = &pipeline != &searched;
+  const Plan plan =
+      TRY(make_plan(pipeline, options_,
+                    {.needed = reader.needed,
+                     .any_order = reader.any_order,
+                     .default_sources = default_sources,
+                     .cte = ctes_.lookup(),
+                     .level = query_->level,
+                     .searches_other_scans = searches_other_scans_,
+                     .reads_view = reads_view,
+                     .has_private_filter = is_reading_,
+                     .bind_tables = std::bind_front(&PipelineBuilder::bind_tables, this)}));
 
   OperatorPtr rows;
   std::shared_ptr<JoinAhead> join;
   std::size_t next = plan.commands.size();
   while (next > 0 && !rereads(plan.commands[next - 1].command)) --next;
   if (next > 0) {
-    rows = TRY(add_rereading(plan, next - 1, needed_behind[next - 1]));
+    rows = TRY(add_rereading(plan, next - 1));
   } else if (!plan.sources.empty()) {
     OpenShard shard = TRY(open_shard(plan));
     // A view's columns are known, so with_view_states() has reported the missing ones.
-    if (const bool reads_view = &pipeline != &searched; !reads_view) {
+    if (!reads_view) {
       if (&written == query_->main.get())
         hints_.watch_found_events(plan, main_shape(), ctes_.lookup(), shard);
       hints_.watch_fields(pipeline, plan, ctes_.lookup(), is_reading_, shard);
@@ -347,8 +305,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
     join = std::move(opened.join);
   }
   for (; next < plan.commands.size(); ++next)
-    rows = TRY(add_operator(plan, next, std::move(rows), needed_behind[next + 1],
-                            std::exchange(join, nullptr)));
+    rows = TRY(add_operator(plan, next, std::move(rows), std::exchange(join, nullptr)));
   return rows;
 }
 
@@ -430,15 +387,14 @@ Rereading PipelineBuilder::rereading(const Plan& plan, std::size_t place, const 
   return parts;
 }
 
-Result<OperatorPtr> PipelineBuilder::add_rereading(const Plan& plan, std::size_t i,
-                                                   const FieldSet& needed) {
+Result<OperatorPtr> PipelineBuilder::add_rereading(const Plan& plan, std::size_t i) {
   const spl2::Command& command = plan.commands[i].command;
   if (std::holds_alternative<spl2::ContextCommand>(command.node) &&
       std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
     return placed(Error{ErrorCode::kInvalidArgument,
                         "context reads an index, not the rows of another pipeline"},
                   command.span);
-  const auto open = [command, parts = rereading(plan, i, needed)] {
+  const auto open = [command, parts = rereading(plan, i, plan.needed[i])] {
     if (const auto* context = std::get_if<spl2::ContextCommand>(&command.node))
       return open_rereading(*context, parts);
     if (const auto* spotlight = std::get_if<spl2::FacetsCommand>(&command.node))
@@ -473,8 +429,9 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
 }
 
 Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t i,
-                                                  OperatorPtr input, const FieldSet& needed_behind,
+                                                  OperatorPtr input,
                                                   std::shared_ptr<JoinAhead> ahead) {
+  const FieldSet& needed_behind = plan.needed[i + 1];
   const Sources& sources = plan.sources;
   const PlannedCommand& planned = plan.commands[i];
   const spl2::Command& command = planned.command;

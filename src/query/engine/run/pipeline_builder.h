@@ -83,12 +83,12 @@ class PipelineBuilder {
                           const Shape& input = {});
   // These two are in lookup_binding.cc.
   static Result<> check_single_writes(const spl2::Pipeline& pipeline);
-  Result<> bind_tables(Plan& plan, FieldSet needed);
+  Result<> bind_tables(PlannedCommands& commands, FieldSet needed);
   Result<OpenShard> open_shard(const Plan& plan);
-  Result<OperatorPtr> add_rereading(const Plan& plan, std::size_t i, const FieldSet& needed);
+  Result<OperatorPtr> add_rereading(const Plan& plan, std::size_t i);
   Result<OperatorPtr> open_reading(const Sources& sources, const Reading& reading);
   Result<SourcePtr> open_source(const Plan& plan);
-  Result<SourcePtr> open_stored(const Sources& names, const ScanRequest& request);
+  Result<SourcePtr> open_stored(const Sources& names, const Plan& plan);
   Result<SourcePtr> open_cte(const std::string& name);
   OperatorPtr add_nested(const Plan& plan, std::size_t place, OperatorPtr input,
                          const FieldSet& needed);
@@ -97,7 +97,7 @@ class PipelineBuilder {
                                         const std::vector<spl2::Command>& commands,
                                         const FieldSet& needed);
   Result<OperatorPtr> add_operator(const Plan& plan, std::size_t i, OperatorPtr input,
-                                   const FieldSet& needed_behind, std::shared_ptr<JoinAhead> ahead);
+                                   std::shared_ptr<JoinAhead> ahead);
 
   CompileContext context(const spl2::Command& command, const Shape& before) const;
   // The same of a plan's command, with what those behind it use of its rows.
