@@ -44,6 +44,9 @@ void write_object_store(metrics::MetricsText& out, const io::ObjectStoreStats& s
   out.counter("s3_requests_total", "Requests to the object store, including retries.",
               stats.requests)
       .counter("s3_retries_total", "Requests that were retried.", stats.retries)
+      .counter("s3_throttled_total", "Requests refused with 503 or 429.", stats.throttled)
+      .counter("s3_hedged_reads_total", "Slow reads that were sent a second time.", stats.hedges)
+      .gauge("s3_read_window", "Reads that may be under way at once.", stats.read_window)
       .counter("s3_errors_total", "Operations that failed after all retries.", stats.errors)
       .counter("s3_sent_bytes_total", "Bytes of objects sent.", stats.bytes_sent)
       .counter("s3_received_bytes_total", "Bytes of objects received.", stats.bytes_received);

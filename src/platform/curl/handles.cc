@@ -75,20 +75,26 @@ Multi::~Multi() { curl_multi_cleanup(handle_); }
 
 CURLcode Multi::perform(Easy& easy, std::chrono::milliseconds poll_interval,
                         const std::function<bool()>& is_cancelled) {
+  add(easy);
+  std::optional<std::pair<CURL*, CURLcode>> ended;
+  while (!ended && !is_cancelled()) ended = step(poll_interval);
+  remove(easy);
+  return ended ? ended->second : CURLE_ABORTED_BY_CALLBACK;
+}
+
+void Multi::add(Easy& easy) {
   LYNXDB_CHECK(curl_multi_add_handle(handle_, easy.get()) == CURLM_OK);
-  CURLcode code = CURLE_ABORTED_BY_CALLBACK;
-  int running = 1;
-  while (!is_cancelled()) {
-    const CURLMcode performed = curl_multi_perform(handle_, &running);
-    if (performed != CURLM_OK) code = CURLE_OUT_OF_MEMORY;
-    if (performed != CURLM_OK || running == 0) break;
-    curl_multi_poll(handle_, nullptr, 0, static_cast<int>(poll_interval.count()), nullptr);
-  }
-  int left = 0;
-  while (const CURLMsg* message = curl_multi_info_read(handle_, &left))
-    if (message->msg == CURLMSG_DONE) code = message->data.result;
-  curl_multi_remove_handle(handle_, easy.get());
-  return code;
+}
+
+void Multi::remove(Easy& easy) { curl_multi_remove_handle(handle_, easy.get()); }
+
+std::optional<std::pair<CURL*, CURLcode>> Multi::step(std::chrono::milliseconds wait) {
+  int count = 0;
+  if (curl_multi_perform(handle_, &count) != CURLM_OK) return {{nullptr, CURLE_OUT_OF_MEMORY}};
+  while (const CURLMsg* message = curl_multi_info_read(handle_, &count))
+    if (message->msg == CURLMSG_DONE) return {{message->easy_handle, message->data.result}};
+  curl_multi_poll(handle_, nullptr, 0, static_cast<int>(wait.count()), nullptr);
+  return std::nullopt;
 }
 
 void Multi::wake() { curl_multi_wakeup(handle_); }

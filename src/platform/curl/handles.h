@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -83,6 +84,13 @@ class Multi {
   CURLcode perform(Easy& easy, std::chrono::milliseconds poll_interval,
                    const std::function<bool()>& is_cancelled);
   void wake();
+
+  // The steps of perform(), for several transfers at once. Each is removed before it is destroyed.
+  void add(Easy& easy);
+  void remove(Easy& easy);
+  // Works on them, and returns one that has ended with its result. Otherwise waits up to `wait`
+  // for the network. After a failure of libcurl itself, the handle is null.
+  std::optional<std::pair<CURL*, CURLcode>> step(std::chrono::milliseconds wait);
 
  private:
   CURLM* handle_;

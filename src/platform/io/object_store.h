@@ -52,6 +52,9 @@ struct ObjectStoreStats {
   std::uint64_t errors = 0;   // Operations that failed for good, kNotFound not counted.
   std::uint64_t bytes_sent = 0;
   std::uint64_t bytes_received = 0;
+  std::uint64_t throttled = 0;    // Requests that the store refused because it was busy.
+  std::uint64_t hedges = 0;       // Second requests for reads that took unusually long.
+  std::uint64_t read_window = 0;  // The reads that may be under way now.
 };
 
 // Thread-safe; every call blocks until it is done, or until soon after base::must_stop(). Memory: a
@@ -72,7 +75,8 @@ class ObjectStore {
   virtual Result<bool> put_new(std::string_view key, std::string_view bytes);
   // put() of a whole file, which nobody may change meanwhile. Large files go up in parts.
   virtual Result<> put_file(std::string_view key, File& file) = 0;
-  // Exactly `range.size` bytes; kCorruption when the object ends before.
+  // Exactly `range.size` bytes; kCorruption when the object ends before. A read of one byte checks
+  // that the store answers, and does not queue behind throttled ones.
   virtual Result<std::string> get(std::string_view key, ByteRange range) = 0;
   virtual Result<ObjectInfo> head(std::string_view key) = 0;
   // The first objects, at most `limit` (1..kListMax), whose keys begin with `prefix` (any bytes a

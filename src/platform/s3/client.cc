@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include <absl/cleanup/cleanup.h>
 #include <fmt/format.h>
 
 #include "platform/base/hex.h"
@@ -27,6 +28,11 @@ milliseconds total_max(const S3Request& request) {
 
 bool is_worth_repeating(const Error& error) {
   return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kTimeout;
+}
+
+bool is_throttled(const S3Response& response) {
+  return response.http.status == 503 || response.http.status == 429 ||
+         response.error.code == "SlowDown";
 }
 
 // What a "bytes 0-9/100" promises; nothing when there is none.
@@ -76,7 +82,9 @@ S3Client::S3Client(const S3Options& options, Address address, HttpClient& http,
       http_(http),
       credentials_(credentials),
       clock_(clock),
-      backoff_(options.backoff_first, options.backoff_max) {}
+      backoff_(options.backoff_first, options.backoff_max),
+      reads_(options.connections_max, clock),
+      writes_(options.connections_max, clock) {}
 
 void S3Client::cancel() {
   backoff_.cancel();
@@ -84,16 +92,31 @@ void S3Client::cancel() {
 }
 
 Result<S3Response> S3Client::send(const S3Request& request) {
+  constexpr std::chrono::minutes kThrottledMax{10};
+  RequestWindow& window = request.method == "GET" || request.method == "HEAD" ? reads_ : writes_;
+  const auto began = clock_.monotonic();
+  std::uint64_t served = window.served();
   bool may_fix = true;  // Credentials or clock: once.
+  int failures = 0;
   for (int attempt = 1;; ++attempt) {
     const Result<Credentials> credentials = credentials_.get();
+    // The place is kept during the pause, which is what lowers the rate.
+    if (!request.is_probe && !window.enter())
+      return Error{ErrorCode::kUnavailable, "the service asks for fewer requests (SlowDown)"};
+    const absl::Cleanup leave = [&] {
+      if (!request.is_probe) window.leave();
+    };
     if (attempt > 1) counters_.retries.fetch_add(1, std::memory_order_relaxed);
     Result<S3Response> response =
-        credentials ? send_once(request, *credentials) : credentials.error();
-    const bool is_last = attempt >= options_.attempts_max;
+        credentials ? send_once(request, *credentials, window) : credentials.error();
+    const std::uint64_t served_before = std::exchange(served, window.served());
+    if (response && is_throttled(*response) && served > served_before && !request.is_probe &&
+        clock_.monotonic() - began < kThrottledMax)
+      failures = 0;
+    const bool is_last = ++failures >= options_.attempts_max;
     if (!response) {
       if (is_last || !is_worth_repeating(response.error())) return response;
-      if (!backoff_.pause(attempt)) return base::must_stop() ? std::move(response) : stopped();
+      if (!backoff_.pause(failures)) return base::must_stop() ? std::move(response) : stopped();
       continue;
     }
     response->attempts = attempt;
@@ -101,23 +124,45 @@ Result<S3Response> S3Client::send(const S3Request& request) {
     if (verdict == Verdict::kDone || is_last) return response;
     if (verdict == Verdict::kAgainSoon) {
       may_fix = false;
-    } else if (!backoff_.pause(attempt, retry_after(response->http))) {
+    } else if (!backoff_.pause(failures, retry_after(response->http))) {
       return base::must_stop() ? std::move(response) : stopped();
     }
   }
 }
 
-Result<S3Response> S3Client::send_once(const S3Request& request, const Credentials& credentials) {
+bool S3Client::take_hedge() {
+  if (reads_.is_narrowed() || !hedging_.take()) return false;
   counters_.requests.fetch_add(1, std::memory_order_relaxed);
+  counters_.hedges.fetch_add(1, std::memory_order_relaxed);
+  return true;
+}
+
+Result<S3Response> S3Client::send_once(const S3Request& request, const Credentials& credentials,
+                                       RequestWindow& window) {
+  counters_.requests.fetch_add(1, std::memory_order_relaxed);
+  HttpRequest http = signed_request(request, credentials);
+  if (request.is_hedged) {
+    http.may_hedge = [this] { return take_hedge(); };
+    http.hedge_after = hedging_.delay(request.response_bytes_max);
+  }
+  const auto began = clock_.monotonic();
   S3Response response;
-  response.http = TRY(http_.send(signed_request(request, credentials)));
+  response.http = TRY(http_.send(http));
   counters_.bytes_sent.fetch_add(request.body.size(), std::memory_order_relaxed);
   counters_.bytes_received.fetch_add(response.http.body.size(), std::memory_order_relaxed);
   if (response.http.status >= 300) {
     response.error = parse_service_error(response.http.body);
-  } else if (response.http.body.size() < promised_bytes(response.http).value_or(0)) {
-    return Error{ErrorCode::kUnavailable, "the response was cut off"};
+    if (is_throttled(response)) {
+      counters_.throttled.fetch_add(1, std::memory_order_relaxed);
+      window.note_refused();
+    }
+    return response;
   }
+  if (response.http.body.size() < promised_bytes(response.http).value_or(0))
+    return Error{ErrorCode::kUnavailable, "the response was cut off"};
+  window.note_served();
+  if (request.is_hedged)
+    hedging_.note_answer(request.response_bytes_max, clock_.monotonic() - began);
   return response;
 }
 

@@ -11,8 +11,10 @@
 #include "platform/s3/address.h"
 #include "platform/s3/backoff.h"
 #include "platform/s3/credential_chain.h"
+#include "platform/s3/hedging.h"
 #include "platform/s3/http.h"
 #include "platform/s3/options.h"
+#include "platform/s3/request_window.h"
 #include "platform/s3/xml.h"
 
 namespace lynxdb::s3 {
@@ -27,6 +29,8 @@ struct S3Request {
   bool slow = false;  // The service may be silent for long before it answers.
   // Otherwise some services unpack an object that is stored with Content-Encoding: gzip.
   bool accepts_gzip = false;
+  bool is_hedged = false;  // It is sent a second time if it takes unusually long.
+  bool is_probe = false;   // It checks that the service answers, so it waits in no queue.
 };
 
 struct S3Response {
@@ -41,6 +45,8 @@ class S3Client {
   struct Counters {
     std::atomic<std::uint64_t> requests{0};
     std::atomic<std::uint64_t> retries{0};
+    std::atomic<std::uint64_t> throttled{0};
+    std::atomic<std::uint64_t> hedges{0};
     std::atomic<std::uint64_t> bytes_sent{0};
     std::atomic<std::uint64_t> bytes_received{0};
   };
@@ -49,7 +55,9 @@ class S3Client {
   S3Client(const S3Options& options, Address address, HttpClient& http,
            CredentialChain& credentials, const base::Clock& clock);
 
-  // The last answer, whatever its status. Errors: those of HttpClient and of CredentialChain.
+  // The last answer, whatever its status. A throttled request is repeated for as long as the
+  // service serves others, until base::must_stop() or for ten minutes.
+  // Errors: those of HttpClient and of CredentialChain.
   Result<S3Response> send(const S3Request& request);
 
   // The error that a response of status 300 and above means: kNotFound, kUnavailable, else
@@ -62,11 +70,14 @@ class S3Client {
 
   const Address& address() const { return address_; }
   const Counters& counters() const { return counters_; }
+  std::size_t read_window() const { return reads_.size(); }
 
  private:
   enum class Verdict { kDone, kAgain, kAgainSoon };
 
-  Result<S3Response> send_once(const S3Request& request, const Credentials& credentials);
+  Result<S3Response> send_once(const S3Request& request, const Credentials& credentials,
+                               RequestWindow& window);
+  bool take_hedge();
   HttpRequest signed_request(const S3Request& request, const Credentials& credentials) const;
   Verdict judge(const S3Response& response, const Credentials& credentials, bool may_fix);
   bool adjust_clock(const HttpResponse& response);
@@ -77,6 +88,10 @@ class S3Client {
   CredentialChain& credentials_;
   const base::Clock& clock_;
   Backoff backoff_;
+  // Services limit reads and writes separately.
+  RequestWindow reads_;
+  RequestWindow writes_;
+  Hedging hedging_;
   Counters counters_;
   std::atomic<std::int64_t> clock_offset_ns_{
       0};  // The service's clock minus ours, once it complained.

@@ -3,6 +3,7 @@
 #include <curl/curl.h>
 
 #include <array>
+#include <optional>
 #include <utility>
 
 #include "platform/base/check.h"
@@ -94,42 +95,44 @@ Error error_of(CURLcode code, const Transfer& transfer, std::string_view detail)
   return {ErrorCode::kUnavailable, std::move(message)};
 }
 
-}  // namespace
-
-class CurlClient::Handle {
+// A request that is under way in `multi` while this lives.
+class Exchange {
  public:
-  Result<HttpResponse> send(const HttpRequest& request, const Options& options,
-                            const std::atomic<bool>& cancelled) {
-    Transfer transfer;
-    transfer.cancelled = &cancelled;
-    transfer.body_bytes_max = request.response_bytes_max;
-    transfer.stall_max = request.stall_max;
-    curl::List headers;
-    add_request_headers(request.headers, headers);
-    std::array<char, CURL_ERROR_SIZE> detail{};
-
+  Exchange(curl::Multi& multi, const HttpRequest& request, const CurlClient::Options& options,
+           const std::atomic<bool>& cancelled)
+      : multi_(multi) {
+    transfer_.cancelled = &cancelled;
+    transfer_.body_bytes_max = request.response_bytes_max;
+    transfer_.stall_max = request.stall_max;
+    add_request_headers(request.headers, headers_);
     easy_.reset_for_http(request.url);
     set_connection(request, options);
     easy_.set_timeouts(request.connect_max, request.total_max);
-    set_callbacks(transfer);
+    set_callbacks(transfer_);
     set_request(request);
-    easy_.set(CURLOPT_HTTPHEADER, headers.get());
-    easy_.set(CURLOPT_ERRORBUFFER, detail.data());
-    const CURLcode code = curl_easy_perform(easy_.get());
-    easy_.set(CURLOPT_ERRORBUFFER, static_cast<char*>(nullptr));
-    if (request.was_sent != nullptr) *request.was_sent = has_sent_request();
-    if (code != CURLE_OK) return error_of(code, transfer, detail.data());
-    transfer.response.status = easy_.status();
-    return std::move(transfer.response);
+    easy_.set(CURLOPT_HTTPHEADER, headers_.get());
+    easy_.set(CURLOPT_ERRORBUFFER, detail_.data());
+    multi_.add(easy_);
+  }
+  ~Exchange() { multi_.remove(easy_); }
+  Exchange(const Exchange&) = delete;
+  Exchange& operator=(const Exchange&) = delete;
+
+  const curl::Easy& easy() const { return easy_; }
+
+  Result<HttpResponse> take_result(CURLcode code) {
+    if (code != CURLE_OK) return error_of(code, transfer_, detail_.data());
+    transfer_.response.status = easy_.status();
+    return std::move(transfer_.response);
   }
 
- private:
   bool has_sent_request() const {
     long bytes = 0;
     return curl_easy_getinfo(easy_.get(), CURLINFO_REQUEST_SIZE, &bytes) == CURLE_OK && bytes > 0;
   }
 
-  void set_connection(const HttpRequest& request, const Options& options) {
+ private:
+  void set_connection(const HttpRequest& request, const CurlClient::Options& options) {
     constexpr long kConnectionIdleMaxS = 30;  // Servers and balancers close idle ones at will.
     easy_.set(CURLOPT_MAXAGE_CONN, kConnectionIdleMaxS);
     easy_.set(CURLOPT_USERAGENT, "LynxDB");
@@ -157,7 +160,39 @@ class CurlClient::Handle {
     easy_.set(CURLOPT_CUSTOMREQUEST, request.method == "HEAD" ? nullptr : request.method.c_str());
   }
 
-  curl::Easy easy_;
+  curl::Multi& multi_;
+  Transfer transfer_;
+  curl::List headers_;
+  std::array<char, CURL_ERROR_SIZE> detail_{};
+  curl::Easy easy_;  // Last: it points to the above.
+};
+
+}  // namespace
+
+class CurlClient::Handle {
+ public:
+  Result<HttpResponse> send(const HttpRequest& request, const Options& options,
+                            const std::atomic<bool>& cancelled) {
+    Exchange first(multi_, request, options, cancelled);
+    std::optional<Exchange> second;
+    const auto hedge_at = std::chrono::steady_clock::now() + request.hedge_after;
+    for (bool may_hedge = request.may_hedge != nullptr;;) {
+      if (const auto ended = multi_.step(kLook)) {
+        const auto [easy, code] = *ended;
+        if (!second || easy != second->easy().get()) {
+          if (request.was_sent != nullptr) *request.was_sent = first.has_sent_request();
+          return first.take_result(code);
+        }
+        if (code == CURLE_OK && second->easy().status() < 300) return second->take_result(code);
+      } else if (may_hedge && std::chrono::steady_clock::now() >= hedge_at) {
+        may_hedge = false;
+        if (request.may_hedge()) second.emplace(multi_, request, options, cancelled);
+      }
+    }
+  }
+
+ private:
+  curl::Multi multi_;  // It keeps the connection.
 };
 
 class CurlClient::Lease {

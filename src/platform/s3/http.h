@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,6 +27,10 @@ struct HttpRequest {
   bool direct = false;  // Past any proxy of the environment.
   // If not null, set to whether a server took the connection and the request, also on failure.
   bool* was_sent = nullptr;
+  // If set, it is asked once when `hedge_after` has passed without a whole answer. On true the
+  // request is sent again on another connection, and a success there ends the first.
+  std::function<bool()> may_hedge{};
+  std::chrono::milliseconds hedge_after{0};
 };
 
 struct HttpResponse {

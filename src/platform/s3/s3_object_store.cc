@@ -200,6 +200,8 @@ Result<std::string> S3ObjectStore::get_range(const std::string& key, io::ByteRan
   request.headers = {{"Range", fmt::format("bytes={}-{}", range.offset, last)}};
   request.response_bytes_max =
       static_cast<std::size_t>(std::max<std::uint64_t>(range.size, kErrorBytesMax));
+  request.is_probe = range.size == 1;
+  request.is_hedged = !request.is_probe;
   S3Response response = TRY(client_.send(request));
   if (response.http.status == 416) return shorter_than_asked(range);
   if (response.http.status >= 300) return client_.error_of(response);
@@ -310,6 +312,9 @@ io::ObjectStoreStats S3ObjectStore::stats() const {
   io::ObjectStoreStats stats;
   stats.requests = counters.requests.load(std::memory_order_relaxed);
   stats.retries = counters.retries.load(std::memory_order_relaxed);
+  stats.throttled = counters.throttled.load(std::memory_order_relaxed);
+  stats.hedges = counters.hedges.load(std::memory_order_relaxed);
+  stats.read_window = client_.read_window();
   stats.errors = errors_.load(std::memory_order_relaxed);
   stats.bytes_sent = counters.bytes_sent.load(std::memory_order_relaxed);
   stats.bytes_received = counters.bytes_received.load(std::memory_order_relaxed);

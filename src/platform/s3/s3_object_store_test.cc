@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include <atomic>
 #include <cstdio>
 #include <deque>
 
@@ -762,6 +763,33 @@ TEST(ETags, OfPartsAreMadeOfTheirChecksums) {
       multipart_etag(parts),
       base::to_hex(as_text(md5(std::string(as_text(md5("a"))) + std::string(as_text(md5("b")))))) +
           "-2");
+}
+
+TEST_F(S3Store, RepeatsAThrottledReadForAsLongAsOthersAreServed) {
+  std::unique_ptr<S3ObjectStore> store;
+  std::atomic<int> refusals{0};
+  TestServer server([&](const Request& request, Connection& connection) {
+    const bool is_refused = request.target.ends_with("/busy") && ++refusals <= 10;
+    EXPECT_TRUE(!is_refused || store->get("other", {0, 2}));
+    connection.answer(is_refused ? 503 : 206, is_refused ? error_xml("SlowDown") : "ab");
+    return true;
+  });
+  store = open(server, /*attempts_max=*/3);
+  EXPECT_EQ(store->get("busy", {0, 2}).value(), "ab");
+  EXPECT_GE(store->stats().throttled, 9U);
+  EXPECT_LT(store->stats().read_window, options_.connections_max);
+}
+
+TEST_F(S3Store, SendsAHeldReadAgainAndTakesTheFirstAnswer) {
+  std::atomic<int> requests{0};
+  TestServer server([&](const Request&, Connection& connection) {
+    if (++requests > 1) connection.answer(206, "ab");
+    return true;
+  });
+  const auto store = open(server, /*attempts_max=*/1);
+  EXPECT_EQ(store->get("k", {0, 2}).value(), "ab");
+  EXPECT_EQ(store->stats().hedges, 1U);
+  EXPECT_EQ(store->stats().requests, 2U);
 }
 
 }  // namespace
