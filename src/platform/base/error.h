@@ -41,6 +41,7 @@ enum class ErrorCause : std::uint8_t {
   kDamagedSegment = 8,        // The message names the segment.
   kNoQuorum = 9,              // Too few voters still have the metadata.
   kCostlySearch = 10,  // A regular expression is too complex for one text. Retrying cannot help.
+  kNotFetched = 11,    // A source that does not wait has only noted the bytes that it lacks.
 };
 
 // "invalid_argument", "parse", ...

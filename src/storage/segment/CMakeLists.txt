@@ -6,7 +6,7 @@ lynxdb_module(segment
   SOURCES attached_index.cc byte_source.cc footer.cc footer_decode.cc range_reader.cc segment_reader.cc segment_writer.cc sparse_events.cc
           row_group_encoder.cc text_index_builder.cc text_index_lookup.cc value_index.cc
           band.cc segment_head.cc stripes.cc encoding/serial_texts.cc
-          chunk_codec.cc chunk_stats.cc row_group_codec.cc
+          chunk_body.cc chunk_codec.cc chunk_stats.cc encoding/payload.cc row_group_codec.cc
           encoding/address_part.cc encoding/bit_packing.cc encoding/codes.cc encoding/column_body.cc
           encoding/column_body_writer.cc encoding/compression.cc encoding/dictionary_search.cc encoding/distinct_texts.cc
           encoding/floats.cc encoding/integers.cc encoding/integers_writer.cc encoding/null_rows.cc
@@ -18,7 +18,7 @@ lynxdb_module(segment
           encoding/json_members.cc encoding/match_sieve.cc encoding/template_slots.cc encoding/template_table.cc
           row_group_lengths.cc encoding/text_lengths.cc
           row_group_windows.cc encoding/match_walk.cc encoding/template_hits.cc encoding/template_layout.cc encoding/template_words.cc encoding/text_windows.cc
-          summary/label_kinds.cc summary/row_group_table.cc summary/summary.cc summary/table.cc
+          summary/copy_finder.cc summary/label_kinds.cc summary/row_group_table.cc summary/summary.cc summary/table.cc
           summary/table_choice.cc summary/table_codec.cc summary/weighted_rows.cc
           ${key_sources}
   TESTS   encoding/slot_text_test.cc encoding/template_matcher_test.cc encoding/template_renderer_test.cc encoding/text_hits_test.cc
@@ -28,7 +28,7 @@ lynxdb_module(segment
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc
           encoding/bit_packing_test.cc encoding/dictionary_search_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc value_index_test.cc
           keys/key_index_test.cc keys/key_table_test.cc
-          summary/summary_test.cc
+          summary/copy_finder_test.cc summary/summary_test.cc
   DEPS    base io event
   LIBS    PkgConfig::LZ4 PkgConfig::ZSTD)
 

@@ -36,12 +36,15 @@ void put_head(ChunkVersion version, std::size_t rows, std::span<const std::strin
   for (const std::string& name : needs) base::put_string(name, out);
 }
 
-Result<Head> take_head(base::ByteReader& in) {
+// Up to the column.
+Result<Head> take_head(ChunkInput& in, ChunkBody* body) {
   const auto version = in.fixed<std::uint8_t>();
   if (!in.failed() && (ChunkVersion{version} < ChunkVersion::kFirst ||
                        ChunkVersion{version} > ChunkVersion::kNewest)) {
     return corrupt("a column chunk of unknown version " + std::to_string(version));
   }
+  if (!in.failed() && (ChunkVersion{version} == ChunkVersion::kSplit) != (body != nullptr))
+    return corrupt("a column chunk and its description disagree about its body");
   Head head;
   const std::uint64_t rows = in.varint();
   const std::uint64_t needs = in.varint();
@@ -51,6 +54,7 @@ Result<Head> take_head(base::ByteReader& in) {
   if (rows > kChunkRowsMax) return corrupt("a column chunk of too many rows");
   head.rows = static_cast<std::size_t>(rows);
   for (std::uint64_t i = 0; i < needs; ++i) head.needs.emplace_back(in.string());
+  if (body != nullptr) in.attach(*body);
   if (in.failed()) return corrupt("a column chunk ends early");
   return head;
 }
@@ -70,11 +74,18 @@ Result<std::vector<ColumnPtr>> needed(const Head& head, std::size_t rows,
   return columns;
 }
 
-Result<ColumnPtr> whole(base::ByteReader& in, Result<ColumnPtr> column) {
+Result<ColumnPtr> whole(ChunkInput& in, Result<ColumnPtr> column) {
   if (column && (in.failed() || in.remaining() != 0)) {
     return corrupt("a column chunk with bytes behind its end");
   }
   return column;
+}
+
+// Parses the whole column, and decodes no row.
+Result<> pass_over_column(ChunkInput& in, const Head& head) {
+  const std::vector<ColumnPtr> siblings(head.needs.size(), Column::nulls(0));
+  TRY(whole(in, take_column(in, head.rows, std::span<const std::uint32_t>(), siblings)));
+  return {};
 }
 
 }  // namespace
@@ -113,16 +124,55 @@ EncodedChunk encode_chunk(const Column& column, const ChunkOptions& options) {
   return chunk;
 }
 
+Result<SplitChunk> split_chunk(std::string bytes) {
+  // Less is not worth a request of its own.
+  constexpr std::size_t kBodyBytesMin = kBodyPageBytes;
+  if (bytes.size() < kBodyBytesMin + kCrcBytes) return SplitChunk{std::move(bytes), {}};
+  const std::string_view content(bytes.data(), bytes.size() - kCrcBytes);
+  SplitPlan plan;
+  ChunkInput in(content, &plan);
+  const Head head = TRY(take_head(in, nullptr));
+  const char* copied = content.end() - in.remaining();
+  TRY(pass_over_column(in, head));
+
+  SplitChunk split;
+  std::string column;
+  std::string moved((plan.payloads.size() + 7) / 8, '\0');
+  split.body.reserve(content.size());
+  for (std::size_t i = 0; i < plan.payloads.size(); ++i) {
+    const std::string_view payload = plan.payloads[i];
+    if (payload.empty()) continue;
+    column.append(std::exchange(copied, payload.end()), payload.begin());
+    split.body += payload;
+    moved[i / 8] = static_cast<char>(static_cast<unsigned char>(moved[i / 8]) | 1U << (i % 8));
+  }
+  if (split.body.size() < kBodyBytesMin) return SplitChunk{std::move(bytes), {}};
+  put_head(ChunkVersion::kSplit, head.rows, head.needs, split.head);
+  base::put_string(moved, split.head);
+  base::put_varint(plan.alphabets.size() * sizeof(Alphabet), split.head);
+  for (const Alphabet alphabet : plan.alphabets) base::put_fixed(alphabet, split.head);
+  split.head.append(column).append(copied, content.end());
+  for (std::size_t at = 0; at < split.body.size(); at += kBodyPageBytes) {
+    base::put_fixed(base::crc32c(std::string_view(split.body).substr(at, kBodyPageBytes)),
+                    split.head);
+  }
+  base::put_fixed(base::crc32c(split.head), split.head);
+  return split;
+}
+
 Result<ChunkReader> ChunkReader::open(std::string_view bytes, Column::Owner owner, bool checked,
-                                      ParsedChunk* parsed) {
-  if (bytes.size() < kCrcBytes) return corrupt("a column chunk ends early");
-  const std::string_view content = bytes.substr(0, bytes.size() - kCrcBytes);
+                                      ParsedChunk* parsed, ChunkBody* body) {
+  const std::uint64_t page_crc_bytes = body == nullptr ? 0 : body_pages(body->size()) * kCrcBytes;
+  if (bytes.size() < page_crc_bytes + kCrcBytes) return corrupt("a column chunk ends early");
+  std::string_view content = bytes.substr(0, bytes.size() - kCrcBytes);
   const auto crc = base::ByteReader(bytes.substr(content.size())).fixed<std::uint32_t>();
   if (!checked && crc != base::crc32c(content))
     return corrupt("a column chunk with a bad checksum");
-  base::ByteReader in(content);
+  content.remove_suffix(page_crc_bytes);
+  ChunkInput in(content);
   ChunkReader reader;
-  reader.rows_ = TRY(take_head(in)).rows;
+  reader.body_ = body;
+  reader.rows_ = TRY(take_head(in, body)).rows;
   reader.content_ = content;
   reader.owner_ = std::move(owner);
   reader.parsed_ = parsed;
@@ -130,13 +180,13 @@ Result<ChunkReader> ChunkReader::open(std::string_view bytes, Column::Owner owne
 }
 
 Result<std::vector<std::string>> ChunkReader::needs() const {
-  base::ByteReader in(content_);
-  return TRY(take_head(in)).needs;
+  ChunkInput in(content_);
+  return TRY(take_head(in, body_)).needs;
 }
 
 Result<ColumnPtr> ChunkReader::decode(WantedRows wanted, const EventBatch* siblings) const {
-  base::ByteReader in(content_);
-  const Head head = TRY(take_head(in));
+  ChunkInput in(content_);
+  const Head head = TRY(take_head(in, body_));
   const std::vector<ColumnPtr> columns =
       TRY(needed(head, wanted ? wanted->size() : rows_, siblings));
   if (parsed_ != nullptr && parsed_->texts != nullptr)
@@ -150,11 +200,11 @@ Result<ColumnPtr> ChunkReader::column(const EventBatch* siblings) const {
 
 Result<StoredTexts> ChunkReader::stored_texts() const {
   if (parsed_ != nullptr && parsed_->texts != nullptr) return *parsed_->texts;
-  base::ByteReader in(content_);
-  const Head head = TRY(take_head(in));
+  ChunkInput in(content_);
+  const Head head = TRY(take_head(in, body_));
   StoredTexts stored = TRY(take_stored_texts(in, rows_, head.needs.size()));
   if (parsed_ != nullptr && stored.texts && in.remaining() == 0)
-    *parsed_ = {std::make_shared<const StoredTexts>(stored), owner_};
+    *parsed_ = {std::make_shared<const StoredTexts>(stored), owner_, parsed_->body};
   return stored;
 }
 
@@ -166,16 +216,16 @@ Result<ColumnPtr> ChunkReader::rows_at(std::span<const std::uint32_t> rows,
 }
 
 Result<ColumnPtr> ChunkReader::dictionary() const {
-  base::ByteReader in(content_);
-  const Head head = TRY(take_head(in));
+  ChunkInput in(content_);
+  const Head head = TRY(take_head(in, body_));
   return take_dictionary(in, rows_, head.needs.size());
 }
 
 Result<TextHits> ChunkReader::text_hits(const LiteralQuery& query, const Stretch& rows,
                                         std::span<const TextHits* const> siblings) const {
   LYNXDB_CHECK(rows.begin <= rows.end && rows.end <= rows_);
-  base::ByteReader in(content_);
-  const Head head = TRY(take_head(in));
+  ChunkInput in(content_);
+  const Head head = TRY(take_head(in, body_));
   LYNXDB_CHECK(siblings.size() == head.needs.size());
   const StoredTexts stored = TRY(stored_texts());
   // What the search decodes stays with the original, not with a copy.

@@ -26,6 +26,7 @@
 
 namespace lynxdb::segment {
 
+class ChunkBody;
 class TemplateMemory;  // encoding/template_memory.h
 struct StoredTexts;    // encoding/column_body.h
 class LiteralQuery;    // encoding/text_hits.h
@@ -44,7 +45,8 @@ enum class ChunkVersion : std::uint8_t {
   kUpperHex = 3,
   kSerialIds = 4,
   kCompact = 5,  // Residuals, byte planes and template tables.
-  kNewest = kCompact,
+  kSplit = 6,    // Into a head and a body.
+  kNewest = kSplit,
 };
 
 // The version that the forms of a chunk need, as it is being written.
@@ -92,11 +94,21 @@ struct EncodedChunk {
 // At most kChunkRowsMax rows.
 EncodedChunk encode_chunk(const event::Column& column, const ChunkOptions& options);
 
+struct SplitChunk {
+  std::string head;
+  std::string body;  // Empty: there is too little to move, and `head` is the chunk as it was.
+};
+
+// Moves the bulk data of a whole chunk of any version into a body, without decoding its values.
+// Errors: kCorruption.
+Result<SplitChunk> split_chunk(std::string bytes);
+
 // The strings of a chunk, kept by one thread from one reading to the next: parsing thousands of
 // templates, or decompressing blocks, costs more than searching them.
 struct ParsedChunk {
   std::shared_ptr<const StoredTexts> texts;
-  event::Column::Owner owner;  // Of the bytes that they borrow.
+  event::Column::Owner owner;         // Of the bytes that they borrow.
+  std::shared_ptr<ChunkBody> body{};  // With the pages that were read.
 };
 
 // One chunk, checked and open for reading. Borrows `bytes`; columns it gives out keep `owner`
@@ -106,9 +118,11 @@ struct ParsedChunk {
 class ChunkReader {
  public:
   // Checks version and crc32c; with `checked` the caller has compared the crc of these very bytes.
-  // `parsed`, which belongs to this chunk, makes the reader one for a single thread.
+  // `parsed`, which belongs to this chunk, makes the reader one for a single thread. So does
+  // `body`, which a split chunk needs, and which `owner` keeps alive; its errors are then possible.
   static Result<ChunkReader> open(std::string_view bytes, event::Column::Owner owner,
-                                  bool checked = false, ParsedChunk* parsed = nullptr);
+                                  bool checked = false, ParsedChunk* parsed = nullptr,
+                                  ChunkBody* body = nullptr);
 
   std::size_t rows() const { return rows_; }
   // As EncodedChunk::needs.
@@ -143,7 +157,8 @@ class ChunkReader {
   Result<event::ColumnPtr> decode(std::optional<std::span<const std::uint32_t>> wanted,
                                   const event::EventBatch* siblings) const;
 
-  std::string_view content_;  // Without the checksum.
+  std::string_view content_;  // Without the checksums.
+  ChunkBody* body_ = nullptr;
   std::size_t rows_ = 0;
   event::Column::Owner owner_;
   ParsedChunk* parsed_ = nullptr;

@@ -115,7 +115,7 @@ TEST(ChunkFormat, HasTheResidualsOfItsPage) {
   EXPECT_TRUE(shown.at(9).ends_with(classes));
   EXPECT_TRUE(shown.at(10).ends_with(byte_planes_of<std::uint64_t>(residuals)));
   for (const std::string& bytes : {shown[9], shown[10]}) {
-    base::ByteReader in(bytes);
+    ChunkInput in(bytes);
     std::vector<std::int64_t> values(residuals.size());
     ASSERT_TRUE(Integers::parse(in, values.size()).value().decode(values));
     EXPECT_EQ(values, (std::vector<std::int64_t>{1000, 999, 999, 700, 698}));

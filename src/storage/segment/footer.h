@@ -46,8 +46,9 @@ struct OffsetRange {
 // One column of one row group. min <= every value <= max where they are not null, as
 // ChunkStats says (chunk_codec.h).
 struct ColumnChunk {
-  std::uint32_t column = 0;  // Place in Footer::columns.
-  ByteRange bytes;
+  std::uint32_t column = 0;               // Place in Footer::columns.
+  ByteRange bytes;                        // Its head, or all of it.
+  ByteRange body;                         // chunk_body.h; size 0: it is not split.
   event::Type type = event::Type::kNull;  // kNull: no values, or values of several types.
   bool mixed = false;                     // Values of several types.
   std::uint64_t null_count = 0;

@@ -55,10 +55,16 @@ class Decoding {
     }
     Result<ColumnPtr> column =
         wanted_ ? entry.reader.rows_at(*wanted_, &siblings) : entry.reader.column(&siblings);
-    if (!column) return std::move(column).error().in(name);
-    entry.column = *column;
-    return column;
+    if (!column && !not_fetched_) {
+      if (column.error().cause != base::ErrorCause::kNotFetched)
+        return std::move(column).error().in(name);
+      not_fetched_ = column.error();
+    }
+    // The other columns go on, so that the source hears of all that they lack, too.
+    return entry.column = column ? *column : Column::nulls(rows());
   }
+  // If set, the columns are not to be used.
+  const std::optional<Error>& not_fetched() const { return not_fetched_; }
 
  private:
   struct Entry {
@@ -69,6 +75,7 @@ class Decoding {
   Column::Owner owner_;
   Wanted wanted_;
   std::optional<std::size_t> rows_;
+  std::optional<Error> not_fetched_;
   std::map<std::string, Entry, std::less<>> entries_;
 };
 
@@ -138,6 +145,7 @@ Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const st
     if (!decoding.has(name)) continue;
     batch.set(name, TRY(decoding.column(name)));
   }
+  if (decoding.not_fetched()) return *decoding.not_fetched();
   return batch;
 }
 
@@ -146,7 +154,7 @@ Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const st
 Result<ChunkReader> open_chunk(const NamedChunk& chunk, Column::Owner owner) {
   const bool checked = chunk.mark != nullptr && chunk.mark->is_good();
   Result<ChunkReader> reader =
-      ChunkReader::open(chunk.bytes, std::move(owner), checked, chunk.parsed);
+      ChunkReader::open(chunk.bytes, std::move(owner), checked, chunk.parsed, chunk.body);
   if (reader && !checked && chunk.mark != nullptr) chunk.mark->set();
   return reader;
 }

@@ -24,6 +24,7 @@ struct NamedChunk {
   // Whether its checksum was compared before; set when it is. Null: it is compared each time.
   CheckMark* mark = nullptr;
   ParsedChunk* parsed = nullptr;  // Null: it is parsed each time.
+  ChunkBody* body = nullptr;      // Of a split chunk.
 };
 
 // Compares its checksum, unless its mark says that this was done. Errors: kCorruption.

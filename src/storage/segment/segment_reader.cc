@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "platform/base/check.h"
+#include "storage/segment/chunk_body.h"
 #include "storage/segment/encoding/dictionary_search.h"
 #include "storage/segment/encoding/text_hits.h"
-#include "storage/segment/range_reader.h"
 #include "storage/segment/row_group_codec.h"
 #include "storage/segment/row_group_lengths.h"
 #include "storage/segment/row_group_windows.h"
@@ -73,10 +73,13 @@ std::vector<const ColumnChunk*> chunks_for(const Footer& footer, const RowGroup&
   return chunks;
 }
 
-std::vector<ByteRange> ranges_of(std::span<const ColumnChunk* const> chunks) {
+// The heads, then the bodies of those that have one.
+std::vector<ByteRange> ranges_of(std::span<const ColumnChunk* const> chunks, bool with_bodies) {
   std::vector<ByteRange> ranges;
   ranges.reserve(chunks.size());
   for (const ColumnChunk* chunk : chunks) ranges.push_back(chunk->bytes);
+  for (const ColumnChunk* chunk : chunks)
+    if (with_bodies && chunk->body.size > 0) ranges.push_back(chunk->body);
   return ranges;
 }
 
@@ -129,8 +132,8 @@ SegmentReader::SegmentReader(std::shared_ptr<const SegmentHead> head,
   marks_.reserve(footer_.row_groups.size());
   for (const RowGroup& group : footer_.row_groups) {
     const std::size_t chunks = group.is_loaded() ? group.columns.size() : 0;
-    marks_.push_back(chunks > 0 ? std::make_unique<CheckMark[]>(chunks) : nullptr);
-    memory_bytes_ += sizeof(void*) + (chunks * sizeof(CheckMark));
+    marks_.push_back(chunks > 0 ? std::make_unique<CheckMark[]>(2 * chunks) : nullptr);
+    memory_bytes_ += sizeof(void*) + (2 * chunks * sizeof(CheckMark));
   }
 }
 
@@ -141,23 +144,50 @@ const RowGroup& SegmentReader::group_at(std::size_t row_group) const {
 
 Result<SegmentReader::Chunks> SegmentReader::read_chunks(std::size_t row_group,
                                                          std::span<const std::string> fields,
-                                                         ParsedChunks* parsed) const {
+                                                         ParsedChunks* parsed,
+                                                         bool with_bodies) const {
+  struct Held {
+    std::vector<SharedBytes> parts;
+    std::vector<std::shared_ptr<ChunkBody>> bodies;
+    std::unique_ptr<CheckMark[]> marks;  // For these very bytes, where no others are kept.
+  };
   const RowGroup& group = group_at(row_group);
   const std::vector<const ColumnChunk*> chunks = chunks_for(footer_, group, fields);
-  CheckMark* const marks = source_->stays() ? marks_[row_group].get() : nullptr;
-  auto own = marks != nullptr ? nullptr : std::make_unique<CheckMark[]>(chunks.size());
-  auto parts = std::make_shared<const std::vector<SharedBytes>>(
-      TRY(read_ranges(*source_, ranges_of(chunks))));
-  Chunks result;
-  for (std::size_t i = 0; i < chunks.size(); ++i) {
-    CheckMark* const mark = own != nullptr ? &own[i] : marks + (chunks[i] - group.columns.data());
-    const bool keeps = parsed != nullptr && chunks[i]->type == event::Type::kString;
-    result.named.push_back({footer_.columns[chunks[i]->column], (*parts)[i].view, mark,
-                            keeps ? &(*parsed)[chunks[i]->column] : nullptr});
+  const bool stays = source_->stays();
+  with_bodies = with_bodies || stays;
+  const auto held = std::make_shared<Held>();
+  held->parts = TRY(source_->read_many(ranges_of(chunks, with_bodies)));
+  if (!stays) held->marks = std::make_unique<CheckMark[]>(chunks.size());
+  Chunks result{.named = {}, .owner = held};
+  for (std::size_t i = 0, next_body = chunks.size(); i < chunks.size(); ++i) {
+    const ColumnChunk& chunk = *chunks[i];
+    CheckMark* const mark =
+        stays ? &marks_[row_group][2 * (&chunk - group.columns.data())] : &held->marks[i];
+    ParsedChunk* const kept = parsed != nullptr ? &(*parsed)[chunk.column] : nullptr;
+    result.named.push_back({footer_.columns[chunk.column], held->parts[i].view, mark,
+                            chunk.type == event::Type::kString ? kept : nullptr});
+    if (chunk.body.size == 0) continue;
+    // Parsed strings go on reading from the body that they were parsed with.
+    std::shared_ptr<ChunkBody> body =
+        kept != nullptr && kept->texts != nullptr ? kept->body : nullptr;
+    if (body == nullptr) body = std::make_shared<ChunkBody>(source_, chunk.body, held->parts[i]);
+    if (with_bodies) body->offer(held->parts[next_body++], stays ? mark + 1 : nullptr);
+    if (kept != nullptr && chunk.type == event::Type::kString) kept->body = body;
+    result.named.back().body = held->bodies.emplace_back(std::move(body)).get();
   }
-  result.own_marks = std::move(own);
-  result.owner = std::move(parts);
   return result;
+}
+
+Result<> SegmentReader::check_chunk(std::size_t row_group, const ColumnChunk& chunk,
+                                    const SharedBytes& head, const SharedBytes& body) const {
+  ChunkBody pages(source_, chunk.body, head);
+  pages.offer(body);
+  const ChunkReader reader = TRY(
+      ChunkReader::open(head.view, nullptr, false, nullptr, pages.size() > 0 ? &pages : nullptr));
+  if (reader.rows() != group_at(row_group).rows)
+    return Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
+  TRY(pages.read({0, pages.size()}));
+  return {};
 }
 
 Result<EventBatch> SegmentReader::decode(std::size_t row_group, const Chunks& chunks,
@@ -177,7 +207,7 @@ Result<EventBatch> SegmentReader::decode(std::size_t row_group, const Chunks& ch
 
 Result<EventBatch> SegmentReader::read(std::size_t row_group, std::span<const std::string> fields,
                                        ParsedChunks* parsed) const {
-  return decode(row_group, TRY(read_chunks(row_group, fields, parsed)), fields, nullptr);
+  return decode(row_group, TRY(read_chunks(row_group, fields, parsed, true)), fields, nullptr);
 }
 
 Result<EventBatch> SegmentReader::read_rows(std::size_t row_group,
@@ -189,7 +219,12 @@ Result<EventBatch> SegmentReader::read_rows(std::size_t row_group,
 
 std::vector<ByteRange> SegmentReader::ranges(std::size_t row_group,
                                              std::span<const std::string> fields) const {
-  return ranges_of(chunks_for(footer_, group_at(row_group), fields));
+  return ranges_of(chunks_for(footer_, group_at(row_group), fields), true);
+}
+
+std::vector<ByteRange> SegmentReader::head_ranges(std::size_t row_group,
+                                                  std::span<const std::string> fields) const {
+  return ranges_of(chunks_for(footer_, group_at(row_group), fields), false);
 }
 
 Result<ColumnPtr> SegmentReader::read_windows(std::size_t row_group, const std::string& field,

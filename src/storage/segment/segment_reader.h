@@ -58,7 +58,11 @@ class SegmentReader {
   // The same of the rows named (ascending).
   Result<event::EventBatch> read_rows(std::size_t row_group, std::span<const std::string> fields,
                                       const RowIds& rows, ParsedChunks* parsed = nullptr) const;
-  // Where the chunks lie that these two read.
+  // Where the heads lie that every read of these fields begins with. All but `read` then fetch only
+  // the pages of bodies that they use (chunk_body.h).
+  std::vector<ByteRange> head_ranges(std::size_t row_group,
+                                     std::span<const std::string> fields) const;
+  // The same with the whole bodies.
   std::vector<ByteRange> ranges(std::size_t row_group, std::span<const std::string> fields) const;
   // One field of all rows for a reader that only matches patterns in it, or without `automaton`
   // only asks for lengths: as decode_windows and decode_blanks, so null where `read` does no worse.
@@ -67,6 +71,9 @@ class SegmentReader {
                                         ParsedChunks* parsed = nullptr) const;
   // Of a field that the row group has, with strings alone: its null rows, without decoding any.
   Result<event::NullBitmap> null_texts(std::size_t row_group, const std::string& field) const;
+  // Compares every checksum of a chunk of the row group, which has these bytes.
+  Result<> check_chunk(std::size_t row_group, const ColumnChunk& chunk, const SharedBytes& head,
+                       const SharedBytes& body) const;
   // Names of the columns that the row group has, built-in and others, in the footer's order.
   std::vector<std::string> field_names(std::size_t row_group) const;
 
@@ -103,14 +110,13 @@ class SegmentReader {
 
   struct Chunks {
     std::vector<NamedChunk> named;
-    event::Column::Owner owner;                // Of their bytes.
-    std::unique_ptr<CheckMark[]> own_marks{};  // For these very bytes, where no others are kept.
+    event::Column::Owner owner;  // Of their bytes, bodies and marks.
   };
 
   const RowGroup& group_at(std::size_t row_group) const;
   // The chunks of these fields and of those that they need.
   Result<Chunks> read_chunks(std::size_t row_group, std::span<const std::string> fields,
-                             ParsedChunks* parsed = nullptr) const;
+                             ParsedChunks* parsed = nullptr, bool with_bodies = false) const;
   // `rows`: null for all.
   Result<event::EventBatch> decode(std::size_t row_group, const Chunks& chunks,
                                    std::span<const std::string> fields, const RowIds* rows) const;
@@ -120,7 +126,7 @@ class SegmentReader {
   std::unique_ptr<const Footer> described_;  // Null if the head is complete.
   const Footer& footer_;                     // That one, or the head's.
   std::size_t memory_bytes_ = 0;
-  // Of the chunks of each row group, where the source's bytes stay.
+  // Of the heads and bodies of each row group, where the source's bytes stay.
   std::vector<std::unique_ptr<CheckMark[]>> marks_;
 };
 

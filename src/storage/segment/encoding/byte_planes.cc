@@ -30,8 +30,7 @@ std::string byte_planes_of(std::span<const T> numbers) {
 template std::string byte_planes_of(std::span<const std::uint32_t>);
 template std::string byte_planes_of(std::span<const std::uint64_t>);
 
-Result<BytePlanes> BytePlanes::parse(base::ByteReader& in, std::size_t count,
-                                     std::size_t number_bytes) {
+Result<BytePlanes> BytePlanes::parse(ChunkInput& in, std::size_t count, std::size_t number_bytes) {
   if (count > kFreeValuesMax) return corrupt("too many compressed numbers");
   BytePlanes result;
   result.count_ = count;
@@ -39,7 +38,7 @@ Result<BytePlanes> BytePlanes::parse(base::ByteReader& in, std::size_t count,
     const auto planes = in.fixed<std::uint8_t>();
     if (in.failed() || planes > number_bytes) return corrupt("an impossible number of byte planes");
     for (unsigned byte = 0; byte < planes; ++byte) {
-      result.planes_.push_back(TRY(take_compressed(in, kPlanePage)));
+      result.planes_.push_back(TRY(take_movable_block(in, kPlanePage)));
       if (result.planes_.back().size != result.page_size(page))
         return corrupt("a byte plane of the wrong size");
     }
@@ -50,6 +49,10 @@ Result<BytePlanes> BytePlanes::parse(base::ByteReader& in, std::size_t count,
 
 std::size_t BytePlanes::page_size(std::size_t page) const {
   return std::min(kPlanePage, count_ - page * kPlanePage);
+}
+
+void BytePlanes::want_page(std::size_t page) const {
+  for (std::size_t i = starts_[page]; i < starts_[page + 1]; ++i) planes_[i].stored.want();
 }
 
 template <typename T>

@@ -15,6 +15,7 @@
 #include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/encoding/compression.h"
+#include "storage/segment/encoding/payload.h"
 
 namespace lynxdb::segment {
 
@@ -34,14 +35,14 @@ bool planes_may_fit(std::span<const T> trial, std::size_t count, std::size_t byt
   return bytes_max > 0 && byte_planes_of(trial).size() * count < allowed * trial.size();
 }
 
-// Borrows its bytes. Thread-safe. Errors: kCorruption.
+// Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class BytePlanes {
  public:
   // `number_bytes`: the size of the type that the numbers will be decoded to.
-  static Result<BytePlanes> parse(base::ByteReader& in, std::size_t count,
-                                  std::size_t number_bytes);
+  static Result<BytePlanes> parse(ChunkInput& in, std::size_t count, std::size_t number_bytes);
 
   std::size_t page_size(std::size_t page) const;
+  void want_page(std::size_t page) const;
   // `out` has room for page_size(page) numbers.
   template <typename T>
   Result<> decode_page(std::size_t page, T* out) const;

@@ -73,24 +73,34 @@ std::string planes_form(std::span<const std::uint32_t> codes, std::size_t bytes_
 
 }  // namespace
 
-void unpack_at(std::string_view packed, unsigned width, std::size_t count,
-               std::span<const std::uint32_t> places, std::span<std::uint32_t> out) {
+Result<> unpack_at(const Payload& packed, unsigned width, std::size_t count,
+                   std::span<const std::uint32_t> places, std::span<std::uint32_t> out) {
   // A whole group costs about as much as so many single values.
   constexpr std::size_t kSinglesPerGroup = 8;
-  const std::size_t group_bytes = packed_group_bytes(width);
+  const auto values_from = [&](std::size_t first) { return std::min(kPackedGroup, count - first); };
+  const auto group_from = [&](std::size_t first) {
+    return packed.part(packed_bytes(first, width), packed_bytes(values_from(first), width));
+  };
+  std::size_t end = 0;
+  for (const std::uint32_t place : places) {
+    if (place < end) continue;
+    end = (place / kPackedGroup + 1) * kPackedGroup;
+    group_from(end - kPackedGroup).want();
+  }
   std::array<std::uint32_t, kPackedGroup> values;
   for (std::size_t i = 0; i < places.size();) {
-    const std::size_t group = places[i] / kPackedGroup;
-    const std::size_t end = (group + 1) * kPackedGroup;
-    if (end > count || i + kSinglesPerGroup >= places.size() ||
-        places[i + kSinglesPerGroup] >= end) {
-      out[i] = static_cast<std::uint32_t>(packed_at(packed, width, count, places[i]));
-      ++i;
-      continue;
+    const std::size_t first = places[i] / kPackedGroup * kPackedGroup;
+    const std::size_t size = values_from(first);
+    const std::string_view group = TRY(group_from(first).read());
+    end = first + size;
+    if (i + kSinglesPerGroup < places.size() && places[i + kSinglesPerGroup] < end) {
+      unpack(group, width, std::span(values).first(size));
+      for (; i < places.size() && places[i] < end; ++i) out[i] = values[places[i] - first];
     }
-    unpack(packed.substr(group * group_bytes, group_bytes), width, std::span(values));
-    for (; i < places.size() && places[i] < end; ++i) out[i] = values[places[i] % kPackedGroup];
+    for (; i < places.size() && places[i] < end; ++i)
+      out[i] = static_cast<std::uint32_t>(packed_at(group, width, size, places[i] - first));
   }
+  return {};
 }
 
 void put_codes(std::span<const std::uint32_t> codes, std::string& out,
@@ -110,7 +120,7 @@ void put_codes(std::span<const std::uint32_t> codes, std::string& out,
   out += best;
 }
 
-Result<Codes> Codes::parse(base::ByteReader& in, std::size_t count, std::uint64_t limit) {
+Result<Codes> Codes::parse(ChunkInput& in, std::size_t count, std::uint64_t limit) {
   Codes result;
   result.count_ = count;
   result.limit_ = limit;
@@ -124,7 +134,7 @@ Result<Codes> Codes::parse(base::ByteReader& in, std::size_t count, std::uint64_
     result.width_ = in.fixed<std::uint8_t>();
     if (result.width_ > 32) return corrupt("codes of impossible width");
     if (result.width_ == 0 && count > kFreeValuesMax) return corrupt("too many codes");
-    result.packed_ = in.take(packed_bytes(count, result.width_));
+    result.packed_ = in.payload(packed_bytes(count, result.width_));
     if (in.failed()) return corrupt("codes end early");
     return result;
   }
@@ -132,15 +142,14 @@ Result<Codes> Codes::parse(base::ByteReader& in, std::size_t count, std::uint64_
   if (in.failed() || runs > count || count > kFreeValuesMax) {
     return corrupt("an impossible number of runs");
   }
-  std::vector<std::int64_t> values(static_cast<std::size_t>(runs));
-  TRY(TRY(Integers::parse(in, values.size())).decode(values));
+  std::vector<std::int64_t> values = TRY(Integers::take(in, runs));
   for (const std::int64_t value : values) {
     if (value < 0 || static_cast<std::uint64_t>(value) >= limit) {
       return corrupt("a code outside of its dictionary");
     }
     result.run_codes_.push_back(static_cast<std::uint32_t>(value));
   }
-  TRY(TRY(Integers::parse(in, values.size())).decode(values));
+  values = TRY(Integers::take(in, runs));
   std::size_t end = 0;
   for (const std::int64_t length : values) {
     if (length <= 0 || static_cast<std::uint64_t>(length) > count - end) {
@@ -162,6 +171,7 @@ Result<std::vector<std::uint32_t>> Codes::checked(std::vector<std::uint32_t> cod
 Result<std::vector<std::uint32_t>> Codes::first_in_planes(std::size_t count) const {
   std::vector<std::uint32_t> codes(
       std::min(count_, (count + kPlanePage - 1) / kPlanePage * kPlanePage));
+  for (std::size_t page = 0; page * kPlanePage < codes.size(); ++page) planes_->want_page(page);
   for (std::size_t page = 0; page * kPlanePage < codes.size(); ++page)
     TRY(planes_->decode_page(page, &codes[page * kPlanePage]));
   return checked(std::move(codes));
@@ -169,6 +179,9 @@ Result<std::vector<std::uint32_t>> Codes::first_in_planes(std::size_t count) con
 
 Result<std::vector<std::uint32_t>> Codes::at_in_planes(std::span<const std::uint32_t> rows) const {
   std::vector<std::uint32_t> codes(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    if (i == 0 || rows[i] / kPlanePage != rows[i - 1] / kPlanePage)
+      planes_->want_page(rows[i] / kPlanePage);
   std::array<std::uint32_t, kPlanePage> of_page;
   for (std::size_t i = 0; i < rows.size();) {
     const std::size_t page = rows[i] / kPlanePage;
@@ -184,7 +197,7 @@ Result<std::vector<std::uint32_t>> Codes::first(std::size_t count) const {
   count = std::min(count_, (count + kPackedGroup - 1) / kPackedGroup * kPackedGroup);
   std::vector<std::uint32_t> codes(count);
   if (run_codes_.empty()) {
-    unpack(packed_.substr(0, packed_bytes(count, width_)), width_, std::span(codes));
+    unpack(TRY(packed_.part(0, packed_bytes(count, width_)).read()), width_, std::span(codes));
   } else {
     for (std::size_t run = 0, row = 0; row < count; ++run) {
       for (const std::size_t end = std::min<std::size_t>(run_ends_[run], count); row < end; ++row)
@@ -198,7 +211,7 @@ Result<std::vector<std::uint32_t>> Codes::at(std::span<const std::uint32_t> rows
   if (planes_) return at_in_planes(rows);
   std::vector<std::uint32_t> codes(rows.size());
   if (run_codes_.empty()) {
-    unpack_at(packed_, width_, count_, rows, codes);
+    TRY(unpack_at(packed_, width_, count_, rows, codes));
     return checked(std::move(codes));
   }
   std::size_t run = 0;

@@ -17,6 +17,7 @@
 #include "platform/base/result.h"
 #include "storage/segment/encoding/byte_planes.h"
 #include "storage/segment/encoding/number_options.h"
+#include "storage/segment/encoding/payload.h"
 
 namespace lynxdb::segment {
 
@@ -25,14 +26,14 @@ void put_codes(std::span<const std::uint32_t> codes, std::string& out,
 
 // Of `count` packed values of up to 32 bits those at `places`, which ascend; `out` has room for
 // them.
-void unpack_at(std::string_view packed, unsigned width, std::size_t count,
-               std::span<const std::uint32_t> places, std::span<std::uint32_t> out);
+Result<> unpack_at(const Payload& packed, unsigned width, std::size_t count,
+                   std::span<const std::uint32_t> places, std::span<std::uint32_t> out);
 
-// Encoded codes. Borrows its bytes. Thread-safe.
+// Encoded codes. Borrows its bytes. Belongs to one thread.
 class Codes {
  public:
   // Takes `count` codes from `in`, all of which must be below `limit`. Errors: kCorruption.
-  static Result<Codes> parse(base::ByteReader& in, std::size_t count, std::uint64_t limit);
+  static Result<Codes> parse(ChunkInput& in, std::size_t count, std::uint64_t limit);
 
   std::size_t size() const { return count_; }
   // Errors (all four): kCorruption for a code that is not below the limit.
@@ -53,7 +54,7 @@ class Codes {
   std::size_t count_ = 0;
   std::uint64_t limit_ = 0;
   std::uint8_t width_ = 0;
-  std::string_view packed_;
+  Payload packed_;
   std::vector<std::uint32_t> run_codes_;  // Empty unless stored as runs.
   std::vector<std::uint32_t> run_ends_;
   std::optional<BytePlanes> planes_;

@@ -76,14 +76,14 @@ std::vector<Column::Owner> owners(const TextValues& texts) {
 
 // --- Kinds ---------------------------------------------------------------------------------------
 
-Result<ColumnPtr> take_bools(base::ByteReader& in, std::size_t count, Picks picks) {
+Result<ColumnPtr> take_bools(ChunkInput& in, std::size_t count, Picks picks) {
   const Codes codes = TRY(Codes::parse(in, count, 2));
   const std::vector<std::uint32_t> bits = TRY(fetch(codes, picks));
   return Column::bools(spread(std::vector<std::uint8_t>(bits.begin(), bits.end()), picks),
                        std::move(picks.nulls));
 }
 
-Result<ColumnPtr> take_floats(base::ByteReader& in, std::size_t count, Picks picks) {
+Result<ColumnPtr> take_floats(ChunkInput& in, std::size_t count, Picks picks) {
   const Floats floats = TRY(Floats::parse(in, count));
   FloatValues found = TRY(picks.all ? floats.all() : floats.at(picks.positions));
   if (!found.fraction_digits.empty())
@@ -108,11 +108,11 @@ Result<ColumnPtr> picked_strings(const Texts& texts, Picks picks,
                          std::move(picks.nulls));
 }
 
-Result<ColumnPtr> take_any(base::ByteReader& in, std::size_t rows, const WantedRows& wanted,
+Result<ColumnPtr> take_any(ChunkInput& in, std::size_t rows, const WantedRows& wanted,
                            std::span<const ColumnPtr> siblings, bool lists_allowed,
                            bool mixed_allowed);
 
-Result<ColumnPtr> take_lists(base::ByteReader& in, std::size_t count, const Picks& picks) {
+Result<ColumnPtr> take_lists(ChunkInput& in, std::size_t count, const Picks& picks) {
   const Integers stored = TRY(Integers::parse(in, count));
   std::vector<std::int64_t> ends(count);
   TRY(stored.decode(ends));
@@ -146,7 +146,7 @@ Result<ColumnPtr> take_lists(base::ByteReader& in, std::size_t count, const Pick
 }
 
 // For each type that occurs: which of its values are wanted, and for which of the values to be.
-Result<ColumnPtr> take_mixed(base::ByteReader& in, std::size_t count, const Picks& picks,
+Result<ColumnPtr> take_mixed(ChunkInput& in, std::size_t count, const Picks& picks,
                              bool lists_allowed) {
   constexpr std::size_t kTypes = 7;
   const Codes stored = TRY(Codes::parse(in, count, kTypes));
@@ -178,7 +178,7 @@ Result<ColumnPtr> take_mixed(base::ByteReader& in, std::size_t count, const Pick
   return Column::mixed(std::move(values));
 }
 
-Result<ColumnPtr> take_any(base::ByteReader& in, std::size_t rows, const WantedRows& wanted,
+Result<ColumnPtr> take_any(ChunkInput& in, std::size_t rows, const WantedRows& wanted,
                            std::span<const ColumnPtr> siblings, bool lists_allowed,
                            bool mixed_allowed) {
   const auto type = static_cast<BodyType>(in.fixed<std::uint8_t>());
@@ -218,12 +218,12 @@ Result<ColumnPtr> take_any(base::ByteReader& in, std::size_t rows, const WantedR
 
 }  // namespace
 
-Result<ColumnPtr> take_column(base::ByteReader& in, std::size_t rows, const WantedRows& wanted,
+Result<ColumnPtr> take_column(ChunkInput& in, std::size_t rows, const WantedRows& wanted,
                               std::span<const ColumnPtr> siblings) {
   return take_any(in, rows, wanted, siblings, true, true);
 }
 
-Result<ColumnPtr> take_dictionary(base::ByteReader& in, std::size_t rows, std::size_t siblings) {
+Result<ColumnPtr> take_dictionary(ChunkInput& in, std::size_t rows, std::size_t siblings) {
   const auto type = static_cast<BodyType>(in.fixed<std::uint8_t>());
   if (in.failed()) return corrupt("ends early");
   if (type != BodyType::kStrings) return ColumnPtr();
@@ -234,8 +234,7 @@ Result<ColumnPtr> take_dictionary(base::ByteReader& in, std::size_t rows, std::s
   return Column::strings(std::move(entries.values), owners(entries));
 }
 
-Result<StoredTexts> take_stored_texts(base::ByteReader& in, std::size_t rows,
-                                      std::size_t siblings) {
+Result<StoredTexts> take_stored_texts(ChunkInput& in, std::size_t rows, std::size_t siblings) {
   StoredTexts stored{.type = static_cast<BodyType>(in.fixed<std::uint8_t>())};
   if (in.failed()) return corrupt("ends early");
   if (stored.type > BodyType::kMixed) return corrupt("unknown type of column");

@@ -25,6 +25,7 @@
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/chunk_stats.h"
 #include "storage/segment/encoding/null_rows.h"
+#include "storage/segment/encoding/payload.h"
 #include "storage/segment/encoding/siblings.h"
 #include "storage/segment/encoding/templates.h"
 #include "storage/segment/encoding/text_hits.h"
@@ -60,13 +61,11 @@ void put_column(const event::Column& column, const BodyOptions& options, std::st
 using WantedRows = std::optional<std::span<const std::uint32_t>>;
 
 // Row i of `siblings` belongs to the i-th row wanted. Errors: kCorruption.
-Result<event::ColumnPtr> take_column(base::ByteReader& in, std::size_t rows,
-                                     const WantedRows& wanted,
+Result<event::ColumnPtr> take_column(ChunkInput& in, std::size_t rows, const WantedRows& wanted,
                                      std::span<const event::ColumnPtr> siblings);
 
 // The dictionary of a column of strings that has one; null for others.
-Result<event::ColumnPtr> take_dictionary(base::ByteReader& in, std::size_t rows,
-                                         std::size_t siblings);
+Result<event::ColumnPtr> take_dictionary(ChunkInput& in, std::size_t rows, std::size_t siblings);
 
 // A column, parsed as far as its strings go. Borrows its bytes.
 struct StoredTexts {
@@ -74,7 +73,7 @@ struct StoredTexts {
   std::optional<NullRows> nulls{};  // Both of kStrings only.
   std::optional<Texts> texts{};
 };
-Result<StoredTexts> take_stored_texts(base::ByteReader& in, std::size_t rows, std::size_t siblings);
+Result<StoredTexts> take_stored_texts(ChunkInput& in, std::size_t rows, std::size_t siblings);
 
 // As take_column, of a column of strings.
 Result<event::ColumnPtr> strings_of(const StoredTexts& stored, std::size_t rows,

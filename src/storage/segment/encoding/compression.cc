@@ -56,21 +56,12 @@ CompressedBytes compressed(std::string_view bytes, Compression method) {
   return out;
 }
 
-}  // namespace
-
-void put_compressed(std::string_view bytes, Compression method, std::string& out) {
-  const CompressedBytes smaller = bytes.empty() ? CompressedBytes() : compressed(bytes, method);
-  const bool stored = smaller.size == 0 || smaller.size >= bytes.size();
-  base::put_fixed(static_cast<std::uint8_t>(stored ? Compression::kNone : method), out);
-  base::put_varint(bytes.size(), out);
-  base::put_string(stored ? bytes : std::string_view(smaller.bytes.get(), smaller.size), out);
-}
-
-Result<CompressedBlock> take_compressed(base::ByteReader& in, std::size_t size_max) {
+template <typename Take>
+Result<CompressedBlock> take_block(base::ByteReader& in, std::size_t size_max, const Take& stored) {
   CompressedBlock block;
   const auto method = in.fixed<std::uint8_t>();
   const std::uint64_t size = in.varint();
-  block.stored = in.string();
+  block.stored = stored();
   if (in.failed()) return corrupt("a compressed block ends early");
   if (method > static_cast<std::uint8_t>(Compression::kZstd)) {
     return corrupt("unknown compression");
@@ -84,8 +75,26 @@ Result<CompressedBlock> take_compressed(base::ByteReader& in, std::size_t size_m
   return block;
 }
 
+}  // namespace
+
+void put_compressed(std::string_view bytes, Compression method, std::string& out) {
+  const CompressedBytes smaller = bytes.empty() ? CompressedBytes() : compressed(bytes, method);
+  const bool stored = smaller.size == 0 || smaller.size >= bytes.size();
+  base::put_fixed(static_cast<std::uint8_t>(stored ? Compression::kNone : method), out);
+  base::put_varint(bytes.size(), out);
+  base::put_string(stored ? bytes : std::string_view(smaller.bytes.get(), smaller.size), out);
+}
+
+Result<CompressedBlock> take_compressed(base::ByteReader& in, std::size_t size_max) {
+  return take_block(in, size_max, [&] { return Payload(in.string()); });
+}
+
+Result<CompressedBlock> take_movable_block(ChunkInput& in, std::size_t size_max) {
+  return take_block(in, size_max, [&] { return in.payload(in.varint()); });
+}
+
 Result<void> decompress(const CompressedBlock& block, char* out) {
-  const std::string_view from = block.stored;
+  const std::string_view from = TRY(block.stored.read());
   switch (block.method) {
     case Compression::kNone:
       if (!from.empty()) std::memcpy(out, from.data(), from.size());
@@ -108,7 +117,7 @@ Result<void> decompress(const CompressedBlock& block, char* out) {
 }
 
 Result<void> decompress_front(const CompressedBlock& block, std::size_t bytes, char* out) {
-  const std::string_view from = block.stored;
+  const std::string_view from = TRY(block.stored.read());
   if (block.method != Compression::kLz4 || bytes >= block.size ||
       from.size() > LZ4_MAX_INPUT_SIZE || block.size > LZ4_MAX_INPUT_SIZE)
     return decompress(block, out);

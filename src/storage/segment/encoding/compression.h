@@ -13,6 +13,7 @@
 #include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/chunk_codec.h"
+#include "storage/segment/encoding/payload.h"
 
 namespace lynxdb::segment {
 
@@ -22,13 +23,15 @@ void put_compressed(std::string_view bytes, Compression method, std::string& out
 struct CompressedBlock {
   Compression method = Compression::kNone;
   std::size_t size = 0;
-  std::string_view stored;
+  Payload stored;
 };
 
 // Errors: kCorruption, also for more than `size_max` bytes.
 Result<CompressedBlock> take_compressed(base::ByteReader& in, std::size_t size_max);
+// The same for a block whose bytes may lie in the body of a chunk.
+Result<CompressedBlock> take_movable_block(ChunkInput& in, std::size_t size_max);
 
-// Writes block.size bytes to `out`. Errors: kCorruption.
+// Writes block.size bytes to `out`. Errors: kCorruption, those of Payload::read.
 Result<void> decompress(const CompressedBlock& block, char* out);
 // The same for a reader of only its first `bytes`: the rest may be left unwritten and unchecked.
 Result<void> decompress_front(const CompressedBlock& block, std::size_t bytes, char* out);

@@ -199,7 +199,7 @@ void put_floats(std::span<const double> values, std::span<const std::uint8_t> fr
   put_values(values, compression, out);
 }
 
-Result<Floats> Floats::parse(base::ByteReader& in, std::size_t count) {
+Result<Floats> Floats::parse(ChunkInput& in, std::size_t count) {
   const auto form = in.fixed<std::uint8_t>();
   if (in.failed()) return corrupt("floats end early");
   if (form == kPrintedDecimals) return parse_decimals(in, count, true);
@@ -212,7 +212,7 @@ Result<Floats> Floats::parse(base::ByteReader& in, std::size_t count) {
   return result;
 }
 
-Result<Floats> Floats::parse_values(base::ByteReader& in, std::size_t count, std::uint8_t form) {
+Result<Floats> Floats::parse_values(ChunkInput& in, std::size_t count, std::uint8_t form) {
   if (form == kDecimals) return parse_decimals(in, count, false);
   Floats result;
   result.count_ = count;
@@ -221,12 +221,12 @@ Result<Floats> Floats::parse_values(base::ByteReader& in, std::size_t count, std
     return result;
   }
   if (form != kSplit) return corrupt("unknown form of floats");
-  result.split_ = TRY(take_compressed(in, count * sizeof(double)));
+  result.split_ = TRY(take_movable_block(in, count * sizeof(double)));
   if (result.split_.size != count * sizeof(double)) return corrupt("floats of another number");
   return result;
 }
 
-Result<Floats> Floats::parse_decimals(base::ByteReader& in, std::size_t count, bool printed) {
+Result<Floats> Floats::parse_decimals(ChunkInput& in, std::size_t count, bool printed) {
   Floats result;
   result.count_ = count;
   result.decimal_ = true;
@@ -240,8 +240,7 @@ Result<Floats> Floats::parse_decimals(base::ByteReader& in, std::size_t count, b
     return corrupt("exceptions of decimals end early");
   }
   if (exceptions == 0) return result;
-  result.exception_rows_.resize(static_cast<std::size_t>(exceptions));
-  TRY(TRY(Integers::parse(in, result.exception_rows_.size())).decode(result.exception_rows_));
+  result.exception_rows_ = TRY(Integers::take(in, exceptions));
   std::int64_t next = 0;
   for (const std::int64_t row : result.exception_rows_) {
     if (row < next || static_cast<std::uint64_t>(row) >= count) {

@@ -23,6 +23,7 @@
 #include "storage/segment/encoding/codes.h"
 #include "storage/segment/encoding/compression.h"
 #include "storage/segment/encoding/integers.h"
+#include "storage/segment/encoding/payload.h"
 
 namespace lynxdb::segment {
 
@@ -41,10 +42,10 @@ struct FloatValues {
   std::vector<std::uint8_t> fraction_digits;  // Empty where all have 0.
 };
 
-// Encoded floats. Borrows its bytes. Thread-safe. Errors: kCorruption.
+// Encoded floats. Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class Floats {
  public:
-  static Result<Floats> parse(base::ByteReader& in, std::size_t count);
+  static Result<Floats> parse(ChunkInput& in, std::size_t count);
 
   std::size_t size() const { return count_; }
   Result<FloatValues> all() const;
@@ -53,8 +54,8 @@ class Floats {
 
  private:
   Floats() = default;
-  static Result<Floats> parse_values(base::ByteReader& in, std::size_t count, std::uint8_t form);
-  static Result<Floats> parse_decimals(base::ByteReader& in, std::size_t count, bool printed);
+  static Result<Floats> parse_values(ChunkInput& in, std::size_t count, std::uint8_t form);
+  static Result<Floats> parse_decimals(ChunkInput& in, std::size_t count, bool printed);
   FloatValues convert(std::span<const std::int64_t> integers) const;
   void put_exception(std::size_t exception, std::size_t at, FloatValues& out) const;
 

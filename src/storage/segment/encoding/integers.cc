@@ -50,11 +50,20 @@ void scale_values(std::span<const T> from, std::uint64_t offset, std::uint64_t s
 
 // --- Parsing -------------------------------------------------------------------------------------
 
-Result<Integers> Integers::parse(base::ByteReader& in, std::size_t count) {
+Result<Integers> Integers::parse(ChunkInput& in, std::size_t count) {
   return parse_form(in, count, false);
 }
 
-Result<Integers> Integers::parse_form(base::ByteReader& in, std::size_t count, bool nested) {
+Result<std::vector<std::int64_t>> Integers::take(ChunkInput& in, std::size_t count, bool nested) {
+  const std::size_t first = in.next_payload();
+  const Integers integers = TRY(parse_form(in, count, nested));
+  in.keep_in_head(first);
+  std::vector<std::int64_t> values(count);
+  TRY(integers.decode(values));
+  return values;
+}
+
+Result<Integers> Integers::parse_form(ChunkInput& in, std::size_t count, bool nested) {
   const auto form = in.fixed<std::uint8_t>();
   if (in.failed()) return corrupt("integers end early");
   switch (form) {
@@ -90,7 +99,7 @@ Result<Integers> Integers::parse_form(base::ByteReader& in, std::size_t count, b
   return corrupt("unknown form of integers");
 }
 
-Result<Integers> Integers::parse_blocks(base::ByteReader& in, std::size_t count, Form form) {
+Result<Integers> Integers::parse_blocks(ChunkInput& in, std::size_t count, Form form) {
   Integers result;
   result.form_ = form;
   result.count_ = count;
@@ -101,6 +110,7 @@ Result<Integers> Integers::parse_blocks(base::ByteReader& in, std::size_t count,
   base::ByteReader heads(in.take(blocks * head_bytes));
   if (in.failed()) return corrupt("integers end early");
   result.blocks_.resize(blocks);
+  std::size_t bytes = 0;
   for (std::size_t i = 0; i < blocks; ++i) {
     Block& block = result.blocks_[i];
     block.base = heads.fixed<std::uint64_t>();
@@ -112,31 +122,31 @@ Result<Integers> Integers::parse_blocks(base::ByteReader& in, std::size_t count,
     if (block.width + block.patch_width > kPackedWidthMax || block.patches > rows) {
       return corrupt("a block of integers with impossible widths");
     }
-    block.packed = in.take(packed_bytes(rows, block.width));
-    block.patch_rows = in.take(packed_bytes(block.patches, kPatchRowBits));
-    block.patch_bits = in.take(packed_bytes(block.patches, block.patch_width));
-    if (in.failed()) return corrupt("integers end early");
+    block.begin = bytes;
+    block.size = packed_bytes(rows, block.width) + packed_bytes(block.patches, kPatchRowBits) +
+                 packed_bytes(block.patches, block.patch_width);
+    bytes += block.size;
   }
+  result.data_ = in.payload(bytes);
+  if (in.failed()) return corrupt("integers end early");
   return result;
 }
 
-Result<Integers> Integers::parse_dictionary(base::ByteReader& in, std::size_t count) {
+Result<Integers> Integers::parse_dictionary(ChunkInput& in, std::size_t count) {
   const std::uint64_t size = in.varint();
   if (in.failed() || size > count) return corrupt("a dictionary of integers of impossible size");
   Integers result;
   result.form_ = Form::kDictionary;
   result.count_ = count;
-  const Integers entries = TRY(parse_form(in, static_cast<std::size_t>(size), true));
-  result.values_.resize(entries.size());
-  TRY(entries.decode(result.values_));
+  result.values_ = TRY(take(in, size, true));
   result.code_width_ = in.fixed<std::uint8_t>();
   if (in.failed() || result.code_width_ > 32) return corrupt("codes of impossible width");
-  result.codes_ = in.take(packed_bytes(count, result.code_width_));
+  result.data_ = in.payload(packed_bytes(count, result.code_width_));
   if (in.failed()) return corrupt("codes of integers end early");
   return result;
 }
 
-Result<Integers> Integers::parse_runs(base::ByteReader& in, std::size_t count) {
+Result<Integers> Integers::parse_runs(ChunkInput& in, std::size_t count) {
   const std::uint64_t runs = in.varint();
   if (in.failed() || runs > count || count > kFreeValuesMax) {
     return corrupt("an impossible number of runs");
@@ -144,12 +154,8 @@ Result<Integers> Integers::parse_runs(base::ByteReader& in, std::size_t count) {
   Integers result;
   result.form_ = Form::kRuns;
   result.count_ = count;
-  const Integers values = TRY(parse_form(in, static_cast<std::size_t>(runs), true));
-  const Integers lengths = TRY(parse_form(in, static_cast<std::size_t>(runs), true));
-  result.values_.resize(values.size());
-  result.ends_.resize(lengths.size());
-  TRY(values.decode(result.values_));
-  TRY(lengths.decode(result.ends_));
+  result.values_ = TRY(take(in, runs, true));
+  result.ends_ = TRY(take(in, runs, true));
   std::uint64_t end = 0;
   for (std::int64_t& length : result.ends_) {
     if (length <= 0 || static_cast<std::uint64_t>(length) > count - end) {
@@ -169,13 +175,15 @@ std::size_t Integers::block_rows(std::size_t block) const {
 }
 
 template <typename T>
-Result<void> Integers::unpack_block(const Block& block, std::span<T> out) {
-  unpack(block.packed, block.width, out);
+Result<void> Integers::unpack_block(const Block& block, std::span<T> out) const {
+  base::ByteReader in(TRY(data_.part(block.begin, block.size).read()));
+  unpack(in.take(packed_bytes(out.size(), block.width)), block.width, out);
   if (block.patches == 0) return {};
   std::array<std::uint32_t, kIntegerBlock> rows;
   std::array<T, kIntegerBlock> bits;
-  unpack(block.patch_rows, kPatchRowBits, std::span(rows).first(block.patches));
-  unpack(block.patch_bits, block.patch_width, std::span(bits).first(block.patches));
+  unpack(in.take(packed_bytes(block.patches, kPatchRowBits)), kPatchRowBits,
+         std::span(rows).first(block.patches));
+  unpack(in.take(in.remaining()), block.patch_width, std::span(bits).first(block.patches));
   for (std::size_t i = 0; i < block.patches; ++i) {
     if (rows[i] >= out.size()) return corrupt("a patch outside of its block");
     if (block.patch_width > 0) out[rows[i]] |= bits[i] << block.width;
@@ -208,6 +216,13 @@ Result<void> Integers::decode_block(std::size_t index, std::span<std::int64_t> o
 
 Result<std::vector<std::int64_t>> Integers::at_blocks(std::span<const std::uint32_t> rows) const {
   std::vector<std::int64_t> result(rows.size());
+  std::size_t wanted_end = 0;
+  for (const std::uint32_t row : rows) {
+    if (row < wanted_end || (form_ == Form::kDeltas && row % kIntegerBlock == 0)) continue;
+    const Block& block = blocks_[row / kIntegerBlock];
+    data_.part(block.begin, block.size).want();
+    wanted_end = (row / kIntegerBlock + 1) * kIntegerBlock;
+  }
   std::array<std::int64_t, kIntegerBlock> values;
   for (std::size_t begin = 0; begin < rows.size();) {
     const std::size_t index = rows[begin] / kIntegerBlock;
@@ -216,9 +231,10 @@ Result<std::vector<std::int64_t>> Integers::at_blocks(std::span<const std::uint3
     const Block& block = blocks_[index];
     const std::size_t size = block_rows(index);
     if (form_ == Form::kFrames && block.patches == 0 && end - begin <= kSinglesMax) {
+      const std::string_view packed = TRY(data_.part(block.begin, block.size).read());
       for (; begin < end; ++begin) {
         const std::uint64_t distance =
-            packed_at(block.packed, block.width, size, rows[begin] % kIntegerBlock);
+            packed_at(packed, block.width, size, rows[begin] % kIntegerBlock);
         result[begin] = static_cast<std::int64_t>(origin_ + scale_ * (block.base + distance));
       }
       continue;
@@ -237,7 +253,7 @@ Result<std::vector<std::int64_t>> Integers::at_blocks(std::span<const std::uint3
 Result<void> Integers::decode_codes(std::span<std::int64_t> out) const {
   static_assert(kIntegerBlock % kPackedGroup == 0);
   std::array<std::uint32_t, kIntegerBlock> room;
-  std::string_view packed = codes_;
+  std::string_view packed = TRY(data_.read());
   while (!out.empty()) {
     const std::span<std::uint32_t> codes = std::span(room).first(std::min(out.size(), room.size()));
     const std::size_t bytes = packed_bytes(codes.size(), code_width_);
@@ -262,6 +278,7 @@ Result<void> Integers::decode(std::span<std::int64_t> out) const {
       break;
     case Form::kFrames:
     case Form::kDeltas:
+      data_.want();
       for (std::size_t i = 0; i < blocks_.size(); ++i) {
         TRY(decode_block(i, out.subspan(i * kIntegerBlock, block_rows(i))));
       }
@@ -295,7 +312,7 @@ Result<std::vector<std::int64_t>> Integers::at(std::span<const std::uint32_t> ro
     return result;
   }
   std::vector<std::uint32_t> codes(rows.size());
-  unpack_at(codes_, code_width_, count_, rows, codes);
+  TRY(unpack_at(data_, code_width_, count_, rows, codes));
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (codes[i] >= values_.size()) return corrupt("a code outside of its dictionary");
     result[i] = values_[codes[i]];

@@ -17,6 +17,7 @@
 #include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/encoding/number_options.h"
+#include "storage/segment/encoding/payload.h"
 
 namespace lynxdb::segment {
 
@@ -27,16 +28,21 @@ class Residuals;
 void put_integers(std::span<const std::int64_t> values, std::string& out,
                   const NumberOptions& options = {});
 
-// An encoded run, checked as far as its layout goes. Borrows its bytes. Thread-safe.
+// An encoded run, checked as far as its layout goes. Borrows its bytes. Belongs to one thread.
 class Integers {
  public:
   // Takes the encoding of `count` values from `in`. Errors: kCorruption.
-  static Result<Integers> parse(base::ByteReader& in, std::size_t count);
+  static Result<Integers> parse(ChunkInput& in, std::size_t count);
+
+  // The values of a short run that parsing itself needs, which stays in the head.
+  static Result<std::vector<std::int64_t>> take(ChunkInput& in, std::size_t count,
+                                                bool nested = false);
 
   std::size_t size() const { return count_; }
   // All values; `out` has room for size().
   Result<void> decode(std::span<std::int64_t> out) const;
-  // Values by position: ascending, each below size(). Reads only the blocks they are in.
+  // Values by position: ascending, each below size(). Reads only the blocks they are in, and none
+  // for the first value of a block that is stored as steps.
   Result<std::vector<std::int64_t>> at(std::span<const std::uint32_t> rows) const;
 
  private:
@@ -47,21 +53,20 @@ class Integers {
     std::uint8_t width = 0;
     std::uint8_t patch_width = 0;
     std::uint16_t patches = 0;
-    std::string_view packed;
-    std::string_view patch_rows;
-    std::string_view patch_bits;
+    std::size_t begin = 0;  // Within `data_`: its packed values, and the rows and bits of patches.
+    std::size_t size = 0;
   };
 
   Integers() = default;
-  static Result<Integers> parse_form(base::ByteReader& in, std::size_t count, bool nested);
-  static Result<Integers> parse_blocks(base::ByteReader& in, std::size_t count, Form form);
-  static Result<Integers> parse_dictionary(base::ByteReader& in, std::size_t count);
-  static Result<Integers> parse_runs(base::ByteReader& in, std::size_t count);
+  static Result<Integers> parse_form(ChunkInput& in, std::size_t count, bool nested);
+  static Result<Integers> parse_blocks(ChunkInput& in, std::size_t count, Form form);
+  static Result<Integers> parse_dictionary(ChunkInput& in, std::size_t count);
+  static Result<Integers> parse_runs(ChunkInput& in, std::size_t count);
 
   std::size_t block_rows(std::size_t block) const;
   // T has room for the block's distances.
   template <typename T>
-  static Result<void> unpack_block(const Block& block, std::span<T> out);
+  Result<void> unpack_block(const Block& block, std::span<T> out) const;
   template <typename T>
   Result<void> decode_block_as(const Block& block, std::span<std::int64_t> out) const;
   Result<void> decode_block(std::size_t block, std::span<std::int64_t> out) const;
@@ -75,7 +80,7 @@ class Integers {
   std::vector<Block> blocks_;
   std::vector<std::int64_t> values_;  // Of the dictionary, or of the runs.
   std::vector<std::int64_t> ends_;    // Of the runs: one past the last row of each.
-  std::string_view codes_;            // Of the dictionary, packed.
+  Payload data_;                      // Of all blocks, or the packed codes of the dictionary.
   std::uint8_t code_width_ = 0;
   std::shared_ptr<const Residuals> residuals_;
 };

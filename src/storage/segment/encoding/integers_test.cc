@@ -22,7 +22,7 @@ std::string encoded(const std::vector<std::int64_t>& values) {
 }
 
 std::vector<std::int64_t> decoded(const std::string& bytes, std::size_t count) {
-  base::ByteReader in(bytes);
+  ChunkInput in(bytes);
   const auto integers = Integers::parse(in, count);
   EXPECT_TRUE(integers.has_value());
   EXPECT_EQ(in.remaining(), 0U);
@@ -33,7 +33,7 @@ std::vector<std::int64_t> decoded(const std::string& bytes, std::size_t count) {
 
 // Every third value, then all values of one block, by position.
 void expect_single_values(const std::string& bytes, const std::vector<std::int64_t>& values) {
-  base::ByteReader in(bytes);
+  ChunkInput in(bytes);
   const auto integers = Integers::parse(in, values.size());
   std::vector<std::uint32_t> rows;
   for (std::uint32_t row = 0; row < values.size(); row += row < 1024 ? 1 : 97) rows.push_back(row);
@@ -124,7 +124,7 @@ TEST_P(IntegersOf, AreRefusedOrReadWhenDamaged) {
     for (const int flip : {0x01, 0x80, 0xff}) {
       std::string damaged = intact;
       damaged[at] = static_cast<char>(damaged[at] ^ flip);
-      base::ByteReader in(damaged);
+      ChunkInput in(damaged);
       const auto integers = Integers::parse(in, values.size());
       if (!integers) continue;
       std::vector<std::int64_t> back(values.size());
@@ -133,14 +133,14 @@ TEST_P(IntegersOf, AreRefusedOrReadWhenDamaged) {
     }
   }
   for (std::size_t cut = 0; cut < intact.size(); cut += cut < 200 ? 1 : 61) {
-    base::ByteReader in(std::string_view(intact).substr(0, cut));
+    ChunkInput in(std::string_view(intact).substr(0, cut));
     EXPECT_FALSE(Integers::parse(in, values.size()).has_value()) << cut;
   }
 }
 
 TEST(Integers, DoNotGiveMillionsOfValuesForAFewBytes) {
   const std::string one = encoded({5});
-  base::ByteReader in(one);
+  ChunkInput in(one);
   EXPECT_FALSE(Integers::parse(in, (1U << 20U) + 1).has_value());
 }
 

@@ -144,7 +144,7 @@ std::string encode_residuals(const ScaledIntegers& integers, std::size_t packed_
   return planes.size() < plane_bytes_max ? std::move(planes) : std::move(best);
 }
 
-Result<Residuals> Residuals::parse(base::ByteReader& in, std::size_t count) {
+Result<Residuals> Residuals::parse(ChunkInput& in, std::size_t count) {
   Residuals result;
   result.count_ = count;
   result.flags_ = in.fixed<std::uint8_t>();
@@ -162,6 +162,14 @@ Result<Residuals> Residuals::parse(base::ByteReader& in, std::size_t count) {
 }
 
 std::size_t Residuals::page_rows() const { return planes_ ? kPlanePage : kIntegerBlock; }
+
+void Residuals::want_page(std::size_t page) const {
+  planes_ ? planes_->want_page(page) : classes_->want_block(page);
+}
+
+bool Residuals::is_first(std::size_t row) const {
+  return !firsts_.empty() && row % kIntegerBlock == 0;
+}
 
 std::uint64_t Residuals::first_of(std::size_t block) const {
   std::uint64_t first = 0;
@@ -195,6 +203,7 @@ Result<> Residuals::decode_page(std::size_t page, std::uint64_t* out) const {
 }
 
 Result<> Residuals::decode(std::span<std::int64_t> out) const {
+  for (std::size_t page = 0; page * page_rows() < count_; ++page) want_page(page);
   for (std::size_t page = 0; page * page_rows() < count_; ++page)
     TRY(decode_page(page, reinterpret_cast<std::uint64_t*>(&out[page * page_rows()])));
   return {};
@@ -203,10 +212,16 @@ Result<> Residuals::decode(std::span<std::int64_t> out) const {
 Result<std::vector<std::int64_t>> Residuals::at(std::span<const std::uint32_t> rows) const {
   std::vector<std::int64_t> result(rows.size());
   const auto numbers = std::make_unique_for_overwrite<std::uint64_t[]>(page_rows());
+  std::size_t wanted_end = 0;
+  for (const std::uint32_t row : rows) {
+    if (row < wanted_end || is_first(row)) continue;
+    want_page(row / page_rows());
+    wanted_end = (row / page_rows() + 1) * page_rows();
+  }
   std::size_t begin = 0;  // The rows that `numbers` holds.
   std::size_t end = 0;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (rows[i] >= end && !firsts_.empty() && rows[i] % kIntegerBlock == 0) {
+    if (rows[i] >= end && is_first(rows[i])) {
       result[i] = static_cast<std::int64_t>(first_of(rows[i] / kIntegerBlock));
       continue;
     }

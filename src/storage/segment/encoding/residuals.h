@@ -18,6 +18,7 @@
 #include "platform/base/result.h"
 #include "storage/segment/encoding/byte_planes.h"
 #include "storage/segment/encoding/number_options.h"
+#include "storage/segment/encoding/payload.h"
 #include "storage/segment/encoding/width_classes.h"
 
 namespace lynxdb::segment {
@@ -33,10 +34,10 @@ struct ScaledIntegers {
 std::string encode_residuals(const ScaledIntegers& integers, std::size_t packed_bytes,
                              const NumberOptions& options);
 
-// Borrows its bytes. Thread-safe. Errors: kCorruption.
+// Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class Residuals {
  public:
-  static Result<Residuals> parse(base::ByteReader& in, std::size_t count);
+  static Result<Residuals> parse(ChunkInput& in, std::size_t count);
 
   // As those of Integers.
   Result<> decode(std::span<std::int64_t> out) const;
@@ -45,6 +46,8 @@ class Residuals {
  private:
   // A page is the least that can be decoded: one of the planes', or a block of the classes.
   std::size_t page_rows() const;
+  void want_page(std::size_t page) const;
+  bool is_first(std::size_t row) const;
   Result<> decode_page(std::size_t page, std::uint64_t* out) const;
   void restore_block(std::size_t block, std::span<std::uint64_t> numbers) const;
   std::uint64_t first_of(std::size_t block) const;

@@ -65,7 +65,7 @@ std::vector<std::uint32_t> telling_places(std::size_t count) {
 }
 
 void expect_numbers(std::string_view bytes, const Numbers& numbers) {
-  base::ByteReader in(bytes);
+  ChunkInput in(bytes);
   const Integers integers = Integers::parse(in, numbers.size()).value();
   EXPECT_EQ(in.remaining(), 0U);
   Numbers back(numbers.size());
@@ -126,11 +126,11 @@ TEST(Residuals, AreRefusedWhenCutAndNeverReadOutsideTheirBytes) {
     ASSERT_EQ(intact[0], kResidualsForm);
     std::size_t refused = 0;
     for (std::size_t at = 0; at < intact.size(); at += at < 100 ? 1 : 7) {
-      base::ByteReader cut(std::string_view(intact).substr(0, at));
+      ChunkInput cut(std::string_view(intact).substr(0, at));
       EXPECT_FALSE(Integers::parse(cut, numbers.size())) << at;
       std::string damaged = intact;
       damaged[at] = static_cast<char>(~damaged[at]);
-      base::ByteReader in(damaged);
+      ChunkInput in(damaged);
       const Result<Integers> integers = Integers::parse(in, numbers.size());
       Numbers back(numbers.size());
       refused += integers && integers->decode(back) ? 0 : 1;
@@ -147,14 +147,14 @@ TEST(CodesInPlanes, ComeBackWholeOrInPartAndWithinTheirLimit) {
   put_codes(codes, bytes, {&version, NumberUse::kRendered});
   EXPECT_EQ(version.needed, ChunkVersion::kCompact);
   EXPECT_LT(bytes.size(), codes.size() / 2);
-  base::ByteReader in(bytes);
+  ChunkInput in(bytes);
   const Codes stored = Codes::parse(in, codes.size(), 70'000).value();
   EXPECT_EQ(stored.all().value(), codes);
   EXPECT_EQ(stored.first(8193).value().at(8192), codes[8192]);
   const std::vector<std::uint32_t> places = telling_places(codes.size());
   const std::vector<std::uint32_t> some = stored.at(places).value();
   for (std::size_t i = 0; i < places.size(); ++i) ASSERT_EQ(some[i], codes[places[i]]);
-  base::ByteReader again(bytes);
+  ChunkInput again(bytes);
   EXPECT_FALSE(Codes::parse(again, codes.size(), 100).value().all());
 }
 

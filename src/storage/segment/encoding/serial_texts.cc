@@ -113,18 +113,17 @@ std::optional<std::string> encode_serial_texts(std::span<const std::string_view>
   return out;
 }
 
-Result<SerialTexts> SerialTexts::parse(base::ByteReader& in, std::size_t count) {
+Result<SerialTexts> SerialTexts::parse(ChunkInput& in, std::size_t count) {
   const std::uint64_t stems = in.varint();
   if (in.failed() || stems > count || count > kChunkRowsMax)
     return corrupt("an impossible number of serial ids");
   TextBlocks texts = TRY(TextBlocks::parse(in, stems));
-  const Integers highest = TRY(Integers::parse(in, stems));
-  const Integers sizes = TRY(Integers::parse(in, stems));
+  std::vector<std::int64_t> highest = TRY(Integers::take(in, stems));
+  std::vector<std::int64_t> sizes = TRY(Integers::take(in, stems));
   SerialTexts result(std::move(texts), TRY(Integers::parse(in, count)));
-  result.highest_.resize(stems);
-  result.starts_.resize(stems + 1);
-  TRY(highest.decode(result.highest_));
-  TRY(sizes.decode(std::span(result.starts_).subspan(1)));
+  result.highest_ = std::move(highest);
+  result.starts_ = std::move(sizes);
+  result.starts_.insert(result.starts_.begin(), 0);
   for (std::size_t i = 0; i < stems; ++i) {
     const std::int64_t size = result.starts_[i + 1];
     if (result.highest_[i] >= kCounterEnd || size < 1 || size > result.highest_[i] + 1)
@@ -133,6 +132,8 @@ Result<SerialTexts> SerialTexts::parse(base::ByteReader& in, std::size_t count) 
   }
   return result;
 }
+
+Alphabet SerialTexts::alphabet() const { return stems_.alphabet() | alphabet_of(kSerialDigits); }
 
 Result<TextValues> SerialTexts::all() const {
   std::vector<std::int64_t> positions(positions_.size());

@@ -15,6 +15,7 @@
 #include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/encoding/integers.h"
+#include "storage/segment/encoding/payload.h"
 #include "storage/segment/encoding/text_blocks.h"
 
 namespace lynxdb::segment {
@@ -23,11 +24,12 @@ namespace lynxdb::segment {
 std::optional<std::string> encode_serial_texts(std::span<const std::string_view> values,
                                                Compression compression, VersionTracker& version);
 
-// Encoded strings. Borrows its bytes. Thread-safe. Errors: kCorruption.
+// Encoded strings. Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class SerialTexts {
  public:
-  static Result<SerialTexts> parse(base::ByteReader& in, std::size_t count);
+  static Result<SerialTexts> parse(ChunkInput& in, std::size_t count);
 
+  Alphabet alphabet() const;
   Result<TextValues> all() const;
   // By position: ascending, each below the count.
   Result<TextValues> at(std::span<const std::uint32_t> rows) const;

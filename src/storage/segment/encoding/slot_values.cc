@@ -54,8 +54,7 @@ void put_slot(const SlotSpec& spec, const SlotData& data, bool inner_dictionary,
   }
 }
 
-Result<SlotValues> SlotValues::parse(base::ByteReader& in, const SlotSpec& spec,
-                                     bool inner_dictionary) {
+Result<SlotValues> SlotValues::parse(ChunkInput& in, const SlotSpec& spec, bool inner_dictionary) {
   SlotValues result;
   const std::uint64_t count = in.varint();
   // Hexadecimal values are compressed as a whole, and their bytes counted.
@@ -69,7 +68,7 @@ Result<SlotValues> SlotValues::parse(base::ByteReader& in, const SlotSpec& spec,
         Texts::parse(in, result.count_, {.dictionary = inner_dictionary, .templates = false}, 0));
   } else if (is_hex(spec.kind)) {
     result.hex_bytes_ = spec.size;
-    result.bytes_ = TRY(take_compressed(in, kTextBytesMax));
+    result.bytes_ = TRY(take_movable_block(in, kTextBytesMax));
     if (result.bytes_.size != result.count_ * spec.size) {
       return corrupt("hexadecimal values of another number");
     }
@@ -87,7 +86,7 @@ Result<SlotData> SlotValues::all() const {
   } else if (texts_) {
     data.texts = TRY(texts_->all({}));
   } else if (hex_bytes_ != 0 && bytes_.method == Compression::kNone) {
-    data.stored_bytes = bytes_.stored;
+    data.stored_bytes = TRY(bytes_.stored.read());
   } else if (hex_bytes_ != 0) {
     data.bytes.resize(bytes_.size);
     TRY(decompress(bytes_, data.bytes.data()));
@@ -99,7 +98,7 @@ Result<SlotData> SlotValues::all() const {
 }
 
 Result<std::string_view> SlotValues::hex_values(std::string& room) const {
-  if (bytes_.method == Compression::kNone) return bytes_.stored;
+  if (bytes_.method == Compression::kNone) return bytes_.stored.read();
   room.resize(bytes_.size);
   TRY(decompress(bytes_, room.data()));
   return std::string_view(room);
@@ -124,10 +123,12 @@ Result<SlotData> SlotValues::at(std::span<const std::uint32_t> positions) const 
     data.texts = TRY(texts_->at(positions, {}));
   } else if (hex_bytes_ != 0) {
     std::string room;
-    const std::string_view from = TRY(hex_values(room));
-    for (const std::uint32_t position : positions) {
-      data.bytes.append(from.substr(position * hex_bytes_, hex_bytes_));
-    }
+    const Payload from =
+        bytes_.method == Compression::kNone ? bytes_.stored : Payload(TRY(hex_values(room)));
+    for (const std::size_t position : positions)
+      from.part(position * hex_bytes_, hex_bytes_).want();
+    for (const std::size_t position : positions)
+      data.bytes += TRY(from.part(position * hex_bytes_, hex_bytes_).read());
   } else {
     data.numbers = TRY(numbers_->at(positions));
   }

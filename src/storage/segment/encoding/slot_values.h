@@ -13,6 +13,7 @@
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/compression.h"
 #include "storage/segment/encoding/integers.h"
+#include "storage/segment/encoding/payload.h"
 #include "storage/segment/encoding/template_format.h"
 #include "storage/segment/encoding/texts.h"
 
@@ -39,8 +40,7 @@ void put_slot(const SlotSpec& spec, const SlotData& data, bool inner_dictionary,
 // Encoded values. Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class SlotValues {
  public:
-  static Result<SlotValues> parse(base::ByteReader& in, const SlotSpec& spec,
-                                  bool inner_dictionary);
+  static Result<SlotValues> parse(ChunkInput& in, const SlotSpec& spec, bool inner_dictionary);
 
   std::size_t size() const { return count_; }
   // Only of kText.

@@ -20,7 +20,7 @@ std::string encoded_templates(const std::vector<std::string>& texts) {
 }
 
 Result<TextValues> rendered(std::string_view bytes, std::size_t rows) {
-  base::ByteReader in(bytes);
+  ChunkInput in(bytes);
   return TRY(Templates::parse(in, rows, false, 0, TableForm::kSplit)).all({});
 }
 
@@ -74,7 +74,7 @@ TEST(TemplateRenderer, WritesRowsOfRareTemplates) {
     if (row % 5 == 0) texts[row] += marks;
   }
   const std::string bytes = encoded_templates(texts);
-  base::ByteReader in(bytes);
+  ChunkInput in(bytes);
   const Templates templates =
       Templates::parse(in, texts.size(), false, 0, TableForm::kSplit).value();
   EXPECT_GT(templates.layout().templates.size(), 500U);
@@ -95,7 +95,7 @@ TEST(TemplateRenderer, WritesWordsOfADictionaryOnBothSidesOfACell) {
     texts.push_back(fmt::format("the shelf {} of the hall {} is empty", word(), word()));
   const std::vector<std::string_view> views(texts.begin(), texts.end());
   const std::string bytes = encode_templates(views, {}, true, Compression::kNone).value().bytes;
-  base::ByteReader in(bytes);
+  ChunkInput in(bytes);
   const Templates templates =
       Templates::parse(in, texts.size(), true, 0, TableForm::kSplit).value();
   ASSERT_TRUE(std::ranges::any_of(templates.layout().values, [](const auto& slot) {
@@ -110,7 +110,7 @@ TEST(TemplateRenderer, WritesWordsOfADictionaryOnBothSidesOfACell) {
 TEST(TemplateRenderer, RefusesOneByteMoreThanAnnouncedOverSeveralBlocks) {
   const std::vector<std::string> texts = texts_with_numbers_up_to(999'999, 16'000);
   const std::string bytes = encoded_templates(texts);
-  base::ByteReader in(bytes);
+  ChunkInput in(bytes);
   std::string less;
   base::put_varint(in.varint() - 1, less);
   less += in.take(in.remaining());

@@ -13,7 +13,7 @@
 namespace lynxdb::segment {
 namespace {
 
-Result<std::vector<SlotSpec>> take_specs(base::ByteReader& in, std::size_t siblings) {
+Result<std::vector<SlotSpec>> take_specs(ChunkInput& in, std::size_t siblings) {
   const std::uint64_t count = in.varint();
   if (in.failed() || count > kSlotsMax) return corrupt("too many slots");
   std::vector<SlotSpec> specs;
@@ -35,7 +35,7 @@ Result<std::vector<SlotSpec>> take_specs(base::ByteReader& in, std::size_t sibli
 
 class Templates::Impl {
  public:
-  static Result<std::shared_ptr<const Impl>> parse(base::ByteReader& in, std::size_t count,
+  static Result<std::shared_ptr<const Impl>> parse(ChunkInput& in, std::size_t count,
                                                    bool inner_dictionary, std::size_t siblings,
                                                    TableForm form);
 
@@ -57,7 +57,7 @@ class Templates::Impl {
 
 // --- Parsing -------------------------------------------------------------------------------------
 
-Result<std::shared_ptr<const Templates::Impl>> Templates::Impl::parse(base::ByteReader& in,
+Result<std::shared_ptr<const Templates::Impl>> Templates::Impl::parse(ChunkInput& in,
                                                                       std::size_t count,
                                                                       bool inner_dictionary,
                                                                       std::size_t siblings,
@@ -85,9 +85,10 @@ Result<TextValues> Templates::Impl::all(const Siblings& siblings) const {
   TRY(layout_.literals.load_all());
   const std::span<const std::uint32_t> codes = TRY(layout_.checked_codes());
   std::vector<SlotData> slots(layout_.specs.size());
-  for (std::size_t slot = 0; slot < layout_.specs.size(); ++slot) {
+  TRY(try_each(slots.size(), [&](std::size_t slot) -> Result<> {
     if (layout_.values[slot]) slots[slot] = TRY(layout_.values[slot]->all());
-  }
+    return {};
+  }));
   return render_templates(layout_, layout_.templates, codes, slots, siblings);
 }
 
@@ -116,8 +117,10 @@ Result<std::vector<SlotData>> Templates::Impl::slots_at(
     }
   }
   std::vector<SlotData> slots(layout_.specs.size());
-  for (std::size_t slot = 0; slot < layout_.specs.size(); ++slot)
+  TRY(try_each(slots.size(), [&](std::size_t slot) -> Result<> {
     if (!positions[slot].empty()) slots[slot] = TRY(layout_.values[slot]->at(positions[slot]));
+    return {};
+  }));
   return slots;
 }
 
@@ -148,7 +151,7 @@ Result<TextValues> Templates::Impl::at(std::span<const std::uint32_t> rows,
 
 // --- Templates -----------------------------------------------------------------------------------
 
-Result<Templates> Templates::parse(base::ByteReader& in, std::size_t count, bool inner_dictionary,
+Result<Templates> Templates::parse(ChunkInput& in, std::size_t count, bool inner_dictionary,
                                    std::size_t siblings, TableForm table) {
   return Templates(TRY(Impl::parse(in, count, inner_dictionary, siblings, table)));
 }

@@ -20,6 +20,7 @@
 #include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/chunk_codec.h"
+#include "storage/segment/encoding/payload.h"
 #include "storage/segment/encoding/siblings.h"
 #include "storage/segment/encoding/template_format.h"
 #include "storage/segment/encoding/text_hits.h"
@@ -48,7 +49,7 @@ struct TemplateLayout;  // template_layout.h
 class Templates {
  public:
   // `siblings`: how many columns the templates may refer to.
-  static Result<Templates> parse(base::ByteReader& in, std::size_t count, bool inner_dictionary,
+  static Result<Templates> parse(ChunkInput& in, std::size_t count, bool inner_dictionary,
                                  std::size_t siblings, TableForm table = TableForm::kInline);
 
   // As Texts::all and Texts::at.

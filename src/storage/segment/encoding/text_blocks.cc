@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <numeric>
 #include <utility>
 
 #include "platform/base/stop_scope.h"
@@ -17,6 +16,8 @@ constexpr std::size_t kBlockBytes = std::size_t{64} << 10U;
 // Reading one string cuts its whole block, so blocks of short strings end sooner.
 constexpr std::size_t kBlockStrings = 1024;
 constexpr std::size_t kBlockBytesMin = std::size_t{8} << 10U;
+// A split chunk records the alphabet of strings that have so many bytes.
+constexpr std::size_t kAlphabetBytesMin = 512;
 
 // Cuts `text` into the strings of one block. False when they are not as long as the block.
 bool cut(const char* text, std::size_t size, std::span<const std::int64_t> lengths,
@@ -40,26 +41,47 @@ struct BlockString {
   std::size_t size = 0;
 };
 
-// Adds where `rows` lie in a block that begins with row `first`. Later lengths are not read.
-Result<> locate_in_block(const Integers& lengths, std::size_t block, std::size_t first,
-                         std::size_t block_bytes, std::span<const std::uint32_t> rows,
-                         std::vector<BlockString>& found) {
-  std::vector<std::uint32_t> leading(rows.back() - first + 1);
-  std::iota(leading.begin(), leading.end(), static_cast<std::uint32_t>(first));
-  const std::vector<std::int64_t> sizes = TRY(lengths.at(leading));
-  std::size_t seen = 0;
-  std::size_t end = 0;
-  for (const std::uint32_t row : rows) {
-    for (; seen <= row - first; ++seen) {
-      // Negative ones are too long for their block.
-      const auto size = static_cast<std::size_t>(sizes[seen]);
-      if (size > block_bytes - end) return corrupt("strings that do not fill their block");
-      end += size;
-    }
-    const auto size = static_cast<std::size_t>(sizes[row - first]);
-    found.push_back({block, end - size, size});
+// Where `rows` lie. Of each block, the lengths up to its last one of them are read.
+Result<std::vector<BlockString>> locate(const Integers& lengths,
+                                        std::span<const std::int64_t> block_rows,
+                                        std::span<const CompressedBlock> blocks,
+                                        std::span<const std::uint32_t> rows) {
+  std::vector<BlockString> found(rows.size());
+  std::vector<std::uint32_t> leading;
+  std::uint32_t first = 0;
+  for (std::size_t block = 0, i = 0; i < rows.size(); ++block) {
+    const auto end = first + static_cast<std::uint32_t>(block_rows[block]);
+    if (rows[i] < end) blocks[block].stored.want();
+    for (std::uint32_t row = first; i < rows.size() && rows[i] < end; found[i++].block = block)
+      while (row <= rows[i]) leading.push_back(row++);
+    first = end;
   }
-  return {};
+  const std::vector<std::int64_t> sizes = TRY(lengths.at(leading));
+  for (std::size_t i = 0, seen = 0, end = 0; i < rows.size(); ++i) {
+    BlockString& string = found[i];
+    if (i > 0 && found[i - 1].block != string.block) end = 0;
+    do {
+      // Negative ones are too long for their block.
+      string.size = static_cast<std::size_t>(sizes[seen]);
+      if (string.size > blocks[string.block].size - end)
+        return corrupt("strings that do not fill their block");
+      end += string.size;
+    } while (leading[seen++] != rows[i]);
+    string.begin = end - string.size;
+  }
+  return found;
+}
+
+// Of blocks that are whole and at hand.
+Result<Alphabet> alphabet_of_blocks(std::span<const CompressedBlock> blocks) {
+  Alphabet alphabet = 0;
+  std::string text;
+  for (const CompressedBlock& block : blocks) {
+    text.resize(block.size);
+    TRY(decompress(block, text.data()));
+    alphabet |= alphabet_of(text);
+  }
+  return alphabet;
 }
 
 // `strings`: in the order of their blocks, and within those.
@@ -119,14 +141,13 @@ void put_text_blocks(std::span<const std::string_view> values, Compression compr
   for (const std::string& block : blocks) out += block;
 }
 
-Result<TextBlocks> TextBlocks::parse(base::ByteReader& in, std::size_t count) {
+Result<TextBlocks> TextBlocks::parse(ChunkInput& in, std::size_t count) {
   TextBlocks result(TRY(Integers::parse(in, count)));
   const std::uint64_t blocks = in.varint();
   if (in.failed() || blocks > in.remaining() || blocks > count) {
     return corrupt("an impossible number of text blocks");
   }
-  result.block_rows_.resize(static_cast<std::size_t>(blocks));
-  TRY(TRY(Integers::parse(in, result.block_rows_.size())).decode(result.block_rows_));
+  result.block_rows_ = TRY(Integers::take(in, blocks));
   std::size_t text_bytes = 0;
   std::uint64_t rows = 0;
   for (const std::int64_t block_rows : result.block_rows_) {
@@ -134,10 +155,12 @@ Result<TextBlocks> TextBlocks::parse(base::ByteReader& in, std::size_t count) {
       return corrupt("a text block with an impossible number of rows");
     }
     rows += static_cast<std::uint64_t>(block_rows);
-    result.blocks_.push_back(TRY(take_compressed(in, kTextBytesMax - text_bytes)));
+    result.blocks_.push_back(TRY(take_movable_block(in, kTextBytesMax - text_bytes)));
     text_bytes += result.blocks_.back().size;
   }
   if (rows != count) return corrupt("text blocks that do not cover all rows");
+  if (text_bytes >= kAlphabetBytesMin)
+    result.alphabet_ = TRY(in.alphabet([&] { return alphabet_of_blocks(result.blocks_); }));
   return result;
 }
 
@@ -157,6 +180,7 @@ std::size_t TextBlocks::text_bytes() const {
 }
 
 Result<TextValues> TextBlocks::all(const Visit& visit) const {
+  for (const CompressedBlock& block : blocks_) block.stored.want();
   const std::vector<std::int64_t> lengths = TRY(checked_lengths());
   const std::shared_ptr<char[]> room = room_for(text_bytes());
   TextValues result{std::vector<std::string_view>(lengths.size()), room};
@@ -179,19 +203,7 @@ Result<TextValues> TextBlocks::all(const Visit& visit) const {
 
 Result<TextValues> TextBlocks::at(std::span<const std::uint32_t> rows) const {
   if (rows.size() > size() / 2) return TRY(all()).at(rows);
-  std::vector<BlockString> found;
-  found.reserve(rows.size());
-  std::size_t first = 0;
-  for (std::size_t block = 0; block < blocks_.size() && found.size() < rows.size(); ++block) {
-    const std::size_t end = first + static_cast<std::size_t>(block_rows_[block]);
-    const std::span<const std::uint32_t> rest = rows.subspan(found.size());
-    if (rest.front() < end) {
-      const std::span wanted(rest.begin(), std::lower_bound(rest.begin(), rest.end(), end));
-      TRY(locate_in_block(lengths_, block, first, blocks_[block].size, wanted, found));
-    }
-    first = end;
-  }
-  return copy_from_blocks(blocks_, found);
+  return copy_from_blocks(blocks_, TRY(locate(lengths_, block_rows_, blocks_, rows)));
 }
 
 }  // namespace lynxdb::segment

@@ -19,6 +19,7 @@
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/compression.h"
 #include "storage/segment/encoding/integers.h"
+#include "storage/segment/encoding/payload.h"
 #include "storage/segment/encoding/text_values.h"
 
 namespace lynxdb::segment {
@@ -26,12 +27,14 @@ namespace lynxdb::segment {
 void put_text_blocks(std::span<const std::string_view> values, Compression compression,
                      std::string& out);
 
-// Encoded strings. Borrows its bytes. Thread-safe. Errors: kCorruption.
+// Encoded strings. Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class TextBlocks {
  public:
-  static Result<TextBlocks> parse(base::ByteReader& in, std::size_t count);
+  static Result<TextBlocks> parse(ChunkInput& in, std::size_t count);
 
   std::size_t size() const { return lengths_.size(); }
+  // Has at least the characters of all strings.
+  Alphabet alphabet() const { return alphabet_; }
   // `visit` gets the strings of each block, and where they begin, while these are in the cache.
   using Visit = std::function<void(std::span<const std::string_view>, std::size_t first)>;
   Result<TextValues> all(const Visit& visit = {}) const;
@@ -46,6 +49,7 @@ class TextBlocks {
   Integers lengths_;
   std::vector<std::int64_t> block_rows_;
   std::vector<CompressedBlock> blocks_;
+  Alphabet alphabet_ = kAnyAlphabet;
 };
 
 }  // namespace lynxdb::segment

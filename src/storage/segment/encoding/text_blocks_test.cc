@@ -27,7 +27,7 @@ TEST(TextBlocks, GiveBackAnyChoiceOfStrings) {
   for (const Compression method : {Compression::kNone, Compression::kLz4, Compression::kZstd}) {
     std::string bytes;
     put_text_blocks(std::vector<std::string_view>(strings.begin(), strings.end()), method, bytes);
-    base::ByteReader in(bytes);
+    ChunkInput in(bytes);
     const TextBlocks blocks = TextBlocks::parse(in, strings.size()).value();
     std::vector<std::vector<std::uint32_t>> choices = {{}, {0}, {4999}, {1023, 1024}};
     for (const std::size_t one_in : {3, 40, 700, 700, 700, 3000}) {
@@ -50,7 +50,7 @@ TEST(TextBlocks, RefuseStringsThatEndOutsideTheirBlock) {
     base::put_varint(1, bytes);
     put_integers(std::vector<std::int64_t>{4}, bytes);
     put_compressed("abcdef", Compression::kNone, bytes);
-    base::ByteReader in(bytes);
+    ChunkInput in(bytes);
     const TextBlocks blocks = TextBlocks::parse(in, 4).value();
     for (const std::uint32_t row : {1U, 2U}) EXPECT_FALSE(blocks.at({&row, 1}).has_value());
   }
@@ -62,7 +62,7 @@ TEST(CompressedBlock, GivesAFrontOfAnyLengthUnlessItIsCutShort) {
   while (text.size() < 700) text += "word" + std::to_string(random() % 30);
   std::string bytes;
   put_compressed(text, Compression::kLz4, bytes);
-  base::ByteReader in(bytes);
+  ChunkInput in(bytes);
   const CompressedBlock block = take_compressed(in, text.size()).value();
   ASSERT_EQ(block.method, Compression::kLz4);
   for (std::size_t size = 0; size <= text.size(); ++size) {
@@ -72,7 +72,8 @@ TEST(CompressedBlock, GivesAFrontOfAnyLengthUnlessItIsCutShort) {
   }
   std::vector<char> room(text.size());
   for (std::size_t stored = 0; stored < block.stored.size() / 2; ++stored) {
-    const CompressedBlock cut_short{block.method, block.size, block.stored.substr(0, stored)};
+    const CompressedBlock cut_short{block.method, block.size,
+                                    block.stored.read()->substr(0, stored)};
     ASSERT_FALSE(decompress_front(cut_short, text.size() - 1, room.data()).has_value());
   }
 }

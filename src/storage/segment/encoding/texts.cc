@@ -19,6 +19,8 @@ constexpr std::uint8_t kDictionary = 1;
 constexpr std::uint8_t kTemplates = 2;
 constexpr std::uint8_t kSerials = 3;
 constexpr std::uint8_t kSplitTemplates = 4;
+// Entries up to this size stay in the head of a split chunk, where they decide searches.
+constexpr std::size_t kHeadDictionaryBytes = 4096;
 
 using Strings = std::span<const std::string_view>;
 
@@ -162,7 +164,7 @@ void put_inner_texts(Strings values, TextForms forms, Compression compression,
   put_blocks_or_templates(values, options, forms, out);
 }
 
-Result<Texts> Texts::parse(base::ByteReader& in, std::size_t count, TextForms forms,
+Result<Texts> Texts::parse(ChunkInput& in, std::size_t count, TextForms forms,
                            std::size_t siblings) {
   Texts result;
   const auto form = in.fixed<std::uint8_t>();
@@ -175,8 +177,10 @@ Result<Texts> Texts::parse(base::ByteReader& in, std::size_t count, TextForms fo
     const std::uint64_t size = in.varint();
     if (in.failed() || size > count) return corrupt("a dictionary of impossible size");
     forms.dictionary = false;
+    const std::size_t first = in.next_payload();
     result.entries_ =
         std::make_shared<Texts>(TRY(parse(in, static_cast<std::size_t>(size), forms, 0)));
+    in.keep_in_head(first, kHeadDictionaryBytes);
     result.codes_ = TRY(Codes::parse(in, count, size));
     result.entry_count_ = static_cast<std::size_t>(size);
     return result;
@@ -192,6 +196,12 @@ Result<Texts> Texts::parse(base::ByteReader& in, std::size_t count, TextForms fo
     return result;
   }
   return corrupt("unknown form of strings");
+}
+
+Alphabet Texts::alphabet() const {
+  if (blocks_) return blocks_->alphabet();
+  if (serials_ != nullptr) return serials_->alphabet();
+  return entries_ != nullptr ? entries_->alphabet() : kAnyAlphabet;
 }
 
 bool Texts::has_optional_parts() const {

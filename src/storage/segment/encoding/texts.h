@@ -20,6 +20,7 @@
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/codes.h"
 #include "storage/segment/encoding/distinct_texts.h"
+#include "storage/segment/encoding/payload.h"
 #include "storage/segment/encoding/serial_texts.h"
 #include "storage/segment/encoding/siblings.h"
 #include "storage/segment/encoding/templates.h"
@@ -62,7 +63,7 @@ void put_inner_texts(std::span<const std::string_view> values, TextForms forms,
 class Texts {
  public:
   // `siblings`: how many columns the texts may refer to.
-  static Result<Texts> parse(base::ByteReader& in, std::size_t count, TextForms forms,
+  static Result<Texts> parse(ChunkInput& in, std::size_t count, TextForms forms,
                              std::size_t siblings);
 
   // The distinct strings, when they are stored as such; codes then say which string each value is.
@@ -75,6 +76,9 @@ class Texts {
   // that the texts refer to; its rows are those of the values asked for.
   Result<TextValues> all(const Siblings& siblings) const;
   Result<TextValues> at(std::span<const std::uint32_t> rows, const Siblings& siblings) const;
+
+  // Has at least the characters of all strings. It reads nothing.
+  Alphabet alphabet() const;
 
   // Of a dictionary: its entries, still encoded.
   const Texts& entries() const { return *entries_; }

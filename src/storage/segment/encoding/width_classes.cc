@@ -93,7 +93,7 @@ void put_classes(std::span<const std::uint64_t> numbers, const ClassPlan& plan, 
   }
 }
 
-Result<WidthClasses> WidthClasses::parse(base::ByteReader& in, std::size_t count) {
+Result<WidthClasses> WidthClasses::parse(ChunkInput& in, std::size_t count) {
   WidthClasses result;
   ClassPlan& plan = result.plan_;
   plan.bits = in.fixed<std::uint8_t>();
@@ -105,8 +105,8 @@ Result<WidthClasses> WidthClasses::parse(base::ByteReader& in, std::size_t count
   }
   for (std::size_t first = 0; first < count; first += kIntegerBlock) {
     Block& block = result.blocks_.emplace_back();
-    block.classes = in.take(packed_bytes(std::min(kIntegerBlock, count - first), plan.bits));
-    block.numbers = in.string();
+    block.classes = in.payload(packed_bytes(std::min(kIntegerBlock, count - first), plan.bits));
+    block.numbers = in.payload(in.varint());
     if (in.failed() || block.numbers.size() > kClassBlockBytesMax)
       return corrupt("a block of width classes of impossible size");
   }
@@ -114,9 +114,9 @@ Result<WidthClasses> WidthClasses::parse(base::ByteReader& in, std::size_t count
 }
 
 Result<> WidthClasses::decode_block(std::size_t block, std::span<std::uint64_t> out) const {
-  const std::string_view stored = blocks_[block].numbers;
+  const std::string_view stored = TRY(blocks_[block].numbers.read());
   std::array<std::uint32_t, kIntegerBlock> classes;
-  unpack(blocks_[block].classes, plan_.bits, std::span(classes).first(out.size()));
+  unpack(TRY(blocks_[block].classes.read()), plan_.bits, std::span(classes).first(out.size()));
   ClassBlockBytes bytes;
   std::fill_n(std::ranges::copy(stored, bytes.begin()).out, sizeof(std::uint64_t), 0);
   const auto widths = plan_.widths;

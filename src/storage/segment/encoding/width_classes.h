@@ -17,6 +17,7 @@
 
 #include "platform/base/bytes.h"
 #include "platform/base/result.h"
+#include "storage/segment/encoding/payload.h"
 
 namespace lynxdb::segment {
 
@@ -34,18 +35,22 @@ struct ClassPlan {
 ClassPlan plan_classes(std::span<const std::uint64_t> numbers);
 void put_classes(std::span<const std::uint64_t> numbers, const ClassPlan& plan, std::string& out);
 
-// Borrows its bytes. Thread-safe. Errors: kCorruption.
+// Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class WidthClasses {
  public:
-  static Result<WidthClasses> parse(base::ByteReader& in, std::size_t count);
+  static Result<WidthClasses> parse(ChunkInput& in, std::size_t count);
 
+  void want_block(std::size_t block) const {
+    blocks_[block].classes.want();
+    blocks_[block].numbers.want();
+  }
   // `out` has the size of the block.
   Result<> decode_block(std::size_t block, std::span<std::uint64_t> out) const;
 
  private:
   struct Block {
-    std::string_view classes;
-    std::string_view numbers;
+    Payload classes;
+    Payload numbers;
   };
 
   ClassPlan plan_;
