@@ -52,6 +52,7 @@ Result<> read_summary(std::string_view input) {
   MemoryByteSource source(bytes);
   const Directory directory = TRY(decode_directory(footer));
   for (const StoredTable& stored : directory.tables) TRY(read_and_merge(stored, source));
+  if (directory.streams.size != 0) TRY(read_stream_times(directory.streams, footer, source));
   return {};
 }
 

@@ -17,7 +17,7 @@ lynxdb_module(event NO_TSAN
           parse/guessed_time.cc parse/level_marks.cc parse/security_header.cc
           parse/untimed_log.cc url_finder.cc parse/message_level.cc
           json_spacing.cc label_fields.cc stream_marks.cc parse/field_edits.cc parse/origin_fields.cc
-          parse/held_lines.cc line_envelope.cc
+          parse/held_lines.cc line_envelope.cc stream_times.cc
           parse/export_names.cc parse/exported_event.cc
           parse/flow_record.cc parse/record_fields.cc parse/windows_text.cc parse/windows_xml.cc
   TESTS
@@ -30,7 +30,7 @@ lynxdb_module(event NO_TSAN
           parse/cri_line_test.cc parse/time_fields_test.cc parse/wrapper_test.cc
           parse/raw_filter_test.cc parse/text_rules_test.cc parse/rare_forms_test.cc json_spacing_test.cc
           parse/origin_fields_test.cc line_envelope_test.cc parse/exported_event_test.cc
-          parse/whole_events_test.cc
+          parse/whole_events_test.cc stream_times_test.cc
   DEPS    base
   LIBS    pugixml::pugixml simdjson::simdjson absl::time)
 

@@ -12,6 +12,8 @@ namespace lynxdb::event {
 inline constexpr std::string_view kRowEvents = "\x01\xffweight";
 // The bytes of all their lines, as LogQL counts them.
 inline constexpr std::string_view kRowLineBytes = "\x01\xffvolume";
+// A hash that identifies their segment.
+inline constexpr std::string_view kRowOrigin = "\x01\xffsegment";
 
 // One of these columns. Null for ordinary rows.
 inline ColumnPtr find_weights(const EventBatch& batch, std::string_view field = kRowEvents) {

@@ -30,6 +30,11 @@ enum class Mark : std::uint8_t {
   kRebuilt = 'R',    // Never stored: a role hides part of the line, so it identifies no entry.
 };
 
+// Only in a segment's summary: a mark on the events that are copies of others in their row group.
+inline constexpr std::string_view kCopyMark =
+    "\xfe"
+    "D\xff";
+
 inline bool is_mark_entry(std::string_view entry) {
   return entry.size() >= 2 && entry[0] == kMarkBegin;
 }

@@ -93,7 +93,9 @@ Result<std::optional<SummaryRead>> plan_summary_read(const query::SummaryShard& 
                                                      std::int64_t visible_from_ns) {
   std::optional<SummaryRead> best;
   summary::Directory directory = TRY(summary::decode_directory(footer));
-  if (directory.tables.empty() || (shard.finds_replays && directory.has_pushed)) return best;
+  if (directory.tables.empty() ||
+      (shard.finds_replays && directory.may_have_pushed && !directory.copies))
+    return best;
   const std::optional<summary::NameSet> needed = needed_labels(shard, footer, directory);
   if (!needed) return best;
   for (summary::StoredTable& table : directory.tables) {

@@ -22,6 +22,9 @@ class SectionWriter {
  public:
   virtual ~SectionWriter() = default;
 
+  // The row groups from the next one on have no later time than the earliest so far (stripes.h).
+  virtual void begin_stripe() {}
+
   // `batch` has all rows and columns of `row_group`, hidden ones too. It is valid during the call.
   virtual Result<> add(std::size_t row_group, const event::EventBatch& batch) = 0;
 

@@ -263,6 +263,8 @@ Result<> SegmentWriter::Impl::add_group(RowGroup group) {
   group.continues_stripe = stripe && footer.row_groups.size() > stripe->first_group;
   footer.rows += group.rows;
   footer.row_groups.push_back(std::move(group));
+  if (!stripe)
+    for (const OpenSection& section : sections) section.writer->begin_stripe();
   if (band_bytes >= options.band_bytes) return write_band();
   return {};
 }
@@ -392,6 +394,7 @@ Result<> SegmentWriter::begin_stripe() {
 Result<> SegmentWriter::end_stripe() {
   TRY(cut());
   impl_->stripe.reset();
+  for (const Impl::OpenSection& section : impl_->sections) section.writer->begin_stripe();
   if (!impl_->footer.row_groups.empty()) impl_->last_time_ns = impl_->footer.time_min_ns;
   return {};
 }

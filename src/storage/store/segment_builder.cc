@@ -50,7 +50,7 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   // Only a flush knows its rows in advance.
   const bool is_small =
       plan_.rows_expected != 0 && plan_.rows_expected < segment::summary_rows_min();
-  if (!is_small) writer.summary = segment::make_summary_writer();
+  if (!is_small) writer.summary = segment::make_summary_writer({.copies = false});
   writer.key_index = segment::make_key_index_writer();
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }

@@ -134,8 +134,10 @@ const event::Column* column_in(const event::EventBatch& batch, std::string_view 
 
 class RowGroupCounter {
  public:
-  RowGroupCounter(const event::EventBatch& batch, const Table& so_far, LabelHistory& history)
+  RowGroupCounter(const event::EventBatch& batch, std::span<const std::uint32_t> copies,
+                  const Table& so_far, LabelHistory& history)
       : batch_(batch),
+        copies_(copies),
         so_far_(so_far),
         history_(history),
         raw_(column_in(batch, event::kRaw)),
@@ -227,6 +229,9 @@ class RowGroupCounter {
     for (const std::string_view list : lists.keys())
       label.values.push_back(list.empty() ? "" : pack_value(event::ValueView::string(list)));
     for (std::uint32_t& code : label.codes) code = codes[code];
+    for (std::uint32_t i = 0; !copies_.empty() && i < lists.size(); ++i)
+      label.values.push_back(label.values[i] + std::string(event::kCopyMark));
+    for (const std::uint32_t row : copies_) label.codes[row] += lists.size();
     return label;
   }
 
@@ -271,6 +276,7 @@ class RowGroupCounter {
   }
 
   const event::EventBatch& batch_;
+  const std::span<const std::uint32_t> copies_;
   const Table& so_far_;
   LabelHistory& history_;
   const event::Column* const raw_;
@@ -284,8 +290,9 @@ class RowGroupCounter {
 }  // namespace
 
 Table table_of_row_group(const event::EventBatch& batch, std::uint32_t row_group,
-                         const Table& so_far, LabelHistory& history) {
-  return RowGroupCounter(batch, so_far, history).run(row_group);
+                         std::span<const std::uint32_t> copies, const Table& so_far,
+                         LabelHistory& history) {
+  return RowGroupCounter(batch, copies, so_far, history).run(row_group);
 }
 
 }  // namespace lynxdb::segment::summary

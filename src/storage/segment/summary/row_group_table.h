@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 
 #include "data/event/event_batch.h"
 #include "storage/segment/summary/label_kinds.h"
@@ -16,8 +17,10 @@ struct LabelHistory {
 };
 
 // Every field of `batch` becomes a label or is added to `history.dropped`. `so_far` is the table of
-// the earlier row groups. `batch` has rows, and a `_time` without nulls.
+// the earlier row groups. `batch` has rows, and a `_time` without nulls. The rows in `copies` get
+// event::kCopyMark.
 Table table_of_row_group(const event::EventBatch& batch, std::uint32_t row_group,
-                         const Table& so_far, LabelHistory& history);
+                         std::span<const std::uint32_t> copies, const Table& so_far,
+                         LabelHistory& history);
 
 }  // namespace lynxdb::segment::summary

@@ -49,16 +49,25 @@ Result<Table> read_checked_table(const SegmentHead& head, const StoredTable& sto
 // row groups by an index into `outputs_`, and those of unused row groups are removed at the end.
 class SummaryWriter final : public SectionWriter {
  public:
+  explicit SummaryWriter(SummaryParts parts) : has_given_up_(!parts.tables) {
+    if (parts.copies) finder_.emplace();
+  }
+
+  void begin_stripe() override {
+    if (finder_) finder_->begin_stripe();
+  }
+
   Result<> add(std::size_t row_group, const event::EventBatch& batch) override {
+    const std::vector<std::uint32_t> copies =
+        finder_ ? finder_->add(batch) : std::vector<std::uint32_t>();
     if (has_given_up_) return {};
-    append(table_of_row_group(batch, next_index(), table_, history_), batch.rows());
+    append(table_of_row_group(batch, next_index(), copies, table_, history_), batch.rows());
     outputs_.push_back(static_cast<std::uint32_t>(row_group));
     return {};
   }
 
   Result<bool> copy(std::size_t row_group, const std::shared_ptr<const SegmentReader>& reader,
                     std::size_t input_row_group) override {
-    if (has_given_up_) return true;
     const auto [found, is_new] = inputs_.try_emplace(reader);
     Input& input = found->second;
     if (is_new) {
@@ -66,46 +75,68 @@ class SummaryWriter final : public SectionWriter {
       Result<> added = add_input(*reader->head(), input);
       if (!added && added.error().code != ErrorCode::kCorruption) return std::move(added).error();
     }
-    if (!input.first_index) return false;
-    std::uint32_t& output = outputs_[*input.first_index + input_row_group];
-    if (output != event::kNoRow) return false;
-    output = static_cast<std::uint32_t>(row_group);
-    const Footer& footer = reader->footer();
-    for (const ColumnChunk& chunk : footer.row_groups[input_row_group].columns)
-      if (!input.labels.contains(footer.columns[chunk.column]))
-        history_.dropped.insert(footer.columns[chunk.column]);
+    if (finder_ && input.may_have_pushed && !input.copies) return false;
+    if (!has_given_up_ && !copy_cells(row_group, input, reader->footer(), input_row_group))
+      return false;
+    if (finder_ && input.may_have_pushed && input.copies)
+      TRY(finder_->copy(*reader, input_row_group, *input.copies));
     return true;
   }
 
   Result<std::string> finish(ByteSink& sink, const Footer& footer,
                              std::uint64_t data_bytes) override {
-    if (has_given_up_ || footer.rows < summary_rows_min() || footer.rows > UINT32_MAX)
-      return std::string();
-    for (Cell& cell : table_.cells) cell.row_group = outputs_[cell.row_group];
-    std::erase_if(table_.cells, [](const Cell& cell) { return cell.row_group == event::kNoRow; });
-    std::erase_if(table_.labels, [&](const Label& label) {
-      return history_.dropped.contains(label.name) || !footer.column_named(label.name);
-    });
-    shrink_to(table_budget(data_bytes));
-    if (has_given_up_) return std::string();
-    std::vector<Table> tables = with_rollups(std::move(table_), history_.stream_labels);
-    for (Table& table : tables) table.sort();
-    EncodedSummary encoded = encode_summary(tables, footer);
+    const std::vector<Table> tables = final_tables(footer, data_bytes);
+    std::optional<CopyTimes> copies;
+    if (finder_ && footer.column_named(event::kAttachedNames)) copies = finder_->finish();
+    if (tables.empty() && !copies) return std::string();
+    EncodedSummary encoded = encode_summary(tables, footer, copies);
     TRY(sink.append(encoded.bytes));
     return std::move(encoded.directory);
   }
 
  private:
   struct Input {
-    std::optional<std::uint32_t> first_index;  // Unset: it has no usable summary.
+    std::optional<std::uint32_t> first_index;  // Unset: it has no usable tables.
     NameSet labels;
+    bool may_have_pushed = true;
+    std::optional<CopyTimes> copies;
   };
+
+  bool copy_cells(std::size_t row_group, const Input& input, const Footer& footer,
+                  std::size_t input_row_group) {
+    if (!input.first_index) return false;
+    std::uint32_t& output = outputs_[*input.first_index + input_row_group];
+    if (output != event::kNoRow) return false;
+    output = static_cast<std::uint32_t>(row_group);
+    for (const ColumnChunk& chunk : footer.row_groups[input_row_group].columns)
+      if (!input.labels.contains(footer.columns[chunk.column]))
+        history_.dropped.insert(footer.columns[chunk.column]);
+    return true;
+  }
+
+  std::vector<Table> final_tables(const Footer& footer, std::uint64_t data_bytes) {
+    if (has_given_up_ || footer.rows < summary_rows_min() || footer.rows > UINT32_MAX) return {};
+    for (Cell& cell : table_.cells) cell.row_group = outputs_[cell.row_group];
+    std::erase_if(table_.cells, [](const Cell& cell) { return cell.row_group == event::kNoRow; });
+    std::erase_if(table_.labels, [&](const Label& label) {
+      return history_.dropped.contains(label.name) || !footer.column_named(label.name);
+    });
+    shrink_to(table_budget(data_bytes));
+    if (has_given_up_) return {};
+    std::vector<Table> tables = with_rollups(std::move(table_), history_.stream_labels);
+    for (Table& table : tables) table.sort();
+    return tables;
+  }
 
   std::uint32_t next_index() const { return static_cast<std::uint32_t>(outputs_.size()); }
 
   Result<> add_input(const SegmentHead& head, Input& input) {
     const Directory directory = TRY(decode_directory(head.footer()));
-    if (directory.tables.empty()) return {};
+    input.may_have_pushed = directory.may_have_pushed;
+    input.copies = directory.copies;
+    if (has_given_up_ || directory.tables.empty() ||
+        (finder_ && input.may_have_pushed && !input.copies))
+      return {};
     Table table = TRY(read_checked_table(head, directory.tables.front(), RowGroups::kKeep));
     for (Cell& cell : table.cells) cell.row_group += next_index();
     for (const Label& label : table.labels) input.labels.insert(label.name);
@@ -141,13 +172,14 @@ class SummaryWriter final : public SectionWriter {
     estimated_bytes_ = table_.estimated_bytes();
   }
 
+  std::optional<CopyFinder> finder_;
   Table table_;
   LabelHistory history_;
   std::vector<std::uint32_t> outputs_;  // Row groups of the new segment, or kNoRow.
   std::map<std::shared_ptr<const SegmentReader>, Input> inputs_;
   std::uint64_t rows_ = 0;
   std::size_t estimated_bytes_ = 0;
-  bool has_given_up_ = false;
+  bool has_given_up_;  // On the tables.
 };
 
 }  // namespace
@@ -155,8 +187,8 @@ class SummaryWriter final : public SectionWriter {
 
 std::uint64_t summary_rows_min() { return base::threshold_of(base::Shortcut::kSummaries, 16'384); }
 
-std::unique_ptr<SectionWriter> make_summary_writer() {
-  return std::make_unique<summary::SummaryWriter>();
+std::unique_ptr<SectionWriter> make_summary_writer(SummaryParts parts) {
+  return std::make_unique<summary::SummaryWriter>(parts);
 }
 
 Result<> check_summary(const SegmentHead& head) {
@@ -164,6 +196,8 @@ Result<> check_summary(const SegmentHead& head) {
   const summary::Directory directory = TRY(summary::decode_directory(head.footer()));
   for (std::size_t i = 0; i < directory.tables.size(); ++i)
     TRY(summary::read_checked_table(head, directory.tables[i], i == 0 ? kKeep : kMerge));
+  if (directory.streams.size != 0)
+    TRY(summary::read_stream_times(directory.streams, head.footer(), *head.source()));
   return {};
 }
 

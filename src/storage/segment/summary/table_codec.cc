@@ -15,6 +15,8 @@ namespace lynxdb::segment::summary {
 namespace {
 
 constexpr std::uint64_t kSummaryVersion = 1;
+constexpr std::uint64_t kVersionWithCopies = 2;
+constexpr std::size_t kStreamTimesBytesMax = std::size_t{2} << 20U;
 constexpr std::size_t kTablesMax = 16;
 constexpr std::size_t kPageCells = 16'384;
 constexpr std::size_t kVarintBytesMax = 10;
@@ -111,6 +113,45 @@ void put_columns(const NameSet& names, const Footer& footer, std::string& out) {
   base::put_string(gaps, out);
 }
 
+std::string encoded_times(const event::StreamTimes& times, const Footer& footer) {
+  std::string out;
+  std::uint32_t stream = 0;
+  for (const event::StreamRange& range : times) {
+    const auto first = static_cast<std::uint64_t>(std::max(range.first_ns, footer.time_min_ns));
+    const auto last = static_cast<std::uint64_t>(std::min(range.last_ns, footer.time_max_ns));
+    base::put_varint(range.stream - std::exchange(stream, range.stream), out);
+    base::put_varint(first - static_cast<std::uint64_t>(footer.time_min_ns), out);
+    base::put_varint(last - first, out);
+  }
+  return out;
+}
+
+Result<event::StreamTimes> decoded_times(std::string_view bytes, const Footer& footer) {
+  event::StreamTimes times;
+  event::StreamRange range;
+  for (base::ByteReader in(bytes); in.remaining() > 0; times.push_back(range)) {
+    if (__builtin_add_overflow(range.stream, in.varint(), &range.stream) ||
+        __builtin_add_overflow(footer.time_min_ns, in.varint(), &range.first_ns) ||
+        __builtin_add_overflow(range.first_ns, in.varint(), &range.last_ns) || in.failed() ||
+        range.last_ns > footer.time_max_ns)
+      return damaged_summary("invalid times");
+  }
+  return times;
+}
+
+// A segment with nearly as many streams as events is taken to have any stream at any time.
+void put_copies(const CopyTimes& copies, const Footer& footer, EncodedSummary& out) {
+  base::put_string(encoded_times(copies.marked, footer), out.directory);
+  base::put_string(encoded_times(copies.unchecked, footer), out.directory);
+  const std::size_t affordable = 64 + (footer.rows / 32);
+  event::StreamTimes streams = copies.streams;
+  event::join_ranges(streams, 0, affordable / 4);
+  std::string part;
+  if (!streams.empty() && streams.size() <= affordable)
+    put_block(encoded_times(streams, footer), part);
+  put_part(part, out);
+}
+
 class DirectoryParser {
  public:
   explicit DirectoryParser(const Footer& footer)
@@ -118,13 +159,25 @@ class DirectoryParser {
 
   Result<Directory> run() {
     Directory directory;
+    directory.may_have_pushed = footer_.column_named(event::kAttachedNames).has_value();
     // A summary of a later version is ignored, as nothing depends on having one.
-    if (in_.varint() != kSummaryVersion) return directory;
-    directory.has_pushed = at_most(1) != 0;
+    const std::uint64_t version = in_.varint();
+    if (version != kSummaryVersion && version != kVersionWithCopies) return directory;
+    const bool has_pushed = at_most(1) != 0;
     directory.attached = columns();
     directory.stream_labels = columns();
     directory.tables.resize(at_most(kTablesMax));
     for (StoredTable& table : directory.tables) read_table(table);
+    if (version == kVersionWithCopies) {
+      directory.copies.emplace().marked = TRY(decoded_times(in_.string(), footer_));
+      directory.copies->unchecked = TRY(decoded_times(in_.string(), footer_));
+      directory.streams = {rest_.offset, at_most(rest_.size)};
+      rest_.size -= directory.streams.size;
+    }
+    if (directory.copies || (!directory.tables.empty() &&
+                             std::ranges::count(directory.tables[0].labels, event::kAttachedNames,
+                                                &StoredTable::StoredLabel::name) > 0))
+      directory.may_have_pushed = has_pushed;
     if (in_.failed() || in_.remaining() != 0 || rest_.size != 0)
       return damaged_summary("an invalid directory");
     return directory;
@@ -207,14 +260,15 @@ std::uint64_t StoredTable::size_bytes() const {
   return bytes;
 }
 
-EncodedSummary encode_summary(std::span<const Table> tables, const Footer& footer) {
+EncodedSummary encode_summary(std::span<const Table> tables, const Footer& footer,
+                              const std::optional<CopyTimes>& copies) {
   EncodedSummary out;
   const auto put = [&](auto number) {
     base::put_varint(static_cast<std::uint64_t>(number), out.directory);
   };
-  const ListedNames listed(tables.front().find(event::kAttachedNames));
-  put(kSummaryVersion);
-  put(listed.has_pushed);
+  const ListedNames listed(tables.empty() ? nullptr : tables.front().find(event::kAttachedNames));
+  put(copies ? kVersionWithCopies : kSummaryVersion);
+  put(copies ? !copies->streams.empty() : listed.has_pushed);
   put_columns(listed.attached, footer, out.directory);
   put_columns(listed.stream_labels, footer, out.directory);
   put(tables.size());
@@ -229,10 +283,18 @@ EncodedSummary encode_summary(std::span<const Table> tables, const Footer& foote
     }
     put_cells(table, slot_of(footer.time_max_ns, table.minutes), out);
   }
+  if (copies) put_copies(*copies, footer, out);
   return out;
 }
 
 Result<Directory> decode_directory(const Footer& footer) { return DirectoryParser(footer).run(); }
+
+Result<event::StreamTimes> read_stream_times(ByteRange streams, const Footer& footer,
+                                             ByteSource& source) {
+  const std::vector<SharedBytes> parts = TRY(read_ranges(source, std::vector{streams}));
+  std::string_view part = parts.front().view;
+  return decoded_times(TRY(take_block(part, kStreamTimesBytesMax)), footer);
+}
 
 TableReader::TableReader(StoredTable stored, std::vector<SharedBytes> parts)
     : stored_(std::move(stored)), parts_(std::move(parts)) {}

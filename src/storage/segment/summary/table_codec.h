@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "platform/base/result.h"
 #include "storage/segment/byte_source.h"
 #include "storage/segment/footer.h"
+#include "storage/segment/summary/copy_finder.h"
 #include "storage/segment/summary/table.h"
 
 namespace lynxdb::segment::summary {
@@ -48,7 +50,10 @@ struct Directory {
   // As in ListedNames, as ascending indexes into Footer::columns.
   std::vector<std::uint32_t> attached{};
   std::vector<std::uint32_t> stream_labels{};
-  bool has_pushed = false;
+  bool may_have_pushed = false;
+  // Unset if the writer did not look for copies. Its `streams` are left to read_stream_times().
+  std::optional<CopyTimes> copies{};
+  ByteRange streams{};  // Empty if there are none, or too many to record.
 };
 
 struct EncodedSummary {
@@ -57,10 +62,16 @@ struct EncodedSummary {
 };
 
 // `tables` are reduced and within the limits above, and their labels are columns of `footer`.
-EncodedSummary encode_summary(std::span<const Table> tables, const Footer& footer);
+// With `copies`, there need be no tables.
+EncodedSummary encode_summary(std::span<const Table> tables, const Footer& footer,
+                              const std::optional<CopyTimes>& copies = {});
 
 // Has no tables if the segment has no summary. Does no I/O.
 Result<Directory> decode_directory(const Footer& footer);
+
+// Reads Directory::streams, which is not empty.
+Result<event::StreamTimes> read_stream_times(ByteRange streams, const Footer& footer,
+                                             ByteSource& source);
 
 // Holds the encoded parts of a table, and decodes one label or page of cells at a time.
 class TableReader {
