@@ -7,6 +7,8 @@
 
 #include "data/event/attached_fields.h"
 #include "data/event/label_fields.h"
+#include "data/event/row_weights.h"
+#include "platform/base/hash.h"
 #include "platform/base/mutex.h"
 #include "platform/base/shortcuts.h"
 #include "platform/base/stop_scope.h"
@@ -138,6 +140,8 @@ class WeightedSource final : public query::Source {
           std::move(*work.table), work.of->read.buckets, work.of->segment->index)));
     }
     event::EventBatch batch = TRY(work.rows->next());
+    const auto origin = static_cast<std::int64_t>(base::xxh3(work.of->segment->object_key));
+    batch.set(event::kRowOrigin, event::Column::ints(std::vector(batch.rows(), origin)));
     if (const event::ColumnPtr* names = batch.find(event::kAttachedNames)) {
       batch.set(event::kLabelNames, *names);
       batch.remove(event::kAttachedNames);

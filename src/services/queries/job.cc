@@ -92,7 +92,7 @@ class JobScan {
   // Gives KeptResult::is_full, or nullopt after a failure: the job itself will meet that if it
   // matters.
   std::optional<bool> show(query::OpenSource open_part) {
-    const auto running = context_.start(work_.query, work_.bounds, std::move(open_part));
+    const auto running = context_.start(work_.query, work_.bounds, std::move(open_part), true);
     if (!running) return std::nullopt;
     const Result<KeptResult> partial = work_.read(**running, true);
     if (!partial) return std::nullopt;

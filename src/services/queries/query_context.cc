@@ -151,13 +151,15 @@ Result<QueryView*> QueryContext::view() {
 }
 
 Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
-    std::shared_ptr<const spl2::Query> query, const TimeBounds& bounds, query::OpenSource open) {
+    std::shared_ptr<const spl2::Query> query, const TimeBounds& bounds, query::OpenSource open,
+    bool is_preview) {
   QueryView* view = TRY(this->view());
   std::call_once(has_query_, [&] { first_query_ = query; });
   query::QueryOptions options = service_.query_options(*view);
   if (cache_use_ != query::CacheUse::kOff || query::may_use_summaries(*query))
     options.describes_shards = true;
-  if (cache_use_ == query::CacheUse::kOff || partial_results_) options.result_cache = nullptr;
+  if (cache_use_ == query::CacheUse::kOff || partial_results_ || is_preview)
+    options.result_cache = nullptr;
   options.cancellation = &job_.cancellation;
   options.cpu = &job_.cpu;
   if (const auto* guard = dynamic_cast<const TableGuard*>(writer_.get());

@@ -82,10 +82,12 @@ class QueryContext {
                                  std::string_view zone = "") const;
   // Starts a query over the context's view (the first call opens it; all queries of one request see
   // the same events). The running query must not outlive the context. `open`: in the place of the
-  // view's own. Once the view is open, several threads may start queries.
+  // view's own. Once the view is open, several threads may start queries. A preview may lack
+  // events, so nothing that it finds out is cached.
   Result<std::unique_ptr<query::RunningQuery>> start(std::shared_ptr<const spl2::Query> query,
                                                      const TimeBounds& bounds,
-                                                     query::OpenSource open = nullptr);
+                                                     query::OpenSource open = nullptr,
+                                                     bool is_preview = false);
   // The same for text that this server wrote itself, which therefore parses.
   Result<std::unique_ptr<query::RunningQuery>> start_text(const std::string& text,
                                                           const TimeBounds& bounds);

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "platform/base/shortcuts.h"
 #include "query/engine/cache/result_cache.h"
+#include "query/scan/possible_copies.h"
 #include "services/auth/tenant.h"
 #include "services/queries/key_slots.h"
 #include "services/queries/materialized.h"
@@ -14,6 +16,19 @@
 
 namespace lynxdb::queries {
 namespace {
+
+std::vector<metadata::SegmentPtr> segments_at(const QueryView& view,
+                                              const std::vector<spl2::SourceName>& names,
+                                              const event::StreamTimes& times) {
+  std::vector<metadata::SegmentPtr> found;
+  for (const query::SegmentSize& segment : view.segments(names, {})) {
+    const auto next =
+        std::ranges::lower_bound(times, segment.time_min_ns, {}, &event::StreamRange::last_ns);
+    if (next != times.end() && next->first_ns <= segment.time_max_ns)
+      found.push_back(view.state()->segments.at(metadata::SegmentId(segment.id)));
+  }
+  return found;
+}
 
 Refusal pool_refusal(QueryJob::Refusal why, const QueryLimits& limits) {
   if (why == QueryJob::Refusal::kStopping)
@@ -100,6 +115,15 @@ query::QueryOptions QueryService::query_options(QueryView& view) {
   };
   options.result_cache = parts_.reader.result_cache();
   options.cache_scope = [&view] { return visibility_of(view.caller()); };
+  scan::SegmentOpener* const opener = parts_.reader.segment_opener();
+  // No segment knows its copies below that level.
+  if (opener != nullptr && view.state() != nullptr &&
+      parts_.reader.feature_level() >= base::FeatureLevel::kLevel11) {
+    options.possible_copies = [&view, opener](const auto& names, const event::StreamTimes& times,
+                                              const query::Cancellation& cancellation) {
+      return scan::find_possible_copies(segments_at(view, names, times), *opener, cancellation);
+    };
+  }
   options.newest_first = true;
   options.describes_shards = view.spreads();
   if (parts_.open_tables) options.tables = parts_.open_tables(auth::Access(view.caller()), &view);

@@ -76,35 +76,42 @@ class CollapsedGroups final : public Operator {
 
  private:
   Result<> read_all() {
-    std::vector<SampleRun> runs;
+    ScanRecords records;
     base::MemoryReservation runs_memory(scan_.execution.memory);
     while (const std::optional<event::EventBatch> batch = TRY(input_->next())) {
-      const std::vector<std::uint32_t> others = take_runs(*batch, runs);
-      if (!runs_memory.resize(runs.capacity() * sizeof(SampleRun)))
+      const std::vector<std::uint32_t> others = take_records(*batch, records);
+      if (!runs_memory.resize((records.runs.capacity() * sizeof(SampleRun)) +
+                              (records.marked.capacity() * sizeof(MarkedCopies))))
         return out_of_memory(scan_.execution.memory, "LogQL");
       if (!others.empty())
         TRY(groups_.add(others.size() == batch->rows() ? *batch : batch->take(others)));
     }
     input_.reset();
     // Files have no order by time, and standard input cannot be read again.
-    if (scan_.options.newest_first) surplus_ = TRY(find_replays(runs, scan_, memory_));
+    if (scan_.options.newest_first) surplus_ = TRY(find_replays(records, scan_, memory_));
     return groups_.finish();
   }
 
   // Returns the rows that are groups of samples.
-  static std::vector<std::uint32_t> take_runs(const event::EventBatch& batch,
-                                              std::vector<SampleRun>& runs) {
+  static std::vector<std::uint32_t> take_records(const event::EventBatch& batch,
+                                                 ScanRecords& records) {
     const ScanGroupCells cells(batch);
     std::vector<std::uint32_t> others;
     for (std::uint32_t row = 0; row < batch.rows(); ++row) {
-      if (!cells.labels(row).starts_with(kPackedRecords)) others.push_back(row);
-      for (SampleRun run : unpack_records<SampleRun>(cells.labels(row))) {
-        // Batches with the same samples have become one group.
-        const auto batches = static_cast<std::uint32_t>(cells.integer(ScanColumn::kRows, row));
+      const std::string_view labels = cells.labels(row);
+      if (!labels.starts_with(kPackedAs<SampleRun>) && !labels.starts_with(kPackedAs<MarkedCopies>))
+        others.push_back(row);
+      // Batches with the same records have become one group.
+      const auto batches = static_cast<std::uint32_t>(cells.integer(ScanColumn::kRows, row));
+      for (const MarkedCopies& one : unpack_records<MarkedCopies>(labels))
+        records.marked.push_back({one.period, one.group,
+                                  logql::saturated(logql::WideNs{one.count} * batches),
+                                  one.sum * batches});
+      for (SampleRun run : unpack_records<SampleRun>(labels)) {
         run.digest *= batches;
         run.samples *= batches;
         run.ties += batches - 1;
-        runs.push_back(run);
+        records.runs.push_back(run);
       }
     }
     return others;

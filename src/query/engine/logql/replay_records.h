@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "platform/base/hash.h"
@@ -25,6 +26,17 @@ struct SampleRun {
   std::uint64_t digest = 0;  // A sum over the samples, so it does not depend on their batches.
   std::uint32_t samples = 0;
   std::uint32_t ties = 0;  // If 0, all times differ.
+
+  // Added to the ties of samples from a summary, whose exact times are not known.
+  static constexpr std::uint32_t kSummarized = 1U << 31U;
+};
+
+// Samples that a summary has counted as copies of others.
+struct MarkedCopies {
+  std::int64_t period = 0;
+  std::uint64_t group = 0;  // sample_group()
+  std::int64_t count = 0;
+  double sum = 0;
 };
 
 // The same bytes for all copies of an entry.
@@ -41,12 +53,13 @@ constexpr std::uint64_t sample_group(std::uint64_t series, std::int64_t slice, s
                      static_cast<std::uint64_t>(bits));
 }
 
-// No encoded labels begin with it.
-inline constexpr char kPackedRecords = '#';
+// The first byte of packed records. No encoded labels begin with these.
+template <typename Record>
+inline constexpr char kPackedAs = std::is_same_v<Record, MarkedCopies> ? '$' : '#';
 
 template <typename Record>
 std::string pack_records(std::span<const Record> records) {
-  std::string text(1 + records.size_bytes(), kPackedRecords);
+  std::string text(1 + records.size_bytes(), kPackedAs<Record>);
   if (!records.empty()) std::memcpy(&text[1], records.data(), records.size_bytes());
   return text;
 }
@@ -54,7 +67,7 @@ std::string pack_records(std::span<const Record> records) {
 // Takes any bytes. Empty unless they are packed records.
 template <typename Record>
 std::vector<Record> unpack_records(std::string_view text) {
-  if (!text.starts_with(kPackedRecords) || text.size() % sizeof(Record) != 1) return {};
+  if (!text.starts_with(kPackedAs<Record>) || text.size() % sizeof(Record) != 1) return {};
   std::vector<Record> records(text.size() / sizeof(Record));
   if (!records.empty()) std::memcpy(records.data(), &text[1], text.size() - 1);
   return records;

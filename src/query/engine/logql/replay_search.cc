@@ -6,11 +6,13 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "platform/base/shortcuts.h"
 #include "query/engine/cache/cacheable_shard.h"
 #include "query/engine/cache/result_cache.h"
 #include "query/engine/logql/arguments.h"
@@ -33,22 +35,32 @@ constexpr std::size_t kComparedRangesMax = 8192;
 constexpr std::size_t kComparedRowsMax = std::size_t{1} << 18U;
 constexpr std::size_t kPendingComparisonsMax = 16;
 constexpr std::size_t kBytesPerSurplus = 160;
+// Each reading is a query, so neighbouring ranges share one.
+constexpr std::uint64_t kReadingGapNs = 60'000'000'000;
+constexpr std::size_t kReadingsPerSearch = 8;
 
 // A period in which two samples may have the same time.
 struct SuspectPeriod {
   std::size_t number = 0;  // Among all periods that have samples.
   IntRange times{INT64_MAX, INT64_MIN};
   std::uint64_t samples = 0;
-  std::string cache_key{};  // Changes with its samples.
+  std::string cache_key{};   // Changes with its samples.
+  bool has_scanned = false;  // Not all samples came from summaries.
+  std::span<const MarkedCopies> marked{};
+  event::StreamTimes searched{};  // The parts of `times` that may have other copies than those.
   SurplusByGroup surplus{};
 };
 
 // Newest first.
-std::vector<SuspectPeriod> suspect_periods(std::span<SampleRun> runs) {
+std::vector<SuspectPeriod> suspect_periods(ScanRecords& records, const Stretch& range) {
+  std::vector<SampleRun>& runs = records.runs;
+  std::ranges::sort(records.marked, {}, &MarkedCopies::period);
   std::ranges::sort(runs, std::greater<>(), &SampleRun::last_ns);
   std::vector<SuspectPeriod> suspects;
   for (std::size_t at = 0, number = 0; at < runs.size(); ++number) {
     SuspectPeriod period{.number = number};
+    period.marked =
+        std::ranges::equal_range(records.marked, runs[at].period, {}, &MarkedCopies::period);
     std::uint64_t digest = 0;
     std::int64_t oldest_ns = INT64_MAX;
     for (const std::int64_t end = runs[at].period; at < runs.size() && runs[at].period == end;
@@ -59,8 +71,10 @@ std::vector<SuspectPeriod> suspect_periods(std::span<SampleRun> runs) {
         period.times = {std::min(period.times.low, low), std::max(period.times.high, run.last_ns)};
       oldest_ns = std::min(oldest_ns, run.first_ns);
       period.samples += run.samples;
+      period.has_scanned = period.has_scanned || run.ties < SampleRun::kSummarized;
       digest += run.digest;
     }
+    if (period.times.high >= range.to_ns) period.times.high = shifted_time(range.to_ns, -1);
     period.cache_key = fmt::format("{:x} {:x} {:x}", oldest_ns, period.samples, digest);
     if (period.times.low <= period.times.high) suspects.push_back(std::move(period));
   }
@@ -83,7 +97,6 @@ class TiedTimes {
     return true;
   }
 
-  bool has_seen_events() const { return events_ > 0; }
   const std::vector<std::vector<IntRange>>& comparisons() const { return comparisons_; }
 
  private:
@@ -131,6 +144,7 @@ class ReplaySearch {
 
   Result<SurplusByGroup> run(std::vector<SuspectPeriod> periods) {
     if (!cache_query_.empty()) periods = TRY(take_cached(std::move(periods)));
+    if (!periods.empty()) periods = TRY(narrow(std::move(periods)));
     for (std::span<SuspectPeriod> rest = periods; !rest.empty();) {
       std::size_t count = 1;
       for (std::uint64_t samples = rest.front().samples;
@@ -163,6 +177,50 @@ class ReplaySearch {
     return unknown;
   }
 
+  // Segments know where they may have copies. Unflushed events may be copies of anything.
+  Result<PossibleCopies> possible_copies(std::span<const SuspectPeriod> periods) const {
+    event::StreamTimes times;
+    for (const SuspectPeriod& one : periods) times.push_back({one.times.low, one.times.high});
+    event::join_ranges(times);
+    if (!scan_.options.possible_copies || !base::is_enabled(base::Shortcut::kSummaries) ||
+        std::ranges::any_of(scan_.sources, &spl2::SourceName::cte))
+      return PossibleCopies{.unchecked = std::move(times)};
+    PossibleCopies possible = TRY(unmetered([&] {
+      return scan_.options.possible_copies(scan_.sources, times, scan_.execution.cancellation);
+    }));
+    Reading reading =
+        TRY(candidates({times.front().first_ns, times.back().last_ns},
+                       R"(| stats min(_time) AS a, max(_time) AS b by time_bucket(_time, "1m"))"));
+    reading.only_unflushed = true;
+    const OperatorPtr rows = TRY(scan_.open(reading));
+    const std::vector<std::string> names{"a", "b"};
+    while (const std::optional<event::EventBatch> batch = TRY(rows->next())) {
+      const std::vector<event::ColumnPtr> ends = resolve_fields(*batch, names);
+      for (std::size_t row = 0; row < batch->rows(); ++row)
+        possible.unchecked.push_back({ends[0]->view(row).as_int(), ends[1]->view(row).as_int()});
+    }
+    event::join_ranges(possible.marked);
+    event::join_ranges(possible.unchecked);
+    return possible;
+  }
+
+  // Returns the periods that must be searched. A search finds the marked copies too.
+  Result<std::vector<SuspectPeriod>> narrow(std::vector<SuspectPeriod> periods) {
+    const PossibleCopies possible = TRY(possible_copies(periods));
+    for (SuspectPeriod& period : periods) {
+      const event::StreamRange times{period.times.low, period.times.high};
+      event::add_overlaps(possible.unchecked, {&times, 1}, period.searched);
+      if (period.has_scanned || !period.searched.empty())
+        event::add_overlaps(possible.marked, {&times, 1}, period.searched);
+      if (!period.searched.empty()) continue;
+      for (const MarkedCopies& copies : period.marked)
+        TRY(add({copies.group, copies.count, copies.sum}, period.surplus));
+      TRY(keep(period));
+    }
+    std::erase_if(periods, [](const SuspectPeriod& period) { return period.searched.empty(); });
+    return periods;
+  }
+
   Result<> add(const Surplus& surplus, SurplusByGroup& groups) {
     const auto [known, is_new] = groups.try_emplace(surplus.group, surplus);
     if (!is_new) known->second.add(surplus);
@@ -171,11 +229,18 @@ class ReplaySearch {
   }
 
   Result<> search(std::span<SuspectPeriod> periods) {
-    for (std::optional<std::int64_t> newest_ns = periods.front().times.high; newest_ns;) {
-      TiedTimes ties;
-      newest_ns = TRY(read_times({periods.back().times.low, *newest_ns}, ties));
-      if (!ties.has_seen_events()) return {};  // A job's preview cannot read again.
-      for (const std::vector<IntRange>& ranges : ties.comparisons()) TRY(compare(ranges, periods));
+    event::StreamTimes searched;
+    for (const SuspectPeriod& period : periods)
+      searched.insert(searched.end(), period.searched.begin(), period.searched.end());
+    event::join_ranges(searched);
+    event::StreamTimes readings = searched;
+    event::join_ranges(readings, kReadingGapNs, kReadingsPerSearch);
+    for (const event::StreamRange& reading : readings) {
+      for (std::optional<std::int64_t> newest_ns = reading.last_ns; newest_ns;) {
+        TiedTimes ties;
+        newest_ns = TRY(read_times({reading.first_ns, *newest_ns}, searched, ties));
+        for (const auto& ranges : ties.comparisons()) TRY(compare(ranges, periods));
+      }
     }
     for (SuspectPeriod& period : periods) TRY(keep(period));
     return {};
@@ -196,23 +261,36 @@ class ReplaySearch {
     return {};
   }
 
-  // The events that pass the scan's filters.
-  Reading candidates(const IntRange& times) const {
+  // The events that pass the scan's filters, and then the commands of `text`.
+  Result<Reading> candidates(const IntRange& times, const std::string& text = "") const {
     const std::vector<spl2::Command>& commands = scan_.before.commands;
-    return {{commands.begin(), commands.end() - 2}, {times.low, shifted_time(times.high, 1)}};
+    Reading reading{{commands.begin(), commands.end() - 2},
+                    {times.low, shifted_time(times.high, 1)}};
+    if (text.empty()) return reading;
+    const auto parsed = spl2::parse(text, {.is_from_node = true, .query_bytes_max = text.size()});
+    if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
+      return Error{ErrorCode::kInvalidArgument, errors->front().message};
+    const std::vector<spl2::Command>& more = std::get<spl2::Query>(parsed).main->commands;
+    reading.commands.insert(reading.commands.end(), more.begin(), more.end());
+    return reading;
   }
 
-  // Returns the time at which `ties` became full.
-  Result<std::optional<std::int64_t>> read_times(const IntRange& times, TiedTimes& ties) const {
-    Reading reading = candidates(times);
+  // Adds the times that are in `searched`. Returns the one at which `ties` became full.
+  Result<std::optional<std::int64_t>> read_times(const IntRange& times,
+                                                 std::span<const event::StreamRange> searched,
+                                                 TiedTimes& ties) const {
+    Reading reading = TRY(candidates(times));
     reading.needed = FieldSet();
     reading.needed.add(event::kTime);
     const OperatorPtr rows = TRY(scan_.open(reading));
     while (const std::optional<event::EventBatch> batch = TRY(rows->next())) {
       const event::ColumnPtr* const column = batch->find(event::kTime);
-      for (std::size_t row = 0; column != nullptr && row < batch->rows(); ++row)
-        if (const std::int64_t ns = (*column)->view(row).as_int(); !ties.add(ns))
-          return std::optional(ns);
+      for (std::size_t row = 0; column != nullptr && row < batch->rows(); ++row) {
+        const std::int64_t ns = (*column)->view(row).as_int();
+        while (searched.size() > 1 && ns < searched.back().first_ns)
+          searched = searched.first(searched.size() - 1);
+        if (ns <= searched.back().last_ns && !ties.add(ns)) return std::optional(ns);
+      }
     }
     return std::optional<std::int64_t>();
   }
@@ -222,13 +300,7 @@ class ReplaySearch {
     const std::string text = fmt::format(
         "| {0} | {1} | stats count AS n by {2} | where n > 1 | stats max(n) AS n by {2}",
         logql_times_text(ranges), samples_.text(), kLogqlLabels);
-    const auto parsed = spl2::parse(text, {.is_from_node = true, .query_bytes_max = text.size()});
-    if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
-      return Error{ErrorCode::kInvalidArgument, errors->front().message};
-    const auto& query = std::get<spl2::Query>(parsed);
-    Reading reading = candidates({ranges.back().low, ranges.front().high});
-    reading.commands.insert(reading.commands.end(), query.main->commands.begin(),
-                            query.main->commands.end());
+    const Reading reading = TRY(candidates({ranges.back().low, ranges.front().high}, text));
     const OperatorPtr rows = TRY(scan_.open(reading));
     const std::vector<std::string> names{std::string(kLogqlLabels), "n"};
     while (const std::optional<event::EventBatch> batch = TRY(rows->next())) {
@@ -270,9 +342,9 @@ void Surplus::add(const Surplus& more) {
   sum += more.sum;
 }
 
-Result<SurplusByGroup> find_replays(std::span<SampleRun> runs, const Rereading& scan,
+Result<SurplusByGroup> find_replays(ScanRecords& records, const Rereading& scan,
                                     base::MemoryReservation& memory) {
-  std::vector<SuspectPeriod> periods = suspect_periods(runs);
+  std::vector<SuspectPeriod> periods = suspect_periods(records, scan.before.range);
   if (periods.empty()) return SurplusByGroup();
   const std::vector<spl2::Command>& commands = scan.before.commands;
   const auto first = std::ranges::find_if_not(commands, is_filter);

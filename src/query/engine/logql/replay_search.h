@@ -3,8 +3,8 @@
 #pragma once
 
 #include <cstdint>
-#include <span>
 #include <unordered_map>
+#include <vector>
 
 #include "platform/base/memory_budget.h"
 #include "query/engine/logql/replay_records.h"
@@ -24,10 +24,15 @@ struct Surplus {
 };
 using SurplusByGroup = std::unordered_map<std::uint64_t, Surplus>;
 
-// `runs`, which it sorts, came from `scan.before`: filters, logql_samples and stats. Adds the
+struct ScanRecords {
+  std::vector<SampleRun> runs;
+  std::vector<MarkedCopies> marked;
+};
+
+// `records`, which it sorts, came from `scan.before`: filters, logql_samples and stats. Adds the
 // result to `memory`. Errors: those of reading, kOutOfBudget, and kInvalidArgument for other
 // commands.
-Result<SurplusByGroup> find_replays(std::span<SampleRun> runs, const Rereading& scan,
+Result<SurplusByGroup> find_replays(ScanRecords& records, const Rereading& scan,
                                     base::MemoryReservation& memory);
 
 }  // namespace lynxdb::query

@@ -13,7 +13,9 @@
 #include <utility>
 #include <vector>
 
+#include "data/event/label_fields.h"
 #include "data/event/row_weights.h"
+#include "data/event/stream_marks.h"
 #include "platform/base/hash.h"
 #include "platform/base/mutex.h"
 #include "query/engine/logql/replay_records.h"
@@ -45,13 +47,7 @@ Error pipeline_error(const logql::Labels& labels) {
 // Sums up samples, which usually come newest first.
 class RunCollector {
  public:
-  explicit RunCollector(const Sampling& sampling) {
-    // Shorter periods would make the runs larger than the groups.
-    constexpr logql::WideNs kStepsPerPeriod = 8;
-    const std::int64_t steps_ns =
-        sampling.grid ? logql::saturated(kStepsPerPeriod * sampling.grid->step_ns) : 1;
-    periods_.step_ns = periods_.range_ns = std::max(sampling.period_ns, steps_ns);
-  }
+  explicit RunCollector(const Sampling& sampling) : periods_(sampling.periods()) {}
 
   void add(std::int64_t time_ns, std::uint64_t hash) {
     if (!period_.contains(time_ns)) {
@@ -69,12 +65,26 @@ class RunCollector {
     ++run.samples;
   }
 
+  // For samples from `time_ns` on within one period, whose end it returns.
+  std::int64_t add_summarized(std::int64_t time_ns, std::uint64_t hash, std::int64_t samples) {
+    const std::int64_t end_ns = logql::slice_at(periods_, time_ns).last_ns;
+    const auto [place, is_new] = places_.try_emplace(end_ns, runs_.size());
+    if (is_new) runs_.push_back({end_ns, time_ns, end_ns, 0, 0, SampleRun::kSummarized});
+    SampleRun& run = runs_[place->second];
+    run.first_ns = std::min(run.first_ns, time_ns);
+    run.digest += base::mix64(hash + static_cast<std::uint64_t>(time_ns)) *
+                  static_cast<std::uint64_t>(samples);
+    run.samples += static_cast<std::uint32_t>(samples);
+    return end_ns;
+  }
+
   std::span<const SampleRun> runs() const { return runs_; }
 
  private:
   logql::WindowGrid periods_;
   logql::SliceBounds period_;
   std::vector<SampleRun> runs_;
+  std::unordered_map<std::int64_t, std::size_t> places_;  // Of summarized runs, by period.
 };
 
 // The samples of one batch.
@@ -121,16 +131,27 @@ class BatchSampler {
   Result<event::EventBatch> run_weighted(std::span<const std::int64_t> events,
                                          std::span<const std::int64_t> bytes) {
     const std::vector<std::uint32_t> classes = entries_.classes();
-    std::vector<std::uint32_t> known(batch_.rows(), kUnknown);
+    std::vector<Outcome> known(batch_.rows());
     std::vector<std::int64_t> weights;
+    std::vector<MarkedCopies> marked;
+    const event::ColumnPtr origins = event::find_weights(batch_, event::kRowOrigin);
+    const event::ColumnPtr* const names = batch_.find(event::kLabelNames);
     for (std::size_t row = 0; row < batch_.rows(); ++row) {
       const std::int64_t time_ns = entries_.time_of(row).value_or(0);
       if (is_in_gap(time_ns)) continue;
-      std::uint32_t& series = known[classes.empty() ? row : classes[row]];
-      if (series == kUnknown) series = TRY(outcome_of(row)).series;
-      if (series == kDropped) continue;
+      Outcome& outcome = known[classes.empty() ? row : classes[row]];
+      if (outcome.series == kUnknown) outcome = TRY(outcome_of(row));
+      if (outcome.series == kDropped) continue;
+      if (outcome.is_pushed && origins != nullptr && names != nullptr) {
+        const std::int64_t period = runs_.add_summarized(
+            time_ns, outcome.hash + static_cast<std::uint64_t>(origins->int_values()[row]),
+            events[row]);
+        if ((*names)->view(row).as_string().ends_with(event::kCopyMark))
+          marked.push_back({period, sample_group(hashes_[outcome.series], slice_of(time_ns), 0),
+                            events[row], is_counting_ ? 0 : static_cast<double>(bytes[row])});
+      }
       const auto add_samples = [&](std::int64_t value, std::int64_t weight) {
-        codes_.push_back(series);
+        codes_.push_back(outcome.series);
         if (has_slices()) slices_.push_back(slice_of(time_ns));
         values_.append_int(value);
         weights.push_back(weight);
@@ -138,6 +159,9 @@ class BatchSampler {
       add_samples(is_counting_ ? events[row] : bytes[row], 1);
       if (!is_counting_ && events[row] > 1) add_samples(0, events[row] - 1);
     }
+    if (!runs_.runs().empty()) add_records(pack_records(runs_.runs()));
+    if (!marked.empty()) add_records(pack_records<MarkedCopies>(marked));
+    weights.resize(codes_.size(), 1);
     event::EventBatch samples = finish();
     samples.set(event::kRowEvents, event::Column::ints(std::move(weights)));
     return samples;
@@ -371,6 +395,14 @@ class SamplerTransform final : public Transform {
 }  // namespace
 
 std::string_view Sampling::slice_column() const { return of_streams ? event::kTime : kSampleSlice; }
+
+logql::WindowGrid Sampling::periods() const {
+  // Shorter periods would make the runs larger than the groups.
+  constexpr logql::WideNs kStepsPerPeriod = 8;
+  const std::int64_t length_ns =
+      std::max(period_ns, grid ? logql::saturated(kStepsPerPeriod * grid->step_ns) : 1);
+  return {length_ns, 0, length_ns};
+}
 
 TransformPtr make_sampler(EntryReader reader, Sampling sampling) {
   return std::make_shared<SamplerTransform>(std::move(reader), std::move(sampling));

@@ -25,6 +25,7 @@ struct Sampling {
     return summary == logql::Summary::kFirst || summary == logql::Summary::kLast;
   }
   std::string_view slice_column() const;
+  logql::WindowGrid periods() const;  // Of SampleRuns.
 };
 
 // Its errors: kInvalidArgument, for a line with an error label and for too many series.

@@ -148,11 +148,8 @@ class LogqlSamplesCommand final : public LogqlCommand {
     WeightedSampling needs{.reads_line_bytes = sampling_.counts_bytes,
                            .finds_replays = sampling_.period_ns > 0};
     for (const std::string& field : reader_.label_fields()) needs.reads.add(field);
-    if (sampling_.grid) {
-      needs.bucket_end = [grid = *sampling_.grid](std::int64_t time_ns) {
-        return logql::slice_at(grid, time_ns).last_ns;
-      };
-    }
+    if (sampling_.grid) needs.grids.push_back(*sampling_.grid);
+    if (needs.finds_replays) needs.grids.push_back(sampling_.periods());
     return needs;
   }
 

@@ -15,11 +15,12 @@
 
 #include <array>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "query/engine/plan/field_usage.h"
+#include "query/logql/series/slices.h"
 
 namespace lynxdb::query {
 
@@ -47,10 +48,9 @@ std::int64_t fitted_logql_step(std::int64_t step_ns, std::int64_t from_ns, std::
 // What logql_samples needs of weighted rows (data/event/row_weights.h).
 struct WeightedSampling {
   FieldSet reads{};
-  // The last nanosecond of a time's slice. Unset: there is one slice.
-  std::function<std::int64_t(std::int64_t)> bucket_end{};
+  std::vector<logql::WindowGrid> grids{};  // A row's events must share a slice in each.
   bool reads_line_bytes = false;
-  bool finds_replays = false;  // It must see each event that came through Loki's push API.
+  bool finds_replays = false;  // The summary must count copies of pushed entries apart.
 };
 
 // Nullopt unless `command` is a logql_samples that counts lines or bytes by their labels alone.

@@ -96,6 +96,16 @@ bool is_changed_by_copies(const logql::RangeAggregation& aggregation) {
          function != kLast;
 }
 
+// About a 16th of the range. For all but short ranges, it is made of a summary's periods.
+std::int64_t replay_period_ns(std::int64_t range_ns) {
+  constexpr std::int64_t kMinuteNs = 60'000'000'000;
+  const std::int64_t least_ns = (range_ns / 16) + 1;
+  if (range_ns < 2 * kMinuteNs) return least_ns;
+  for (const std::int64_t period_ns : {kMinuteNs, 5 * kMinuteNs})
+    if (least_ns <= period_ns) return period_ns;
+  return ((least_ns / (15 * kMinuteNs)) + 1) * 15 * kMinuteNs;
+}
+
 // Sets the slices of a scan, and gives commands that narrow its time range.
 using ScanTimes = std::function<std::string(const logql::RangeAggregation&, LogqlArguments&)>;
 
@@ -114,8 +124,7 @@ Result<std::string> range_scan_text(const logql::RangeScan& scan, std::size_t nu
   if (aggregation.unwrap) set_unwrap_options(*aggregation.unwrap, samples);
   const std::string bounds = times(aggregation, samples);
   const bool collapses = is_changed_by_copies(aggregation);
-  constexpr std::int64_t kPeriodsPerRange = 16;
-  if (collapses) samples.options["period"] = aggregation.range_ns / kPeriodsPerRange + 1;
+  if (collapses) samples.options["period"] = replay_period_ns(aggregation.range_ns);
   return fmt::format("{} | {} {}", candidates_text(logs, scope, bounds), samples.text(),
                      scan_groups_text(summary, number, collapses));
 }

@@ -381,7 +381,8 @@ Rereading PipelineBuilder::rereading(const Plan& plan, std::size_t place, const 
       {{}, {options_.from_ns.value_or(INT64_MIN), options_.to_ns.value_or(INT64_MAX)}, needed},
       std::bind_front(&PipelineBuilder::open_reading, this, plan.sources),
       options_,
-      execution_};
+      execution_,
+      plan.sources};
   for (std::size_t before = 0; before < place; ++before)
     parts.before.commands.push_back(plan.commands[before].command);
   return parts;
@@ -414,8 +415,9 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
       reading.range.from_ns == INT64_MIN ? std::nullopt : std::optional(reading.range.from_ns);
   options.to_ns =
       reading.range.to_ns == INT64_MAX ? std::nullopt : std::optional(reading.range.to_ns);
-  const auto open = [this, filter = reading.filter](const Sources& names, ScanRequest request,
-                                                    Execution& execution) {
+  const auto open = [this, filter = reading.filter, only_unflushed = reading.only_unflushed](
+                        const Sources& names, ScanRequest request, Execution& execution) {
+    if (only_unflushed) request.segments.emplace();
     if (filter) request.filters.push_back(*filter);
     Result<SourcePtr> source = unmetered([&] { return open_(names, request, execution); });
     if (source) profile_.add_source(*source);

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "data/event/stream_times.h"
 #include "platform/base/result.h"
 #include "query/execution/execution.h"
 #include "query/execution/operator.h"
@@ -24,6 +25,12 @@ namespace lynxdb::query {
 
 class ResultCache;  // cache/result_cache.h
 struct ViewSchema;  // plan/view_states.h
+
+// The times at which segments may have copies of pushed entries, in any order.
+struct PossibleCopies {
+  event::StreamTimes marked{};  // Summaries count these apart.
+  event::StreamTimes unchecked{};
+};
 
 struct QueryOptions {
   std::size_t memory_limit_bytes = std::size_t{1} << 30U;  // Then operators spill.
@@ -52,6 +59,10 @@ struct QueryOptions {
   // the same events and fields.
   ResultCache* result_cache = nullptr;
   std::function<std::string()> cache_scope{};
+  // Of the segments of these sources that have events at the (joined) times. Empty: not known.
+  std::function<Result<PossibleCopies>(const std::vector<spl2::SourceName>&,
+                                       const event::StreamTimes&, const Cancellation&)>
+      possible_copies{};
 };
 
 // Opens what a pipeline reads (never CTEs: the engine runs those itself). Called once per pipeline

@@ -19,6 +19,7 @@ struct Reading {
   FieldSet needed = FieldSet::everything();
   std::optional<ScanFilter> filter{};                // For the source, which may ignore it.
   std::optional<std::vector<std::string>> series{};  // Of a timechart's last reading; empty: any.
+  bool only_unflushed = false;                       // A source may ignore this too.
 };
 
 struct Rereading {
@@ -26,6 +27,7 @@ struct Rereading {
   std::function<Result<OperatorPtr>(const Reading&)> open;
   const QueryOptions& options;
   Execution& execution;
+  std::vector<spl2::SourceName> sources{};
 };
 
 // These do most of the work before they return.
