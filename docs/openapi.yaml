@@ -210,6 +210,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/X-Keep-Range"
         - $ref: "#/components/parameters/X-Local-Times"
+        - $ref: "#/components/parameters/X-Lines-Only"
       requestBody:
         required: true
         content:
@@ -4087,6 +4088,11 @@ components:
       name: X-Local-Times
       in: header
       description: Write timestamps in the zone of `tz`, with their offset.
+      schema: {type: boolean}
+    X-Lines-Only:
+      name: X-Lines-Only
+      in: header
+      description: A row that has `_raw` may come without its other fields.
       schema: {type: boolean}
     X-Allow-Writes:
       name: X-Allow-Writes

@@ -232,8 +232,7 @@ Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
     writer_ = make_reading_writer(session_, {text_, shape_.query ? &*shape_.query : nullptr},
                                   writer_options_, *buffer_);
     if (writer_ == nullptr) writer_ = output::make_writer(writer_options_, *buffer_, spill_);
-    rows_ = std::make_unique<JsonRows>(
-        [this](const event::EventBatch& batch) { return writer_->write(batch); });
+    rows_ = std::make_unique<JsonRows>(*writer_);
   }
   client::RowStream stream([this](std::string_view line) { return take_row(line); });
   client::Request request;
@@ -243,6 +242,8 @@ Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
   if (!run_.allows_writes || is_confirmed_)
     request.headers.emplace_back("X-Allow-Writes", run_.allows_writes ? "true" : "false");
   if (session_.arguments.zone) request.headers.emplace_back("X-Local-Times", "true");
+  if (writer_options_.format == OutputFormat::kRaw)
+    request.headers.emplace_back("X-Lines-Only", "true");
   if (!run_.saved_search_id.empty())
     request.headers.emplace_back("X-Saved-Search", run_.saved_search_id);
   request.body = body;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <optional>
 #include <utility>
 
@@ -14,22 +15,20 @@ namespace {
 
 namespace ondemand = simdjson::ondemand;
 
-event::Value text_value(std::string_view text) { return event::Value::string(std::string(text)); }
-
 // Numbers are read as the engine reads them: simdjson refuses integers beyond 64 bits. They print
 // as the server wrote them.
-event::Value number_value(std::string_view token) {
+event::ValueView number_value(std::string_view token) {
   token = base::trim_end(token, base::kBlanksAndNewlines);
   const std::optional<event::ValueView> number = event::parse_number(token);
-  return number ? event::as_written(*number, token).to_value() : event::Value();
+  return number ? event::as_written(*number, token) : event::ValueView();
 }
 
-bool read_scalar(ondemand::value value, ondemand::json_type type, event::Value& out) {
+bool read_scalar(ondemand::value value, ondemand::json_type type, event::ValueView& out) {
   switch (type) {
     case ondemand::json_type::string: {
       std::string_view text;
       if (value.get_string().get(text) != simdjson::SUCCESS) return false;
-      out = text_value(text);
+      out = event::ValueView::string(text);
       return true;
     }
     case ondemand::json_type::number:
@@ -38,7 +37,7 @@ bool read_scalar(ondemand::value value, ondemand::json_type type, event::Value& 
     case ondemand::json_type::boolean: {
       bool flag = false;
       if (value.get_bool().get(flag) != simdjson::SUCCESS) return false;
-      out = event::Value::boolean(flag);
+      out = event::ValueView::boolean(flag);
       return true;
     }
     case ondemand::json_type::null:
@@ -47,34 +46,30 @@ bool read_scalar(ondemand::value value, ondemand::json_type type, event::Value& 
     case ondemand::json_type::object: {
       std::string_view json;
       if (simdjson::to_json_string(value).get(json) != simdjson::SUCCESS) return false;
-      out = text_value(base::trim_end(json, base::kBlanksAndNewlines));
+      out = event::ValueView::string(base::trim_end(json, base::kBlanksAndNewlines));
       return true;
     }
   }
   return false;
 }
 
-bool read_list(ondemand::value value, event::Value& out) {
+bool read_value(ondemand::value value, std::deque<event::Value>& lists, event::ValueView& out) {
+  ondemand::json_type type{};
+  if (value.type().get(type) != simdjson::SUCCESS) return false;
+  if (type != ondemand::json_type::array) return read_scalar(value, type, out);
   ondemand::array array;
   if (value.get_array().get(array) != simdjson::SUCCESS) return false;
   std::vector<event::Value> elements;
   for (auto item : array) {
     ondemand::value element;
-    ondemand::json_type type{};
-    event::Value scalar;
+    event::ValueView scalar;
     if (item.get(element) != simdjson::SUCCESS || element.type().get(type) != simdjson::SUCCESS ||
         !read_scalar(element, type, scalar))
       return false;
-    elements.push_back(std::move(scalar));
+    elements.push_back(scalar.to_value());
   }
-  out = event::Value::list(std::move(elements));
+  out = lists.emplace_back(event::Value::list(std::move(elements)));
   return true;
-}
-
-bool read_value(ondemand::value value, event::Value& out) {
-  ondemand::json_type type{};
-  if (value.type().get(type) != simdjson::SUCCESS) return false;
-  return type == ondemand::json_type::array ? read_list(value, out) : read_scalar(value, type, out);
 }
 
 // Where a built-in field stands among those of an event (event::print_order).
@@ -85,18 +80,16 @@ std::size_t builtin_rank(std::string_view name) {
   return static_cast<std::size_t>(std::ranges::find(kBuiltin, name) - kBuiltin.begin());
 }
 
-bool prints_before(const std::string& a, const std::string& b) {
-  const std::size_t rank_a = builtin_rank(a);
-  const std::size_t rank_b = builtin_rank(b);
-  return rank_a != rank_b ? rank_a < rank_b : a < b;
-}
-
-using Row = std::vector<std::pair<std::string, event::Value>>;
+using Row = std::vector<output::Cell>;
 
 // The fields stand as those of events do, so that nobody put them in an order of their own.
 bool is_event_order(const Row& row) {
-  for (std::size_t i = 1; i < row.size(); ++i)
-    if (!prints_before(row[i - 1].first, row[i].first)) return false;
+  std::pair<std::size_t, std::string_view> before;
+  for (std::size_t i = 0; i < row.size(); ++i) {
+    const std::pair place(builtin_rank(row[i].name), row[i].name);
+    if (i > 0 && place <= before) return false;
+    before = place;
+  }
   return true;
 }
 
@@ -115,14 +108,20 @@ bool is_in_order(const Row& row, const std::vector<std::string>& order) {
 struct JsonRows::Parser {
   ondemand::parser parser;
   std::string padded;
+  std::deque<event::Value> lists;
 };
 
 JsonRows::JsonRows(OnBatch on_batch)
     : on_batch_(std::move(on_batch)), parser_(std::make_unique<Parser>()) {}
+JsonRows::JsonRows(output::Writer& writer)
+    : JsonRows([&writer](const event::EventBatch& batch) { return writer.write(batch); }) {
+  if (writer.takes_rows()) row_writer_ = &writer;
+}
 JsonRows::~JsonRows() = default;
 
 Result<> JsonRows::parse(std::string_view line) {
-  const Error unreadable{ErrorCode::kCorruption, "the server sent a row that is not a JSON object"};
+  static const Error kUnreadable{ErrorCode::kCorruption,
+                                 "the server sent a row that is not a JSON object"};
   parser_->padded.assign(line);
   parser_->padded.append(simdjson::SIMDJSON_PADDING, '\0');
   const simdjson::padded_string_view json(parser_->padded.data(), line.size(),
@@ -131,25 +130,26 @@ Result<> JsonRows::parse(std::string_view line) {
   ondemand::object object;
   if (parser_->parser.iterate(json).get(document) != simdjson::SUCCESS ||
       document.get_object().get(object) != simdjson::SUCCESS)
-    return unreadable;
+    return kUnreadable;
   row_.clear();
+  parser_->lists.clear();
   for (auto item : object) {
     ondemand::field field;
     std::string_view name;
-    event::Value value;
+    event::ValueView value;
     if (std::move(item).get(field) != simdjson::SUCCESS ||
         field.unescaped_key().get(name) != simdjson::SUCCESS)
-      return unreadable;
-    std::string key(name);
-    if (!read_value(field.value(), value)) return unreadable;
-    const bool repeated = std::ranges::find(row_, key, &Row::value_type::first) != row_.end();
-    if (!repeated) row_.emplace_back(std::move(key), std::move(value));
+      return kUnreadable;
+    if (!read_value(field.value(), parser_->lists, value)) return kUnreadable;
+    if (std::ranges::find(row_, name, &output::Cell::name) == row_.end())
+      row_.push_back({name, value});
   }
   return {};
 }
 
 Result<> JsonRows::add(std::string_view line) {
   TRY(parse(line));
+  if (row_writer_ != nullptr) return row_writer_->write_row(row_, is_event_order(row_));
   if (rows_ >= kRowsMax || !fits()) TRY(flush());
   if (rows_ == 0) ordered_ = !is_event_order(row_);
   append_row();
@@ -161,13 +161,13 @@ bool JsonRows::fits() const {
   if (rows_ == 0) return true;
   if (ordered_ ? !is_in_order(row_, order_) : !is_event_order(row_)) return false;
   for (const auto& [name, column] : columns_) {
-    const auto cell = std::ranges::find(row_, name, &Row::value_type::first);
+    const auto cell = std::ranges::find(row_, name, &output::Cell::name);
     if (cell == row_.end() && column.was_null) return false;
-    if (cell != row_.end() && cell->second.is_null() && column.was_absent) return false;
+    if (cell != row_.end() && cell->value.is_null() && column.was_absent) return false;
   }
   // A field that is null here and did not exist before.
   return std::ranges::all_of(row_, [this](const auto& cell) {
-    return !cell.second.is_null() || columns_.contains(cell.first);
+    return !cell.value.is_null() || columns_.contains(cell.name);
   });
 }
 
@@ -175,10 +175,10 @@ void JsonRows::append_row() {
   for (auto& [name, value] : row_) {
     auto known = columns_.find(name);
     if (known == columns_.end()) {
-      known = columns_.try_emplace(name).first;
+      known = columns_.try_emplace(std::string(name)).first;
       known->second.values.append_nulls(rows_);
       known->second.was_absent = rows_ > 0;
-      order_.push_back(name);
+      order_.emplace_back(name);
     }
     known->second.was_null = known->second.was_null || value.is_null();
     known->second.values.append(value);

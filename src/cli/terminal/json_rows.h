@@ -11,6 +11,7 @@
 
 #include "data/event/event_batch.h"
 #include "platform/base/result.h"
+#include "query/output/writer.h"
 
 namespace lynxdb::cli {
 
@@ -21,6 +22,8 @@ class JsonRows {
   using OnBatch = std::function<Result<>(const event::EventBatch&)>;
 
   explicit JsonRows(OnBatch on_batch);
+  // Gives the rows to `writer`, one by one if it takes them so. It must outlive this.
+  explicit JsonRows(output::Writer& writer);
   ~JsonRows();
 
   // Errors: kCorruption (no JSON object), those of on_batch.
@@ -44,7 +47,8 @@ class JsonRows {
 
   const OnBatch on_batch_;
   std::unique_ptr<Parser> parser_;
-  std::vector<std::pair<std::string, event::Value>> row_;
+  output::Writer* row_writer_ = nullptr;
+  std::vector<output::Cell> row_;  // Borrows from the parser.
   std::vector<std::string> order_;
   std::map<std::string, Column, std::less<>> columns_;
   std::size_t rows_ = 0;

@@ -38,6 +38,27 @@ std::string joined(const std::vector<std::string>& lines) {
   return text;
 }
 
+std::string as_csv(const std::vector<std::string>& lines) {
+  TextSink sink;
+  output::OutputBuffer buffer(sink);
+  query::SpillSpace spill(::testing::TempDir(), 1U << 20U);
+  output::WriterOptions options;
+  options.format = output::OutputFormat::kCsv;
+  const auto writer = output::make_writer(options, buffer, spill);
+  JsonRows rows(*writer);
+  for (const std::string& line : lines) EXPECT_TRUE(rows.add(line).has_value()) << line;
+  EXPECT_TRUE(rows.flush() && writer->finish() && buffer.flush());
+  return sink.text;
+}
+
+TEST(JsonRows, BecomeCsvWithTheColumnsOfAllRows) {
+  EXPECT_EQ(as_csv({R"({"_raw":"a \"b\"","z":1.50})", R"({"host":"h","b":[1],"c":null})", "{}"}),
+            "_raw,host,b,c,z\n\"a \"\"b\"\"\",,,,1.50\n,h,[1],,\n,,,,\n");
+  EXPECT_EQ(as_csv({R"({"z":1,"a":2})", R"({"a":3})"}), "z,a\n1,2\n,3\n");
+  EXPECT_EQ(as_csv({R"({"a":""})", R"({"a":null})"}), "a\n\"\"\n\"\"\n");
+  EXPECT_EQ(as_csv({}), "");
+}
+
 TEST(JsonRows, PrintAsTheyCame) {
   const std::vector<std::string> lines = {
       R"({"_time":"2026-01-15T10:00:00Z","_raw":"a","level":"info","ms":12})",

@@ -107,6 +107,19 @@ std::string RowWriter::time_of(const std::vector<TableCell>& cells) const {
   return time += options_.zone;
 }
 
+bool RowWriter::has_iso_time(const std::vector<TableCell>& cells) const {
+  constexpr std::size_t kYearDigits = 4;
+  const std::string time = time_.kind == TimeColumns::Kind::kNone ? "" : time_of(cells);
+  return time.find_first_not_of("0123456789") >= kYearDigits &&
+         event::parse_timestamp(time, {}).has_value();
+}
+
+bool RowWriter::adds_text(const base::SubstringFinder& word) const {
+  const std::string_view stem = base::trim_end(word.needle(), "0123456789");
+  return std::string_view("time utc column").find(stem) != kNone ||
+         std::ranges::any_of(keys_, [&](const std::string& key) { return word.contains(key); });
+}
+
 // A time that has a zone of its own keeps it.
 void RowWriter::add_named_zone(std::string& time) const {
   if (named_zone_.empty()) return;

@@ -9,6 +9,7 @@
 #include "data/event/parse/record_fields.h"
 #include "data/input/table_record.h"
 #include "data/input/time_columns.h"
+#include "platform/base/text_search.h"
 
 namespace lynxdb::input {
 
@@ -34,6 +35,10 @@ class RowWriter {
   void set_names(std::vector<std::string> names);
   bool has_names() const { return !names_.empty(); }
   void append(const std::vector<TableCell>& cells, std::string& out);
+  // Whether the row has a time that begins with its year, and so needs no other row to be read.
+  bool has_iso_time(const std::vector<TableCell>& cells) const;
+  // Whether a line may have the word although no cell has it.
+  bool adds_text(const base::SubstringFinder& word) const;
   // Whether Options::reads_exports has changed a row so far.
   bool has_read_export() const { return has_read_export_; }
   // Appends `text` as JSON if it is a number with a decimal comma or grouped digits.

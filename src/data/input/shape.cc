@@ -297,7 +297,8 @@ std::string description(const Shape& shape) {
   return text += shape.table.has_decimal_commas ? " and decimal commas" : "";
 }
 
-std::unique_ptr<Converter> make_converter(const Shape& shape) {
+std::unique_ptr<Converter> make_converter(const Shape& shape,
+                                          std::span<const std::string> needles) {
   // Its values have lengths in bytes.
   if (shape.kind == Kind::kJournal) return std::make_unique<JournalExport>();
   std::unique_ptr<Converter> lines;
@@ -317,7 +318,7 @@ std::unique_ptr<Converter> make_converter(const Shape& shape) {
       lines = std::make_unique<JsonDocuments>();
       break;
     case Kind::kTable:
-      lines = std::make_unique<TableLines>(shape.table);
+      lines = std::make_unique<TableLines>(shape.table, needles);
       break;
     case Kind::kW3c:
       lines = std::make_unique<W3cLines>();

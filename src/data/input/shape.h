@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -72,8 +73,10 @@ Shape table_shape(std::string_view start, std::optional<char> delimiter,
 // "UTF-16, a table with semicolons", for people.
 std::string description(const Shape& shape);
 
-// Makes lines in UTF-8 of the whole input.
-std::unique_ptr<Converter> make_converter(const Shape& shape);
+// Makes lines in UTF-8 of the whole input. One that would lack any of `needles` (ASCII case
+// ignored) may become `{}`.
+std::unique_ptr<Converter> make_converter(const Shape& shape,
+                                          std::span<const std::string> needles = {});
 
 // Whether the name of a file says that it is a table, compressed or not.
 bool names_table(std::string_view path);

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -10,6 +12,7 @@
 #include "data/input/table_dialect.h"
 #include "data/input/table_header.h"
 #include "data/input/table_record.h"
+#include "platform/base/text_search.h"
 
 namespace lynxdb::input {
 
@@ -18,7 +21,8 @@ namespace lynxdb::input {
 // A different header changes the columns. A copy continues from the same place.
 class TableLines final : public RecordConverter {
  public:
-  explicit TableLines(const TableDialect& dialect);
+  // With `needles`, a row whose line would lack one of them (ASCII case ignored) may become `{}`.
+  explicit TableLines(const TableDialect& dialect, std::span<const std::string> needles = {});
 
   Trouble trouble() const override { return trouble_; }
   bool differs_from_level_10() const override { return differs_ || rows_.has_read_export(); }
@@ -33,6 +37,11 @@ class TableLines final : public RecordConverter {
   std::size_t read_next(std::string_view text, bool is_end);
   // `behind` follows the record. False: it takes more text to tell what the record is.
   bool take_record(std::string_view behind, bool is_end, std::string& out);
+  // Makes `{}` of the rows at the start of `text` that lack the word, but for the last, from which
+  // later rows may take their time. Returns their bytes, and sets `looked_at` to those it tried.
+  std::size_t skip_rows(std::string_view text, std::size_t& looked_at, std::string& out);
+  // Bytes of the record at the start of `text` if it is whole and certainly no header, else npos.
+  std::size_t plain_row_bytes(std::string_view text, std::size_t first_quote);
   void take_header();
   // If `line` is a similar header with another delimiter, that applies from here on.
   void follow_delimiter(std::string_view line);
@@ -46,6 +55,8 @@ class TableLines final : public RecordConverter {
   std::vector<TableCell> cells_;
   std::vector<std::vector<std::string>> head_;  // The cells of the titles and of the header.
   std::uint64_t line_ = 1;
+  std::optional<base::SubstringFinder> word_;  // Rows that matter have it.
+  std::uint64_t skips_from_line_ = UINT64_MAX;
   Trouble trouble_;
   bool awaits_next_row_ = false;  // To tell whether the held record is a header.
   bool skips_row_ = false;

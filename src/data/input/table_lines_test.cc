@@ -4,9 +4,13 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <random>
+#include <sstream>
 #include <string>
+#include <vector>
 
 #include "data/input/shape_testing.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::input {
 namespace {
@@ -18,6 +22,43 @@ TEST(Tables, HaveNamesAndNumbers) {
             "{\"name\":\"a \\\"b\\\"\\nc\",\"n\":1}\n{\"name\":\"d\",\"n\":2}\n");
   EXPECT_EQ(lines_of("user | ms\namy | 5\nbo | 7\n"),
             "{\"user\":\"amy\",\"ms\":5}\n{\"user\":\"bo\",\"ms\":7}\n");
+}
+
+std::vector<std::string> lines_for(const std::string& text, const std::vector<std::string>& needles,
+                                   std::size_t piece_bytes) {
+  TableLines table(table_shape(text.substr(0, kBeginningBytes), ',').table, needles);
+  std::istringstream out(converted(table, text, piece_bytes));
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(out, line);) lines.push_back(line);
+  return lines;
+}
+
+TEST(Tables, SkipOnlyRowsThatLackANeedleAndWhoseTimeNobodyTakes) {
+  const std::vector<std::string> rare = {"Deadlock", "\"a\nice, \"\"dead\"\"\"", "\x1bxyz",
+                                         "\"1,234\"", "x,y,z"};
+  std::mt19937 random(1);
+  std::string text = "time,user,message\n";
+  for (int row = 0; row < 4000; ++row) {
+    if (row == 2000) text += "user,time,remark\n";
+    const std::string time = random() % 100 == 0 ? "" : "2026-01-15 10:00:00";
+    text += row < 2000 ? time + ",u7," : "u7," + time + ",";
+    text += (random() % 60 == 0 ? rare[random() % rare.size()] : "fine") + "\n";
+  }
+  const std::vector<std::string> all = lines_for(text, {}, text.size());
+  for (const std::string needle :
+       {"deadlock", "nice", "u001bxyz", "01bxyz", "1234", "remark", "column4", "absent"}) {
+    for (const std::size_t piece_bytes : {777U, 1U << 20U}) {
+      const std::vector<std::string> some = lines_for(text, {needle}, piece_bytes);
+      ASSERT_EQ(some.size(), all.size()) << needle;
+      for (std::size_t i = 0; i < all.size(); ++i) {
+        if (some[i] == all[i]) continue;
+        ASSERT_EQ(some[i], "{}") << needle;
+        EXPECT_EQ(base::lower_case(all[i]).find(needle), std::string::npos) << all[i];
+        EXPECT_TRUE(some.at(i + 1) == "{}" || some[i + 1].find("2026") != std::string::npos);
+      }
+    }
+  }
+  EXPECT_GT(std::ranges::count(lines_for(text, {"deadlock"}, text.size()), "{}"), 3000);
 }
 
 TEST(Tables, MayHaveOnlyAHeaderIfTheirNameSaysSo) {

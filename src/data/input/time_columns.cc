@@ -86,17 +86,16 @@ class TimeSearch {
   TimeColumns run() const {
     // `time` may be the time of day beside a date.
     constexpr std::string_view kMayBeClock = "time";
-    constexpr TimeColumns kNamed{.kind = TimeColumns::Kind::kNamed};
-    bool has_named_clock = false;
+    TimeColumns named;
     for (std::size_t i = 0; i < names_.size(); ++i) {
       if (std::ranges::find(kTimeNames, names_[i]) == kTimeNames.end() || !is_time(cells_[i].text))
         continue;
-      if (names_[i] != kMayBeClock) return kNamed;
-      has_named_clock = true;
+      named = {.kind = TimeColumns::Kind::kNamed, .date = i};
+      if (names_[i] != kMayBeClock) return named;
     }
     const TimeColumns pair = find_pair();
     if (pair.kind != TimeColumns::Kind::kNone) return pair;
-    return has_named_clock ? kNamed : find_column();
+    return named.kind != TimeColumns::Kind::kNone ? named : find_column();
   }
 
  private:

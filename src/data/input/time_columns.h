@@ -14,7 +14,7 @@ namespace lynxdb::input {
 struct TimeColumns {
   enum class Kind : std::uint8_t {
     kNone,
-    kNamed,         // Under a name that says so to everybody.
+    kNamed,         // In the column `date`, whose name says so to everybody.
     kColumn,        // In the column `date`.
     kDateAndClock,  // The day in `date`, the time of day in `clock`.
   };

@@ -248,7 +248,8 @@ ShapeOptions LineSource::shape_options(std::string name) const {
           .name = std::move(name),
           .tell = [this](std::string what) { execution_.hints.add(std::move(what)); },
           .encoding = encoding_,
-          .tell_loss = tell_unread_};
+          .tell_loss = tell_unread_,
+          .needles = parser_options_.raw_contains};
 }
 
 std::size_t LineSource::next_chunk_bytes() {

@@ -25,7 +25,9 @@ class ShapedStream final : public ByteStream {
       : options_(std::move(options)),
         encoding_(beginning.shape.encoding),
         input_(std::move(input)),
-        converter_(beginning.shape.is_plain() ? nullptr : input::make_converter(beginning.shape)),
+        converter_(beginning.shape.is_plain()
+                       ? nullptr
+                       : input::make_converter(beginning.shape, options_.needles)),
         made_(std::move(beginning.text)),
         has_ended_(beginning.is_all) {
     if (converter_ == nullptr) return;

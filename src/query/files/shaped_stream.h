@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "data/event/parse/event_parser.h"
 #include "data/input/shape.h"
@@ -24,6 +25,7 @@ struct ShapeOptions {
   input::Encoding encoding{};  // The one that the user named.
   // If set, it hears of data that was left out, in place of `tell`.
   std::function<void(std::string)> tell_loss{};
+  std::vector<std::string> needles{};  // As in input::make_converter().
 };
 
 // What may be found in input of which the user says that it has this format.

@@ -1,9 +1,11 @@
 // csv (RFC 4180, LF) and tsv (escapes instead of quotes), both with a header row.
-#include <array>
+#include <algorithm>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "platform/base/bytes.h"
 #include "query/output/row_buffer.h"
 #include "query/output/utf8.h"
 #include "query/output/writer.h"
@@ -11,70 +13,130 @@
 namespace lynxdb::output {
 namespace {
 
+// Until the last row has told the columns, a row is held as one string. It has the column's number
+// and the finished text of each cell that is not null.
 class DelimitedWriter final : public Writer {
  public:
   DelimitedWriter(const WriterOptions& options, OutputBuffer& out, query::SpillSpace& spill)
       : tsv_(options.format == OutputFormat::kTsv),
         columns_(options.columns),
         out_(out),
-        rows_(spill, options.buffer_bytes_max) {}
+        held_(spill, options.buffer_bytes_max) {}
 
   Result<> write(const event::EventBatch& batch) override {
-    if (columns_) return write_rows(batch);
-    seen_.add(batch);
-    return rows_.append(batch);
+    std::vector<std::pair<std::size_t, const event::Column*>> columns;
+    if (columns_) {
+      for (std::size_t i = 0; i < columns_->size(); ++i)
+        if (const event::ColumnPtr* column = batch.find((*columns_)[i]))
+          columns.emplace_back(i, column->get());
+      write_header();
+    } else {
+      seen_.add(batch);
+      for (const event::Field& field : batch.fields())
+        if (field.column->null_count() < batch.rows())
+          columns.emplace_back(seen_.number_of(field.name), field.column.get());
+    }
+    for (std::size_t row = 0; row < batch.rows(); ++row) {
+      for (const auto& [number, column] : columns)
+        if (!column->is_null(row)) add_cell(number, column->view(row));
+      TRY(end_row());
+    }
+    return {};
+  }
+
+  bool takes_rows() const override { return !columns_; }
+
+  Result<> write_row(std::span<const Cell> cells, bool is_event) override {
+    const std::size_t known = seen_.size();
+    std::size_t least = 0;
+    for (const Cell& cell : cells) {
+      const std::size_t number = seen_.number_of(cell.name);
+      // A row of a table may happen to look like an event. Then it fits the columns so far.
+      if (is_event && (number >= known || number < least)) seen_.set_unordered();
+      least = number;
+      if (!cell.value.is_null()) add_cell(number, cell.value);
+    }
+    return end_row();
   }
 
   Result<> finish() override {
-    if (columns_ || rows_.rows() == 0) return {};
+    if (columns_) return {};
+    TRY(hold_rows());
+    if (held_.rows() == 0) return {};
     columns_ = seen_.names();
-    TRY(rows_.finish());
-    while (const std::optional<event::EventBatch> batch = TRY(rows_.next()))
-      TRY(write_rows(*batch));
+    std::vector<std::size_t> places(columns_->size());
+    for (std::size_t i = 0; i < places.size(); ++i) places[seen_.number_of((*columns_)[i])] = i;
+    write_header();
+    TRY(held_.finish());
+    while (const std::optional<event::EventBatch> batch = TRY(held_.next()))
+      for (std::size_t row = 0; row < batch->rows(); ++row)
+        TRY(write_held(batch->fields().front().column->view(row).as_string(), places));
     return {};
   }
 
  private:
-  Result<> write_rows(const event::EventBatch& batch) {
-    if (!header_written_) write_header();
-    std::vector<const event::Column*> cells;
-    for (const std::string& name : *columns_) {
-      const event::ColumnPtr* column = batch.find(name);
-      cells.push_back(column == nullptr ? nullptr : column->get());
-    }
-    for (std::size_t row = 0; row < batch.rows(); ++row) {
-      for (std::size_t i = 0; i < cells.size(); ++i) {
-        if (i > 0) out_.append(delimiter());
-        if (cells[i] != nullptr && !cells[i]->is_null(row)) write_value(cells[i]->view(row));
-      }
-      // Readers of CSV take an empty line for no row at all.
-      if (!tsv_ && cells.size() == 1 && is_empty(cells.front(), row)) out_.append("\"\"");
-      out_.append('\n');
-      TRY(out_.flush_if_full());
-    }
-    return {};
+  void add_cell(std::size_t number, event::ValueView value) {
+    if (columns_) return write_cell(number, cell_text(value));
+    base::put_varint(number, row_);
+    base::put_string(cell_text(value), row_);
   }
 
-  static bool is_empty(const event::Column* cells, std::size_t row) {
-    if (cells == nullptr || cells->is_null(row)) return true;
-    const event::ValueView value = cells->view(row);
-    return value.type() == event::Type::kString && value.as_string().empty();
+  Result<> end_row() {
+    if (columns_) return end_line();
+    constexpr std::size_t kBatchBytes = std::size_t{256} << 10U;
+    rows_.append(event::ValueView::string(row_));
+    rows_bytes_ += row_.size() + sizeof(std::string_view);
+    row_.clear();
+    return rows_bytes_ < kBatchBytes ? Result<>() : hold_rows();
+  }
+
+  Result<> hold_rows() {
+    if (std::exchange(rows_bytes_, 0) == 0) return {};
+    event::EventBatch batch(rows_.size());
+    batch.set("row", rows_.finish());
+    return held_.append(batch);
+  }
+
+  Result<> write_held(std::string_view row, const std::vector<std::size_t>& places) {
+    cells_.clear();
+    for (base::ByteReader in(row); in.remaining() > 0;) {
+      const std::size_t place = places[in.varint()];
+      cells_.emplace_back(place, in.string());
+    }
+    std::ranges::sort(cells_, {}, &std::pair<std::size_t, std::string_view>::first);
+    for (const auto& [place, text] : cells_) write_cell(place, text);
+    return end_line();
   }
 
   void write_header() {
-    header_written_ = true;
-    for (std::size_t i = 0; i < columns_->size(); ++i) {
-      if (i > 0) out_.append(delimiter());
-      write_value(event::ValueView::string((*columns_)[i]));
-    }
+    if (std::exchange(has_header_, true)) return;
+    for (std::size_t i = 0; i < columns_->size(); ++i)
+      write_cell(i, cell_text(event::ValueView::string((*columns_)[i])));
     out_.append('\n');
+    place_ = 0;
+    is_line_empty_ = true;
   }
 
-  char delimiter() const { return tsv_ ? '\t' : ','; }
+  void write_cell(std::size_t place, std::string_view text) {
+    const std::size_t gap = place - std::exchange(place_, place);
+    out_.advance_to(std::fill_n(out_.reserve(gap), gap, tsv_ ? '\t' : ','));
+    out_.append(text);
+    is_line_empty_ = is_line_empty_ && text.empty();
+  }
 
-  void write_value(event::ValueView value) {
+  Result<> end_line() {
+    // Readers of CSV take an empty line for no row at all.
+    const bool needs_quotes = !tsv_ && columns_->size() == 1 && is_line_empty_;
+    write_cell(std::max<std::size_t>(columns_->size(), 1) - 1, needs_quotes ? "\"\"\n" : "\n");
+    place_ = 0;
+    is_line_empty_ = true;
+    return out_.flush_if_full();
+  }
+
+  // Valid until the next call.
+  std::string_view cell_text(event::ValueView value) {
     if (value.type() == event::Type::kString && is_valid_utf8(value.as_string()))
-      return write_text(value.as_string());
+      return escaped(value.as_string());
     text_.clear();
     // A list of one is an array here, too, so that a column's cells can be told apart.
     if (value.type() == event::Type::kList)
@@ -83,48 +145,50 @@ class DelimitedWriter final : public Writer {
       event::append_text(value, text_);
     valid_.clear();
     append_valid_utf8(text_, valid_);
-    write_text(valid_);
+    return escaped(valid_);
   }
 
-  void write_text(std::string_view text) { tsv_ ? write_escaped(text) : write_quoted(text); }
-
-  void write_quoted(std::string_view text) {
-    if (text.find_first_of(",\"\r\n") == std::string_view::npos) return out_.append(text);
-    out_.append('"');
-    for (const char c : text) {
-      if (c == '"') out_.append('"');
-      out_.append(c);
-    }
-    out_.append('"');
-  }
-
-  void write_escaped(std::string_view text) {
-    if (text.find_first_of("\t\n\\") == std::string_view::npos) return out_.append(text);
-    for (const char c : text) {
-      switch (c) {
-        case '\t':
-          out_.append("\\t");
-          break;
-        case '\n':
-          out_.append("\\n");
-          break;
-        case '\\':
-          out_.append("\\\\");
-          break;
-        default:
-          out_.append(c);
+  std::string_view escaped(std::string_view text) {
+    bool is_special = false;
+    for (const char c : text)
+      is_special |=
+          c == '\n' || (tsv_ ? c == '\t' || c == '\\' : c == ',' || c == '"' || c == '\r');
+    if (!is_special) return text;
+    escaped_.resize(2 * text.size() + 2);
+    char* out = escaped_.data();
+    if (tsv_) {
+      for (const char c : text) {
+        if (c == '\t' || c == '\n' || c == '\\') *out++ = '\\';
+        const char letter = c == '\t' ? 't' : 'n';
+        *out++ = c == '\t' || c == '\n' ? letter : c;
       }
+    } else {
+      *out++ = '"';
+      for (const char c : text) {
+        *out++ = c;
+        *out = '"';
+        out += c == '"' ? 1 : 0;
+      }
+      *out++ = '"';
     }
+    return {escaped_.data(), out};
   }
 
   const bool tsv_;
-  bool header_written_ = false;
   std::optional<std::vector<std::string>> columns_;  // Unknown until all rows were seen.
-  SeenColumns seen_;
   OutputBuffer& out_;
-  RowBuffer rows_;
+  bool has_header_ = false;
+  std::size_t place_ = 0;  // The column that the line has reached.
+  bool is_line_empty_ = true;
+  SeenColumns seen_;
+  std::string row_;
+  event::ColumnBuilder rows_;
+  std::size_t rows_bytes_ = 0;
+  RowBuffer held_;
+  std::vector<std::pair<std::size_t, std::string_view>> cells_;
   std::string text_;
   std::string valid_;
+  std::string escaped_;
 };
 
 }  // namespace

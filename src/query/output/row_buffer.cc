@@ -32,11 +32,15 @@ void SeenColumns::add(const event::EventBatch& batch) {
   if (!batch.ordered()) ordered_ = false;
   for (const std::size_t i : event::print_order(batch)) {
     const event::Field& field = batch.fields()[i];
-    if (known_.contains(field.name)) continue;
-    if (!field.named && field.column->null_count() == batch.rows()) continue;
-    known_.insert(field.name);
-    order_.push_back(field.name);
+    if (field.named || field.column->null_count() < batch.rows()) number_of(field.name);
   }
+}
+
+std::size_t SeenColumns::number_of(std::string_view name) {
+  if (const auto known = numbers_.find(name); known != numbers_.end()) return known->second;
+  const std::size_t number = order_.size();
+  numbers_.emplace(order_.emplace_back(name), number);
+  return number;
 }
 
 std::vector<std::string> SeenColumns::names() const {

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstddef>
+#include <deque>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
+#include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "data/event/event_batch.h"
@@ -41,12 +43,21 @@ class RowBuffer {
 // The columns of a result: every field that some row printed, in printing order.
 class SeenColumns {
  public:
+  SeenColumns() = default;
+  SeenColumns(const SeenColumns&) = delete;
+  SeenColumns& operator=(const SeenColumns&) = delete;
+
   void add(const event::EventBatch& batch);
+  // Adds the name if it is new. Names are numbered from 0 in the order in which they were added.
+  std::size_t number_of(std::string_view name);
+  std::size_t size() const { return order_.size(); }
+  // The columns print in the order of an event's fields.
+  void set_unordered() { ordered_ = false; }
   std::vector<std::string> names() const;
 
  private:
-  std::vector<std::string> order_;
-  std::set<std::string, std::less<>> known_;
+  std::deque<std::string> order_;
+  std::unordered_map<std::string_view, std::size_t> numbers_;
   bool ordered_ = true;
 };
 

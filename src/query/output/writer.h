@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,12 +35,21 @@ struct WriterOptions {
   std::size_t buffer_bytes_max = 64U << 20U;
 };
 
+struct Cell {
+  std::string_view name;
+  event::ValueView value;
+};
+
 // Belongs to one thread. Without any row nothing is written, whatever the format.
 // Errors: those of the sink; kIo, kOutOfBudget of the spill space; those of a format.
 class Writer {
  public:
   virtual ~Writer() = default;
   virtual Result<> write(const event::EventBatch& batch) = 0;
+  // Whether write_row() may be called. It spends nothing on the columns that a row lacks.
+  virtual bool takes_rows() const { return false; }
+  // `is_event`: the names are in the order in which an event prints them.
+  virtual Result<> write_row(std::span<const Cell> /*cells*/, bool /*is_event*/) { return {}; }
   // Writes what needed all rows. Does not flush the buffer.
   virtual Result<> finish() { return {}; }
   // After finish(): how many rows were written, when it is not one for each row given.

@@ -211,6 +211,7 @@ Result<QueryRequest> read_query_request(const Request& request, QueryRoute route
     out.format = queries::ResultFormat::kNdjson;
   out.keeps_range = request.headers.get("X-Keep-Range") == "true";
   out.has_local_times = request.headers.get("X-Local-Times") == "true" && !out.zone.empty();
+  out.wants_only_lines = request.headers.get("X-Lines-Only") == "true" && !out.exact;
   if (out.escapes_formulas && out.format != queries::ResultFormat::kCsv &&
       out.format != queries::ResultFormat::kTsv)
     return Error{ErrorCode::kInvalidArgument, "escape_formulas is only for csv and tsv",

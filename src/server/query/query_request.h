@@ -31,8 +31,9 @@ struct QueryRequest {
   bool exact = false;             // Of a stream: the lines of an exact export.
   std::optional<bool> partial_results;
   bool uses_cache = true;
-  bool keeps_range = false;      // `earliest=` and `latest=` narrow it in Splunk's dialect too.
-  bool has_local_times = false;  // Of a stream: timestamps are written in `zone`.
+  bool keeps_range = false;       // `earliest=` and `latest=` narrow it in Splunk's dialect too.
+  bool has_local_times = false;   // Of a stream: timestamps are written in `zone`.
+  bool wants_only_lines = false;  // Of a stream: a row with `_raw` needs no other field.
   spl2::Variables variables;
   std::optional<spl2::Dialect> dialect;
   std::string saved_search_id;  // Where the text comes from, if the client did not send it.

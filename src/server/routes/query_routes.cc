@@ -1,5 +1,7 @@
 // POST and GET /query, POST /query/stream.
+#include <algorithm>
 #include <utility>
+#include <variant>
 
 #include "data/event/json_writer.h"
 #include "query/engine/parse_query.h"
@@ -7,6 +9,7 @@
 #include "query/output/local_times.h"
 #include "query/output/output_buffer.h"
 #include "query/output/writer.h"
+#include "query/spl2/traits.h"
 #include "server/exact/exact_export.h"
 #include "server/http/body_stream.h"
 #include "server/http/compression.h"
@@ -17,6 +20,7 @@
 #include "services/auth/caller.h"
 #include "services/queries/cut_values.h"
 #include "services/queries/job.h"
+#include "services/queries/materialized.h"
 #include "services/queries/query_result.h"
 #include "services/queries/unsearched_indexes.h"
 
@@ -264,6 +268,28 @@ void feed(Api& api, queries::QueryContext& context, const ExchangePtr& exchange,
   if (!out.flush().has_value() || !sink.commit().has_value()) stream->abort();
 }
 
+// `query` followed by `fields _raw`, if its rows are stored events with their lines.
+Result<QueryPtr> with_only_lines(const QueryPtr& query, queries::QueryContext& context) {
+  const auto keeps_lines = [](const spl2::Command& command) {
+    return spl2::traits_of(command).filters() ||
+           std::holds_alternative<spl2::HeadCommand>(command.node) ||
+           std::holds_alternative<spl2::TailCommand>(command.node) ||
+           std::holds_alternative<spl2::SortCommand>(command.node) ||
+           std::holds_alternative<spl2::DedupCommand>(command.node) ||
+           std::holds_alternative<spl2::ReverseCommand>(command.node);
+  };
+  if (!query->ctes.empty() || !std::ranges::all_of(query->main->commands, keeps_lines) ||
+      TRY(queries::find_materialized(*TRY(context.view()), query->main->sources)))
+    return query;
+  auto pipeline = std::make_shared<spl2::Pipeline>(*query->main);
+  pipeline->commands.push_back(
+      {.node = spl2::FieldsCommand{.fields = {{.name = std::string(event::kRaw), .span = {}}}},
+       .name = "fields"});
+  auto copy = std::make_shared<spl2::Query>(*query);
+  copy->main = std::move(pipeline);
+  return QueryPtr(std::move(copy));
+}
+
 void stream(Api& api, const ExchangePtr& exchange) {
   auto request = read_query_request(exchange->request(), QueryRoute::kStream);
   if (!request.has_value()) return exchange->respond(request_failure(request.error()));
@@ -284,8 +310,10 @@ void stream(Api& api, const ExchangePtr& exchange) {
         const Result<> prepared =
             prepare_effects(api, exchange->request(), request, context, query);
         if (!prepared) return exchange->respond(api.query.failure(prepared.error()));
+        const auto shown = request.wants_only_lines ? with_only_lines(query, context) : query;
+        if (!shown) return exchange->respond(api.query.failure(shown.error()));
         const auto running =
-            context.start(query, *bounds, request.exact ? with_attached_names(context) : nullptr);
+            context.start(*shown, *bounds, request.exact ? with_attached_names(context) : nullptr);
         if (!running.has_value()) return exchange->respond(api.query.failure(running.error()));
         feed(api, context, exchange, query, **running, request);
       },

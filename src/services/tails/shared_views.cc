@@ -14,9 +14,13 @@ struct SharedViews::Flight {
   std::optional<Result<std::shared_ptr<queries::QueryView>>> view;
 };
 
-std::chrono::milliseconds SharedViews::until_tick() {
+std::chrono::milliseconds SharedViews::until_tick(bool finds_nothing) const {
+  constexpr int kTailsPerTick = 5;
+  constexpr int kTicksMax = 10;
+  const int ticks = finds_nothing ? finding_nothing_ / kTailsPerTick : 1;
+  const auto period = kTick * std::clamp(ticks, 1, kTicksMax);
   const auto now = std::chrono::steady_clock::now().time_since_epoch();
-  return std::chrono::ceil<std::chrono::milliseconds>(kTick - now % kTick);
+  return std::chrono::ceil<std::chrono::milliseconds>(period - now % period);
 }
 
 Result<std::shared_ptr<queries::QueryView>> SharedViews::make(const query::LogPosition& from) {

@@ -1,6 +1,7 @@
 // The newest events for all live tails of a node: leaders are asked once, however many follow.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <memory>
 
@@ -12,9 +13,13 @@ namespace lynxdb::tails {
 // Thread-safe. `reader` must outlive it.
 class SharedViews {
  public:
-  // All tails look at the same moments, this far apart.
+  // Tails look at the same moments, this far apart.
   static constexpr std::chrono::milliseconds kTick{50};
-  static std::chrono::milliseconds until_tick();
+  // Until the next tick. While many tails find nothing, those skip ticks, so that together they
+  // cost no more than a few tails. None waits for more than half a second.
+  std::chrono::milliseconds until_tick(bool finds_nothing) const;
+  // `change`: 1 when a tail begins to find nothing, and -1 when that or the tail ends.
+  void count_finding_nothing(int change) { finding_nothing_ += change; }
 
   explicit SharedViews(queries::EventReader& reader) : reader_(reader) {}
 
@@ -29,6 +34,7 @@ class SharedViews {
   Result<std::shared_ptr<queries::QueryView>> make(const query::LogPosition& from);
 
   queries::EventReader& reader_;
+  std::atomic<int> finding_nothing_{0};
   base::Mutex mutex_;
   std::weak_ptr<Flight> flight_ GUARDED_BY(mutex_);
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,6 +27,7 @@ constexpr std::uint64_t kWindowEventsMax = 1U << 18U;
 // A client is too slow when it was waited for most of this time, and has fallen further behind.
 constexpr std::chrono::seconds kSlowTime{5};
 constexpr std::uint64_t kSlowEventsMin = 1000;
+constexpr std::chrono::seconds kWatchedTime{10};
 
 std::uint64_t events_between(const query::LogPosition& from, const query::LogPosition& to) {
   std::uint64_t events = 0;
@@ -37,6 +39,9 @@ class TailSession : TailParts {
  public:
   explicit TailSession(const TailParts& parts)
       : TailParts(parts), period_began_(clock.monotonic()) {}
+  ~TailSession() { set_finds_nothing(false); }
+  TailSession(const TailSession&) = delete;
+  TailSession& operator=(const TailSession&) = delete;
 
   Result<> run() {
     TRY(begin());
@@ -46,7 +51,7 @@ class TailSession : TailParts {
       // A leader is lost, or the object store is away: the cursor stays, and so nothing is missed.
       if (!is_behind && is_behind.error().code != ErrorCode::kUnavailable) return is_behind.error();
       TRY(stream.beat(cursor_.id(), is_behind ? "" : is_behind.error().message));
-      if (!is_behind || !*is_behind) TRY(stream.pause(SharedViews::until_tick()));
+      if (!is_behind || !*is_behind) TRY(stream.pause(views.until_tick(finds_nothing_)));
     }
     return send_count("done", query.rows_max);
   }
@@ -85,6 +90,7 @@ class TailSession : TailParts {
     if (!cursor_.is_catching_up && cursor_.window.from == cursor_.window.to && !open_window(end))
       return false;
     const Rows rows = TRY(read(std::move(view)));
+    if (!cursor_.is_catching_up) note_found(!rows.lines.empty());
     TRY(send(rows.lines));
     const bool is_behind = cursor_.window.to != end;
     if (!rows.are_all) {
@@ -97,6 +103,17 @@ class TailSession : TailParts {
     cursor_.pass();
     if (was_catching_up) TRY(send_count("catchup_done", cursor_.rows_before));
     return is_behind;
+  }
+
+  // A tail with a match every few seconds is being watched, and keeps its pace.
+  void note_found(bool has_rows) {
+    if (has_rows) found_at_ = clock.monotonic();
+    set_finds_nothing(!found_at_ || clock.monotonic() - *found_at_ > kWatchedTime);
+  }
+
+  void set_finds_nothing(bool finds_nothing) {
+    if (std::exchange(finds_nothing_, finds_nothing) != finds_nothing)
+      views.count_finding_nothing(finds_nothing ? 1 : -1);
   }
 
   Result<bool> wait_for_newer_view() {
@@ -214,6 +231,8 @@ class TailSession : TailParts {
   }
 
   TailCursor cursor_;
+  std::optional<base::Clock::Monotonic> found_at_;
+  bool finds_nothing_ = false;
   std::uint64_t window_events_ = 4096;
   base::Clock::Monotonic period_began_;
   std::chrono::nanoseconds waited_{0};  // For the client, in this period.

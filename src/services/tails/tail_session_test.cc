@@ -92,6 +92,17 @@ TEST_F(TailTest, ResumingFromAnyIdGivesExactlyTheRest) {
   }
 }
 
+TEST_F(TailTest, SkipsTicksOnlyWhileItAndManyOthersFindNothing) {
+  EXPECT_LE(views_.until_tick(true), SharedViews::kTick);
+  views_.count_finding_nothing(1000);
+  EXPECT_LE(views_.until_tick(false), SharedViews::kTick);
+  EXPECT_LE(views_.until_tick(true), std::chrono::milliseconds(500));
+  ScriptedClient client;
+  client.script = {[&] { add({2}); }, [&] { add({4}); }, [&] { add({5}); }};
+  EXPECT_FALSE(follow(plan("| where n % 2 = 1 | table n"), client));
+  EXPECT_THAT(client.seen, ::testing::ElementsAre("catchup_done", row(5)));
+}
+
 TEST_F(TailTest, WaitsForAStoreThatIsAwayAndEndsAtItsHead) {
   ScriptedClient client;
   client.script = {[&] {

@@ -37,6 +37,17 @@ constexpr std::uint64_t kManifestWarningPercent = 75;
 // is in their way, and events leave memory for files of this machine.
 constexpr std::chrono::seconds kHeldUp{5};
 
+// A flush writes an object for each index, however few events it has. So the more indexes only
+// trickle, the longer the next flush waits, unless memory is needed.
+std::chrono::milliseconds quiet_delay(std::size_t quiet_indexes, const FlushOptions& flush) {
+  constexpr std::int64_t kFreeIndexes = 20;
+  constexpr std::int64_t kIndexesPerTimeout = 3;
+  constexpr std::int64_t kTimeoutsMax = 60;
+  const std::int64_t timeouts =
+      (static_cast<std::int64_t>(quiet_indexes) - kFreeIndexes) / kIndexesPerTimeout;
+  return flush.idle_timeout * std::clamp<std::int64_t>(timeouts, 0, kTimeoutsMax);
+}
+
 }  // namespace
 
 void StoreImpl::run_flushes() {
@@ -89,10 +100,11 @@ bool StoreImpl::should_flush() {
   const std::chrono::nanoseconds idle = now - std::chrono::nanoseconds(last_append_.load());
   const std::chrono::nanoseconds age = now - std::chrono::nanoseconds(last_flush_.load());
   const FlushOptions& flush = options_.flush;
-  const auto age_max =
-      flush.age_max.count() > 0 ? flush.age_max : kOldestInIdleTimeouts * flush.idle_timeout;
-  return (flush.idle_timeout.count() > 0 && idle >= flush.idle_timeout) ||
-         (age_max.count() > 0 && age >= age_max);
+  if (flush.age_max.count() > 0 && age >= flush.age_max) return true;
+  if (flush.idle_timeout.count() == 0 || age < quiet_delay(flusher_.quiet_indexes(), flush))
+    return false;
+  return idle >= flush.idle_timeout ||
+         (flush.age_max.count() == 0 && age >= kOldestInIdleTimeouts * flush.idle_timeout);
 }
 
 Result<> StoreImpl::park_now() {

@@ -35,6 +35,14 @@ std::vector<metadata::SegmentPart> parts_of(std::span<const TailBatchPtr> batche
   return list;
 }
 
+std::size_t count_quiet_indexes(const std::vector<FlushPart>& parts) {
+  constexpr std::size_t kQuietRowsMax = 10'000;
+  std::map<std::string_view, std::size_t> rows;
+  for (const FlushPart& part : parts) rows[part.index] += part.rows.size();
+  return static_cast<std::size_t>(
+      std::ranges::count_if(rows, [](const auto& index) { return index.second < kQuietRowsMax; }));
+}
+
 // `events` are the first of `rows`.
 void add_log_positions(std::span<const TailBatchPtr> batches, std::span<const RowRef> rows,
                        event::EventBatch& events) {
@@ -134,6 +142,7 @@ Result<bool> Flusher::stage_frozen(const std::vector<FrozenPartition>& frozen, b
   }
   std::vector<FlushPart> parts = split_by_index_and_time(batches, context_.options.flush.bucket);
   if (parts.size() > segments_max(frozen.size()) && !is_least) return false;
+  quiet_indexes_ = count_quiet_indexes(parts);
   const std::uint64_t log_bytes = wal_.written_bytes();
   std::vector<StagedSegmentPtr> segments;
   auto written = build_all(batches, parts, segments);

@@ -52,6 +52,8 @@ class Flusher {
   Result<> stage() EXCLUDES(mutex_);
 
   std::uint64_t failures() const { return failures_.load(); }
+  // How many indexes had only a few events in the last flush.
+  std::size_t quiet_indexes() const { return quiet_indexes_.load(); }
   // Why the last flush failed; nothing once one has succeeded.
   std::optional<Error> problem() const EXCLUDES(problem_mutex_) {
     const base::MutexLock lock(problem_mutex_);
@@ -85,6 +87,7 @@ class Flusher {
   Replicator& replicator_;
   FlushPace& pace_;
   std::atomic<std::uint64_t> failures_{0};
+  std::atomic<std::size_t> quiet_indexes_{0};
   base::Mutex mutex_;  // Held during a whole flush.
   std::uint64_t next_number_ GUARDED_BY(mutex_);
   mutable base::Mutex problem_mutex_;

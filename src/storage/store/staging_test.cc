@@ -3,6 +3,7 @@
 // all others. Whatever dies in between, the next start finds every event.
 #include "storage/store/staging.h"
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <thread>
@@ -120,6 +121,27 @@ TEST_F(StagingTest, EndsByItselfInTheBackground) {
   ASSERT_TRUE(comes_true([&] { return stats().staged_segments == 0; }));
   EXPECT_EQ(committed_segments(), 2U);
   EXPECT_THAT(node_.ids(), ElementsAre("a", "b"));
+}
+
+TEST_F(StagingTest, UploadsSmallSegmentsSideBySideAndResumesAfterAFailure) {
+  constexpr int kDays = 24;
+  for (int day = 0; day < kDays; ++day)
+    append({std::to_string(day)}, "", kNow - day * (86400 * testing::kSecond));
+  node_.outage.is_down = false;
+  std::atomic<int> puts{0};
+  node_.outage.before_put = [&] {
+    // The first can only end once another has begun.
+    const int number = ++puts;
+    EXPECT_TRUE(comes_true([&] { return puts > 1; }));
+    if (number == kDays) node_.outage.is_down = true;
+  };
+  flush_in_vain();
+  EXPECT_EQ(committed_segments(), 0U);
+  end_outage_and_flush();
+  node_.outage.before_put = nullptr;
+  EXPECT_LT(puts, 2 * kDays);
+  EXPECT_EQ(committed_segments(), std::size_t{kDays});
+  EXPECT_THAT(node_.ids(), SizeIs(kDays));
 }
 
 TEST_F(StagingTest, KeepsTheLogUntilTheCommit) {

@@ -661,6 +661,26 @@ TEST(Store, WorksWithManyPartitions) {
   EXPECT_EQ(node->store->partitions().size(), 4U);
 }
 
+TEST(Store, WaitsLongerAfterAFlushOfManyQuietIndexes) {
+  constexpr std::chrono::milliseconds kIdle{10};
+  auto node = std::make_unique<TestNode>();
+  node->options.background = true;
+  node->options.flush.idle_timeout = kIdle;
+  ASSERT_TRUE(node->open());
+  std::vector<event::EventBatch> batches;
+  for (int i = 0; i < 140; ++i) batches.push_back(events({"a"}, kNow, "app" + std::to_string(i)));
+  const auto began = std::chrono::steady_clock::now();
+  append(*node, request(event::concat(batches)));
+  ASSERT_TRUE(node->store->flush_now());
+  append(*node, request(events({"b"})));
+  for (auto state = node->metadata->state(); state->segments.size() <= batches.size();) {
+    const metadata::Version version = state->version;
+    state = node->metadata->wait_beyond(version, std::chrono::seconds(20));
+    ASSERT_GT(state->version, version);
+  }
+  EXPECT_GE(std::chrono::steady_clock::now() - began, 40 * kIdle);
+}
+
 TEST(Store, FlushesByItselfWhenItIsIdleOrFull) {
   auto node = std::make_unique<TestNode>();
   node->options.background = true;

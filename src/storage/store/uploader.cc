@@ -1,11 +1,13 @@
 #include "storage/store/uploader.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "consensus/metadata/views.h"
+#include "platform/base/parallel.h"
 #include "platform/base/rare_path.h"
 #include "storage/segment/log_positions.h"
 #include "storage/store/dedup_snapshot.h"
@@ -36,6 +38,11 @@ Result<> rebuild_all_views(metadata::MetadataStore& store, std::int64_t now_ns) 
       return stored.error();
   }
 }
+
+// A small segment takes a request's latency and hardly any bandwidth or memory.
+constexpr std::uint64_t kSmallSegmentBytes = std::uint64_t{2} << 20U;
+constexpr std::size_t kUploadsAtOnce = 16;
+constexpr std::size_t kUploadsPerThread = 3;
 
 // A log file that holds this much is closed after a flush, so that it can be removed after one.
 constexpr std::uint64_t kRotateBytes = std::uint64_t{2} << 20U;
@@ -102,7 +109,7 @@ Result<> Uploader::commit_in_cluster(const StagedFlush& flush) {
 }
 
 void Uploader::end(const StagedFlush& flush, bool is_committed) {
-  uploaded_ = 0;
+  uploaded_.clear();
   // After a crash in here the next start sees that the flush is committed.
   if (!flush.manifest_path().empty())
     (void)context_.files.remove(flush.manifest_path()).has_value();
@@ -131,22 +138,39 @@ void Uploader::end(const StagedFlush& flush, bool is_committed) {
 Result<> Uploader::upload(const StagedFlush& flush) {
   const auto now = context_.options.clock->monotonic();
   // Other nodes know nothing of this flush, and take old objects that nobody names for orphans.
-  if (is_replicated() && now - upload_began_ >= context_.options.orphan_age / 2) uploaded_ = 0;
-  if (uploaded_ == 0) upload_began_ = now;
-  for (; uploaded_ < flush.segments().size(); ++uploaded_) {
-    if (stopped_) return Error{ErrorCode::kCancelled, "the store is stopping"};
-    const StagedSegment& segment = *flush.segments()[uploaded_];
-    const auto file = TRY(context_.files.open(segment.path(), io::OpenMode::kRead));
-    // It may have lain here for long, and the store can only be asked for what it was given.
-    auto checked = check_staged_file(*file, segment.entry());
-    if (!checked) {
-      Error damage = std::move(checked).error().in(segment.path());
-      damage.suggestion = "check the disk, then start the server again: it reads the log instead";
-      return damage;
+  if (is_replicated() && now - upload_began_ >= context_.options.orphan_age / 2) uploaded_.clear();
+  if (std::ranges::count(uploaded_, 1) == 0) upload_began_ = now;
+  uploaded_.resize(flush.segments().size());
+  std::vector<std::size_t> small;
+  for (std::size_t i = 0; i < uploaded_.size(); ++i) {
+    if (uploaded_[i] != 0) continue;
+    if (flush.segments()[i]->entry().size_bytes <= kSmallSegmentBytes) {
+      small.push_back(i);
+      continue;
     }
-    TRY(context_.objects.put_file(segment.entry().object_key, *file));
+    TRY(upload(*flush.segments()[i]));
+    uploaded_[i] = 1;
   }
-  return {};
+  const std::span<std::uint8_t> uploaded = uploaded_;
+  const std::size_t threads = std::min(small.size() / kUploadsPerThread, kUploadsAtOnce);
+  return base::run_in_parallel(small.size(), threads, [&](std::size_t i) -> Result<> {
+    TRY(upload(*flush.segments()[small[i]]));
+    uploaded[small[i]] = 1;
+    return {};
+  });
+}
+
+Result<> Uploader::upload(const StagedSegment& segment) const {
+  if (stopped_) return Error{ErrorCode::kCancelled, "the store is stopping"};
+  const auto file = TRY(context_.files.open(segment.path(), io::OpenMode::kRead));
+  // It may have lain here for long, and the store can only be asked for what it was given.
+  auto checked = check_staged_file(*file, segment.entry());
+  if (!checked) {
+    Error damage = std::move(checked).error().in(segment.path());
+    damage.suggestion = "check the disk, then start the server again: it reads the log instead";
+    return damage;
+  }
+  return context_.objects.put_file(segment.entry().object_key, *file);
 }
 
 void Uploader::report(const Result<>& done) {

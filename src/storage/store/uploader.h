@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "consensus/metadata/metadata_store.h"
 #include "platform/base/mutex.h"
@@ -55,6 +56,7 @@ class Uploader {
   Result<> commit_in_cluster(const StagedFlush& flush) REQUIRES(mutex_);
   void end(const StagedFlush& flush, bool is_committed) REQUIRES(mutex_);
   Result<> upload(const StagedFlush& flush) REQUIRES(mutex_);
+  Result<> upload(const StagedSegment& segment) const;
   void report(const Result<>& done) EXCLUDES(problem_mutex_);
   void trim_log() REQUIRES(mutex_);
   Result<> try_trim_log(bool is_forced = false) REQUIRES(mutex_);
@@ -70,8 +72,8 @@ class Uploader {
   std::atomic<std::uint64_t> failures_{0};
   base::Mutex mutex_;  // Held during uploads.
   IdArchive ids_ GUARDED_BY(mutex_);
-  // Of the oldest flush: these need not be uploaded again when something behind them failed.
-  std::size_t uploaded_ GUARDED_BY(mutex_) = 0;
+  // For each segment of the oldest flush, 1 if it need not be uploaded again after a failure.
+  std::vector<std::uint8_t> uploaded_ GUARDED_BY(mutex_);
   base::Clock::Monotonic upload_began_ GUARDED_BY(mutex_);
   std::uint64_t snapshot_bytes_ GUARDED_BY(mutex_) = 0;  // Of the retry ids written last.
   mutable base::Mutex problem_mutex_;
