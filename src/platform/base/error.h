@@ -42,6 +42,7 @@ enum class ErrorCause : std::uint8_t {
   kNoQuorum = 9,              // Too few voters still have the metadata.
   kCostlySearch = 10,  // A regular expression is too complex for one text. Retrying cannot help.
   kNotFetched = 11,    // A source that does not wait has only noted the bytes that it lacks.
+  kPoolFull = 12,      // The node's memory for all queries refused, not the query's own limit.
 };
 
 // "invalid_argument", "parse", ...

@@ -5,6 +5,7 @@
 
 #include "platform/base/machine_limits.h"
 #include "platform/base/units.h"
+#include "platform/config/memory_shares.h"
 #include "platform/config/receiver_settings.h"
 #include "platform/config/server_config_checks.h"
 #include "platform/config/setting_keys.h"
@@ -44,8 +45,8 @@ void resolve_defaults(const Settings& settings, const Machine& machine, ServerCo
     config.storage.s3_region = machine.aws_region;
   if (config.storage.mapped_max_bytes == 0)
     config.storage.mapped_max_bytes = std::max(machine.memory_bytes / 2, kMappedBytesMin);
-  if (config.query.global_query_pool_bytes == 0)
-    config.query.global_query_pool_bytes = machine.memory_bytes / 4;
+  if (machine.memory_bytes > 0) config.memory_bytes = machine.memory_bytes;
+  fit_to_memory(settings, config);
   if (config.query.spill_dir.empty() && !config.data_dir.empty())
     config.query.spill_dir = config.data_dir + "/tmp";
 
@@ -103,15 +104,20 @@ Result<ServerConfig> make_server_config(const Settings& settings, const Machine&
 }
 
 std::string value_in_use(std::string_view key, const Settings& settings, const Machine& machine) {
+  std::string written = settings.effective(key);
+  const SettingKey* const known = find_setting_key(key);
+  const bool is_size = known != nullptr && known->type == KeyType::kBytes;
   const bool depends = key == "data_dir" || key == "storage.s3_region" ||
                        key == "cluster.enabled" || key == "auth.enabled";
-  if (!depends || settings.find(key) != nullptr) return settings.effective(key);
+  if (is_size ? written == "0" : !depends || settings.find(key) != nullptr) return written;
   const auto config = make_server_config(settings, machine);
-  if (!config) return settings.effective(key);
+  if (!config) return written;
   if (key == "data_dir") return config->data_dir;
   if (key == "storage.s3_region") return config->storage.s3_region;
   if (key == "auth.enabled") return config->auth.enabled ? "true" : "false";
-  return config->cluster.enabled ? "true" : "false";
+  if (key == "cluster.enabled") return config->cluster.enabled ? "true" : "false";
+  const auto lowered = config->lowered_sizes.find(key);
+  return lowered == config->lowered_sizes.end() ? written : base::size_text(lowered->second);
 }
 
 }  // namespace lynxdb::config

@@ -259,6 +259,11 @@ struct ServerConfig {
   OtlpConfig otlp;
   bool no_ui = false;
   ClusterConfig cluster;
+
+  // What the server may use, and the settings that were lowered to fit it (memory_shares.h).
+  std::uint64_t memory_bytes = std::uint64_t{16} << 30U;  // Also if the machine does not say.
+  std::map<std::string_view, std::uint64_t> lowered_sizes;
+  std::string memory_warning;
 };
 
 // What the machine gives for defaults that depend on it.

@@ -14,9 +14,19 @@ Error costly_search(std::size_t pattern_bytes, std::size_t text_bytes) {
       .caused_by(ErrorCause::kCostlySearch);
 }
 
+Error pool_exhausted(const base::MemoryBudget& budget, std::string_view command) {
+  return Error{ErrorCode::kOutOfBudget,
+               fmt::format("{}: needs more memory than is left in the node's query pool of {} "
+                           "bytes (query.global_query_pool_bytes)",
+                           command, budget.node_pool()->limit_bytes()),
+               "retry when fewer queries run, work on fewer rows or fields, or enlarge the pool"}
+      .caused_by(ErrorCause::kPoolFull);
+}
+
 Error out_of_memory(const base::MemoryBudget& budget, std::string_view command) {
   // take_expression_memory() also refuses once the query must stop.
   if (const Result<> running = current_cancellation().check(); !running) return running.error();
+  if (budget.is_limited_by_pool()) return pool_exhausted(budget, command);
   return {ErrorCode::kOutOfBudget,
           fmt::format("{}: needs more than the query's memory limit of {} bytes "
                       "(--max-memory, query.max_query_memory_bytes)",

@@ -28,5 +28,19 @@ TEST(OutOfMemory, GivesWayToATimeoutOrACancellation) {
   EXPECT_EQ(out_of_memory(execution.memory, "streamstats").code, ErrorCode::kCancelled);
 }
 
+TEST(OutOfMemory, NamesTheBudgetThatRefused) {
+  SpillSpace no_disk("", 0);
+  base::MemoryPool pool(1000);
+  const auto refusal = [&](std::size_t limit_bytes) {
+    Execution execution(limit_bytes, no_disk, nullptr, &pool);
+    EXPECT_FALSE(execution.memory.try_reserve(1001));
+    return out_of_memory(execution.memory, "sort");
+  };
+  EXPECT_EQ(refusal(500).cause, ErrorCause::kNone);
+  EXPECT_NE(refusal(500).message.find("query.max_query_memory_bytes"), std::string::npos);
+  EXPECT_EQ(refusal(5000).cause, ErrorCause::kPoolFull);
+  EXPECT_NE(refusal(5000).message.find("query.global_query_pool_bytes"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace lynxdb::query

@@ -26,7 +26,7 @@ std::int64_t allocated_by_thread() {
 std::size_t value_bytes_max(const Execution& execution) {
   // Columns and their codecs count bytes and elements in 32 bits.
   constexpr std::size_t kEverMax = std::size_t{1} << 30U;
-  return std::clamp(execution.memory.limit_bytes() / 8, kMadeValueBytesMax, kEverMax);
+  return std::clamp(execution.memory.own_limit_bytes() / 8, kMadeValueBytesMax, kEverMax);
 }
 
 }  // namespace

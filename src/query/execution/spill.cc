@@ -282,7 +282,10 @@ event::EventBatch without_empty_fields(const event::EventBatch& rows) {
 std::size_t resident_bytes_max(const Execution& execution) {
   constexpr std::size_t kUsualBytes = 160U << 20U;
   const std::size_t limit = execution.memory.limit_bytes();
-  return execution.spill.bytes_max() < limit ? limit : std::max(kUsualBytes, limit / 8);
+  if (execution.spill.bytes_max() < limit) return limit;
+  const base::MemoryPool* const pool = execution.memory.node_pool();
+  return std::min(std::max(kUsualBytes, limit / 8),
+                  pool == nullptr ? SIZE_MAX : pool->limit_bytes() / 4);
 }
 
 bool hold_groups(std::size_t groups, std::size_t bytes, base::MemoryReservation& memory,
