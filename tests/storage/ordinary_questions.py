@@ -124,9 +124,7 @@ class Questions:
         return f"{self.pick(['', 'app=cart ', 'app!=cart '])}{self.condition()}{regex}"
 
     def counted_text(self):
-        word = self.pick([self.pick(WORDS), self.rng.randbytes(2).hex()[:3]])
-        # Labels are searched too, and escaped letters are decoded.
-        word = "refused" if word in ("café", "ace") or any(word in value for value in ("edge", "ledger")) else word
+        word = self.pick([self.pick([word for word in WORDS if word.isascii()]), self.rng.randbytes(2).hex()[:3]])
         question = spl2(f'"{word}" | stats count')
         return question._replace(expected=lambda visible: [json.dumps({"count": sum(
             word.lower() in entry.line.lower() for entry in visible)})])
@@ -138,7 +136,8 @@ class Questions:
             " | fillnull | stats count by user | sort -count, user | head 20"]))
 
     def events(self):
-        return spl2(self.search() + self.pick([" | head 7", " | head 300", " | tail 9", " | sort -took, _time | head 9"]))
+        return spl2(self.search() + self.pick([" | head 7", " | head 300", " | tail 9",
+                                               " | sort -took, _time | head 9"]))
 
     def whole_events(self):
         return spl2(self.pick(["app=search", "app!=cart", "*"]) + self.pick([
@@ -155,12 +154,13 @@ class Questions:
                           f"{self.pick(['|~', '!~'])} {json.dumps(self.regex())}"])
 
     def selector(self):
-        return self.pick(['{app="cart"}', '{app=~".+"}', '{app=~"search|odd"}', '{app="ledger"}', '{app!="", pod=~".*0"}'])
+        return self.pick(['{app="cart"}', '{app=~".+"}', '{app=~"search|odd"}', '{app="ledger"}',
+                          '{app!="", pod=~".*0"}'])
 
     def log_query(self):
         label_filter = self.pick(['level="error"', "status>=500", "took>300", 'status!="200"', "http_status=503",
-                                  f'user="u{self.rng.randrange(3000)}"', 'user=""', 'msg=~".*time.*"', 'app_extracted!=""',
-                                  'level="error" or took<2', 'took="1.50"', '__error__!=""'])
+                                  f'user="u{self.rng.randrange(3000)}"', 'user=""', 'msg=~".*time.*"',
+                                  'app_extracted!=""', 'level="error" or took<2', 'took="1.50"', '__error__!=""'])
         parser = self.pick(["json", "json", "logfmt", "json status, level, took", "logfmt --strict"])
         return self.selector() + " " + self.pick([
             "", self.line_filter(), f"{self.line_filter()} {self.line_filter()}", f"| {parser} | {label_filter}",
@@ -173,7 +173,8 @@ class Questions:
     def metric(self):
         errors = self.pick(["", ' | __error__=""', " | drop __error__", " | drop __error__, __error_details__"])
         by = self.pick(["", "by (app)", "by (level, detected_level)", "by (path)", "by (pod, status)"])
-        function, minutes = self.pick(["count_over_time", "count_over_time", "rate", "bytes_over_time"]), self.pick([1, 5])
+        function = self.pick(["count_over_time", "count_over_time", "rate", "bytes_over_time"])
+        minutes = self.pick([1, 5])
         return logql(f"sum {by} ({function}({self.log_query()}{errors} [{minutes}m]))", step=self.pick([60, 300, 47]))
 
     def counted_lines(self):

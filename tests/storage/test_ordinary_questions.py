@@ -48,8 +48,8 @@ class History:
         faults = []
         for caller, question, expected in self.asked:
             if (got := question.ask(self.db, self.callers[caller])) != expected:
-                faults.append(f"{caller}: {question.text}\n  surplus: {str([x for x in got if x not in expected])[:400]}"
-                              f"\n  missing: {str([x for x in expected if x not in got])[:400]}")
+                surplus, missing = [x for x in got if x not in expected], [x for x in expected if x not in got]
+                faults.append(f"{caller}: {question.text}\n  surplus: {surplus!s:.400}\n  missing: {missing!s:.400}")
         assert not faults, "\n".join([f"{stage}: {len(faults)} wrong answers", *faults[:8]])
 
 
