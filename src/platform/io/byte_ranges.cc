@@ -1,5 +1,6 @@
 #include "platform/io/byte_ranges.h"
 
+#include <numeric>
 #include <utility>
 
 namespace lynxdb::io {
@@ -30,24 +31,47 @@ std::vector<ByteRange> without(const std::vector<ByteRange>& ranges, ByteRange c
   return rest;
 }
 
+namespace {
+
+// For each of these normalized ranges, whether the gap before it is fetched too.
+std::vector<bool> gaps_to_fill(const std::vector<ByteRange>& ranges) {
+  constexpr std::uint64_t kKb = 1024;
+  const auto gap = [&](std::size_t i) { return ranges[i].offset - end_of(ranges[i - 1]); };
+  std::vector<std::size_t> order(ranges.size() - 1);
+  std::iota(order.begin(), order.end(), std::size_t{1});
+  std::ranges::stable_sort(order, {}, gap);
+  std::uint64_t waste_max = 64 * kKb;
+  for (const ByteRange range : ranges) waste_max += range.size / 4;
+  const std::uint64_t requests_aim = 4 + (end_of(ranges.back()) - ranges[0].offset) / (2048 * kKb);
+  std::vector<bool> is_filled(ranges.size());
+  std::uint64_t waste = 0;
+  std::size_t requests = ranges.size();
+  for (const std::size_t i : order) {
+    waste += gap(i);
+    // A gap above 512 KB takes more time to transfer than another request does.
+    const std::uint64_t gap_max_kb = waste <= waste_max ? 512 : requests > requests_aim ? 128 : 16;
+    if (gap(i) > gap_max_kb * kKb) break;
+    is_filled[i] = true;
+    --requests;
+  }
+  return is_filled;
+}
+
+}  // namespace
+
 std::vector<ByteRange> join_into_requests(std::vector<ByteRange> ranges) {
-  constexpr std::uint64_t kFreeWasteBytes = 64U << 10U;
-  // A longer gap takes more time to transfer than another request does.
-  constexpr std::uint64_t kGapBytesMax = 512U << 10U;
+  ranges = normalized(std::move(ranges));
+  if (ranges.empty()) return ranges;
+  const std::vector<bool> is_filled = gaps_to_fill(ranges);
   std::vector<ByteRange> requests;
-  std::uint64_t wanted = 0;  // Of the last request.
-  for (const ByteRange range : normalized(std::move(ranges))) {
-    if (!requests.empty() && range.offset - end_of(requests.back()) <= kGapBytesMax) {
-      const std::uint64_t size = end_of(range) - requests.back().offset;
-      wanted += range.size;
-      if (size <= kRangeRequestBytesMax && size - wanted <= kFreeWasteBytes + (wanted / 2)) {
-        requests.back().size = size;
-        continue;
-      }
+  for (std::size_t i = 0; i < ranges.size(); ++i) {
+    const ByteRange range = ranges[i];
+    if (is_filled[i] && end_of(range) - requests.back().offset <= kRangeRequestBytesMax) {
+      requests.back().size = end_of(range) - requests.back().offset;
+      continue;
     }
     for (std::uint64_t at = range.offset; at < end_of(range); at += kRangeRequestBytesMax)
       requests.push_back(overlap(range, {at, kRangeRequestBytesMax}));
-    wanted = requests.back().size;
   }
   return requests;
 }

@@ -8,7 +8,7 @@
 namespace lynxdb::io {
 namespace {
 
-TEST(ByteRanges, RequestsCoverTheRangesWithBoundedWaste) {
+TEST(ByteRanges, RequestsCoverTheRangesWithoutLongGaps) {
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
     std::mt19937_64 random(seed);
     std::vector<ByteRange> ranges(1 + (random() % 60));
@@ -23,12 +23,14 @@ TEST(ByteRanges, RequestsCoverTheRangesWithBoundedWaste) {
     for (const ByteRange request : join_into_requests(ranges)) {
       EXPECT_GE(request.offset, end);
       end = end_of(request);
-      std::uint64_t wanted = 0;
+      EXPECT_LE(request.size, kRangeRequestBytesMax);
+      EXPECT_TRUE(is_wanted[request.offset / 1024] && is_wanted[(end / 1024) - 1]);
+      std::uint64_t gap_kb = 0;
       for (std::uint64_t i = request.offset / 1024; i < end / 1024; ++i) {
-        wanted += is_wanted[i] ? 1024 : 0;
+        gap_kb = is_wanted[i] ? 0 : gap_kb + 1;
+        ASSERT_LE(gap_kb, 512U);
         is_wanted[i] = false;
       }
-      EXPECT_LE(request.size, std::min(kRangeRequestBytesMax, 65'536 + (wanted * 3 / 2)));
     }
     EXPECT_EQ(std::ranges::count(is_wanted, true), 0) << seed;
   }
@@ -38,6 +40,28 @@ TEST(ByteRanges, DenseRangesFillTheirRequests) {
   std::vector<ByteRange> ranges(100);
   for (std::uint64_t i = 0; i < ranges.size(); ++i) ranges[i] = {i * 200'000, 150'000};
   EXPECT_EQ(join_into_requests(ranges).size(), 3U);
+}
+
+std::uint64_t bytes_of(const std::vector<ByteRange>& ranges) {
+  std::uint64_t bytes = 0;
+  for (const ByteRange range : ranges) bytes += range.size;
+  return bytes;
+}
+
+TEST(ByteRanges, AFewPagesAreFetchedAlone) {
+  const auto requests = join_into_requests({{0, 4096}, {100'000, 4096}, {200'000, 4096}});
+  EXPECT_EQ(bytes_of(requests), 3 * 4096U);
+}
+
+TEST(ByteRanges, ManyPagesFillTheirSmallestGapsFirst) {
+  // Pairs of pages 40 KB apart, and 100 KB between pairs.
+  std::vector<ByteRange> ranges;
+  for (std::uint64_t i = 0; i < 4; ++i) {
+    ranges.push_back({i * 148'000, 4000});
+    ranges.push_back({(i * 148'000) + 44'000, 4000});
+  }
+  EXPECT_EQ(bytes_of(join_into_requests(ranges)), 4 * 48'000U);
+  EXPECT_EQ(join_into_requests(ranges).size(), 4U);
 }
 
 }  // namespace

@@ -2,14 +2,12 @@
 
 #include <algorithm>
 #include <atomic>
-#include <iterator>
 #include <limits>
 #include <utility>
 
 #include "query/engine/plan/delete_filter.h"
 #include "query/execution/spill.h"
 #include "query/scan/unit_filter.h"
-#include "query/scan/unit_ranges.h"
 #include "query/scan/unit_reader.h"
 #include "query/scan/unit_scan.h"
 #include "storage/segment/log_positions.h"
@@ -108,18 +106,10 @@ Result<std::vector<std::size_t>> DeleteMatcher::candidates(const segment::Segmen
 }
 
 std::vector<segment::ByteRange> DeleteMatcher::ranges(
-    Part part, const std::shared_ptr<const segment::SegmentReader>& reader,
-    std::size_t row_group) const {
+    const std::shared_ptr<const segment::SegmentReader>& reader, std::size_t row_group) const {
   const segment::Footer& footer = reader->footer();
   const segment::RowGroup& group = footer.row_groups[row_group];
   if (skip_row_group(footer, group, request_)) return {};
-  if (part == Part::kIndexes) {
-    const Unit unit{.rows = group.rows, .reader = reader, .row_group = row_group};
-    std::vector<segment::ByteRange> ranges;
-    for (const io::ByteRange& range : index_ranges(unit, request_))
-      ranges.push_back({range.offset, range.size});
-    return ranges;
-  }
   std::vector<std::string> fields;
   for (const query::ScanFilter& filter : request_.filters)
     fields.insert(fields.end(), filter.fields.begin(), filter.fields.end());
@@ -189,17 +179,6 @@ Result<std::vector<std::uint64_t>> PendingDeletes::candidates(
     for (const std::size_t row_group : row_groups) found[row_group] |= bit_of_delete(i);
   }
   return found;
-}
-
-std::vector<segment::ByteRange> PendingDeletes::ranges(const Unit& unit) const {
-  std::vector<segment::ByteRange> all;
-  for (std::size_t i = 0; i < matchers_.size(); ++i) {
-    if ((unit.delete_bits & bit_of_delete(i)) == 0) continue;
-    for (const auto part : {DeleteMatcher::Part::kIndexes, DeleteMatcher::Part::kColumns})
-      std::ranges::copy(matchers_[i].ranges(part, unit.reader, unit.row_group),
-                        std::back_inserter(all));
-  }
-  return all;
 }
 
 Result<> PendingDeletes::hide(const Unit& unit, query::Execution& execution,

@@ -31,10 +31,8 @@ class DeleteMatcher {
   // The row groups that times and the key index do not rule out, ascending. Errors: the segment's.
   Result<std::vector<std::size_t>> candidates(const segment::SegmentHead& head) const;
   // What matches() is likely to read.
-  enum class Part : std::uint8_t { kIndexes, kColumns };
   std::vector<segment::ByteRange> ranges(
-      Part part, const std::shared_ptr<const segment::SegmentReader>& reader,
-      std::size_t row_group) const;
+      const std::shared_ptr<const segment::SegmentReader>& reader, std::size_t row_group) const;
   // For events outside the log, whatever their offsets were. Errors: kOutOfBudget.
   Result<event::EventBatch> without_matches(event::EventBatch events) const;
 
@@ -60,8 +58,6 @@ class PendingDeletes {
   // not rule out. Beyond 64, deletes share bits. Thread-safe. Errors: the segment's.
   Result<std::vector<std::uint64_t>> candidates(const metadata::SegmentEntry& entry,
                                                 const segment::SegmentHead& head) const;
-  // What hide() is likely to read. Thread-safe.
-  std::vector<segment::ByteRange> ranges(const Unit& unit) const;
   // Clears the deleted rows. Thread-safe. Errors: as for DeleteMatcher.
   Result<> hide(const Unit& unit, query::Execution& execution, query::RowMask& mask) const;
 

@@ -70,9 +70,8 @@ void FetchScope::received(std::uint64_t bytes) { account_.counters_.fetch_bytes 
 void FetchScope::set_waiting(bool is_waiting) {
   for (const FetchScope* scope = this; is_waiting && scope != nullptr; scope = scope->outer_)
     if (scope->before_waiting_) scope->before_waiting_();
-  if (reader_ != Reader::kWorker) return;
   query::TurnScope::leave();
-  account_.set_waiting(is_waiting);
+  if (reader_ == Reader::kWorker) account_.set_waiting(is_waiting);
 }
 
 }  // namespace lynxdb::scan

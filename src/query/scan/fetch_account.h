@@ -51,6 +51,10 @@ class FetchScope final : public io::RangeCache::Observer {
   static FetchScope* current();
   // Calls `notify` whenever this thread is about to wait for the store, also in a nested scope.
   void before_waiting(std::function<void()> notify) { before_waiting_ = std::move(notify); }
+  // Reads in this very scope then do not wait: they add their ranges to `missed`, which outlives
+  // it, and fail with the cause kNotFetched.
+  void defer_misses(std::vector<io::ByteRange>& missed) { missed_ = &missed; }
+  std::vector<io::ByteRange>* missed() const { return missed_; }
 
   std::uint64_t reader() const override { return account_.id_; }
   void found(std::string_view key, std::uint64_t offset) override;
@@ -63,6 +67,7 @@ class FetchScope final : public io::RangeCache::Observer {
   const Reader reader_;
   FetchScope* const outer_;
   std::function<void()> before_waiting_;
+  std::vector<io::ByteRange>* missed_ = nullptr;
 };
 
 }  // namespace lynxdb::scan

@@ -1,10 +1,13 @@
 #include "query/scan/read_ahead.h"
 
 #include <algorithm>
-#include <bit>
+#include <deque>
+#include <iterator>
+#include <optional>
 #include <utility>
 
-#include "platform/io/byte_ranges.h"
+#include "platform/base/stop_scope.h"
+#include "query/execution/cpu_turns.h"
 #include "query/scan/unit_ranges.h"
 #include "storage/segment/band.h"
 #include "storage/store/object_source.h"
@@ -22,49 +25,54 @@ constexpr std::size_t kBatchUnitsMax = 512;
 // A batch of this size only completes its band: splitting one costs a request for each column.
 constexpr std::uint64_t kFetchBatchBytes = std::uint64_t{8} << 20U;
 constexpr std::uint64_t kFetchBatchBytesMax = std::uint64_t{24} << 20U;
-// One row group with rows says nothing about the next: it may be the needle.
-constexpr int kWithRowsMin = 2;
-// Of a larger index, only the pages that a lookup needs are read.
-constexpr std::uint64_t kWholeIndexBytesMax = std::uint64_t{1} << 20U;
+// Whole chunks of no more than this take less time than another round.
+constexpr std::uint64_t kSmallBatchBytes = std::uint64_t{256} << 10U;
+// Row groups that read more than expected overfill the room by at most its inverse.
+constexpr double kFetchedShareMin = 1.0 / 8;
+// After that, as when the cache is too small, the worker fetches for itself.
+constexpr int kTriesMax = 12;
 
 std::size_t first_reach(const query::ScanRequest& request, bool is_first_wave) {
   if (wants_few(request)) return is_first_wave ? kFirstReachForFew : kFirstReach;
   return request.any_order && !request.limit ? kFirstReachForAll : kFirstReach;
 }
 
-// In bytes, with a request counted as the bytes that could arrive in its time.
-double fetch_cost(const std::vector<io::ByteRange>& ranges) {
-  constexpr std::uint64_t kBytesPerRequest = 128U << 10U;
-  std::uint64_t cost = 0;
-  for (const io::ByteRange& request : io::join_into_requests(ranges))
-    cost += kBytesPerRequest + request.size;
-  return static_cast<double>(cost);
+std::uint64_t bytes_in(std::span<const io::ByteRange> ranges) {
+  std::uint64_t bytes = 0;
+  for (const io::ByteRange& range : ranges) bytes += range.size;
+  return bytes;
 }
 
 }  // namespace
 
+struct ReadAhead::Task {
+  std::uint32_t unit = 0;
+  std::size_t columns_end = 0;  // Of its ranges in those of the batch.
+  bool is_late = false;
+  std::optional<query::RowMask> rows{};  // Whose fields are wanted, once they are known.
+};
+
 // Row groups of one segment that are fetched together.
 struct ReadAhead::Batch {
-  std::vector<std::uint32_t> units;
-  std::vector<io::ByteRange> columns;
-  std::vector<std::size_t> column_ends;  // For each unit, where its ranges end in `columns`.
-  std::vector<io::ByteRange> indexes;
-  std::uint64_t missing_bytes = 0;
-  bool has_rest = false;
-  bool asks_indexes = false;  // Before it fetches the columns of the units that they leave.
+  std::vector<Task> tasks;
+  std::vector<io::ByteRange> columns;  // Whole chunks.
+  std::vector<io::ByteRange> first;    // Fetched without trying anything.
+  bool has_rounds = false;
+  std::uint64_t missing_bytes = 0;  // Of `first`.
+  std::uint64_t fetched_bytes = 0;
   // Under the mutex.
   bool is_started = false;
-  bool needs_store = false;  // Not if cached indexes rule out all that is missing.
   std::optional<Result<>> result;
 };
 
 ReadAhead::ReadAhead(RemoteSegments& remote, const UnitScan& scan, std::span<const Unit> units,
-                     std::span<const TimeSlice> slices, FetchAccount& account,
-                     std::function<bool()> must_stop, bool is_first_wave)
+                     std::span<UnitFindings> findings, std::span<const TimeSlice> slices,
+                     FetchAccount& account, std::function<bool()> must_stop, bool is_first_wave)
     : remote_(remote),
       cache_(remote.cache()),
       scan_(scan),
       units_(units),
+      findings_(findings),
       account_(account),
       positions_(units.size(), units.size()),
       items_(units.size()),
@@ -89,15 +97,9 @@ bool ReadAhead::is_remote(std::uint32_t unit) const {
   return units_[unit].reader != nullptr && !units_[unit].is_staged;
 }
 
-bool ReadAhead::wants_rest() const {
-  return !picks_rows(scan_.request) || std::popcount(had_rows_) >= kWithRowsMin;
-}
-
-bool ReadAhead::lacks(std::uint32_t unit, Part part) const {
-  const Item& item = items_[unit];
-  if (item.is_scanned || item.access == Access::kRuledOut) return false;
-  if (part == Part::kFirst) return !item.first;
-  return !item.rest && (item.first || part == Part::kAll);
+bool ReadAhead::is_taken(std::uint32_t unit) {
+  const base::MutexLock lock(mutex_);
+  return items_[unit].is_taken;
 }
 
 void ReadAhead::begin_slice(std::size_t slice) {
@@ -107,16 +109,26 @@ void ReadAhead::begin_slice(std::size_t slice) {
   if (needed_ > 0) advance();
 }
 
-Result<ReadAhead::Access> ReadAhead::await(std::uint32_t unit) {
-  if (!is_remote(unit)) return Access::kWithIndexes;
+// A worker never waits for a batch that has not begun, so a busy pool cannot block it.
+Result<> ReadAhead::await(std::uint32_t unit) {
+  if (!is_remote(unit)) return {};
   const base::MutexLock lock(mutex_);
-  const Item& item = items_[unit];
   // The room may be taken by row groups of other segments that come later.
   const auto upcoming = std::span(order_).subspan(positions_[unit]);
-  plan(upcoming.first(std::min(upcoming.size(), reach_)), Part::kFirst);
-  if (item.first) TRY(finish(*item.first));
-  if (item.rest) TRY(finish(*item.rest));
-  return item.access;
+  plan(upcoming.first(std::min(upcoming.size(), reach_)));
+  start_if_cold();
+  if (const BatchPtr batch = is_cold_ ? items_[unit].batch : nullptr) {
+    if (!batch->result) run(*batch);
+    if (!batch->result) {
+      FetchScope worker(account_);
+      worker.set_waiting(true);
+      while (!batch->result) fetched_.wait(mutex_);
+      worker.set_waiting(false);
+    }
+    if (!*batch->result) return *batch->result;
+  }
+  items_[unit].is_taken = true;
+  return {};
 }
 
 void ReadAhead::scanned(std::uint32_t unit, bool had_rows) {
@@ -124,27 +136,29 @@ void ReadAhead::scanned(std::uint32_t unit, bool had_rows) {
   const base::MutexLock lock(mutex_);
   release(unit);
   if (std::exchange(items_[unit].is_scanned, true)) return;
-  had_rows_ = static_cast<std::uint16_t>(had_rows_ << 1U | (had_rows ? 1U : 0U));
-  ++scanned_;
-  if (!had_rows) ++scanned_in_vain_;
   // Who has found some of a few rows may be content with them: the next slice tells.
   const bool may_end = had_rows && wants_few(scan_.request);
   reach_ = std::min(kReachMax, reach_ + (may_end ? 1 : kReachGrowth));
   if (!may_end || !scan_.request.limit) advance();
 }
 
-void ReadAhead::come_back(std::vector<std::uint32_t> units) {
-  std::erase_if(units, [&](std::uint32_t unit) { return !is_remote(unit); });
+void ReadAhead::come_back(const RowsByUnit& rows) {
   const base::MutexLock lock(mutex_);
-  for (const std::uint32_t unit : units) items_[unit].is_scanned = false;
-  late_.insert(late_.end(), units.begin(), units.end());
+  for (const auto& [unit, ids] : rows) {
+    Item& item = items_[unit];
+    if (!is_remote(unit) || item.has_output) continue;
+    item.batch = nullptr;
+    item.late_rows.insert(item.late_rows.end(), ids.begin(), ids.end());
+    item.is_taken = false;
+    late_.push_back(unit);
+  }
   advance_late();
 }
 
 void ReadAhead::passed(std::uint32_t unit) {
   const base::MutexLock lock(mutex_);
   release(unit);
-  items_[unit].is_scanned = true;
+  items_[unit].is_taken = true;
   advance_late();
 }
 
@@ -153,7 +167,8 @@ void ReadAhead::release(std::uint32_t unit) { bytes_ -= std::exchange(items_[uni
 void ReadAhead::advance_late() {
   const std::uint64_t share = remote_.ahead_bytes_share();
   for (; late_planned_ < late_.size() && bytes_ < 2 * share; ++late_planned_)
-    plan(std::span(late_).subspan(late_planned_), Part::kAll);
+    plan(std::span(late_).subspan(late_planned_));
+  start_if_cold();
 }
 
 // A batch reaches twice as far as the point that triggers it. Otherwise each step of the scan would
@@ -161,103 +176,89 @@ void ReadAhead::advance_late() {
 void ReadAhead::advance() {
   const auto within_reach = std::span(order_).first(std::min(order_.size(), needed_ + 2 * reach_));
   const std::uint64_t share = remote_.ahead_bytes_share();
-  // What is nearest comes first, even if first parts further on have taken all the room.
-  for (; wants_rest() && rest_planned_ < planned_ && bytes_ < 2 * share; ++rest_planned_)
-    plan(within_reach.subspan(rest_planned_), Part::kRest);
   const std::size_t end = std::min(order_.size(), needed_ + reach_);
-  for (; planned_ < end && bytes_ < share; ++planned_)
-    plan(within_reach.subspan(planned_), Part::kFirst);
+  for (; planned_ < end && bytes_ < share; ++planned_) plan(within_reach.subspan(planned_));
+  start_if_cold();
 }
 
-ReadAhead::BatchPtr ReadAhead::gather(std::span<const std::uint32_t> upcoming, Part part) const {
-  const std::uint64_t bytes_max = std::min(kFetchBatchBytesMax, remote_.ahead_bytes_max() / 4);
+std::uint64_t ReadAhead::batch_bytes_max() const {
+  return std::min(kFetchBatchBytesMax, remote_.ahead_bytes_max() / 4);
+}
+
+ReadAhead::BatchPtr ReadAhead::gather(std::span<const std::uint32_t> upcoming) const {
   const Unit& leader = units_[upcoming.front()];
   const auto& groups = leader.reader->footer().row_groups;
   auto batch = std::make_shared<Batch>();
-  batch->has_rest = part != Part::kFirst || wants_rest();
+  std::vector<Task>& tasks = batch->tasks;
   std::uint64_t bytes = 0;
   for (const std::uint32_t i : upcoming) {
-    if (units_[i].reader != leader.reader || !lacks(i, part)) continue;
+    if (units_[i].reader != leader.reader || items_[i].batch || items_[i].is_taken) continue;
     if (bytes >= kFetchBatchBytes &&
-        !segment::share_a_band(groups[units_[batch->units.back()].row_group],
+        !segment::share_a_band(groups[units_[tasks.back().unit].row_group],
                                groups[units_[i].row_group]))
       continue;
-    for (const io::ByteRange& range : column_ranges(units_[i], scan_, batch->has_rest)) {
-      batch->columns.push_back(range);
-      bytes += range.size;
-    }
-    batch->units.push_back(i);
-    batch->column_ends.push_back(batch->columns.size());
-    if (bytes >= bytes_max || batch->units.size() == kBatchUnitsMax) break;
+    const std::vector<io::ByteRange> columns = column_ranges(units_[i], scan_);
+    batch->columns.insert(batch->columns.end(), columns.begin(), columns.end());
+    const double share = picks_rows(units_[i], scan_.request) ? fetched_share_ : 1;
+    bytes += static_cast<std::uint64_t>(share * static_cast<double>(bytes_in(columns)));
+    tasks.push_back({i, batch->columns.size(), !items_[i].late_rows.empty()});
+    if (bytes >= batch_bytes_max() || tasks.size() == kBatchUnitsMax) break;
   }
   // Joined requests also fetch the gaps between the ranges.
   while (true) {
-    batch->missing_bytes = cache_.missing_bytes(object_of(leader), batch->columns);
-    if (batch->missing_bytes <= 2 * bytes_max || batch->units.size() == 1) return batch;
-    batch->units.resize(batch->units.size() / 2);
-    batch->columns.resize(batch->column_ends[batch->units.size() - 1]);
+    batch->has_rounds = bytes_in(batch->columns) > kSmallBatchBytes &&
+                        std::ranges::any_of(tasks, [&](const Task& task) {
+                          return picks_rows(units_[task.unit], scan_.request);
+                        });
+    batch->first = batch->has_rounds ? std::vector<io::ByteRange>() : batch->columns;
+    for (const Task& task : tasks)
+      if (batch->has_rounds && !task.is_late)
+        std::ranges::copy(first_ranges(units_[task.unit], scan_), std::back_inserter(batch->first));
+    batch->missing_bytes = cache_.missing_bytes(object_of(leader), batch->first);
+    if (batch->missing_bytes <= 2 * batch_bytes_max() || tasks.size() == 1) return batch;
+    tasks.resize(tasks.size() / 2);
+    batch->columns.resize(tasks.back().columns_end);
   }
 }
 
-// Indexes are fetched if they cost less than the columns that they are likely to rule out. Few of
-// the row groups that the key index has left lack matches, but most others do.
-void ReadAhead::choose_access(Batch& batch) {
-  constexpr double kGuessWeight = 8;  // In scanned row groups.
-  constexpr std::size_t kManyUnits = 8;
-  for (const std::uint32_t i : batch.units)
-    for (const io::ByteRange& index : index_ranges(units_[i], scan_.request)) {
-      batch.asks_indexes = true;
-      if (index.size <= kWholeIndexBytesMax) batch.indexes.push_back(index);
-    }
-  const Unit& leader = units_[batch.units.front()];
-  const std::uint64_t index_bytes = cache_.missing_bytes(object_of(leader), batch.indexes);
-  if (index_bytes == 0) return;
-  const double guess = leader.is_pruned_by_keys ? 0.1 : 0.9;
-  const double in_vain = (static_cast<double>(scanned_in_vain_) + guess * kGuessWeight) /
-                         (static_cast<double>(scanned_) + kGuessWeight);
-  // Cached columns are being searched again, and indexes will save CPU time in every such search.
-  batch.asks_indexes = batch.missing_bytes == 0
-                           ? batch.units.size() >= kManyUnits
-                           : fetch_cost(batch.indexes) < in_vain * fetch_cost(batch.columns);
-  if (batch.asks_indexes)
-    batch.missing_bytes += index_bytes;
-  else
-    for (const std::uint32_t i : batch.units) items_[i].access = Access::kWithoutIndexes;
-}
-
-void ReadAhead::plan(std::span<const std::uint32_t> upcoming, Part part) {
-  if (!lacks(upcoming.front(), part)) return;
-  const BatchPtr batch = gather(upcoming, part);
-  if (part == Part::kFirst) choose_access(*batch);
+void ReadAhead::plan(std::span<const std::uint32_t> upcoming) {
+  if (items_[upcoming.front()].batch || items_[upcoming.front()].is_taken) return;
+  const BatchPtr batch = gather(upcoming);
   // Cached bytes take room too, and must last until they are read. Once evicted, each row group
   // would be fetched by itself, and evict the next one.
-  const io::RangeCache::Object object = object_of(units_[upcoming.front()]);
-  cache_.refresh(object, batch->columns);
-  if (batch->asks_indexes) cache_.refresh(object, batch->indexes);
-  std::uint64_t column_bytes = 0;
-  for (const io::ByteRange& range : batch->columns) column_bytes += range.size;
-  const std::uint64_t missing_each = batch->missing_bytes / batch->units.size();
-  const std::uint64_t columns_each = column_bytes / batch->units.size();
-  for (const std::uint32_t i : batch->units) {
-    Item& item = items_[i];
-    if (!item.first) item.first = batch;
-    if (batch->has_rest) item.rest = batch;
-    // The columns of a rest include those of the first part, which are already counted.
-    const std::uint64_t bytes = std::max(item.bytes + missing_each, columns_each);
-    bytes_ += bytes - std::exchange(item.bytes, bytes);
+  cache_.refresh(object_of(units_[upcoming.front()]), batch->columns);
+  const auto expected = static_cast<std::uint64_t>((batch->has_rounds ? fetched_share_ : 1) *
+                                                   static_cast<double>(bytes_in(batch->columns)));
+  const std::uint64_t bytes_each = std::max(batch->missing_bytes, expected) / batch->tasks.size();
+  for (Task& task : batch->tasks) {
+    Item& item = items_[task.unit];
+    item.batch = batch;
+    item.has_output = !batch->has_rounds;
+    item.bytes += bytes_each;
+    bytes_ += bytes_each;
+    if (task.is_late) task.rows.emplace(units_[task.unit].rows, false);
+    for (const std::uint32_t row : std::exchange(item.late_rows, {})) task.rows->set(row);
   }
-  if (batch->missing_bytes == 0) {
+  is_cold_ = is_cold_ || batch->missing_bytes > 0;
+  if (batch->missing_bytes == 0 && !batch->has_rounds)
     batch->result.emplace();
-    return;
-  }
-  fetches_.add([this, batch]() -> Result<> {
-    const FetchScope scope(account_, FetchScope::Reader::kAhead);
-    const base::MutexLock lock(mutex_);
-    bool is_wanted = false;
-    for (const std::uint32_t i : batch->units) is_wanted = is_wanted || !items_[i].is_scanned;
-    if (is_wanted) run(*batch);
-    return batch->result.value_or(Result<>());
-  });
+  else
+    unstarted_.push_back(batch);
+}
+
+// Cached heads do not prove that the bodies are cached, but a worker's first request disproves it.
+void ReadAhead::start_if_cold() {
+  is_cold_ = is_cold_ || scan_.counters.fetch_requests > 0;
+  if (!is_cold_) return;
+  for (const BatchPtr& batch : std::exchange(unstarted_, {}))
+    fetches_.add([this, batch]() -> Result<> {
+      const FetchScope scope(account_, FetchScope::Reader::kAhead);
+      const base::MutexLock lock(mutex_);
+      bool is_wanted = false;
+      for (const Task& task : batch->tasks) is_wanted = is_wanted || !items_[task.unit].is_taken;
+      if (is_wanted) run(*batch);
+      return batch->result.value_or(Result<>());
+    });
 }
 
 void ReadAhead::run(Batch& batch) {
@@ -265,57 +266,81 @@ void ReadAhead::run(Batch& batch) {
   mutex_.unlock();
   Result<> result = fetch(batch);
   mutex_.lock();
+  if (batch.has_rounds) {
+    const double share =
+        static_cast<double>(batch.fetched_bytes) / static_cast<double>(bytes_in(batch.columns));
+    fetched_share_ = std::clamp((fetched_share_ + share) / 2, kFetchedShareMin, 1.0);
+  }
+  batch.tasks.clear();
   batch.result = std::move(result);
   fetched_.notify_all();
 }
 
-// A worker never waits for a batch that has not begun, so a busy pool cannot block it.
-Result<> ReadAhead::finish(Batch& batch) {
-  if (!batch.result) run(batch);
-  while (!batch.result && !batch.needs_store) fetched_.wait(mutex_);
-  if (!batch.result) {
-    FetchScope worker(account_);
-    worker.set_waiting(true);
-    while (!batch.result) fetched_.wait(mutex_);
-    worker.set_waiting(false);
-  }
-  return *batch.result;
+Result<> ReadAhead::fetch(Batch& batch) {
+  TRY(bring(batch, batch.first));
+  if (!batch.has_rounds) return {};
+  TRY(in_rounds(batch, [&](Task& task, std::vector<io::ByteRange>&) -> Result<> {
+    if (task.is_late) return {};
+    task.rows = TRY(try_filters(units_[task.unit], scan_));
+    findings_[task.unit].set_filtered(scan_.findings_room, *task.rows);
+    rows_found_ += task.rows->count();
+    const base::MutexLock lock(mutex_);
+    if (!task.rows->any()) release(task.unit);
+    return {};
+  }));
+  // While few rows pass, all come out. Coming back for them would take rounds for each slice.
+  const std::optional<query::ScanLimit>& limit = scan_.request.limit;
+  const bool all_come_out = !limit || (limit->order.empty() && rows_found_ <= limit->rows);
+  return in_rounds(batch, [&](Task& task, std::vector<io::ByteRange>& wanted) -> Result<> {
+    if (!task.rows || !task.rows->any()) return {};
+    const RowFields which = task.is_late || all_come_out ? RowFields::kOutput : RowFields::kRanking;
+    TRY(try_fields(units_[task.unit], scan_, *task.rows, which, wanted));
+    const base::MutexLock lock(mutex_);
+    if (!task.is_late) items_[task.unit].has_output = all_come_out;
+    return {};
+  });
 }
 
-Result<> ReadAhead::fetch(Batch& batch) {
-  FetchScope scope(account_);
-  scope.before_waiting([&] {
-    const base::MutexLock lock(mutex_);
-    batch.needs_store = true;
-    fetched_.notify_all();
-  });
-  const io::RangeCache::Object object = object_of(units_[batch.units.front()]);
-  const auto bring = [&](const std::vector<io::ByteRange>& ranges) -> Result<> {
-    if (cache_.missing_bytes(object, ranges) == 0) return {};
-    scope.set_waiting(true);
-    Result<> done = cache_.fetch(object, ranges, &scope);
-    scope.set_waiting(false);
-    if (done) return {};
-    return storage::object_read_error(std::move(done).error(), std::string(object.key));
-  };
-  if (batch.asks_indexes) TRY(bring(batch.indexes));
-  std::vector<io::ByteRange> columns;
-  for (std::size_t i = 0; i < batch.units.size(); ++i) {
-    const std::uint32_t unit = batch.units[i];
-    // The scan reports a damaged index, if it gets that far.
-    const Result<bool> is_left =
-        batch.asks_indexes ? indexes_leave_rows(units_[unit], scan_.request) : true;
-    if (!is_left && is_left.error().code != ErrorCode::kCorruption) return is_left.error();
-    const base::MutexLock lock(mutex_);
-    if (is_left && !*is_left) items_[unit].access = Access::kRuledOut;
-    if (items_[unit].access == Access::kRuledOut) {
-      release(unit);
-      continue;
+// Other errors of a step are left to the worker, which meets them if it gets that far.
+Result<> ReadAhead::in_rounds(Batch& batch, const Step& step) {
+  std::deque<std::pair<Task*, int>> open;  // With the number of tries.
+  for (Task& task : batch.tasks) open.emplace_back(&task, 0);
+  while (!open.empty()) {
+    std::vector<io::ByteRange> wanted;
+    {
+      const query::TurnScope turn(scan_.execution.cpu);
+      FetchScope scope(account_);
+      scope.defer_misses(wanted);
+      std::uint64_t bytes = 0;
+      for (std::size_t left = open.size(); left > 0 && bytes <= batch_bytes_max(); --left) {
+        const auto [task, tries] = open.front();
+        open.pop_front();
+        if (is_taken(task->unit)) continue;
+        query::TurnScope::take();
+        if (base::must_stop()) return {};
+        const std::size_t known = wanted.size();
+        const Result<> done = step(*task, wanted);
+        if (!done && done.error().cause == base::ErrorCause::kNotFetched && tries + 1 < kTriesMax)
+          open.emplace_back(task, tries + 1);
+        bytes += bytes_in(std::span(wanted).subspan(known));
+      }
     }
-    for (std::size_t at = i == 0 ? 0 : batch.column_ends[i - 1]; at < batch.column_ends[i]; ++at)
-      columns.push_back(batch.columns[at]);
+    TRY(bring(batch, wanted));
   }
-  return bring(columns);
+  return {};
+}
+
+Result<> ReadAhead::bring(Batch& batch, std::span<const io::ByteRange> ranges) {
+  const io::RangeCache::Object object = object_of(units_[batch.tasks.front().unit]);
+  const std::uint64_t bytes = cache_.missing_bytes(object, ranges);
+  if (bytes == 0) return {};
+  batch.fetched_bytes += bytes;
+  FetchScope scope(account_);
+  scope.set_waiting(true);
+  Result<> done = cache_.fetch(object, ranges, &scope);
+  scope.set_waiting(false);
+  if (done) return {};
+  return storage::object_read_error(std::move(done).error(), std::string(object.key));
 }
 
 }  // namespace lynxdb::scan

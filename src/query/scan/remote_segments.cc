@@ -18,17 +18,22 @@ class CachedBytes final : public segment::ByteSource {
 
   std::uint64_t size() const override { return size_bytes_; }
   Result<segment::SharedBytes> read(std::uint64_t offset, std::uint64_t size) override {
-    auto bytes =
-        cache_.read(key_, size_bytes_, {.offset = offset, .size = size}, FetchScope::current());
-    if (!bytes) return storage::object_read_error(std::move(bytes).error(), key_);
-    return segment::SharedBytes::of(*std::move(bytes));
+    const segment::ByteRange range{offset, size};
+    return TRY(read_many({&range, 1})).front();
   }
   Result<std::vector<segment::SharedBytes>> read_many(
       std::span<const segment::ByteRange> ranges) override {
     std::vector<io::ByteRange> wanted;
     wanted.reserve(ranges.size());
     for (const segment::ByteRange& range : ranges) wanted.push_back({range.offset, range.size});
-    auto bytes = cache_.read_many({key_, size_bytes_}, wanted, FetchScope::current());
+    FetchScope* const scope = FetchScope::current();
+    if (scope != nullptr && scope->missed() != nullptr &&
+        cache_.missing_bytes({key_, size_bytes_}, wanted) > 0) {
+      scope->missed()->insert(scope->missed()->end(), wanted.begin(), wanted.end());
+      return Error{ErrorCode::kUnavailable, "not fetched yet"}.caused_by(
+          base::ErrorCause::kNotFetched);
+    }
+    auto bytes = cache_.read_many({key_, size_bytes_}, wanted, scope);
     if (!bytes) return storage::object_read_error(std::move(bytes).error(), key_);
     std::vector<segment::SharedBytes> parts;
     parts.reserve(ranges.size());

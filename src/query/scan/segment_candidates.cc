@@ -127,7 +127,6 @@ Result<SegmentCandidates::Examined> SegmentCandidates::examine(std::size_t posit
     examined.skipped_by_keys = std::erase_if(
         segment.row_groups, [&](const auto& group) { return !may_match[group.number]; });
     segment.row_groups.shrink_to_fit();
-    segment.is_pruned_by_keys = examined.skipped_by_keys > 0;
   }
   if (segment.row_groups.empty()) return examined;
   segment.head = head;

@@ -35,7 +35,6 @@ struct CandidateSegment {
   ReaderPtr staged{};                             // Null if the segment is committed.
   HeadPtr head{};                                 // Null if no row group is left.
   std::vector<RowGroup> row_groups{};
-  bool is_pruned_by_keys = false;
 };
 
 // For one thread at a time, except known_fields(). It counts what it skips. The arguments outlive

@@ -53,10 +53,8 @@ struct Unit {
   std::size_t row_group = 0;
   std::optional<std::uint32_t> stripe{};         // Its number, if the segment has grouped stripes.
   const storage::SegmentEntry* entry = nullptr;  // Set by scans; the read view keeps it.
-  std::string_view object_key{};   // Of the segment, for errors; the read view keeps it.
-  bool is_staged = false;          // The segment is not in the object store yet.
-  bool is_pruned_by_keys = false;  // The key index has ruled out others of its segment.
-  bool uses_indexes = true;        // Whether its text and value indexes are read.
+  std::string_view object_key{};  // Of the segment, for errors; the read view keeps it.
+  bool is_staged = false;         // The segment is not in the object store yet.
   storage::TailBatchPtr tail{};
   // Set if some of its rows may be deleted: its statistics then prove nothing about the others.
   const PendingDeletes* deletes = nullptr;

@@ -5,10 +5,10 @@
 #include <string>
 
 #include "data/event/label_fields.h"
+#include "query/expression/nodes/field.h"
 #include "query/scan/attached_scan.h"
-#include "query/scan/deleted_rows.h"
 #include "query/scan/row_group_lookup.h"
-#include "query/scan/unit_scan.h"
+#include "query/scan/unit_reader.h"
 #include "storage/segment/log_positions.h"
 #include "storage/segment/stripes.h"
 
@@ -31,7 +31,9 @@ std::vector<std::string> fields_of_rest(const Unit& unit, const UnitScan& scan) 
   std::vector<std::string> fields = scan.fields;
   if (request.all_fields) {
     fields = unit.reader->field_names(unit.row_group);
-    std::erase_if(fields, is_hidden);
+    std::erase_if(fields, [&](const std::string& name) {
+      return is_hidden(name) || !request.matches_patterns(name);
+    });
     if (std::ranges::count(request.fields, event::kLabelNames) > 0)
       fields.emplace_back(event::kLabelNames);
   }
@@ -55,58 +57,70 @@ void add_label_fields(const Unit& unit, std::vector<std::string>& fields) {
   }
 }
 
-void add_index_ranges(const Unit& unit, const query::RowCondition& condition,
-                      std::vector<io::ByteRange>& ranges) {
-  for (const query::RowCondition& part : condition.parts) add_index_ranges(unit, part, ranges);
-  if (condition.subject == event::kRaw &&
-      (!condition.literals.empty() || !condition.choices.empty())) {
-    const segment::ByteRange index = row_group_of(unit).text_index;
-    if (index.size > 0) ranges.push_back({index.offset, index.size});
-  }
-  if (!condition.texts && !condition.ints && !condition.failing_texts) return;
-  const bool is_spelling = event::is_spelling_request(condition.subject);
-  for (const segment::ColumnChunk& chunk : row_group_of(unit).columns) {
-    if (chunk.value_index.size == 0) continue;
-    const std::string& name = unit.reader->footer().columns[chunk.column];
-    if (is_spelling ? event::is_spelled_as(name, condition.subject) : name == condition.subject)
-      ranges.push_back({chunk.value_index.offset, chunk.value_index.size});
-  }
+void append(std::vector<std::string>& fields, std::span<const std::string> more) {
+  fields.insert(fields.end(), more.begin(), more.end());
 }
 
-// Whether the row group has none of the condition's fields, and a row without them fails it.
-bool fails_for_lack_of_fields(const Unit& unit, const query::RowCondition& condition) {
-  const auto is_absent = [&](const std::string& field) {
-    // Readers make up some fields that begin with an underscore.
-    return !field.starts_with('_') && !is_hidden(field) && chunk_of(unit, field) == nullptr;
-  };
-  if (condition.subject.empty() || !std::ranges::all_of(condition.fields, is_absent)) return false;
-  query::RowMask row(1, true);
-  condition.test->filter(event::EventBatch(1), row);
-  return !row.any();
+void add_attached_names(const Unit& unit, const UnitScan& scan, std::vector<std::string>& fields) {
+  if (!names_attached_values(scan.request.fields) ||
+      chunk_of(unit, event::kAttachedNames) == nullptr)
+    return;
+  fields.emplace_back(event::kAttachedNames);
+  fields.emplace_back(event::kAllAttached);
 }
 
-// Nesting is bounded by the parser.
-Result<> keep_index_candidates(const Unit& unit, const query::RowCondition& condition,
-                               query::RowMask& rows) {
-  using enum query::RowCondition::Join;
-  if (!rows.any() || condition.join == kNot) return {};
-  if (condition.join == kNone) {
-    if (!fails_for_lack_of_fields(unit, condition))
-      return rule_out_by_indexes(unit, condition, rows);
-    rows.keep_stretch(0, 0);
-  } else if (condition.join == kAll) {
-    for (const query::RowCondition& part : condition.parts)
-      TRY(keep_index_candidates(unit, part, rows));
-  } else {
-    query::RowMask failing = rows;
-    for (const query::RowCondition& part : condition.parts) {
-      query::RowMask left = failing;
-      TRY(keep_index_candidates(unit, part, left));
-      failing.subtract(left);
-    }
-    rows.subtract(failing);
+// What is read of a unit besides the fields of filters, to tell which rows are in question.
+std::vector<std::string> deciding_fields(const Unit& unit, const UnitScan& scan) {
+  std::vector<std::string> fields;
+  const segment::RowGroup& group = row_group_of(unit);
+  if (!unit.time.covers({group.time_min_ns, group.time_max_ns})) fields.emplace_back(event::kTime);
+  if (scan.request.window) {
+    fields.emplace_back(segment::kLogPartition);
+    fields.emplace_back(segment::kLogOffset);
   }
-  return {};
+  return fields;
+}
+
+// What is read of the rows that pass.
+std::vector<std::string> row_fields(const Unit& unit, const UnitScan& scan, RowFields which) {
+  const query::ScanRequest& request = scan.request;
+  std::vector<std::string> fields;
+  if (which == RowFields::kOutput) {
+    fields = fields_of_rest(unit, scan);
+    add_attached_names(unit, scan, fields);
+  }
+  if (request.limit) {
+    for (const query::ScanLimit::Key& key : request.limit->order)
+      append(fields, query::stored_fields_of(key.field));
+    append(fields, request.limit->step_fields);
+  }
+  if (request.limit || !request.any_order) {
+    fields.emplace_back(event::kTime);
+    fields.emplace_back(segment::kTieBreak);
+  }
+  return fields;
+}
+
+std::vector<io::ByteRange> stored_ranges(const Unit& unit, std::vector<std::string> fields,
+                                         bool only_heads) {
+  add_label_fields(unit, fields);
+  std::vector<io::ByteRange> ranges;
+  for (const segment::ByteRange& range : only_heads
+                                             ? unit.reader->head_ranges(unit.row_group, fields)
+                                             : unit.reader->ranges(unit.row_group, fields))
+    ranges.push_back({range.offset, range.size});
+  return ranges;
+}
+
+UnitScan counting_in(event::ScanCounters& counters, const UnitScan& scan) {
+  return {.request = scan.request,
+          .indexes = scan.indexes,
+          .view = scan.view,
+          .execution = scan.execution,
+          .counters = counters,
+          .findings_room = scan.findings_room,
+          .stopped = scan.stopped,
+          .fields = scan.fields};
 }
 
 }  // namespace
@@ -116,56 +130,80 @@ bool wants_few(const query::ScanRequest& request) {
          (request.limit && request.limit->order.empty());
 }
 
-bool picks_rows(const query::ScanRequest& request) {
-  return !request.filters.empty() || request.limit.has_value();
+bool picks_rows(const Unit& unit, const query::ScanRequest& request) {
+  return !request.filters.empty() || request.limit || unit.deletes != nullptr;
 }
 
-std::vector<io::ByteRange> index_ranges(const Unit& unit, const query::ScanRequest& request) {
-  std::vector<io::ByteRange> ranges;
-  for (const query::ScanFilter& filter : request.filters)
-    if (filter.condition != nullptr) add_index_ranges(unit, *filter.condition, ranges);
-  return ranges;
+std::vector<io::ByteRange> column_ranges(const Unit& unit, const UnitScan& scan) {
+  std::vector<std::string> fields = deciding_fields(unit, scan);
+  for (const query::ScanFilter& filter : scan.request.filters) append(fields, filter.fields);
+  add_attached_names(unit, scan, fields);
+  append(fields, row_fields(unit, scan, RowFields::kOutput));
+  return stored_ranges(unit, std::move(fields), /*only_heads=*/false);
 }
 
-Result<bool> indexes_leave_rows(const Unit& unit, const query::ScanRequest& request) {
-  query::RowMask rows(unit.rows, true);
-  for (const query::ScanFilter& filter : request.filters)
-    if (filter.condition != nullptr) TRY(keep_index_candidates(unit, *filter.condition, rows));
-  return rows.any();
+std::vector<io::ByteRange> first_ranges(const Unit& unit, const UnitScan& scan) {
+  std::vector<std::string> fields = deciding_fields(unit, scan);
+  if (scan.request.filters.empty()) append(fields, row_fields(unit, scan, RowFields::kRanking));
+  // A later filter, or a later part of one, may find no rows left. Statistics have already tested
+  // the columns that have one value.
+  for (const query::ScanFilter* filter : filters_by_cost(scan.request)) {
+    if (filter->condition != nullptr && !filter->condition->parts.empty()) break;
+    append(fields, filter->fields);
+    const auto varies = [&](const std::string& field) {
+      const segment::ColumnChunk* chunk = chunk_of(unit, field);
+      return chunk != nullptr && chunk->distinct != 1;
+    };
+    if (std::ranges::any_of(filter->fields, varies)) break;
+  }
+  return stored_ranges(unit, std::move(fields), /*only_heads=*/true);
 }
 
-std::vector<io::ByteRange> column_ranges(const Unit& unit, const UnitScan& scan, bool with_rest) {
-  const query::ScanRequest& request = scan.request;
-  std::vector<std::string> fields;
-  if (with_rest) fields = fields_of_rest(unit, scan);
-  if (names_attached_values(request.fields) && chunk_of(unit, event::kAttachedNames) != nullptr) {
-    fields.emplace_back(event::kAttachedNames);
-    fields.emplace_back(event::kAllAttached);
+Result<query::RowMask> try_filters(const Unit& unit, const UnitScan& scan) {
+  event::ScanCounters counters;
+  const UnitScan trial = counting_in(counters, scan);
+  const std::optional<query::ScanLimit>& limit = scan.request.limit;
+  const std::uint64_t enough =
+      limit && limit->order.empty() && !scan.request.window ? limit->rows : 0;
+  UnitFindings findings;
+  const std::unique_ptr<UnitReader> reader = open_row_group_reader(unit, trial, findings);
+  query::RowMask rows = TRY(filtered_rows(*reader, unit, unit.time, trial, enough));
+  if (enough > 0) reader->keep_first(enough, rows);
+  scan.counters.rows_read += counters.rows_read;
+  scan.counters.bytes_read += counters.bytes_read;
+  for (std::size_t why = 0; why < event::kSkips; ++why)
+    scan.counters.row_groups_skipped[why] += counters.row_groups_skipped[why];
+  return rows;
+}
+
+Result<> try_fields(const Unit& unit, const UnitScan& scan, const query::RowMask& rows,
+                    RowFields which, std::vector<io::ByteRange>& wanted) {
+  // Scattered rows touch every page long before that, and the worker decodes them again.
+  constexpr std::size_t kRowsPerTried = 8;
+  std::vector<std::string> fields = row_fields(unit, scan, which);
+  std::ranges::sort(fields);
+  fields.erase(std::unique(fields.begin(), fields.end()), fields.end());
+  if (rows.count() * kRowsPerTried > rows.rows()) {
+    std::ranges::copy(stored_ranges(unit, std::move(fields), /*only_heads=*/false),
+                      std::back_inserter(wanted));
+    return {};
   }
-  for (const query::ScanFilter& filter : request.filters)
-    fields.insert(fields.end(), filter.fields.begin(), filter.fields.end());
-  if (request.limit) {
-    for (const query::ScanLimit::Key& key : request.limit->order) fields.push_back(key.field);
-    fields.insert(fields.end(), request.limit->step_fields.begin(),
-                  request.limit->step_fields.end());
-  }
-  add_label_fields(unit, fields);
-  const segment::RowGroup& group = row_group_of(unit);
-  const bool is_ordered = request.limit || (with_rest && !request.any_order);
-  if (is_ordered || !unit.time.covers({group.time_min_ns, group.time_max_ns}))
-    fields.emplace_back(event::kTime);
-  if (is_ordered) fields.emplace_back(segment::kTieBreak);
-  if (request.window) {
-    fields.emplace_back(segment::kLogPartition);
-    fields.emplace_back(segment::kLogOffset);
-  }
-  std::vector<io::ByteRange> ranges;
-  for (const segment::ByteRange& range : unit.reader->ranges(unit.row_group, fields))
-    ranges.push_back({range.offset, range.size});
-  if (unit.deletes != nullptr)
-    for (const segment::ByteRange& range : unit.deletes->ranges(unit))
-      ranges.push_back({range.offset, range.size});
-  return ranges;
+  event::ScanCounters uncounted;
+  const UnitScan trial = counting_in(uncounted, scan);
+  UnitFindings findings;
+  const std::unique_ptr<UnitReader> reader = open_row_group_reader(unit, trial, findings);
+  // Ranks are read after the other fields, which would take rounds of their own.
+  const std::vector<std::string> ranks{std::string(segment::kTieBreak)};
+  const bool is_ordered = std::erase(fields, ranks.front()) > 0;
+  const Result<event::EventBatch> ranked =
+      reader->read_in_order(std::span(ranks).first(is_ordered ? 1 : 0), rows);
+  if (which == RowFields::kRanking)
+    (void)TRY(reader->read_in_order(fields, rows));
+  else
+    (void)TRY(
+        fetch_rows(*reader, rows, trial, is_ordered ? OrderColumns::kYes : OrderColumns::kNo));
+  if (!ranked) return ranked.error();
+  return {};
 }
 
 }  // namespace lynxdb::scan

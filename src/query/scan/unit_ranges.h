@@ -1,5 +1,8 @@
 // Which bytes of its segment the scan of a row group (unit_scan.h) will read, for who fetches them
 // ahead. A wrong guess costs time, and changes no answer.
+//
+// Which pages are read depends on the data, so it is found out by trying: under a FetchScope that
+// defers misses, the try_ functions fail with the cause kNotFetched until their bytes are cached.
 #pragma once
 
 #include <vector>
@@ -17,15 +20,25 @@ inline io::RangeCache::Object object_of(const Unit& unit) {
 
 // Whether the query ends after its first few rows.
 bool wants_few(const query::ScanRequest& request);
-// Whether some columns are read only where rows pass the filters, or are among the first few.
-bool picks_rows(const query::ScanRequest& request);
+// Whether filters, a limit or deletes leave only some rows of the unit to be read.
+bool picks_rows(const Unit& unit, const query::ScanRequest& request);
 
-// The indexes that the filters ask.
-std::vector<io::ByteRange> index_ranges(const Unit& unit, const query::ScanRequest& request);
-// Asks them. False is no guess: no row passes the filters. Errors: the reader's.
-Result<bool> indexes_leave_rows(const Unit& unit, const query::ScanRequest& request);
+// The whole chunks of all columns that the scan may read.
+std::vector<io::ByteRange> column_ranges(const Unit& unit, const UnitScan& scan);
+// The heads with which a scan that picks rows begins.
+std::vector<io::ByteRange> first_ranges(const Unit& unit, const UnitScan& scan);
 
-// The columns that decide which rows are wanted; `with_rest`: and those read of such rows.
-std::vector<io::ByteRange> column_ranges(const Unit& unit, const UnitScan& scan, bool with_rest);
+// The rows that pass the filters and may be within the limit. Only a success counts in the query's
+// statistics. Errors: those of passing_rows().
+Result<query::RowMask> try_filters(const Unit& unit, const UnitScan& scan);
+
+enum class RowFields : std::uint8_t {
+  kRanking,  // What decides which rows are within the limit.
+  kOutput,
+};
+// Reads these fields of few rows, and discards them. For many rows it only adds the whole chunks to
+// `wanted`. Errors: those of fetch_rows().
+Result<> try_fields(const Unit& unit, const UnitScan& scan, const query::RowMask& rows,
+                    RowFields which, std::vector<io::ByteRange>& wanted);
 
 }  // namespace lynxdb::scan

@@ -91,16 +91,27 @@ bool UnitScan::wants_index(std::string_view name) const {
   return indexes.empty() || std::binary_search(indexes.begin(), indexes.end(), name);
 }
 
+Result<RowMask> filtered_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
+                              const UnitScan& scan, std::uint64_t enough) {
+  if (enough > 0) return first_passing_rows(reader, unit, time, scan, enough);
+  RowMask rows = TRY(candidate_rows(reader, unit, time, scan));
+  TRY(filter_rows(reader, scan, rows));
+  return rows;
+}
+
 Result<RowMask> passing_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
                              const UnitScan& scan, UnitFindings& findings, std::uint64_t enough) {
-  if (enough > 0) return first_passing_rows(reader, unit, time, scan, enough);
   const query::ScanRequest& request = scan.request;
   const auto find = [&](const TimeRange& within, bool thins) -> Result<RowMask> {
-    RowMask rows = TRY(candidate_rows(reader, unit, within, scan));
-    TRY(filter_rows(reader, scan, rows));
-    if (thins && rows.any()) TRY(thin_rows(reader, scan, rows));
-    return rows;
+    std::optional<RowMask> rows = findings.filtered();
+    if (!rows)
+      rows = TRY(filtered_rows(reader, unit, within, scan, enough));
+    else if (rows->any() && !within.covers(unit.time))
+      TRY(reader.keep_within(within, *rows));
+    if (thins && rows->any()) TRY(thin_rows(reader, scan, *rows));
+    return *std::move(rows);
   };
+  if (enough > 0) return find(time, /*thins=*/false);
   const bool thins = request.thinning && !request.window && !request.limit;
   if (unit.tail != nullptr || !findings.is_shared()) return find(time, thins);
   // Thinned as a whole, a row group has no rows left for most of its slices.

@@ -58,8 +58,11 @@ enum class OrderColumns : std::uint8_t {
 class UnitReader;  // unit_reader.h
 
 // The rows within `time` that pass the filters. With `enough` other than 0 perhaps only the first
-// of them, so many at least. `findings` are those of this unit. Errors, here and below: the
-// reader's, kCancelled, kTimeout, kOutOfBudget.
+// of them, so many at least. Errors, here and below: the reader's, kCancelled, kTimeout,
+// kOutOfBudget.
+Result<query::RowMask> filtered_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
+                                     const UnitScan& scan, std::uint64_t enough);
+// The same, thinned where the request allows it, and by this unit's `findings` where they know.
 Result<query::RowMask> passing_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
                                     const UnitScan& scan, UnitFindings& findings,
                                     std::uint64_t enough);

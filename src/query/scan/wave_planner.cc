@@ -158,7 +158,6 @@ Result<std::vector<Unit>> WavePlanner::load(const TimeRange& wave) {
                        .entry = segment.entry,
                        .object_key = segment.entry->object_key,
                        .is_staged = segment.staged != nullptr,
-                       .is_pruned_by_keys = segment.is_pruned_by_keys,
                        .deletes = candidate.group.delete_bits != 0 ? &deletes_ : nullptr,
                        .delete_bits = candidate.group.delete_bits});
     }

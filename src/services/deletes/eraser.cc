@@ -28,8 +28,7 @@ storage::MatchRows RowSelector::match() {
   };
   return {.candidates = candidates,
           .rows = matches,
-          .index_ranges = std::bind_front(&Matcher::ranges, &matcher_, Matcher::Part::kIndexes),
-          .column_ranges = std::bind_front(&Matcher::ranges, &matcher_, Matcher::Part::kColumns)};
+          .column_ranges = std::bind_front(&Matcher::ranges, &matcher_)};
 }
 
 std::string problem_text(const Result<>& outcome) {

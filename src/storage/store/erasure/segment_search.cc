@@ -16,16 +16,13 @@ Result<bool> find_matching_rows(std::shared_ptr<segment::ByteSource> source, con
   const std::vector<std::size_t> groups = TRY(match.candidates(*head));
   if (groups.empty()) return false;
   const SegmentReaderPtr reader = TRY(segment::SegmentReader::open(head, groups));
-  ReadPlan indexes;
   ReadPlan columns;
   for (const std::size_t group : groups) {
-    indexes.push_back(match.index_ranges(reader, group));
     // Whoever wants the matches reads other columns of them.
     columns.push_back(on_matches ? stored_ranges(reader->footer().row_groups[group])
                                  : match.column_ranges(reader, group));
-    for (const segment::ByteRange& index : indexes.back()) std::erase(columns.back(), index);
   }
-  bytes->expect({std::move(indexes), std::move(columns)});
+  bytes->expect({std::move(columns)});
   bool has_matches = false;
   for (const std::size_t group : groups) {
     const segment::RowIds rows = TRY(match.rows(reader, group));

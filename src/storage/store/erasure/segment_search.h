@@ -24,8 +24,7 @@ struct MatchRows {
   std::function<Result<std::vector<std::size_t>>(const segment::SegmentHead&)> candidates;
   // The rows to erase, ascending.
   OfRowGroup<Result<segment::RowIds>> rows;
-  // What rows() is likely to read first, and then if those indexes leave any row.
-  OfRowGroup<std::vector<segment::ByteRange>> index_ranges;
+  // What rows() is likely to read.
   OfRowGroup<std::vector<segment::ByteRange>> column_ranges;
 };
 
