@@ -3,7 +3,7 @@
 //   segment_bench                                       on made-up access logs
 //   segment_bench --ndjson=FILE [--out=SEGMENT] [--find=TEXT]...
 //                       writes FILE (its lines in order of time) as a segment, prints what each
-//                       column and the text index cost, then looks for each TEXT
+//                       column costs, then looks for each TEXT
 #include <benchmark/benchmark.h>
 #include <fmt/format.h>
 
@@ -192,10 +192,9 @@ struct FileJob {
 void print_sizes(const SegmentReader& reader, std::uint64_t text_bytes) {
   const Footer& footer = reader.footer();
   std::vector<std::uint64_t> sizes(footer.columns.size());
-  std::uint64_t index_bytes = 0;
   for (const RowGroup& group : footer.row_groups) {
-    index_bytes += group.text_index.size;
-    for (const ColumnChunk& chunk : group.columns) sizes[chunk.column] += chunk.bytes.size;
+    for (const ColumnChunk& chunk : group.columns)
+      sizes[chunk.column] += chunk.bytes.size + chunk.body.size;
   }
   for (std::size_t i = 0; i < sizes.size(); ++i) {
     const ColumnChunk* chunk = footer.row_groups.front().find(static_cast<std::uint32_t>(i));
@@ -205,29 +204,15 @@ void print_sizes(const SegmentReader& reader, std::uint64_t text_bytes) {
                    ? fmt::format("  (with {} others)", chunk->needs.size())
                    : "");
   }
-  fmt::print("  {:<16} {:>12}\n  {:<16} {:>12}  {:.2f} % of the text\n", "text index", index_bytes,
-             "all", reader.size_bytes(),
+  fmt::print("  {:<16} {:>12}  {:.2f} % of the text\n", "all", reader.size_bytes(),
              100.0 * static_cast<double>(reader.size_bytes()) / static_cast<double>(text_bytes));
 }
 
 void print_search(const SegmentReader& reader, const std::string& text) {
-  std::size_t left = 0;
-  std::size_t groups = 0;
   const auto begin = std::chrono::steady_clock::now();
-  for (std::size_t group = 0; group < reader.footer().row_groups.size(); ++group) {
-    const auto rows = must(reader.candidates(group, std::span(&text, 1)), "index");
-    left += rows ? rows->size() : reader.footer().row_groups[group].rows;
-    groups += !rows || !rows->empty() ? 1 : 0;
-  }
-  const auto asked = std::chrono::steady_clock::now();
   const std::size_t found = count_rows_with(reader, text);
-  const auto end = std::chrono::steady_clock::now();
-  const auto ms = [](auto duration) {
-    return std::chrono::duration<double, std::milli>(duration).count();
-  };
-  fmt::print(
-      "  {:<34} {} rows; the index leaves {} in {} row groups, in {:.2f} ms; all {:.2f} ms\n", text,
-      found, left, groups, ms(asked - begin), ms(end - asked));
+  const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - begin;
+  fmt::print("  {:<34} {} rows in {:.2f} ms\n", text, found, took.count());
 }
 
 int run(const FileJob& job) {

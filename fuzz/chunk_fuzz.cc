@@ -1,7 +1,9 @@
 // Any bytes as a column chunk: reading reports damage or gives a column that survives encoding.
 // Each input is read twice: as it is, and with the checksum set right, because chance alone never
-// finds one and would leave the decoders unvisited.
+// finds one and would leave the decoders unvisited. It is also split, and read as a head and a
+// body.
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,6 +11,7 @@
 #include "platform/base/bytes.h"
 #include "platform/base/check.h"
 #include "platform/base/hash.h"
+#include "storage/segment/chunk_body.h"
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/dictionary_search.h"
 #include "storage/segment/encoding/text_hits.h"
@@ -72,8 +75,8 @@ void check_survives(const Column& column) {
   LYNXDB_CHECK(a == b);
 }
 
-void check(std::string_view bytes) {
-  const auto reader = ChunkReader::open(bytes, nullptr);
+void check(std::string_view bytes, lynxdb::segment::ChunkBody* body = nullptr) {
+  const auto reader = ChunkReader::open(bytes, nullptr, false, nullptr, body);
   if (!reader) return;
   const auto needs = reader->needs();
   if (!needs) return;
@@ -109,11 +112,28 @@ std::string with_right_checksum(std::string bytes) {
   return bytes;
 }
 
+// The last byte of the input picks a bit of the head to flip, so that it may disagree with its
+// body.
+void check_split(const std::string& bytes, std::size_t flipped_bit) {
+  namespace segment = lynxdb::segment;
+  auto split = segment::split_chunk(bytes);
+  if (!split || split->body.empty()) return;
+  std::string& head = split->head;
+  head.resize(head.size() - 4);
+  if (flipped_bit >= 8 && flipped_bit / 8 < head.size())
+    head[flipped_bit / 8] = static_cast<char>(head[flipped_bit / 8] ^ (1U << (flipped_bit % 8)));
+  lynxdb::base::put_fixed(lynxdb::base::crc32c(head), head);
+  segment::ChunkBody body(std::make_shared<segment::MemoryByteSource>(split->body),
+                          {0, split->body.size()}, {head, nullptr});
+  check(head, &body);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string bytes(reinterpret_cast<const char*>(data), size);
   check(bytes);
   check(with_right_checksum(bytes));
+  if (size > 0) check_split(with_right_checksum(bytes), data[size - 1]);
   return 0;
 }

@@ -1,4 +1,4 @@
-// Any bytes as a segment, as a footer and as an index: each is refused or read, no worse. Each
+// Any bytes as a segment and as a footer: each is refused or read, no worse. Each
 // input is tried as it is and with its checksums set right, because chance alone never finds one.
 #include <algorithm>
 #include <cstdint>
@@ -15,9 +15,6 @@
 #include "storage/segment/footer_format.h"
 #include "storage/segment/segment_reader.h"
 #include "storage/segment/stripes.h"
-#include "storage/segment/text_index.h"
-#include "storage/segment/text_index_format.h"
-#include "storage/segment/value_index.h"
 
 namespace {
 
@@ -25,7 +22,6 @@ using namespace lynxdb;           // NOLINT(google-build-using-namespace)
 using namespace lynxdb::segment;  // NOLINT(google-build-using-namespace)
 
 const std::vector<std::string> kLiterals = {"refused", "GET /", "0123456789abcdef"};
-const std::vector<std::uint64_t> kHashes = {value_hash("order-1"), value_hash(std::int64_t{7})};
 
 // A space, and digits behind it.
 const base::MatchAutomaton kPattern = [] {
@@ -70,11 +66,7 @@ void check_segment(const std::string& bytes) {
         touch(parts);
       }
     }
-    for (const ColumnChunk& chunk : (*reader)->footer().row_groups[i].columns)
-      if (chunk.value_index.size > 0) (void)(*reader)->blocks_with_values(i, chunk, kHashes);
     for (const std::string& literal : kLiterals) {
-      const auto found = (*reader)->candidates(i, {&literal, 1});
-      if (found && *found) LYNXDB_CHECK((*found)->empty() || (*found)->back() < rows);
       const auto hits = (*reader)->literal_hits(i, "_raw", {&literal, 1}, 0, rows);
       if (hits) LYNXDB_CHECK(hits->size() <= rows);
     }
@@ -119,53 +111,8 @@ void check_descriptions(const std::string& descriptions) {
   footer.pages = {{.end = 2, .bytes = {kPartsBytes, page.size()}}};
   if (!decode_description_page(page, footer.pages[0], std::vector<std::size_t>{1}, footer)) return;
   for (const ColumnChunk& chunk : footer.row_groups[1].columns)
-    LYNXDB_CHECK(chunk.column < 16 && chunk.bytes.offset + chunk.bytes.size <= kPartsBytes);
-}
-
-void check_index(const std::string& bytes) {
-  base::ByteReader in(bytes);
-  in.take(2);
-  const auto rows = in.fixed<std::uint32_t>() % (kBlockRows * kBlocksMax) + 1;
-  MemoryByteSource source(bytes);
-  const auto found = find_in_text_index(source, {0, bytes.size()}, rows, kLiterals);
-  if (found && found->rows)
-    for (const std::uint32_t row : *found->rows) LYNXDB_CHECK(row < rows);
-}
-
-void set_crc(std::string& bytes, std::size_t at, std::size_t begin, std::size_t size) {
-  if (begin > bytes.size() || size > bytes.size() - begin || at + 4 > bytes.size()) return;
-  const std::uint32_t crc = base::crc32c(std::string_view(bytes).substr(begin, size));
-  std::memcpy(bytes.data() + at, &crc, sizeof crc);
-}
-
-// An index of 1,024 slots, one page, that has everything right but its content.
-std::string as_small_index(std::string page) {
-  page.resize(std::max<std::size_t>(page.size(), kKindsBytes));
-  page.resize(std::min<std::size_t>(page.size(), 60'000));
-  std::string index;
-  base::put_fixed(kTextIndexVersion, index);
-  base::put_fixed(static_cast<std::uint8_t>(kSlotBitsMin), index);
-  base::put_fixed(std::uint32_t{60'000}, index);
-  base::put_fixed(static_cast<std::uint16_t>(page.size() + 4), index);
-  const std::size_t head = index.size();
-  index += std::string(8, '\0') + page;
-  set_crc(index, head, 0, head);
-  set_crc(index, head + 4, head + 8, page.size());
-  return index;
-}
-
-void check_small_index(const std::string& page) {
-  const std::string index = as_small_index(page);
-  MemoryByteSource source(index);
-  const auto found = find_in_text_index(source, {0, index.size()}, 60'000, kLiterals);
-  if (found && found->rows)
-    for (const std::uint32_t row : *found->rows) LYNXDB_CHECK(row < 60'000);
-}
-
-void check_ids(const std::string& bytes) {
-  MemoryByteSource source(bytes);
-  const bool is_read = find_in_value_index(source, {0, bytes.size()}, kHashes).has_value();
-  if (check_value_index(bytes)) LYNXDB_CHECK(is_read);
+    LYNXDB_CHECK(chunk.column < 16 && chunk.bytes.offset + chunk.bytes.size <= kPartsBytes &&
+                 chunk.body.offset + chunk.body.size <= kPartsBytes);
 }
 
 }  // namespace
@@ -177,9 +124,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_footer(bytes, kGroupedSegmentMagic);
   check_footer(bytes, kPagedSegmentMagic);
   check_descriptions(bytes);
-  check_index(bytes);
-  check_small_index(bytes);
-  check_ids(bytes);
 
   // A segment whose footer was changed.
   if (size < kSegmentMagic.size() + kTrailerBytes) return 0;

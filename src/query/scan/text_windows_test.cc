@@ -244,8 +244,7 @@ class WindowReader {
 struct StoredLines {
   explicit StoredLines(const event::EventBatch& batch) {
     const segment::FieldOptions options{.compression = segment::Compression::kLz4};
-    for (segment::EncodedField& field : segment::encode_fields(batch, options, [] {}))
-      chunks.push_back(std::move(field.chunk));
+    chunks = segment::encode_fields(batch, options, [] {});
     for (std::size_t i = 0; i < chunks.size(); ++i)
       named.push_back({batch.fields()[i].name, chunks[i].bytes});
   }

@@ -63,6 +63,7 @@ Result<std::string> encode_part(const Rows& rows) {
   segment::StringSink sink;
   segment::WriterOptions options;
   options.index = "_views";
+  options.feature_level = base::kFloorFeatureLevel;  // Parts are read whole.
   options.row_group_rows = kViewRowGroupRows;
   options.row_group_bytes = kViewRowGroupBytes;
   segment::SegmentWriter writer(sink, options);

@@ -3,8 +3,8 @@ set(key_sources keys/code_set.cc keys/key.cc keys/key_block.cc keys/key_index.cc
 
 lynxdb_module(segment
   COMPILE hot
-  SOURCES attached_index.cc byte_source.cc footer.cc footer_decode.cc range_reader.cc segment_reader.cc segment_writer.cc sparse_events.cc
-          row_group_encoder.cc text_index_builder.cc text_index_lookup.cc value_index.cc
+  SOURCES byte_source.cc footer.cc footer_decode.cc range_reader.cc segment_reader.cc segment_writer.cc sparse_events.cc
+          row_group_encoder.cc
           band.cc segment_head.cc stripes.cc encoding/serial_texts.cc
           chunk_body.cc chunk_codec.cc chunk_stats.cc encoding/payload.cc row_group_codec.cc
           encoding/address_part.cc encoding/bit_packing.cc encoding/codes.cc encoding/column_body.cc
@@ -22,11 +22,11 @@ lynxdb_module(segment
           summary/table_choice.cc summary/table_codec.cc summary/weighted_rows.cc
           ${key_sources}
   TESTS   encoding/slot_text_test.cc encoding/template_matcher_test.cc encoding/template_renderer_test.cc encoding/text_hits_test.cc
-          footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc
+          footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc chunk_body_test.cc mapped_source_test.cc
           compact_texts_test.cc encoding/residuals_test.cc encoding/distinct_texts_test.cc encoding/text_blocks_test.cc
           older_formats_test.cc segment_head_test.cc segment_writer_test.cc
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc
-          encoding/bit_packing_test.cc encoding/dictionary_search_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc value_index_test.cc
+          encoding/bit_packing_test.cc encoding/dictionary_search_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc
           keys/key_index_test.cc keys/key_table_test.cc
           summary/copy_finder_test.cc summary/summary_test.cc
   DEPS    base io event

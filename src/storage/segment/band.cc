@@ -29,15 +29,13 @@ class BandOrder {
   BandOrder(const Footer& footer, const std::vector<BandPart>& parts) {
     for (const BandPart& part : parts) {
       if (!shape_of_.contains(part.row_group)) add_row_group(footer, part.row_group);
-      if (part.kind == BandPart::Kind::kChunk)
-        columns_[part.column].bytes += std::ssize(part.bytes);
+      columns_[part.column].bytes += std::ssize(part.bytes);
     }
   }
 
   auto key(const BandPart& part) const {
-    const std::int64_t rank =
-        part.kind == BandPart::Kind::kChunk ? columns_.at(part.column).rank() : 0;
-    return std::tuple(part.kind, rank, part.column, shape_of_.at(part.row_group), part.row_group);
+    return std::tuple(part.kind, columns_.at(part.column).rank(), part.column,
+                      shape_of_.at(part.row_group), part.row_group);
   }
 
  private:
@@ -68,22 +66,22 @@ void arrange_band(const Footer& footer, std::vector<BandPart>& parts) {
 }
 
 bool share_a_band(const RowGroup& a, const RowGroup& b) {
-  // All chunks of a band precede all of its text indexes.
-  return !a.columns.empty() && !b.columns.empty() &&
-         a.columns[0].bytes.offset < b.text_index.offset &&
-         b.columns[0].bytes.offset < a.text_index.offset;
+  const auto span_of = [](const RowGroup& group) {
+    const auto offset = [](const ColumnChunk& chunk) { return chunk.bytes.offset; };
+    const auto [first, last] = std::ranges::minmax_element(group.columns, {}, offset);
+    return std::pair(first->bytes.offset, last->bytes.offset);
+  };
+  // The chunks of a band's row groups are interleaved.
+  return !a.columns.empty() && !b.columns.empty() && span_of(a).first <= span_of(b).second &&
+         span_of(b).first <= span_of(a).second;
 }
 
 void place_band_part(const BandPart& part, std::uint64_t offset, Footer& footer) {
   const ByteRange range{offset, part.bytes.size()};
   RowGroup& group = footer.row_groups[part.row_group];
-  if (part.kind == BandPart::Kind::kTextIndex) {
-    group.text_index = range;
-    return;
-  }
   ColumnChunk& chunk =
       *std::ranges::lower_bound(group.columns, part.column, {}, &ColumnChunk::column);
-  (part.kind == BandPart::Kind::kChunk ? chunk.bytes : chunk.value_index) = range;
+  (part.kind == BandPart::Kind::kHead ? chunk.bytes : chunk.body) = range;
 }
 
 }  // namespace lynxdb::segment

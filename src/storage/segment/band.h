@@ -1,4 +1,4 @@
-// A band is a run of row groups whose chunks and indexes are stored column by column, so that a
+// A band is a run of row groups whose chunks are stored column by column, so that a
 // query reads one column of all of them at once (docs/decisions/051-segment-head-and-bands.md).
 #pragma once
 
@@ -11,21 +11,20 @@
 
 namespace lynxdb::segment {
 
-// A chunk or index that has no place in the file yet.
+// A part of a chunk that has no place in the file yet.
 struct BandPart {
-  enum class Kind : std::uint8_t { kChunk, kValueIndex, kTextIndex };
+  enum class Kind : std::uint8_t { kBody, kHead };
 
-  Kind kind = Kind::kChunk;
+  Kind kind = Kind::kHead;  // A whole chunk counts as a head.
   std::size_t row_group = 0;
-  std::uint32_t column = 0;  // Unused for a text index.
+  std::uint32_t column = 0;
   std::string bytes;
 };
 
 // Sorts the parts into the order of the file. `footer` has their row groups.
 void arrange_band(const Footer& footer, std::vector<BandPart>& parts);
 
-// Whether two row groups of a segment lie in one band. For planning reads only: it is false if one
-// has no text index.
+// Whether two row groups of a segment lie in one band. For planning reads only.
 bool share_a_band(const RowGroup& a, const RowGroup& b);
 
 // Records in `footer` that `part` lies at `offset`.

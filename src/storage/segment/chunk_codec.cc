@@ -82,9 +82,13 @@ Result<ColumnPtr> whole(ChunkInput& in, Result<ColumnPtr> column) {
 }
 
 // Parses the whole column, and decodes no row.
-Result<> pass_over_column(ChunkInput& in, const Head& head) {
-  const std::vector<ColumnPtr> siblings(head.needs.size(), Column::nulls(0));
-  TRY(whole(in, take_column(in, head.rows, std::span<const std::uint32_t>(), siblings)));
+Result<> pass_over_column(ChunkInput& in, const Head& head, BodyType type) {
+  if (type == BodyType::kStrings)
+    TRY(take_stored_texts(in, head.rows, head.needs.size()));
+  else
+    TRY(take_column(in, head.rows, std::span<const std::uint32_t>(), {}));
+  if (in.failed() || in.remaining() != 0)
+    return corrupt("a column chunk with bytes behind its end");
   return {};
 }
 
@@ -133,7 +137,7 @@ Result<SplitChunk> split_chunk(std::string bytes) {
   ChunkInput in(content, &plan);
   const Head head = TRY(take_head(in, nullptr));
   const char* copied = content.end() - in.remaining();
-  TRY(pass_over_column(in, head));
+  TRY(pass_over_column(in, head, static_cast<BodyType>(*copied)));
 
   SplitChunk split;
   std::string column;

@@ -512,12 +512,12 @@ TEST(Chunk, StoresSerialIdsInLessThanAByte) {
 
 TEST(Chunk, NamesAnUnknownVersion) {
   std::string bytes = encoded(*Column::ints({1}));
-  bytes[0] = 6;
+  bytes[0] = 7;
   bytes.resize(bytes.size() - 4);
   base::put_fixed(base::crc32c(bytes), bytes);
   const auto back = decode_chunk(bytes, nullptr);
   ASSERT_FALSE(back.has_value());
-  EXPECT_THAT(back.error().message, testing::HasSubstr("unknown version 6"));
+  EXPECT_THAT(back.error().message, testing::HasSubstr("unknown version 7"));
 }
 
 // --- Statistics ----------------------------------------------------------------------------------

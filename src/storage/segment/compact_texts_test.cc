@@ -26,14 +26,13 @@ class CompactGroup {
  public:
   explicit CompactGroup(event::EventBatch batch)
       : batch_(std::move(batch)),
-        fields_(encode_fields(batch_, {.compression = Compression::kLz4, .indexes_values = true},
-                              [] {})) {
+        fields_(encode_fields(batch_, {.compression = Compression::kLz4}, [] {})) {
     for (std::size_t i = 0; i < fields_.size(); ++i)
-      chunks_.push_back({batch_.fields()[i].name, fields_[i].chunk.bytes});
+      chunks_.push_back({batch_.fields()[i].name, fields_[i].bytes});
   }
 
-  const EncodedField& field(std::string_view name) const { return fields_[*batch_.index_of(name)]; }
-  const EncodedChunk& raw() const { return field(raw_).chunk; }
+  const EncodedChunk& field(std::string_view name) const { return fields_[*batch_.index_of(name)]; }
+  const EncodedChunk& raw() const { return field(raw_); }
   std::string_view text(std::size_t row) const {
     return (*batch_.find(raw_))->view(row).as_string();
   }
@@ -140,7 +139,7 @@ class CompactGroup {
 
   const std::string raw_{event::kRaw};
   const event::EventBatch batch_;
-  const std::vector<EncodedField> fields_;
+  const std::vector<EncodedChunk> fields_;
   std::vector<NamedChunk> chunks_;
 };
 
@@ -279,7 +278,7 @@ TEST(CompactTexts, AreNotSearchedWithAnotherNumberOfValuesThanTheyUse) {
     SlotData data;
     data.texts.values.assign(values, "word");
     put_slot({}, data, false, Compression::kNone, nullptr, bytes);
-    base::ByteReader in(bytes);
+    ChunkInput in(bytes);
     const Templates templates = Templates::parse(in, kRows, false, 0, TableForm::kSplit).value();
     return templates.hits(LiteralQuery("word"), {0, rows}, {}, {}).has_value();
   };
@@ -356,7 +355,7 @@ TEST(CompactTexts, RefuseATableWithTooManyPartsBeforeMakingRoomForThem) {
     for (const std::size_t number : {std::size_t{1}, parts, std::size_t{0}})
       base::put_varint(number, bytes);  // One template, its parts, and no literals.
     bytes += shapes;
-    base::ByteReader in(bytes);
+    ChunkInput in(bytes);
     const Result<TemplateTable> table = take_template_table(in, TableForm::kSplit, {});
     return table ? std::string() : table.error().message;
   };
@@ -369,44 +368,6 @@ TEST(CompactTexts, RefuseATableWithTooManyPartsBeforeMakingRoomForThem) {
   put_compressed(std::string_view("\2\0\0\0\0", 5), Compression::kNone, two_parts);
   EXPECT_EQ(refusal(2, two_parts), "");
   EXPECT_THAT(refusal(1, two_parts), testing::HasSubstr("than announced"));
-}
-
-TEST(CompactTexts, NeedNoValueIndexWhereTheyCountUpwards) {
-  constexpr std::size_t kRows = 3000;
-  std::mt19937_64 random(1);
-  event::ColumnBuilder serial;
-  event::ColumnBuilder ids;
-  for (std::size_t row = 0; row < kRows; ++row) {
-    serial.append_string(fmt::format("order-{}", 500'000 - row));
-    ids.append_string(fmt::format("{:016x}", random()));
-  }
-  event::EventBatch batch(kRows);
-  batch.set("serial", serial.finish());
-  const event::ColumnPtr random_ids = ids.finish();
-  batch.set("id", random_ids);
-  batch.set("same_id", random_ids);
-  const CompactGroup group(batch);
-  EXPECT_THAT(group.field("serial").value_index, testing::IsEmpty());
-  EXPECT_THAT(group.field("id").value_index, testing::Not(testing::IsEmpty()));
-  EXPECT_THAT(group.field("same_id").value_index, testing::Not(testing::IsEmpty()));
-}
-
-TEST(CompactTexts, KeepTheValueIndexOfCountersWhoseBoundsRuleOutNothing) {
-  constexpr std::size_t kRows = 6000;
-  const auto has_index = [](const std::function<std::string(std::size_t)>& id_at) {
-    event::ColumnBuilder ids;
-    for (std::size_t row = 0; row < kRows; ++row) ids.append_string(id_at(row));
-    event::EventBatch batch(kRows);
-    batch.set("id", ids.finish());
-    return !CompactGroup(batch).field("id").value_index.empty();
-  };
-  EXPECT_TRUE(has_index([](std::size_t row) {
-    return fmt::format("{}-{}", row % 2 == 0 ? "a" : "b", 100'000 + row / 2);
-  }));
-  EXPECT_TRUE(has_index(
-      [](std::size_t row) { return fmt::format("m{}", 1'000'000 + row * 7919 % 1'000'003); }));
-  // Neighbours that arrive out of order hardly widen the bounds.
-  EXPECT_FALSE(has_index([](std::size_t row) { return fmt::format("o{}", 100'000 + (row ^ 1U)); }));
 }
 
 TEST(StringBounds, HoldATextIfTheyHoldAnySpellingOfIt) {

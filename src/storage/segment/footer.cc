@@ -20,16 +20,16 @@ void put_range(ByteRange range, std::string& out) {
   base::put_varint(range.size, out);
 }
 
-bool is_indexed(const ColumnChunk& chunk) { return chunk.value_index.size != 0; }
+bool is_split(const ColumnChunk& chunk) { return chunk.body.size != 0; }
 
 void put_column(const ColumnChunk& chunk, std::uint64_t origin_ns, std::string& out) {
   const bool bounded = !chunk.min.is_null() || !chunk.max.is_null();
   base::put_varint(chunk.column, out);
   put_range(chunk.bytes, out);
-  base::put_fixed(static_cast<std::uint8_t>(
-                      static_cast<unsigned>(chunk.type) | (chunk.mixed ? kMixedFlag : 0) |
-                      (bounded ? kBoundsFlag : 0) | (is_indexed(chunk) ? kIndexedFlag : 0)),
-                  out);
+  base::put_fixed(
+      static_cast<std::uint8_t>(static_cast<unsigned>(chunk.type) | (chunk.mixed ? kMixedFlag : 0) |
+                                (bounded ? kBoundsFlag : 0) | (is_split(chunk) ? kSplitFlag : 0)),
+      out);
   base::put_varint(chunk.null_count, out);
   base::put_varint(chunk.distinct, out);
   if (bounded) {
@@ -38,12 +38,12 @@ void put_column(const ColumnChunk& chunk, std::uint64_t origin_ns, std::string& 
   }
   base::put_varint(chunk.needs.size(), out);
   for (const std::uint32_t column : chunk.needs) base::put_varint(column, out);
-  if (is_indexed(chunk)) put_range(chunk.value_index, out);
+  if (is_split(chunk)) put_range(chunk.body, out);
 }
 
 // Bounds that are timestamps count from `origin_ns`.
 void put_description(const RowGroup& group, std::uint64_t origin_ns, std::string& out) {
-  put_range(group.text_index, out);
+  put_range({}, out);  // No text index.
   base::put_varint(group.columns.size(), out);
   for (const ColumnChunk& chunk : group.columns) put_column(chunk, origin_ns, out);
 }
@@ -109,9 +109,7 @@ std::size_t put_description_page(std::span<const RowGroup> groups, std::string& 
     put_description(group, static_cast<std::uint64_t>(group.time_max_ns), description);
     base::put_string(description, descriptions);
     chunks += group.columns.size();
-    data_bytes += group.text_index.size;
-    for (const ColumnChunk& chunk : group.columns)
-      data_bytes += chunk.bytes.size + chunk.value_index.size;
+    for (const ColumnChunk& chunk : group.columns) data_bytes += chunk.bytes.size + chunk.body.size;
   }
   const std::string page = sealed_description_page(descriptions);
   pages += page;
@@ -177,7 +175,10 @@ std::string encode_paged_footer(const Footer& footer, std::uint64_t offset) {
     base::put_string(section->directory, head);
   }
   put_footer_checksum(head);
-  return pages.append(head).append(kPagedSegmentMagic);
+  const bool has_bodies = std::ranges::any_of(footer.row_groups, [](const RowGroup& group) {
+    return std::ranges::any_of(group.columns, is_split);
+  });
+  return pages.append(head).append(has_bodies ? kSplitSegmentMagic : kPagedSegmentMagic);
 }
 
 }  // namespace lynxdb::segment

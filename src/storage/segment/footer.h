@@ -57,7 +57,6 @@ struct ColumnChunk {
   event::Value max;
   // Columns (places in Footer::columns) without which the chunk cannot be decoded.
   std::vector<std::uint32_t> needs;
-  ByteRange value_index;  // value_index.h; size 0: none.
 };
 
 // The chunks of a row group. Using a list that is not loaded is a bug and fails a check, so that it
@@ -102,11 +101,10 @@ struct RowGroup {
   std::uint64_t rows = 0;
   std::int64_t time_min_ns = 0;
   std::int64_t time_max_ns = 0;
-  ByteRange text_index;           // Of `_raw` (text_index.h); size 0: none.
   ChunkList columns;              // Ascending by `column`; one that is missing is all null.
   bool continues_stripe = false;  // It may overlap the row groups before it (stripes.h).
 
-  // Whether `text_index` and `columns` are known.
+  // Whether `columns` is known.
   bool is_loaded() const { return columns.is_loaded(); }
   const ColumnChunk* find(std::uint32_t column) const;
 };
@@ -124,7 +122,7 @@ struct DescriptionPage {
   std::size_t begin = 0;
   std::size_t end = 0;
   std::uint64_t chunks = 0;      // Of these row groups.
-  std::uint64_t data_bytes = 0;  // Of their chunks and indexes.
+  std::uint64_t data_bytes = 0;  // Of their chunks, and up to version 4 their indexes.
   ByteRange bytes;
 };
 
@@ -149,8 +147,8 @@ struct Footer {
   std::size_t memory_bytes() const;
 };
 
-// Description pages, head and trailer of version 4, to follow the first `offset` bytes of the file.
-// Ignores `footer.pages`.
+// Description pages, head and trailer of version 4 or 5, to follow the first `offset` bytes of the
+// file. Ignores `footer.pages`.
 std::string encode_paged_footer(const Footer& footer, std::uint64_t offset);
 
 // How many bytes footer and trailer have together, from the trailer (the last kTrailerBytes of a
@@ -159,7 +157,7 @@ Result<std::uint64_t> footer_bytes(std::string_view trailer, std::uint64_t file_
 
 // Reads a footer of any version, as the end of a file of `file_bytes`: checks the crc and that
 // every range lies in the file and every count adds up, so that nobody has to ask again.
-// Of version 4 it reads the head, and loads no row group. Errors: kCorruption.
+// From version 4 on it reads the head, and loads no row group. Errors: kCorruption.
 Result<Footer> decode_footer(std::string_view bytes, std::uint64_t file_bytes);
 
 }  // namespace lynxdb::segment

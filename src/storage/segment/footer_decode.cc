@@ -130,7 +130,8 @@ Result<ColumnChunk> FooterDecoder::read_chunk(std::uint64_t rows, std::uint64_t 
   chunk.needs.reserve(needs);
   for (std::size_t i = 0; i < needs; ++i) chunk.needs.push_back(number());
   if (in_.failed()) return damaged("cut short");
-  if ((type & kIndexedFlag) != 0) chunk.value_index = TRY(read_range());
+  if ((type & kIndexedFlag) != 0) TRY(read_range());  // Old indexes are not used.
+  if ((type & kSplitFlag) != 0) chunk.body = TRY(read_range());
   if (chunk.column >= footer_.columns.size() || chunk.null_count > rows || chunk.bytes.size == 0)
     return damaged("bad column");
   return chunk;
@@ -166,7 +167,7 @@ Result<RowGroup> FooterDecoder::read_group(bool is_grouped) {
 }
 
 Result<> FooterDecoder::read_description(RowGroup& group, std::uint64_t origin_ns) {
-  group.text_index = TRY(read_range());
+  TRY(read_range());  // Of a text index.
   group.columns = ChunkList();
   std::vector<ColumnChunk>& chunks = group.columns.all();
   const std::size_t columns = count(7);
@@ -311,7 +312,7 @@ Result<std::uint64_t> footer_bytes(std::string_view trailer, std::uint64_t file_
   if (magic.substr(0, kMagicNameBytes) != kSegmentMagic.substr(0, kMagicNameBytes))
     return Error{ErrorCode::kCorruption, "not a segment"};
   if (magic != kSegmentMagic && magic != kIndexedSegmentMagic && magic != kGroupedSegmentMagic &&
-      magic != kPagedSegmentMagic)
+      magic != kPagedSegmentMagic && magic != kSplitSegmentMagic)
     return Error{ErrorCode::kCorruption,
                  fmt::format("segment of unknown version {}", int{magic.back()} - '0')};
   const std::uint64_t bytes = std::uint64_t{body_bytes} + kTrailerBytes;
@@ -331,7 +332,7 @@ Result<Footer> decode_footer(std::string_view bytes, std::uint64_t file_bytes) {
   if (crc != base::crc32c(body)) return damaged("bad checksum");
   Footer footer;
   FooterDecoder decoder(body, file_bytes - bytes.size(), footer);
-  TRY(trailer.ends_with(kPagedSegmentMagic)
+  TRY(trailer.ends_with(kPagedSegmentMagic) || trailer.ends_with(kSplitSegmentMagic)
           ? decoder.decode_head()
           : decoder.decode(trailer.ends_with(kGroupedSegmentMagic)));
   return footer;

@@ -12,6 +12,7 @@ namespace lynxdb::segment {
 
 // In the byte that names a chunk's type.
 inline constexpr unsigned kTypeBits = 0x0f;
+inline constexpr unsigned kSplitFlag = 0x10;    // The range of a body follows.
 inline constexpr unsigned kIndexedFlag = 0x20;  // The range of a value index follows.
 inline constexpr unsigned kBoundsFlag = 0x40;   // min and max follow.
 inline constexpr unsigned kMixedFlag = 0x80;    // Values of several types.
@@ -23,6 +24,8 @@ inline constexpr std::string_view kGroupedSegmentMagic = "LYNXSEG3";
 inline constexpr std::uint8_t kContinuesStripeFlag = 1;
 // The same for one whose footer is a head and description pages.
 inline constexpr std::string_view kPagedSegmentMagic = "LYNXSEG4";
+// The same for one of these that has split chunks.
+inline constexpr std::string_view kSplitSegmentMagic = "LYNXSEG5";
 
 // A description page is stored plain if it would shrink more, so that few bytes cannot ask for
 // much memory.

@@ -43,17 +43,15 @@ Footer two_groups() {
   time.max = event::Value::timestamp(2000);
   ColumnChunk raw = chunk(1, {108, 50}, event::Type::kString);
   raw.needs = {0};
+  raw.body = {167, 33};
   ColumnChunk status = chunk(2, {158, 9}, event::Type::kNull);
   status.mixed = true;
   status.null_count = 3;
   status.distinct = 5;
-  footer.row_groups.push_back({.rows = 200,
-                               .time_min_ns = 1000,
-                               .time_max_ns = 2000,
-                               .text_index = {167, 33},
-                               .columns = {time, raw, status}});
   footer.row_groups.push_back(
-      {.rows = 100, .time_min_ns = -5, .time_max_ns = 1000, .text_index = {}, .columns = {time}});
+      {.rows = 200, .time_min_ns = 1000, .time_max_ns = 2000, .columns = {time, raw, status}});
+  footer.row_groups.push_back(
+      {.rows = 100, .time_min_ns = -5, .time_max_ns = 1000, .columns = {time}});
   return footer;
 }
 
@@ -97,11 +95,11 @@ TEST(Footer, ComesBackAsWritten) {
   ASSERT_EQ(back->row_groups.size(), 2U);
   const RowGroup& group = back->row_groups[0];
   EXPECT_EQ(group.rows, 200U);
-  EXPECT_EQ(group.text_index, (ByteRange{167, 33}));
   ASSERT_EQ(group.columns.size(), 3U);
   EXPECT_EQ(group.columns[0].min, event::Value::timestamp(1000));
   EXPECT_EQ(group.columns[0].max, event::Value::timestamp(2000));
   EXPECT_EQ(group.columns[1].bytes, (ByteRange{108, 50}));
+  EXPECT_EQ(group.columns[1].body, (ByteRange{167, 33}));
   EXPECT_THAT(group.columns[1].needs, ElementsAre(0));
   EXPECT_TRUE(group.columns[2].mixed);
   EXPECT_EQ(group.columns[2].null_count, 3U);
@@ -217,8 +215,8 @@ TEST(Footer, TellsItsLengthByItsTrailer) {
   const std::string_view trailer = std::string_view(bytes).substr(bytes.size() - kTrailerBytes);
   EXPECT_EQ(*footer_bytes(trailer, bytes.size() + 8), bytes.size());
   EXPECT_FALSE(footer_bytes(trailer, bytes.size() + 7));
-  EXPECT_THAT(footer_bytes("01234567LYNXSEG5", 100).error().message,
-              HasSubstr("unknown version 5"));
+  EXPECT_THAT(footer_bytes("01234567LYNXSEG6", 100).error().message,
+              HasSubstr("unknown version 6"));
   EXPECT_THAT(footer_bytes("0123456789abcdef", 100).error().message, HasSubstr("not a segment"));
 }
 

@@ -18,7 +18,6 @@
 #include "storage/segment/search_testing.h"
 #include "storage/segment/segment_head.h"
 #include "storage/segment/segment_test_support.h"
-#include "storage/segment/value_index.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -172,22 +171,21 @@ TEST_P(OlderSegment, TellsTheLengthsOfItsTexts) {
     ASSERT_EQ(blanks->view(row).as_string().size(), raw->view(row).as_string().size());
 }
 
-TEST_P(OlderSegment, IsCopiedIntoVersion4WithItsIndexes) {
-  StringSink sink;
-  SegmentWriter writer(sink, {});
-  for (std::size_t i = 0; i < GetParam().row_groups; ++i)
-    ASSERT_TRUE(writer.copy_row_group(reader_, i));
-  ASSERT_TRUE(writer.finish({}));
-  EXPECT_TRUE(sink.bytes().ends_with("LYNXSEG4"));
-  const auto copy = open_bytes(sink.bytes());
-  expect_same_events(read_all(*copy), events_);
-  const auto indexes = [](const std::string& bytes, const SegmentReader& reader) {
-    const RowGroup& group = reader.footer().row_groups.back();
-    const ByteRange ids = group.find(*reader.footer().column_named("id"))->value_index;
-    return bytes.substr(group.text_index.offset, group.text_index.size) +
-           bytes.substr(ids.offset, ids.size);
-  };
-  EXPECT_TRUE(indexes(sink.bytes(), *copy) == indexes(bytes_, *reader_));
+TEST_P(OlderSegment, IsCopiedIntoTheLayoutOfEitherLevel) {
+  for (const auto level : {base::FeatureLevel::kLevel10, base::FeatureLevel::kLevel11}) {
+    StringSink sink;
+    WriterOptions options;
+    options.feature_level = level;
+    SegmentWriter writer(sink, options);
+    for (std::size_t i = 0; i < GetParam().row_groups; ++i)
+      ASSERT_TRUE(writer.copy_row_group(reader_, i));
+    ASSERT_TRUE(writer.finish({}));
+    // Only the row group of 2,400 rows has chunks that are worth splitting.
+    const bool is_split = level == base::FeatureLevel::kLevel11 && GetParam().row_groups == 1;
+    EXPECT_TRUE(sink.bytes().ends_with(is_split ? "LYNXSEG5" : "LYNXSEG4"));
+    EXPECT_LT(sink.bytes().size(), bytes_.size());
+    expect_same_events(read_all(*open_bytes(sink.bytes())), events_);
+  }
 }
 
 TEST_P(OlderSegment, RefusesEveryFlippedBitAndEveryCutOfItsFooter) {
@@ -254,17 +252,10 @@ TEST_P(OlderSegment, NeverReadsOutsideADamagedChunkWithARightChecksum) {
   EXPECT_GT(refused, 50U);
 }
 
-TEST(OlderIds, AreFoundByTheValueIndexAndInTheDictionary) {
+TEST(OlderIds, AreFoundInTheDictionary) {
   const auto reader = open_bytes(stored_segment("level7.lsg"));
-  const ColumnChunk& chunk =
-      *reader->footer().row_groups[0].find(*reader->footer().column_named("id"));
-  ASSERT_NE(chunk.value_index.size, 0U);
   for (std::uint32_t row = 0; row < 2400; row += 74) {
     const std::string id = fmt::format("{:016x}", recorded_id(row));
-    const std::uint64_t hash = value_hash(id);
-    const std::uint32_t blocks = reader->blocks_with_values(0, chunk, {&hash, 1}).value();
-    EXPECT_NE(blocks & 1U << (row / value_block_rows(2400)), 0U) << row;
-    EXPECT_LT(std::popcount(blocks), 8);
     EXPECT_EQ(reader->rows_with_texts(0, "id", {&id, 1}).value(), (RowIds{row, row + 1}));
   }
 }

@@ -3,16 +3,13 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
 
 #include "platform/base/thread.h"
-#include "storage/segment/log_positions.h"
 #include "storage/segment/row_group_codec.h"
 #include "storage/segment/stripes.h"
-#include "storage/segment/value_index.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -85,44 +82,6 @@ std::vector<TemplateMemory*> memories_of(const EventBatch& batch, TemplateMemori
   return of_field;
 }
 
-// Whether the first and the last third of the strings have ranges that do not overlap. Then the
-// next row group is likely to have another range too, which it has not with interleaved counters.
-bool moves_one_way(const Column& column) {
-  using Range = std::optional<std::pair<std::string_view, std::string_view>>;
-  const std::size_t values = column.size() - column.null_count();
-  Range first;
-  Range last;
-  std::size_t seen = 0;
-  column.null_bitmap().for_each_present(column.size(), [&](std::size_t row) {
-    const std::size_t third = 3 * seen++ / values;
-    if (third == 1) return;
-    const std::string_view text = column.view(row).as_string();
-    Range& range = third == 0 ? first : last;
-    if (!range)
-      range.emplace(text, text);
-    else if (text < range->first)
-      range->first = text;
-    else if (text > range->second)
-      range->second = text;
-  });
-  return first && last && (first->second < last->first || last->second < first->first);
-}
-
-// Strings that count upwards, such as serial ids or the time as text, and take fewer bits than an
-// index of them would. Readers skip such chunks by their bounds.
-bool is_ruled_out_by_bounds(const Field& field, const EncodedChunk& chunk,
-                            const EventBatch& batch) {
-  constexpr std::size_t kIndexBitsMin = 10;
-  const auto holds_times = [&](const std::string& name) {
-    return (*batch.find(name))->kind() == Kind::kTimestamp;
-  };
-  const ChunkStats& stats = chunk.stats;
-  const std::uint64_t different =
-      stats.distinct > 0 ? stats.distinct : stats.rows - stats.null_count;
-  return holds_strings(*field.column) && 8 * chunk.bytes.size() < kIndexBitsMin * different &&
-         std::ranges::all_of(chunk.needs, holds_times) && moves_one_way(*field.column);
-}
-
 // Of one thread; quickest when it is asked for ascending places.
 class FieldEncoder {
  public:
@@ -159,10 +118,10 @@ class FieldEncoder {
 
 }  // namespace
 
-std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOptions& options,
+std::vector<EncodedChunk> encode_fields(const EventBatch& batch, const FieldOptions& options,
                                         const std::function<void()>& beside) {
   const std::vector<std::size_t> order = encoding_order(batch);
-  std::vector<EncodedField> fields(order.size());
+  std::vector<EncodedChunk> fields(order.size());
   const std::vector<TemplateMemory*> memories = memories_of(batch, options.memories);
   std::atomic<std::size_t> next{0};
   // What takes longest begins first: `beside`, then the last field, which has the longest texts.
@@ -174,12 +133,7 @@ std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOpti
         continue;
       }
       const std::size_t place = task == 1 ? order.size() - 1 : task - 2;
-      const Field& from = batch.fields()[order[place]];
-      EncodedField& field = fields[order[place]];
-      field.chunk = encoder.encode(place, memories[order[place]]);
-      if (options.indexes_values && from.name != event::kRaw && from.name != kLogOffset &&
-          from.name != kTieBreak && !is_ruled_out_by_bounds(from, field.chunk, batch))
-        field.value_index = build_value_index(*from.column, field.chunk.bytes.size());
+      fields[order[place]] = encoder.encode(place, memories[order[place]]);
     }
   };
   std::vector<base::Thread> helpers;
@@ -190,10 +144,7 @@ std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOpti
 }
 
 std::vector<EncodedChunk> encode_row_group(const EventBatch& batch, Compression compression) {
-  std::vector<EncodedChunk> chunks;
-  for (EncodedField& field : encode_fields(batch, {.compression = compression}, [] {}))
-    chunks.push_back(std::move(field.chunk));
-  return chunks;
+  return encode_fields(batch, {.compression = compression}, [] {});
 }
 
 }  // namespace lynxdb::segment

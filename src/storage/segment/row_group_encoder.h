@@ -18,20 +18,14 @@ using TemplateMemories = std::unordered_map<std::string, TemplateMemory>;
 
 struct FieldOptions {
   Compression compression = Compression::kZstd;
-  bool indexes_values = false;  // Columns of ids get an index (value_index.h).
   std::size_t threads = 1;
   // Of the row group before; is left with those of this one.
   TemplateMemories* memories = nullptr;
 };
 
-struct EncodedField {
-  EncodedChunk chunk;
-  std::string value_index;  // Empty: it has none.
-};
-
 // As encode_row_group (row_group_codec.h), on the caller's thread and `threads` - 1 others, which
 // have ended when it returns. One of them runs `beside`.
-std::vector<EncodedField> encode_fields(const event::EventBatch& batch, const FieldOptions& options,
+std::vector<EncodedChunk> encode_fields(const event::EventBatch& batch, const FieldOptions& options,
                                         const std::function<void()>& beside);
 
 }  // namespace lynxdb::segment

@@ -13,17 +13,13 @@ namespace lynxdb::segment {
 // The rows whose `_raw`, a string, holds `literal`. Errors: those of the reader.
 inline Result<RowIds> rows_containing(const SegmentReader& reader, std::size_t row_group,
                                       const std::string& literal) {
-  const auto candidates = TRY(reader.candidates(row_group, {&literal, 1}));
-  if (candidates && candidates->empty()) return RowIds();
-  const std::uint32_t begin = candidates ? candidates->front() : 0;
-  const std::size_t end =
-      candidates ? candidates->back() + 1 : reader.footer().row_groups[row_group].rows;
+  const std::size_t end = reader.footer().row_groups[row_group].rows;
   const std::string raw(event::kRaw);
-  const auto hits = TRY(reader.literal_hits(row_group, raw, {&literal, 1}, begin, end));
+  const auto hits = TRY(reader.literal_hits(row_group, raw, {&literal, 1}, 0, end));
   RowIds rows;
   RowIds in_doubt;
   for (std::uint32_t i = 0; i < hits.size(); ++i)
-    if (hits[i] != 0) (hits[i] == kHolds ? rows : in_doubt).push_back(begin + i);
+    if (hits[i] != 0) (hits[i] == kHolds ? rows : in_doubt).push_back(i);
   if (in_doubt.empty()) return rows;
   const event::EventBatch texts = TRY(reader.read_rows(row_group, {&raw, 1}, in_doubt));
   const base::SubstringFinder finder(literal, base::LetterCase::kIgnoreAscii);

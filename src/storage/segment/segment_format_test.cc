@@ -8,7 +8,6 @@
 #include "platform/io/testing.h"
 #include "storage/segment/footer.h"
 #include "storage/segment/segment_reader.h"
-#include "storage/segment/text_index.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -40,7 +39,7 @@ Footer footer_of_the_page() {
   raw.min = event::Value::string("alpha");
   raw.max = event::Value::string("omega!");
   raw.needs = {0};
-  footer.row_groups.push_back({2, footer.time_min_ns, footer.time_max_ns, {90, 300}, {time, raw}});
+  footer.row_groups.push_back({2, footer.time_min_ns, footer.time_max_ns, {time, raw}});
   return footer;
 }
 
@@ -55,17 +54,9 @@ TEST(SegmentFormat, ReadsTheFooterOfVersionOneThatItsPageShows) {
   expect_footer_of_the_page(decode_footer(bytes, 390 + bytes.size()).value());
 }
 
-TEST(SegmentFormat, WritesTheTextIndexThatItsPageShows) {
-  const std::vector<std::string> blocks = worked_bytes();
-  ASSERT_EQ(blocks.size(), 3U);
-  TextIndexBuilder builder;
-  builder.add("Abcd");
-  EXPECT_EQ(builder.finish(), blocks[1]);
-}
-
 TEST(SegmentFormat, ReadsTheHeadAndDescriptionsThatItsPageShows) {
   const auto reader = SegmentReader::open(
-      std::make_shared<MemoryByteSource>(std::string(400, '\0') + worked_bytes().at(2)));
+      std::make_shared<MemoryByteSource>(std::string(400, '\0') + worked_bytes().at(1)));
   ASSERT_TRUE(reader) << reader.error().message;
   const Footer& footer = (*reader)->footer();
   expect_footer_of_the_page(footer);

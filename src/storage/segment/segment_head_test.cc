@@ -117,7 +117,7 @@ TEST(SegmentHead, ReadsDescriptionsThatCompressExtremelyWell) {
 TEST(SegmentHeadDeathTest, ARowGroupThatIsNotLoadedDoesNotPassForEmpty) {
   const auto head = *SegmentHead::open(std::make_shared<FooterOnlySource>(described_footer(2)));
   const auto reader = *SegmentReader::open(head, std::vector<std::size_t>{0});
-  EXPECT_DEATH((void)reader->candidates(1, {}), "is_loaded");
+  EXPECT_DEATH((void)reader->field_names(1), "is_loaded");
   EXPECT_DEATH((void)head->footer().row_groups[0].find(0), "is_loaded");
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <span>
 #include <unordered_map>
 #include <utility>
@@ -12,16 +13,12 @@
 #include "platform/base/hash.h"
 #include "storage/segment/attached_index.h"
 #include "storage/segment/band.h"
-#include "storage/segment/encoding/prefetch.h"
 #include "storage/segment/log_positions.h"
-#include "storage/segment/range_reader.h"
 #include "storage/segment/row_group_encoder.h"
 #include "storage/segment/section_writer.h"
 #include "storage/segment/segment_reader.h"
 #include "storage/segment/sparse_events.h"
 #include "storage/segment/stripes.h"
-#include "storage/segment/text_index.h"
-#include "storage/segment/value_index.h"
 
 namespace lynxdb::segment {
 
@@ -44,6 +41,7 @@ struct SegmentWriter::Impl final : ByteSink {
   Result<> append(std::string_view bytes) override;
   // Of the row group that add_group() is given next.
   void add_part(BandPart::Kind kind, std::uint32_t column, std::string bytes);
+  Result<> add_chunk(std::uint32_t column, std::string whole);
   Result<> write_band();
   Result<> add_to_sections(const EventBatch& batch);
   Result<> copy_to_sections(const std::shared_ptr<const SegmentReader>& input,
@@ -51,9 +49,8 @@ struct SegmentWriter::Impl final : ByteSink {
   std::uint32_t column_number(const std::string& name);
   Result<> write_row_group();
   Result<> write_parts(const EventBatch& batch, RowGroup& group);
-  std::string make_text_index(const EventBatch& batch);
-  Result<> copy_parts(const SegmentReader& input, RowGroup& group);
-  void put_tie_breaks(const Column& tie_breaks, RowGroup& group);
+  Result<> copy_parts(const SegmentReader& input, std::size_t row_group, RowGroup& group);
+  Result<> put_tie_breaks(const Column& tie_breaks, RowGroup& group);
   Result<> add_group(RowGroup group);
   // How many rows the next row group may have if some are of `batch`.
   std::size_t rows_max_with(const EventBatch& batch, std::size_t bytes_each);
@@ -61,7 +58,6 @@ struct SegmentWriter::Impl final : ByteSink {
 
   ByteSink& sink;
   WriterOptions options;
-  TextIndexBuilder text_index;
   TemplateMemories template_memories;
   Footer footer;
   struct OpenSection {
@@ -97,6 +93,16 @@ const Column* times_of(const EventBatch& batch) {
   const bool usable =
       column != nullptr && (*column)->kind() == Kind::kTimestamp && !(*column)->has_nulls();
   return usable ? column->get() : nullptr;
+}
+
+std::uint64_t text_form_bytes(const Column& column) {
+  std::uint64_t bytes = 0;
+  for (std::size_t row = 0; row < column.size(); ++row) {
+    const event::ValueView value = column.view(row);
+    bytes +=
+        value.type() == event::Type::kString ? value.as_string().size() : event::text(value).size();
+  }
+  return bytes;
 }
 
 ColumnChunk chunk_of(const ChunkStats& stats, std::uint32_t column) {
@@ -140,12 +146,26 @@ void SegmentWriter::Impl::add_part(BandPart::Kind kind, std::uint32_t column, st
   band.push_back({kind, footer.row_groups.size(), column, std::move(bytes)});
 }
 
+Result<> SegmentWriter::Impl::add_chunk(std::uint32_t column, std::string whole) {
+  SplitChunk split{std::move(whole), {}};
+  if (options.feature_level >= base::FeatureLevel::kLevel11)
+    split = TRY(split_chunk(std::move(split.head)));
+  add_part(BandPart::Kind::kHead, column, std::move(split.head));
+  add_part(BandPart::Kind::kBody, column, std::move(split.body));
+  return {};
+}
+
 Result<> SegmentWriter::Impl::write_band() {
   if (size_bytes == 0) TRY(append(kSegmentMagic));
   arrange_band(footer, band);
+  // Columns often repeat each other, such as a source and the label that it was taken from.
+  std::map<std::pair<std::size_t, std::string_view>, std::uint64_t> bodies;  // By row group.
   for (const BandPart& part : band) {
-    place_band_part(part, size_bytes, footer);
-    TRY(append(part.bytes));
+    std::uint64_t offset = size_bytes;
+    if (part.kind == BandPart::Kind::kBody)
+      offset = bodies.try_emplace({part.row_group, part.bytes}, offset).first->second;
+    place_band_part(part, offset, footer);
+    if (offset == size_bytes) TRY(append(part.bytes));
   }
   band.clear();
   band_bytes = 0;
@@ -182,59 +202,26 @@ std::uint32_t SegmentWriter::Impl::column_number(const std::string& name) {
 Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& group) {
   EventBatch packed = batch;
   pack_log_offsets(packed);
-  std::string index;
   Result<> added;
-  std::vector<EncodedField> fields =
+  std::vector<EncodedChunk> fields =
       encode_fields(packed,
                     {.compression = options.compression,
-                     .indexes_values = options.key_index != nullptr,
                      .threads = options.threads ? options.threads() : 1,
                      .memories = &template_memories},
-                    [&] {
-                      index = make_text_index(batch);
-                      added = add_to_sections(batch);
-                    });
+                    [&] { added = add_to_sections(batch); });
   TRY(std::move(added));
   LYNXDB_CHECK(fields.size() == batch.field_count());
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    EncodedChunk& encoded = fields[i].chunk;
+    EncodedChunk& encoded = fields[i];
     const std::uint32_t column = column_number(batch.fields()[i].name);
     ColumnChunk chunk = chunk_of(encoded.stats, column);
-    add_part(BandPart::Kind::kChunk, column, std::move(encoded.bytes));
+    TRY(add_chunk(column, std::move(encoded.bytes)));
     for (const std::string& need : encoded.needs) chunk.needs.push_back(column_number(need));
     group.columns.push_back(std::move(chunk));
   }
-  for (std::size_t i = 0; i < fields.size(); ++i) {
-    add_part(BandPart::Kind::kValueIndex, group.columns[i].column,
-             std::move(fields[i].value_index));
-  }
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
-  add_part(BandPart::Kind::kTextIndex, 0, std::move(index));
+  if (const ColumnPtr* raw = batch.find(event::kRaw)) footer.raw_bytes += text_form_bytes(**raw);
   return {};
-}
-
-// Empty without a `_raw`.
-std::string SegmentWriter::Impl::make_text_index(const EventBatch& batch) {
-  const ColumnPtr* raw = batch.find(event::kRaw);
-  if (raw == nullptr) return {};
-  // A `_raw` that is no text in some row has a text form, which a search would look into.
-  const std::span<const std::string_view> texts = (*raw)->string_values();
-  const bool is_plain = !texts.empty() && !(*raw)->has_nulls();
-  std::string other;
-  const auto text_of = [&](event::ValueView value) -> std::string_view {
-    return value.type() == event::Type::kString ? value.as_string() : other = event::text(value);
-  };
-  text_index.expect_rows(batch.rows());
-  std::optional<AttachedIndexer> attached;
-  if (const ColumnPtr* names = batch.find(event::kAttachedNames)) attached.emplace(**names, batch);
-  for (std::size_t row = 0; row < batch.rows(); ++row) {
-    prefetch_text(texts, row);
-    const std::string_view text = is_plain ? texts[row] : text_of((*raw)->view(row));
-    text_index.add(text);
-    if (attached) attached->add(row, text_index);
-    footer.raw_bytes += text.size();
-  }
-  return text_index.finish();
 }
 
 Result<> SegmentWriter::Impl::write_row_group() {
@@ -269,56 +256,44 @@ Result<> SegmentWriter::Impl::add_group(RowGroup group) {
   return {};
 }
 
-namespace {
-
-// Each chunk followed by its value index, then the text index; absent indexes are left out.
-std::vector<ByteRange> part_ranges(const RowGroup& group) {
+// `group` is one of `input`, and gets this segment's column numbers.
+Result<> SegmentWriter::Impl::copy_parts(const SegmentReader& input, std::size_t row_group,
+                                         RowGroup& group) {
+  const Footer& from = input.footer();
   std::vector<ByteRange> ranges;
   for (const ColumnChunk& chunk : group.columns) {
     ranges.push_back(chunk.bytes);
-    if (chunk.value_index.size != 0) ranges.push_back(chunk.value_index);
+    if (chunk.body.size > 0) ranges.push_back(chunk.body);
   }
-  if (group.text_index.size != 0) ranges.push_back(group.text_index);
-  return ranges;
-}
-
-}  // namespace
-
-// `group` is one of `input`, and gets this segment's column numbers.
-Result<> SegmentWriter::Impl::copy_parts(const SegmentReader& input, RowGroup& group) {
-  const Footer& from = input.footer();
-  const std::vector<SharedBytes> parts = TRY(read_ranges(*input.source(), part_ranges(group)));
+  const std::vector<SharedBytes> parts = TRY(input.source()->read_many(ranges));
   auto part = parts.begin();
   for (ColumnChunk& chunk : group.columns) {
-    const std::string_view content = (part++)->view;
+    const SharedBytes& head = *part++;
+    const SharedBytes body = chunk.body.size > 0 ? *part++ : SharedBytes();
     const std::string& name = from.columns[chunk.column];
-    auto checked = ChunkReader::open(content, nullptr);
-    if (!checked) return std::move(checked).error().in("column " + name);
-    if (checked->rows() != group.rows)
-      return Error{ErrorCode::kCorruption, "column " + name + " has another number of rows"};
+    Result<> copied = input.check_chunk(row_group, chunk, head, body);
     chunk.column = column_number(name);
-    add_part(BandPart::Kind::kChunk, chunk.column, std::string(content));
+    if (copied && body.view.empty()) {
+      copied = add_chunk(chunk.column, std::string(head.view));
+    } else if (copied) {
+      add_part(BandPart::Kind::kHead, chunk.column, std::string(head.view));
+      add_part(BandPart::Kind::kBody, chunk.column, std::string(body.view));
+    }
+    if (!copied) return std::move(copied).error().in("column " + name);
     for (std::uint32_t& need : chunk.needs) need = column_number(from.columns[need]);
-    if (chunk.value_index.size == 0) continue;
-    const std::string_view index = (part++)->view;
-    TRY(check_value_index(index));
-    add_part(BandPart::Kind::kValueIndex, chunk.column, std::string(index));
   }
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
-  if (group.text_index.size == 0) return {};
-  MemoryByteSource index{std::string(part->view)};
-  TRY(check_text_index(index, {0, index.size()}, group.rows));
-  add_part(BandPart::Kind::kTextIndex, 0, std::string(part->view));
   return {};
 }
 
-void SegmentWriter::Impl::put_tie_breaks(const Column& tie_breaks, RowGroup& group) {
+Result<> SegmentWriter::Impl::put_tie_breaks(const Column& tie_breaks, RowGroup& group) {
   LYNXDB_CHECK(tie_breaks.size() == group.rows);
   EncodedChunk encoded = encode_chunk(tie_breaks, {.compression = options.compression});
   const std::uint32_t column = column_number(std::string(kTieBreak));
   group.columns.push_back(chunk_of(encoded.stats, column));
-  add_part(BandPart::Kind::kChunk, column, std::move(encoded.bytes));
+  TRY(add_chunk(column, std::move(encoded.bytes)));
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
+  return {};
 }
 
 SegmentInfo SegmentWriter::Impl::info() const {
@@ -411,8 +386,8 @@ Result<> SegmentWriter::copy_row_group(const std::shared_ptr<const SegmentReader
   std::erase_if(group.columns.all(), [&](const ColumnChunk& chunk) {
     return tie_breaks != nullptr && from.columns[chunk.column] == kTieBreak;
   });
-  TRY(writer.copy_parts(*input, group));
-  if (tie_breaks != nullptr) writer.put_tie_breaks(*tie_breaks, group);
+  TRY(writer.copy_parts(*input, row_group, group));
+  if (tie_breaks != nullptr) TRY(writer.put_tie_breaks(*tie_breaks, group));
   TRY(writer.copy_to_sections(input, row_group));
   TRY(input->check_source());
   writer.rows += group.rows;

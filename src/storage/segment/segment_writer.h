@@ -1,5 +1,5 @@
-// Writes one segment: batches of rows in, row groups of compressed columns with their text indexes
-// and a footer out (docs/formats/segment.md).
+// Writes one segment: batches of rows in, row groups of compressed columns and a footer out
+// (docs/formats/segment.md).
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "data/event/event_batch.h"
+#include "platform/base/feature_level.h"
 #include "platform/base/result.h"
 #include "platform/io/file.h"
 #include "storage/segment/byte_source.h"
@@ -73,10 +74,11 @@ struct WriterOptions {
   bool records_attached = false;  // See kAttachedRecorded (attached_index.h).
   // Row groups are buffered up to this size, and written column by column (band.h).
   std::size_t band_bytes = 32U << 20U;
-  // Null: the segment has no such section. Each serves one segment only. With a key index,
-  // columns of ids also get a value index, which finds the rows within a row group.
+  // Null: the segment has no such section. Each serves one segment only.
   std::shared_ptr<SectionWriter> key_index{};
   std::shared_ptr<SectionWriter> summary{};
+  // Of those who must read it. From level 11 on large chunks are split, copied ones too.
+  base::FeatureLevel feature_level = base::FeatureLevel::kLevel11;
 };
 
 struct SegmentInfo {

@@ -32,7 +32,7 @@ Result<std::string> copy_of_segment(const std::string& bytes, WriterOptions opti
   return sink.take();
 }
 
-// For a column of every `step`th row group, or for their text indexes if `column` is empty.
+// For a column of every `step`th row group.
 std::size_t reads_for_column(const std::string& bytes, std::string_view column,
                              std::size_t step = 1) {
   const Footer footer = open_bytes(bytes)->footer();
@@ -40,20 +40,20 @@ std::size_t reads_for_column(const std::string& bytes, std::string_view column,
   std::vector<ByteRange> ranges;
   for (std::size_t i = 0; i < footer.row_groups.size(); i += step) {
     const RowGroup& group = footer.row_groups[i];
-    ranges.push_back(number ? group.find(*number)->bytes : group.text_index);
+    ranges.push_back(group.find(*number)->bytes);
   }
   CountingByteSource source(bytes);
   EXPECT_TRUE(read_ranges(source, ranges));
   return source.reads.size();
 }
 
-TEST(PagedSegment, KeepsEachColumnAndTheTextIndexesTogetherInABand) {
+TEST(PagedSegment, KeepsEachColumnTogetherInABand) {
   const event::EventBatch events = events_of(json_lines(1200, 1));
   WriterOptions options = paged_options();
   const std::string one = segment_of({events}, options).bytes;
   options.band_bytes = one.size() * 2 / 5;
   const std::string three = segment_of({events}, options).bytes;
-  for (const std::string_view column : {"_time", "_raw", ""}) {
+  for (const std::string_view column : {"_time", "_raw"}) {
     EXPECT_EQ(reads_for_column(one, column), 1U);
     EXPECT_EQ(reads_for_column(three, column), 3U);
   }

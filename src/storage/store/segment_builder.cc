@@ -47,10 +47,12 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   writer.rows_expected = plan_.rows_expected;
   writer.threads = plan_.threads;
   writer.records_attached = plan_.records_attached;
+  writer.feature_level = context.metadata.state()->feature_level;
   // Only a flush knows its rows in advance.
   const bool is_small =
       plan_.rows_expected != 0 && plan_.rows_expected < segment::summary_rows_min();
-  if (!is_small) writer.summary = segment::make_summary_writer({.copies = false});
+  writer.summary = segment::make_summary_writer(
+      {.tables = !is_small, .copies = writer.feature_level >= base::FeatureLevel::kLevel11});
   writer.key_index = segment::make_key_index_writer();
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "consensus/metadata/metadata_store.h"
 #include "consensus/metadata/state.h"
 #include "platform/base/result.h"
 #include "platform/io/file.h"
@@ -45,6 +46,7 @@ struct SegmentContext {
   io::ObjectStore& objects;
   std::string key_prefix;  // Ends in '/'.
   LiveUploads& uploads;
+  const metadata::MetadataStore& metadata;
 };
 
 // Belongs to one thread. The staging file is removed on destruction, unless it was staged.

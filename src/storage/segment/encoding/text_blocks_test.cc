@@ -72,8 +72,7 @@ TEST(CompressedBlock, GivesAFrontOfAnyLengthUnlessItIsCutShort) {
   }
   std::vector<char> room(text.size());
   for (std::size_t stored = 0; stored < block.stored.size() / 2; ++stored) {
-    const CompressedBlock cut_short{block.method, block.size,
-                                    block.stored.read()->substr(0, stored)};
+    const CompressedBlock cut_short{block.method, block.size, block.stored.part(0, stored)};
     ASSERT_FALSE(decompress_front(cut_short, text.size() - 1, room.data()).has_value());
   }
 }

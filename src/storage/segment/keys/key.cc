@@ -1,6 +1,7 @@
 #include "storage/segment/keys/key.h"
 
 #include <bit>
+#include <cstring>
 #include <optional>
 
 #include "data/event/value.h"
@@ -8,10 +9,32 @@
 #include "platform/base/hash.h"
 #include "platform/base/utf8.h"
 #include "storage/segment/keys/text_keys.h"
-#include "storage/segment/value_index.h"
 
 namespace lynxdb::segment::keys {
 namespace {
+
+// Ignores ASCII case.
+std::uint64_t value_hash(std::string_view text) {
+  constexpr std::uint64_t kLowerCase = 0x2020'2020'2020'2020U;
+  std::uint64_t hash = text.size();
+  const auto add = [&](std::uint64_t word) {
+    hash = (hash ^ (word | kLowerCase)) * 0x9e37'79b9'7f4a'7c15U;
+    hash ^= hash >> 32U;
+  };
+  std::uint64_t word = 0;
+  if (text.size() < sizeof word) {
+    for (std::size_t i = 0; i < text.size(); ++i)
+      word |= std::uint64_t{static_cast<unsigned char>(text[i])} << (8 * i);
+  } else {
+    for (std::size_t at = 0; at + sizeof word < text.size(); at += sizeof word) {
+      std::memcpy(&word, text.data() + at, sizeof word);
+      add(word);
+    }
+    std::memcpy(&word, text.data() + text.size() - sizeof word, sizeof word);
+  }
+  add(word);
+  return base::mix64(hash);
+}
 
 Key hashed_value_key(std::uint64_t field, std::uint64_t value) {
   return make_key(KeyKind::kValue, static_cast<std::uint32_t>(base::mix64(field ^ value)));

@@ -153,8 +153,7 @@ TEST_F(CompactionTest, CopiesNoDamage) {
   const auto reader =
       *segment::SegmentReader::open(std::make_shared<segment::MemoryByteSource>(bytes));
   const segment::RowGroup group = reader->footer().row_groups.at(0);
-  std::vector<std::uint64_t> places = {group.text_index.offset + 3,
-                                       group.text_index.offset + group.text_index.size - 1};
+  std::vector<std::uint64_t> places;
   for (const auto& chunk : group.columns) places.push_back(chunk.bytes.offset + 2);
   for (const std::uint64_t place : places) {
     SCOPED_TRACE(place);

@@ -153,10 +153,10 @@ class MergeReadCache::Source final : public PlannedSource {
 };
 
 std::vector<segment::ByteRange> stored_ranges(const segment::RowGroup& group) {
-  std::vector<segment::ByteRange> ranges{group.text_index};
+  std::vector<segment::ByteRange> ranges;
   for (const segment::ColumnChunk& chunk : group.columns) {
     ranges.push_back(chunk.bytes);
-    if (chunk.value_index.size > 0) ranges.push_back(chunk.value_index);
+    if (chunk.body.size > 0) ranges.push_back(chunk.body);
   }
   return ranges;
 }

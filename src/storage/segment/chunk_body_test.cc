@@ -1,0 +1,222 @@
+// Split chunks give the values of whole ones, from few pages, and never from damaged ones.
+#include "storage/segment/chunk_body.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <random>
+#include <set>
+
+#include "platform/base/hash.h"
+#include "storage/segment/encoding/column_body.h"
+#include "storage/segment/segment_test_support.h"
+
+namespace lynxdb::segment {
+namespace {
+
+constexpr std::size_t kSplitRows = 20'000;
+
+// A column for each form that has bulk data, beside those of parsed lines.
+const event::EventBatch& bulky_events() {
+  static const event::EventBatch events = [] {
+    using event::Value;
+    std::mt19937_64 random(1);
+    event::EventBatch batch = events_of(json_lines(kSplitRows, 1));
+    const auto add = [&](const char* name, const auto& value_of) {
+      event::ColumnBuilder column;
+      for (std::int64_t row = 0; std::cmp_less(row, kSplitRows); ++row)
+        column.append(value_of(row));
+      batch.set(name, column.finish());
+    };
+    const auto below = [&](std::uint64_t end) { return static_cast<std::int64_t>(random() % end); };
+    const auto word = [&](std::int64_t size) {
+      std::string text;
+      while (std::ssize(text) < size) text += static_cast<char>('g' + below(10));
+      return Value::string(text);
+    };
+    add("patched", [&](auto) { return Value::integer(below(below(50) == 0 ? 1U << 30U : 999)); });
+    add("rising", [&](auto row) { return Value::integer((row * 5000) + below(999)); });
+    add("bursts", [&](auto) { return Value::integer(below(std::uint64_t{1} << below(40))); });
+    add("few", [&](auto) { return Value::integer(std::int64_t{1} << below(60)); });
+    add("cycles",
+        [&](auto row) { return Value::integer(row % 900 * (row % 900) * 7919 % 99'991); });
+    add("floats",
+        [&](auto) { return Value::floating(1 / static_cast<double>(1 + below(99'999))); });
+    add("words", [&](auto) { return below(3) == 0 ? Value() : word(below(30)); });
+    add("lists", [&](auto) { return Value::list({word(9), Value::integer(below(9999))}); });
+    add("mixed", [&](auto) { return below(2) == 0 ? word(9) : Value::integer(below(9999)); });
+    add("hex",
+        [&](auto) { return Value::string(fmt::format("{:016x}{:016x}", random(), random())); });
+    add("pod", [&](auto) { return Value::string(fmt::format("pod-{}", below(200))); });
+    batch.set("same_pod", event::ColumnPtr(*batch.find("pod")));
+    return batch;
+  }();
+  return events;
+}
+
+const std::string& bulky_segment() {
+  static const std::string bytes = segment_of({bulky_events()}).bytes;
+  return bytes;
+}
+
+const ColumnChunk& chunk_named(const SegmentReader& reader, std::string_view name) {
+  return *reader.footer().row_groups[0].find(*reader.footer().column_named(name));
+}
+
+// Has the bytes that it was asked for before the last call of fetch(), and notes others.
+class NotingSource final : public ByteSource {
+ public:
+  std::uint64_t size() const override { return memory_.size(); }
+  std::uint64_t gap_bytes() const override { return 0; }
+  Result<SharedBytes> read(std::uint64_t offset, std::uint64_t size) override {
+    return memory_.read(offset, size);
+  }
+  Result<std::vector<SharedBytes>> read_many(std::span<const ByteRange> ranges) override {
+    bool has_all = true;
+    for (const ByteRange& range : ranges) {
+      if (!notes || fetched_.contains({range.offset, range.size})) continue;
+      noted_.insert({range.offset, range.size});
+      has_all = false;
+    }
+    if (has_all) return ByteSource::read_many(ranges);
+    return Error{ErrorCode::kUnavailable, "noted"}.caused_by(base::ErrorCause::kNotFetched);
+  }
+  void fetch() { fetched_.merge(noted_); }
+
+  bool notes = false;
+
+ private:
+  MemoryByteSource memory_{bulky_segment()};
+  std::set<std::pair<std::uint64_t, std::uint64_t>> noted_;
+  std::set<std::pair<std::uint64_t, std::uint64_t>> fetched_;
+};
+
+TEST(SplitChunks, GiveBackAllRowsOrSome) {
+  const auto reader = open_bytes(bulky_segment());
+  EXPECT_TRUE(bulky_segment().ends_with("LYNXSEG5"));
+  for (const char* name : {"patched", "rising", "bursts", "few", "cycles", "floats", "words",
+                           "lists", "mixed", "hex", "pod"})
+    EXPECT_GT(chunk_named(*reader, name).body.size, 2 * chunk_named(*reader, name).bytes.size)
+        << name;
+  expect_same_events(read_all(*reader), bulky_events());
+  std::mt19937_64 random(2);
+  ParsedChunks parsed;
+  for (const std::uint64_t step : {9000, 3000, 300, 30, 3}) {
+    RowIds rows;
+    for (std::uint64_t row = random() % step; row < kSplitRows; row += 1 + random() % step)
+      rows.push_back(static_cast<std::uint32_t>(row));
+    const std::string literal = "ghi";
+    ASSERT_TRUE(reader->literal_hits(0, "words", {&literal, 1}, 0, 100, &parsed));
+    for (ParsedChunks* kept : {&parsed, static_cast<ParsedChunks*>(nullptr)}) {
+      expect_same_events(reader->read_rows(0, reader->field_names(0), rows, kept).value(),
+                         bulky_events().take(rows));
+    }
+  }
+}
+
+TEST(SplitChunks, CostOneRowAFewPagesOfEachColumn) {
+  const auto source = std::make_shared<CountingByteSource>(bulky_segment());
+  const auto reader = SegmentReader::open(source).value();
+  for (const std::string name : {"patched", "rising", "bursts", "few", "hex", "pod"}) {
+    source->reads.clear();
+    ASSERT_TRUE(reader->read_rows(0, {&name, 1}, {12'345}));
+    EXPECT_EQ(source->reads.size(), 2U) << name;
+    EXPECT_LE(source->bytes_read(), chunk_named(*reader, name).bytes.size + (2 * kBodyPageBytes))
+        << name;
+  }
+}
+
+TEST(SplitChunks, HaveTheFirstValueOfEachBlockOfStepsInTheHead) {
+  const auto source = std::make_shared<CountingByteSource>(bulky_segment());
+  const auto reader = SegmentReader::open(source).value();
+  const std::string name = "rising";
+  source->reads.clear();
+  ASSERT_TRUE(reader->read_rows(0, {&name, 1}, {0, 1024, 8192}));
+  EXPECT_EQ(source->reads, reader->head_ranges(0, {&name, 1}));
+}
+
+TEST(SplitChunks, TellASourceThatDoesNotWaitWhatTheyLackInFewRounds) {
+  const auto source = std::make_shared<NotingSource>();
+  const auto reader = SegmentReader::open(source).value();
+  source->notes = true;
+  const RowIds rows = {7, 9000, 19'999};
+  // Heads, then codes and numbers, then what codes point at; lists and mixed values nest deeper.
+  const std::vector<std::string> fields = {"_raw", "hex", "pod", "words", "bursts"};
+  for (int round = 0; round < 3; ++round) {
+    const auto tried = reader->read_rows(0, fields, rows);
+    if (!tried) EXPECT_EQ(tried.error().cause, base::ErrorCause::kNotFetched);
+    source->fetch();
+  }
+  const event::EventBatch got = reader->read_rows(0, fields, rows).value();
+  event::EventBatch wanted(rows.size());
+  for (const std::string& name : fields)
+    wanted.set(name, event::take(*bulky_events().find(name), rows));
+  expect_same_events(got, wanted);
+}
+
+TEST(SplitChunks, RecordTheAlphabetOfTheirTexts) {
+  const SplitChunk split =
+      split_chunk(encode_chunk(**bulky_events().find("words"), {}).bytes).value();
+  ChunkBody body(nullptr, {0, split.body.size()}, {split.head, nullptr});
+  const ChunkReader reader = ChunkReader::open(split.head, nullptr, false, nullptr, &body).value();
+  EXPECT_EQ(reader.stored_texts().value().texts->alphabet(), alphabet_of("ghijklmnop"));
+  EXPECT_FALSE(ChunkReader::open(split.head, nullptr));
+}
+
+TEST(SplitChunks, ShareABodyThatTwoColumnsHave) {
+  const auto reader = open_bytes(bulky_segment());
+  EXPECT_EQ(chunk_named(*reader, "pod").body, chunk_named(*reader, "same_pod").body);
+}
+
+TEST(SplitChunks, AreNeitherReadNorCopiedFromADamagedPage) {
+  std::string bytes = bulky_segment();
+  const std::string name = "hex";
+  const ByteRange body = chunk_named(*open_bytes(bytes), name).body;
+  bytes[body.offset + body.size - 1] ^= 1;
+  const auto reader = open_bytes(bytes);
+  EXPECT_TRUE(reader->read_rows(0, {&name, 1}, {0}));
+  EXPECT_EQ(reader->read_rows(0, {&name, 1}, {kSplitRows - 1}).error().code,
+            ErrorCode::kCorruption);
+  EXPECT_EQ(reader->read(0, {&name, 1}).error().code, ErrorCode::kCorruption);
+  StringSink sink;
+  EXPECT_EQ(SegmentWriter(sink, {}).copy_row_group(reader, 0).error().code, ErrorCode::kCorruption);
+}
+
+TEST(SplitChunks, NeverLeadOutsideTheBodyFromADamagedHeadWithARightChecksum) {
+  std::size_t refused = 0;
+  for (const char* name : {"patched", "bursts", "cycles", "words", "hex", "pod"}) {
+    const SplitChunk split =
+        split_chunk(encode_chunk(**bulky_events().find(name), {}).bytes).value();
+    const auto source = std::make_shared<MemoryByteSource>(split.body);
+    for (std::size_t at = 1; at < std::min<std::size_t>(split.head.size() - 4, 120); ++at) {
+      std::string head = split.head.substr(0, split.head.size() - 4);
+      head[at] = static_cast<char>(head[at] ^ (at % 2 == 0 ? 0x01 : 0x84));
+      base::put_fixed(base::crc32c(head), head);
+      ChunkBody body(source, {0, split.body.size()}, {head, nullptr});
+      const auto reader = ChunkReader::open(head, nullptr, false, nullptr, &body);
+      refused += reader && reader->column() ? 0 : 1;
+    }
+  }
+  EXPECT_GT(refused, 100U);
+}
+
+TEST(SplitChunks, AreWrittenFromLevel11AndMadeByACopy) {
+  WriterOptions options;
+  options.feature_level = base::FeatureLevel::kLevel10;
+  const Segment whole = segment_of({bulky_events()}, options);
+  EXPECT_TRUE(whole.bytes.ends_with("LYNXSEG4"));
+  for (const std::string& input : {whole.bytes, bulky_segment()}) {
+    options = {};
+    options.raw_bytes = whole.info.raw_bytes;
+    StringSink sink;
+    SegmentWriter writer(sink, options);
+    ASSERT_TRUE(writer.copy_row_group(open_bytes(input), 0));
+    ASSERT_TRUE(writer.finish({}));
+    EXPECT_EQ(sink.bytes().size(), bulky_segment().size());
+    expect_same_events(read_all(*open_bytes(sink.take())), bulky_events());
+  }
+}
+
+}  // namespace
+}  // namespace lynxdb::segment
