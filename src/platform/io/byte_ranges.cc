@@ -39,7 +39,7 @@ std::vector<bool> gaps_to_fill(const std::vector<ByteRange>& ranges) {
   const auto gap = [&](std::size_t i) { return ranges[i].offset - end_of(ranges[i - 1]); };
   std::vector<std::size_t> order(ranges.size() - 1);
   std::iota(order.begin(), order.end(), std::size_t{1});
-  std::ranges::stable_sort(order, {}, gap);
+  std::ranges::sort(order, {}, [&](std::size_t i) { return std::pair(gap(i), i); });
   std::uint64_t waste_max = 64 * kKb;
   for (const ByteRange range : ranges) waste_max += range.size / 4;
   const std::uint64_t requests_aim = 4 + (end_of(ranges.back()) - ranges[0].offset) / (2048 * kKb);

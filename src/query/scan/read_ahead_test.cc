@@ -351,13 +351,43 @@ TEST_F(Remote, LooksForAnAbsentKeyInManySegmentsAtOnceAndLoadsOnlyHeads) {
   }
 }
 
-TEST_F(Remote, AsksIndexesUnderOr) {
+TEST_F(Remote, FetchesOnlyHeadsForWordsThatNoValueCanHold) {
   flushed(events(1'000, 1, 900, 2'500), 450);
   EXPECT_EQ(ask("\"zyx wvu tsr\" OR trace_id=zyx | stats count"), "0 ");
   EXPECT_LT(bytes_, state_.segments.begin()->second->size_bytes / 2);
   EXPECT_EQ(ask("\"zyx wvu tsr\" OR n=7 | stats count"), "1 ");
   restart();
   EXPECT_EQ(ask("\"zyx wvu tsr\" OR NOT trace_id=zyx | stats count"), "900 ");
+}
+
+TEST_F(Remote, FetchesOnlyThePagesOfFewRowsAndFiltersOnce) {
+  flushed(events(20'000, 1, 16'000, 400), 4'000);
+  const std::uint64_t stored_bytes = state_.segments.begin()->second->size_bytes;
+  for (const char* query : {"| where n % 3001 = 7", "| where n % 3001 = 7 | head 100", "| head 20",
+                            "| where n % 3001 = 7 | stats max(noise) by k | sort k",
+                            "| sort -k, n | head 3", "k=k3 n>15990 | head 2"}) {
+    SCOPED_TRACE(query);
+    const std::string expected = *ask(query, local_);
+    for (const std::size_t threads : {1, 4}) {
+      restart();
+      EXPECT_EQ(ask(query, threads), expected);
+      EXPECT_LT(bytes_, stored_bytes / 4);
+      EXPECT_LE(requests_, 30U);
+      EXPECT_LE(counters_->rows_read, 16'000U);
+    }
+    // No round of such a cache lasts until the next.
+    restart(8'192);
+    EXPECT_EQ(ask(query), expected);
+  }
+}
+
+TEST_F(Remote, FetchesNothingAgainForTheSameQuery) {
+  flushed(events(20'000, 1, 16'000, 400), 4'000);
+  const std::string query = "| where n % 3001 = 7 | stats max(noise)";
+  const std::string expected = ask(query);
+  EXPECT_EQ(ask(query), expected);
+  EXPECT_EQ(requests_, 0U);
+  EXPECT_EQ(counters_->fetch_wait_us, 0U);
 }
 
 TEST_F(Remote, OpensFewSegmentsForTheNewestRows) {
