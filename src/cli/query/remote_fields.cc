@@ -80,8 +80,8 @@ int run_remote_fields(const Session& session) {
   for (const base::Json& field : found)
     if (wanted(field["name"].text())) rows.push_back(row_of(field));
   if (const auto sampled = json_member(*outcome.data, "sampled_events"))
-    session.console.hint("the fields are those of the newest " + *sampled +
-                         " events, and the numbers are estimates; for older ones, narrow "
+    session.console.hint("the values are those of the newest " + *sampled +
+                         " events, and the counts are estimates; for older ones, narrow "
                          "--from and --to");
   if (rows.empty()) session.console.hint(no_fields_hint(session.arguments, names));
   return print_rows(session, rows, make_field_rows_writer);

@@ -47,8 +47,9 @@ int find_in_files(const Session& given, std::set<std::string>& names) {
 int find_on_server(const Session& session, std::set<std::string>& names) {
   const Result<> flags = refuse_input_flags(session);
   if (!flags.has_value()) return usage_error(session, flags.error());
-  const auto range = remote_range(session);
+  auto range = remote_range(session);
   if (!range.has_value()) return usage_error(session, range.error());
+  range->emplace_back("top", "0");
   const CallOutcome outcome =
       get_from_server(session, client::with_parameters("/api/v1/fields", *range));
   if (!outcome.data) return outcome.exit_code;

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -35,6 +37,18 @@ class Events {
   // Gives the rows of the SPL2 text to `take`, whose error ends the query. Events come newest
   // first. `range` is not empty.
   virtual Result<> run(const std::string& text, const TimeRange& range, const Take& take) = 0;
+  struct Fields {
+    std::map<std::string, event::Value> examples{};
+    bool is_complete = false;
+  };
+  // Up to `count_max` stored fields that the events of `text` have, which begin with `prefix` and
+  // are not `known`. It costs far less than reading the events.
+  virtual Result<Fields> other_fields(const std::string& /*text*/, const TimeRange& /*range*/,
+                                      const std::string& /*prefix*/,
+                                      const std::set<std::string>& /*known*/,
+                                      std::size_t /*count_max*/) {
+    return Fields();
+  }
   // Tells the client that the answer is not exact.
   virtual void warn(const std::string& /*text*/) {}
 };

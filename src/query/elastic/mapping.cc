@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
+#include <set>
 #include <vector>
 
 #include "data/event/common_fields.h"
@@ -56,18 +56,6 @@ bool is_text_field(std::string_view name, bool has_words) {
   return field && (field->kind == Field::Kind::kText || (has_words && field->may_have_words));
 }
 
-using KindsByName = std::map<std::string, ValueKinds, std::less<>>;
-
-// Rows that have a field which is not known yet.
-std::vector<bool> rows_with_news(const event::EventBatch& batch, const KindsByName& kinds) {
-  std::vector<bool> rows(batch.rows());
-  for (const event::Field& field : batch.fields())
-    if (!kinds.contains(field.name) && is_in_documents(field.name))
-      for (std::size_t row = 0; row < batch.rows(); ++row)
-        if (!field.column->is_null(row)) rows[row] = true;
-  return rows;
-}
-
 bool fits_any(std::string_view patterns, std::string_view name) {
   while (!patterns.empty()) {
     const std::size_t end = std::min(patterns.find(','), patterns.size());
@@ -81,26 +69,25 @@ bool fits_any(std::string_view patterns, std::string_view name) {
 
 Result<Mapping> Mapping::of(const IndexPattern& pattern, bool may_be_missing, Events& events,
                             bool matches_words) {
-  // Grafana asks whenever a list of fields opens, so a large store cannot be read to its end.
-  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(2);
-  KindsByName kinds;
+  std::map<std::string, ValueKinds, std::less<>> kinds;
   std::size_t seen = 0;
-  bool has_stopped = false;
   const auto take = [&](const event::EventBatch& batch) -> Result<> {
-    has_stopped = kinds.size() >= kFieldsMax ||
-                  (seen >= kSampledEvents && std::chrono::steady_clock::now() >= end);
-    if (has_stopped) return Error{ErrorCode::kCancelled, "enough"};
-    const std::vector<bool> has_news = rows_with_news(batch, kinds);
     for (std::size_t row = 0; row < batch.rows(); ++row, ++seen)
-      if (seen < kSampledEvents || has_news[row])
-        for (const auto& [name, value] : document_of(batch, row)) kinds[name].add(name, value);
+      for (const auto& [name, value] : document_of(batch, row)) kinds[name].add(name, value);
     return {};
   };
-  const Result<> read =
-      Selection(pattern.from_clause, pattern.condition).run(events, document_commands(), take);
-  if (!read && !has_stopped) return read.error();
-  if (has_stopped)
-    events.warn(fmt::format("these are the fields of the newest {} events only", seen));
+  const Selection selection(pattern.from_clause, pattern.condition);
+  TRY(selection.run(events, fmt::format("| head {} {}", kSampledEvents, document_commands()),
+                    take));
+  if (seen == kSampledEvents) {
+    std::set<std::string> known;
+    for (const auto& [name, kind] : kinds) known.insert(name);
+    const Events::Fields others =
+        TRY(events.other_fields(selection.text, selection.range, "", known, kFieldsMax));
+    for (const auto& [name, value] : others.examples)
+      if (is_in_documents(name)) kinds[name].add(name, value);
+    if (!others.is_complete) events.warn("fields that only older events have may be missing");
+  }
   if (kinds.empty() && !pattern.has_wildcard && !may_be_missing)
     return Error{ErrorCode::kNotFound, fmt::format("no such index [{}]", pattern.text),
                  "name an index or a source that has events, or write *"};

@@ -1,5 +1,5 @@
-// _mapping and _field_caps. LynxDB has no schema: the fields are read from the events, and
-// their types from the newest that have them.
+// _mapping and _field_caps. LynxDB has no schema: the fields are those that events have, with
+// their types in the newest that have them.
 #pragma once
 
 #include <map>
@@ -12,10 +12,10 @@ namespace lynxdb::elastic {
 
 class Mapping {
  public:
-  static constexpr std::size_t kSampledEvents = 10'000;
+  static constexpr std::size_t kSampledEvents = 500;
   static constexpr std::size_t kFieldsMax = 10'000;
 
-  // Warns if it has to stop before the oldest event. `matches_words`: see Clauses.
+  // Warns if fields may be missing. `matches_words`: see Clauses.
   // Errors: kNotFound where the pattern has plain names only and no event, unless that is allowed;
   // those of `events`.
   static Result<Mapping> of(const IndexPattern& pattern, bool may_be_missing, Events& events,

@@ -11,6 +11,7 @@
 #include "query/execution/spill.h"
 #include "server/es/es_response.h"
 #include "services/auth/caller.h"
+#include "services/queries/other_fields.h"
 
 namespace lynxdb::server {
 namespace {
@@ -25,10 +26,7 @@ class ContextEvents final : public elastic::Events {
 
   Result<> run(const std::string& text, const elastic::TimeRange& range,
                const Take& take) override {
-    queries::TimeBounds bounds;
-    if (range.from_ns > 0) bounds.from_ns = range.from_ns;
-    if (range.to_ns != elastic::TimeRange::kNoEnd) bounds.to_ns = range.to_ns;
-    const auto running = TRY(context_.start_text(text, bounds));
+    const auto running = TRY(context_.start_text(text, bounds_of(range)));
     // Highlighting runs regular expressions, which must end with the request.
     query::SpillSpace no_spill("", 0);
     query::Execution answering(elastic::kAnswerBytesMax, no_spill, &context_.job().cancellation,
@@ -43,9 +41,26 @@ class ContextEvents final : public elastic::Events {
     return {};
   }
 
+  Result<Fields> other_fields(const std::string& text, const elastic::TimeRange& range,
+                              const std::string& prefix, const std::set<std::string>& known,
+                              std::size_t count_max) override {
+    const queries::OtherFields found = TRY(
+        queries::find_other_fields(context_, {text, bounds_of(range), prefix, known, count_max}));
+    Fields fields{.is_complete = found.is_complete};
+    for (const auto& [name, field] : found.fields) fields.examples.emplace(name, field.example);
+    return fields;
+  }
+
   void warn(const std::string& text) override { context_.note_estimate(text); }
 
  private:
+  static queries::TimeBounds bounds_of(const elastic::TimeRange& range) {
+    queries::TimeBounds bounds;
+    if (range.from_ns > 0) bounds.from_ns = range.from_ns;
+    if (range.to_ns != elastic::TimeRange::kNoEnd) bounds.to_ns = range.to_ns;
+    return bounds;
+  }
+
   queries::QueryContext& context_;
 };
 

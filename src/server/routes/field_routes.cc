@@ -15,12 +15,15 @@
 #include "server/query/query_request.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
+#include "services/queries/other_fields.h"
 
 namespace lynxdb::server {
 namespace {
 
 // Fields are summed up over this many of the newest events; more make the numbers estimates.
 constexpr std::uint64_t kSampledEvents = 100'000;
+// Who asks for no values mostly wants the names, which do not depend on the sample.
+constexpr std::uint64_t kEventsWithoutValues = 10'000;
 // A sample that was asked for is to be quick: it ends early after so much text.
 constexpr std::uint64_t kSampleBytesMax = std::uint64_t{32} << 20U;
 constexpr std::size_t kTopValues = 10;
@@ -41,6 +44,11 @@ struct Question {
   bool takes_partial = false;
   std::uint64_t sample = 0;  // 0 = not given.
   std::uint64_t top = kTopValues;
+
+  std::uint64_t events_wanted() const {
+    if (sample > 0) return sample;
+    return top == 0 && text.empty() ? kEventsWithoutValues : kSampledEvents;
+  }
 };
 
 Result<Question> read_question(const Request& request) {
@@ -132,12 +140,38 @@ std::string field_json(const event::EventBatch& rows, std::size_t row, double sc
   return text;
 }
 
-// A field that only older events have is not in the answer, and nobody shall take it for gone.
-std::string sample_hint(std::uint64_t events) {
-  return "the fields are those of the newest " + std::to_string(kSampledEvents) + " of " +
-         std::to_string(events) +
-         " events, and counts are scaled up from these; for older ones, "
-         "narrow from and to";
+std::string_view type_name(event::Type type) {
+  switch (type) {
+    case event::Type::kInt:
+      return "integer";
+    case event::Type::kFloat:
+      return "float";
+    case event::Type::kBool:
+      return "boolean";
+    case event::Type::kTimestamp:
+      return "datetime";
+    default:
+      return "string";
+  }
+}
+
+std::string other_field_json(const std::string& name, const queries::OtherFields::Field& field,
+                             std::uint64_t events) {
+  std::string text;
+  event::JsonWriter out(text);
+  out.begin_object().member("name", name).member("type", type_name(field.example.type()));
+  out.member("count", field.events);
+  out.member("coverage", static_cast<double>(field.events) / static_cast<double>(events));
+  out.name("top_values").begin_array().end_array().end_object();
+  return text;
+}
+
+// If a field that only older events have is not in the answer, nobody shall take it for gone.
+std::string sample_hint(std::uint64_t sampled, std::uint64_t events, bool has_all_fields) {
+  return fmt::format(
+      "the {} are those of the newest {} of {} events, and counts are scaled up from these; for "
+      "older ones, narrow from and to",
+      has_all_fields ? "values" : "fields", sampled, events);
 }
 
 std::uint64_t raw_bytes(const event::EventBatch& batch) {
@@ -157,9 +191,11 @@ struct FieldSample {
 
 Result<FieldSample> take_sample(queries::QueryContext& context, const Question& question,
                                 const spl2::Query* filter, const queries::TimeBounds& bounds) {
-  const std::uint64_t wanted = question.sample > 0 ? question.sample : kSampledEvents;
-  const auto running =
-      TRY(start_on_events(context, question, filter, "head " + std::to_string(wanted), bounds));
+  const std::uint64_t wanted = question.events_wanted();
+  std::string last = "head " + std::to_string(wanted);
+  if (filter == nullptr && question.sample == 0)
+    last += " " + queries::fields_with_prefix(question.prefix);
+  const auto running = TRY(start_on_events(context, question, filter, last, bounds));
   FieldSample sample{query::FieldSummary(question.top > 0)};
   std::uint64_t bytes = 0;
   while (!sample.ended_early) {
@@ -180,7 +216,7 @@ Result<Response> summarise_fields(queries::QueryContext& context, const Question
       TRY(context.time_bounds(question.from, question.to, question.zone));
   const std::uint64_t events =
       question.sample > 0 ? 0 : TRY(count_events(context, question, filter, bounds));
-  const bool is_scaled = events > kSampledEvents;
+  const bool is_scaled = events > question.events_wanted();
   const FieldSample sample = TRY(take_sample(context, question, filter, bounds));
   const event::EventBatch rows = sample.summary.rows(
       [&](const std::string& name) { return name.starts_with(question.prefix); });
@@ -190,7 +226,15 @@ Result<Response> summarise_fields(queries::QueryContext& context, const Question
   for (std::size_t row = 0; row < rows.rows(); ++row)
     items.push_back(field_json(rows, row, scale, sample.summary, question.top));
   std::vector<std::string> hints = sample.summary.hints();
-  if (is_scaled) hints.push_back(sample_hint(events));
+  queries::OtherFields others{.is_complete = false};
+  if (is_scaled && filter == nullptr) {
+    const std::vector<std::string> known = sample.summary.names();
+    others = TRY(queries::find_other_fields(
+        context, {question.from_clause, bounds, question.prefix, {known.begin(), known.end()}}));
+  }
+  for (const auto& [name, field] : others.fields)
+    items.push_back(other_field_json(name, field, events));
+  if (is_scaled) hints.push_back(sample_hint(sample.events, events, others.is_complete));
   if (sample.ended_early)
     hints.push_back(
         fmt::format("these events are long, so only the newest {} were looked at", sample.events));
@@ -214,21 +258,6 @@ Result<Response> list_fields(queries::QueryContext& context, const Question& que
 
 // --- The values of one field
 // -----------------------------------------------------------------------
-
-std::string_view type_name(event::Type type) {
-  switch (type) {
-    case event::Type::kInt:
-      return "integer";
-    case event::Type::kFloat:
-      return "float";
-    case event::Type::kBool:
-      return "boolean";
-    case event::Type::kTimestamp:
-      return "datetime";
-    default:
-      return "string";
-  }
-}
 
 // The most frequent values seen, and sums over all.
 struct ValueCounts {

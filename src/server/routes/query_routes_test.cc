@@ -474,14 +474,16 @@ TEST_F(QueryTest, RefusesMoreValuesThanThereMayBe) {
   EXPECT_EQ(ask_get("/api/v1/histogram?buckets=1001").status, 400);
 }
 
-TEST_F(QueryTest, SaysThatFieldsAreThoseOfTheNewestEvents) {
+TEST_F(QueryTest, ListsOlderFieldsBesideTheValuesOfTheNewestEvents) {
   std::string lines = R"({"_time":"2026-01-14T00:00:00Z","old":1})";
   for (int i = 0; i < 100'000; ++i) lines += "\n{}";
   ASSERT_EQ(ingest(lines).status, 200);
   const std::string body = ask_get("/api/v1/fields").body;
   EXPECT_THAT(body, AllOf(HasSubstr(R"("approximate":true,"sampled_events":100000)"),
                           HasSubstr("newest 100000 of 100001 events")));
-  EXPECT_THAT(body, Not(HasSubstr("\"name\":\"old\"")));
+  EXPECT_THAT(body, HasSubstr(R"({"name":"old","type":"integer","count":1,)"));
+  EXPECT_THAT(ask_get("/api/v1/fields?top=0&prefix=ol").body,
+              AllOf(HasSubstr(R"("fields":[{"name":"old",)"), HasSubstr("newest 10000 of")));
   EXPECT_THAT(ask_get("/api/v1/fields?to=2026-01-14T12:00:00Z").body,
               AllOf(HasSubstr("\"name\":\"old\""), Not(HasSubstr("approximate"))));
 }

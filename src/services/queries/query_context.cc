@@ -139,6 +139,10 @@ void QueryContext::allow_writes(const spl2::Query& query, std::shared_ptr<lookup
   if (spl2::first_write(query) != nullptr) writer_ = std::move(writer);
 }
 
+scan::SegmentOpener* QueryContext::segment_opener() const {
+  return service_.reader().segment_opener();
+}
+
 Result<QueryView*> QueryContext::view() {
   if (view_ != nullptr) return view_.get();
   if (limits_.result_cache_bytes == 0) cache_use_ = query::CacheUse::kOff;

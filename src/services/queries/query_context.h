@@ -92,6 +92,7 @@ class QueryContext {
   Result<std::unique_ptr<query::RunningQuery>> start_text(const std::string& text,
                                                           const TimeBounds& bounds);
   Result<QueryView*> view();
+  scan::SegmentOpener* segment_opener() const;  // Null if there are no segments.
   // Whether to answer without what cannot be reached. Before the view is opened.
   void set_partial_results(bool allowed) { partial_results_ = allowed; }
   // Likewise.

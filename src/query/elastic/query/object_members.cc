@@ -61,8 +61,13 @@ Result<std::vector<std::string>> find_members(const std::string& object,
     return {};
   };
   const Condition all = all_of({pattern.condition, Condition::during(range)});
-  TRY(Selection(pattern.from_clause, all)
-          .run(events, fmt::format("| head {} {}", kMemberSampleEvents, commands), take));
+  const Selection selection(pattern.from_clause, all);
+  if (selection.range.is_empty()) return listed();
+  // Most names are plain fields.
+  const Events::Fields any =
+      TRY(events.other_fields(selection.text, selection.range, prefix, {}, 1));
+  if (any.is_complete && any.examples.empty()) return listed();
+  TRY(selection.run(events, fmt::format("| head {} {}", kMemberSampleEvents, commands), take));
   const Condition others = all_of({all, negation(field_or_members(object, listed()))});
   TRY(Selection(pattern.from_clause, others).run(events, commands, take));
   return listed();

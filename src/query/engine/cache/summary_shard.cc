@@ -248,7 +248,11 @@ std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t 
   if (read.may_read(event::kRaw) || read.may_read(event::kId) ||
       read.may_read(event::kAttachedValues))
     return std::nullopt;
-  summary.fields = stored_fields(read);
+  // The sampler takes columns by their exact names: `deployment.environment` is no path into a
+  // field `deployment`, which a line may have and a summary may lack.
+  summary.fields = stored_fields(before);
+  if (sampling)
+    summary.fields.insert(sampling->reads.names().begin(), sampling->reads.names().end());
   summary.fields.erase(std::string(event::kTime));
   if (!sampling && std::ranges::any_of(summary.fields, event::is_label_request))
     return std::nullopt;

@@ -1,0 +1,195 @@
+#include "services/queries/other_fields.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <numeric>
+#include <utility>
+#include <vector>
+
+#include "platform/base/ascii.h"
+#include "query/engine/rows/row_spool.h"
+#include "query/scan/heads_ahead.h"
+#include "services/auth/caller.h"
+#include "services/queries/query_text.h"
+
+namespace lynxdb::queries {
+namespace {
+
+constexpr std::size_t kListedNamesBytesMax = 64U << 10U;
+constexpr std::chrono::seconds kFruitlessTimeMax{2};
+
+// Removes from `names` as many as fit into one command, and lists them.
+std::string take_name_list(std::vector<std::string>& names) {
+  std::string list = "_time";
+  for (; !names.empty() && list.size() < kListedNamesBytesMax; names.pop_back())
+    if (const Result<std::string> quoted = spl2_field(names.back())) list += ", " + *quoted;
+  return list;
+}
+
+class OtherFieldFinder {
+ public:
+  OtherFieldFinder(QueryContext& context, QueryView& view, FieldSearch search)
+      : context_(context), view_(view), search_(std::move(search)) {
+    for (const std::string_view name :
+         {event::kTime, event::kRaw, event::kId, event::kSource, event::kSourcetype, event::kIndex})
+      search_.known.emplace(name);
+  }
+
+  Result<OtherFields> run() {
+    std::vector<std::string> known(search_.known.begin(), search_.known.end());
+    TRY(describe(
+        fmt::format("{} | fields - {}", fields_with_prefix(search_.prefix), take_name_list(known)),
+        {}));
+    if (scan::SegmentOpener* opener = context_.segment_opener(); opener && view_.state())
+      TRY(ask_segments(*opener));
+    return std::move(found_);
+  }
+
+ private:
+  using Cells = std::vector<event::ValueView>;
+
+  Result<> ask_segments(scan::SegmentOpener& opener) {
+    query::ScanRequest range;
+    range.from_ns = search_.bounds.from_ns.value_or(INT64_MIN);
+    range.to_ns = search_.bounds.to_ns.value_or(INT64_MAX);
+    std::vector<metadata::SegmentPtr> segments;
+    const std::shared_ptr<const spl2::Query> selection = TRY(parsed(""));
+    for (const query::SegmentSize& size : view_.segments(selection->main->sources, range))
+      segments.push_back(view_.state()->segments.at(metadata::SegmentId(size.id)));
+    std::ranges::sort(segments, std::greater<>(), &metadata::SegmentEntry::time_max_ns);
+    event::ScanCounters counters;
+    scan::FetchAccount account(counters);
+    scan::HeadsAhead<scan::HeadPtr> heads(
+        opener, account, [this] { return context_.cancelled() || context_.is_overdue(); }, segments,
+        [](std::size_t /*i*/, const scan::HeadPtr& head) { return head; });
+    std::chrono::nanoseconds fruitless{0};
+    for (const metadata::SegmentPtr& entry : segments) {
+      const scan::HeadPtr head = TRY(heads.next());
+      const auto began = std::chrono::steady_clock::now();
+      const std::size_t before = found_.fields.size();
+      if (!missing_of(head->footer()).empty()) TRY(ask_segment(*entry, *head));
+      if (found_.fields.size() == before) fruitless += std::chrono::steady_clock::now() - began;
+      if (fruitless > kFruitlessTimeMax) found_.is_complete = false;
+      if (!found_.is_complete) break;
+    }
+    return {};
+  }
+
+  // Filters, the time range, retention and pending deletes all show in the number of events.
+  Result<> ask_segment(const metadata::SegmentEntry& entry, const segment::SegmentHead& head) {
+    std::uint64_t visible = 0;
+    TRY(read("| stats count", {entry.id.value()}, {"count"},
+             [&](const Cells& cells) { visible = static_cast<std::uint64_t>(cells[0].as_int()); }));
+    if (visible == 0) return {};
+    if (visible == entry.rows && (!view_.caller() || view_.caller()->sees_whole(entry.index)))
+      TRY(add_descriptions(head));
+    for (std::vector<std::string> names = missing_of(head.footer()); !names.empty();)
+      TRY(describe("| fields " + take_name_list(names), {entry.id.value()}));
+    return {};
+  }
+
+  // Leaves the lists and the fields of several types, which have no bounds.
+  Result<> add_descriptions(const segment::SegmentHead& head) {
+    std::vector<std::size_t> all(head.footer().row_groups.size());
+    std::iota(all.begin(), all.end(), 0U);
+    const segment::Footer footer = TRY(head.describe(all));
+    std::vector<OtherFields::Field> fields(footer.columns.size());
+    for (const segment::RowGroup& group : footer.row_groups) {
+      for (const segment::ColumnChunk& chunk : group.columns) {
+        if (fields[chunk.column].example.is_null()) fields[chunk.column].example = chunk.min;
+        fields[chunk.column].events += group.rows - chunk.null_count;
+      }
+    }
+    for (std::size_t i = 0; i < fields.size(); ++i) add(footer.columns[i], std::move(fields[i]));
+    return {};
+  }
+
+  Result<> describe(const std::string& fields, const std::vector<std::uint64_t>& segments) {
+    return read(fields + " | describe", segments, {"field", "min", "count", "types"},
+                [this](const Cells& cells) {
+                  const bool is_float = cells[1].type() == event::Type::kInt &&
+                                        event::text(cells[3]).find("float") != std::string::npos;
+                  add(std::string(cells[0].as_string()),
+                      {is_float ? event::Value::floating(0.5) : cells[1].to_value(),
+                       static_cast<std::uint64_t>(cells[2].as_int())});
+                });
+  }
+
+  bool is_missing(const std::string& name) const {
+    return name.starts_with(search_.prefix) && !name.starts_with('\x01') &&
+           !search_.known.contains(name) && !found_.fields.contains(name);
+  }
+
+  std::vector<std::string> missing_of(const segment::Footer& footer) const {
+    std::vector<std::string> names;
+    for (const std::string& name : footer.columns)
+      if (found_.is_complete && is_missing(name)) names.push_back(name);
+    return names;
+  }
+
+  void add(const std::string& name, OtherFields::Field field) {
+    if (field.example.is_null() || !found_.is_complete || !is_missing(name)) return;
+    found_.fields.emplace(name, std::move(field));
+    found_.is_complete = found_.fields.size() < search_.count_max;
+  }
+
+  Result<std::shared_ptr<const spl2::Query>> parsed(const std::string& commands) const {
+    const std::string text = search_.events + " " + commands;
+    spl2::ParseOptions options = context_.parse_options();
+    options.query_bytes_max = text.size();
+    auto query = spl2::parse(text, options);
+    if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&query))
+      return Error{ErrorCode::kInvalidArgument, errors->front().message};
+    return std::make_shared<const spl2::Query>(std::get<spl2::Query>(std::move(query)));
+  }
+
+  // Runs `commands` over the events of these segments, or without any over the unflushed ones.
+  Result<> read(const std::string& commands, const std::vector<std::uint64_t>& segments,
+                const std::vector<std::string>& columns,
+                const std::function<void(const Cells&)>& take) {
+    const auto open = [&](const auto& names, query::ScanRequest request,
+                          query::Execution& execution) {
+      request.segments = segments;
+      return view_.open(names, request, execution);
+    };
+    const auto running = TRY(context_.start(TRY(parsed(commands)), search_.bounds, open));
+    Cells cells(columns.size());
+    while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
+      const std::vector<event::ColumnPtr> resolved = query::resolve_fields(*batch, columns);
+      for (std::size_t row = 0; row < batch->rows(); ++row) {
+        for (std::size_t i = 0; i < cells.size(); ++i) cells[i] = resolved[i]->view(row);
+        take(cells);
+      }
+    }
+    return {};
+  }
+
+  QueryContext& context_;
+  QueryView& view_;
+  FieldSearch search_;
+  OtherFields found_;
+};
+
+}  // namespace
+
+Result<OtherFields> find_other_fields(QueryContext& context, FieldSearch search) {
+  QueryView* const view = TRY(context.view());
+  return OtherFieldFinder(context, *view, std::move(search)).run();
+}
+
+// Patterns cannot be quoted, so the characters that need quotes become wildcards.
+std::string fields_with_prefix(std::string_view prefix) {
+  std::string pattern = "*";
+  for (const char c : prefix) {
+    if (base::is_alphanumeric(c) || c == '_')
+      pattern += c;
+    else if (pattern.back() != '*')
+      pattern += '*';
+  }
+  if (pattern.back() != '*') pattern += '*';
+  return pattern == "*" ? "" : "| fields " + pattern;
+}
+
+}  // namespace lynxdb::queries

@@ -1,0 +1,44 @@
+// Completes a list of fields that was made from the newest events, without reading the older ones.
+//
+// Segments name their fields. Where the caller sees all of a segment's events, its description is
+// the answer. Otherwise it only says what to look for, so nothing is revealed about hidden events.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "data/event/value.h"
+#include "services/queries/query_context.h"
+
+namespace lynxdb::queries {
+
+struct FieldSearch {
+  std::string events;  // SPL2 that only selects events.
+  TimeBounds bounds{};
+  std::string prefix{};
+  std::set<std::string> known{};
+  std::size_t count_max = 10'000;
+};
+
+struct OtherFields {
+  struct Field {
+    event::Value example{};    // Has the field's type. A long text is cut.
+    std::uint64_t events = 0;  // At least so many have it.
+  };
+  std::map<std::string, Field> fields{};
+  // False at `count_max`, or after two seconds of looking for fields that the events do not have.
+  bool is_complete = true;
+};
+
+// Never finds built-in fields. Errors: those of a query.
+Result<OtherFields> find_other_fields(QueryContext& context, FieldSearch search);
+
+// A `fields` command that keeps at least the fields with this prefix; "" if that may be all.
+std::string fields_with_prefix(std::string_view prefix);
+
+}  // namespace lynxdb::queries
