@@ -17,7 +17,7 @@ lynxdb_module(event NO_TSAN
           parse/guessed_time.cc parse/level_marks.cc parse/security_header.cc
           parse/untimed_log.cc url_finder.cc parse/message_level.cc
           json_spacing.cc label_fields.cc stream_marks.cc parse/field_edits.cc parse/origin_fields.cc
-          parse/held_lines.cc line_envelope.cc stream_times.cc
+          parse/held_lines.cc line_envelope.cc line_comparison.cc line_fields.cc stream_times.cc
           parse/export_names.cc parse/exported_event.cc
           parse/flow_record.cc parse/record_fields.cc parse/windows_text.cc parse/windows_xml.cc
   TESTS
@@ -38,7 +38,7 @@ lynxdb_compile_apart(column_codec.cc parse/json_layout.cc parse/json_repair.cc p
   time/clock_lines.cc time/time_expression.cc value_text.cc)
 lynxdb_compile_apart(value_codec.cc)
 lynxdb_compile_apart(parse/windows_xml.cc)
-lynxdb_compile_apart(json_spacing.cc label_fields.cc stream_marks.cc)
+lynxdb_compile_apart(json_spacing.cc label_fields.cc stream_marks.cc line_comparison.cc line_fields.cc)
 lynxdb_compile_apart(column_test.cc event_batch_test.cc time/date_order_test.cc)
 lynxdb_compile_apart(time/clock_lines_test.cc)
 lynxdb_compile_apart(json_spacing_test.cc)

@@ -38,6 +38,13 @@ bool any_requested_name(std::string_view request, const auto& test) {
 
 }  // namespace
 
+std::string spelling_of(std::string_view field) {
+  std::string name = !field.empty() && base::is_digit(field.front()) ? "_" : "";
+  for (const char c : field)
+    if (!base::is_continuation(c)) name += base::is_alphanumeric(c) ? c : '_';
+  return name;
+}
+
 bool is_spelled_as(std::string_view field, std::string_view request) {
   if (field.starts_with('\x01')) return false;
   return any_requested_name(request, [field](std::string_view name) {

@@ -4,6 +4,15 @@
 
 namespace lynxdb::event {
 
+LineMarks::LineMarks(std::string_view list) {
+  for_each_entry(list, [this](std::string_view entry) {
+    const Mark kind = is_mark_entry(entry) ? kind_of_mark(entry) : Mark::kAdded;
+    if (kind == Mark::kClasses || is_about_field(kind)) may_be_envelope = false;
+    if (kind == Mark::kSpacing) spacing = text_of_mark(entry);
+    if (kind == Mark::kLineEnd) line_end = text_of_mark(entry);
+  });
+}
+
 NameLists::NameLists(const Column* names, std::size_t rows) : list_of_row(rows) {
   if (names == nullptr) return;
   std::unordered_map<std::string_view, std::uint32_t> numbers;

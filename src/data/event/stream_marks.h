@@ -60,6 +60,15 @@ void for_each_entry(std::string_view list, const auto& visit) {
   }
 }
 
+// How the line that was sent differs from `_raw`, by a value of kAttachedNames, which it borrows.
+struct LineMarks {
+  explicit LineMarks(std::string_view list);
+
+  std::string_view spacing;
+  std::string_view line_end;
+  bool may_be_envelope = true;  // See line_envelope.h.
+};
+
 // The distinct values of a kAttachedNames column, borrowed from it. The first is the empty list.
 struct NameLists {
   // Null: no row has any.

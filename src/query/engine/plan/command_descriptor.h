@@ -4,13 +4,16 @@
 
 #include <initializer_list>
 #include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "platform/base/result.h"
 #include "query/engine/plan/field_usage.h"
 #include "query/engine/stages/stage.h"
 #include "query/execution/execution.h"
 #include "query/execution/operator.h"
+#include "query/execution/scan_request.h"
 #include "query/groups/compile_context.h"
 #include "query/spl2/ast.h"
 #include "query/spl2/command_table.h"
@@ -61,6 +64,14 @@ class CommandDescriptor : public spl2::Descriptor {
   virtual bool ignores_row_order() const { return false; }
   // Of a transform: whether it costs too much per row to read the events a second time.
   virtual bool is_costly() const { return false; }
+
+  // These are asked of a command that only filters come before.
+  // Cheap filters that pass at least the events which matter to it.
+  virtual std::vector<ScanFilter> implied_filters() const { return {}; }
+  // Of a filter: see ScanFilter::condition.
+  virtual std::shared_ptr<const RowCondition> condition() const { return nullptr; }
+  // Of a command that passes no `_raw` on: see ScanRequest::instead_of_raw.
+  virtual std::vector<std::string> instead_of_raw() const { return {}; }
 };
 
 const CommandDescriptor& descriptor_of(const spl2::DescriptorCommand& command);

@@ -2,12 +2,15 @@
 // what is read after it and does only the work for that.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "platform/base/result.h"
 #include "query/logql/stages/line_state.h"
@@ -44,11 +47,28 @@ struct Needs {
   // Whether a parsed field of this name can become a label that is read. If so, a parser must know
   // whether the stream has such a label.
   bool claim_field(std::string_view name);
+  // Notes that a parser reads the syntax of the line and then these fields of it. Returns where
+  // their values begin in Entry::line_fields.
+  std::size_t read_line_fields(event::LineSyntax syntax, std::span<const std::string> names,
+                               bool are_paths = false);
+  // Whether a missing field and an empty one come to the same for the label of an extraction that
+  // follows `earlier` ones.
+  bool is_plain_target(const std::string& label, const auto& earlier) const {
+    return !is_error_label(label) && !has(std::string(label).append(kClashSuffix)) &&
+           !label.ends_with(kClashSuffix) &&
+           std::ranges::none_of(earlier, [&](const auto& each) { return each.label == label; });
+  }
+  // No columns can stand in for what the parsers so far read.
+  void read_whole_line() {
+    line = line || !line_fields.empty();
+    line_fields.clear();
+  }
 
   WantedLabels labels{};
   // The stream labels that decide the names of parsed ones. `drop` and `keep` do not hide them.
   WantedLabels clashes = WantedLabels::value_type();
-  bool line = false;
+  bool line = false;  // Once it is set, it stays so.
+  std::vector<event::LineField> line_fields{};
   bool clock = false;
   bool accepts_cut_json = false;  // See Pipeline::Output.
 };

@@ -113,6 +113,22 @@ bool WantedFields::any_matters(LineState& state) const {
          std::ranges::any_of(fields_, [&](const Field& field) { return field.matters(state); });
 }
 
+void WantedFields::read_as(event::LineSyntax syntax, Needs& needs) {
+  std::vector<std::string> names;
+  names.reserve(fields_.size());
+  for (const Field& field : fields_) names.push_back(field.name);
+  first_stored_ = needs.read_line_fields(syntax, names);
+  // Two fields can compete for a name with the suffix, and then their order decides.
+  needs.line = needs.line || is_all_ || std::ranges::any_of(fields_, &Field::is_read_with_suffix);
+}
+
+bool WantedFields::set_stored(LineState& state) const {
+  for (std::size_t i = 0; i < fields_.size(); ++i)
+    if (const auto& value = state.entry.line_fields[first_stored_ + i])
+      state.set_field(fields_[i].name, *value);
+  return state.entry.line_fields[first_stored_ - 1].has_value();
+}
+
 std::string_view WantedFields::keep(std::string_view name, const LineState& state) const {
   if (is_all_) return is_part_of(name, state.entry.line) ? name : state.arena.copy(name);
   for (const Field& field : fields_)

@@ -87,6 +87,11 @@ class WantedFields {
   std::span<const Field> fields() const { return fields_; }  // Unless is_all().
   bool any_matters(LineState& state) const;
 
+  // Notes in `needs` that they are read from the line.
+  void read_as(event::LineSyntax syntax, Needs& needs);
+  // Sets them from Entry::line_fields. Returns whether the line has the syntax.
+  bool set_stored(LineState& state) const;
+
   // False if no wanted name ends in this key. Much cheaper than making the name.
   bool may_end_in(std::string_view key) const {
     return key.empty() || last_bytes_[static_cast<unsigned char>(key.back())];
@@ -98,6 +103,7 @@ class WantedFields {
   std::vector<Field> fields_;
   std::bitset<256> last_bytes_;
   bool is_all_ = true;
+  std::size_t first_stored_ = 0;
 };
 
 }  // namespace lynxdb::logql::stages

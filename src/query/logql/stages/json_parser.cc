@@ -18,6 +18,10 @@ class JsonParser final : public CompiledStage {
         accepts_cut_json_(needs.accepts_cut_json && !wanted_.is_all()) {}
 
   bool run(LineState& state) const override {
+    if (!state.entry.line_fields.empty()) {
+      if (!wanted_.set_stored(state) && reports_errors_) state.set_error(kJsonError, kNoJsonObject);
+      return true;
+    }
     if (!reports_errors_ && !wanted_.any_matters(state)) return true;
     const auto add = [&](std::string_view name, const RawText& raw, const auto& /*keys*/) {
       if (const std::string_view kept = wanted_.keep(name, state); !kept.empty())
@@ -61,7 +65,7 @@ Result<StagePtr> compile_stage(const JsonStage& stage, Needs& needs) {
   if (!stage.extractions.empty()) return compile_json_paths(stage, needs);
   WantedFields wanted(needs);
   if (wanted.is_none() && !needs.has_errors()) return StagePtr();
-  needs.line = true;
+  wanted.read_as(event::LineSyntax::kJson, needs);
   return std::make_unique<JsonParser>(std::move(wanted), needs);
 }
 

@@ -103,10 +103,14 @@ std::string_view text_at_path(JsonValue value, event::Arena& arena) {
 
 class JsonPathParser final : public CompiledStage {
  public:
-  JsonPathParser(std::vector<PathExtraction> extractions, bool reports_errors)
-      : extractions_(std::move(extractions)), reports_errors_(reports_errors) {}
+  JsonPathParser(std::vector<PathExtraction> extractions, bool reports_errors,
+                 std::size_t first_stored)
+      : extractions_(std::move(extractions)),
+        reports_errors_(reports_errors),
+        first_stored_(first_stored) {}
 
   bool run(LineState& state) const override {
+    if (!state.entry.line_fields.empty()) return set_stored(state);
     const std::string_view line =
         state.entry.envelope.empty() ? state.entry.line : state.entry.envelope;
     if (line.empty()) return true;
@@ -131,26 +135,56 @@ class JsonPathParser final : public CompiledStage {
         return state.set_listed_field(extraction.label, text_at_path(value, state.arena));
       if (reports_errors_) state.set_error(kJsonError, kBrokenJson);
     }
+    set_missing(extraction, state);
+  }
+
+  static void set_missing(const PathExtraction& extraction, LineState& state) {
     if (state.find(extraction.label) == nullptr && !is_error_label(extraction.label))
       state.set(extraction.label, {});
   }
 
+  bool set_stored(LineState& state) const {
+    const bool is_object = state.entry.line_fields[first_stored_ - 1].has_value();
+    if (!is_object && reports_errors_) state.set_error(kJsonError, {});
+    for (std::size_t i = 0; is_object && i < extractions_.size(); ++i) {
+      if (const auto& value = state.entry.line_fields[first_stored_ + i])
+        state.set_listed_field(extractions_[i].label, *value);
+      else
+        set_missing(extractions_[i], state);
+    }
+    return true;
+  }
+
   std::vector<PathExtraction> extractions_;
   bool reports_errors_;
+  std::size_t first_stored_;
 };
+
+// Empty if no column has the path's name.
+std::string stored_name_of(std::span<const PathStep> path) {
+  std::string name;
+  for (const PathStep& step : path) {
+    if (step.key.empty() || step.key.find('.') != std::string::npos) return {};
+    name += (name.empty() ? "" : ".") + step.key;
+  }
+  return name;
+}
 
 }  // namespace
 
 Result<StagePtr> compile_json_paths(const JsonStage& stage, Needs& needs) {
   std::vector<PathExtraction> extractions;
+  std::vector<std::string> names;
   for (const Extraction& extraction : stage.extractions) {
     std::vector<PathStep> path = TRY(parse_json_path(extraction.path));
-    if (needs.claim_field(extraction.label) || needs.has_errors())
-      extractions.push_back({extraction.label, std::move(path)});
+    if (!needs.claim_field(extraction.label) && !needs.has_errors()) continue;
+    names.push_back(stored_name_of(path));
+    needs.line = needs.line || !needs.is_plain_target(extraction.label, extractions);
+    extractions.push_back({extraction.label, std::move(path)});
   }
   if (extractions.empty()) return StagePtr();
-  needs.line = true;
-  return std::make_unique<JsonPathParser>(std::move(extractions), needs.has_errors());
+  const std::size_t first = needs.read_line_fields(event::LineSyntax::kJson, names, true);
+  return std::make_unique<JsonPathParser>(std::move(extractions), needs.has_errors(), first);
 }
 
 }  // namespace lynxdb::logql::stages

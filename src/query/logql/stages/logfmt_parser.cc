@@ -116,6 +116,10 @@ class LogfmtParser final : public CompiledStage {
         scan_(names_of(wanted_), !stage.keeps_empty, stage.is_strict, reports_errors) {}
 
   bool run(LineState& state) const override {
+    if (!state.entry.line_fields.empty()) {
+      wanted_.set_stored(state);
+      return true;
+    }
     scan_.run(state, [&](std::string_view key, const RawText& raw) {
       if (!wanted_.may_end_in(key)) return;
       const std::string_view name = label_name_in(key, state.scratch().text);
@@ -134,12 +138,16 @@ class LogfmtParser final : public CompiledStage {
 class LogfmtListParser final : public CompiledStage {
  public:
   // The paths of `extractions` are label names.
-  LogfmtListParser(std::vector<Extraction> extractions, LogfmtScan scan)
-      : extractions_(std::move(extractions)), scan_(std::move(scan)) {}
+  LogfmtListParser(std::vector<Extraction> extractions, LogfmtScan scan, std::size_t first_stored)
+      : extractions_(std::move(extractions)), scan_(std::move(scan)), first_stored_(first_stored) {}
 
   bool run(LineState& state) const override {
-    for (const Extraction& extraction : extractions_)
-      if (!state.is_reserved(extraction.label)) state.set_listed_field(extraction.label, {});
+    const auto stored = state.entry.line_fields;
+    for (std::size_t i = 0; i < extractions_.size(); ++i)
+      if (!state.is_reserved(extractions_[i].label))
+        state.set_listed_field(extractions_[i].label,
+                               stored.empty() ? "" : stored[first_stored_ + i].value_or(""));
+    if (!stored.empty()) return true;
     scan_.run(state, [&](std::string_view key, const RawText& raw) {
       const std::string_view name = label_name_in(key, state.scratch().text);
       for (const Extraction& extraction : extractions_)
@@ -152,6 +160,7 @@ class LogfmtListParser final : public CompiledStage {
  private:
   std::vector<Extraction> extractions_;
   LogfmtScan scan_;
+  std::size_t first_stored_;
 };
 
 Result<StagePtr> compile_logfmt_list(const LogfmtStage& stage, Needs& needs) {
@@ -164,14 +173,16 @@ Result<StagePtr> compile_logfmt_list(const LogfmtStage& stage, Needs& needs) {
       return stage_error("the logfmt key for '" + extraction.label + "' is empty",
                          "name a key, as in | logfmt took=\"duration\"");
     if (!needs.claim_field(extraction.label)) continue;
+    needs.line = needs.line || !needs.is_plain_target(extraction.label, extractions);
     extractions.push_back({extraction.label, name});
     names.push_back(std::move(name));
   }
   if (extractions.empty() && !needs.has_errors()) return StagePtr();
-  needs.line = true;
+  needs.line = needs.line || stage.is_strict;
+  const std::size_t first = needs.read_line_fields(event::LineSyntax::kLogfmt, names);
   return std::make_unique<LogfmtListParser>(
       std::move(extractions),
-      LogfmtScan(std::move(names), false, stage.is_strict, needs.has_errors()));
+      LogfmtScan(std::move(names), false, stage.is_strict, needs.has_errors()), first);
 }
 
 }  // namespace
@@ -180,7 +191,8 @@ Result<StagePtr> compile_stage(const LogfmtStage& stage, Needs& needs) {
   if (!stage.extractions.empty()) return compile_logfmt_list(stage, needs);
   WantedFields wanted(needs);
   if (wanted.is_none() && !needs.has_errors()) return StagePtr();
-  needs.line = true;
+  needs.line = needs.line || stage.is_strict || stage.keeps_empty;
+  wanted.read_as(event::LineSyntax::kLogfmt, needs);
   return std::make_unique<LogfmtParser>(std::move(wanted), stage, needs.has_errors());
 }
 

@@ -22,6 +22,7 @@ class CompiledPipeline final : public Pipeline {
   CompiledPipeline(std::vector<StagePtr> steps, Needs needs)
       : steps_(std::move(steps)), needs_(std::move(needs)) {
     needs_.add_all(needs_.clashes);
+    if (needs_.line) needs_.read_whole_line();
   }
 
   bool run(Entry& entry, event::Arena& arena) const override {
@@ -39,7 +40,8 @@ class CompiledPipeline final : public Pipeline {
   }
 
   const WantedLabels& labels_read() const override { return needs_.labels; }
-  bool reads_line() const override { return needs_.line; }
+  bool reads_line() const override { return needs_.line || !needs_.line_fields.empty(); }
+  std::span<const event::LineField> line_fields() const override { return needs_.line_fields; }
   bool reads_clock() const override { return needs_.clock; }
 
  private:
@@ -82,6 +84,7 @@ Result<std::shared_ptr<const Pipeline>> Pipeline::compile(std::span<const Stage>
     line_filters.clear();
   };
   for (std::size_t i = stages.size(); i-- > 0;) {
+    if (may_change_line(stages[i])) needs.read_whole_line();
     StagePtr step = TRY(compile_with_place(stages[i], needs, now_ns));
     if (step == nullptr) continue;
     if (step->changes_line()) place_line_filters();

@@ -6,10 +6,12 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 
 #include "data/event/column.h"
+#include "data/event/line_fields.h"
 #include "platform/base/result.h"
 #include "query/logql/labels/labels.h"
 #include "query/logql/syntax/ast.h"
@@ -23,6 +25,8 @@ struct Entry {
   Labels labels{};
   double value = 0;             // Set by `unwrap`.
   std::string_view envelope{};  // A shipper's JSON around the line, which `json` reads too.
+  // Unless it is empty, the values of Pipeline::line_fields(), which then stand in for the line.
+  std::span<const std::optional<std::string_view>> line_fields{};
 };
 
 // Immutable and thread-safe.
@@ -52,6 +56,8 @@ class Pipeline {
   // clash with a parsed one.
   virtual const WantedLabels& labels_read() const = 0;
   virtual bool reads_line() const = 0;
+  // If there are any, nothing else is read of the line.
+  virtual std::span<const event::LineField> line_fields() const = 0;
   virtual bool reads_clock() const = 0;
 };
 

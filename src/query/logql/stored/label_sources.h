@@ -39,6 +39,13 @@ inline constexpr auto kResourceLabels = std::to_array<std::string_view>(
      "k8s.pod.name", "k8s.replicaset.name", "k8s.statefulset.name", "service.instance.id",
      "service.name", "service.namespace"});
 
+// Whether an event has this label only with the value of a field of spelling_requests(), and a
+// parser gives it only the value of a field of that name.
+inline bool has_only_stored_values(std::string_view label) {
+  return !label.starts_with('_') && !label.ends_with(kClashSuffix) && label != kServiceName &&
+         label != kDetectedLevel;
+}
+
 // The fields that an entry of loki.labels stands for, attached or not, in the order of choice.
 std::vector<std::string> fields_of_setting(std::string_view entry);
 

@@ -95,6 +95,12 @@ struct Stage {
   TextSpan span{};
 };
 
+inline bool may_change_line(const Stage& stage) {
+  return std::holds_alternative<LineFormatStage>(stage.node) ||
+         std::holds_alternative<UnpackStage>(stage.node) ||
+         std::holds_alternative<DecolorizeStage>(stage.node);
+}
+
 struct LogQuery {
   std::vector<Matcher> selector{};
   std::vector<Stage> stages{};
