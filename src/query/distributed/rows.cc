@@ -1,7 +1,6 @@
 #include "query/distributed/rows.h"
 
 #include <algorithm>
-#include <deque>
 #include <numeric>
 #include <ranges>
 #include <span>
@@ -10,8 +9,10 @@
 
 #include "data/event/batch_codec.h"
 #include "query/distributed/share_view.h"
+#include "query/engine/rows/batch_store.h"
 #include "query/engine/run/parallel.h"
 #include "query/engine/run/shard_text.h"
+#include "query/execution/scan_memory.h"
 #include "query/scan/sparse_rows.h"
 
 namespace lynxdb::distributed {
@@ -122,16 +123,31 @@ class ShareRows final : public query::Operator {
   // A node that knows the limit sends its best rows alone, and a replacement sends others between
   // them. So nothing is given until the answer is complete, or has more rows than such a one.
   Result<std::optional<EventBatch>> next_of_whole() {
-    for (std::uint64_t rows = 0; holds_back_;) {
-      std::optional<EventBatch> batch = TRY(next_of_node());
-      if (batch) rows += held_.emplace_back(*std::move(batch)).rows();
-      holds_back_ = batch && rows <= task_.request.limit->rows;
+    if (holds_back_) {
+      const auto store = std::make_shared<query::BatchStore>(
+          task_.execution, query::batch_bytes_max(task_.execution));
+      HeldRows rows(*this);
+      TRY(store->fill(rows));
+      held_ = query::BatchStore::open(store);
     }
-    if (held_.empty()) return next_of_node();
-    EventBatch first = std::move(held_.front());
-    held_.pop_front();
-    return std::optional(std::move(first));
+    if (held_ != nullptr)
+      if (std::optional<EventBatch> batch = TRY(held_->next())) return batch;
+    held_.reset();
+    return next_of_node();
   }
+
+  struct HeldRows final : query::Operator {
+    explicit HeldRows(ShareRows& of) : share(of) {}
+    Result<std::optional<EventBatch>> next() override {
+      if (!share.holds_back_) return std::optional<EventBatch>();
+      std::optional<EventBatch> batch = TRY(share.next_of_node());
+      if (batch) rows += batch->rows();
+      share.holds_back_ = batch && rows <= share.task_.request.limit->rows;
+      return batch;
+    }
+    ShareRows& share;
+    std::uint64_t rows = 0;
+  };
 
   Result<std::optional<EventBatch>> next_of_node() {
     std::optional<std::string> bytes = TRY(answer_->next());
@@ -181,7 +197,7 @@ class ShareRows final : public query::Operator {
   const Share share_;
   std::unique_ptr<ShareAnswer> answer_;  // Null: the node was lost.
   bool holds_back_;
-  std::deque<EventBatch> held_;
+  query::SourcePtr held_;
   OperatorPtr replacement_;
   RowsGiven given_;
 };

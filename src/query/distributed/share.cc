@@ -91,7 +91,7 @@ ShareRequest request_of(const ScanTask& task, const Share& share) {
           .indexes = task.indexes,
           .border = std::move(border),
           .segments = share.segments,
-          .memory_bytes = task.execution.memory.limit_bytes(),
+          .memory_bytes = task.execution.memory.own_limit_bytes(),
           .cache = task.picture->options().cache,
           .is_heavy = task.execution.cpu != nullptr && task.execution.cpu->is_heavy()};
 }

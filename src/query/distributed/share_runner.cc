@@ -103,15 +103,15 @@ Result<> ShareRunner::run(const std::vector<storage::TailBatchPtr>& tail, std::s
                           Deadline deadline, const cluster::ShareOutput& out) {
   Running running{.request = TRY(decode_share_request(request)), .tail = tail};
   const bool is_tail = running.request.scan.window.has_value();
-  Room& room = is_tail ? tails_ : queries_;
-  const std::size_t others = room.running++;
-  const std::shared_ptr<void> place(nullptr, [&room](void*) { --room.running; });
+  std::atomic<std::size_t>& count = is_tail ? tails_running_ : queries_running_;
+  const std::size_t others = count++;
+  const std::shared_ptr<void> place(nullptr, [&count](void*) { --count; });
   if (others >= options_.running_max)
     return Error{ErrorCode::kOverloaded, "this node is running too many queries for other nodes"};
   query::CpuShare cpu;
   if (running.request.is_heavy) cpu.make_heavy();
   running.cpu = is_tail ? nullptr : &cpu;
-  running.memory = &room.memory;
+  running.memory = is_tail ? &pools_->tails : &pools_->queries;
   running.deadline = deadline;
   running.cancellation.set_deadline(deadline);
   const Attention attention(out.cancelled, running.cancellation);

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "cluster/rpc/data_handlers.h"
-#include "platform/base/memory_budget.h"
 #include "platform/base/result.h"
 #include "query/distributed/share_codec.h"
 #include "query/engine/run/query_options.h"
+#include "query/execution/scan_memory.h"
 #include "query/scan/segment_opener.h"
 #include "query/scan/store_source.h"
 
@@ -21,10 +21,9 @@ namespace lynxdb::distributed {
 
 struct ShareRunnerOptions {
   std::size_t threads = 1;  // Of one share.
-  // Of all shares of queries together. Live tails have as many places of their own, and a quarter
-  // of that memory.
+  // Of all shares of queries together. Live tails have as many places of their own.
   std::size_t running_max = SIZE_MAX;
-  std::uint64_t memory_bytes = 0;
+  std::uint64_t memory_bytes = 0;  // Of pools().
   std::string spill_directory;
   std::uint64_t spill_bytes_max = 0;
   std::shared_ptr<lookups::Tables> tables{};  // Opens the versions that fragments name.
@@ -38,8 +37,10 @@ class ShareRunner {
   ShareRunner(scan::SegmentOpener& segments, ShareRunnerOptions options)
       : segments_(segments),
         options_(std::move(options)),
-        queries_{base::MemoryBudget(options_.memory_bytes)},
-        tails_{base::MemoryBudget(options_.memory_bytes / 4)} {}
+        pools_(std::make_shared<query::QueryPools>(options_.memory_bytes)) {}
+
+  // For the node's own queries too.
+  const std::shared_ptr<query::QueryPools>& pools() const { return pools_; }
 
   // Frames: rows or groups, then one kEnd. Errors: those of the query; kCancelled, kTimeout,
   // kCorruption; kOverloaded when too many run.
@@ -48,10 +49,6 @@ class ShareRunner {
 
  private:
   struct Running;
-  struct Room {
-    base::MemoryBudget memory;
-    std::atomic<std::size_t> running{0};
-  };
 
   Result<> send_rows(Running& running, const cluster::ShareOutput& out);
   Result<> send_groups(Running& running, const cluster::ShareOutput& out);
@@ -60,8 +57,9 @@ class ShareRunner {
 
   scan::SegmentOpener& segments_;
   const ShareRunnerOptions options_;
-  Room queries_;
-  Room tails_;
+  const std::shared_ptr<query::QueryPools> pools_;
+  std::atomic<std::size_t> queries_running_{0};
+  std::atomic<std::size_t> tails_running_{0};
 };
 
 }  // namespace lynxdb::distributed

@@ -78,7 +78,7 @@ Result<std::vector<std::string>> run_subshard(const std::string& text, base::Fea
                                               OpenSource open,
                                               const std::function<bool(std::string)>& take) {
   const auto query = std::make_shared<const spl2::Query>(TRY(read_shard_text(text, level)));
-  Execution execution(parent.memory.limit_bytes(), parent.spill, &parent.cancellation,
+  Execution execution(parent.memory.own_limit_bytes(), parent.spill, &parent.cancellation,
                       &parent.memory);
   execution.cancellation.set_deadline(parent.cancellation.deadline());
   execution.threads = threads;

@@ -1,6 +1,6 @@
 lynxdb_module(scan
   COMPILE hot
-  SOURCES attached_scan.cc fetch_account.cc fetch_pool.cc read_ahead.cc remote_segments.cc unit_ranges.cc waves.cc slice_rows.cc sparse_rows.cc
+  SOURCES attached_scan.cc fetch_account.cc fetch_pool.cc read_ahead.cc remote_segments.cc unit_ranges.cc waves.cc slice_batches.cc slice_rows.cc sparse_rows.cc
           finalists.cc heads_ahead.cc jobs_ahead.cc segment_candidates.cc wave_planner.cc wave_scan.cc
           index_selection.cc prune.cc segment_opener.cc store_parts.cc store_source.cc time_slices.cc unit_scan.cc
           cached_source.cc segment_groups.cc segment_piece.cc read_estimate.cc

@@ -87,6 +87,7 @@ StoreSource::StoreSource(storage::ReadView view, SegmentOpener& opener,
                          KeepOrder keep_order)
     : view_(std::move(view)),
       request_(without_time_filters(std::move(request))),
+      findings_room_(execution.memory.node_pool()),
       shared_{.scan = {.request = request_,
                        .indexes = std::move(indexes),
                        .view = view_,

@@ -2,6 +2,7 @@
 // pass the query's filters, the events of a batch that is parked.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstddef>
 #include <memory>
@@ -9,6 +10,7 @@
 #include <utility>
 
 #include "data/event/column.h"
+#include "platform/base/memory_budget.h"
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
 #include "query/engine/transforms/row_mask.h"
@@ -19,17 +21,18 @@ namespace lynxdb::scan {
 // Bytes that the findings of one scan may hold together. Beyond it slices find out for themselves.
 class FindingsRoom {
  public:
-  static constexpr std::size_t kBytesMax = std::size_t{64} << 20U;
+  // `pool` may be null, and outlives it.
+  explicit FindingsRoom(base::MemoryBudget* pool = nullptr)
+      : budget_(std::min(kBytesMax, pool == nullptr ? SIZE_MAX : pool->limit_bytes() / 64), pool) {}
+  ~FindingsRoom() { give(budget_.used_bytes()); }
 
-  bool take(std::size_t bytes) {
-    if (bytes_.fetch_add(bytes, std::memory_order_relaxed) + bytes <= kBytesMax) return true;
-    give(bytes);
-    return false;
-  }
-  void give(std::size_t bytes) { bytes_.fetch_sub(bytes, std::memory_order_relaxed); }
+  bool take(std::size_t bytes) { return budget_.try_reserve(bytes); }
+  void give(std::size_t bytes) { budget_.release(bytes); }
 
  private:
-  std::atomic<std::size_t> bytes_{0};
+  static constexpr std::size_t kBytesMax = std::size_t{64} << 20U;
+
+  base::MemoryBudget budget_;
 };
 
 // Of one unit, for the slices that were announced. Thread-safe; slices that ask while another

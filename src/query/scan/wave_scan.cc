@@ -141,6 +141,8 @@ Result<> WaveScan::with_reader(std::uint32_t i, const Use& use) {
       count_skipped(scan_.counters.row_groups_skipped, event::Skip::kText);
       return {};
     }
+    const auto room = await_decoding_room(unit, scan_);
+    if (base::must_stop()) return {};
     Unit accessed = unit;
     accessed.uses_indexes = access == Access::kWithIndexes;
     return use(*open_row_group_reader(accessed, scan_, findings_[i]));
@@ -150,7 +152,7 @@ Result<> WaveScan::with_reader(std::uint32_t i, const Use& use) {
 }
 
 // `rows_max`: 0 for all.
-Result<> WaveScan::scan_slice(std::size_t number, std::uint64_t rows_max, SliceRows& out) {
+Result<> WaveScan::scan_slice(std::size_t number, std::uint64_t rows_max, SliceBatches& out) {
   const TimeSlice& slice = slices_[number];
   if (ahead_) ahead_->begin_slice(number);
   const OrderColumns order = slice.units.size() > 1 || shared_.keeps_order || scan_.request.window
@@ -160,7 +162,7 @@ Result<> WaveScan::scan_slice(std::size_t number, std::uint64_t rows_max, SliceR
   std::optional<BestRows> best;
   if (rows_max > 0 && slice.units.size() > 1)
     best.emplace(query::ScanLimit{.rows = rows_max}, scan_.execution);
-  out.begin(order, /*copies_text=*/false);
+  out.begin(order);
   for (const std::uint32_t i : slice.units) {
     if (best && !best->may_gain_from(units_[i])) {
       if (ahead_) ahead_->passed(i);
@@ -177,7 +179,7 @@ Result<> WaveScan::scan_slice(std::size_t number, std::uint64_t rows_max, SliceR
         base::note_taken(base::Shortcut::kScanLimit);
       }
       if (best) return best->add(i, reader, rows);
-      return out.add(units_[i], reader, rows);
+      return out.add(i, reader, std::move(rows));
     }));
     if (ahead_) ahead_->scanned(i, has_rows);
     if (!best) findings_[i].slice_done(scan_.findings_room);
@@ -189,7 +191,7 @@ Result<> WaveScan::scan_slice(std::size_t number, std::uint64_t rows_max, SliceR
 }
 
 // In a single wave, all rows come in the batch of the slice that is done last.
-Result<> WaveScan::scan_top(std::size_t slice, SliceRows& out) {
+Result<> WaveScan::scan_top(std::size_t slice, SliceBatches& out) {
   if (!final_rows_.empty()) return fetch_best(final_rows_, out);
   const std::uint32_t i = slices_[slice].units.front();
   if (shared_.top->may_gain_from(units_[i])) {
@@ -210,7 +212,7 @@ Result<> WaveScan::scan_top(std::size_t slice, SliceRows& out) {
   return {};
 }
 
-Result<> WaveScan::fetch_best(const RowsByUnit& rows_by_unit, SliceRows& out) {
+Result<> WaveScan::fetch_best(const RowsByUnit& rows_by_unit, SliceBatches& out) {
   const OrderColumns order =
       rows_by_unit.size() > 1 || shared_.keeps_order ? OrderColumns::kYes : OrderColumns::kNo;
   if (ahead_) {
@@ -218,12 +220,12 @@ Result<> WaveScan::fetch_best(const RowsByUnit& rows_by_unit, SliceRows& out) {
     for (const auto& [unit, rows] : rows_by_unit) units.push_back(unit);
     ahead_->come_back(std::move(units));
   }
-  out.begin(order, /*copies_text=*/true);
+  out.begin(order);
   for (const auto& [unit, rows] : rows_by_unit) {
     TRY(with_reader(unit, [&](UnitReader& reader) -> Result<> {
       query::RowMask mask(reader.rows(), false);
       for (const std::uint32_t row : rows) mask.set(row);
-      return out.add(units_[unit], reader, mask);
+      return out.add(unit, reader, std::move(mask));
     }));
     if (ahead_) ahead_->passed(unit);
   }
@@ -247,8 +249,9 @@ Result<WaveScan::Slice> WaveScan::next_slice() {
   const std::size_t number = next_slice_.fetch_add(1);
   if (number >= slices_.size()) return Slice();
   query::TurnScope::take();
-  const FetchScope fetching(shared_.account);
-  auto rows = std::make_unique<SliceRows>(scan_, shared_.keeps_order);
+  auto rows = std::make_unique<SliceBatches>(
+      scan_, units_, shared_.keeps_order,
+      [this](std::uint32_t i, const SliceBatches::UseReader& use) { return with_reader(i, use); });
   if (shared_.top)
     TRY(scan_top(number, *rows));
   else if (!is_head || given < shared_.limit->rows)
@@ -260,15 +263,17 @@ Result<std::optional<EventBatch>> WaveScan::next() {
   if (scan_.stopped.load(std::memory_order_relaxed)) return std::optional<EventBatch>();
   const auto asks = [this] { return shared_.must_stop(); };
   const base::StopScope scope(asks);
+  const FetchScope fetching(shared_.account);
   Result<Slice> scanned = next_slice();
   if (scanned && scanned->rows == nullptr) return std::optional<EventBatch>();
-  EventBatch batch = scanned ? scanned->rows->take() : EventBatch();
+  Result<EventBatch> taken = scanned ? scanned->rows->take() : scanned.error();
   const query::Cancellation& cancellation = scan_.execution.cancellation;
   // Who waited for the object store until the time was over is told of the store.
-  const bool waited = !scanned && scanned.error().code == ErrorCode::kUnavailable;
+  const bool waited = !taken && taken.error().code == ErrorCode::kUnavailable;
   if (!waited || cancellation.cancelled()) TRY(cancellation.check());
   if (scan_.stopped.load(std::memory_order_relaxed)) return std::optional<EventBatch>();
-  Slice slice = TRY(std::move(scanned));
+  EventBatch batch = TRY(std::move(taken));
+  Slice& slice = *scanned;
   shared_.events += batch.rows();
   if (shared_.marks_batches && batch.rows() > 0)
     batch.set(query::kFilteredField, Column::nulls(batch.rows()));

@@ -12,7 +12,7 @@
 #include "query/scan/finalists.h"
 #include "query/scan/read_ahead.h"
 #include "query/scan/segment_opener.h"
-#include "query/scan/slice_rows.h"
+#include "query/scan/slice_batches.h"
 #include "query/scan/waves.h"
 
 namespace lynxdb::scan {
@@ -49,16 +49,16 @@ class WaveScan final : public Wave {
  private:
   struct Slice {
     std::uint64_t sequence = 0;  // Of its next batch.
-    std::unique_ptr<SliceRows> rows;
+    std::unique_ptr<SliceBatches> rows;
   };
 
   void prepare_slices(bool is_first);
   std::uint64_t first_slice_rows() const;
   // The earliest slice that has batches left, else a new one. Without rows at the end.
   Result<Slice> next_slice() EXCLUDES(mutex_);
-  Result<> scan_slice(std::size_t number, std::uint64_t rows_max, SliceRows& out);
-  Result<> scan_top(std::size_t slice, SliceRows& out);
-  Result<> fetch_best(const RowsByUnit& rows_by_unit, SliceRows& out);
+  Result<> scan_slice(std::size_t number, std::uint64_t rows_max, SliceBatches& out);
+  Result<> scan_top(std::size_t slice, SliceBatches& out);
+  Result<> fetch_best(const RowsByUnit& rows_by_unit, SliceBatches& out);
   // Gives `use` a reader of the unit, unless the read-ahead has ruled it out. Tells the opener of
   // failures.
   template <typename Use>

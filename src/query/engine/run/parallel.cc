@@ -2,7 +2,6 @@
 
 #include <atomic>
 #include <map>
-#include <set>
 #include <thread>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include "query/execution/allocation_meter.h"
 #include "query/execution/cpu_turns.h"
 #include "query/execution/expression_memory.h"
+#include "query/execution/scan_memory.h"
 
 namespace lynxdb::query {
 namespace {
@@ -58,7 +58,10 @@ Result<std::optional<EventBatch>> next_in_turn(Source& source,
 class SerialScan final : public Operator {
  public:
   SerialScan(SourcePtr source, std::vector<TransformPtr> transforms, Execution& execution)
-      : source_(std::move(source)), transforms_(std::move(transforms)), execution_(execution) {}
+      : source_(std::move(source)),
+        transforms_(std::move(transforms)),
+        execution_(execution),
+        memory_(batch_reservation(execution)) {}
   ~SerialScan() override { source_->stop(); }
   SerialScan(const SerialScan&) = delete;
   SerialScan& operator=(const SerialScan&) = delete;
@@ -67,6 +70,8 @@ class SerialScan final : public Operator {
     for (;;) {
       if (std::optional<EventBatch> piece = pieces_.next()) return piece;
       std::optional<EventBatch> batch = TRY(next_in_turn(*source_, transforms_, execution_));
+      (void)memory_.resize(batch && execution_.memory.node_pool() != nullptr ? batch->memory_bytes()
+                                                                             : 0);
       if (!batch) return batch;
       pieces_.put(*std::move(batch));
     }
@@ -77,12 +82,13 @@ class SerialScan final : public Operator {
   SourcePtr source_;
   std::vector<TransformPtr> transforms_;
   Execution& execution_;
+  base::MemoryReservation memory_;
 };
 
-// Workers put batches into a map by sequence number; the reader takes them in order. A worker waits
-// while the map is full, or holds as much as batches in flight may take of the query's memory: the
-// one that has the reader's next batch never does. If nobody has it, because the source was stopped
-// from outside and dropped it, the others go on and find the end.
+// Workers put batches into a map by sequence number; the reader takes them in order. A worker
+// starts a batch if the map has room and the query has memory to spare, or if the reader's next
+// batch is neither there nor can come from a busy worker. So without memory, one batch is made at a
+// time.
 class ParallelScan final : public Operator {
  public:
   ParallelScan(SourcePtr source, std::vector<TransformPtr> transforms, Execution& execution,
@@ -90,9 +96,9 @@ class ParallelScan final : public Operator {
       : source_(std::move(source)),
         transforms_(std::move(transforms)),
         execution_(execution),
-        ready_max_(4 * execution.threads),
+        ready_max_(5 * execution.threads),
         begins_alone_(wants_few),
-        memory_(execution.memory) {}
+        memory_(batch_reservation(execution)) {}
 
   ~ParallelScan() override {
     {
@@ -121,15 +127,18 @@ class ParallelScan final : public Operator {
       {
         const base::MutexLock lock(mutex_);
         while (ready_.empty() || ready_.begin()->first != next_sequence_) {
-          if (running_ == 0)
+          if (running_ == 0) {
+            memory_.clear();
             return failure_ ? Result<std::optional<EventBatch>>(*failure_)
                             : std::optional<EventBatch>();
+          }
           TurnScope::leave();  // The workers may be waiting for the reader's slot.
           arrived_.wait(mutex_);
         }
         batch = std::move(ready_.begin()->second.batch);
-        ready_bytes_ -= ready_.begin()->second.bytes;
-        memory_.resize(ready_bytes_);
+        read_bytes_ = ready_.begin()->second.bytes;
+        ready_bytes_ -= read_bytes_;
+        charge();
         ready_.erase(ready_.begin());
         next_sequence_ = batch->next_sequence();
       }
@@ -153,56 +162,54 @@ class ParallelScan final : public Operator {
   }
 
   void work() EXCLUDES(mutex_) {
-    for (;;) {
+    for (bool goes_on = await_room(); goes_on; goes_on = await_room()) {
       Result<std::optional<EventBatch>> batch = next_in_turn(*source_, transforms_, execution_);
       MeterScope::poll();  // Before the reader can free the batch.
-      const std::size_t bytes = batch && *batch ? counted_bytes(**batch) : 0;
+      const std::size_t bytes = batch && *batch ? (*batch)->memory_bytes() : 0;
       const base::MutexLock lock(mutex_);
-      const bool done = !batch || !*batch || stopped_ || !deliver(std::move(**batch), bytes);
+      --busy_;
       if (!batch && !failure_) failure_ = batch.error();
-      if (done || failure_) {
-        --running_;
-        if (failure_) stopped_ = true;
-        room_.notify_all();
-        arrived_.notify_all();
-        return;
-      }
-      if (!ready_.empty() && ready_.begin()->first == next_sequence_) arrived_.notify_one();
+      if (failure_) stopped_ = true;
+      if (stopped_ || !*batch) break;
+      deliver(std::move(**batch), bytes);
     }
+    const base::MutexLock lock(mutex_);
+    --running_;
+    room_.notify_all();
+    arrived_.notify_all();
   }
 
-  // Small batches are not worth the look at each of their values.
-  std::size_t counted_bytes(const EventBatch& batch) const {
-    constexpr std::size_t kFewCells = 64U << 10U;
-    constexpr std::size_t kSmallBytes = 4U << 20U;
-    if (transforms_.empty() && batch.rows() * batch.field_count() < kFewCells) return 0;
-    const std::size_t bytes = batch.memory_bytes();
-    return bytes > kSmallBytes ? bytes : 0;
-  }
-
-  // False when nobody wants it any more.
-  bool deliver(EventBatch batch, std::size_t bytes) REQUIRES(mutex_) {
-    const std::uint64_t sequence = batch.sequence();
-    while (!stopped_ && sequence != next_sequence_ && !make_room(bytes) && may_get_next()) {
-      waiting_.insert(sequence);
+  // False when nobody wants more.
+  bool await_room() EXCLUDES(mutex_) {
+    const base::MutexLock lock(mutex_);
+    while (!stopped_ && (busy_ > 0 || ready_.contains(next_sequence_)) && !has_room())
       room_.wait(mutex_);
-      waiting_.erase(sequence);
-    }
-    if (stopped_) return false;
+    if (!stopped_) ++busy_;
+    return !stopped_;
+  }
+
+  // Most of the memory is for the operators, and for the batches of other queries.
+  bool has_room() const REQUIRES(mutex_) {
+    const std::size_t bytes = ready_bytes_ + ((busy_ + 1) * last_bytes_);
+    return ready_.size() + busy_ < ready_max_ && bytes <= spare_bytes(execution_) / 4;
+  }
+
+  void deliver(EventBatch batch, std::size_t bytes) REQUIRES(mutex_) {
+    const std::uint64_t sequence = batch.sequence();
+    last_bytes_ = bytes;
     if (batch.rows() == 0 && sequence == next_sequence_) {
       go_to(batch.next_sequence());
-      return true;
+    } else {
+      ready_bytes_ += bytes;
+      ready_.emplace(sequence, Ready{std::move(batch), bytes});
+      charge();
     }
-    ready_bytes_ += bytes;
-    ready_.emplace(sequence, Ready{std::move(batch), bytes});
-    return true;
+    if (ready_.contains(next_sequence_)) arrived_.notify_one();
+    if (has_room()) room_.notify_all();
   }
 
-  // Whether the reader's next batch is here, or may come from a worker other than the caller.
-  bool may_get_next() const REQUIRES(mutex_) {
-    return waiting_.size() + 1 < running_ || waiting_.contains(next_sequence_) ||
-           ready_.contains(next_sequence_);
-  }
+  // The batches exist already. If the pool refuses them it is full, and no further ones are made.
+  void charge() REQUIRES(mutex_) { (void)memory_.resize(ready_bytes_ + read_bytes_); }
 
   // The reader is not woken for batches without rows.
   void go_to(std::uint64_t sequence) REQUIRES(mutex_) {
@@ -213,14 +220,6 @@ class ParallelScan final : public Operator {
       ready_bytes_ -= ready_.begin()->second.bytes;
       ready_.erase(ready_.begin());
     }
-    room_.notify_all();
-  }
-
-  bool make_room(std::size_t bytes) REQUIRES(mutex_) {
-    // The rest of the memory is for the operators.
-    const std::size_t bytes_max = execution_.memory.limit_bytes() / 4;
-    return ready_.size() < ready_max_ && (bytes == 0 || (ready_bytes_ + bytes <= bytes_max &&
-                                                         memory_.resize(ready_bytes_ + bytes)));
   }
 
   SourcePtr source_;
@@ -238,8 +237,10 @@ class ParallelScan final : public Operator {
     std::size_t bytes = 0;
   };
   std::map<std::uint64_t, Ready> ready_ GUARDED_BY(mutex_);
-  std::set<std::uint64_t> waiting_ GUARDED_BY(mutex_);  // Batches whose workers wait for room.
   std::size_t ready_bytes_ GUARDED_BY(mutex_) = 0;
+  std::size_t read_bytes_ GUARDED_BY(mutex_) = 0;  // Of the batch that the reader has.
+  std::size_t last_bytes_ GUARDED_BY(mutex_) = 0;  // Of the batch that was made last.
+  std::size_t busy_ GUARDED_BY(mutex_) = 0;        // Workers that are making a batch.
   base::MemoryReservation memory_ GUARDED_BY(mutex_);
   std::uint64_t next_sequence_ GUARDED_BY(mutex_) = 0;
   std::size_t running_ GUARDED_BY(mutex_) = 0;

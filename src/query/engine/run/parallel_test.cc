@@ -1,6 +1,7 @@
 // Parallel work gives rows in source order, stops when nobody wants more, and passes errors on.
 #include "query/engine/run/parallel.h"
 
+#include <algorithm>
 #include <atomic>
 #include <thread>
 
@@ -119,12 +120,32 @@ class StoppedSource final : public Source {
 };
 
 TEST_P(Parallel, EndsWhenTheSourceIsStoppedWhileWorkersWaitForRoom) {
-  // Four batches for each worker fill the queue, and each worker holds one more.
+  // Five batches for each worker are queued or being made.
   const std::uint64_t batches = GetParam() == 1 ? 1 : 5 * GetParam();
   const auto rows = make_parallel_scan(std::make_shared<StoppedSource>(batches), {}, execution_);
   const auto batch = rows->next();
   ASSERT_TRUE(batch);
   EXPECT_FALSE(batch->has_value());
+}
+
+TEST_P(Parallel, AFullPoolLeavesOneBatchAheadAndAllRowsInOrder) {
+  base::MemoryPool pool(1U << 20U);
+  base::MemoryReservation others(pool);
+  ASSERT_TRUE(others.resize(900U << 10U));
+  Execution crowded(1U << 30U, spill_, nullptr, &pool);
+  crowded.threads = GetParam();
+  const auto source = std::make_shared<CountingSource>(200, 100);
+  const auto rows = make_parallel_scan(source, {}, crowded);
+  for (std::uint64_t i = 0; i < 200; ++i) {
+    const auto batch = rows->next();
+    ASSERT_TRUE(batch && *batch);
+    ASSERT_EQ((*(*batch)->find("n"))->int_values().front(), static_cast<std::int64_t>(100 * i));
+    EXPECT_GE(pool.used_bytes(), others.bytes() + 800);
+    // The first batches are started before any size is known.
+    EXPECT_LE(source->handed_out(), std::max<std::uint64_t>(i + 2, GetParam()));
+  }
+  EXPECT_FALSE(rows->next()->has_value());
+  EXPECT_EQ(pool.used_bytes(), others.bytes());
 }
 
 TEST_P(Parallel, AnErrorOfTheSourceEndsTheQuery) {
