@@ -7,6 +7,7 @@
 
 #include "data/event/attached_fields.h"
 #include "data/event/label_fields.h"
+#include "data/event/line_fields.h"
 #include "data/event/row_weights.h"
 #include "platform/base/hash.h"
 #include "platform/base/mutex.h"
@@ -49,12 +50,36 @@ bool may_have_summary(const metadata::SegmentPtr& entry) {
   return entry->rows >= segment::summary_rows_min();
 }
 
+// Adds the pseudo-fields of data/event/label_fields.h.
+event::EventBatch with_requested_fields(event::EventBatch batch, const query::SummaryShard& shard) {
+  if (const event::ColumnPtr* names = batch.find(event::kAttachedNames)) {
+    batch.set(event::kLabelNames, *names);
+    batch.remove(event::kAttachedNames);
+  }
+  for (const std::string& field : shard.fields)
+    if (const event::ColumnPtr* notes = batch.find(event::kLineFields);
+        notes != nullptr && field.starts_with(event::kKnownLines))
+      batch.set(field, event::known_lines(*notes, field));
+  return batch;
+}
+
+// Asked before any row is counted, so that the result cache can still serve a segment that fails.
+Result<bool> needs_no_lines(const query::SummaryShard& shard, const SummaryRead& read,
+                            const segment::SegmentHead& head) {
+  if (!shard.answers) return true;
+  TableReader table = TRY(TableReader::fetch(read.table, *head.source()));
+  const WeightedRows rows =
+      TRY(WeightedRows::open(std::move(table), read.buckets, head.footer().index));
+  return shard.answers(with_requested_fields(rows.label_sets(), shard));
+}
+
 // The weighted rows of all segments, in any order.
 class WeightedSource final : public query::Source {
  public:
-  WeightedSource(std::span<const SummarizedSegment> segments, SegmentOpener& opener,
-                 FetchAccount& account, const query::Execution& execution)
-      : segments_(segments),
+  WeightedSource(const query::SummaryShard& shard, std::span<const SummarizedSegment> segments,
+                 SegmentOpener& opener, FetchAccount& account, const query::Execution& execution)
+      : shard_(shard),
+        segments_(segments),
         opener_(opener),
         execution_(execution),
         tables_(
@@ -134,7 +159,7 @@ class WeightedSource final : public query::Source {
     return opener_.failed(std::move(table).error(), taken.segment->object_key);
   }
 
-  static Result<event::EventBatch> read(Work& work) {
+  Result<event::EventBatch> read(Work& work) const {
     if (work.rows == nullptr) {
       work.rows = std::make_unique<WeightedRows>(TRY(WeightedRows::open(
           std::move(*work.table), work.of->read.buckets, work.of->segment->index)));
@@ -142,13 +167,10 @@ class WeightedSource final : public query::Source {
     event::EventBatch batch = TRY(work.rows->next());
     const auto origin = static_cast<std::int64_t>(base::xxh3(work.of->segment->object_key));
     batch.set(event::kRowOrigin, event::Column::ints(std::vector(batch.rows(), origin)));
-    if (const event::ColumnPtr* names = batch.find(event::kAttachedNames)) {
-      batch.set(event::kLabelNames, *names);
-      batch.remove(event::kAttachedNames);
-    }
-    return batch;
+    return with_requested_fields(std::move(batch), shard_);
   }
 
+  const query::SummaryShard& shard_;
   const std::span<const SummarizedSegment> segments_;
   SegmentOpener& opener_;
   const query::Execution& execution_;
@@ -198,6 +220,7 @@ Result<std::vector<metadata::SegmentPtr>> SummaryGroups::take(
     const std::int64_t visible_from_ns = view.visible_from_ns(asked[i]->index);
     HeadVerdict verdict{TRY(plan_summary_read(shard_, head->footer(), visible_from_ns)),
                         head->is_complete()};
+    if (verdict.read && !TRY(needs_no_lines(shard_, *verdict.read, *head))) verdict.read.reset();
     if (verdict.read) {
       const std::vector<std::uint64_t> bits = TRY(deletes.candidates(*asked[i], *head));
       verdict.may_have_deleted_rows = std::ranges::any_of(bits, [](auto of) { return of != 0; });
@@ -250,7 +273,7 @@ Result<> SummaryGroups::collect(query::PartialAggregation& merged) {
   const auto open_summaries = [&](const auto& /*names*/, const query::ScanRequest& /*request*/,
                                   query::Execution& execution) -> Result<query::SourcePtr> {
     return query::SourcePtr(
-        std::make_shared<WeightedSource>(segments_, opener_, account_, execution));
+        std::make_shared<WeightedSource>(shard_, segments_, opener_, account_, execution));
   };
   TRY(run(open_summaries, std::min(execution_.threads, 1 + (cells / kCellsPerThread)), merged));
 

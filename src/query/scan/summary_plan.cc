@@ -5,6 +5,7 @@
 
 #include "data/event/attached_fields.h"
 #include "data/event/label_fields.h"
+#include "data/event/line_fields.h"
 #include "storage/segment/summary/label_kinds.h"
 
 namespace lynxdb::scan {
@@ -15,14 +16,16 @@ namespace summary = segment::summary;
 // 91 days of minutes.
 constexpr std::int32_t kSummarySlotsMax = 1 << 18;
 
-// The attached fields that LogQL reads without naming them. It names every other field that can be
-// a label, so those that are merely spelled like one do not matter.
+// The fields that LogQL reads without naming them. It names every label that is not attached, so
+// other fields that are spelled like one matter only to a parser.
 summary::NameSet unnamed_labels(const query::SummaryShard& shard, const segment::Footer& footer,
                                 const summary::Directory& directory) {
   summary::NameSet names;
   for (const std::string& request : shard.fields) {
     if (!event::is_label_request(request)) continue;
     if (footer.column_named(event::kAttachedNames)) names.emplace(event::kAttachedNames);
+    if (request.starts_with(event::kKnownLines) && footer.column_named(event::kLineFields))
+      names.emplace(event::kLineFields);
     const bool is_all = request == event::kAllAttached || request == event::kAllStreamLabels;
     for (const std::uint32_t column :
          request == event::kAllStreamLabels ? directory.stream_labels : directory.attached) {
@@ -31,6 +34,9 @@ summary::NameSet unnamed_labels(const query::SummaryShard& shard, const segment:
         names.insert(name);
     }
   }
+  for (const std::string& request : shard.parsed)
+    for (const std::string& name : footer.columns)
+      if (event::is_spelled_as(name, request)) names.insert(name);
   return names;
 }
 

@@ -230,6 +230,8 @@ std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t 
     for (const logql::WindowGrid& grid : sampling->grids)
       summary.grids.emplace_back(
           [grid](std::int64_t ns) { return logql::slice_at(grid, ns).last_ns; });
+    summary.parsed = sampling->parsed;
+    summary.answers = sampling->answers;
     summary.reads_line_bytes = sampling->reads_line_bytes;
     summary.finds_replays = sampling->finds_replays;
     if (!std::ranges::all_of(commands, is_filter) || read.may_read(event::kTime))

@@ -25,6 +25,8 @@ struct SummaryShard {
   // Times that share a bucket in each of these cannot be told apart.
   std::vector<BucketEnd> grids{};
   // As in WeightedSampling (logql/samples.h).
+  std::vector<std::string> parsed{};
+  std::function<bool(const event::EventBatch&)> answers{};
   bool reads_line_bytes = false;
   bool finds_replays = false;
 };

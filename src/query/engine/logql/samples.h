@@ -15,10 +15,13 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "data/event/event_batch.h"
 #include "query/engine/plan/field_usage.h"
 #include "query/logql/series/slices.h"
 
@@ -49,6 +52,10 @@ std::int64_t fitted_logql_step(std::int64_t step_ns, std::int64_t from_ns, std::
 struct WeightedSampling {
   FieldSet reads{};
   std::vector<logql::WindowGrid> grids{};  // A row's events must share a slice in each.
+  // For stages that take a line's fields from columns (data/event/line_fields.h): spelling requests
+  // for those fields, and whether no row of a batch needs its line. It is thread-safe.
+  std::vector<std::string> parsed{};
+  std::function<bool(const event::EventBatch&)> answers{};
   bool reads_line_bytes = false;
   bool finds_replays = false;  // The summary must count copies of pushed entries apart.
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "data/event/common_fields.h"
+#include "data/event/line_fields.h"
 #include "data/event/stream_marks.h"
 #include "platform/base/ascii.h"
 
@@ -44,6 +45,7 @@ LabelKind kind_of_label(std::string_view field, const NameSet& stream_labels) {
   if (is_in(kServiceLabels) || field == event::kAttachedNames ||
       std::ranges::count(event::kServiceFields, field) > 0)
     return LabelKind::kService;
+  if (field == event::kLineFields) return LabelKind::kStatus;
   if (is_in(kInstanceLabels) || stream_labels.contains(field)) return LabelKind::kInstance;
   return std::ranges::count(event::kStatusFields, field) > 0 ? LabelKind::kStatus
                                                              : LabelKind::kOther;

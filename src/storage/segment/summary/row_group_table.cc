@@ -6,6 +6,7 @@
 
 #include "data/event/json_spacing.h"
 #include "data/event/line_envelope.h"
+#include "data/event/line_fields.h"
 #include "data/event/stream_marks.h"
 #include "storage/segment/encoding/prefetch.h"
 #include "storage/segment/summary/numbering.h"
@@ -173,6 +174,7 @@ class RowGroupCounter {
     for (const event::Field& field : batch_.fields()) {
       if (history_.dropped.contains(field.name) || found.size() == kStreamLabelsMax) continue;
       const LabelKind kind = kind_of_label(field.name, history_.stream_labels);
+      if (field.name == event::kLineFields) found.push_back(notes_label(*field.column));
       if (!may_be_label(field, kind)) continue;
       if (kind == LabelKind::kOther)
         others_.push_back(&field);
@@ -232,6 +234,23 @@ class RowGroupCounter {
     for (std::uint32_t i = 0; !copies_.empty() && i < lists.size(); ++i)
       label.values.push_back(label.values[i] + std::string(event::kCopyMark));
     for (const std::uint32_t row : copies_) label.codes[row] += lists.size();
+    return label;
+  }
+
+  // Null means that nothing is known, so it can stand for the notes that would cost too much.
+  Label notes_label(const event::Column& column) const {
+    constexpr std::size_t kNoteListsMax = 32;
+    constexpr std::size_t kNoteBytesMax = 512;
+    event::NameLists notes(&column, batch_.rows());
+    Label label{std::string(event::kLineFields), {std::string()}, std::move(notes.list_of_row)};
+    std::vector<std::uint32_t> codes(notes.lists.size());
+    for (std::size_t i = 0; i < codes.size() && label.values.size() <= kNoteListsMax; ++i) {
+      if (notes.lists[i].size() > kNoteBytesMax) continue;
+      codes[i] = static_cast<std::uint32_t>(label.values.size());
+      label.values.push_back(pack_value(event::ValueView::string(notes.lists[i])));
+    }
+    for (std::size_t row = 0; row < batch_.rows(); ++row)
+      label.codes[row] = column.is_null(row) ? 0 : codes[label.codes[row]];
     return label;
   }
 

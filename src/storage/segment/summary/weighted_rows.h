@@ -25,6 +25,8 @@ class WeightedRows {
   // `index` is the segment's.
   static Result<WeightedRows> open(TableReader reader, Buckets buckets, const std::string& index);
 
+  // A row for each combination of the labels' values.
+  const event::EventBatch& label_sets() const { return labels_; }
   bool has_more() const { return reader_.has_cells(); }
   // May have no rows. A label set and bucket may come again in a later batch.
   Result<event::EventBatch> next();
@@ -36,7 +38,7 @@ class WeightedRows {
   Buckets buckets_;
   std::int32_t first_slot_;
   std::vector<std::uint32_t> bucket_of_slot_;  // From first_slot_ on.
-  event::EventBatch labels_;                   // A row for each distinct combination.
+  event::EventBatch labels_;
   std::vector<std::uint32_t> row_of_set_;
 };
 
