@@ -1348,7 +1348,7 @@ paths:
         - $ref: "#/components/parameters/partial_results"
       responses:
         "200":
-          description: The fields of the newest matching events.
+          description: The fields of the matching events, with the values of the newest ones.
           content:
             application/json:
               schema:

@@ -148,3 +148,33 @@ def test_earliest_replaces_the_range_in_splunks_dialect(server, binary, tmp_path
     assert json.loads(ask(server, "/api/v1/query", request, {"X-Keep-Range": "true"})[0]) == {"count": 1}
     status, body = server.request("POST", "/api/v1/query", {**request, "q": query + " | append [search *]"})
     assert status == 400 and b"outside the time range" in body
+
+
+@pytest.mark.deployment(keys=True)
+def test_lists_of_fields_are_complete_and_name_only_what_the_caller_sees(db):
+    now = int(time.time())
+
+    def names(headers=None):
+        listed = json.loads(db.request("GET", "/api/v1/fields?top=0&prefix=x_", None, headers)[1])["data"]["fields"]
+        capabilities = json.loads(db.request("GET", "/_field_caps?fields=x_*", None, headers)[1])["fields"]
+        assert sorted(field["name"] for field in listed) == sorted(capabilities)
+        return {name: next(iter(types)) for name, types in capabilities.items()}
+
+    def key_of(role, **members):
+        document = {"role": role, "can": ["read"], **members}
+        assert db.request("PUT", f"/api/v1/definitions/role/{role}", document)[0] < 300
+        return {"Authorization": "Bearer " + db.create_key(name=role, roles=[role])}
+
+    old = [{"team": "a", "x_int": 1, "x_mixed": 1}, {"team": "a", "x_mixed": 2.5, "x_object": {"member": True}},
+           {"team": "b", "x_of_b": "text"}]
+    db.post("/api/v1/ingest", [{"_time": iso(now - 600), **event} for event in old])
+    db.post("/api/v1/ingest", [{"_time": iso(now - 60), "team": "a", "n": n} for n in range(10_500)])
+    db.post("/api/v1/cluster/flush", None)
+    late = [f"x_late{n}" for n in range(4)]
+    db.post("/api/v1/ingest", [{"_time": iso(now - 600), "host": name, "team": "a", name: 1} for name in late])
+    of_a = {"x_int": "long", "x_mixed": "double", "x_object.member": "boolean", **dict.fromkeys(late, "long")}
+    assert names() == {**of_a, "x_of_b": "keyword"}
+    assert names(key_of("rows", where="team=a")) == names(key_of("fields", hide=["x_of_b"])) == of_a
+    assert json.loads(db.request("GET", "/_count?q=_exists_:x_object")[1])["count"] == 1
+    db.post("/api/v1/deletes", {"index": "main", "filter": "team=b"})
+    assert names() == of_a

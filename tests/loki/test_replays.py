@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from loki_client import END, NS, START, before_and_after_flush, define_role, entry, key_with, lines, points, push
+from loki_client import END, NS, START, before_and_after_flush, define_role, entry, get, key_with, lines, points, push
 from testbed import await_true
 
 SHOP = '{app="shop"}'
@@ -88,3 +88,54 @@ def test_lines_that_a_role_cannot_tell_apart_all_count(server):
     key = key_with(server, "support")
     for _ in before_and_after_flush(server):
         assert value(server, headers=key) == value(server) == 10
+
+
+def interleaved(pods, count=24_000):
+    """Enough for a summary. All pods share their times."""
+    return [entry(START + NS + i // len(pods) * 100_000_007, f"order={i * 7919 % 100_003}", app="shop",
+                  pod=pods[i % len(pods)]) for i in range(count)]
+
+
+def store(db, entries):
+    push(db, entries)
+    db.post("/api/v1/cluster/flush", None)
+
+
+def totals(db, function="count_over_time"):
+    """The sum of all windows, and the events that were read for it."""
+    data = get(db, "query_range", query=f"sum by (pod) ({function}({SHOP}[5m]))", step=300)["data"]
+    return (sum(int(value) for series in data["result"] for _, value in series["values"]),
+            data["stats"]["summary"]["totalLinesProcessed"])
+
+
+@pytest.mark.deployment(settings={"storage.compaction_interval": "0", "query.result_cache_bytes": "0"})
+def test_summaries_count_entries_once_and_events_are_read_only_where_a_stream_overlaps(server):
+    first, second = interleaved("ab"), interleaved("cd")
+    store(server, first + first[::1000])
+    store(server, second)
+    assert totals(server) == (48_000, 0)
+    assert totals(server, "bytes_over_time") == (sum(len(each.line) for each in first + second), 0)
+    assert server.count("app=shop") == 48_024
+
+    push(server, first[1000:1010])
+    for _ in before_and_after_flush(server):
+        count, read = totals(server)
+        assert count == 48_000 and read > 0
+
+
+def test_a_copy_counts_once_its_original_is_deleted(db):
+    entries = interleaved("a")
+    store(db, entries + entries[500:501] * 2)
+    store(db, entries[9000:9001])
+    assert totals(db)[0] == 24_000
+    for each in entries[500], entries[9000]:
+        oldest = min(event["_id"] for event in db.query(f'app=shop | where _raw="{each.line}"'))
+        db.post("/api/v1/deletes", {"index": "main", "filter": f'_id="{oldest}"', "now": True})
+        assert totals(db)[0] == 24_000
+
+    def is_erased():
+        assert totals(db)[0] == 24_000
+        deletes = json.loads(db.request("GET", "/api/v1/deletes")[1])["data"]["deletes"]
+        return all(each["state"] == "done" for each in deletes)
+    await_true("the erasure", is_erased)
+    assert (totals(db)[0], db.count("app=shop")) == (24_000, 24_001)

@@ -13,6 +13,7 @@
 #include "query/logql/stored/label_sources.h"
 #include "query/logql/syntax/parser.h"
 #include "query/scan/cached_source.h"
+#include "query/scan/possible_copies.h"
 #include "storage/segment/summary/label_kinds.h"
 #include "stored_labels_testing.h"
 
@@ -164,7 +165,7 @@ TEST_F(Summaries, AnswerLogqlWindowsOfWholeMinutes) {
   expect_summarized(metric(R"(sum(bytes_rate({pod="p0"} | line_format "x" [5m])))"), 0);
 }
 
-TEST_F(Summaries, ListPushedStreamsButLeaveTheirReplaysToTheScan) {
+TEST_F(Summaries, ListAndCountPushedStreams) {
   using logql::stored_testing::stream_json;
   add(logql::stored_testing::pushed(
       {stream_json(R"({"job":"j","k.x":"1","pod":"p0"})", R"({"a": 1,  "b":[ 2]})", R"({"m":"1"})"),
@@ -180,7 +181,38 @@ TEST_F(Summaries, ListPushedStreamsButLeaveTheirReplaysToTheScan) {
       EXPECT_EQ(expect_summarized(*text, 3), 0U);
     }
   }
-  expect_summarized(metric(R"(sum(count_over_time({service_name="j"}[1000d])))"), 2);
+  expect_summarized(metric(R"(sum(count_over_time({service_name="j"}[1000d])))"), 3);
+}
+
+TEST_F(Summaries, ListStreamsWhoseLinesHaveTheParentOfALabelsName) {
+  std::string lines;
+  for (std::size_t i = 0; i < 2000; ++i)
+    lines += line(1, i, fmt::format(R"(,"pod":"p0","deployment":"d{0}","k8s":"k{0}")", i));
+  add(parse(lines, event::AttachedColumn::kNames));
+  EXPECT_EQ(expect_summarized(*query::logql_streams_text({}, {}, {}), 3), 0U);
+}
+
+TEST(PossibleCopies, AreWhereOneStreamOfOneIndexIsInSeveralSegments) {
+  const auto entries = [](const char* job, std::int64_t first, std::int64_t last) {
+    return logql::stored_testing::pushed(
+        {fmt::format(R"({{"stream":{{"job":"{}"}},"values":[["{}","a"],["{}","b"]]}})", job,
+                     kStart + first, kStart + last)});
+  };
+  Stored stored;
+  stored.flushed(entries("a", 0, 100));
+  stored.flushed(entries("b", 10, 20));
+  stored.flushed(entries("a", 30, 40), "other");
+  stored.flushed(parse(line(0, 1), event::AttachedColumn::kNames));
+  stored.flushed(entries("a", 90, 200));
+  stored.flushed(entries("b", 300, 400));
+  const storage::ReadView view = stored.view();
+  std::vector<metadata::SegmentPtr> segments;
+  for (const auto& [id, segment] : view.state().segments) segments.push_back(segment);
+  const query::Cancellation cancellation;
+  const auto found = find_possible_copies(segments, stored.opener(), cancellation);
+  ASSERT_TRUE(found.has_value());
+  EXPECT_TRUE(found->marked.empty());
+  EXPECT_EQ(found->unchecked, (event::StreamTimes{{kStart + 90, kStart + 100}}));
 }
 
 TEST(SummaryLabels, TheFieldsOfLevelsServicesAndStreamsArePreferred) {
