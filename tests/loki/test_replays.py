@@ -136,6 +136,6 @@ def test_a_copy_counts_once_its_original_is_deleted(db):
     def is_erased():
         assert totals(db)[0] == 24_000
         deletes = json.loads(db.request("GET", "/api/v1/deletes")[1])["data"]["deletes"]
-        return all(each["state"] == "done" for each in deletes)
+        return all(each["status"] in ("purging", "scrubbing", "erased") for each in deletes)
     await_true("the erasure", is_erased)
     assert (totals(db)[0], db.count("app=shop")) == (24_000, 24_001)

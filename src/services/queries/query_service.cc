@@ -20,8 +20,10 @@ namespace {
 std::vector<metadata::SegmentPtr> segments_at(const QueryView& view,
                                               const std::vector<spl2::SourceName>& names,
                                               const event::StreamTimes& times) {
+  query::ScanRequest range;
+  range.from_ns = times.front().first_ns;
   std::vector<metadata::SegmentPtr> found;
-  for (const query::SegmentSize& segment : view.segments(names, {})) {
+  for (const query::SegmentSize& segment : view.segments(names, range)) {
     const auto next =
         std::ranges::lower_bound(times, segment.time_min_ns, {}, &event::StreamRange::last_ns);
     if (next != times.end() && next->first_ns <= segment.time_max_ns)
