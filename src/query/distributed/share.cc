@@ -27,6 +27,9 @@ constexpr unsigned kLossesMax = 5;
 // Rows that come one by one are worth the way only where most of them stay behind.
 bool may_spread(const query::ScanRequest& request) {
   if (!request.shard_text.empty()) return true;
+  // Other nodes know only the filters that have a text, and would send what the others drop.
+  if (std::ranges::any_of(request.filters, [](const auto& each) { return each.text.empty(); }))
+    return false;
   const bool picks = !request.filters.empty() || !request.raw_contains.empty();
   return picks && !request.filter_text.empty() && request.rows_wanted == 0;
 }

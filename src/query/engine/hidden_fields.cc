@@ -1,6 +1,8 @@
 #include "query/engine/hidden_fields.h"
 
 #include <algorithm>
+#include <climits>
+#include <cstring>
 #include <utility>
 
 #include "data/event/attached_fields.h"
@@ -12,6 +14,8 @@
 #include "data/event/parse/host_names.h"
 #include "data/event/parse/label_column.h"
 #include "data/event/stream_marks.h"
+#include "platform/base/text.h"
+#include "query/engine/transforms/written_forms.h"
 #include "query/expression/nodes/json_path.h"
 
 namespace lynxdb::query {
@@ -180,6 +184,49 @@ event::ColumnPtr rebuilt_raw(const event::EventBatch& batch, const RowMask& orig
   return lines.finish();
 }
 
+// The longest part of `literal` that a name or a value must hold if a rebuilt `_raw` holds all of
+// it.
+std::string part_in_one_field(std::string_view literal) {
+  std::string text = base::lower_case(literal);
+  std::ranges::replace_if(text, [](char c) { return std::strchr("{}[]:,", c) != nullptr; }, '"');
+  const std::string_view part = longest_plain_part(text);
+  // It may begin within an escape, as `not` does in `\not`.
+  std::size_t in_escape = 0;
+  for (int byte = 0; byte <= UCHAR_MAX; ++byte) {
+    std::string json;
+    event::append_json_string(std::string(1, static_cast<char>(byte)), json);
+    json.pop_back();
+    for (std::size_t at = 2; at < json.size(); ++at) {
+      const std::size_t size = std::min(part.size(), json.size() - at);
+      if (json.compare(at, size, part, 0, size) == 0) in_escape = std::max(in_escape, size);
+    }
+  }
+  return std::string(part.substr(in_escape));
+}
+
+std::optional<RowCondition> word_in_visible_fields(std::span<const std::string> literals,
+                                                   const std::vector<HiddenFields>& roles) {
+  constexpr std::size_t kWordBytesMin = 2;
+  std::string word;
+  for (const std::string& literal : literals)
+    if (std::string part = part_in_one_field(literal); part.size() > word.size())
+      word = std::move(part);
+  // JSON has a word for the null in a list.
+  if (word.size() < kWordBytesMin || std::string_view("null").find(word) != std::string_view::npos)
+    return std::nullopt;
+  const auto is_shown = [roles](std::string_view field) {
+    return belongs_in_raw(field) && std::ranges::any_of(roles, [&](const HiddenFields& hidden) {
+             return hidden.effect_on(field) != HiddenFields::Effect::kAll;
+           });
+  };
+  const spl2::SearchExpr search{.kind = spl2::SearchKind::kText,
+                                .values = {{.pieces = {word}, .text = word}}};
+  return RowCondition{.test = make_matcher(search, 0),
+                      .in_fields = is_shown,
+                      .literals = {{word}},
+                      .deciding_sets = 1};
+}
+
 // Of rows with hidden fields, only the names that have a value in `visible`, and their classes. The
 // marks of a line would tell about text that the caller cannot see.
 event::ColumnPtr visible_names(const event::Column& names, const event::EventBatch& visible,
@@ -311,6 +358,28 @@ HiddenFields::Effect HiddenFields::effect_by_name(std::string_view field) const 
     if (is_hidden(field.substr(0, end))) return Effect::kAll;
   const auto holds = [&](const std::string& pattern) { return leads_into(pattern, field); };
   return std::ranges::any_of(patterns_, holds) ? Effect::kJsonOnly : Effect::kNone;
+}
+
+// Nesting is bounded by the parser.
+std::optional<RowCondition> condition_before_hiding(const RowCondition& condition,
+                                                    const std::vector<HiddenFields>& roles) {
+  using enum RowCondition::Join;
+  // A role that hides nothing sees the stored `_raw`.
+  if (condition.join == kNot || std::ranges::any_of(roles, &HiddenFields::empty))
+    return std::nullopt;
+  std::vector<std::optional<RowCondition>> parts;
+  for (const RowCondition& part : condition.parts)
+    parts.push_back(condition_before_hiding(part, roles));
+  if (condition.subject == event::kRaw)
+    for (const auto& literals : condition.literals)
+      parts.push_back(word_in_visible_fields(literals, roles));
+  RowCondition joined{.join = condition.join == kAll ? kAll : kAny};
+  for (std::optional<RowCondition>& part : parts) {
+    if (!part && joined.join == kAny) return std::nullopt;
+    if (part) joined.parts.push_back(*std::move(part));
+  }
+  if (joined.parts.empty()) return std::nullopt;
+  return joined;
 }
 
 event::EventBatch hide_fields(event::EventBatch batch, std::span<const VisibleRows> parts,

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "data/event/event_batch.h"
+#include "query/engine/plan/row_condition.h"
 #include "query/engine/transforms/field_names.h"
 #include "query/engine/transforms/row_mask.h"
 
@@ -56,5 +58,10 @@ struct VisibleRows {
 // JSON object of their visible fields instead, whether or not they had a hidden one.
 event::EventBatch hide_fields(event::EventBatch batch, std::span<const VisibleRows> parts,
                               bool rebuilds_raw);
+
+// A condition on stored fields that a row meets if its rebuilt `_raw` meets `condition`, or nullopt
+// if none is known. It reads neither the stored `_raw` nor the fields that all `roles` hide.
+std::optional<RowCondition> condition_before_hiding(const RowCondition& condition,
+                                                    const std::vector<HiddenFields>& roles);
 
 }  // namespace lynxdb::query

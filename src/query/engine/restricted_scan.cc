@@ -200,14 +200,18 @@ class HiddenReads {
     return in_set(fields_of(*search)) && watch_misread_values(alone, unused) != nullptr;
   }
 
-  // Leaves the store only the filters that give the same result before and after hiding.
-  Result<> remove_from(ScanRequest& request) const {
+  // Leaves the store only the filters that give the same result before and after hiding, and lets
+  // it look for the words of the others in the visible fields.
+  Result<> remove_from(ScanRequest& request, bool rebuilds_raw) const {
+    const std::vector<ScanFilter> words =
+        rebuilds_raw ? filters_on_visible_fields(request.filters) : std::vector<ScanFilter>();
     const bool drops_filters =
         std::erase_if(request.filters, [&](const ScanFilter& each) { return in_filter(each); }) > 0;
     const bool keeps_text = TRY(remove_from_text(request));
     if (drops_filters || !keeps_text) request.passing_wanted = 0;
     if (drops_filters || !keeps_text || (request.limit && !request.limit->order.empty()))
       request.limit.reset();
+    request.filters.insert(request.filters.end(), words.begin(), words.end());
     request.raw_contains.clear();
     request.whole_filters = 0;
     request.only_filtered_by.clear();
@@ -226,6 +230,20 @@ class HiddenReads {
   bool in_set(const FieldSet& read) const { return read.all() || in_fields(stored_fields(read)); }
   bool in_filter(const ScanFilter& filter) const {
     return filter.fields.empty() || in_fields(filter.fields);
+  }
+
+  std::vector<ScanFilter> filters_on_visible_fields(std::span<const ScanFilter> filters) const {
+    std::vector<HiddenFields> roles;
+    for (const CompiledGrant& grant : grants_) roles.push_back(grant.hidden);
+    std::vector<ScanFilter> visible;
+    for (const ScanFilter& filter : filters) {
+      if (filter.condition == nullptr || !base::is_enabled(base::Shortcut::kTextPrefilter))
+        continue;
+      if (auto condition = condition_before_hiding(*filter.condition, roles))
+        visible.push_back({.keep = *make_search({}, 0),
+                           .condition = std::make_shared<RowCondition>(*std::move(condition))});
+    }
+    return visible;
   }
 
   // Other nodes plan the text by themselves, and cannot know which of its results are unused.
@@ -407,7 +425,7 @@ Result<SourcePtr> open_restricted(
                                  std::ranges::count(request.fields, event::kRaw) > 0 ||
                                  std::ranges::count(request.fields, event::kAttachedValues) > 0;
       request.all_fields = restriction.rebuilds_raw;
-      TRY(hidden.remove_from(request));
+      TRY(hidden.remove_from(request, restriction.rebuilds_raw));
       TRY(match_grants(grants, now_ns, restriction.grants, request));
       request_first_names(restriction.grants, request);
     }

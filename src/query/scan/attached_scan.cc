@@ -44,6 +44,7 @@ std::vector<std::string> all_fields_of(const UnitReader& reader, const UnitScan&
 query::RowCondition word_in_field(const query::RowCondition& word, const std::string& field) {
   return {.test = std::make_shared<FieldAsRaw>(word.test, field),
           .fields = {field},
+          .is_word = true,
           .subject = field,
           .literals = word.literals,
           .deciding_sets = word.deciding_sets};

@@ -1,5 +1,5 @@
-// What a row group says of a condition without parts before any value is decoded: by its bounds,
-// its indexes, and its encoded text.
+// What a row group says of a condition without parts before any value is decoded: by its bounds
+// and its encoded text.
 #pragma once
 
 #include <string_view>
@@ -10,8 +10,8 @@
 
 namespace lynxdb::scan {
 
-// Windows of texts pay where at least one of so many rows is wanted.
-inline constexpr std::size_t kRowsPerWindowed = 12;
+// The text of so few rows is built at once: a search of it could only add a round of fetching.
+inline constexpr std::size_t kRowsToBuild = 2;
 
 // Null: no row has the field.
 const segment::ColumnChunk* chunk_of(const Unit& unit, std::string_view field);
@@ -19,10 +19,8 @@ const segment::ColumnChunk* chunk_of(const Unit& unit, std::string_view field);
 bool has_few_values(const Unit& unit, const segment::ColumnChunk& chunk);
 
 // As UnitReader::rule_out and UnitReader::settle.
-Result<> rule_out_by_indexes(const Unit& unit, const query::RowCondition& condition,
-                             query::RowMask& mask);
-Result<> settle_by_value_index(const Unit& unit, const query::RowCondition& condition,
-                               query::RowMask& mask, query::RowMask& passing);
+void rule_out_by_bounds(const Unit& unit, const query::RowCondition& condition,
+                        query::RowMask& mask);
 Result<> settle_by_encoded_text(const Unit& unit, segment::ParsedChunks& parsed,
                                 const query::RowCondition& condition, query::RowMask& mask,
                                 query::RowMask& passing);

@@ -1,5 +1,5 @@
 #include <algorithm>
-#include <numeric>
+#include <map>
 #include <optional>
 #include <unordered_set>
 #include <utility>
@@ -77,14 +77,21 @@ class RowGroupReader final : public UnitReader {
     if (rows.size() == this->rows()) return read_all(fields);
     const std::optional<RowIds> places = segment::places_in(last_rows_, rows);
     std::vector<std::string> missing;
-    for (const std::string& field : fields)
-      if (whole_.find(field) == nullptr && (!places || last_.find(field) == nullptr))
+    EventBatch windows(rows.size());
+    for (const std::string& field : fields) {
+      if (whole_.find(field) != nullptr || (places && last_.find(field) != nullptr)) continue;
+      if (ColumnPtr column = TRY(windows_at(field, rows)))
+        windows.set(field, std::move(column));
+      else
         missing.push_back(field);
+    }
     EventBatch decoded = TRY(decode(missing, &rows));
     EventBatch batch(rows.size());
     for (const std::string& field : fields) {
       if (const ColumnPtr* column = decoded.find(field))
         batch.set(field, *column);
+      else if (const ColumnPtr* window = windows.find(field))
+        batch.set(field, *window);
       else if (const ColumnPtr* all = whole_.find(field))
         batch.set(field, event::take(*all, rows));
       else if (const ColumnPtr* some = places ? last_.find(field) : nullptr)
@@ -106,23 +113,24 @@ class RowGroupReader final : public UnitReader {
     return std::ranges::all_of(fields, [&](const std::string& field) {
       const segment::ColumnChunk* chunk = chunk_of(unit_, field);
       if (chunk == nullptr || whole_.find(field) != nullptr) return true;
-      if (chunk->mixed || chunk->type == event::Type::kList) return false;
+      if (chunk->mixed || chunk->type == event::Type::kList || windowed_.contains(field))
+        return false;
       return chunk->type != event::Type::kString || has_few_values(unit_, *chunk);
     });
   }
 
   Result<> rule_out(const query::RowCondition& condition, query::RowMask& mask) override {
-    return rule_out_by_indexes(unit_, condition, mask);
+    rule_out_by_bounds(unit_, condition, mask);
+    return {};
   }
 
   Result<> settle(const query::RowCondition& condition, query::RowMask& mask,
                   query::RowMask& passing) override {
     if (whole_.find(condition.subject) != nullptr) return {};
-    TRY(settle_by_value_index(unit_, condition, mask, passing));
     return settle_by_encoded_text(unit_, parsed_, condition, mask, passing);
   }
 
-  // Windows are made of all rows; of few rows the whole texts cost less.
+  // Windows of all rows are made at once, and those of a few when these are read.
   Result<bool> use_windows(const query::MatchedField& matched, std::size_t rows_wanted) override {
     if (whole_.find(matched.field) != nullptr || !base::is_enabled(base::Shortcut::kTextWindows))
       return false;
@@ -135,20 +143,42 @@ class RowGroupReader final : public UnitReader {
         std::ranges::any_of(scan_.request.fields, event::is_label_request))
       return false;
     if (matched.only_presence) return use_stand_ins(matched.field);
-    if (rows_wanted < rows() / kRowsPerWindowed && !base::is_forced(base::Shortcut::kTextWindows))
-      return false;
+    if (rows_wanted < rows() / kRowsPerWindowed) {
+      const bool pays = rows_wanted > kRowsToBuild || base::is_forced(base::Shortcut::kTextWindows);
+      if (!pays || matched.automaton == nullptr) return false;
+      windowed_[matched.field] = matched.automaton.get();
+      return true;
+    }
     ColumnPtr column = TRY(unit_.reader->read_windows(unit_.row_group, matched.field,
                                                       matched.automaton.get(), &parsed_));
     if (column == nullptr) return false;
     base::note_taken(base::Shortcut::kTextWindows);
+    windowed_.erase(matched.field);
     whole_.set(matched.field, std::move(column));
     count_bytes({&matched.field, 1});
     return true;
   }
 
-  void drop_windows(const std::string& field) override { whole_.remove(field); }
+  void drop_windows(const std::string& field) override {
+    if (windowed_.erase(field) == 0) whole_.remove(field);
+  }
 
  private:
+  // With fewer rows than one of so many wanted, only their windows are made.
+  static constexpr std::size_t kRowsPerWindowed = 4;
+
+  // Null where the field is to be read whole.
+  Result<ColumnPtr> windows_at(const std::string& field, const RowIds& rows) {
+    const auto found = windowed_.find(field);
+    if (found == windowed_.end()) return ColumnPtr();
+    ColumnPtr column =
+        TRY(unit_.reader->read_windows(unit_.row_group, field, found->second, &parsed_, &rows));
+    if (column == nullptr) return column;
+    base::note_taken(base::Shortcut::kTextWindows);
+    count_bytes({&field, 1});
+    return column;
+  }
+
   // One text for all rows that have any.
   Result<bool> use_stand_ins(const std::string& field) {
     const segment::ColumnChunk* chunk = chunk_of(unit_, field);
@@ -234,38 +264,35 @@ class RowGroupReader final : public UnitReader {
   // A stream's row group covers hours, so decoding all its times would dominate a short range. The
   // first time of each block tells in which two blocks the range begins and ends.
   Result<> keep_times_by_blocks(const TimeRange& time, query::RowMask& mask) const {
-    const auto ends_in = [&](const Column& column) {
-      const std::span<const std::int64_t> times = column.int_values();
-      const auto count = [&](const auto& is_before) {
-        return static_cast<std::size_t>(std::ranges::partition_point(times, is_before) -
-                                        times.begin());
-      };
-      return std::pair(count([&](std::int64_t t) { return t > time.high_ns; }),
-                       count([&](std::int64_t t) { return t >= time.low_ns; }));
-    };
+    constexpr std::size_t kBlock = segment::kIntegerBlock;
     RowIds ids;
-    for (std::uint32_t row = 0; row < rows(); row += segment::kIntegerBlock) ids.push_back(row);
-    const auto [blocks_before, blocks_to_end] = ends_in(*TRY(read_times(&ids)));
-    ids.clear();
-    for (const std::size_t blocks : {blocks_before, blocks_to_end}) {
-      if (blocks == 0 || (!ids.empty() && blocks <= blocks_before)) continue;
-      const std::size_t first = (blocks - 1) * segment::kIntegerBlock;
-      const std::size_t count = std::min(segment::kIntegerBlock, rows() - first);
-      ids.resize(ids.size() + count);
-      std::iota(ids.end() - static_cast<std::ptrdiff_t>(count), ids.end(),
-                static_cast<std::uint32_t>(first));
-    }
-    std::pair<std::size_t, std::size_t> ends;
-    if (!ids.empty()) ends = ends_in(*TRY(read_times(&ids)));
-    const auto row_behind = [&](std::size_t count) -> std::size_t {
-      return count == 0 ? 0 : std::size_t{ids[count - 1]} + 1;
+    for (std::uint32_t row = 0; row < rows(); row += kBlock) ids.push_back(row);
+    const ColumnPtr firsts = TRY(read_times(&ids));
+    const auto blocks_where = [&](const auto& is_before) {
+      const std::span<const std::int64_t> times = firsts->int_values();
+      return static_cast<std::size_t>(std::ranges::partition_point(times, is_before) -
+                                      times.begin());
     };
-    mask.keep_stretch(row_behind(ends.first), row_behind(ends.second));
+    const std::size_t before = blocks_where([&](std::int64_t t) { return t > time.high_ns; });
+    const std::size_t end = blocks_where([&](std::int64_t t) { return t >= time.low_ns; });
+    mask.keep_stretch(before == 0 ? 0 : (before - 1) * kBlock, end * kBlock);
+    if (!mask.any()) return {};
+    query::RowMask edges = mask;
+    edges.clear_stretch(before * kBlock, (end - 1) * kBlock);
+    ids = edges.selected();
+    if (ids.empty()) return {};
+    const ColumnPtr column = TRY(read_times(&ids));
+    const std::span<const std::int64_t> times = column->int_values();
+    for (std::size_t i = 0; i < ids.size(); ++i)
+      if (!time.covers({times[i], times[i]})) mask.clear(ids[i]);
     return {};
   }
 
   Result<> keep_times(const TimeRange& time, query::RowMask& mask) {
-    if (whole_.find(event::kTime) == nullptr && rows() > 4 * segment::kIntegerBlock && unit_.stripe)
+    // Of few rows, read-ahead has fetched only their own pages.
+    const bool is_by_blocks =
+        (rows() > 4 * segment::kIntegerBlock && unit_.stripe) || mask.count() * 8 <= rows();
+    if (whole_.find(event::kTime) == nullptr && is_by_blocks)
       return keep_times_by_blocks(time, mask);
     if (whole_.find(event::kTime) == nullptr)
       whole_.set(event::kTime,
@@ -322,6 +349,7 @@ class RowGroupReader final : public UnitReader {
   EventBatch whole_;  // Columns of all rows.
   EventBatch last_;   // Those decoded last, of some.
   RowIds last_rows_;
+  std::map<std::string, const base::MatchAutomaton*> windowed_;  // Fields that read() cuts down.
   segment::ParsedChunks parsed_;
 };
 

@@ -4,12 +4,15 @@
 #include <optional>
 #include <utility>
 
+#include "query/engine/transforms/scalar_condition.h"
 #include "query/execution/expression_memory.h"
 #include "query/scan/attached_scan.h"
+#include "storage/segment/chunk_body.h"
 
 namespace lynxdb::scan {
 namespace {
 
+using query::RowMask;
 using Join = query::RowCondition::Join;
 
 // Where a row stands among those that a filter is asked about.
@@ -60,6 +63,7 @@ class RowFilter {
   }
 
   Result<> test(const query::RowCondition& condition, query::RowMask& mask) {
+    if (condition.in_fields) return find_in_fields(condition, mask);
     if (!condition.is_word || !reader_.has_attached()) return test_fields(condition, mask);
     query::RowMask rest = mask;
     TRY(test_fields(condition, mask));
@@ -74,17 +78,44 @@ class RowFilter {
       const std::vector<std::string> names{std::string(event::kAttachedNames)};
       const event::EventBatch batch = TRY(reader_.read_all(names));
       attached_.emplace(*batch.fields().front().column);
+      all_attached_ = !batch.fields().front().column->has_nulls();
     }
     const event::AttachedFields& attached = *attached_;
-    rest.filter([&](std::size_t row) { return !attached.of(row).empty(); });
-    for (std::uint32_t field = 0; field < attached.names().size() && rest.any(); ++field) {
-      query::RowMask hits = rest;
-      TRY(test_fields(word_in_field(word, attached.names()[field]), hits));
+    if (!all_attached_) rest.filter([&](std::size_t row) { return !attached.of(row).empty(); });
+    return segment::try_each(attached.names().size(), [&](std::size_t field) -> Result<> {
+      RowMask hits = rest;
+      TRY(keep_holding(word, attached.names()[field], hits));
       hits.filter([&](std::size_t row) { return std::ranges::count(attached.of(row), field) > 0; });
       found.unite(hits);
       rest.subtract(hits);
-    }
+      return {};
+    });
+  }
+
+  Result<> find_in_fields(const query::RowCondition& word, RowMask& mask) {
+    const base::SubstringFinder finder(word.literals.front().front(), word.letter_case);
+    const std::vector<std::string> fields = reader_.field_names();
+    RowMask rest = mask;
+    TRY(segment::try_each(fields.size(), [&](std::size_t i) -> Result<> {
+      if (!word.in_fields(fields[i])) return {};
+      RowMask hits = rest;
+      if (!finder.contains(fields[i]))
+        TRY(keep_holding(word, fields[i], hits));
+      else if (const event::EventBatch named = TRY(reader_.read_all({&fields[i], 1}));
+               named.field_count() > 0)
+        query::keep_present(*named.fields().front().column, hits);
+      rest.subtract(hits);
+      return {};
+    }));
+    mask.subtract(rest);
     return {};
+  }
+
+  Result<> keep_holding(const query::RowCondition& word, const std::string& field, RowMask& mask) {
+    if (!mask.any()) return {};
+    const query::RowCondition in_field = word_in_field(word, field);
+    TRY(reader_.rule_out(in_field, mask));
+    return mask.any() ? test_fields(in_field, mask) : Result<>();
   }
 
   // `rows`: null for all.
@@ -157,7 +188,8 @@ class RowFilter {
   const query::ScanFilter* filter_ = nullptr;  // That is being applied.
   std::vector<std::string> lent_;              // Fields that are windows for it.
   std::optional<event::AttachedFields> attached_;
-  event::ColumnPtr values_;  // The attached values built last, and their rows (none: all).
+  bool all_attached_ = false;  // Every row has such fields.
+  event::ColumnPtr values_;    // The attached values built last, and their rows (none: all).
   segment::RowIds values_rows_;
 };
 

@@ -88,7 +88,9 @@ class Searching {
 
   Result<TextHits> hits(const std::string& name, const LiteralQuery& query) {
     found_.clear();
-    return *TRY(find(name, query, 0));
+    TextHits* const hits = TRY(find(name, query, 0));
+    if (not_fetched_) return *not_fetched_;
+    return std::move(*hits);
   }
   bool has(std::string_view name) const { return chunk(name) != nullptr; }
 
@@ -98,8 +100,7 @@ class Searching {
     return found == chunks_.end() ? nullptr : &*found;
   }
 
-  Result<const TextHits*> find(const std::string& name, const LiteralQuery& query,
-                               std::size_t depth) {
+  Result<TextHits*> find(const std::string& name, const LiteralQuery& query, std::size_t depth) {
     if (const auto known = found_.find(name); known != found_.end()) return &known->second;
     const NamedChunk* at = chunk(name);
     if (at == nullptr) return corrupt("the column " + name + " is not there");
@@ -110,8 +111,13 @@ class Searching {
     for (const std::string& needed : TRY(reader.needs())) {
       siblings.push_back(TRY(find(needed, query, depth + 1)));
     }
-    return &found_.insert_or_assign(name, TRY(reader.text_hits(query, stretch_, siblings)))
-                .first->second;
+    Result<TextHits> hits = reader.text_hits(query, stretch_, siblings);
+    // The other columns go on, so that the source hears of all that they lack, too.
+    if (!hits && hits.error().cause == base::ErrorCause::kNotFetched) {
+      not_fetched_ = hits.error();
+      hits = TextHits::all(stretch_.size(), true);
+    }
+    return &found_.insert_or_assign(name, TRY(std::move(hits))).first->second;
   }
 
   // Once for all literals: most of what it costs is the checksum.
@@ -133,6 +139,7 @@ class Searching {
   std::optional<std::size_t> rows_;
   std::map<std::string_view, ChunkReader> readers_;
   std::map<std::string, TextHits> found_;
+  std::optional<Error> not_fetched_;
 };
 
 Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const std::string> wanted,
@@ -171,18 +178,16 @@ Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
   return decode(chunks, wanted, owner, rows);
 }
 
-Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunks,
-                                               const std::string& name,
-                                               std::span<const std::string> literals,
-                                               std::size_t begin, std::size_t end,
-                                               const Column::Owner& owner,
-                                               std::span<const std::uint32_t> only) {
+Result<std::vector<std::uint8_t>> literal_hits(
+    std::span<const NamedChunk> chunks, const std::string& name,
+    std::span<const std::string> literals, std::size_t begin, std::size_t end,
+    const Column::Owner& owner, std::span<const std::uint32_t> only, base::LetterCase letter_case) {
   Searching searching(chunks, owner, {begin, end, only});
   if (!searching.has(name)) return std::vector<std::uint8_t>();
   const std::string first = literals.empty() ? std::string() : literals[0];
-  TextHits left = TRY(searching.hits(name, LiteralQuery(first)));
+  TextHits left = TRY(searching.hits(name, LiteralQuery(first, letter_case)));
   for (std::size_t i = 1; i < literals.size() && left.any(); ++i) {
-    const TextHits hits = TRY(searching.hits(name, LiteralQuery(literals[i])));
+    const TextHits hits = TRY(searching.hits(name, LiteralQuery(literals[i], letter_case)));
     if (!hits.any()) return std::vector<std::uint8_t>();
     for (std::size_t row = 0; row < left.text.size(); ++row) left.text[row] &= hits.text[row];
   }

@@ -9,6 +9,7 @@
 
 #include "data/event/event_batch.h"
 #include "platform/base/result.h"
+#include "platform/base/text_search.h"
 #include "storage/segment/check_mark.h"
 #include "storage/segment/chunk_codec.h"
 
@@ -43,14 +44,13 @@ Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
                                            std::span<const std::uint32_t> rows);
 
 // For each row of [begin, end) whether the text form of the column `name` holds every one of
-// `literals` (ASCII case ignored): 0, kMayHold or kHolds (encoding/text_hits.h). Empty: none does,
+// `literals`: 0, kMayHold or kHolds (encoding/text_hits.h). Empty: none does,
 // or the column is not there. Looks at dictionaries, templates and digits, and builds no text.
 // `only`: as in Stretch. Errors: as decode_row_group.
-Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunks,
-                                               const std::string& name,
-                                               std::span<const std::string> literals,
-                                               std::size_t begin, std::size_t end,
-                                               const event::Column::Owner& owner = nullptr,
-                                               std::span<const std::uint32_t> only = {});
+Result<std::vector<std::uint8_t>> literal_hits(
+    std::span<const NamedChunk> chunks, const std::string& name,
+    std::span<const std::string> literals, std::size_t begin, std::size_t end,
+    const event::Column::Owner& owner = nullptr, std::span<const std::uint32_t> only = {},
+    base::LetterCase letter_case = base::LetterCase::kIgnoreAscii);
 
 }  // namespace lynxdb::segment

@@ -24,7 +24,7 @@ TextEffect effect_of_type(const base::MatchAutomaton& automaton, BodyType type) 
     case BodyType::kFloats:
       return effect_of_bytes(automaton, "0123456789.+-e");
     default:
-      return effect_of_anything(automaton);
+      return effect_of_alphabet(automaton, kAnyAlphabet);
   }
 }
 
@@ -35,9 +35,11 @@ struct WindowedGroup {
   std::span<const NamedChunk> chunks;
   const MatchSieve sieve;
   const event::Column::Owner& owner;
-  std::optional<std::size_t> rows{};
+  const std::vector<std::uint32_t>* wanted;  // Null: all rows.
+  std::optional<std::size_t> rows{};         // That are stored.
   std::map<std::string, std::unique_ptr<WindowedColumn>> columns{};
 
+  std::size_t wanted_rows() const { return wanted != nullptr ? wanted->size() : *rows; }
   // Opens it and all that it needs, each once.
   Result<WindowedColumn*> open(const std::string& name, std::size_t depth);
 };
@@ -52,9 +54,14 @@ class WindowedColumn final : private WindowSiblings {
         stored_(std::move(stored)),
         needs_(std::move(needs)) {
     for (const WindowedColumn* need : needs_) nesting_ = std::max(nesting_, need->nesting_ + 1);
+    if (!stored_.texts || stored_.texts->has_optional_parts()) return;
+    std::optional<TextWindows::Numbers> positions;
+    if (group.wanted != nullptr) {
+      selection_ = stored_.nulls->select(*group.wanted);
+      positions = std::move(selection_.positions);
+    }
     WindowSiblings& siblings = *this;
-    if (stored_.texts && !stored_.texts->has_optional_parts())
-      finder_.emplace(*stored_.texts, group.sieve, siblings);
+    finder_.emplace(*stored_.texts, group.sieve, siblings, std::move(positions));
   }
 
   // The longest chain of references from here.
@@ -76,8 +83,8 @@ class WindowedColumn final : private WindowSiblings {
             std::ranges::count(layout->specs, SlotKind::kSameJson, &SlotSpec::kind) > 0);
   }
 
-  // The whole texts of the rows that may hold `literal`, and empty ones elsewhere. Null if these
-  // rows are many.
+  // Windows or whole texts of the rows that may hold `literal`, and empty ones elsewhere. Null if
+  // these rows are many.
   Result<event::ColumnPtr> texts_holding(const std::string& literal) const {
     constexpr std::size_t kRowsPerBuilt = 6;
     const std::size_t all_rows = *group_.rows;
@@ -91,9 +98,9 @@ class WindowedColumn final : private WindowSiblings {
     }
     CodedTexts coded{.entries = {""}, .codes = std::vector<std::uint32_t>(all_rows), .owners = {}};
     if (rows.empty()) return column_of(std::move(coded));
-    const event::EventBatch batch =
-        TRY(decode_row_group(group_.chunks, {&name_, 1}, group_.owner, rows));
-    const event::ColumnPtr& built = *batch.find(name_);
+    event::ColumnPtr built =
+        TRY(decode_windows(group_.chunks, name_, group_.sieve.automaton(), group_.owner, &rows));
+    if (built == nullptr) built = TRY(decode(rows));
     coded.owners.emplace_back(built);
     for (std::size_t i = 0; i < rows.size(); ++i) {
       coded.codes[rows[i]] = static_cast<std::uint32_t>(coded.entries.size());
@@ -111,22 +118,33 @@ class WindowedColumn final : private WindowSiblings {
   }
 
  private:
+  // Of all stored rows when none are named.
+  Result<event::ColumnPtr> decode(std::span<const std::uint32_t> rows) const {
+    const std::span names(&name_, 1);
+    const event::EventBatch batch =
+        TRY(rows.empty() ? decode_row_group(group_.chunks, names, group_.owner)
+                         : decode_row_group(group_.chunks, names, group_.owner, rows));
+    return *batch.find(name_);
+  }
+
   event::ColumnPtr column_of(CodedTexts coded) const {
+    coded.owners.push_back(group_.owner);
     return event::Column::dictionary(
         std::move(coded.codes),
         event::Column::strings(std::move(coded.entries), std::move(coded.owners)),
-        stored_.nulls->bitmap());
+        group_.wanted != nullptr ? selection_.nulls : stored_.nulls->bitmap());
   }
 
   Result<const CodedTexts*> own_windows() {
     if (!finder_) return nullptr;
     if (windows_) return &*windows_;
     std::vector<std::uint32_t> rows;
-    if (stored_.nulls->any()) rows = stored_.nulls->present_rows();
+    if (stored_.nulls->any())
+      rows = group_.wanted != nullptr ? selection_.targets : stored_.nulls->present_rows();
     CodedTexts coded = TRY(finder_->windows(rows));
     if (coded.entries.empty()) coded.entries.emplace_back("");
     if (stored_.nulls->any()) {
-      std::vector<std::uint32_t> of_rows(*group_.rows);
+      std::vector<std::uint32_t> of_rows(group_.wanted_rows());
       for (std::size_t i = 0; i < rows.size(); ++i) of_rows[rows[i]] = coded.codes[i];
       coded.codes = std::move(of_rows);
     }
@@ -147,16 +165,16 @@ class WindowedColumn final : private WindowSiblings {
   Result<event::ColumnPtr> column(std::size_t sibling,
                                   std::span<const std::uint32_t> rows) override {
     WindowedColumn& other = *needs_[sibling];
-    // Texts without templates are their own windows, and were decoded for their effect.
-    if (other.finder_ && !other.has_templates()) {
-      const event::ColumnPtr all = other.column_of(*TRY(other.own_windows()));
-      return rows.empty() ? all : event::take(all, rows);
+    if (group_.wanted != nullptr) {
+      if (rows.empty()) return other.decode(*group_.wanted);
+      std::vector<std::uint32_t> stored_rows;
+      for (const std::uint32_t row : rows) stored_rows.push_back((*group_.wanted)[row]);
+      return other.decode(stored_rows);
     }
-    const std::span names(&other.name_, 1);
-    const event::EventBatch batch =
-        TRY(rows.empty() ? decode_row_group(group_.chunks, names, group_.owner)
-                         : decode_row_group(group_.chunks, names, group_.owner, rows));
-    return *batch.find(other.name_);
+    // Texts without templates are their own windows, and were mostly decoded for their effect.
+    if (!other.finder_ || other.has_templates()) return other.decode(rows);
+    const event::ColumnPtr all = other.column_of(*TRY(other.own_windows()));
+    return rows.empty() ? all : event::take(all, rows);
   }
 
   WindowedGroup& group_;
@@ -164,6 +182,7 @@ class WindowedColumn final : private WindowSiblings {
   const StoredTexts stored_;
   const std::vector<WindowedColumn*> needs_;
   std::size_t nesting_ = 0;
+  NullRows::Selection selection_;      // Of the wanted rows.
   std::optional<TextWindows> finder_;  // Of strings.
   std::optional<TextEffect> effect_;
   std::optional<CodedTexts> windows_;  // Of each row.
@@ -179,6 +198,8 @@ Result<WindowedColumn*> WindowedGroup::open(const std::string& name, std::size_t
   if (rows.value_or(reader.rows()) != reader.rows())
     return corrupt("the chunks of a row group have different numbers of rows");
   rows = reader.rows();
+  if (wanted != nullptr && wanted->back() >= *rows)
+    return corrupt("a column has fewer rows than its group");
   std::vector<WindowedColumn*> needs;
   for (const std::string& needed : TRY(reader.needs()))
     needs.push_back(TRY(open(needed, depth + 1)));
@@ -193,7 +214,8 @@ Result<event::ColumnPtr> windows_of(WindowedColumn& column, const WindowedGroup&
   // A search for the literal costs a fraction of the windows of much text, and mostly leaves
   // little.
   const auto has_much_text = [](const auto& entry) { return entry.second->has_much_text(); };
-  if (column.refers_to_others() && group.sieve.literal().size() >= kLiteralBytesMin &&
+  if (group.wanted == nullptr && column.refers_to_others() &&
+      group.sieve.literal().size() >= kLiteralBytesMin &&
       std::ranges::any_of(group.columns, has_much_text)) {
     event::ColumnPtr few = TRY(column.texts_holding(std::string(group.sieve.literal())));
     if (few != nullptr) return few;
@@ -205,9 +227,12 @@ Result<event::ColumnPtr> windows_of(WindowedColumn& column, const WindowedGroup&
 
 Result<event::ColumnPtr> decode_windows(std::span<const NamedChunk> chunks, const std::string& name,
                                         const base::MatchAutomaton& automaton,
-                                        const event::Column::Owner& owner) {
-  if (std::ranges::find(chunks, name, &NamedChunk::name) == chunks.end()) return event::ColumnPtr();
-  WindowedGroup group{chunks, MatchSieve(automaton), owner};
+                                        const event::Column::Owner& owner,
+                                        const std::vector<std::uint32_t>* rows) {
+  if (std::ranges::find(chunks, name, &NamedChunk::name) == chunks.end() ||
+      (rows != nullptr && rows->empty()))
+    return event::ColumnPtr();
+  WindowedGroup group{chunks, MatchSieve(automaton), owner, rows};
   Result<WindowedColumn*> column = group.open(name, 0);
   if (!column) return std::move(column).error().in(name);
   Result<event::ColumnPtr> windows = windows_of(**column, group);

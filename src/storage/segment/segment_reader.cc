@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <bit>
-#include <iterator>
 #include <numeric>
 #include <unordered_map>
 #include <utility>
@@ -17,9 +15,6 @@
 #include "storage/segment/row_group_lengths.h"
 #include "storage/segment/row_group_windows.h"
 #include "storage/segment/segment_head.h"
-#include "storage/segment/text_index.h"
-#include "storage/segment/text_index_format.h"
-#include "storage/segment/value_index.h"
 
 namespace lynxdb::segment {
 
@@ -81,22 +76,6 @@ std::vector<ByteRange> ranges_of(std::span<const ColumnChunk* const> chunks, boo
   for (const ColumnChunk* chunk : chunks)
     if (with_bodies && chunk->body.size > 0) ranges.push_back(chunk->body);
   return ranges;
-}
-
-// The rows of `found`, one by one; nullopt when they are all of them.
-std::optional<RowIds> row_ids(RowsFound found, std::size_t row_count) {
-  if (found.rows) return std::move(found.rows);
-  if (found.blocks == all_blocks(block_count(row_count, kBlockRows))) return std::nullopt;
-  RowIds rows;
-  rows.reserve(std::min(row_count, kBlockRows * std::popcount(found.blocks)));
-  for (; found.blocks != 0; found.blocks &= found.blocks - 1) {
-    const std::size_t begin = kBlockRows * std::countr_zero(found.blocks);
-    const std::size_t before = rows.size();
-    rows.resize(before + std::min(kBlockRows, row_count - begin));
-    std::iota(rows.begin() + static_cast<std::ptrdiff_t>(before), rows.end(),
-              static_cast<std::uint32_t>(begin));
-  }
-  return rows;
 }
 
 }  // namespace
@@ -229,13 +208,14 @@ std::vector<ByteRange> SegmentReader::head_ranges(std::size_t row_group,
 
 Result<ColumnPtr> SegmentReader::read_windows(std::size_t row_group, const std::string& field,
                                               const base::MatchAutomaton* automaton,
-                                              ParsedChunks* parsed) const {
+                                              ParsedChunks* parsed, const RowIds* rows) const {
   const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
-  Result<ColumnPtr> column = automaton != nullptr
-                                 ? decode_windows(chunks.named, field, *automaton, chunks.owner)
-                                 : decode_blanks(chunks.named, field, chunks.owner);
+  Result<ColumnPtr> column =
+      automaton != nullptr ? decode_windows(chunks.named, field, *automaton, chunks.owner, rows)
+                           : decode_blanks(chunks.named, field, chunks.owner);
   TRY(source_->check());
-  if (column && *column != nullptr && (*column)->size() != group_at(row_group).rows)
+  if (column && *column != nullptr &&
+      (*column)->size() != (rows != nullptr ? rows->size() : group_at(row_group).rows))
     column = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
   if (!column) return std::move(column).error().in(fmt::format("row group {}", row_group));
   return column;
@@ -258,59 +238,16 @@ std::vector<std::string> SegmentReader::field_names(std::size_t row_group) const
   return names;
 }
 
-Result<std::optional<RowIds>> SegmentReader::candidates(
-    std::size_t row_group, std::span<const std::string> literals) const {
-  const RowGroup& group = group_at(row_group);
-  if (group.text_index.size == 0) return std::optional<RowIds>();
-  Result<RowsFound> found = find_in_text_index(*source_, group.text_index, group.rows, literals);
-  TRY(source_->check());
-  if (!found) return std::move(found).error().in(fmt::format("row group {}", row_group));
-  return row_ids(std::move(*found), group.rows);
-}
-
-Result<std::optional<RowIds>> SegmentReader::candidates_of_any(
-    std::size_t row_group, std::span<const std::string> literals) const {
-  const RowGroup& group = group_at(row_group);
-  if (group.text_index.size == 0) return std::optional<RowIds>();
-  const std::uint32_t all = all_blocks(block_count(group.rows, kBlockRows));
-  RowsFound whole_blocks;
-  RowIds listed;
-  for (std::size_t i = 0; i < literals.size() && whole_blocks.blocks != all; ++i) {
-    Result<RowsFound> found =
-        find_in_text_index(*source_, group.text_index, group.rows, literals.subspan(i, 1));
-    TRY(source_->check());
-    if (!found) return std::move(found).error().in(fmt::format("row group {}", row_group));
-    if (found->rows)
-      listed.insert(listed.end(), found->rows->begin(), found->rows->end());
-    else
-      whole_blocks.blocks |= found->blocks;
-  }
-  std::optional<RowIds> rows = row_ids(std::move(whole_blocks), group.rows);
-  if (!rows) return rows;
-  std::ranges::sort(listed);
-  listed.erase(std::unique(listed.begin(), listed.end()), listed.end());
-  RowIds both;
-  std::ranges::set_union(*rows, listed, std::back_inserter(both));
-  return std::optional(std::move(both));
-}
-
 Result<std::vector<std::uint8_t>> SegmentReader::literal_hits(
     std::size_t row_group, const std::string& field, std::span<const std::string> literals,
-    std::size_t begin, std::size_t end, ParsedChunks* parsed,
-    std::span<const std::uint32_t> only) const {
+    std::size_t begin, std::size_t end, ParsedChunks* parsed, std::span<const std::uint32_t> only,
+    base::LetterCase letter_case) const {
   const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
-  auto hits = segment::literal_hits(chunks.named, field, literals, begin, end, chunks.owner, only);
+  auto hits = segment::literal_hits(chunks.named, field, literals, begin, end, chunks.owner, only,
+                                    letter_case);
   TRY(source_->check());
   if (!hits) return std::move(hits).error().in(fmt::format("row group {}", row_group));
   return hits;
-}
-
-Result<std::uint32_t> SegmentReader::blocks_with_values(
-    std::size_t row_group, const ColumnChunk& chunk, std::span<const std::uint64_t> hashes) const {
-  Result<std::uint32_t> blocks = find_in_value_index(*source_, chunk.value_index, hashes);
-  TRY(source_->check());
-  if (!blocks) return std::move(blocks).error().in(fmt::format("row group {}", row_group));
-  return blocks;
 }
 
 Result<std::optional<RowIds>> SegmentReader::rows_with_texts(std::size_t row_group,

@@ -66,9 +66,11 @@ class SegmentReader {
   std::vector<ByteRange> ranges(std::size_t row_group, std::span<const std::string> fields) const;
   // One field of all rows for a reader that only matches patterns in it, or without `automaton`
   // only asks for lengths: as decode_windows and decode_blanks, so null where `read` does no worse.
+  // With an automaton, `rows` may name some rows instead.
   Result<event::ColumnPtr> read_windows(std::size_t row_group, const std::string& field,
                                         const base::MatchAutomaton* automaton,
-                                        ParsedChunks* parsed = nullptr) const;
+                                        ParsedChunks* parsed = nullptr,
+                                        const RowIds* rows = nullptr) const;
   // Of a field that the row group has, with strings alone: its null rows, without decoding any.
   Result<event::NullBitmap> null_texts(std::size_t row_group, const std::string& field) const;
   // Compares every checksum of a chunk of the row group, which has these bytes.
@@ -79,27 +81,16 @@ class SegmentReader {
 
   // --- Full text. Literals are looked for in `_raw` as substrings, ASCII case ignored.
 
-  // Rows that may hold every one of `literals`: rows left out do not. Asks the text index alone, so
-  // the answer mostly comes in whole blocks of rows (kBlockRows). nullopt: nothing is known,
-  // every row may hold them.
-  Result<std::optional<RowIds>> candidates(std::size_t row_group,
-                                           std::span<const std::string> literals) const;
-  // The same for rows that may hold at least one of them.
-  Result<std::optional<RowIds>> candidates_of_any(std::size_t row_group,
-                                                  std::span<const std::string> literals) const;
   // For each row of [begin, end) whether the text of `field` holds every one of `literals`, as far
   // as its encoded form tells: literal_hits() of row_group_codec.h.
-  Result<std::vector<std::uint8_t>> literal_hits(std::size_t row_group, const std::string& field,
-                                                 std::span<const std::string> literals,
-                                                 std::size_t begin, std::size_t end,
-                                                 ParsedChunks* parsed = nullptr,
-                                                 std::span<const std::uint32_t> only = {}) const;
+  Result<std::vector<std::uint8_t>> literal_hits(
+      std::size_t row_group, const std::string& field, std::span<const std::string> literals,
+      std::size_t begin, std::size_t end, ParsedChunks* parsed = nullptr,
+      std::span<const std::uint32_t> only = {},
+      base::LetterCase letter_case = base::LetterCase::kIgnoreAscii) const;
 
   // --- Ids.
 
-  // find_in_value_index() for a chunk of the row group that has an index.
-  Result<std::uint32_t> blocks_with_values(std::size_t row_group, const ColumnChunk& chunk,
-                                           std::span<const std::uint64_t> hashes) const;
   // search_dictionary() in the column `field`.
   Result<std::optional<RowIds>> rows_with_texts(std::size_t row_group, const std::string& field,
                                                 std::span<const std::string> texts,

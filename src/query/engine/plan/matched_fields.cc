@@ -1,5 +1,6 @@
 #include "query/engine/plan/matched_fields.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -55,6 +56,31 @@ const std::string* text_beside_field(const spl2::Expr& expr) {
       expr.args[1]->kind != spl2::ExprKind::kLiteral)
     return nullptr;
   return std::get_if<std::string>(&expr.args[1]->literal);
+}
+
+// Shorter texts are nearly everywhere.
+constexpr std::size_t kLandmarkBytesMin = 4;
+
+// False unless the pattern only asks whether one of a few texts occurs, as `.*(a|b).*` does.
+bool add_whole_texts(const RegexTree& tree, bool any_case, std::vector<std::string>& texts) {
+  const std::vector<const RegexTree*> all = parts_in_order(tree);
+  const auto is_optional = [](const RegexTree* part) {
+    return part->kind == RegexTree::Kind::kRepeat && part->min == 0;
+  };
+  std::span parts(all);
+  while (!parts.empty() && is_optional(parts.front())) parts = parts.subspan(1);
+  while (!parts.empty() && is_optional(parts.back())) parts = parts.first(parts.size() - 1);
+  if (parts.size() == 1 && parts.front()->kind == RegexTree::Kind::kChoice)
+    return std::ranges::all_of(parts.front()->parts, [&](const RegexTree& choice) {
+      return add_whole_texts(choice, any_case, texts);
+    });
+  std::string& text = texts.emplace_back();
+  for (const RegexTree* part : parts) {
+    const std::optional<char> byte = part->only_byte(any_case);
+    if (!byte || part->bytes != RegexTree::of_byte(*byte, any_case).bytes) return false;
+    text += *byte;
+  }
+  return !text.empty() && texts.size() <= RegexLandmarks::kTextsMax;
 }
 
 bool asks_for_presence(const spl2::Expr& expr) {
@@ -168,6 +194,8 @@ class FieldUses {
       for (const spl2::SearchPtr& arg : expr.args) add(*arg);
     } else if (expr.kind == Kind::kText || expr.kind == Kind::kCase) {
       add_words(expr);
+    } else if (expr.kind == Kind::kCondition) {
+      add(*expr.condition);
     } else if (expr.kind == Kind::kLike) {
       match(expr.field, LikePattern(expr.values.front().text, true).tree());
     } else if (expr.kind == Kind::kCompare && expr.values.front().has_wildcard() &&
@@ -335,19 +363,35 @@ std::vector<MatchedField> matched_fields(const spl2::RegexCommand& condition) {
   return matched_by(condition);
 }
 
-std::vector<std::string> raw_landmarks(const spl2::Expr& condition) {
-  constexpr std::size_t kBytesMin = 4;
+PatternLiterals pattern_literals(const spl2::Expr& condition) {
   const std::string* pattern = text_beside_field(condition);
-  if (pattern == nullptr || condition.negated || condition.args[0]->name != event::kRaw) return {};
-  const std::optional<RegexTree> tree = tree_of_test(condition, *pattern);
-  const std::optional<RegexLandmarks> landmarks = tree ? landmarks_of(*tree) : std::nullopt;
-  if (!landmarks) return {};
-  std::vector<std::string> texts;
-  for (const base::SubstringFinder& text : landmarks->texts) {
-    texts.emplace_back(longest_plain_part(text.needle()));
-    if (texts.back().size() < kBytesMin) return {};
+  const std::optional<RegexTree> tree =
+      pattern == nullptr || condition.negated ? std::nullopt : tree_of_test(condition, *pattern);
+  if (!tree) return {};
+  const std::string& field = condition.args[0]->name;
+  for (const bool any_case : {false, true}) {
+    std::vector<std::string> texts;
+    if (add_whole_texts(*tree, any_case, texts))
+      return {field, std::move(texts),
+              any_case ? base::LetterCase::kIgnoreAscii : base::LetterCase::kExact, true};
   }
-  return texts;
+  PatternLiterals literals{.field = field};
+  const std::optional<RegexLandmarks> landmarks = landmarks_of(*tree);
+  for (std::size_t i = 0; landmarks && i < landmarks->texts.size(); ++i) {
+    literals.texts.push_back(landmarks->texts[i].needle());
+    if (literals.texts.back().size() < kLandmarkBytesMin) return {};
+  }
+  return literals;
+}
+
+std::vector<std::string> raw_landmarks(const spl2::Expr& condition) {
+  PatternLiterals literals = pattern_literals(condition);
+  if (literals.field != event::kRaw) return {};
+  for (std::string& text : literals.texts) {
+    text = std::string(longest_plain_part(text));
+    if (text.size() < kLandmarkBytesMin) return {};
+  }
+  return std::move(literals.texts);
 }
 
 spl2::Expr as_condition(const spl2::RegexCommand& regex) {

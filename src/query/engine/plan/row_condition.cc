@@ -47,11 +47,17 @@ void describe_term(const spl2::SearchExpr& expr, RowCondition& condition) {
   const bool has_lines = std::ranges::any_of(pieces, has_line_end);
   const bool is_substring = expr.kind == spl2::SearchKind::kText && pieces.size() == 1;
   condition.subject = event::kRaw;
-  if (needs_decoding(expr.values.front())) {
-    TermLiterals literals = term_literals(expr.values.front(), expr.kind);
-    condition.literals = std::move(literals.sets);
-    condition.choices = std::move(literals.choices);
-    condition.deciding_sets = is_substring && !needs_folding(expr.values.front()) ? 1 : 0;
+  if (const spl2::SearchPattern& term = expr.values.front(); needs_decoding(term)) {
+    const std::string verbatim = verbatim_part(term, expr.kind);
+    if (expr.kind != spl2::SearchKind::kCase && needs_folding(term)) {
+      condition.literals =
+          literal_sets(verbatim.empty() ? required_literals(expr) : Literals{verbatim});
+      return;
+    }
+    // It stands there as it is, or with an escape.
+    condition.literals = {pieces, {verbatim, "\\"}};
+    for (Literals& set : condition.literals) std::erase(set, "");
+    condition.deciding_sets = is_substring ? 1 : 0;
     return;
   }
   condition.literals = literal_sets(required_literals(expr));
@@ -82,19 +88,20 @@ void describe_values(const spl2::SearchExpr& expr, std::int64_t now_ns, RowCondi
     }
     return;
   }
-  // *word*
-  const std::vector<std::string>& pieces = expr.values.front().pieces;
-  if (expr.values.size() == 1 && pieces.size() == 3 && pieces[0].empty() && !pieces[1].empty() &&
-      pieces[2].empty() && !needs_folding(expr.values.front())) {
-    condition.literals = {{pieces[1]}};
-    condition.deciding_sets = 1;
-  }
+  if (expr.values.size() != 1 || needs_folding(expr.values.front())) return;
+  Literals pieces = expr.values.front().pieces;
+  const bool is_word = pieces.size() == 3 && pieces.front().empty() && pieces.back().empty();
+  std::erase(pieces, "");
+  if (pieces.empty()) return;
+  condition.literals = {std::move(pieces)};
+  condition.deciding_sets = is_word ? 1 : 0;
 }
 
-void describe_failing(const spl2::SearchExpr& expr, RowCondition& condition) {
-  if (std::ranges::any_of(expr.values, &spl2::SearchPattern::has_wildcard)) return;
-  condition.subject = expr.field;
-  condition.failing_texts = equal_texts(expr.values);
+// Only one that rules out strings is of use.
+void describe_opposite(RowCondition opposite, RowCondition& condition) {
+  if (!opposite.texts && opposite.literals.empty()) return;
+  condition.subject = opposite.subject;
+  condition.opposite = std::make_shared<RowCondition>(std::move(opposite));
 }
 
 // --- where
@@ -130,22 +137,17 @@ std::optional<std::vector<T>> literals_of(std::span<const spl2::ExprPtr> args) {
 
 void describe_values(const spl2::Expr& expr, RowCondition& condition) {
   const bool is_comparison = expr.kind == spl2::ExprKind::kCompare;
-  if (is_comparison ? expr.op != spl2::Op::kEq && expr.op != spl2::Op::kNe
-                    : expr.kind != spl2::ExprKind::kIn)
+  if (is_comparison ? expr.op != spl2::Op::kEq : expr.kind != spl2::ExprKind::kIn || expr.negated)
     return;
   std::vector<spl2::ExprPtr> args = expr.args;
   if (is_comparison && args[0]->kind != spl2::ExprKind::kField) std::swap(args[0], args[1]);
   if (args[0]->kind != spl2::ExprKind::kField) return;
   condition.subject = args[0]->name;
-  if (is_comparison ? expr.op == spl2::Op::kNe : expr.negated) {
-    condition.failing_texts = literals_of<std::string>(std::span(args).subspan(1));
-    return;
-  }
   condition.texts = literals_of<std::string>(std::span(args).subspan(1));
   condition.ints = literals_of<std::int64_t>(std::span(args).subspan(1));
 }
 
-// Lets the text index skip what lacks the words of haspattern(_raw, "...").
+// Lets a store skip what lacks the words of haspattern(_raw, "...").
 void describe_pattern_words(const spl2::Expr& expr, RowCondition& condition) {
   if (expr.kind != spl2::ExprKind::kCall || expr.name != "haspattern" || expr.args.size() != 2 ||
       expr.args[0]->kind != spl2::ExprKind::kField || expr.args[0]->name != event::kRaw)
@@ -156,6 +158,24 @@ void describe_pattern_words(const spl2::Expr& expr, RowCondition& condition) {
   if (words.empty()) return;
   condition.subject = event::kRaw;
   condition.literals.push_back(std::move(words));
+}
+
+void describe_pattern(const spl2::Expr& expr, RowCondition& condition) {
+  PatternLiterals literals = pattern_literals(expr);
+  if (literals.texts.empty()) return;
+  condition.subject = literals.field;
+  for (std::string& text : literals.texts) condition.literals.push_back({std::move(text)});
+  condition.letter_case = literals.letter_case;
+  condition.deciding_sets = literals.decide ? condition.literals.size() : 0;
+}
+
+// Of `!=`, NOT IN, NOT LIKE and the like: the same without the negation.
+template <typename Condition>
+std::optional<Condition> affirmed(const Condition& negation) {
+  if (!negation.negated && negation.op != spl2::Op::kNe) return std::nullopt;
+  Condition plain = negation;
+  if (!std::exchange(plain.negated, false)) plain.op = spl2::Op::kEq;
+  return plain;
 }
 
 }  // namespace
@@ -177,7 +197,9 @@ RowCondition row_condition(const spl2::SearchExpr& expr, std::int64_t now_ns) {
   if (condition.is_word) describe_term(expr, condition);
   if ((expr.kind == kCompare && expr.op == spl2::Op::kEq) || (expr.kind == kIn && !expr.negated))
     describe_values(expr, now_ns, condition);
-  if (expr.kind == kCompare && expr.op == spl2::Op::kNe) describe_failing(expr, condition);
+  if (expr.kind == kCondition) describe_pattern(*expr.condition, condition);
+  if (const auto plain = expr.kind == kCompare || expr.kind == kIn ? affirmed(expr) : std::nullopt)
+    describe_opposite(row_condition(*plain, now_ns), condition);
   if (expr.kind == kCompare && expr.field == event::kTime && expr.op != spl2::Op::kEq &&
       expr.op != spl2::Op::kNe)
     condition.times = order_condition(expr.op, expr.values.front(), now_ns)->timestamps();
@@ -203,11 +225,10 @@ std::optional<RowCondition> row_condition(const spl2::Expr& expr, std::int64_t n
   condition.fields = stored_list(fields_of(expr));
   describe_values(expr, condition);
   describe_pattern_words(expr, condition);
-  for (std::string& text : raw_landmarks(expr)) {
-    condition.subject = event::kRaw;
-    condition.literals.push_back({std::move(text)});
-    condition.has_pattern = true;
-  }
+  describe_pattern(expr, condition);
+  const auto plain = expr.kind == spl2::ExprKind::kNot ? *expr.args.front() : affirmed(expr);
+  if (std::optional<RowCondition> opposite = plain ? row_condition(*plain, now_ns) : std::nullopt)
+    describe_opposite(*std::move(opposite), condition);
   return condition;
 }
 

@@ -1,12 +1,16 @@
-// A filter taken apart, so that a store can answer each part in its own way: by an index, on
+// A filter taken apart, so that a store can answer each part in its own way: by bounds, on
 // encoded text, or on columns that it decodes for the rows still in question.
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "platform/base/text_search.h"
 #include "query/engine/transforms/search.h"
 #include "query/execution/int_range.h"
 #include "query/spl2/ast.h"
@@ -28,6 +32,9 @@ struct RowCondition {
   std::vector<std::string> fields{};  // The stored fields that `test` can read.
   // A word or phrase: a row also passes if one of its attached fields would as its `_raw`.
   bool is_word = false;
+  // If set, the word is looked for in the name and the value of each field that this accepts,
+  // instead. A source that cannot do that lets every row pass.
+  std::function<bool(std::string_view field)> in_fields{};
   // Of a comparison of `_time`, as `earliest` makes: an event passes if its time is in this range.
   std::optional<IntRange> times{};
 
@@ -36,15 +43,13 @@ struct RowCondition {
   // A string that passes is one of these, ASCII case ignored; so for an int. Nullopt: not known.
   std::optional<std::vector<std::string>> texts{};
   std::optional<std::vector<std::int64_t>> ints{};
-  // A string that fails is one of these, ASCII case ignored.
-  std::optional<std::vector<std::string>> failing_texts{};
-  // A string that passes holds all literals of one of these sets, ASCII case ignored; so does any
-  // `_raw`. Empty: not known.
+  // A string that passes holds all literals of one of these sets; so does any `_raw`. Empty: not
+  // known.
   std::vector<std::vector<std::string>> literals{};
+  base::LetterCase letter_case = base::LetterCase::kIgnoreAscii;  // Of those.
   std::size_t deciding_sets = 0;  // And one that holds any of the first so many sets passes.
-  bool has_pattern = false;       // They are parts of a pattern (ScanFilter::matched).
-  // A `_raw` that passes also holds one literal of each of these, ASCII case ignored.
-  std::vector<std::vector<std::string>> choices{};
+  // A string passes exactly if it fails this one.
+  std::shared_ptr<const RowCondition> opposite{};
 };
 
 RowCondition row_condition(const spl2::SearchExpr& expr, std::int64_t now_ns);

@@ -135,8 +135,9 @@ std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64
       Result<TransformPtr> keep = make_regex(*regex);
       if (!keep) continue;
       std::optional<RowCondition> parts;
-      if (!regex->negated && regex->field == event::kRaw)
-        parts = row_condition(as_condition(*regex), now_ns);
+      if (regex->field == event::kRaw) parts = row_condition(as_condition(*regex), now_ns);
+      if (parts && regex->negated)
+        parts = RowCondition{.join = RowCondition::Join::kNot, .parts = {*std::move(parts)}};
       filters.push_back(
           {.fields = list_of(stored_fields(fields_before(planned.command, {}))),
            .keep = std::move(*keep),

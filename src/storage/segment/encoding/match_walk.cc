@@ -195,8 +195,11 @@ TextEffect effect_of_bytes(const MatchAutomaton& automaton, std::string_view byt
   return effect_of_states(automaton, states_taking(automaton, bytes));
 }
 
-TextEffect effect_of_anything(const MatchAutomaton& automaton) {
-  TextEffect effect = effect_of_states(automaton, ~MatchAutomaton::kEdge);
+TextEffect effect_of_alphabet(const MatchAutomaton& automaton, Alphabet alphabet) {
+  States taking = 0;
+  for (std::size_t byte = 0; byte < kAlphabetBits.size(); ++byte)
+    if ((alphabet & kAlphabetBits[byte]) != 0) taking |= automaton.taking[byte];
+  TextEffect effect = effect_of_states(automaton, taking);
   effect.may_be_empty = true;
   return effect;
 }

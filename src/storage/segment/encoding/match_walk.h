@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "platform/base/match_automaton.h"
+#include "storage/segment/encoding/alphabet.h"
 #include "storage/segment/encoding/match_sieve.h"
 #include "storage/segment/encoding/template_format.h"
 
@@ -26,7 +27,8 @@ struct TextEffect {
 
 // Of all texts of one or more of these bytes.
 TextEffect effect_of_bytes(const base::MatchAutomaton& automaton, std::string_view bytes);
-TextEffect effect_of_anything(const base::MatchAutomaton& automaton);
+// Of all texts with these characters, the empty one too.
+TextEffect effect_of_alphabet(const base::MatchAutomaton& automaton, Alphabet alphabet);
 // Of texts with this effect as JSON writes them.
 TextEffect effect_in_json(const base::MatchAutomaton& automaton, const TextEffect& plain);
 // Ends early, with any answer, when base::must_stop().

@@ -1,6 +1,7 @@
-// Where some rows are among those that were decoded before.
+// Where some rows, or their codes, are among others.
 #pragma once
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -20,6 +21,24 @@ inline std::optional<std::vector<std::uint32_t>> places_in(std::span<const std::
     places[i] = place;
   }
   return places;
+}
+
+// Gives the different `codes`, which are below `limit`, in order, and replaces each by its place.
+inline std::vector<std::uint32_t> renumber(std::span<std::uint32_t> codes, std::size_t limit) {
+  const auto bit_of = [](std::uint32_t code) { return std::uint64_t{1} << (code % 64); };
+  std::vector<std::uint64_t> words(limit / 64 + 1);
+  for (const std::uint32_t code : codes) words[code / 64] |= bit_of(code);
+  std::vector<std::uint32_t> used;
+  used.reserve(codes.size());
+  std::vector<std::uint32_t> before(words.size());
+  for (std::uint32_t word = 0; word < words.size(); ++word) {
+    before[word] = static_cast<std::uint32_t>(used.size());
+    for (std::uint64_t rest = words[word]; rest != 0; rest &= rest - 1)
+      used.push_back(64 * word + std::countr_zero(rest));
+  }
+  for (std::uint32_t& code : codes)
+    code = before[code / 64] + std::popcount(words[code / 64] & (bit_of(code) - 1));
+  return used;
 }
 
 }  // namespace lynxdb::segment

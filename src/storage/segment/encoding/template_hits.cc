@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/segment/chunk_body.h"
 #include "storage/segment/encoding/limits.h"
 
 namespace lynxdb::segment {
@@ -12,9 +13,14 @@ namespace {
 
 using Counts = TemplateLayout::Counts;
 
-bool is_looked_at(const SlotSpec& spec, const LiteralQuery& query) {
-  return spec.kind == SlotKind::kText || is_hex(spec.kind) ||
-         (spec.kind == SlotKind::kAddress && query.may_be_in_address());
+// Whether the values of a slot have a say, as far as that is known without reading them.
+bool is_touched(const TemplateLayout& layout, std::size_t slot, const LiteralQuery& query,
+                Crossings crossings) {
+  const SlotSpec& spec = layout.specs[slot];
+  if (spec.kind == SlotKind::kText)
+    return query.may_touch(layout.values[slot]->texts().alphabet(), crossings);
+  if (is_hex(spec.kind)) return query.may_touch_hex(std::size_t{spec.size} * 2, crossings.entering);
+  return spec.kind == SlotKind::kAddress && query.may_be_in_address();
 }
 
 // Crossings::leaving of the slot that these parts follow.
@@ -152,18 +158,6 @@ Result<> search_used_templates(std::size_t templates, std::span<const std::uint3
   return {};
 }
 
-// Of the values of each slot that is looked at, as far as they lie in its stretch.
-Result<std::vector<TextHits>> own_hits(const TemplateLayout& layout, const LiteralQuery& query,
-                                       std::span<const Stretch> stretches,
-                                       std::span<const Crossings> crossings) {
-  std::vector<TextHits> hits(layout.specs.size());
-  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
-    if (!is_looked_at(layout.specs[slot], query) || stretches[slot].size() == 0) continue;
-    hits[slot] = TRY(layout.values[slot]->hits(query, stretches[slot], crossings[slot]));
-  }
-  return hits;
-}
-
 std::vector<Stretch> all_values(const TemplateLayout& layout) {
   std::vector<Stretch> stretches(layout.specs.size());
   for (std::size_t slot = 0; slot < layout.specs.size(); ++slot)
@@ -185,6 +179,28 @@ Result<std::vector<Stretch>> slot_stretches(const TemplateLayout& layout, Stretc
     stretches[slot] = {begin[slot], end[slot]};
   }
   return stretches;
+}
+
+// Of the values of each of `slots`, as far as they belong to `rows`. For a few rows that lie far
+// apart the slots are left in doubt: their own values take fewer pages.
+Result<std::vector<TextHits>> own_hits(const TemplateLayout& layout, const LiteralQuery& query,
+                                       Stretch rows, std::span<const std::size_t> slots,
+                                       std::span<const Crossings> crossings) {
+  constexpr std::size_t kRowsPerPicked = 256;
+  std::vector<TextHits> hits(layout.specs.size());
+  if (slots.empty()) return hits;
+  const bool picks = !rows.only.empty() && rows.only.size() * kRowsPerPicked < rows.size();
+  std::vector<Stretch> stretches = all_values(layout);
+  if (rows.size() != layout.codes.size()) stretches = TRY(slot_stretches(layout, rows));
+  TRY(try_each(slots.size(), [&](std::size_t i) -> Result<> {
+    const std::size_t slot = slots[i];
+    if (picks || stretches[slot].size() == 0)
+      hits[slot] = TextHits::all(stretches[slot].size(), true);
+    else
+      hits[slot] = TRY(layout.values[slot]->hits(query, stretches[slot], crossings[slot]));
+    return {};
+  }));
+  return hits;
 }
 
 // Where the hits of a slot are read: by row for a reference, else one after the other.
@@ -325,14 +341,20 @@ Result<TextHits> template_hits(const TemplateLayout& layout, const LiteralQuery&
     TRY(search.search(0, layout.templates.size()));
   }
   const TextHits& common = search.hits;
-  const bool looks_at_values = std::ranges::any_of(
-      layout.specs, [&](const SlotSpec& spec) { return is_looked_at(spec, query); });
   const bool from_others =
       common.any() || std::ranges::any_of(siblings, [](auto* hits) { return hits->any(); });
-  if (!looks_at_values && !from_others) return TextHits::none();
-  std::vector<Stretch> stretches = all_values(layout);
-  if (looks_at_values && !whole) stretches = TRY(slot_stretches(layout, stretch));
-  const std::vector<TextHits> own = TRY(own_hits(layout, query, stretches, search.crossings));
+  std::vector<std::size_t> touched;
+  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot)
+    if (is_touched(layout, slot, query, search.crossings[slot])) touched.push_back(slot);
+  std::vector<TextHits> own;
+  // The templates of the rows are read only where something is found.
+  TRY(try_each(from_others ? 2 : 1, [&](std::size_t step) -> Result<> {
+    if (step == 0)
+      own = TRY(own_hits(layout, query, stretch, touched, search.crossings));
+    else
+      TRY(layout.first_codes(stretch.end));
+    return {};
+  }));
   const bool from_values = std::ranges::any_of(own, &TextHits::any);
   if (!from_others && !from_values) return TextHits::none();
   const std::span<const std::uint32_t> codes = TRY(layout.first_codes(stretch.end));

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstring>
 
+#include "storage/segment/chunk_body.h"
 #include "storage/segment/encoding/limits.h"
 
 namespace lynxdb::segment {
@@ -110,6 +111,36 @@ Result<std::span<const std::uint32_t>> TemplateLayout::checked_codes() const {
   TRY(check_counts(used));
   are_counts_checked = true;
   return all;
+}
+
+Result<std::vector<SlotData>> TemplateLayout::values_at(
+    std::span<const std::uint32_t> rows, std::span<const TemplateView> views,
+    std::span<const std::uint32_t> numbers) const {
+  const bool is_one = templates.size() == 1;
+  std::span<const std::uint32_t> all;
+  if (!is_one && !rows.empty()) all = TRY(first_codes(rows.back() + std::size_t{1}));
+  std::vector<std::vector<std::uint32_t>> positions(specs.size());
+  Counts next(specs.size());
+  for (std::size_t i = 0, row = 0; i < rows.size(); row = std::size_t{rows[i++]} + 1) {
+    if (is_one) {
+      for (const std::uint16_t slot : stored_slots().of(0)) next[slot] += rows[i] - row;
+    } else if (rows[i] > row) {
+      count_values(all.subspan(row, rows[i] - row), next);
+    }
+    for (const TemplatePart& part : views[numbers[i]]) {
+      if (part.slot == 0 || !values[part.slot - 1]) continue;
+      const std::size_t position = next[part.slot - 1]++;
+      if (position >= values[part.slot - 1]->size())
+        return corrupt("a slot with fewer values than its templates use");
+      if (!part.skipped) positions[part.slot - 1].push_back(static_cast<std::uint32_t>(position));
+    }
+  }
+  std::vector<SlotData> slots(specs.size());
+  TRY(try_each(slots.size(), [&](std::size_t slot) -> Result<> {
+    if (!positions[slot].empty()) slots[slot] = TRY(values[slot]->at(positions[slot]));
+    return {};
+  }));
+  return slots;
 }
 
 }  // namespace lynxdb::segment

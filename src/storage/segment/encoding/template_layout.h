@@ -51,6 +51,11 @@ struct TemplateLayout : TemplateTable {
   Result<std::span<const std::uint32_t>> all_codes() const { return first_codes(codes.size()); }
   // The same after that check.
   Result<std::span<const std::uint32_t>> checked_codes() const;
+  // Of each slot, the values that `rows` (ascending) show. The i-th is written as
+  // `views[numbers[i]]`, which is its template or a window of it. Other values are not read.
+  Result<std::vector<SlotData>> values_at(std::span<const std::uint32_t> rows,
+                                          std::span<const TemplateView> views,
+                                          std::span<const std::uint32_t> numbers) const;
 };
 
 }  // namespace lynxdb::segment

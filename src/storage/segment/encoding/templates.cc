@@ -45,12 +45,7 @@ class Templates::Impl {
   const TemplateLayout& layout() const { return layout_; }
 
  private:
-  using Counts = TemplateLayout::Counts;
-
   Impl(TemplateTable table, Codes codes) : layout_{std::move(table), {}, {}, std::move(codes)} {}
-  Result<std::vector<SlotData>> slots_at(std::span<const std::uint32_t> rows,
-                                         std::span<const std::uint32_t> templates,
-                                         std::span<const std::uint32_t> codes) const;
 
   TemplateLayout layout_;
 };
@@ -92,49 +87,14 @@ Result<TextValues> Templates::Impl::all(const Siblings& siblings) const {
   return render_templates(layout_, layout_.templates, codes, slots, siblings);
 }
 
-// The values that `rows`, of these `templates`, use: those before them are counted, not decoded.
-// `codes`: of all rows up to the last of them, unless there is only one template.
-Result<std::vector<SlotData>> Templates::Impl::slots_at(
-    std::span<const std::uint32_t> rows, std::span<const std::uint32_t> templates,
-    std::span<const std::uint32_t> codes) const {
-  const bool is_one = layout_.templates.size() == 1;
-  std::vector<std::vector<std::uint32_t>> positions(layout_.specs.size());
-  const SlotLists& stored = layout_.stored_slots();
-  Counts next(layout_.specs.size());
-  std::size_t row = 0;
-  for (std::size_t i = 0; i < rows.size(); row = std::size_t{rows[i++]} + 1) {
-    const std::span<const std::uint16_t> used = stored.of(templates[i]);
-    if (is_one) {
-      for (const std::uint16_t slot : used) next[slot] += rows[i] - row;
-    } else if (rows[i] > row) {
-      layout_.count_values(codes.subspan(row, rows[i] - row), next);
-    }
-    for (const std::uint16_t slot : used) {
-      const std::size_t position = next[slot]++;
-      if (position >= layout_.values[slot]->size())
-        return corrupt("a slot with fewer values than its templates use");
-      positions[slot].push_back(static_cast<std::uint32_t>(position));
-    }
-  }
-  std::vector<SlotData> slots(layout_.specs.size());
-  TRY(try_each(slots.size(), [&](std::size_t slot) -> Result<> {
-    if (!positions[slot].empty()) slots[slot] = TRY(layout_.values[slot]->at(positions[slot]));
-    return {};
-  }));
-  return slots;
-}
-
 Result<TextValues> Templates::Impl::at(std::span<const std::uint32_t> rows,
                                        const Siblings& siblings) const {
-  std::vector<std::uint32_t> decoded;
-  std::span<const std::uint32_t> up_to_last = layout_.known_codes;
   std::vector<std::uint32_t> codes(rows.size());
   if (layout_.templates.size() != 1 && !rows.empty()) {
-    if (up_to_last.size() <= rows.back())
-      up_to_last = decoded = TRY(layout_.codes.first(rows.back() + std::size_t{1}));
+    const auto up_to_last = TRY(layout_.first_codes(rows.back() + std::size_t{1}));
     std::ranges::transform(rows, codes.begin(), [&](std::uint32_t row) { return up_to_last[row]; });
   }
-  const std::vector<SlotData> slots = TRY(slots_at(rows, codes, up_to_last));
+  const std::vector<SlotData> slots = TRY(layout_.values_at(rows, layout_.templates, codes));
   // Only the templates of these rows are prepared for rendering.
   std::vector<TemplateView> used;
   std::vector<std::uint32_t> number_of(layout_.templates.size(), event::kNoRow);

@@ -8,9 +8,8 @@
 
 #include "platform/base/ascii.h"
 #include "platform/base/byte_block.h"
-#include "platform/base/text_words.h"
+#include "platform/base/text.h"
 #include "storage/segment/encoding/prefetch.h"
-#include "storage/segment/encoding/slot_text.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -67,6 +66,16 @@ bool holds_any_text(SlotKind kind) {
 
 bool may_have(SlotKind kind, char c) { return holds_any_text(kind) || look_of(kind).may_have(c); }
 
+// The places from which a value may go on with the needle: its start, and those that are `begun`.
+std::uint64_t unfinished(std::uint64_t begun, std::string_view needle) {
+  return (begun & ((std::uint64_t{1} << needle.size()) - 1)) | 1U;
+}
+
+// What has begun goes on for as long as its next characters are possible, as a carry does.
+std::uint64_t carried(std::uint64_t begun, std::uint64_t possible) {
+  return begun | ((possible + (begun & possible)) ^ possible);
+}
+
 // Bytes outside of ASCII are written as they are, or not: that is not for us to know.
 constexpr std::array<bool, 256> make_special_in_json() {
   std::array<bool, 256> special{};
@@ -121,26 +130,44 @@ LYNXDB_TARGET_AVX2 std::size_t find_control_avx2(std::string_view text, std::siz
   return find_control_plain(text, at, harmless);
 }
 
-// Values whose digits are looked at together.
-constexpr std::size_t kHexAtOnce = 512;
-
-// Sets the flags of the values that begin with `start`. `all` has 8 bytes of slack.
-bool mark_beginnings(std::string_view all, std::size_t digits, std::string_view start,
-                     std::uint8_t* found) {
-  if (start.size() > digits || !kHexDigits.may_hold(start)) return false;
-  const std::size_t compared = std::min(start.size(), sizeof(std::uint64_t));
-  std::uint64_t wanted = 0;
-  std::memcpy(&wanted, start.data(), compared);
-  const std::uint64_t mask = ~std::uint64_t{0} >> (64 - 8 * compared);
-  bool any = false;
-  for (std::size_t at = 0; at < all.size(); at += digits, ++found) {
-    const bool begins = (base::word_at(all, at) & mask) == wanted &&
-                        (compared == start.size() || all.substr(at).starts_with(start));
-    *found |= begins ? 1 : 0;
-    any |= begins;
+// Hexadecimal digits, to be found in bytes that hold two each.
+class PackedDigits {
+ public:
+  explicit PackedDigits(std::string_view digits) {
+    for (const char c : digits) digits_ += static_cast<char>(kHexDigits.chars.find(c));
   }
-  return any;
-}
+
+  // `at` counts digits. They end within `bytes`.
+  bool stand_at(std::string_view bytes, std::size_t at) const {
+    return std::ranges::all_of(digits_, [&](char digit) {
+      const int byte = static_cast<unsigned char>(bytes[at / 2]);
+      return (at++ % 2 == 0 ? byte >> 4 : byte & 0xf) == digit;
+    });
+  }
+
+  // Calls `found` with each value of `size` digits that holds them. The bytes that they fill are
+  // searched for: once for even places, and once for odd ones.
+  void find_in(std::string_view bytes, std::size_t size, const auto& found) const {
+    for (const std::size_t odd : {0U, 1U}) {
+      std::string filled;
+      for (std::size_t i = odd; i + 1 < digits_.size(); i += 2)
+        filled += static_cast<char>(digits_[i] << 4 | digits_[i + 1]);
+      const base::SubstringFinder finder(filled);
+      for (std::size_t at = odd;
+           at <= bytes.size() && (at = finder.find(bytes, at)) != bytes.npos;) {
+        const std::size_t first = 2 * at - odd;
+        const std::size_t end = (first / size + 1) * size;
+        const bool holds =
+            end <= 2 * bytes.size() && first + digits_.size() <= end && stand_at(bytes, first);
+        if (holds) found(first / size);
+        at = holds ? end / 2 + odd : at + 1;
+      }
+    }
+  }
+
+ private:
+  std::string digits_;  // Their values.
+};
 
 }  // namespace
 
@@ -152,11 +179,13 @@ bool TextHits::any() const {
   return has_one(json) || has_one(text);
 }
 
-LiteralQuery::LiteralQuery(std::string_view literal)
-    : finder_(literal.substr(0, kLiteralBytesMax), base::LetterCase::kIgnoreAscii),
+LiteralQuery::LiteralQuery(std::string_view literal, base::LetterCase letter_case)
+    : finder_(literal.substr(0, kLiteralBytesMax), letter_case),
+      needle_(base::lower_case(finder_.needle())),
       text_hit_(literal.size() <= kLiteralBytesMax ? kHolds : kMayHold),
       is_plain_(std::ranges::none_of(needle(), is_special_in_json)) {
   json_hit_ = is_plain_ ? text_hit_ : kMayHold;
+  hex_hit_ = letter_case == base::LetterCase::kExact ? kMayHold : text_hit_;
   for (unsigned c = 0; is_plain_ && c < begun_in_escape_.size(); ++c) {
     begun_in_escape_[c] = begun_in_escape(static_cast<char>(c), needle());
     if (begun_in_escape_[c] != 0) risky_controls_ |= 1U << c;
@@ -309,33 +338,41 @@ TextHits LiteralQuery::hits_of(std::span<const std::string_view> values,
   return hits.any() ? std::move(hits) : TextHits::none();
 }
 
+bool LiteralQuery::may_touch(Alphabet alphabet, Crossings crossings) const {
+  constexpr Alphabet kControls = alphabet_of("\n");
+  constexpr Alphabet kSpecials = alphabet_of("\n\"\\\xff");
+  if (is_plain_ ? risky_controls_ != 0 && (alphabet & kControls) != 0 : (alphabet & kSpecials) != 0)
+    return true;
+  std::uint64_t possible = 0;
+  for (std::size_t i = 0; i < needle_.size(); ++i)
+    if ((alphabet & alphabet_of({&needle_[i], 1})) != 0) possible |= std::uint64_t{1} << i;
+  const std::uint64_t reached = carried(unfinished(crossings.entering, needle_), possible);
+  return (reached >> needle_.size() & 1U) != 0 || (reached & crossings.leaving) != 0;
+}
+
+std::uint64_t LiteralQuery::hex_rests(std::size_t digits, std::uint64_t begun) const {
+  const std::size_t size = needle_.size();
+  const std::size_t first =
+      std::max(needle_.find_last_not_of(kHexDigits.chars) + 1, size - std::min(size, digits));
+  return unfinished(begun, needle_) >> first << first;
+}
+
 TextHits LiteralQuery::hits_of_hex(std::string_view bytes, std::size_t digits,
                                    std::uint64_t begun) const {
-  const bool within = needle().size() <= digits && kHexDigits.may_hold(needle());
-  if (!within && begun == 0) return TextHits::none();
   const std::size_t count = 2 * bytes.size() / digits;
   if (needle().empty()) return TextHits::all(count, true);
-  std::vector<std::uint8_t> found(count);
-  bool any = false;
-  std::string text(kHexAtOnce * digits + sizeof(std::uint64_t), 0);
-  for (std::size_t first = 0; first < count; first += kHexAtOnce) {
-    const std::string_view all(text.data(), std::min(kHexAtOnce, count - first) * digits);
-    slot_text::put_hex(bytes.data() + first * (digits / 2), all.size() / 2, 'a', text.data());
-    for (std::size_t at = within ? finder_.find(all) : all.npos; at != all.npos;) {
-      const std::size_t end = (at / digits + 1) * digits;
-      if (at + needle().size() <= end) {
-        found[first + at / digits] = 1;
-        any = true;
-      }
-      at = finder_.find(all, end);
-    }
-    for (std::uint64_t left = begun; left != 0; left &= left - 1) {
-      const auto i = static_cast<std::size_t>(std::countr_zero(left));
-      if (i < needle().size())
-        any |= mark_beginnings(all, digits, std::string_view(needle()).substr(i), &found[first]);
-    }
+  std::vector<std::uint8_t> found;
+  const auto mark = [&](std::size_t value, std::uint8_t hit) {
+    found.resize(count);
+    found[value] |= hit;
+  };
+  for (std::uint64_t left = hex_rests(digits, begun); left != 0; left &= left - 1) {
+    const auto i = static_cast<std::size_t>(std::countr_zero(left));
+    const PackedDigits rest(std::string_view(needle_).substr(i));
+    if (i == 0) rest.find_in(bytes, digits, [&](std::size_t value) { mark(value, hex_hit_); });
+    for (std::size_t value = 0; i > 0 && value < count; ++value)
+      if (rest.stand_at(bytes, value * digits)) mark(value, kMayHold);
   }
-  if (!any) return TextHits::none();
   return {found, found};  // JSON writes digits as they are.
 }
 
@@ -422,8 +459,7 @@ void LiteralWalk::take_slot(const SlotSpec& spec) {
     return;
   }
   const auto [possible, may_hold] = query_.slots_[static_cast<std::size_t>(kind)];
-  // What began before goes on for as long as the slot may have the characters, as a carry does.
-  begun_ |= (possible + (begun_ & possible)) ^ possible;
+  begun_ = carried(begun_, possible);
   hit_ = may_hold || ((begun_ >> needle_.size()) & 1U) != 0;
   // What begins in the slot may go on behind it.
   const std::size_t own = std::min<std::size_t>(std::countr_one(possible), needle_.size() - 1);

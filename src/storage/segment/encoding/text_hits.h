@@ -1,5 +1,6 @@
-// Which values of a chunk may hold a literal (ASCII case ignored), found without building their
-// text: in dictionaries once for each entry, in templates once for each template.
+// Which values of a chunk may hold a literal, found without building their text: in dictionaries
+// once for each entry, in templates once for each template. Values that it cannot touch are not
+// read.
 #pragma once
 
 #include <array>
@@ -14,6 +15,7 @@
 #include "data/event/value.h"
 #include "platform/base/text_search.h"
 #include "storage/segment/encoding/address_part.h"
+#include "storage/segment/encoding/alphabet.h"
 #include "storage/segment/encoding/template_format.h"
 
 namespace lynxdb::segment {
@@ -61,7 +63,8 @@ class LiteralQuery {
  public:
   static constexpr std::size_t kLiteralBytesMax = 63;
 
-  explicit LiteralQuery(std::string_view literal);
+  explicit LiteralQuery(std::string_view literal,
+                        base::LetterCase letter_case = base::LetterCase::kIgnoreAscii);
 
   bool in_text(std::string_view text) const { return finder_.contains(text); }
   std::size_t find(std::string_view text, std::size_t from) const {
@@ -76,6 +79,12 @@ class LiteralQuery {
   std::uint8_t json_hit_of(std::string_view part, std::uint64_t leaving = ~std::uint64_t{0}) const;
   // A value may hold it, too, if it has the part of it that such a crossing needs.
   TextHits hits_of(std::span<const std::string_view> values, Crossings crossings = {}) const;
+  // False: hits_of() finds nothing in any values with these characters.
+  bool may_touch(Alphabet alphabet, Crossings crossings) const;
+  // The same of hits_of_hex().
+  bool may_touch_hex(std::size_t digits, std::uint64_t begun) const {
+    return hex_rests(digits, begun) != 0;
+  }
   // Crossings::leaving of a value that is followed by `part`, or by a slot of this kind.
   std::uint64_t goes_on_in(std::string_view part) const;
   std::uint64_t goes_on_in(SlotKind kind) const {
@@ -90,7 +99,7 @@ class LiteralQuery {
   // Whether the text form of a value of this type may hold it.
   bool may_be_in(event::Type type) const;
   // In lower case.
-  const std::string& needle() const { return finder_.needle(); }
+  const std::string& needle() const { return needle_; }
 
  private:
   friend class LiteralWalk;
@@ -102,6 +111,8 @@ class LiteralQuery {
   };
   static constexpr std::uint64_t kRiskyByte = std::uint64_t{1} << kLiteralBytesMax;
 
+  // Those bits of `begun`, and bit 0, behind which the rest of the needle fits so many digits.
+  std::uint64_t hex_rests(std::size_t digits, std::uint64_t begun) const;
   bool may_begin_in_escape(std::string_view rest, std::uint64_t leaving) const;
   bool has_risky_escape(std::string_view text, std::uint64_t leaving) const;
   bool has_at(std::size_t place, std::string_view part) const;
@@ -110,9 +121,11 @@ class LiteralQuery {
   void mark_adjacent(std::span<const std::string_view> values, std::size_t first,
                      std::uint64_t leaving, TextHits& hits) const;
 
-  base::SubstringFinder finder_;
+  base::SubstringFinder finder_;  // All else ignores case, and so may leave more in doubt.
+  std::string needle_;
   std::uint8_t text_hit_ = kHolds;  // Of a text in which the needle is found.
   std::uint8_t json_hit_ = kHolds;
+  std::uint8_t hex_hit_ = kHolds;
   bool is_plain_ = true;  // JSON writes the needle as it is.
   // Of a plain needle, bit c: it may begin within the escape of the control character c.
   std::uint32_t risky_controls_ = 0;

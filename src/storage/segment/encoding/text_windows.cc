@@ -8,7 +8,9 @@
 #include <utility>
 
 #include "platform/base/stop_scope.h"
+#include "storage/segment/chunk_body.h"
 #include "storage/segment/encoding/limits.h"
+#include "storage/segment/encoding/row_places.h"
 #include "storage/segment/encoding/template_layout.h"
 #include "storage/segment/encoding/template_renderer.h"
 
@@ -41,8 +43,15 @@ std::string_view bytes_of_kind(SlotKind kind) {
 }
 
 constexpr std::size_t kTemplatesPerLook = 64;  // At the clock.
+// With fewer templates or entries, reading which are used costs more than looking at all.
+constexpr std::size_t kManyChoices = 128;
 
 bool shows_slot(const TemplatePart& part) { return part.slot != 0 && !part.skipped; }
+
+// Whether the effect of their alphabet saves reading the texts.
+bool suffices(const TextEffect& rough, const Texts& texts) {
+  return !rough.holds_match && texts.alphabet() != kAnyAlphabet;
+}
 
 // The sibling whose text is all that a window shows.
 std::optional<std::size_t> only_sibling(const TemplateParts& window,
@@ -55,12 +64,15 @@ std::optional<std::size_t> only_sibling(const TemplateParts& window,
   return spec.sibling;
 }
 
-// Leaves only those skipped slots in the windows whose values are read for other windows.
-void drop_unread_slots(std::span<TemplateParts> windows, std::span<const SlotSpec> specs) {
+// Leaves only those skipped slots in the windows whose values are read for other windows. Where
+// values are `picked` one by one, there are none.
+void drop_unread_slots(std::span<TemplateParts> windows, std::span<const SlotSpec> specs,
+                       bool picked) {
   std::vector<bool> is_read(specs.size() + 1);
   for (const TemplateParts& window : windows)
     for (const TemplatePart& part : window)
-      if (shows_slot(part) && !is_reference(specs[part.slot - 1].kind)) is_read[part.slot] = true;
+      if (shows_slot(part) && !is_reference(specs[part.slot - 1].kind))
+        is_read[part.slot] = !picked;
   for (TemplateParts& window : windows) {
     for (TemplatePart& part : window)
       if (part.skipped && !is_read[part.slot]) part = {.literal = part.literal};
@@ -146,18 +158,43 @@ class RecentEntries {
 
 }  // namespace
 
-TextWindows::TextWindows(const Texts& texts, const MatchSieve& sieve, WindowSiblings& siblings)
+TextWindows::TextWindows(const Texts& texts, const MatchSieve& sieve, WindowSiblings& siblings,
+                         std::optional<Numbers> positions)
     : texts_(texts),
       sieve_(sieve),
       automaton_(sieve.automaton()),
       siblings_(siblings),
-      layout_(texts.template_layout()) {
-  if (texts.has_dictionary())
-    entries_ = std::make_unique<TextWindows>(texts.entries(), sieve, siblings);
+      layout_(texts.template_layout()),
+      positions_(std::move(positions)) {}
+
+Result<> TextWindows::choose() {
+  if (entries_ != nullptr || !templates_.empty()) return {};
+  const std::size_t all = layout_ != nullptr ? layout_->templates.size() : texts_.dictionary_size();
+  std::optional<Numbers> used;
+  if (positions_ && all >= kManyChoices) {
+    codes_ = TRY(codes());
+    used = renumber(*codes_, all);
+  }
+  if (layout_ == nullptr) {
+    entries_ = std::make_unique<TextWindows>(texts_.entries(), sieve_, siblings_, std::move(used));
+    return {};
+  }
+  for (std::size_t i = 0; i < (used ? used->size() : all); ++i)
+    templates_.push_back(layout_->templates[used ? (*used)[i] : i]);
+  return {};
+}
+
+Result<TextWindows::Numbers> TextWindows::codes() {
+  if (codes_) return *codes_;
+  const Codes& stored = layout_ != nullptr ? layout_->codes : texts_.codes();
+  if (layout_ == nullptr) return positions_ ? stored.at(*positions_) : stored.all();
+  const std::span<const std::uint32_t> all =
+      TRY(layout_->first_codes(positions_ ? positions_->back() + std::size_t{1} : stored.size()));
+  return positions_ ? picked(all, *positions_) : Numbers(all.begin(), all.end());
 }
 
 Result<const TextValues*> TextWindows::plain_texts() {
-  if (!plain_) plain_ = TRY(texts_.all({}));
+  if (!plain_) plain_ = TRY(positions_ ? texts_.at(*positions_, {}) : texts_.all({}));
   return &*plain_;
 }
 
@@ -167,6 +204,9 @@ Result<TextEffect> TextWindows::slot_effect(std::size_t slot) {
     return effect_of_bytes(automaton_, bytes);
   if (spec.kind == SlotKind::kText) {
     const Texts& values = layout_->values[slot]->texts();
+    const TextEffect rough = effect_of_alphabet(automaton_, values.alphabet());
+    const bool is_small = values.has_dictionary() && values.dictionary_size() < kManyChoices;
+    if (!is_small && (positions_ || suffices(rough, values))) return rough;
     if (values.has_dictionary())
       return effect_of_texts(automaton_, TRY(values.dictionary()).values);
     slots_[slot] = TRY(layout_->values[slot]->all());
@@ -177,20 +217,36 @@ Result<TextEffect> TextWindows::slot_effect(std::size_t slot) {
 }
 
 Result<> TextWindows::find_slot_effects() {
-  TRY(layout_->literals.load_all());
-  slots_.resize(layout_->specs.size());
-  while (slot_effects_.size() < slots_.size())
-    slot_effects_.push_back(TRY(slot_effect(slot_effects_.size())));
+  if (!slot_effects_.empty()) return {};
+  std::vector<bool> is_used(layout_->specs.size() + 1);
+  for (const TemplateView parts : templates_) {
+    TRY(layout_->literals.load(literals_of(parts)));
+    for (const TemplatePart& part : parts) is_used[part.slot] = true;
+  }
+  std::vector<TextEffect> effects(layout_->specs.size());
+  slots_.resize(effects.size());
+  TRY(try_each(effects.size(), [&](std::size_t slot) -> Result<> {
+    if (is_used[slot + 1]) effects[slot] = TRY(slot_effect(slot));
+    return {};
+  }));
+  slot_effects_ = std::move(effects);
   return {};
 }
 
 Result<TextEffect> TextWindows::effect() {
+  if (positions_ && positions_->empty()) return TextEffect();
+  const bool is_plain = layout_ == nullptr && !texts_.has_dictionary();
+  if (is_plain || texts_.dictionary_size() >= kManyChoices) {
+    const TextEffect rough = effect_of_alphabet(automaton_, texts_.alphabet());
+    if (suffices(rough, texts_)) return rough;
+  }
+  if (is_plain) return effect_of_texts(automaton_, TRY(plain_texts())->values);
+  TRY(choose());
   if (entries_ != nullptr) return entries_->effect();
-  if (layout_ == nullptr) return effect_of_texts(automaton_, TRY(plain_texts())->values);
   TRY(find_slot_effects());
   TextEffect effect;
   std::size_t seen = 0;
-  for (const TemplateView parts : layout_->templates) {
+  for (const TemplateView parts : templates_) {
     if (seen++ % kTemplatesPerLook == 0 && base::must_stop()) return stopped_decoding();
     effect.add(effect_of_template(sieve_, parts, slot_effects_));
   }
@@ -198,27 +254,34 @@ Result<TextEffect> TextWindows::effect() {
 }
 
 Result<CodedTexts> TextWindows::windows(std::span<const std::uint32_t> rows) {
-  if (layout_ != nullptr) return template_windows(rows);
-  if (entries_ != nullptr) {
-    CodedTexts coded = TRY(entries_->windows({}));
-    coded.codes = picked(coded.codes, TRY(texts_.codes().all()));
+  if (positions_ && positions_->empty()) return CodedTexts();
+  if (layout_ == nullptr && !texts_.has_dictionary()) {
+    const TextValues& texts = *TRY(plain_texts());
+    CodedTexts coded{texts.values, Numbers(texts.values.size()), {texts.owner}};
+    std::iota(coded.codes.begin(), coded.codes.end(), 0U);
     return coded;
   }
-  const TextValues& texts = *TRY(plain_texts());
-  CodedTexts coded{texts.values, std::vector<std::uint32_t>(texts.values.size()), {texts.owner}};
-  std::iota(coded.codes.begin(), coded.codes.end(), 0U);
+  TRY(choose());
+  if (layout_ != nullptr) return template_windows(rows);
+  CodedTexts coded = TRY(entries_->windows({}));
+  if (coded.entries.size() == 1)
+    coded.codes.assign(positions_ ? positions_->size() : texts_.codes().size(), 0);
+  else
+    coded.codes = picked(coded.codes, TRY(codes()));
   return coded;
 }
 
 Result<CodedTexts> TextWindows::template_windows(std::span<const std::uint32_t> rows) {
   TRY(find_slot_effects());
   std::vector<TemplateParts> windows;
-  windows.reserve(layout_->templates.size());
-  for (const TemplateView parts : layout_->templates) {
+  windows.reserve(templates_.size());
+  for (const TemplateView parts : templates_) {
     if (windows.size() % kTemplatesPerLook == 0 && base::must_stop()) return stopped_decoding();
     windows.push_back(window_of_template(sieve_, parts, slot_effects_));
   }
-  drop_unread_slots(windows, layout_->specs);
+  std::vector<TemplateParts> whole;
+  if (positions_) whole = windows;
+  drop_unread_slots(windows, layout_->specs, positions_.has_value());
 
   // A window is fixed text, or that of another column, or it is rendered row by row.
   const auto fixed_texts = std::make_shared<event::Arena>();
@@ -244,14 +307,15 @@ Result<CodedTexts> TextWindows::template_windows(std::span<const std::uint32_t> 
   }
   const bool renders = std::ranges::count(rendered, 1) != 0;
   if (!renders && of_sibling.empty() && out.entries.size() == 1) {
-    out.codes.resize(layout_->codes.size());
+    out.codes.resize(positions_ ? positions_->size() : layout_->codes.size());
     return out;
   }
 
-  const std::span<const std::uint32_t> templates =
-      TRY(renders ? layout_->checked_codes() : layout_->all_codes());
+  if (renders && !positions_) TRY(layout_->checked_codes());
+  const Numbers templates = TRY(codes());
   out.codes = picked(fixed, templates);
-  if (renders) TRY(render(windows, rendered, templates, rows, out));
+  if (renders)
+    TRY(render(windows, whole, places_of_wanted(templates, rendered), templates, rows, out));
   for (const auto& [sibling, wanted] : of_sibling) {
     const CodedTexts& from = *TRY(siblings_.windows(sibling));
     const auto first = static_cast<std::uint32_t>(out.entries.size());
@@ -264,31 +328,42 @@ Result<CodedTexts> TextWindows::template_windows(std::span<const std::uint32_t> 
 }
 
 Result<> TextWindows::render(std::span<const TemplateParts> windows,
-                             std::span<const std::uint8_t> rendered,
-                             std::span<const std::uint32_t> templates,
+                             std::span<const TemplateParts> whole,
+                             std::span<const std::uint32_t> places,
+                             std::span<const std::uint32_t> codes,
                              std::span<const std::uint32_t> rows, CodedTexts& out) {
-  const std::vector<std::uint32_t> places = places_of_wanted(templates, rendered);
   if (places.empty()) return {};
-  const std::vector<std::uint32_t> their_rows = rows.empty() ? places : picked(rows, places);
-  const bool most = places.size() * 2 > templates.size();
+  const Numbers their_codes = picked(codes, places);
+  const Numbers their_rows =
+      rows.empty() ? Numbers(places.begin(), places.end()) : picked(rows, places);
+  const bool most = places.size() * 2 > codes.size();
   const std::span<const std::uint32_t> none;
+  std::vector<bool> is_shown(slots_.size());
+  std::vector<TemplateView> views(windows.size());  // Empty where unused.
+  for (const std::uint32_t code : their_codes) views[code] = windows[code];
+  for (const TemplateView window : views)
+    for (const TemplatePart& part : window)
+      if (shows_slot(part)) is_shown[part.slot - 1] = true;
   std::vector<event::ColumnPtr> columns;
-  for (const TemplateParts& window : windows) {
-    for (const TemplatePart& part : window) {
-      if (!shows_slot(part)) continue;
-      const std::size_t slot = part.slot - 1;
-      const SlotSpec& spec = layout_->specs[slot];
-      if (!is_reference(spec.kind) && slots_[slot].count(spec) == 0)
-        slots_[slot] = TRY(layout_->values[slot]->all());
-      if (!spec.needs_sibling()) continue;
-      columns.resize(std::max(columns.size(), std::size_t{spec.sibling} + 1));
-      if (columns[spec.sibling] == nullptr)
-        columns[spec.sibling] = TRY(siblings_.column(spec.sibling, most ? none : their_rows));
-    }
-  }
-  const std::vector<TemplateView> views(windows.begin(), windows.end());
-  const TextValues texts = TRY(render_templates(*layout_, views, picked(templates, places), slots_,
-                                                {columns, most ? their_rows : none}));
+  const auto read_slot = [&](std::size_t slot) -> Result<> {
+    const SlotSpec& spec = layout_->specs[slot];
+    if (!positions_ && !is_reference(spec.kind) && slots_[slot].count(spec) == 0)
+      slots_[slot] = TRY(layout_->values[slot]->all());
+    if (!spec.needs_sibling()) return {};
+    columns.resize(std::max(columns.size(), std::size_t{spec.sibling} + 1));
+    if (columns[spec.sibling] == nullptr)
+      columns[spec.sibling] = TRY(siblings_.column(spec.sibling, most ? none : their_rows));
+    return {};
+  };
+  TRY(try_each(slots_.size() + 1, [&](std::size_t slot) -> Result<> {
+    if (slot < slots_.size()) return is_shown[slot] ? read_slot(slot) : Result<>();
+    if (!positions_) return {};
+    const std::vector<TemplateView> counted(whole.begin(), whole.end());
+    slots_ = TRY(layout_->values_at(picked(*positions_, places), counted, their_codes));
+    return {};
+  }));
+  const TextValues texts = TRY(
+      render_templates(*layout_, views, their_codes, slots_, {columns, most ? their_rows : none}));
   out.owners.push_back(texts.owner);
   RecentEntries recent(out.entries);
   for (std::size_t i = 0; i < places.size(); ++i)

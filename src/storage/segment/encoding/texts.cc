@@ -82,24 +82,6 @@ std::vector<std::uint32_t> places(Stretch stretch) {
   return result;
 }
 
-// Gives the different `codes`, which are below `limit`, in order, and replaces each by its place.
-std::vector<std::uint32_t> renumber(std::span<std::uint32_t> codes, std::size_t limit) {
-  const auto bit_of = [](std::uint32_t code) { return std::uint64_t{1} << (code % 64); };
-  std::vector<std::uint64_t> words(limit / 64 + 1);
-  for (const std::uint32_t code : codes) words[code / 64] |= bit_of(code);
-  std::vector<std::uint32_t> used;
-  used.reserve(codes.size());
-  std::vector<std::uint32_t> before(words.size());
-  for (std::uint32_t word = 0; word < words.size(); ++word) {
-    before[word] = static_cast<std::uint32_t>(used.size());
-    for (std::uint64_t rest = words[word]; rest != 0; rest &= rest - 1)
-      used.push_back(64 * word + std::countr_zero(rest));
-  }
-  for (std::uint32_t& code : codes)
-    code = before[code / 64] + std::popcount(words[code / 64] & (bit_of(code) - 1));
-  return used;
-}
-
 // Encodes a few stretches of the strings to tell the size of all.
 std::size_t estimated_bytes(Strings values, const TextOptions& outer, const Siblings& siblings,
                             TextForms forms) {
@@ -283,7 +265,7 @@ Result<TextHits> Texts::hits_of_few(const LiteralQuery& query, Stretch stretch,
 
 // One entry may stand for many rows, so those that their templates leave in doubt are built.
 Result<TextHits> Texts::hits_of_entries(const LiteralQuery& query, Crossings crossings) const {
-  constexpr std::size_t kSearchedEntriesLeast = 512;
+  constexpr std::size_t kSearchedEntriesLeast = 128;
   if (entries_->templates_ != nullptr && !entries_->keeps_all() &&
       entry_count_ >= kSearchedEntriesLeast && (crossings.entering | crossings.leaving) == 0) {
     TextHits hits = TRY(entries_->templates_->hits(query, {0, entry_count_}, {}, {}));
@@ -308,11 +290,15 @@ Result<TextHits> Texts::hits_of_entries(const LiteralQuery& query, Crossings cro
 Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
                              std::span<const TextHits* const> siblings,
                              std::span<const std::uint32_t> rows, Crossings crossings) const {
-  if (!stretch.only.empty() && (blocks_ || serials_ || entry_count_ > 4 * stretch.only.size()))
+  if (!query.may_touch(alphabet(), crossings)) return TextHits::none();
+  // A search of so few entries costs less than reading codes, which it mostly makes needless.
+  constexpr std::size_t kFewEntries = 256;
+  const std::size_t many_entries = entry_count_ > kFewEntries ? entry_count_ : 0;
+  if (!stretch.only.empty() && (blocks_ || serials_ || many_entries > 4 * stretch.only.size()))
     return hits_of_few(query, stretch, crossings);
   if (blocks_) return hits_in_blocks(query, stretch, crossings);
   if (templates_ != nullptr) return templates_->hits(query, stretch, siblings, rows);
-  if (serials_ != nullptr || entry_count_ > stretch.size())
+  if (serials_ != nullptr || many_entries > stretch.size())
     return query.hits_of(TRY(at(places(stretch), {})).values, crossings);
   const TextHits entries = TRY(hits_of_entries(query, crossings));
   if (!entries.any()) return TextHits::none();
