@@ -134,7 +134,6 @@ Result<> scan_segment(Node& node, const storage::ReadView& view,
   for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group) {
     event::EventBatch batch = TRY(reader->read(group, fields));
     LYNXDB_CHECK(batch.find(segment::kLogOffset) != nullptr);
-    segment::unpack_log_offsets(batch);
     const std::set<std::uint32_t> deleted = TRY(deleted_rows(view, entry, reader, group));
     for (std::uint32_t row = 0; row < batch.rows(); ++row) {
       const auto value = [&](std::string_view field) { return (*batch.find(field))->view(row); };

@@ -178,7 +178,6 @@ Result<> read_compared_fields(scan::SegmentOpener& segments, const metadata::Seg
   const auto reader = TRY(segments.open(entry));
   for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group) {
     event::EventBatch events = TRY(reader->read(group, fields));
-    segment::unpack_log_offsets(events);
     take(events);
   }
   return {};

@@ -312,8 +312,7 @@ class RowGroupReader final : public UnitReader {
   Result<> read_log_positions() {
     static const std::vector<std::string> kFields{std::string(segment::kLogPartition),
                                                   std::string(segment::kLogOffset)};
-    EventBatch positions = TRY(unit_.reader->read(unit_.row_group, kFields));
-    segment::unpack_log_offsets(positions);
+    const EventBatch positions = TRY(unit_.reader->read(unit_.row_group, kFields));
     const auto numbers = [&](std::string_view name, std::int64_t otherwise) {
       std::vector<std::int64_t> values(rows(), otherwise);
       const ColumnPtr* column = positions.find(name);

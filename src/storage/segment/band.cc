@@ -14,7 +14,7 @@ namespace {
 struct BandColumn {
   std::int64_t bytes = 0;
   bool is_time = false;
-  bool is_text = false;  // It is `_raw`, or some chunk needs it.
+  bool is_text = false;  // It is `_raw`, or some text needs it.
 
   // What a text search reads comes last. Sizes fall and then rise, so that all small columns meet
   // in the middle, where one request gets them.
@@ -47,6 +47,7 @@ class BandOrder {
       shape.push_back(chunk.column);
       if (footer.columns[chunk.column] == event::kTime) columns_[chunk.column].is_time = true;
       if (footer.columns[chunk.column] == event::kRaw) columns_[chunk.column].is_text = true;
+      if (chunk.type != event::Type::kString) continue;
       for (const std::uint32_t need : chunk.needs) columns_[need].is_text = true;
     }
     shape_of_[row_group] = shapes_.try_emplace(std::move(shape), row_group).first->second;

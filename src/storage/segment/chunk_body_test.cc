@@ -10,6 +10,7 @@
 
 #include "platform/base/hash.h"
 #include "storage/segment/encoding/column_body.h"
+#include "storage/segment/log_positions.h"
 #include "storage/segment/segment_test_support.h"
 
 namespace lynxdb::segment {
@@ -215,6 +216,43 @@ TEST(SplitChunks, AreWrittenFromLevel11AndMadeByACopy) {
     ASSERT_TRUE(writer.finish({}));
     EXPECT_EQ(sink.bytes().size(), bulky_segment().size());
     expect_same_events(read_all(*open_bytes(sink.take())), bulky_events());
+  }
+}
+
+TEST(LogOffsets, CostNextToNothingWhereTheIdsHaveTheSameGaps) {
+  constexpr std::string_view kDigits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+  constexpr std::size_t kRequestRows = 1000;
+  std::mt19937_64 random(3);
+  event::ColumnBuilder ids;
+  event::ColumnBuilder partitions;
+  event::ColumnBuilder offsets;
+  for (std::size_t row = 0; row < kSplitRows; ++row) {
+    const std::size_t request = row / kRequestRows;
+    const std::size_t place = random() % 1024;
+    ids.append_string(fmt::format("R{}0{}{}", request, kDigits[place / 32], kDigits[place % 32]));
+    partitions.append_int(static_cast<std::int64_t>(request % 3));
+    if (row == 77)
+      offsets.append_null();
+    else
+      offsets.append_int(static_cast<std::int64_t>((request * 5000) + place));
+  }
+  event::EventBatch events(kSplitRows);
+  events.set(event::kTime, event::Column::timestamps(std::vector<std::int64_t>(kSplitRows, 5)));
+  events.set(event::kId, ids.finish());
+  events.set(kLogPartition, partitions.finish());
+  events.set(kLogOffset, offsets.finish());
+  const std::string name(kLogOffset);
+  const RowIds rows = {3, 77, 15'000};
+  for (const auto level : {base::FeatureLevel::kLevel10, base::FeatureLevel::kLevel11}) {
+    WriterOptions options;
+    options.feature_level = level;
+    const auto reader = open_bytes(segment_of({events}, options).bytes);
+    const ColumnChunk& chunk = chunk_named(*reader, name);
+    EXPECT_EQ(chunk.bytes.size + chunk.body.size < 3000, level == base::FeatureLevel::kLevel11);
+    expect_same_events(read_all(*reader), events);
+    event::EventBatch wanted(rows.size());
+    wanted.set(name, event::take(*events.find(name), rows));
+    expect_same_events(reader->read_rows(0, {&name, 1}, rows).value(), wanted);
   }
 }
 

@@ -22,6 +22,11 @@ void put_range(ByteRange range, std::string& out) {
 
 bool is_split(const ColumnChunk& chunk) { return chunk.body.size != 0; }
 
+// The only ints that need a column are log offsets (log_positions.h).
+bool needs_version_5(const ColumnChunk& chunk) {
+  return is_split(chunk) || (chunk.type == event::Type::kInt && !chunk.needs.empty());
+}
+
 void put_column(const ColumnChunk& chunk, std::uint64_t origin_ns, std::string& out) {
   const bool bounded = !chunk.min.is_null() || !chunk.max.is_null();
   base::put_varint(chunk.column, out);
@@ -175,10 +180,10 @@ std::string encode_paged_footer(const Footer& footer, std::uint64_t offset) {
     base::put_string(section->directory, head);
   }
   put_footer_checksum(head);
-  const bool has_bodies = std::ranges::any_of(footer.row_groups, [](const RowGroup& group) {
-    return std::ranges::any_of(group.columns, is_split);
+  const bool is_version_5 = std::ranges::any_of(footer.row_groups, [](const RowGroup& group) {
+    return std::ranges::any_of(group.columns, needs_version_5);
   });
-  return pages.append(head).append(has_bodies ? kSplitSegmentMagic : kPagedSegmentMagic);
+  return pages.append(head).append(is_version_5 ? kSplitSegmentMagic : kPagedSegmentMagic);
 }
 
 }  // namespace lynxdb::segment

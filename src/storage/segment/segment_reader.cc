@@ -11,6 +11,7 @@
 #include "storage/segment/chunk_body.h"
 #include "storage/segment/encoding/dictionary_search.h"
 #include "storage/segment/encoding/text_hits.h"
+#include "storage/segment/log_positions.h"
 #include "storage/segment/row_group_codec.h"
 #include "storage/segment/row_group_lengths.h"
 #include "storage/segment/row_group_windows.h"
@@ -181,7 +182,22 @@ Result<EventBatch> SegmentReader::decode(std::size_t row_group, const Chunks& ch
   if (batch && batch->rows() != (rows != nullptr ? rows->size() : group.rows))
     batch = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
   if (!batch) return std::move(batch).error().in(fmt::format("row group {}", row_group));
+  if (batch->find(kLogOffset) == nullptr) return batch;
+  // An offset can be unpacked only with all those before it.
+  const ColumnPtr offsets = TRY(log_offsets(row_group));
+  batch->set(kLogOffset, rows != nullptr ? event::take(offsets, *rows) : offsets);
   return batch;
+}
+
+Result<ColumnPtr> SegmentReader::log_offsets(std::size_t row_group) const {
+  std::vector<std::string> fields{std::string(kLogOffset), std::string(kLogPartition)};
+  const bool uses_ids = !chunks_by_name(footer_, group_at(row_group), fields)[0]->needs.empty();
+  if (uses_ids) fields.emplace_back(event::kId);
+  const Chunks chunks = TRY(read_chunks(row_group, fields, nullptr, true));
+  Result<EventBatch> packed = decode_row_group(chunks.named, fields, chunks.owner);
+  TRY(source_->check());
+  if (!packed) return std::move(packed).error().in(fmt::format("row group {}", row_group));
+  return unpacked_log_offsets(*packed, uses_ids);
 }
 
 Result<EventBatch> SegmentReader::read(std::size_t row_group, std::span<const std::string> fields,

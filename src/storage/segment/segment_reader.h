@@ -108,6 +108,7 @@ class SegmentReader {
   // The chunks of these fields and of those that they need.
   Result<Chunks> read_chunks(std::size_t row_group, std::span<const std::string> fields,
                              ParsedChunks* parsed = nullptr, bool with_bodies = false) const;
+  Result<event::ColumnPtr> log_offsets(std::size_t row_group) const;
   // `rows`: null for all.
   Result<event::EventBatch> decode(std::size_t row_group, const Chunks& chunks,
                                    std::span<const std::string> fields, const RowIds* rows) const;

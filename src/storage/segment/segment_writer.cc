@@ -183,10 +183,7 @@ Result<> SegmentWriter::Impl::copy_to_sections(const std::shared_ptr<const Segme
   std::optional<EventBatch> batch;
   for (const OpenSection& section : sections) {
     if (TRY(section.writer->copy(footer.row_groups.size(), input, row_group))) continue;
-    if (!batch) {
-      batch = TRY(input->read(row_group, input->field_names(row_group)));
-      unpack_log_offsets(*batch);
-    }
+    if (!batch) batch = TRY(input->read(row_group, input->field_names(row_group)));
     TRY(section.writer->add(footer.row_groups.size(), *batch));
   }
   return {};
@@ -201,7 +198,8 @@ std::uint32_t SegmentWriter::Impl::column_number(const std::string& name) {
 
 Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& group) {
   EventBatch packed = batch;
-  pack_log_offsets(packed);
+  const bool offsets_use_ids =
+      pack_log_offsets(packed, options.feature_level >= base::FeatureLevel::kLevel11);
   Result<> added;
   std::vector<EncodedChunk> fields =
       encode_fields(packed,
@@ -216,6 +214,8 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
     const std::uint32_t column = column_number(batch.fields()[i].name);
     ColumnChunk chunk = chunk_of(encoded.stats, column);
     TRY(add_chunk(column, std::move(encoded.bytes)));
+    if (offsets_use_ids && batch.fields()[i].name == kLogOffset)
+      encoded.needs.emplace_back(event::kId);
     for (const std::string& need : encoded.needs) chunk.needs.push_back(column_number(need));
     group.columns.push_back(std::move(chunk));
   }

@@ -17,22 +17,6 @@ constexpr std::int64_t kCounterEnd = 1 << (5 * kCounterDigits);
 constexpr std::size_t kStemBytesMax = 64;
 constexpr std::size_t kSerialSampleRows = 1024;
 
-// Negative if the text does not end in a counter.
-std::int64_t counter_of(std::string_view text) {
-  static constexpr auto kValues = [] {
-    std::array<std::int32_t, 256> values{};
-    values.fill(-kCounterEnd);
-    for (std::size_t i = 0; i < kSerialDigits.size(); ++i)
-      values[static_cast<unsigned char>(kSerialDigits[i])] = static_cast<std::int32_t>(i);
-    return values;
-  }();
-  if (text.size() < kCounterDigits || text.size() > kStemBytesMax + kCounterDigits) return -1;
-  std::int64_t counter = 0;
-  for (const char digit : text.substr(text.size() - kCounterDigits))
-    counter = counter * 32 + kValues[static_cast<unsigned char>(digit)];
-  return counter;
-}
-
 // A damaged position wraps around, and is then refused.
 void add_row(std::uint64_t row, std::int64_t& position) {
   position = static_cast<std::int64_t>(static_cast<std::uint64_t>(position) + row);
@@ -52,7 +36,7 @@ std::optional<SplitSerials> split_serials(std::span<const std::string_view> valu
   std::unordered_map<std::string_view, std::uint32_t> numbers;
   std::uint32_t number = 0;
   for (const std::string_view text : values) {
-    const std::int64_t counter = counter_of(text);
+    const std::int64_t counter = serial_counter(text);
     if (counter < 0) return std::nullopt;
     const std::string_view stem = text.substr(0, text.size() - kCounterDigits);
     if (split.stems.empty() || stem != split.stems[number]) {
@@ -76,6 +60,21 @@ std::optional<SplitSerials> split_serials(std::span<const std::string_view> valu
 }
 
 }  // namespace
+
+std::int64_t serial_counter(std::string_view text) {
+  static constexpr auto kValues = [] {
+    std::array<std::int32_t, 256> values{};
+    values.fill(-kCounterEnd);
+    for (std::size_t i = 0; i < kSerialDigits.size(); ++i)
+      values[static_cast<unsigned char>(kSerialDigits[i])] = static_cast<std::int32_t>(i);
+    return values;
+  }();
+  if (text.size() < kCounterDigits || text.size() > kStemBytesMax + kCounterDigits) return -1;
+  std::int64_t counter = 0;
+  for (const char digit : text.substr(text.size() - kCounterDigits))
+    counter = counter * 32 + kValues[static_cast<unsigned char>(digit)];
+  return counter;
+}
 
 std::optional<std::string> encode_serial_texts(std::span<const std::string_view> values,
                                                Compression compression, VersionTracker& version) {

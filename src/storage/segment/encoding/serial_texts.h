@@ -20,6 +20,9 @@
 
 namespace lynxdb::segment {
 
+// The counter that the text ends in. Negative if it has none.
+std::int64_t serial_counter(std::string_view text);
+
 // Nullopt unless the strings have this form and it is smaller than text blocks.
 std::optional<std::string> encode_serial_texts(std::span<const std::string_view> values,
                                                Compression compression, VersionTracker& version);

@@ -5,29 +5,10 @@
 #include <utility>
 #include <vector>
 
-#include "storage/segment/log_positions.h"
 #include "storage/segment/stripes.h"
 
 namespace lynxdb::storage {
 namespace {
-
-Result<event::EventBatch> read_unpacked(const segment::SegmentReader& reader, std::size_t row_group,
-                                        const segment::RowIds& rows) {
-  std::vector<std::string> names = reader.field_names(row_group);
-  if (rows.size() == reader.footer().row_groups[row_group].rows) {
-    event::EventBatch batch = TRY(reader.read(row_group, names));
-    segment::unpack_log_offsets(batch);
-    return batch;
-  }
-  event::EventBatch batch = TRY(reader.read_rows(row_group, names, rows));
-  // An offset can be unpacked only with all those before it.
-  names = {std::string(segment::kLogPartition), std::string(segment::kLogOffset)};
-  event::EventBatch positions = TRY(reader.read(row_group, names));
-  segment::unpack_log_offsets(positions);
-  if (const event::ColumnPtr* offsets = positions.find(segment::kLogOffset))
-    batch.set(segment::kLogOffset, event::take(*offsets, rows));
-  return batch;
-}
 
 // Null if the rows have none.
 Result<event::ColumnPtr> checked_tie_breaks(const event::EventBatch& rows) {
@@ -57,7 +38,9 @@ Result<std::unique_ptr<MergePiece>> read_merge_piece(const segment::SegmentReade
                                                      const segment::RowIds& rows) {
   auto piece = std::make_unique<MergePiece>();
   event::EventBatch& events = piece->events;
-  events = TRY(read_unpacked(reader, row_group, rows));
+  const std::vector<std::string> names = reader.field_names(row_group);
+  const bool is_whole = rows.size() == reader.footer().row_groups[row_group].rows;
+  events = TRY(is_whole ? reader.read(row_group, names) : reader.read_rows(row_group, names, rows));
   const event::ColumnPtr* time = events.find(event::kTime);
   if (time == nullptr || (*time)->kind() != event::Kind::kTimestamp || (*time)->has_nulls())
     return Error{ErrorCode::kCorruption, "a row group without _time"};

@@ -165,7 +165,6 @@ class SegmentOfMerge final : public MergeSink {
   Result<std::optional<segment::RowIds>> kept_rows(std::size_t input, std::size_t group) override {
     if (dropped.empty()) return std::optional<segment::RowIds>();
     event::EventBatch batch = TRY(inputs_[input]->read(group, inputs_[input]->field_names(group)));
-    segment::unpack_log_offsets(batch);
     segment::RowIds rows;
     for (std::uint32_t row = 0; row < batch.rows(); ++row)
       if (!dropped.contains((*batch.find(segment::kLogOffset))->int_values()[row]))
@@ -207,7 +206,6 @@ std::vector<std::int64_t> offsets_in_query_order(const segment::SegmentReader& r
   for (std::size_t group = 0; group < reader.footer().row_groups.size(); ++group) {
     stripe += reader.footer().row_groups[group].continues_stripe ? 0 : 1;
     event::EventBatch batch = *reader.read(group, reader.field_names(group));
-    segment::unpack_log_offsets(batch);
     for (std::size_t row = 0; row < batch.rows(); ++row) {
       const auto number = [&](std::string_view name) {
         return batch.find(name) == nullptr ? 0 : (*batch.find(name))->int_values()[row];
