@@ -58,8 +58,9 @@ void check_segment(const std::string& bytes) {
         (*reader)->read_rows(i, (*reader)->field_names(i), {static_cast<std::uint32_t>(rows / 2)});
     if (some) touch(*some);
     for (const std::string& field : (*reader)->field_names(i)) {
-      for (const base::MatchAutomaton* automaton : {&kPattern, decltype(&kPattern){}}) {
-        const auto windows = (*reader)->read_windows(i, field, automaton);
+      for (const auto& windows :
+           {(*reader)->read_windows(i, field, &kPattern),
+            (*reader)->read_windows(i, field, nullptr), (*reader)->read_stand_ins(i, field)}) {
         if (!windows || *windows == nullptr) continue;
         event::EventBatch parts((*windows)->size());
         parts.set(field, *windows);

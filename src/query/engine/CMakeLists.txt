@@ -50,14 +50,14 @@ lynxdb_module(query
           operators/compare.cc operators/context.cc operators/facet_rows.cc operators/neighbourhoods.cc
           operators/pattern_rows.cc stages/facets.cc stages/messages.cc stages/patterns.cc
           operators/event_sample.cc operators/field_contrast.cc operators/ranked_rows.cc
-          stages/spotlight_ranking.cc run/onset_messages.cc run/onset_window.cc ${leads_sources}
+          stages/spotlight_ranking.cc run/onset_messages.cc run/onset_window.cc run/pattern_samples.cc ${leads_sources}
           stages/stats.cc stages/time_key.cc stages/timechart.cc stages/timechart_buckets.cc
           stages/timechart_long_rows.cc
           stages/timechart_rows.cc stages/timechart_series.cc stages/timechart_span.cc stages/top.cc
           stages/top_candidates.cc
           operators/sorted_walk.cc
           plan/like_case.cc plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc plan/view_states.cc
-          plan/delete_filter.cc plan/fragment_text.cc
+          plan/delete_filter.cc plan/fragment_text.cc plan/late_decoding.cc operators/whole_events.cc
           plan/attached_values.cc plan/dedup_ahead.cc plan/row_condition.cc plan/store_shortcuts.cc transforms/mask_kernels.cc
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc run/query_hints.cc

@@ -60,9 +60,9 @@ Result<SourcePtr> open_filtered(const std::string& filter, const std::string& fi
                                 const std::function<Result<SourcePtr>(const ScanRequest&)>& open) {
   const spl2::Query parsed = TRY(read_shard_text(filter, request.level));
   const spl2::Command& command = parsed.main->commands.front();
-  if (!request.all_fields && std::ranges::find(request.fields, field) == request.fields.end())
-    request.fields.push_back(field);
+  request.add_field(field);
   std::erase_if(request.matched, [&](const MatchedField& each) { return each.field == field; });
+  request.is_unread = nullptr;
   // Its events alone tell which fields there are, and the filter here sees them once more.
   std::erase_if(request.only_filtered_by, [](const auto& name) {
     return name != event::kRaw && name != event::kAttachedValues;

@@ -122,6 +122,7 @@ std::string search_of_all(std::span<const ScanGrant> grants) {
 bool request_whole_field(const std::string& field, ScanRequest& request) {
   std::erase_if(request.matched, [&](const MatchedField& each) { return each.field == field; });
   if (field == event::kRaw) request.instead_of_raw.clear();
+  if (request.is_unread && request.is_unread(field)) request.is_unread = nullptr;
   if (request.all_fields || std::ranges::count(request.fields, field) > 0) return false;
   request.fields.push_back(field);
   return true;
@@ -219,6 +220,7 @@ class HiddenReads {
     request.extremes.clear();
     request.matched.clear();
     request.instead_of_raw.clear();
+    request.is_unread = nullptr;
     request.shard_text.clear();  // Also keeps the result cache out of it.
     return {};
   }

@@ -6,7 +6,7 @@ lynxdb_module(expression NO_TSAN
           buckets/number_bucket.cc buckets/time_bucket.cc
           functions/call.cc functions/conditional.cc functions/conversion.cc functions/function.cc
           functions/json.cc functions/json_text.cc functions/math.cc functions/multivalue.cc
-          functions/network.cc functions/regex.cc functions/split.cc functions/text.cc functions/time.cc
+          functions/network.cc functions/regex.cc functions/split.cc functions/templates.cc functions/text.cc functions/time.cc
           functions/unicode_case.cc
           functions/sed.cc
           nodes/arithmetic.cc nodes/columns.cc nodes/compare.cc nodes/expression.cc nodes/field.cc

@@ -1,6 +1,8 @@
 #include "query/expression/compile.h"
 
 #include <algorithm>
+#include <memory>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -12,6 +14,7 @@
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/nodes.h"
 #include "query/spl2/parser.h"
+#include "query/spl2/printer.h"
 #include "query/spl2/syntax/lexer.h"
 
 namespace lynxdb::query {
@@ -81,6 +84,52 @@ WideIntegers wide_integers_of(const Expr& expr) {
                                                                      : WideIntegers::kExact;
 }
 
+// No event has such a field.
+constexpr std::string_view kSubjectField = "\x01subject";
+
+// Evaluates `body` with the values of `subject` in kSubjectField.
+class WithSubject final : public Expression {
+ public:
+  WithSubject(ExpressionPtr subject, ExpressionPtr body)
+      : subject_(std::move(subject)), body_(std::move(body)) {}
+
+  ColumnPtr evaluate(const EventBatch& batch) const override {
+    EventBatch wider = batch;
+    wider.set(kSubjectField, subject_->evaluate(batch));
+    return body_->evaluate(wider);
+  }
+  void collect_fields(std::set<std::string>& fields) const override {
+    subject_->collect_fields(fields);
+    body_->collect_fields(fields);
+    fields.erase(std::string(kSubjectField));
+  }
+
+ private:
+  const ExpressionPtr subject_;
+  const ExpressionPtr body_;
+};
+
+bool draws_random(const spl2::ExprPtr& expr) {
+  return expr->name == "random" || std::ranges::any_of(expr->args, draws_random);
+}
+
+// Of `case(f(x) IN (...), a, f(x) IN (...), b)`: the same with kSubjectField in place of `f(x)`.
+std::optional<Expr> without_shared_subject(const Expr& call) {
+  if (call.kind != ExprKind::kCall || call.name != "case" || call.args.size() < 4) return {};
+  Expr shared = call;
+  for (std::size_t i = 0; i + 1 < call.args.size(); i += 2) {
+    Expr test = *call.args[i];
+    if (test.kind != ExprKind::kIn || test.args[0]->kind != ExprKind::kCall ||
+        test.args[0]->name == "tonumber" || draws_random(test.args[0]) ||
+        spl2::to_text(*test.args[0]) != spl2::to_text(*call.args[0]->args[0]))
+      return {};
+    test.args[0] =
+        std::make_shared<Expr>(Expr{.kind = ExprKind::kField, .name = std::string(kSubjectField)});
+    shared.args[i] = std::make_shared<Expr>(std::move(test));
+  }
+  return shared;
+}
+
 class Compiler {
  public:
   Compiler(std::int64_t now_ns, const std::set<std::string>& upstream_columns)
@@ -94,6 +143,10 @@ class Compiler {
     if (expr.kind == ExprKind::kField) return make_field(expr.name);
     if (expr.kind == ExprKind::kCall && upstream_columns_.contains(expr.call_text))
       return make_field(expr.call_text);
+
+    if (const std::optional<Expr> body = without_shared_subject(expr))
+      return ExpressionPtr(std::make_shared<WithSubject>(
+          TRY(compile(*expr.args[0]->args[0], depth + 2)), TRY(compile(*body, depth))));
 
     std::vector<ExpressionPtr> args;
     args.reserve(expr.args.size());

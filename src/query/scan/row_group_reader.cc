@@ -143,6 +143,7 @@ class RowGroupReader final : public UnitReader {
         std::ranges::any_of(scan_.request.fields, event::is_label_request))
       return false;
     if (matched.only_presence) return use_stand_ins(matched.field);
+    if (matched.only_template) return use_templates(matched, rows_wanted);
     if (rows_wanted < rows() / kRowsPerWindowed) {
       const bool pays = rows_wanted > kRowsToBuild || base::is_forced(base::Shortcut::kTextWindows);
       if (!pays || matched.automaton == nullptr) return false;
@@ -177,6 +178,23 @@ class RowGroupReader final : public UnitReader {
     base::note_taken(base::Shortcut::kTextWindows);
     count_bytes({&field, 1});
     return column;
+  }
+
+  Result<bool> use_templates(const query::MatchedField& matched, std::size_t rows_wanted) {
+    // Fewer rows touch only a few pages of each slot.
+    constexpr std::size_t kRowsMin = 32;
+    const auto all_have = [&](const std::string& field) {
+      const segment::ColumnChunk* chunk = chunk_of(unit_, field);
+      return chunk != nullptr && chunk->null_count == 0;
+    };
+    if (std::ranges::any_of(matched.unless, all_have)) return use_stand_ins(matched.field);
+    if (rows_wanted < base::threshold_of(base::Shortcut::kTextWindows, kRowsMin)) return false;
+    ColumnPtr column = TRY(unit_.reader->read_stand_ins(unit_.row_group, matched.field, &parsed_));
+    if (column == nullptr) return false;
+    base::note_taken(base::Shortcut::kTextWindows);
+    whole_.set(matched.field, std::move(column));
+    count_bytes({&matched.field, 1});
+    return true;
   }
 
   // One text for all rows that have any.

@@ -250,6 +250,7 @@ struct InputNeeds {
   bool columns = false;
   bool times = false;
   bool searched = false;
+  std::vector<std::string> patterns{};  // Of the columns that it asks for.
 };
 // A command that is parsed again at run time: see deferred.h.
 struct DeferredCommand {
@@ -465,7 +466,8 @@ struct PatternsCommand {
   std::uint64_t similar = 5;
   std::int64_t previous_ns = 0;
   std::vector<std::string> by;
-  std::string zone{};  // Whose days `previous` counts; empty: UTC.
+  std::string zone{};       // Whose days `previous` counts; empty: UTC.
+  bool has_samples = true;  // Otherwise that column is null.
 
   // An event's message is the first of these that it has.
   std::vector<std::string> text_fields() const;

@@ -1,6 +1,4 @@
 // The endpoint patterns: the most frequent kinds of line, counted over time.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 #include <map>
@@ -70,13 +68,12 @@ Result<PatternSample> read_pattern_sample(const LokiQuery& query, const std::str
 }
 
 Result<PatternSample> sample_for_patterns(const LokiQuery& query, const LokiRange& range) {
-  constexpr double kRandomValues = 2147483648.0;  // Of random().
   const logql::LogQuery logs = TRY(query.log_query());
   const std::int64_t count = TRY(count_entries(query, logs, range));
   const double weight = std::max(static_cast<double>(count) / kPatternLinesMax, 1.0);
-  std::string text = TRY(query::logql_entries_text(logs, query.scope));
-  if (weight > 1)
-    text += fmt::format(" | where random() < {}", std::llround(kRandomValues / weight));
+  const std::string text =
+      TRY(weight > 1 ? query::logql_sampled_entries_text(logs, query.scope, 1 / weight)
+                     : query::logql_entries_text(logs, query.scope));
   PatternSample sample = TRY(read_pattern_sample(query, text, range));
   sample.weight *= weight;
   return sample;

@@ -16,7 +16,7 @@ lynxdb_module(segment
           encoding/templates_writer.cc encoding/text_blocks.cc encoding/text_hits.cc encoding/texts.cc log_positions.cc
           encoding/byte_planes.cc encoding/number_options.cc encoding/residuals.cc encoding/width_classes.cc
           encoding/json_members.cc encoding/match_sieve.cc encoding/template_slots.cc encoding/template_table.cc
-          row_group_lengths.cc encoding/text_lengths.cc
+          row_group_lengths.cc row_group_stand_ins.cc encoding/text_lengths.cc
           row_group_windows.cc encoding/match_walk.cc encoding/template_hits.cc encoding/template_layout.cc encoding/template_words.cc encoding/text_windows.cc
           summary/copy_finder.cc summary/label_kinds.cc summary/row_group_table.cc summary/summary.cc summary/table.cc
           summary/table_choice.cc summary/table_codec.cc summary/weighted_rows.cc
@@ -25,11 +25,11 @@ lynxdb_module(segment
           footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc chunk_body_test.cc mapped_source_test.cc
           compact_texts_test.cc encoding/residuals_test.cc encoding/distinct_texts_test.cc encoding/text_blocks_test.cc
           older_formats_test.cc segment_head_test.cc segment_writer_test.cc
-          chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc
+          chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc row_group_stand_ins_test.cc
           encoding/bit_packing_test.cc encoding/dictionary_search_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc
           keys/key_index_test.cc keys/key_table_test.cc
           summary/copy_finder_test.cc summary/summary_test.cc
-  DEPS    base io event
+  DEPS    base io event patterns
   LIBS    PkgConfig::LZ4 PkgConfig::ZSTD)
 
 if(LYNXDB_SANITIZE MATCHES thread)

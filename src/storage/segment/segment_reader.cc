@@ -14,6 +14,7 @@
 #include "storage/segment/log_positions.h"
 #include "storage/segment/row_group_codec.h"
 #include "storage/segment/row_group_lengths.h"
+#include "storage/segment/row_group_stand_ins.h"
 #include "storage/segment/row_group_windows.h"
 #include "storage/segment/segment_head.h"
 
@@ -232,6 +233,17 @@ Result<ColumnPtr> SegmentReader::read_windows(std::size_t row_group, const std::
   TRY(source_->check());
   if (column && *column != nullptr &&
       (*column)->size() != (rows != nullptr ? rows->size() : group_at(row_group).rows))
+    column = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
+  if (!column) return std::move(column).error().in(fmt::format("row group {}", row_group));
+  return column;
+}
+
+Result<ColumnPtr> SegmentReader::read_stand_ins(std::size_t row_group, const std::string& field,
+                                                ParsedChunks* parsed) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
+  Result<ColumnPtr> column = decode_stand_ins(chunks.named, field, chunks.owner);
+  TRY(source_->check());
+  if (column && *column != nullptr && (*column)->size() != group_at(row_group).rows)
     column = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
   if (!column) return std::move(column).error().in(fmt::format("row group {}", row_group));
   return column;

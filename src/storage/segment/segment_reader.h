@@ -71,6 +71,9 @@ class SegmentReader {
                                         const base::MatchAutomaton* automaton,
                                         ParsedChunks* parsed = nullptr,
                                         const RowIds* rows = nullptr) const;
+  // The same for a reader of templates: as decode_stand_ins.
+  Result<event::ColumnPtr> read_stand_ins(std::size_t row_group, const std::string& field,
+                                          ParsedChunks* parsed = nullptr) const;
   // Of a field that the row group has, with strings alone: its null rows, without decoding any.
   Result<event::NullBitmap> null_texts(std::size_t row_group, const std::string& field) const;
   // Compares every checksum of a chunk of the row group, which has these bytes.

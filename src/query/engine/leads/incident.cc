@@ -205,6 +205,10 @@ bool Incident::affects(std::string_view source) const {
   return std::ranges::any_of(symptoms, [&](const Symptom& each) { return each.source == source; });
 }
 
+double lookback_of(const Timeline& timeline, Period period) {
+  return std::min(std::max(1800.0, timeline.length / 12), 0.75 * period.from);
+}
+
 Result<std::vector<Incident>> find_incidents(const Timeline& timeline, double since,
                                              const Cancellation& cancellation) {
   std::vector<Incident> incidents;
@@ -238,8 +242,7 @@ Result<std::vector<Incident>> find_incidents(const Timeline& timeline, double si
   });
   if (incidents.empty()) incidents.push_back({{since, timeline.length}, {}});
   std::erase_if(incidents, [](const Incident& each) { return each.period.from <= 0; });
-  for (Incident& each : incidents)
-    each.lookback = std::min(std::max(1800.0, timeline.length / 12), 0.75 * each.period.from);
+  for (Incident& each : incidents) each.lookback = lookback_of(timeline, each.period);
   return incidents;
 }
 

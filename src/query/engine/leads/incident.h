@@ -32,6 +32,9 @@ struct Incident {
   bool affects(std::string_view source) const;
 };
 
+// Incident::lookback for that period.
+double lookback_of(const Timeline& timeline, Period period);
+
 // The distinct incidents that begin at `since` or later: current ones first, then the gravest.
 // Without any, it is the time from `since` on if that divides the timeline. Errors: those of the
 // cancellation.

@@ -114,7 +114,8 @@ struct TimelineBuilder::Input {
   std::vector<Id> ids{};  // Of the field in each source.
 };
 
-TimelineBuilder::TimelineBuilder(const std::vector<std::string>& message_fields) {
+TimelineBuilder::TimelineBuilder(const std::vector<std::string>& message_fields, bool skips_ids)
+    : skips_ids_(skips_ids) {
   for (const std::string& name : message_fields)
     message_fields_.push_back(timeline_.texts.copy(name));
 }
@@ -123,10 +124,10 @@ void TimelineBuilder::add(const event::EventBatch& batch) {
   std::vector<ColumnPtr> texts;
   for (const std::string_view name : message_fields_)
     texts.push_back(resolve_field(batch, std::string(name)));
-  const std::vector<ColumnPtr> whole = {
-      texts.size() == 1 ? texts.front() : resolve_field(batch, event::kComputedMessage)};
+  const ColumnPtr whole =
+      texts.size() == 1 ? texts.front() : resolve_field(batch, event::kComputedMessage);
   const ColumnPtr messages = messages_of(whole);
-  const ColumnPtr templates = with_root_exceptions(templates_of(messages), whole);
+  const ColumnPtr templates = message_templates(whole, /*with_exceptions=*/true);
   const ColumnPtr times = resolve_field(batch, std::string(event::kTime));
   const ColumnPtr levels = resolve_field(batch, std::string(kLevelField));
   const ColumnPtr weights = resolve_field(batch, std::string(kWeightField));
@@ -145,7 +146,7 @@ void TimelineBuilder::add(const event::EventBatch& batch) {
     if (is_error) severity = Severity::kError;
     // A lead names the stored field, unless the message is only a part of it.
     const std::size_t text = first_present(texts, row);
-    const bool is_inner = string_at(texts[text], row).size() != string_at(whole[0], row).size();
+    const bool is_inner = string_at(texts[text], row).size() != string_at(whole, row).size();
     const std::string_view message = string_at(messages, row);
     const std::string_view pattern = string_at(templates, row);
     if (pattern.find("<duration>") != std::string_view::npos)
@@ -172,7 +173,7 @@ std::vector<TimelineBuilder::Input> TimelineBuilder::inputs_of(
     const std::string_view name = field.name;
     const bool is_time = name == "time" || name == "ts" || name.ends_with("timestamp");
     if (!is_time && (!name.starts_with('_') || name == event::kSource) &&
-        std::ranges::count(message_fields_, name) == 0 &&
+        std::ranges::count(message_fields_, name) == 0 && !(skips_ids_ && names_request(name)) &&
         std::ranges::count(level_fields(), name) == 0)
       inputs.push_back({.field = &field, .is_status = names_status(name)});
   }

@@ -23,8 +23,8 @@ inline constexpr std::string_view kWeightField = "_spotlight_weight";
 class TimelineBuilder {
  public:
   // An event's message is in the one field given. With several, it is `_message`, and they are the
-  // fields that this is made from.
-  explicit TimelineBuilder(const std::vector<std::string>& message_fields);
+  // fields that this is made from. `skips_ids` leaves out the ids of requests.
+  explicit TimelineBuilder(const std::vector<std::string>& message_fields, bool skips_ids = false);
 
   void add(const event::EventBatch& batch);
   // An estimate that includes what finish() and the search for leads will take.
@@ -56,6 +56,7 @@ class TimelineBuilder {
 
   Timeline timeline_;
   std::vector<std::string_view> message_fields_;
+  bool skips_ids_;
   std::unordered_map<std::string_view, Id> sources_;
   std::map<std::pair<Id, std::string_view>, Id> fields_;
   // By source, severity, template and message field.

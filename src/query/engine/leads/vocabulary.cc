@@ -107,6 +107,14 @@ bool names_machine(std::string_view field) {
       field, " host hostname pod node instance server machine computer worker partition shard ");
 }
 
+bool names_request(std::string_view field) {
+  std::string name = base::lower_case(field);
+  std::erase_if(name, [](char c) { return !base::is_alphanumeric(c); });
+  constexpr std::array kEndings = {"traceid", "spanid",        "requestid",
+                                   "reqid",   "correlationid", "traceparent"};
+  return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
+}
+
 bool names_label(std::string_view field) {
   return is_listed(parts_of_name(field).back(),
                    " id pid tid uid port status statuscode code errno version build release"

@@ -16,6 +16,8 @@ bool names_duration(std::string_view field);
 bool names_status(std::string_view field);
 // Also a partition or a worker: something that has a steady share of the work.
 bool names_machine(std::string_view field);
+// The id of a request, trace or span.
+bool names_request(std::string_view field);
 // Its numbers identify something, like a port or a partition.
 bool names_label(std::string_view field);
 

@@ -157,6 +157,7 @@ class LogqlEntriesCommand final : public LogqlCommand {
     if (identifies()) writes.emplace_back(kLogqlIdentity);
     return {reads, std::move(reads), spl2::FieldUse::Output::kFixed, std::move(writes)};
   }
+  bool takes_stand_ins() const override { return arguments().number("stand_ins") != 0; }
   // So that the scan can pick the rows of `sort _time | head N`.
   bool may_change(const FieldSet& read) const override {
     return read.all() ||
@@ -252,7 +253,8 @@ bool parse_logql_log_command(spl2::Context& context, std::string_view word,
                                commands);
   if (word == "logql_fields")
     return parse_logql_command(context, word, 0, {}, LogqlFieldsCommand::make, commands);
-  return parse_logql_command(context, word, 2, {"labels", "level", "built_ins", "identify"},
+  return parse_logql_command(context, word, 2,
+                             {"labels", "level", "built_ins", "identify", "stand_ins"},
                              LogqlEntriesCommand::make, commands);
 }
 

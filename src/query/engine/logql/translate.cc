@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
 #include <span>
 #include <utility>
@@ -69,10 +70,10 @@ Result<> check_stages(std::span<const logql::Stage> stages, const logql::Unwrap*
 }
 
 Result<std::string> entries_text(const logql::LogQuery& query, const LogqlScope& scope,
-                                 const std::string& flag) {
+                                 const std::string& flag, const std::string& between = "") {
   LogqlArguments entries = pipeline_command("logql_entries", query.selector, query.stages, scope);
   if (!flag.empty()) entries.options[flag] = std::int64_t{1};
-  return TRY(logql_events_text(query, scope)) + " | " + entries.text();
+  return TRY(logql_events_text(query, scope)) + between + " | " + entries.text();
 }
 
 std::int64_t series_max_of(const LogqlScope& scope) {
@@ -187,6 +188,13 @@ Result<std::string> logql_events_text(const logql::LogQuery& query, const LogqlS
 
 Result<std::string> logql_entries_text(const logql::LogQuery& query, const LogqlScope& scope) {
   return entries_text(query, scope, "");
+}
+
+Result<std::string> logql_sampled_entries_text(const logql::LogQuery& query,
+                                               const LogqlScope& scope, double share) {
+  constexpr double kRandomValues = 2147483648.0;  // Of random().
+  return entries_text(query, scope, query.stages.empty() ? "stand_ins" : "",
+                      fmt::format(" | where random() < {}", std::llround(kRandomValues * share)));
 }
 
 Result<std::string> logql_identified_entries_text(const logql::LogQuery& query,

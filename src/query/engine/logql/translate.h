@@ -36,7 +36,11 @@ Result<std::string> logql_events_text(const logql::LogQuery& query, const LogqlS
 // labels and their classes. Row by row, so that `head`, `sort` or a live tail can follow. The
 // selector may be empty, also for logql_streams_text().
 Result<std::string> logql_entries_text(const logql::LogQuery& query, const LogqlScope& scope);
-// The same with kLogqlIdentity.
+// A random `share` of them. Their lines may have other values than the real ones, but the same
+// templates.
+Result<std::string> logql_sampled_entries_text(const logql::LogQuery& query,
+                                               const LogqlScope& scope, double share);
+// All of them with kLogqlIdentity.
 Result<std::string> logql_identified_entries_text(const logql::LogQuery& query,
                                                   const LogqlScope& scope);
 

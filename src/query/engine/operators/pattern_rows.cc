@@ -18,14 +18,15 @@ using event::EventBatch;
 using event::ValueView;
 
 ValueView cell_of(const EventBatch& batch, std::string_view name, std::size_t row) {
-  return (*batch.find(name))->view(row);
+  const event::ColumnPtr* column = batch.find(name);
+  return column == nullptr ? ValueView() : (*column)->view(row);
 }
 
 struct PatternTally {
   std::int64_t count = 0;
   event::Value first_seen;
   event::Value last_seen;
-  std::string sample;
+  event::Value sample;
 
   void add(const EventBatch& batch, std::size_t row) {
     count += cell_of(batch, "count", row).as_int();
@@ -33,11 +34,12 @@ struct PatternTally {
     if (first_seen.is_null() || (!first.is_null() && event::sort_compare(first, first_seen) < 0))
       first_seen = first.to_value();
     const ValueView last = cell_of(batch, "last_seen", row);
-    const std::string_view text = cell_of(batch, "sample", row).as_string();
+    const ValueView text = cell_of(batch, "sample", row);
     const int order = event::sort_compare(last, last_seen);
-    if (order < 0 || (order == 0 && text <= sample)) return;
+    if (order < 0 || (order == 0 && !sample.is_null() && text.as_string() <= sample.as_string()))
+      return;
     last_seen = last.to_value();
-    sample = text;
+    sample = text.to_value();
   }
 };
 
@@ -61,7 +63,7 @@ struct PatternGroup {
       std::vector<ValueView> row(values.begin(), values.end());
       row.insert(row.end(), {ValueView::string(pattern), ValueView::integer(tally.count),
                              ValueView::floating(100 * static_cast<double>(tally.count) / total),
-                             tally.first_seen, tally.last_seen, ValueView::string(tally.sample)});
+                             tally.first_seen, tally.last_seen, tally.sample});
       TRY(out.add(row));
     }
     return {};
@@ -87,11 +89,56 @@ Result<OperatorPtr> rows_by_pattern(BatchSpool& rows, const patterns::Templates&
         for (const event::ColumnPtr& column : keys) group.values.push_back(column->value(row));
       }
       const auto [head, exception] = patterns::split_exception(text.as_string());
-      group.tallies[{templates.find(head)->second.pattern, std::string(exception)}].add(*batch,
-                                                                                        row);
+      if (const auto found = templates.find(head); found != templates.end())
+        group.tallies[{found->second.pattern, std::string(exception)}].add(*batch, row);
     }
   }
   TRY(group.write(*out));
+  return OperatorPtr(std::move(out));
+}
+
+Result<OperatorPtr> add_samples(Operator& counted, const patterns::Templates& templates,
+                                const spl2::PatternsCommand& command, Execution& execution,
+                                const OpenSamples& open_samples) {
+  BatchSpool rows(execution, "patterns");
+  std::vector<std::int64_t> times;
+  while (const std::optional<EventBatch> batch = TRY(counted.next())) {
+    for (std::size_t row = 0; row < batch->rows(); ++row)
+      times.push_back(cell_of(*batch, "last_seen", row).as_int());
+    TRY(rows.add(*batch));
+  }
+  TRY(rows.finish());
+  BatchSpool newest(execution, "patterns");
+  const OperatorPtr read = times.empty() ? nullptr : TRY(open_samples(std::move(times)));
+  while (const auto batch = read ? TRY(read->next()) : std::nullopt) TRY(newest.add(*batch));
+
+  std::vector<std::string> names = command.by;
+  names.emplace_back("pattern");
+  std::map<std::string, event::Value> samples;
+  base::MemoryReservation memory(execution.memory);
+  std::string key;
+  const OperatorPtr joined = TRY(rows_by_pattern(newest, templates, command, execution));
+  while (const std::optional<EventBatch> batch = TRY(joined->next())) {
+    if (!memory.resize(memory.bytes() + 2 * batch->memory_bytes()))
+      return out_of_memory(execution.memory, "patterns");
+    const auto keys = resolve_fields(*batch, names);
+    for (std::size_t row = 0; row < batch->rows(); ++row) {
+      row_key(keys, row, key);
+      samples[key] = cell_of(*batch, "sample", row).to_value();
+    }
+  }
+  const std::vector<std::string> columns = command.columns();
+  auto out = std::make_unique<RowSpool>(columns, execution, "patterns");
+  while (const std::optional<EventBatch> batch = TRY(rows.next())) {
+    const auto keys = resolve_fields(*batch, names);
+    for (std::size_t row = 0; row < batch->rows(); ++row) {
+      row_key(keys, row, key);
+      std::vector<ValueView> cells;
+      for (const std::string& name : columns) cells.push_back(cell_of(*batch, name, row));
+      cells.back() = samples[key];
+      TRY(out->add(cells));
+    }
+  }
   return OperatorPtr(std::move(out));
 }
 
@@ -114,7 +161,8 @@ std::size_t count_templates(const EventBatch& batch, patterns::Templates& templa
 
 Result<std::vector<OperatorPtr>> join_templates(const std::vector<OpenPipeline>& inputs,
                                                 const spl2::PatternsCommand& command,
-                                                Execution& execution) {
+                                                Execution& execution,
+                                                const OpenSamples& open_samples) {
   patterns::Templates templates;
   base::MemoryReservation memory(execution.memory);
   std::deque<BatchSpool> spools;
@@ -132,6 +180,9 @@ Result<std::vector<OperatorPtr>> join_templates(const std::vector<OpenPipeline>&
   std::vector<OperatorPtr> results;
   for (BatchSpool& spool : spools)
     results.push_back(TRY(rows_by_pattern(spool, templates, command, execution)));
+  if (open_samples)
+    for (OperatorPtr& rows : results)
+      rows = TRY(add_samples(*rows, templates, command, execution, open_samples));
   return results;
 }
 

@@ -72,6 +72,8 @@ class CommandDescriptor : public spl2::Descriptor {
   virtual std::shared_ptr<const RowCondition> condition() const { return nullptr; }
   // Of a command that passes no `_raw` on: see ScanRequest::instead_of_raw.
   virtual std::vector<std::string> instead_of_raw() const { return {}; }
+  // Whether it passes on only fields that it reads, and any `_raw` with the same template will do.
+  virtual bool takes_stand_ins() const { return false; }
 };
 
 const CommandDescriptor& descriptor_of(const spl2::DescriptorCommand& command);

@@ -8,9 +8,11 @@
 #include <string>
 #include <utility>
 
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/transforms/term_literals.h"
 #include "query/engine/transforms/text_pattern.h"
 #include "query/engine/transforms/written_forms.h"
+#include "query/expression/nodes/computed_fields.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/patterns/like_pattern.h"
 #include "query/expression/patterns/match_automata.h"
@@ -178,6 +180,9 @@ class FieldUses {
     if (expr.kind == spl2::ExprKind::kCall && expr.name == "len" && expr.args.size() == 1 &&
         expr.args[0]->kind == spl2::ExprKind::kField)
       return measure(expr.args[0]->name);
+    if (expr.kind == spl2::ExprKind::kCall && expr.name == "template" && expr.args.size() == 1 &&
+        expr.args[0]->kind == spl2::ExprKind::kField)
+      return take_template(expr.args[0]->name);
     if (asks_for_presence(expr)) return look_for(expr.args[0]->name);
     if (auto beginning = beginning_read_by(expr)) {
       if (!expr.args[0]->call_text.empty()) others_.add(expr.args[0]->call_text);
@@ -214,6 +219,21 @@ class FieldUses {
 
   // False for commands that make no groups, and for those that read fields in ways of their own.
   bool add_grouping(spl2::Command command) {
+    if (const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
+        patterns != nullptr && !patterns->has_samples) {
+      for (const std::string& key : patterns->by) others_.add(key);
+      take_template(patterns->field.empty() ? std::string(event::kComputedMessage)
+                                            : patterns->field);
+      return true;
+    }
+    if (const CommandDescriptor* descriptor = find_descriptor(command);
+        descriptor != nullptr && descriptor->takes_stand_ins()) {
+      FieldSet read = fields_before(command, FieldSet());
+      read.erase(std::string(event::kRaw));
+      others_.add(read);
+      take_template(std::string(event::kRaw));
+      return true;
+    }
     if (auto* stats = std::get_if<spl2::StatsCommand>(&command.node)) {
       take_arguments(stats->aggregates);
       for (const spl2::ByKey& key : std::exchange(stats->by, {})) add(*key.expr);
@@ -239,9 +259,14 @@ class FieldUses {
       match(rex->field, parse_regex(rex->regex, /*ascii_words=*/false));
     } else if (const auto* eval = std::get_if<spl2::EvalCommand>(&command.node)) {
       for (const auto& assignment : eval->assignments) add(*assignment.expr);
+    } else if (is_filter(command)) {
+      others_.add(fields_before(command, FieldSet()));
     } else {
       return false;
     }
+    FieldSet messages;
+    for (const std::string_view name : event::kMessageFields) messages.add(name);
+    if (!is_filter(command) && !commutes(messages, command)) is_raw_last_resort_ = false;
     return true;
   }
 
@@ -258,6 +283,15 @@ class FieldUses {
     for (const std::string& field : looked_for_)
       if (!others_.may_read(field) && !patterns_.contains(field) && !measured_.contains(field))
         fields.push_back({field, nullptr, true});
+    std::erase_if(fields,
+                  [&](const MatchedField& each) { return templates_.contains(each.field); });
+    for (const std::string& field : templates_) {
+      if (others_.may_read(field) || patterns_.contains(field) || measured_.contains(field))
+        continue;
+      fields.push_back({.field = field, .automaton = nullptr, .only_template = true});
+      if (field == event::kRaw && is_raw_last_resort_)
+        fields.back().unless.assign(event::kMessageFields.begin(), event::kMessageFields.end());
+    }
     return fields;
   }
 
@@ -317,6 +351,17 @@ class FieldUses {
     add_fallbacks(field);
   }
 
+  void take_template(const std::string& field) {
+    if (field == event::kComputedMessage) {
+      for (const std::string& stored : computed_from(field)) templates_.insert(stored);
+      return;
+    }
+    if (!is_stored(field)) return others_.add(field);
+    if (field == event::kRaw) is_raw_last_resort_ = false;
+    templates_.insert(field);
+    add_fallbacks(field);
+  }
+
   void add_fallbacks(const std::string& field) {
     for (const std::string& stored : stored_fields_of(field))
       if (stored != field) others_.add(stored);
@@ -325,6 +370,8 @@ class FieldUses {
   std::map<std::string, std::vector<RegexTree>> patterns_;
   std::set<std::string> measured_;
   std::set<std::string> looked_for_;
+  std::set<std::string> templates_;
+  bool is_raw_last_resort_ = true;  // Its template is only that of events without a message field.
   FieldSet others_;
 };
 

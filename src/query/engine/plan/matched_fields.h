@@ -1,6 +1,6 @@
 // The stored fields in which a query does nothing but match patterns: by rex, regex, match(), LIKE,
 // contains() and its kin, wildcards, and words of a search. Also those of which it only takes
-// len().
+// len() or the template.
 #pragma once
 
 #include <string>

@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "platform/base/shortcuts.h"
+#include "query/engine/cache/cacheable_shard.h"
 #include "query/engine/plan/attached_values.h"
 #include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/fragment_text.h"
+#include "query/engine/plan/late_decoding.h"
 #include "query/engine/plan/like_case.h"
 #include "query/engine/plan/store_shortcuts.h"
 #include "query/engine/plan/view_states.h"
@@ -83,7 +85,8 @@ bool takes_any_order(const spl2::Command& command, bool behind) {
     return all_ignore_order(timechart->aggregates);
   if (const auto* eventstats = std::get_if<spl2::EventstatsCommand>(&command.node))
     return behind && all_ignore_order(eventstats->aggregates);
-  if (is_transform(command) || std::holds_alternative<spl2::JoinCommand>(command.node))
+  if (is_transform(command) || std::holds_alternative<spl2::JoinCommand>(command.node) ||
+      spl2::arguments_of<spl2::FillnullCommand>(command) != nullptr)
     return behind;
   if (const CommandDescriptor* descriptor = find_descriptor(command))
     return is_aggregating(command) && descriptor->ignores_row_order();
@@ -115,6 +118,34 @@ void rewrite_commands(Plan& plan, const FieldSet& needed, std::int64_t now_ns) {
   if (base::is_enabled(base::Shortcut::kSortLimit)) limit_sorts(plan.commands);
   if (base::is_enabled(base::Shortcut::kDeadEvals)) drop_dead_evals(plan.commands, needed);
   narrow_descriptors(plan.commands, needed);
+}
+
+// Counting templates needs few of the stored values, but a sample needs all of its own.
+void defer_samples(Plan& plan, const QueryOptions& options, const PlanContext& context) {
+  if (!options.newest_first || context.is_fragment || context.reads_view ||
+      context.level < base::FeatureLevel::kLevel11 || plan.sources.empty() ||
+      std::ranges::any_of(plan.sources, &spl2::SourceName::cte) ||
+      !base::is_enabled(base::Shortcut::kTextWindows))
+    return;
+  const auto is_repeatable_filter = [](const PlannedCommand& planned) {
+    return std::holds_alternative<spl2::SearchCommand>(planned.command.node) ||
+           (is_filter(planned.command) && depends_only_on_events(planned.command));
+  };
+  const auto at = std::ranges::find_if_not(plan.commands, is_repeatable_filter);
+  if (at == plan.commands.end()) return;
+  auto* patterns = std::get_if<spl2::PatternsCommand>(&at->command.node);
+  if (patterns == nullptr || !patterns->has_samples || patterns->previous_ns != 0) return;
+  const FieldSet behind = needed_along({at + 1, plan.commands.end()}, context.needed).front();
+  if (behind.may_read("sample")) {
+    // A word search has built the lines already.
+    const auto reads_lines = [](const PlannedCommand& planned) {
+      return fields_before(planned.command, {}).may_read(event::kRaw);
+    };
+    if (context.has_private_filter || std::any_of(plan.commands.begin(), at, reads_lines)) return;
+    plan.patterns = *patterns;
+    patterns->similar = 0;
+  }
+  patterns->has_samples = false;
 }
 
 // Files end where their events end, not now.
@@ -150,9 +181,7 @@ void narrow_to_time_range(ScanRequest& scan, const QueryOptions& options) {
   scan.from_ns = std::max(scan.from_ns, options.from_ns.value_or(scan.from_ns));
   scan.to_ns = std::min(scan.to_ns, options.to_ns.value_or(scan.to_ns));
   scan.rows_wanted = 0;  // Rows outside the range do not count.
-  if (!scan.field_patterns.empty()) scan.field_patterns.emplace_back(event::kTime);
-  if (scan.all_fields || std::ranges::count(scan.fields, event::kTime) > 0) return;
-  scan.fields.emplace_back(event::kTime);
+  if (!scan.add_field(std::string(event::kTime))) return;
   if (!options.newest_first || !base::is_enabled(base::Shortcut::kScanFilters) ||
       !base::is_enabled(base::Shortcut::kWholeFilters))
     return;
@@ -168,6 +197,7 @@ void plan_scan(Plan& plan, const QueryOptions& options, const PlanContext& conte
   request_view_states(plan);
   if (options.describes_shards) describe_shard(plan, options);
   if (options.describes_shards && !context.has_private_filter) describe_limit(plan);
+  if (options.newest_first && !context.reads_view) plan_late_fields(plan, context.cte);
   narrow_to_time_range(plan.scan, options);
 }
 
@@ -210,6 +240,7 @@ Result<Plan> make_plan(const spl2::Pipeline& pipeline, const QueryOptions& optio
   plan.sources = sources_of(pipeline, context.default_sources);
 
   rewrite_commands(plan, context.needed, options.now_ns);
+  defer_samples(plan, options, context);
   const bool any_order = base::is_enabled(base::Shortcut::kAnyOrder) &&
                          allow_any_order(plan.commands, context.any_order);
   if (any_order) base::note_taken(base::Shortcut::kAnyOrder);

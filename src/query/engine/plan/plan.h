@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,10 +23,14 @@ struct Plan {
   std::size_t whole_filters = 0;     // commands[0, whole_filters) let marked batches through.
   std::size_t transforms = 0;        // commands[0, transforms) are transforms.
   bool partial_aggregation = false;  // commands[transforms] is stats, timechart or top.
+  std::size_t late_end = 0;          // With scan.late: commands[0, late_end) get packed fields.
   // Columns made before each command, for calls that mean them; one more for behind the last.
   std::vector<Shape> shapes;
   // Fields that each command must get; one more for the reader of the result.
   std::vector<FieldSet> needed;
+  // The `patterns` of the query, if commands[transforms] only counts its templates. A second
+  // reading then fetches the samples.
+  std::optional<spl2::PatternsCommand> patterns{};
 };
 
 // What a plan depends on, beside its pipeline and the query's options.
@@ -38,6 +43,7 @@ struct PlanContext {
   bool searches_other_scans = false;                    // See attached_values.h.
   bool reads_view = false;                              // See view_states.h.
   bool has_private_filter = false;  // The scan gets a filter that other nodes are not told of.
+  bool is_fragment = false;         // Its groups are merged elsewhere.
   // Binds `lookup` commands to their tables. Empty: they stay as they are.
   std::function<Result<>(PlannedCommands&, FieldSet needed)> bind_tables{};
 };

@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <numeric>
 #include <utility>
 
 #include "data/event/time/time_expression.h"
 #include "query/engine/leads/ranking.h"
 #include "query/engine/operators/facet_rows.h"
+#include "query/engine/plan/rewrite.h"
 #include "query/engine/rows/row_spool.h"
 #include "query/engine/run/timeline_reading.h"
 
@@ -115,8 +117,43 @@ Result<> add_rows(const Timeline& timeline, std::span<const Incident> onsets,
   return {};
 }
 
-Result<> add_findings(const Timeline& timeline, std::int64_t since_ns, std::uint64_t limit,
-                      Execution& execution, RowSpool& out) {
+// When the events should have gone on until: the end of a range that the user chose on a store.
+std::int64_t expected_end_ns(const Rereading& parts) {
+  if (!parts.options.newest_first || !std::ranges::all_of(parts.before.commands, is_transform))
+    return INT64_MIN;
+  PlannedCommands commands;
+  for (const spl2::Command& command : parts.before.commands)
+    commands.push_back({.command = command});
+  const ScanRequest scan = scan_request(commands, {}, parts.options.now_ns);
+  if (std::max(scan.from_ns, parts.before.range.from_ns) == INT64_MIN) return INT64_MIN;
+  return std::min({scan.to_ns, parts.before.range.to_ns, parts.options.now_ns});
+}
+
+// If all events stopped well before `end_ns`, this lengthens the timeline and gives that silence.
+std::optional<Incident> final_silence(Timeline& timeline, std::int64_t end_ns, double since) {
+  constexpr double kExpectedMin = 20;
+  const double last = timeline.length;
+  if (end_ns <= timeline.events.back().time_ns || last < since) return std::nullopt;
+  const double quiet = static_cast<double>(end_ns - timeline.events.back().time_ns) / 1e9;
+  Rows all(timeline.events.size());
+  std::iota(all.begin(), all.end(), 0);
+  // The newest events may still be on their way.
+  double patience = std::max(60.0, kExpectedMin * last / timeline.total(all));
+  for (std::size_t i = 1; i < all.size(); ++i)
+    patience = std::max(patience, 2 * (timeline.seconds[i] - timeline.seconds[i - 1]));
+  if (all.size() < kFrequentRowsMin || quiet < patience) return std::nullopt;
+  // A long silence must not squeeze the events into a few slots.
+  timeline.length += std::min(quiet, last / 2);
+  const Period period{last, timeline.length};
+  const std::string_view source = timeline.sources.size() == 1 ? timeline.sources[0].name : "";
+  return Incident{
+      period,
+      {{.signal = Signal::kSilence, .source = source, .rows = std::move(all), .period = period}},
+      lookback_of(timeline, period)};
+}
+
+Result<> add_findings(Timeline& timeline, std::int64_t since_ns, std::int64_t end_ns,
+                      std::uint64_t limit, Execution& execution, RowSpool& out) {
   if (timeline.length <= 0) {
     execution.hints.add("spotlight: onset needs events from different times");
     return {};
@@ -133,8 +170,20 @@ Result<> add_findings(const Timeline& timeline, std::int64_t since_ns, std::uint
         kOnsetsMax, incidents.size()));
     incidents.resize(kOnsetsMax);
   }
-  const std::vector<Leads> lists =
-      TRY(ranked_leads(timeline, incidents, since, execution.cancellation));
+  // Other onsets may tell why everything stopped. Their leads are those of the time with events.
+  const bool has_onset = !incidents.empty() && !incidents[0].symptoms.empty();
+  std::vector<Leads> lists;
+  if (has_onset) lists = TRY(ranked_leads(timeline, incidents, since, execution.cancellation));
+  if (incidents.size() < kOnsetsMax) {
+    if (std::optional<Incident> silence = final_silence(timeline, end_ns, since)) {
+      if (!has_onset) incidents.clear();
+      incidents.push_back(*std::move(silence));
+    }
+  }
+  if (has_onset)
+    lists.resize(incidents.size());
+  else
+    lists = TRY(ranked_leads(timeline, incidents, since, execution.cancellation));
   if (incidents.empty())
     execution.hints.add(fmt::format(
         "{}: errors, latency and volume show no clear change; use a time range that starts "
@@ -155,9 +204,10 @@ Result<OperatorPtr> open_leads(const spl2::FacetsCommand& command, const Rereadi
   spl2::PatternsCommand messages;
   if (!command.fields.empty()) messages.field = command.fields.front();
   base::MemoryReservation memory(parts.execution.memory);
-  const Timeline timeline = TRY(read_timeline(parts, messages.text_fields(), memory));
+  Timeline timeline = TRY(read_timeline(parts, messages.text_fields(), memory));
   auto out = std::make_unique<RowSpool>(command.columns(), parts.execution, "spotlight");
-  TRY(add_findings(timeline, since_ns, command.limit, parts.execution, *out));
+  TRY(add_findings(timeline, since_ns, expected_end_ns(parts), command.limit, parts.execution,
+                   *out));
   return OperatorPtr(std::move(out));
 }
 

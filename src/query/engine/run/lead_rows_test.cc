@@ -354,6 +354,18 @@ TEST_F(Spotlight, ASampleKeepsRareLinesAndTooLittleMemoryIsAnError) {
   EXPECT_THAT(run("spotlight"), ElementsAre(HasSubstr("memory")));
 }
 
+TEST_F(Spotlight, ASampleShowsThatOneOfManyServicesWithTheSameMessageStops) {
+  events_ = 36'000;
+  options_.memory_limit_bytes = 8U << 20U;
+  EXPECT_THAT(run(R"(eval service = "s" . (_a % 12), message = if(_b < 600, "sold", )"
+                  R"("saw " . substr("abcdefghijklmnopqrstuvwxyz", 1 + _c % 20, 3)), )"
+                  R"(service = if(_b < 600, service, "web") | where service != "s5" OR _t < 2700 )"
+                  "| spotlight | head 1",
+                  R"(kind . " " . service)"),
+              ElementsAre("silence s5"));
+  EXPECT_THAT(hints_, Contains(HasSubstr("sampled")));
+}
+
 TEST_F(Spotlight, EventsWithoutDifferentTimesGetAHint) {
   for (const std::string input :
        {"where _t < 0", "head 1", "fields - _time", "stats count by pod"}) {

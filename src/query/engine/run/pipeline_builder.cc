@@ -8,6 +8,7 @@
 #include "query/engine/operators/join_ahead.h"
 #include "query/engine/operators/natural_join.h"
 #include "query/engine/operators/operators.h"
+#include "query/engine/operators/whole_events.h"
 #include "query/engine/plan/attached_values.h"
 #include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/dedup_ahead.h"
@@ -17,6 +18,7 @@
 #include "query/engine/run/lookup_session.h"
 #include "query/engine/run/onset_window.h"
 #include "query/engine/run/parallel.h"
+#include "query/engine/run/pattern_samples.h"
 #include "query/engine/run/rows_behind.h"
 #include "query/engine/run/series_first.h"
 #include "query/engine/stages/timechart_span.h"
@@ -63,6 +65,16 @@ class TimeRangeSource final : public Source {
   TransformPtr range_;
   bool keeps_mark_;
 };
+
+// Workers stop where whole events are built.
+std::size_t end_of_parallel(const Plan& plan) {
+  return plan.scan.late ? plan.late_end : plan.commands.size();
+}
+
+bool has_as_columns(const Plan& plan, const std::vector<std::string>& fields) {
+  return !plan.scan.late ||
+         std::ranges::all_of(fields, [&](const auto& field) { return plan.scan.is_early(field); });
+}
 
 // The others only pass rows on, run pipelines of their own, or wait for the object store.
 bool computes_in_turns(const spl2::Command& command) {
@@ -170,7 +182,10 @@ Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
 // -------------------------------------------------------------------------------------------
 
 Result<SourcePtr> PipelineBuilder::open_stored(const Sources& names, const Plan& plan) {
-  SourcePtr source = TRY(unmetered([&] { return open_(names, plan.scan, execution_); }));
+  ScanRequest request = plan.scan;
+  if (request.late) request.late->rows = std::make_shared<std::shared_ptr<LateRows>>();
+  SourcePtr source = TRY(unmetered([&] { return open_(names, request, execution_); }));
+  late_ = std::move(request.late);
   remote_groups_ = source->remote_groups();
   profile_.add_source(source);
   std::string text = "scan";
@@ -244,7 +259,8 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
 Result<OpenShard> PipelineBuilder::open_main_shard() {
   QueryOptions options = options_;
   options.describes_shards = false;
-  return open_shard(TRY(make_plan(*query_->main, options, {.level = query_->level})));
+  return open_shard(
+      TRY(make_plan(*query_->main, options, {.level = query_->level, .is_fragment = true})));
 }
 
 Result<const spl2::Pipeline*> PipelineBuilder::with_view_states(const spl2::Pipeline& pipeline,
@@ -269,8 +285,10 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
                                                    const Reader& reader,
                                                    const Sources& default_sources) {
   const spl2::Pipeline& searched = *TRY(with_subsearch_results(written, default_sources));
-  const spl2::Pipeline& pipeline = *TRY(with_view_states(searched, default_sources));
-  const bool reads_view = &pipeline != &searched;
+  const spl2::Pipeline& viewed = *TRY(with_view_states(searched, default_sources));
+  const bool reads_view = &viewed != &searched;
+  const spl2::Pipeline& pipeline =
+      reads_view ? viewed : *TRY(with_wildcards_expanded(viewed, default_sources));
   const Plan plan =
       TRY(make_plan(pipeline, options_,
                     {.needed = reader.needed,
@@ -291,6 +309,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
     rows = TRY(add_rereading(plan, next - 1));
   } else if (!plan.sources.empty()) {
     OpenShard shard = TRY(open_shard(plan));
+    std::optional<LateFields> late = std::exchange(late_, std::nullopt);
     // A view's columns are known, so with_view_states() has reported the missing ones.
     if (!reads_view) {
       if (&written == query_->main.get())
@@ -299,7 +318,9 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
     } else {
       hints_.watch_values(pipeline, shard.transforms);
     }
-    Opened opened = TRY(open_parallel(plan, plan.transforms, std::move(shard), reader.filter));
+    Opened opened =
+        TRY(open_parallel(plan, plan.transforms, std::move(shard), late ? nullptr : reader.filter));
+    if (late) opened = {TRY(add_late_operators(plan, std::move(opened), *late)), plan.late_end};
     rows = std::move(opened.rows);
     next = opened.commands;
     join = std::move(opened.join);
@@ -309,11 +330,29 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
   return rows;
 }
 
+Result<OperatorPtr> PipelineBuilder::add_late_operators(const Plan& plan, Opened opened,
+                                                        LateFields late) {
+  // The first hits of a search are shown at once.
+  WholeEventsOptions options{.gathers = !std::holds_alternative<spl2::HeadCommand>(
+                                 plan.commands[plan.transforms].command.node)};
+  OperatorPtr rows = std::move(opened.rows);
+  for (std::size_t i = opened.commands; i < plan.late_end; ++i) {
+    if (const auto* transaction =
+            spl2::arguments_of<spl2::TransactionCommand>(plan.commands[i].command)) {
+      options.transaction = *transaction;
+      rows = make_transform_operator(std::move(rows), {make_packing(late)}, execution_);
+    }
+    rows = TRY(add_operator(plan, i, std::move(rows), std::exchange(opened.join, nullptr)));
+  }
+  options.late = std::move(late);
+  return make_whole_events(std::move(rows), std::move(options), execution_);
+}
+
 Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan, std::size_t next,
                                                                OpenShard shard,
                                                                const TransformPtr& filter) {
   if (shard.stage != nullptr) return Opened{aggregate(plan, next, std::move(shard)), next + 1};
-  const bool is_all = next == plan.commands.size();
+  const bool is_all = next == end_of_parallel(plan);
   if (!is_all && std::holds_alternative<spl2::EventstatsCommand>(plan.commands[next].command.node))
     return open_parallel_eventstats(plan, next, std::move(shard), filter);
   if (is_all && filter != nullptr) shard.transforms.push_back(filter);
@@ -322,8 +361,10 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan,
       !std::get<spl2::JoinCommand>(plan.commands[next].command.node).fields.empty() &&
       base::is_enabled(base::Shortcut::kJoinAhead))
     shard.transforms.push_back(join = std::make_shared<JoinAhead>());
+  // A `dedup` behind the end of late decoding may have keys that are still packed.
   if (const auto thinning =
-          dedup_ahead(plan, next, options_.newest_first, base::Shortcut::kDedupAhead))
+          dedup_ahead(plan, next, options_.newest_first, base::Shortcut::kDedupAhead);
+      thinning && has_as_columns(plan, thinning->fields))
     shard.transforms.push_back(thinning->keep);
   // The filter of a join learns its keys behind the first rows, and workers should not run ahead.
   const bool wants_few =
@@ -349,13 +390,14 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel_eventstats(
   OpenShard behind;
   behind.source = profiled(steps.rows, counters);
   std::size_t next = place + 1;
-  for (; next < plan.commands.size() && is_transform(plan.commands[next].command); ++next) {
+  const std::size_t end = end_of_parallel(plan);
+  for (; next < end && is_transform(plan.commands[next].command); ++next) {
     const spl2::Command& command = plan.commands[next].command;
     TransformPtr transform = TRY(compile_transform(command, context(command, plan.shapes[next])));
     behind.transforms.push_back(
         profiled(hints_.watch_quotes(command, std::move(transform)), step(command, "coordinator")));
   }
-  if (next < plan.commands.size() && is_aggregating(plan.commands[next].command))
+  if (next < end && is_aggregating(plan.commands[next].command))
     behind.stage = TRY(compile_stage(plan.commands[next].command, context(plan, next)));
   Opened opened = TRY(open_parallel(plan, next, std::move(behind), filter));
   opened.rows = make_after(std::move(keeping), std::move(opened.rows));
@@ -372,6 +414,9 @@ OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, Open
   if (watch != nullptr)
     rows = with_series_first(std::move(rows), watch, command,
                              rereading(plan, place, FieldSet::everything()));
+  if (plan.patterns && place == plan.transforms)
+    rows = with_samples(std::move(rows), *plan.patterns,
+                        rereading(plan, place, FieldSet::everything()));
   return profiled(std::move(rows),
                   step(command, place == plan.transforms ? "shard + coordinator" : "coordinator"));
 }
@@ -415,10 +460,12 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
       reading.range.from_ns == INT64_MIN ? std::nullopt : std::optional(reading.range.from_ns);
   options.to_ns =
       reading.range.to_ns == INT64_MAX ? std::nullopt : std::optional(reading.range.to_ns);
-  const auto open = [this, filter = reading.filter, only_unflushed = reading.only_unflushed](
-                        const Sources& names, ScanRequest request, Execution& execution) {
-    if (only_unflushed) request.segments.emplace();
-    if (filter) request.filters.push_back(*filter);
+  const auto open = [this, reading](const Sources& names, ScanRequest request,
+                                    Execution& execution) {
+    if (reading.only_unflushed) request.segments.emplace();
+    if (reading.filter) request.filters.push_back(*reading.filter);
+    request.is_unread = reading.is_unread;
+    if (!reading.instead_of_raw.empty()) request.instead_of_raw = reading.instead_of_raw;
     Result<SourcePtr> source = unmetered([&] { return open_(names, request, execution); });
     if (source) profile_.add_source(*source);
     return source;
@@ -426,8 +473,8 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
   readings_.push_back(std::make_unique<PipelineBuilder>(query_, options, open, execution_));
   readings_.back()->is_reading_ = true;
   readings_.back()->series_ = reading.series;
-  return readings_.back()->open_pipeline({sources, true, reading.commands, {}}, {reading.needed},
-                                         {});
+  return readings_.back()->open_pipeline({sources, true, reading.commands, {}},
+                                         {reading.needed, reading.any_order}, {});
 }
 
 Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t i,

@@ -20,6 +20,10 @@ struct Reading {
   std::optional<ScanFilter> filter{};                // For the source, which may ignore it.
   std::optional<std::vector<std::string>> series{};  // Of a timechart's last reading; empty: any.
   bool only_unflushed = false;                       // A source may ignore this too.
+  bool any_order = false;
+  // Of all fields, as in ScanRequest. The source may ignore them.
+  std::function<bool(std::string_view)> is_unread{};
+  std::vector<std::string> instead_of_raw{};
 };
 
 struct Rereading {

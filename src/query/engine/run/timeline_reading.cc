@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
+#include <array>
 #include <map>
 #include <utility>
 
+#include "data/event/common_fields.h"
 #include "query/engine/leads/timeline_builder.h"
+#include "query/engine/leads/vocabulary.h"
+#include "query/engine/plan/rewrite.h"
 #include "query/engine/run/onset_window.h"
 #include "query/execution/budget_error.h"
 #include "query/spl2/printer.h"
@@ -25,10 +28,15 @@ constexpr std::string_view kDrawByTime =
 constexpr std::string_view kDrawByText =
     R"(tonumber(substr(md5(tostring(_time) . coalesce(_raw, "")), 1, 8), 16))";
 
-// The events with one level and template, which are thinned out alike at all times.
+constexpr std::string_view kIsTrouble = R"(_error = true OR _level = "warn")";
+
+// The events with one template that are trouble, or are not. They are thinned out alike at all
+// times.
 struct Stratum {
   std::string key;
+  bool is_trouble = false;
   std::int64_t events = 0;
+  std::int64_t shares = 1;  // Each service needs enough events to show a change of its own.
   bool has_whole_seconds = false;
 };
 
@@ -48,94 +56,103 @@ Result<std::int64_t> count_events(const Rereading& parts) {
 }
 
 std::string stratum_expression(const std::vector<std::string>& message_fields) {
-  std::string message;
-  for (const std::string& name : message_fields)
-    message += spl2::to_text(spl2::Expr{.kind = spl2::ExprKind::kField, .name = name}) + ", ";
-  return fmt::format(R"(coalesce(_level, "") . ":" . substr(template(coalesce({}"")), 1, 200))",
-                     message);
+  const spl2::Expr message{.kind = spl2::ExprKind::kField,
+                           .name = message_fields.size() == 1
+                                       ? message_fields[0]
+                                       : std::string(event::kComputedMessage)};
+  return fmt::format("substr(template({}), 1, 200)", spl2::to_text(message));
 }
 
+// Those with the fewest events for each share come first.
 Result<std::vector<Stratum>> largest_strata(const Rereading& parts, const std::string& stratum) {
+  constexpr std::int64_t kSharesMax = 64;
+  const std::string commands = fmt::format(
+      R"(| eval _stratum = {}, _trouble = if({}, 1, 0), _owner = coalesce(_service, "") )"
+      "| stats count, min(_time) AS oldest, max(_time) AS newest by _stratum, _trouble, _owner "
+      "| stats sum(count) AS events, count AS services, "
+      "max(if(oldest % 1 + newest % 1 > 0, 1, 0)) AS fine by _stratum, _trouble "
+      "| sort -events | head 200",
+      stratum, kIsTrouble);
   std::vector<Stratum> strata;
-  const Reading reading =
-      TRY(followed_by(parts, "| eval _stratum = " + stratum +
-                                 " | stats count, max(if(_time % 1 > 0, 1, 0)) AS fine by _stratum "
-                                 "| sort -count | head 200"));
-  TRY(for_each_read_row(parts, reading, [&](const event::EventBatch& batch, std::size_t row) {
-    strata.push_back({event::text(read_cell(batch, "_stratum", row)),
-                      read_cell(batch, "count", row).as_int(),
-                      event::text(read_cell(batch, "fine", row)) == "0"});
-    return Result<>();
-  }));
+  TRY(for_each_read_row(parts, TRY(followed_by(parts, commands)),
+                        [&](const event::EventBatch& batch, std::size_t row) {
+                          strata.push_back(
+                              {event::text(read_cell(batch, "_stratum", row)),
+                               event::text(read_cell(batch, "_trouble", row)) == "1",
+                               read_cell(batch, "events", row).as_int(),
+                               std::min(read_cell(batch, "services", row).as_int(), kSharesMax),
+                               event::text(read_cell(batch, "fine", row)) == "0"});
+                          return Result<>();
+                        }));
+  std::ranges::stable_sort(strata, {},
+                           [](const Stratum& each) { return each.events / each.shares; });
   return strata;
 }
 
-struct Thinning {
-  struct Group {
-    std::string keys;  // As SPL2 strings, each after a comma.
-    std::int64_t events = 0;
-  };
-  // One event in `weight` is kept. Weights are powers of two.
-  std::map<std::int64_t, Group, std::greater<>> by_weight;
-  std::int64_t unlisted_weight = 1;
-  std::string_view draw = kDrawByTime;
-};
-
-// Small strata are kept whole, and the large ones share the room that is left.
-Thinning thinning_of(const std::vector<Stratum>& strata, std::int64_t events, std::int64_t room) {
-  Thinning thinning;
+// Keeps one event in `weight`, a power of two. Small strata are kept whole, and the large ones
+// share the room that is left.
+std::string sampling_commands(const std::vector<Stratum>& strata, const std::string& stratum,
+                              std::int64_t events, std::int64_t room) {
   const auto allot = [&](std::int64_t count, std::int64_t share) {
     std::int64_t weight = 1;
     while (count / weight > share) weight *= 2;
     room -= count / weight;
-    thinning.by_weight[weight].events += count;
     return weight;
   };
-  for (const Stratum& stratum : strata) events -= stratum.events;
-  thinning.unlisted_weight = allot(std::max<std::int64_t>(events, 0), room / 2);
-  for (auto left = std::ssize(strata); left > 0; --left) {
-    const Stratum& stratum = strata[left - 1];
-    const std::int64_t weight = allot(stratum.events, room / left);
-    if (weight > 1 && stratum.has_whole_seconds) thinning.draw = kDrawByText;
-    thinning.by_weight[weight].keys += ", " + spl2::to_text(spl2::Expr{.literal = stratum.key});
+  std::int64_t shares = 0;
+  for (const Stratum& each : strata) {
+    events -= each.events;
+    shares += each.shares;
   }
-  return thinning;
+  const std::int64_t unlisted = allot(std::max<std::int64_t>(events, 0), room / 2);
+  std::int64_t least = unlisted;
+  std::string_view draw = kDrawByTime;
+  std::map<std::pair<bool, std::int64_t>, std::string> keys;  // Each after a comma.
+  for (const Stratum& each : strata) {
+    const std::int64_t weight = allot(each.events, room * each.shares / shares);
+    shares -= each.shares;
+    least = std::min(least, weight);
+    if (weight > 1 && each.has_whole_seconds) draw = kDrawByText;
+    if (weight != unlisted)
+      keys[{each.is_trouble, weight}] += ", " + spl2::to_text(spl2::Expr{.literal = each.key});
+  }
+  std::array<std::string, 2> weights;
+  for (const auto& [group, list] : keys)
+    weights.at(group.first ? 1 : 0) +=
+        fmt::format("{} IN ({}), {}, ", stratum, list.substr(2), group.second);
+  for (std::string& each : weights)
+    each = each.empty() ? std::to_string(unlisted) : fmt::format("case({}{})", each, unlisted);
+  // Leading filters run in the scan, on any node. The first needs no messages.
+  return fmt::format("{0} | where {1} % {2} = 0 | eval {3} = {2}",
+                     least > 1 ? fmt::format("| where {} % {} = 0", draw, least) : "", draw,
+                     fmt::format("if({}, {}, {})", kIsTrouble, weights[1], weights[0]),
+                     kWeightField);
 }
 
-// Other nodes run only leading filters before they send rows, and a filter would compute the
-// template again for each weight. So this one applies just the weight that drops the most events.
-std::string coarse_filter(const Thinning& thinning, const std::string& stratum) {
-  std::int64_t chosen = 1;
-  std::int64_t most = 0;
-  std::int64_t heavy = 0;
-  for (const auto& [weight, group] : thinning.by_weight) {
-    heavy += group.events;
-    if (heavy - heavy / weight <= most) continue;
-    chosen = weight;
-    most = heavy - heavy / chosen;
+// Lets the scan leave out what neither the builder nor an earlier command looks at.
+void narrow(Reading& reading, std::span<const spl2::Command> before,
+            const std::vector<std::string>& message_fields, bool skips_ids) {
+  FieldSet read;
+  FieldSet messages;
+  for (const std::string& name : message_fields) messages.add(name);
+  for (const spl2::Command& command : before) {
+    const bool is_eval = std::holds_alternative<spl2::EvalCommand>(command.node);
+    if (!is_filter(command) && !(is_eval && commutes(messages, command))) return;
+    read.add(fields_before(command, {}));
   }
-  const bool lists_heavy = thinning.unlisted_weight < chosen;
-  std::string keys;
-  for (const auto& [weight, group] : thinning.by_weight)
-    if ((weight >= chosen) == lists_heavy) keys += group.keys;
-  return fmt::format(R"(| where {} % {} = 0 OR {}(({}) IN (""{})))", thinning.draw, chosen,
-                     lists_heavy ? "NOT " : "", stratum, keys);
-}
-
-std::string sampling_commands(const Thinning& thinning, const std::string& stratum) {
-  std::string cases;
-  for (const auto& [weight, group] : thinning.by_weight)
-    cases += fmt::format(R"(_stratum IN (""{}), {}, )", group.keys, weight);
-  return fmt::format("{0} | eval _stratum = {1} | eval {2} = case({3}{4}) | where {5} % {2} = 0",
-                     coarse_filter(thinning, stratum), stratum, kWeightField, cases,
-                     thinning.unlisted_weight, thinning.draw);
+  if (!read.may_read(event::kRaw) && message_fields.size() > 1)
+    reading.instead_of_raw.assign(event::kMessageFields.begin(), event::kMessageFields.end());
+  read.add(messages);
+  reading.is_unread = [read, skips_ids](std::string_view name) {
+    return (name == event::kId || (skips_ids && names_request(name))) && !read.may_read(name);
+  };
 }
 
 // False if the events do not fit.
-Result<bool> fill(TimelineBuilder& builder, const Rereading& parts, const std::string& commands,
+Result<bool> fill(TimelineBuilder& builder, const Rereading& parts, const Reading& reading,
                   base::MemoryReservation& memory) {
   const std::size_t limit = std::min(kTimelineBytesMax, parts.execution.memory.limit_bytes() / 2);
-  const OperatorPtr rows = TRY(parts.open(TRY(followed_by(parts, commands))));
+  const OperatorPtr rows = TRY(parts.open(reading));
   while (const std::optional<event::EventBatch> batch = TRY(rows->next())) {
     builder.add(*batch);
     if (builder.memory_bytes() > limit || !memory.resize(builder.memory_bytes())) return false;
@@ -157,10 +174,16 @@ Result<Timeline> read_timeline(const Rereading& parts,
     if (events > room) {
       const std::string stratum = stratum_expression(message_fields);
       if (strata.empty()) strata = TRY(largest_strata(parts, stratum));
-      commands = sampling_commands(thinning_of(strata, events, room), stratum);
+      commands = sampling_commands(strata, stratum, events, room);
     }
-    TimelineBuilder builder(message_fields);
-    if (!TRY(fill(builder, parts, commands, memory))) continue;
+    Reading reading = TRY(followed_by(parts, commands));
+    reading.any_order = true;
+    // Ids are most of what is stored, and a sample has too few events of each for a lead.
+    const bool skips_ids = events > room;
+    narrow(reading, parts.before.commands, message_fields, skips_ids);
+    if (commands.find(kDrawByText) != std::string::npos) reading.instead_of_raw.clear();
+    TimelineBuilder builder(message_fields, skips_ids);
+    if (!TRY(fill(builder, parts, reading, memory))) continue;
     if (events > room)
       parts.execution.hints.add_estimate(
           "spotlight: frequent messages were sampled, so their figures are estimates");

@@ -102,7 +102,7 @@ ColumnPtr templates_in(const EventBatch& batch, const std::string& field,
     else
       own.append_null();
   }
-  return templates_of(messages_of(std::vector{own.finish()}));
+  return message_templates(own.finish(), /*with_exceptions=*/false);
 }
 
 ColumnPtr inner_templates_in(const EventBatch& batch, const std::vector<std::string>& fields) {
@@ -119,7 +119,7 @@ ColumnPtr inner_templates_in(const EventBatch& batch, const std::vector<std::str
     if (!is_object(inner->view(row))) rows[row] = row;
   }
   if (inner == nullptr) return Column::constant(Value(), batch.rows());
-  return templates_of(messages_of(std::vector{event::take(inner, rows)}));
+  return message_templates(event::take(inner, rows), /*with_exceptions=*/false);
 }
 
 EventBatch count_values(const std::string& name, const EventBatch& rows,

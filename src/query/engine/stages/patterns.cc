@@ -35,16 +35,13 @@ Result<StagePtr> make_stage(const spl2::PatternsCommand& command, const CompileC
   spec.keys.push_back({TRY(field_key(kTemplateField, context)).expr, "pattern"});
   spec.calls = {TRY(field_call("count", "", "count")),
                 TRY(field_call("min", "_time", "first_seen")),
-                TRY(field_call("max", "_time", "last_seen")),
-                TRY(field_call("newest", kMessageField, "sample"))};
-  spec.prepare = [field = command.field](EventBatch batch) {
-    const std::vector<event::ColumnPtr> texts{field.empty()
-                                                  ? compute_field(batch, event::kComputedMessage)
-                                                  : resolve_field(batch, field)};
-    const event::ColumnPtr messages = messages_of(texts);
-    const event::ColumnPtr templates = templates_of(messages);
-    batch.set(kMessageField, messages);
-    batch.set(kTemplateField, with_root_exceptions(templates, texts));
+                TRY(field_call("max", "_time", "last_seen"))};
+  if (command.has_samples) spec.calls.push_back(TRY(field_call("newest", kMessageField, "sample")));
+  spec.prepare = [field = command.field, has_samples = command.has_samples](EventBatch batch) {
+    const event::ColumnPtr texts =
+        field.empty() ? compute_field(batch, event::kComputedMessage) : resolve_field(batch, field);
+    if (has_samples) batch.set(kMessageField, messages_of(texts));
+    batch.set(kTemplateField, message_templates(texts, /*with_exceptions=*/true));
     return std::vector{std::move(batch)};
   };
   return make_finishing_stage(

@@ -13,6 +13,7 @@
 #include "query/expression/functions/call.h"
 #include "query/expression/functions/function.h"
 #include "query/expression/functions/split.h"
+#include "query/expression/functions/templates.h"
 #include "query/expression/functions/unicode_case.h"
 #include "query/expression/nodes/nodes.h"
 #include "query/expression/nodes/values.h"
@@ -318,7 +319,7 @@ Result<ExpressionPtr> build_template(FunctionArguments arguments, const Function
     std::string scratch;
     append_made(patterns::template_of(text_of(values[0], scratch)), out);
   };
-  return make_call(std::move(arguments), {.row = row});
+  return make_call(std::move(arguments), {.row = row, .whole = templates_of});
 }
 
 constexpr std::array kTextFunctions = {

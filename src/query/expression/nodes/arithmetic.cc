@@ -109,6 +109,10 @@ std::vector<double> as_doubles(const Side& side, std::size_t rows) {
     return {side.column->float_values().begin(), side.column->float_values().end()};
   std::vector<double> result(rows);
   const std::span<const std::int64_t> ints = side.column->int_values();
+  if (side.kind() == Kind::kTimestamp) {
+    std::ranges::transform(ints, result.begin(), event::epoch_seconds);
+    return result;
+  }
   for (std::size_t row = 0; row < rows; ++row) result[row] = static_cast<double>(ints[row]);
   return result;
 }
@@ -151,6 +155,8 @@ ColumnPtr distances_fast(const Side& a, const Side& b, std::size_t rows) {
 ColumnPtr numbers_fast(Op op, const Side& a, const Side& b, std::size_t rows) {
   if (op == Op::kSub && a.kind() == Kind::kTimestamp && b.kind() == Kind::kTimestamp)
     return distances_fast(a, b, rows);
+  if (op == Op::kMul && a.column != nullptr && a.kind() == Kind::kTimestamp && is_number(b.kind()))
+    return floats_fast(op, a, b, rows);
   if (!is_number(a.kind()) || !is_number(b.kind())) return nullptr;
   if (a.kind() == Kind::kInt && b.kind() == Kind::kInt && op != Op::kDiv)
     return ints_fast(op, a, b, rows);

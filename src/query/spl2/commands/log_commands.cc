@@ -139,14 +139,18 @@ bool parse_patterns_command(Context& context, std::string_view word,
   command.zone = zone_of_days(context, commands);
   const auto read_option = [&](const std::string& name) {
     if (name == "similar") return read_number_into(context, command.similar, 1'000'000);
+    if (name == "samples") {
+      context.needs = std::max(context.needs, base::FeatureLevel::kLevel11);
+      return read_bool(context, command.has_samples);
+    }
     if (name == "previous")
       return allows_rereading(context) && read_duration_into(context, command.previous_ns);
     const std::optional<FieldName> field = parse_field_name(context, false);
     if (field) command.field = field->name;
     return field.has_value();
   };
-  if (!read_options_and_names(context, word, {"field", "similar", "previous"}, read_option, "by",
-                              command.by))
+  if (!read_options_and_names(context, word, {"field", "similar", "previous", "samples"},
+                              read_option, "by", command.by))
     return false;
   commands.push_back({.node = std::move(command), .name = std::string(word)});
   return true;

@@ -207,6 +207,7 @@ std::string text(const PatternsCommand& c) {
   std::string result = "patterns";
   if (!c.field.empty()) result += " field=" + list_name(c.field);
   result += fmt::format(" similar={}", c.similar);
+  if (!c.has_samples) result += " samples=false";
   if (c.previous_ns != 0) result += " previous=" + base::duration_text(c.previous_ns);
   return result + by_text(c.by);
 }

@@ -28,6 +28,12 @@ inline constexpr auto kPowersOfTen = [] {
 }();
 inline constexpr std::uint64_t kEightDigits = kPowersOfTen[8];
 
+inline std::uint32_t digit_count(std::int64_t value) {
+  const std::uint64_t number = (static_cast<std::uint64_t>(value) & INT64_MAX) | 1U;
+  const auto most = static_cast<std::uint32_t>(std::bit_width(number) * 1233 >> 12U);
+  return most + (number >= kPowersOfTen[most] ? 1 : 0);
+}
+
 // Numbers below 10,000, in 32 bits each, as their digits: one in each byte, found side by side.
 inline std::uint64_t digits_of_fours(std::uint64_t fours) {
   const std::uint64_t hundreds = (fours * 10'486 >> 20U) & 0x7f'0000'007fU;

@@ -1,7 +1,6 @@
 #include "storage/segment/encoding/text_lengths.h"
 
 #include <algorithm>
-#include <bit>
 #include <optional>
 
 #include "platform/base/stop_scope.h"
@@ -23,11 +22,7 @@ Lengths lengths_of_texts(const TextValues& texts) {
   return lengths;
 }
 
-std::uint32_t digit_count(std::int64_t value) {
-  const std::uint64_t number = (static_cast<std::uint64_t>(value) & INT64_MAX) | 1U;
-  const auto most = static_cast<std::uint32_t>(std::bit_width(number) * 1233 >> 12U);
-  return most + (number >= slot_text::kPowersOfTen[most] ? 1 : 0);
-}
+using slot_text::digit_count;
 
 std::uint32_t address_length(std::int64_t address) {
   std::uint32_t length = 7;
