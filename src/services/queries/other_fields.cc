@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <numeric>
 #include <utility>
 #include <vector>
 
 #include "platform/base/ascii.h"
+#include "query/engine/hidden_fields.h"
 #include "query/engine/rows/row_spool.h"
 #include "query/scan/heads_ahead.h"
 #include "services/auth/caller.h"
@@ -18,7 +18,6 @@ namespace lynxdb::queries {
 namespace {
 
 constexpr std::size_t kListedNamesBytesMax = 64U << 10U;
-constexpr std::chrono::seconds kFruitlessTimeMax{2};
 
 // Removes from `names` as many as fit into one command, and lists them.
 std::string take_name_list(std::vector<std::string>& names) {
@@ -64,29 +63,40 @@ class OtherFieldFinder {
     scan::HeadsAhead<scan::HeadPtr> heads(
         opener, account, [this] { return context_.cancelled() || context_.is_overdue(); }, segments,
         [](std::size_t /*i*/, const scan::HeadPtr& head) { return head; });
-    std::chrono::nanoseconds fruitless{0};
-    for (const metadata::SegmentPtr& entry : segments) {
+    // The segments that must be read share queries, in groups that double in size.
+    std::set<std::string> tried;
+    std::vector<std::uint64_t> group;
+    std::set<std::string> sought;
+    for (std::size_t i = 0, group_size = 1; i < segments.size() && found_.is_complete; ++i) {
       const scan::HeadPtr head = TRY(heads.next());
-      const auto began = std::chrono::steady_clock::now();
-      const std::size_t before = found_.fields.size();
-      if (!missing_of(head->footer()).empty()) TRY(ask_segment(*entry, *head));
-      if (found_.fields.size() == before) fruitless += std::chrono::steady_clock::now() - began;
-      if (fruitless > kFruitlessTimeMax) found_.is_complete = false;
-      if (!found_.is_complete) break;
+      bool has_news = false;
+      for (const std::string& name : missing_of(head->footer()))
+        has_news |= tried.insert(name).second;
+      if (has_news && TRY(is_all_visible(*segments[i]))) TRY(add_descriptions(*head));
+      const std::vector<std::string> names = missing_of(head->footer());
+      sought.insert(names.begin(), names.end());
+      if (!names.empty()) group.push_back(segments[i]->id.value());
+      if (group.size() < group_size) continue;
+      group_size *= 2;
+      TRY(look_for(std::exchange(sought, {}), std::exchange(group, {})));
     }
-    return {};
+    return look_for(sought, group);
   }
 
   // Filters, the time range, retention and pending deletes all show in the number of events.
-  Result<> ask_segment(const metadata::SegmentEntry& entry, const segment::SegmentHead& head) {
+  Result<bool> is_all_visible(const metadata::SegmentEntry& entry) {
+    if (view_.caller() != nullptr && !view_.caller()->sees_whole(entry.index)) return false;
     std::uint64_t visible = 0;
     TRY(read("| stats count", {entry.id.value()}, {"count"},
              [&](const Cells& cells) { visible = static_cast<std::uint64_t>(cells[0].as_int()); }));
-    if (visible == 0) return {};
-    if (visible == entry.rows && (!view_.caller() || view_.caller()->sees_whole(entry.index)))
-      TRY(add_descriptions(head));
-    for (std::vector<std::string> names = missing_of(head.footer()); !names.empty();)
-      TRY(describe("| fields " + take_name_list(names), {entry.id.value()}));
+    return visible == entry.rows;
+  }
+
+  Result<> look_for(const std::set<std::string>& sought, std::vector<std::uint64_t> segments) {
+    std::ranges::sort(segments);
+    std::vector<std::string> names(sought.begin(), sought.end());
+    while (!names.empty() && found_.is_complete)
+      TRY(describe("| fields " + take_name_list(names), segments));
     return {};
   }
 
@@ -122,10 +132,21 @@ class OtherFieldFinder {
            !search_.known.contains(name) && !found_.fields.contains(name);
   }
 
+  // Without those that all of the caller's roles hide, which it would look for everywhere in vain.
   std::vector<std::string> missing_of(const segment::Footer& footer) const {
+    std::vector<query::HiddenFields> roles;
+    if (view_.caller() != nullptr)
+      for (const auth::RolePtr& role : view_.caller()->rights().grants())
+        if (role->can(auth::Ability::kRead) && auth::covers(role->indexes, footer.index))
+          roles.emplace_back(role->hide);
     std::vector<std::string> names;
-    for (const std::string& name : footer.columns)
-      if (found_.is_complete && is_missing(name)) names.push_back(name);
+    for (const std::string& name : footer.columns) {
+      const auto hides = [&name](const query::HiddenFields& role) {
+        return role.effect_on(name) == query::HiddenFields::Effect::kAll;
+      };
+      if (is_missing(name) && (roles.empty() || !std::ranges::all_of(roles, hides)))
+        names.push_back(name);
+    }
     return names;
   }
 

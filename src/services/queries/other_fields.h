@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -31,8 +30,7 @@ struct OtherFields {
     std::uint64_t events = 0;  // At least so many have it.
   };
   std::map<std::string, Field> fields{};
-  // False at `count_max`, or after two seconds of looking for fields that the events do not have.
-  bool is_complete = true;
+  bool is_complete = true;  // False at `count_max`.
 };
 
 // Never finds built-in fields. Errors: those of a query.
