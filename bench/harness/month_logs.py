@@ -21,6 +21,7 @@ SAMPLE_BYTES_MAX = 200_000_000
 MERGE_INPUTS_MAX = 16
 MERGE_SECONDS_MAX = 3600
 PHRASE = "connection refused"
+TROUBLE_WORDS = "error", "fail", "panic"
 
 
 @dataclass
@@ -32,6 +33,9 @@ class Contents:
     cpu_seconds: float = 0
     ticks: list[dict[str, int]] = field(default_factory=list)  # The events of each service, for each tick.
     phrases: int = 0
+    troubles: int = 0  # Lines with any of TROUBLE_WORDS.
+    timeouts: dict[str, int] = field(default_factory=dict)  # Failed requests, by service.
+    durations: dict[str, int] = field(default_factory=dict)  # Requests, by their milliseconds.
     hosts: list[str] = field(default_factory=list)
     requests: list[dict[str, str]] = field(default_factory=list)  # The ids of one request in each tick.
 
@@ -49,6 +53,8 @@ class Lines:
         self._random = random.Random(series)
         self._sample = self._repeat(events)
         self.last_request: dict[str, str] = {}
+        self.timeouts: Counter[str] = Counter()
+        self.durations: Counter[str] = Counter()
 
     def _repeat(self, events: list[dict[str, str]]) -> Iterator[tuple[str, str, str, str]]:
         services = [event.get("container") or event["app"] for event in events]
@@ -63,16 +69,21 @@ class Lines:
             yield from zip(services, hosts, labels, messages.translate(digits).split("\n"))
 
     def _request(self, generation: str) -> tuple[str, str, str]:
-        bits = self._random.randbytes(37)
+        bits = self._random.randbytes(40)
         text, service, host = bits.hex(), f"checkout{bits[32] % 8}", f"checkout-node-{bits[33] % 12}"
         ids = self.last_request = {
             "trace": text[:32], "uuid": f"{text[32:40]}-{text[40:44]}-{text[44:48]}-{text[48:52]}-{text[52:64]}",
             "address": f"{100 + bits[0] % 12 * 10 + self._series}.{bits[34]}.{bits[35]}.{100 + bits[36] % 150}",
             "order": f"{10**10 + self._random.getrandbits(36)}{self._series}"}
+        ms, has_failed = int(20 * (2**16 / (1 + int.from_bytes(bits[37:39]))) ** 0.6), bits[39] < 2
+        self.durations[str(ms)] += 1
+        if has_failed:
+            self.timeouts[service] += 1
         return service, host, (
             f'"host":"{host}","namespace":"shop","service":"{service}","pod":"{service}{generation}",'
+            f'"status":{504 if has_failed else 200},"ms":{ms},'
             f'"trace_id":"{ids["trace"]}","message":"payment {ids["uuid"]} of order {ids["order"]} by {ids["address"]}'
-            f' took {bits[1]} ms"}}')
+            f' {"hit a timeout after" if has_failed else "took"} {ms} ms"}}')
 
     def take(self, size: float, second: int) -> list[tuple[str, str, str]]:
         """About `size` bytes, as (service, host, the line after its time)."""
@@ -107,10 +118,13 @@ def ingest(server: Server, source: Lines, start: int, size: float) -> Contents:
         for first in range(0, count, REQUEST_EVENTS):
             post(server, "".join(lines[first:first + REQUEST_EVENTS]).encode())
         contents.input_bytes += sum(map(len, lines))
-        contents.phrases += sum([PHRASE in line.lower() for line in lines])
+        lower = [line.lower() for line in lines]
+        contents.phrases += sum([PHRASE in line for line in lower])
+        contents.troubles += len({row for word in TROUBLE_WORDS for row, line in enumerate(lower) if word in line})
         contents.ticks.append(dict(Counter(services)))
         contents.hosts = sorted({*contents.hosts, *hosts})
         contents.requests.append(source.last_request)
+    contents.timeouts, contents.durations = dict(source.timeouts), dict(source.durations)
     return contents
 
 

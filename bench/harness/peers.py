@@ -70,6 +70,15 @@ class DuckDb(Peer):
         self.execute(f"CREATE TABLE logs AS {rows}; CHECKPOINT")
 
 
+# The first of these that a table has gets ClickHouse's text index.
+TEXT_COLUMNS = ["message", "log", "body", "line"]
+
+
+def with_index_hint(like: re.Match[str]) -> str:
+    """The index is of lower-case text, so a search that matches case gets a second condition that can use it."""
+    return f"(lower({like[1]}) LIKE {like[2].lower()} AND {like[0]})"
+
+
 class ClickHouse(Peer):
     def __init__(self, directory: Path) -> None:
         super().__init__("chdb", directory)
@@ -77,6 +86,8 @@ class ClickHouse(Peer):
     def load(self, path: Path, form: str, columns: str, order: str = "") -> None:
         self.clear()
         order = order or ("tuple()" if form == "lines" else columns.split()[0])
+        if text := next((name for name in TEXT_COLUMNS if re.search(rf"(^|, ){name} String", columns)), None):
+            columns += f", INDEX tokens lower({text}) TYPE text(tokenizer = splitByNonAlpha)"
         self.execute(f"CREATE TABLE logs({columns}) ENGINE=MergeTree ORDER BY {order}")
         rows = f"SELECT * FROM file('{path}', {'LineAsString' if form == 'lines' else 'JSONEachRow'})"
         if form == "syslog":
@@ -101,4 +112,5 @@ class ClickHouse(Peer):
                              (r"quantile_cont\(([\w.]+), ([\d.]+)\)", r"quantileExactInclusive(\2)(\1)"),
                              (r"time_bucket\(INTERVAL (\d+ \w+), (\w+)\)", r"toStartOfInterval(\2, INTERVAL \1)")):
             sql = re.sub(theirs, ours, sql)
+        sql = re.sub(rf"\b({'|'.join(TEXT_COLUMNS)}) LIKE ('[^']*')", with_index_hint, sql)
         return super().run(f"{sql} SETTINGS use_query_condition_cache=0", times)

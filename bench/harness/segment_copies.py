@@ -18,7 +18,7 @@ from .slow_proxy import SlowProxy
 CLUSTER_ID = "c01d" * 8
 SEGMENT_PREFIX = f"segments/{CLUSTER_ID}/"
 MANIFEST_KEY = f"manifests/{CLUSTER_ID}/{1:020}"
-FEATURE_LEVEL = 10
+FEATURE_LEVELS = {b"LYNXSEG4": 10, b"LYNXSEG5": 11}  # That write these versions.
 PARTITIONS = 30
 TRAILER = struct.Struct("<II8s")
 TIMES = struct.Struct("<qq")
@@ -64,8 +64,9 @@ class Segment:
         self.file = path.open("rb")
         self.size = path.stat().st_size
         head_bytes, self._crc, magic = TRAILER.unpack(self.read(self.size - TRAILER.size, self.size))
-        if magic != b"LYNXSEG4":
-            raise ValueError(f"{path} is not a segment of version 4: load the logs again with this binary")
+        if magic not in FEATURE_LEVELS:
+            raise ValueError(f"{path} is not a segment of version 4 or 5: load the logs again with this binary")
+        self.feature_level = FEATURE_LEVELS[magic]
         self.head_offset = self.size - TRAILER.size - head_bytes
         head = io.BytesIO(self.read(self.head_offset, self.size))
         self.id, self.index = (head.read(read_varint(head)).decode() for _ in range(2))
@@ -114,7 +115,8 @@ def manifest(copies: list[Copy]) -> bytes:
         entries.append(encode(copy.number, copy.key, segment.size) + struct.pack("<I", copy.number)
                        + encode(segment.rows, segment.index, 2) + copy.times + encode(1) + part)
     no_nodes, no_replicas = encode(1, 1, 1, 0, 0, 0), bytes(8)
-    body = b"".join([b"LXM\5", encode(FEATURE_LEVEL, 0, 1, CLUSTER_ID), no_nodes, encode(len(copies) + 1, PARTITIONS),
+    level = max(copy.segment.feature_level for copy in copies)
+    body = b"".join([b"LXM\5", encode(level, 0, 1, CLUSTER_ID), no_nodes, encode(len(copies) + 1, PARTITIONS),
                      *(encode(partition, 1, 1, end, 0) + no_replicas for partition, end in enumerate(flushed)),
                      encode(len(copies)), *entries])
     return body + struct.pack("<I", crc_update(CRC_MASK, body) ^ CRC_MASK)
