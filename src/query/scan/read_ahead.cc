@@ -8,6 +8,7 @@
 
 #include "platform/base/stop_scope.h"
 #include "query/execution/cpu_turns.h"
+#include "query/scan/slice_batches.h"
 #include "query/scan/unit_ranges.h"
 #include "storage/segment/band.h"
 #include "storage/store/object_source.h"
@@ -317,6 +318,7 @@ Result<> ReadAhead::in_rounds(Batch& batch, const Step& step) {
         open.pop_front();
         if (is_taken(task->unit)) continue;
         query::TurnScope::take();
+        const auto room = await_decoding_room(units_[task->unit], scan_);
         if (base::must_stop()) return {};
         const std::size_t known = wanted.size();
         const Result<> done = step(*task, wanted);

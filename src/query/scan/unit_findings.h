@@ -53,6 +53,17 @@ class UnitFindings {
     return found;
   }
 
+  // The rows of the unit's whole time that pass the filters, if read-ahead has found them. Under a
+  // limit without an order, only the first so many.
+  void set_filtered(FindingsRoom& room, const query::RowMask& rows) EXCLUDES(mutex_) {
+    const base::MutexLock lock(mutex_);
+    if (slices_left_ > 0 && keep(rows.rows() / 8, room)) filtered_ = rows;
+  }
+  std::optional<query::RowMask> filtered() EXCLUDES(mutex_) {
+    const base::MutexLock lock(mutex_);
+    return filtered_;
+  }
+
   // Whether a slice other than the one that asks is still to come, or under way.
   bool is_shared() const { return slices_left_ > 1 || has_passing_; }
 
@@ -86,6 +97,7 @@ class UnitFindings {
     const base::MutexLock lock(mutex_);
     times_ = nullptr;
     passing_.reset();
+    filtered_.reset();
     events_ = nullptr;
     room.give(std::exchange(bytes_, 0));
   }
@@ -102,6 +114,7 @@ class UnitFindings {
   std::atomic<bool> has_passing_{false};
   base::Mutex mutex_;
   event::ColumnPtr times_ GUARDED_BY(mutex_);
+  std::optional<query::RowMask> filtered_ GUARDED_BY(mutex_);
   storage::EventsPtr events_ GUARDED_BY(mutex_);
   std::size_t bytes_ GUARDED_BY(mutex_) = 0;
   std::atomic<std::size_t> slices_left_{0};

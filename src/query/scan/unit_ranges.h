@@ -20,7 +20,7 @@ inline io::RangeCache::Object object_of(const Unit& unit) {
 
 // Whether the query ends after its first few rows.
 bool wants_few(const query::ScanRequest& request);
-// Whether filters, a limit or deletes leave only some rows of the unit to be read.
+// Whether the scan reads only some rows of the unit, or only some values of a text.
 bool picks_rows(const Unit& unit, const query::ScanRequest& request);
 
 // The whole chunks of all columns that the scan may read.
