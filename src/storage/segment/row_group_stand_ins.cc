@@ -181,9 +181,9 @@ class StandInReader {
 
   Result<ValueClasses> of_texts(const Texts& texts, Place place, SlotSides sides) {
     // Columns that refer to each other in a circle are reported when their own texts are read.
-    constexpr std::size_t kDepthMax = 4;
+    constexpr std::size_t kNestingMax = 4;
     if (base::must_stop()) return stopped_decoding();
-    if (texts.has_optional_parts() || place.depth > kDepthMax) return ValueClasses();
+    if (texts.has_optional_parts() || place.depth > kNestingMax) return ValueClasses();
     if (texts.has_dictionary()) {
       ValueClasses out = TRY(of_texts(texts.entries(), {{}, {}, place.depth}, sides));
       return out.is_one() ? out : with_codes(TRY(texts.codes().all()), std::move(out));

@@ -130,8 +130,8 @@ std::string sampling_commands(const std::vector<Stratum>& strata, const std::str
 }
 
 // Lets the scan leave out what neither the builder nor an earlier command looks at.
-void narrow(Reading& reading, std::span<const spl2::Command> before,
-            const std::vector<std::string>& message_fields, bool skips_ids) {
+void skip_unused_fields(Reading& reading, std::span<const spl2::Command> before,
+                        const std::vector<std::string>& message_fields, bool skips_ids) {
   FieldSet read;
   FieldSet messages;
   for (const std::string& name : message_fields) messages.add(name);
@@ -180,7 +180,7 @@ Result<Timeline> read_timeline(const Rereading& parts,
     reading.any_order = true;
     // Ids are most of what is stored, and a sample has too few events of each for a lead.
     const bool skips_ids = events > room;
-    narrow(reading, parts.before.commands, message_fields, skips_ids);
+    skip_unused_fields(reading, parts.before.commands, message_fields, skips_ids);
     if (commands.find(kDrawByText) != std::string::npos) reading.instead_of_raw.clear();
     TimelineBuilder builder(message_fields, skips_ids);
     if (!TRY(fill(builder, parts, reading, memory))) continue;
