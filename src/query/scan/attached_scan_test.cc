@@ -23,19 +23,18 @@ std::string attached_line(std::size_t n, std::string_view fields) {
 
 std::vector<std::string> count_row(std::size_t count) { return {fmt::format("count={} ", count)}; }
 
-TEST(AttachedScan, TheIndexNarrowsRareValuesAndKeepsRepeatedOnes) {
-  // Enough blocks for the index to list single rows.
+TEST(AttachedScan, FindsRareValuesAndRepeatedOnes) {
   constexpr std::size_t kRows = 9 * std::size_t{2048};
   std::vector<std::string> pods(kRows, "usual");
   const auto pod_of = [](std::size_t run) { return std::string(6, static_cast<char>('m' + run)); };
-  // Runs of 1 to 8 rows, each across the border of two blocks.
+  // Runs of 1 to 8 rows.
   for (std::size_t run = 1; run <= 8; ++run)
     for (std::size_t i = 0; i < run; ++i) pods[run * 2048 - 1 + i] = pod_of(run);
   std::string lines;
   for (std::size_t n = 0; n < kRows; ++n)
     lines += attached_line(
         n, fmt::format(R"("pod":"{0}","trace":"{1}","pod":"{0}")", pods[n], attached_trace(n)));
-  Stored stored(kRows);
+  Stored stored(2048);
   stored.flushed(parse(lines, event::AttachedColumn::kNames));
 
   for (std::size_t run = 1; run <= 8; ++run)

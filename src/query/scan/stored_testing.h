@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 
 #include "data/event/attached_fields.h"
@@ -120,6 +121,9 @@ class Stored {
 
   storage::RetentionBorder border{std::numeric_limits<std::int64_t>::min(), {}};
 
+  std::function<std::shared_ptr<segment::ByteSource>(const std::string&)> open_bytes =
+      [](const std::string& bytes) { return std::make_shared<segment::MemoryByteSource>(bytes); };
+
   storage::ReadView view() const {
     return {std::make_shared<metadata::State>(state_), {}, tail_, border, nullptr};
   }
@@ -138,8 +142,7 @@ class Stored {
   metadata::Offset end_ = 0;
   SegmentOpener opener_{
       [this](const metadata::SegmentEntry& entry) -> Result<std::shared_ptr<segment::ByteSource>> {
-        return std::shared_ptr<segment::ByteSource>(
-            std::make_shared<segment::MemoryByteSource>(bytes_.at(entry.object_key)));
+        return open_bytes(bytes_.at(entry.object_key));
       }};
 };
 

@@ -91,7 +91,7 @@ class TextMatching : public ::testing::Test {
     Codes value;
   };
 
-  // Long stretches of events have no escapes, so that the indexes cannot rely on them.
+  // Long stretches of events have no escapes, so that the key index cannot rely on them.
   TextMatching() {
     for (std::size_t n = 0; n < 4500; ++n) {
       const bool is_plain = n < 2300;
@@ -156,7 +156,7 @@ class TextMatching : public ::testing::Test {
   std::vector<Sample> samples_;
   std::string lines_;
   std::string values_;
-  // In memory; with blocks for the text and value indexes; with row groups for the key index.
+  // In memory; as one row group; with row groups for the key index.
   std::array<stored_testing::Stored, 3> stores_{
       stored_testing::Stored(), stored_testing::Stored(4500), stored_testing::Stored(50)};
 };
@@ -206,7 +206,7 @@ TEST_F(TextMatching, ValuesAreComparedInAnyCase) {
   }
 }
 
-TEST(TextMatchingIndexes, RuleOutRowsForGreekAndCyrillicAndShortPaths) {
+TEST(TextMatchingTemplates, FindGreekAndCyrillicAndShortPaths) {
   std::string lines;
   for (std::size_t n = 0; n < 20'000; ++n)
     lines += stored_testing::line(
@@ -214,13 +214,9 @@ TEST(TextMatchingIndexes, RuleOutRowsForGreekAndCyrillicAndShortPaths) {
         n == 777 ? R"(,"w":"Жёлтый ΨΥΓΕΙΟ /a/b/")" : R"(,"w":"Запрос выполнен, καλημέρα /a/c/")");
   stored_testing::Stored stored(10'000);
   stored.flushed(stored_testing::parse(lines));
-  for (const char* word : {"жЁЛТЫЙ", "ψυγειο", "/a/b/"}) {
-    event::ScanCounters counters;
-    EXPECT_EQ(stored_testing::ask(stored, std::string(word) + " | table n", counters).rows,
+  for (const char* word : {"жЁЛТЫЙ", "ψυγειο", "/a/b/"})
+    EXPECT_EQ(stored_testing::rows_of(stored, std::string(word) + " | table n"),
               std::vector<std::string>{"n=777 "});
-    // Its own block of ten, and a few in which other grams share a slot of the index.
-    EXPECT_LE(counters.rows_read, 3 * 2048U) << word;
-  }
 }
 
 TEST(TextMatchingRules, OfAnOlderDeleteSelectNoMoreThanTheyDid) {

@@ -296,6 +296,25 @@ TEST(TextWindows, HaveTheMatchesOfTheWholeTexts) {
   EXPECT_GT(compared.shorter, 800U * kSeeds);
 }
 
+TEST(TextWindows, HaveTheMatchesOfTheWholeTextsOfAFewRows) {
+  constexpr unsigned kSeeds = base::testing::kIsSanitized ? 10 : 40;
+  WindowComparison compared;
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    SCOPED_TRACE(seed);
+    WindowLines lines(seed);
+    const event::EventBatch batch = lines.batch(400);
+    const StoredLines stored(batch);
+    std::vector<std::uint32_t> rows;
+    for (std::uint32_t row = seed; row < batch.rows(); row += 1 + row * seed % 9)
+      rows.push_back(row);
+    compared.run(lines, batch.take(rows), [&](const std::string& field, const auto& automaton) {
+      return segment::decode_windows(stored.named, field, automaton, nullptr, &rows);
+    });
+  }
+  EXPECT_GT(compared.found, 30U * kSeeds);
+  EXPECT_GT(compared.shorter, 120U * kSeeds);
+}
+
 // Each row group of the file is a batch of WindowLines, in chunks of version 3 or lower.
 TEST(TextWindows, HaveTheMatchesOfTextsWithInlineTemplates) {
   const auto source = segment::LocalByteSource::open(
@@ -352,6 +371,13 @@ TEST(TextWindows, HaveTheMatchesOfLinesThatReferToManyTemplates) {
         ASSERT_EQ(reader.seen_in(windows->view(row)),
                   reader.seen_in((*batch.find(field))->view(row)))
             << pattern << " in " << field << ' ' << row;
+      std::vector<std::uint32_t> rows;
+      for (std::uint32_t row = 0; row < kRows; row += 7) rows.push_back(row);
+      const event::ColumnPtr few =
+          segment::decode_windows(stored.named, field, reader.automaton(), nullptr, &rows).value();
+      for (std::size_t i = 0; i < rows.size(); ++i)
+        ASSERT_EQ(reader.seen_in(few->view(i)), reader.seen_in(windows->view(rows[i])))
+            << pattern << " in " << field << ' ' << rows[i];
     }
   }
 }

@@ -137,15 +137,70 @@ TEST(TextHits, FindHexadecimalDigitsInTheBytes) {
     return LiteralQuery(literal).hits_of_hex(bytes, 4, begun).text;
   };
   using Hits = std::vector<std::uint8_t>;
-  EXPECT_EQ(hits("12AB"), (Hits{0, 1, 0, 0}));
-  EXPECT_EQ(hits("0ff"), (Hits{1, 0, 0, 0}));
-  EXPECT_EQ(hits("de"), (Hits{0, 0, 1, 1}));
+  EXPECT_EQ(hits("12AB"), (Hits{0, kHolds, 0, 0}));
+  EXPECT_EQ(hits("0ff"), (Hits{kHolds, 0, 0, 0}));
+  EXPECT_EQ(hits("de"), (Hits{0, 0, kHolds, kHolds}));
   EXPECT_EQ(hits("ff12"), Hits{});   // In two values.
   EXPECT_EQ(hits("abcde"), Hits{});  // More digits than a value has.
   EXPECT_EQ(hits("x"), Hits{});
   EXPECT_EQ(hits("id=cd", 1U << 3U), (Hits{0, 0, 1, 1}));
   EXPECT_EQ(hits("id=cd", 1U << 2U), Hits{});
   EXPECT_EQ(hits(""), (Hits{1, 1, 1, 1}));
+}
+
+TEST(TextHits, FindHexadecimalDigitsAtEvenAndOddPlaces) {
+  std::mt19937_64 random(4);
+  const auto some = [&](std::size_t size) {
+    std::string digits;
+    while (digits.size() < size) digits += "01af"[random() % 4];
+    return digits;
+  };
+  for (int i = 0; i < 2000; ++i) {
+    const std::size_t size = 2 + 2 * (random() % 4);
+    const std::string all = some(20 * size);
+    const std::string literal = some(1 + random() % 6);
+    std::vector<std::uint8_t> hits =
+        LiteralQuery(literal).hits_of_hex(hex_bytes(all), size, 0).text;
+    hits.resize(20);
+    for (std::size_t value = 0; value < hits.size(); ++value) {
+      const bool holds = all.substr(value * size, size).find(literal) != std::string::npos;
+      ASSERT_EQ(hits[value], holds ? kHolds : 0) << literal << " in " << all;
+    }
+  }
+}
+
+TEST(TextHits, PassOverValuesOnlyIfTheirAlphabetRulesOutTheLiteral) {
+  std::mt19937_64 random(5);
+  const auto some = [&](std::size_t size) {
+    std::string text;
+    while (text.size() < size) text += "nNot1 }\n\"\\\xc3"[random() % 11];
+    return text;
+  };
+  std::size_t passed_over = 0;
+  for (int i = 0; i < 20'000; ++i) {
+    const std::string before = some(random() % 3);
+    const std::string value = some(random() % 4);
+    const std::string behind = some(1 + random() % 3);
+    const LiteralQuery query(some(1 + random() % 3));
+    LiteralWalk walk(query);
+    walk.take_text(before);
+    if (query.may_touch(alphabet_of(value), {walk.begun(), query.goes_on_in(behind)})) continue;
+    ++passed_over;
+    std::string json;
+    event::append_json_string(value, json);
+    for (const std::string& written : {value, json.substr(1, json.size() - 2)})
+      ASSERT_EQ(query.in_text(before + written + behind),
+                query.in_text(before) || query.in_text(behind))
+          << query.needle() << " in " << before << written << behind;
+  }
+  EXPECT_GT(passed_over, 5000U);
+}
+
+TEST(TextHits, AreSureOfALiteralWithCaseOnlyWhereTheyKnowIt) {
+  const LiteralQuery query("Dead", base::LetterCase::kExact);
+  const std::vector<std::string_view> values{"dead", "is Dead"};
+  EXPECT_EQ(query.hits_of(values).text, (std::vector<std::uint8_t>{0, kHolds}));
+  EXPECT_EQ(query.hits_of_hex(hex_bytes("dead"), 4, 0).text, std::vector<std::uint8_t>{kMayHold});
 }
 
 TEST(TextHits, FindPartsOfAddressesAsTheirTextsHaveThem) {
