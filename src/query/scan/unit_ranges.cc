@@ -9,6 +9,7 @@
 #include "query/scan/attached_scan.h"
 #include "query/scan/row_group_lookup.h"
 #include "query/scan/unit_reader.h"
+#include "storage/segment/chunk_body.h"
 #include "storage/segment/log_positions.h"
 #include "storage/segment/stripes.h"
 
@@ -112,6 +113,26 @@ std::vector<io::ByteRange> stored_ranges(const Unit& unit, std::vector<std::stri
   return ranges;
 }
 
+// Of a text that is only matched, some values are never read. Ordered scans read parts of row
+// groups, and may find it cheaper to build their texts.
+bool is_read_in_part(const query::MatchedField& matched, const query::ScanRequest& request) {
+  return matched.only_template || request.any_order;
+}
+
+// For many rows. Takes the fields that it has tried out of `fields`.
+Result<> try_matched(UnitReader& reader, const query::ScanRequest& request,
+                     const query::RowMask& rows, std::vector<std::string>& fields) {
+  return segment::try_each(request.matched.size(), [&](std::size_t i) -> Result<> {
+    const query::MatchedField& matched = request.matched[i];
+    if (!is_read_in_part(matched, request) || std::erase(fields, matched.field) == 0) return {};
+    if (TRY(reader.use_windows(matched, rows.count())))
+      (void)TRY(reader.read_in_order({&matched.field, 1}, rows));
+    else
+      fields.push_back(matched.field);
+    return {};
+  });
+}
+
 UnitScan counting_in(event::ScanCounters& counters, const UnitScan& scan) {
   return {.request = scan.request,
           .indexes = scan.indexes,
@@ -131,7 +152,10 @@ bool wants_few(const query::ScanRequest& request) {
 }
 
 bool picks_rows(const Unit& unit, const query::ScanRequest& request) {
-  return !request.filters.empty() || request.limit || unit.deletes != nullptr;
+  return !request.filters.empty() || request.limit || unit.deletes != nullptr ||
+         std::ranges::any_of(request.matched, [&](const query::MatchedField& matched) {
+           return is_read_in_part(matched, request);
+         });
 }
 
 std::vector<io::ByteRange> column_ranges(const Unit& unit, const UnitScan& scan) {
@@ -183,15 +207,16 @@ Result<> try_fields(const Unit& unit, const UnitScan& scan, const query::RowMask
   std::vector<std::string> fields = row_fields(unit, scan, which);
   std::ranges::sort(fields);
   fields.erase(std::unique(fields.begin(), fields.end()), fields.end());
-  if (rows.count() * kRowsPerTried > rows.rows()) {
-    std::ranges::copy(stored_ranges(unit, std::move(fields), /*only_heads=*/false),
-                      std::back_inserter(wanted));
-    return {};
-  }
   event::ScanCounters uncounted;
   const UnitScan trial = counting_in(uncounted, scan);
   UnitFindings findings;
   const std::unique_ptr<UnitReader> reader = open_row_group_reader(unit, trial, findings);
+  if (rows.count() * kRowsPerTried > rows.rows()) {
+    Result<> tried = try_matched(*reader, scan.request, rows, fields);
+    std::ranges::copy(stored_ranges(unit, std::move(fields), /*only_heads=*/false),
+                      std::back_inserter(wanted));
+    return tried;
+  }
   // Ranks are read after the other fields, which would take rounds of their own.
   const std::vector<std::string> ranks{std::string(segment::kTieBreak)};
   const bool is_ordered = std::erase(fields, ranks.front()) > 0;

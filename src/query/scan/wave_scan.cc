@@ -109,7 +109,7 @@ void WaveScan::prepare_slices(bool is_first) {
     for (const std::uint32_t i : slice.units) findings_[i].expect_slice();
   if (shared_.opener.remote() != nullptr)
     ahead_.emplace(
-        *shared_.opener.remote(), scan_, units_, slices_, shared_.account,
+        *shared_.opener.remote(), scan_, units_, findings_, slices_, shared_.account,
         [this] { return shared_.must_stop(); }, is_first);
 }
 
@@ -131,21 +131,14 @@ std::uint64_t WaveScan::first_slice_rows() const {
 
 template <typename Use>
 Result<> WaveScan::with_reader(std::uint32_t i, const Use& use) {
-  using Access = ReadAhead::Access;
   TRY(scan_.execution.cancellation.check());
   const Unit& unit = units_[i];
   if (unit.tail != nullptr) return use(*TRY(open_tail_reader(unit, scan_, findings_[i])));
   Result<> done = [&]() -> Result<> {
-    const Access access = ahead_ ? TRY(ahead_->await(i)) : Access::kWithIndexes;
-    if (access == Access::kRuledOut) {
-      count_skipped(scan_.counters.row_groups_skipped, event::Skip::kText);
-      return {};
-    }
+    if (ahead_) TRY(ahead_->await(i));
     const auto room = await_decoding_room(unit, scan_);
     if (base::must_stop()) return {};
-    Unit accessed = unit;
-    accessed.uses_indexes = access == Access::kWithIndexes;
-    return use(*open_row_group_reader(accessed, scan_, findings_[i]));
+    return use(*open_row_group_reader(unit, scan_, findings_[i]));
   }();
   if (!done) return shared_.opener.failed(std::move(done).error(), unit.object_key, unit.is_staged);
   return {};
@@ -206,6 +199,7 @@ Result<> WaveScan::scan_top(std::size_t slice, SliceBatches& out) {
   } else if (ahead_) {
     ahead_->passed(i);
   }
+  findings_[i].slice_done(scan_.findings_room);
   if (++top_units_done_ < units_.size()) return {};
   if (is_only_wave_) return fetch_best(shared_.top->rows_by_unit(), out);
   shared_.finalists.add_wave(units_, shared_.top->rows_by_unit());
@@ -215,11 +209,7 @@ Result<> WaveScan::scan_top(std::size_t slice, SliceBatches& out) {
 Result<> WaveScan::fetch_best(const RowsByUnit& rows_by_unit, SliceBatches& out) {
   const OrderColumns order =
       rows_by_unit.size() > 1 || shared_.keeps_order ? OrderColumns::kYes : OrderColumns::kNo;
-  if (ahead_) {
-    std::vector<std::uint32_t> units;
-    for (const auto& [unit, rows] : rows_by_unit) units.push_back(unit);
-    ahead_->come_back(std::move(units));
-  }
+  if (ahead_) ahead_->come_back(rows_by_unit);
   out.begin(order);
   for (const auto& [unit, rows] : rows_by_unit) {
     TRY(with_reader(unit, [&](UnitReader& reader) -> Result<> {
