@@ -57,9 +57,11 @@ void check_segment(const std::string& bytes) {
     const auto some =
         (*reader)->read_rows(i, (*reader)->field_names(i), {static_cast<std::uint32_t>(rows / 2)});
     if (some) touch(*some);
+    const RowIds few{static_cast<std::uint32_t>(rows / 2)};
     for (const std::string& field : (*reader)->field_names(i)) {
       for (const auto& windows :
            {(*reader)->read_windows(i, field, &kPattern),
+            (*reader)->read_windows(i, field, &kPattern, nullptr, &few),
             (*reader)->read_windows(i, field, nullptr), (*reader)->read_stand_ins(i, field)}) {
         if (!windows || *windows == nullptr) continue;
         event::EventBatch parts((*windows)->size());
