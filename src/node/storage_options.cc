@@ -8,6 +8,7 @@
 #include "node/node_context.h"
 #include "node/object_place.h"
 #include "platform/base/clock.h"
+#include "platform/config/memory_shares.h"
 #include "platform/io/file.h"
 #include "platform/io/local_object_store.h"
 #include "platform/s3/s3_object_store.h"
@@ -49,6 +50,7 @@ storage::BucketOptions bucket_options(const config::ServerConfig& config) {
 
 storage::StoreOptions storage_options(const config::ServerConfig& config) {
   const config::StorageConfig& from = config.storage;
+  const config::MemoryShares shares = config::memory_shares(config);
   storage::StoreOptions options;
   options.partition_count = 1;
   options.first_level =
@@ -75,7 +77,9 @@ storage::StoreOptions storage_options(const config::ServerConfig& config) {
     return fields ? storage::Grouping{!fields->empty(), *std::move(fields)} : storage::Grouping();
   };
   options.dedup = {.window = duration_cast<std::chrono::seconds>(config.ingest.dedup_window),
-                   .batches_max = config.ingest.dedup_max_batches};
+                   .batches_max = config.ingest.dedup_max_batches,
+                   .total_max = shares.retry_ids_bytes / storage::DedupOptions::kIdBytes};
+  options.buffer_bytes = shares.buffer_bytes;
   options.compaction.interval = in_ms(from.compaction_interval);
   options.compaction.workers = from.compaction_workers;
   options.compaction.rate_limit_bytes = from.compaction_rate_limit_mb << 20U;

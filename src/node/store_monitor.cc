@@ -132,7 +132,10 @@ server::StoreStatus StoreMonitor::status(const storage::ReadView& view,
                           .problem = upload_problem(stats)},
       .retention = retention::period_text(policy->configured.all),
       .indexes = {},
-      .feature_level = level_status(view.state(), look_ahead_alone(view.state()))};
+      .feature_level = level_status(view.state(), look_ahead_alone(view.state())),
+      .memory = {stats.memtable_bytes, stats.replication_buffer_bytes, stats.retry_id_bytes,
+                 stats.retry_id_index_bytes,
+                 sources_.cache == nullptr ? 0 : sources_.cache->stats().memory_bytes}};
   Indexes indexes;
   for (const auto& [name, segments] : view.state().segments.indexes()) {
     IndexStatus& index = of(indexes, name);

@@ -35,6 +35,7 @@ class Listener {
   ConnectionLimit& connection_limit() { return connection_limit_; }
 
   std::uint16_t port() const { return http_->port(); }
+  const BodyBudget& bodies() const { return http_->bodies(); }
   std::vector<std::string> urls() const;
   const std::string& certificate_fingerprint() const { return fingerprint_; }
   // Until what HTTPS shows runs out; negative: it has. Nothing without HTTPS.

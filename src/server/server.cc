@@ -18,6 +18,7 @@
 #include "server/loki/rule_routes.h"
 #include "server/loki/tail_route.h"
 #include "server/lookups/lookup_routes.h"
+#include "server/metrics/memory_report.h"
 #include "server/metrics/metric_names.h"
 #include "server/pipelines/pipeline_routes.h"
 #include "server/query/batch_route.h"
@@ -92,11 +93,13 @@ class RunningServer final : public Server {
                        services.receivers.dispatcher(), node_.metadata, node_.clock,
                        node_.catch_up}),
         workers_(services.limit_hits),
+        memory_(services, listener_->bodies()),
         api_(make_api(parts)),
         backups_(api_, node_),
         deletes_(api_, services.deletes, node_.metadata, node_.log) {
     if (const std::string warning = api_.connection_limit->warning(); !warning.empty())
       node_.log(base::Severity::kWarning, warning);
+    memory_.configure(config);
     add_routes(config, parts);
     gate_.configure(config, listener_->urls());
     metric_names_.configure(config.auth);
@@ -133,6 +136,7 @@ class RunningServer final : public Server {
     gate_.configure(config, listener_->urls());
     metric_names_.configure(config.auth);
     definitions_.reload(config);
+    memory_.configure(config);
     return {};
   }
 
@@ -196,7 +200,8 @@ class RunningServer final : public Server {
             .metadata = &node_.metadata,
             .catch_up = node_.catch_up,
             .sink = &node_.sink,
-            .definitions = &definitions_};
+            .definitions = &definitions_,
+            .memory = &memory_};
   }
 
   void add_routes(const config::ServerConfig& config, const ServerParts& parts) {
@@ -260,6 +265,7 @@ class RunningServer final : public Server {
   DefinitionRoutes definitions_;
   AlertRoutes alert_routes_;
   RouteWorkers workers_;
+  MemoryReport memory_;
   Api api_;
   BackupApi backups_;
   DeleteApi deletes_;

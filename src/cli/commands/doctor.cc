@@ -435,6 +435,8 @@ void check_configuration(Session& session, doctor::Report& report) {
   report.config = *config;
   const std::string& path = session.settings.config_path();
   checks.push_back({"config", Verdict::kOk, path.empty() ? "no file: defaults" : path});
+  if (!config->memory_warning.empty())
+    checks.push_back({"memory", Verdict::kWarning, config->memory_warning});
   checks.push_back(check_data_dir(config->data_dir));
   checks.push_back(check_disk(*config));
   checks.push_back(check_object_store(*config));

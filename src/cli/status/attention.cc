@@ -85,8 +85,9 @@ std::vector<std::string> attention_items(const Json& status, std::int64_t now_ns
   add_texts(status["receivers"]["problems"], "", items);
   add_texts(status["limits"]["warnings"], "", items);
   add_resources(status, items);
-  if (const Json warning = status["connections"]["warning"]; warning.has_value())
-    items.push_back(printable(warning));
+  for (const char* part : {"connections", "memory"})
+    if (const Json warning = status[part]["warning"]; warning.has_value())
+      items.push_back(printable(warning));
   add_retention(status["retention"], now_ns, items);
   if (status["restore"].has_value())
     items.push_back(printable(status["restore"]));

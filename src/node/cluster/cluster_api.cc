@@ -108,7 +108,8 @@ services::ServiceParts ClusterApi::service_parts(auth::RootKeyOptions root_key) 
           .catch_up = catch_up,
           .leads_metadata = [&metadata] { return metadata.leads(); },
           .transport = std::bind_front(send_to_nodes, node_),
-          .live_peers = std::bind_front(live_peers_of, node_)};
+          .live_peers = std::bind_front(live_peers_of, node_),
+          .query_pools = node_.queries.pools()};
 }
 
 server::ServerParts ClusterApi::server_parts(std::string version) {

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "platform/base/machine_limits.h"
+#include "platform/config/memory_shares.h"
 #include "query/lookups/table_object.h"
 
 namespace lynxdb::node {
@@ -26,7 +27,8 @@ Queries::Queries(const config::ServerConfig& config, ObjectAccess& objects,
     : segments_(
           [&objects](const metadata::SegmentEntry& entry) { return objects.open_bytes(entry); },
           [&objects](std::string_view object_key) { return objects.forget(object_key); },
-          base::real_clock(), objects.remote()),
+          base::real_clock(), objects.remote(),
+          config::memory_shares(config).segment_descriptions_bytes),
       shares_(segments_, share_runner_options(config, objects.store())),
       pictures_(metadata, copies.calls(), copies.leaders(), config.cluster.node_id),
       reader_(pictures_, copies.store(), segments_, config),

@@ -24,6 +24,7 @@ class Queries {
 
   queries::EventReader& reader() { return reader_; }
   cluster::ClusterReader& cluster_reader() { return pictures_; }
+  const std::shared_ptr<query::QueryPools>& pools() const { return shares_.pools(); }
   scan::SegmentOpener& segments() { return segments_; }
 
  private:

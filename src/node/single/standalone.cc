@@ -22,6 +22,7 @@
 #include "node/store_retention.h"
 #include "platform/base/periodic_thread.h"
 #include "platform/base/problems.h"
+#include "platform/config/memory_shares.h"
 #include "services/deletes/eraser.h"
 #include "storage/store/data_directory.h"
 #include "storage/store/last_run.h"
@@ -114,7 +115,8 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
   segments_ = std::make_unique<scan::SegmentOpener>(
       [this](const metadata::SegmentEntry& entry) { return access_->open_bytes(entry); },
       [this](std::string_view object_key) { return access_->forget(object_key); },
-      base::real_clock(), access_->remote());
+      base::real_clock(), access_->remote(),
+      config::memory_shares(config).segment_descriptions_bytes);
   sweeper_.emplace(data_->metadata(), *segments_, config.storage.cache_ttl);
   damage_watch_.emplace(data_->metadata(), data_->objects(), *segments_).start();
   lifecycle_watch_.emplace(data_->objects(), problems_, log_);

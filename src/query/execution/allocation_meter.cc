@@ -32,6 +32,16 @@ std::uint64_t thread_balance() {
 
 }  // namespace
 
+std::size_t allocated_by_process() {
+  std::uint64_t epoch = 1;  // Writing it refreshes the statistics.
+  std::size_t bytes = 0;
+  std::size_t size = sizeof bytes;
+  const bool is_known = mallctl != nullptr &&
+                        mallctl("epoch", nullptr, nullptr, &epoch, sizeof epoch) == 0 &&
+                        mallctl("stats.allocated", &bytes, &size, nullptr, 0) == 0;
+  return is_known ? bytes : 0;
+}
+
 AllocationMeter* AllocationMeter::current() {
   return query_scopes.meter == nullptr ? nullptr : query_scopes.meter->meter_;
 }

@@ -25,6 +25,9 @@ struct AllocationCounters {
 };
 inline thread_local AllocationCounters allocation_counters;
 
+// The bytes that the process has allocated and not freed. 0 with another allocator.
+std::size_t allocated_by_process();
+
 // Thread-safe. Fails `execution`, which must outlive it, with kOutOfBudget.
 class AllocationMeter {
  public:

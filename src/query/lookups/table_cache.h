@@ -18,6 +18,10 @@ class TableCache {
   static TableCache& of_process();
 
   void set_capacity(std::size_t bytes) EXCLUDES(mutex_);
+  std::size_t bytes() EXCLUDES(mutex_) {
+    const base::MutexLock lock(mutex_);
+    return entries_.cost();
+  }
   // Null if there is none. The key determines the type.
   template <typename T>
   std::shared_ptr<const T> find(const std::string& key) {

@@ -77,7 +77,7 @@ class Remote : public ::testing::Test {
     cache_ = *io::RangeCache::open(files_, "/cache", store_, {cache_bytes, 0});
     remote_.emplace(*cache_, kThreadsAhead);
     opener_.emplace([this](const auto& entry) { return remote_->bytes_of(entry); }, ForgetBytes(),
-                    base::real_clock(), &*remote_);
+                    base::real_clock(), &*remote_, cache_bytes / 4);
   }
 
   // Newest first, `step` seconds apart; `noise` letters make the rows large.

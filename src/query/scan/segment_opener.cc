@@ -21,13 +21,6 @@ constexpr std::size_t kLocalSegmentsMax = 256;  // Each holds a file or a mappin
 constexpr std::size_t kRemoteSegmentsMax = 16'384;
 constexpr std::size_t kReadersPerSegmentMax = 8;
 
-std::size_t reader_bytes_max(RemoteSegments* remote) {
-  constexpr std::size_t kLocalBytes = std::size_t{256} << 20U;
-  constexpr std::size_t kBytesMin = std::size_t{1} << 20U;
-  if (remote == nullptr) return kLocalBytes;
-  return std::max<std::size_t>(kBytesMin, remote->cache().limits().memory_bytes / 4);
-}
-
 // One reader of everything serves all later queries, so it is preferred where it costs little more.
 bool loads_all(const segment::SegmentHead& head, std::size_t wanted, bool is_local) {
   constexpr std::uint64_t kFewChunks = 4096;
@@ -161,9 +154,8 @@ void SegmentOpener::release_unlisted(const metadata::Segments& listed) {
 
 // Readers go first, down to a quarter of the room: a long scan must not evict the heads.
 void SegmentOpener::trim() {
-  constexpr std::size_t kRoomForHeadsMin = std::size_t{8} << 20U;
-  const std::size_t readers_max = reader_bytes_max(remote_);
-  const std::size_t bytes_max = std::max(kRoomForHeadsMin, readers_max);
+  const std::size_t readers_max = std::max<std::size_t>(bytes_max_, 1U << 20U);
+  const std::size_t bytes_max = std::max(kBytesMin, readers_max);
   for (auto open = recent_.end(); open != recent_.begin();) {
     const bool fits = reader_bytes_ <= readers_max && recent_.cost() + reader_bytes_ <= bytes_max;
     if (fits || reader_bytes_ <= readers_max / 4) break;

@@ -33,20 +33,21 @@ using ForgetBytes = std::function<bool(std::string_view object_key)>;
 using HeadPtr = std::shared_ptr<const segment::SegmentHead>;
 using ReaderPtr = std::shared_ptr<const segment::SegmentReader>;
 
-// Thread-safe. A head or reader that was given out lives on when it is dropped here. The cache
-// holds 256 MB for local segments; for remote ones, a quarter of the range cache's memory limit,
-// and at least 8 MB.
+// Thread-safe. A head or reader that was given out lives on when it is dropped here.
 class SegmentOpener {
  public:
+  static constexpr std::size_t kBytesMin = std::size_t{8} << 20U;
+
   // `clock` and `remote` outlive it. `remote`: where `open_bytes` has its bytes from; null if they
-  // are in files or memory.
+  // are in files or memory. The cache holds `bytes_max`, and at least kBytesMin.
   explicit SegmentOpener(OpenBytes open_bytes, ForgetBytes forget_bytes = {},
                          const base::Clock& clock = base::real_clock(),
-                         RemoteSegments* remote = nullptr)
+                         RemoteSegments* remote = nullptr, std::size_t bytes_max = 256U << 20U)
       : open_bytes_(std::move(open_bytes)),
         forget_bytes_(std::move(forget_bytes)),
         clock_(clock),
-        remote_(remote) {}
+        remote_(remote),
+        bytes_max_(bytes_max) {}
 
   // Errors: kCorruption (also when the object is not the segment of the manifest), the source's.
   Result<HeadPtr> head(const metadata::SegmentEntry& entry) EXCLUDES(mutex_);
@@ -106,6 +107,7 @@ class SegmentOpener {
   const ForgetBytes forget_bytes_;
   const base::Clock& clock_;
   RemoteSegments* const remote_;
+  const std::size_t bytes_max_;
   query::ResultCache results_;
   mutable base::Mutex mutex_;
   std::map<std::string, std::string> damaged_ GUARDED_BY(mutex_);

@@ -33,6 +33,11 @@ class ContextEvents final : public elastic::Events {
                                nullptr);
     answering.cancellation.set_deadline(context_.job().deadline);
     while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
+      // Hits and buckets are kept, and then printed.
+      const std::size_t bytes =
+          std::min(batch->text_bytes(), elastic::kAnswerBytesMax - held_bytes_);
+      held_bytes_ += bytes;
+      TRY(context_.answer_memory()->add(2 * bytes));
       query::ExpressionMemory scope(answering);
       TRY(take(*batch));
       TRY(scope.check("highlight"));
@@ -62,6 +67,7 @@ class ContextEvents final : public elastic::Events {
   }
 
   queries::QueryContext& context_;
+  std::size_t held_bytes_ = 0;
 };
 
 // Grafana shows the reason and nothing else, so the remedy is a part of it.

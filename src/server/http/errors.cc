@@ -66,7 +66,10 @@ ApiError api_error(const Error& error) {
       set(408, "QUERY_TIMEOUT");
       break;
     case ErrorCode::kOutOfBudget:
-      set(400, "QUERY_MEMORY_EXCEEDED");
+      if (error.cause == ErrorCause::kPoolFull)
+        set(503, "QUERY_POOL_EXHAUSTED");
+      else
+        set(400, "QUERY_MEMORY_EXCEEDED");
       break;
     case ErrorCode::kCorruption:
     case ErrorCode::kIo:

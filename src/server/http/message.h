@@ -99,6 +99,7 @@ struct Response {
   std::shared_ptr<BodyStream> stream{};
   bool close = false;                       // The connection ends behind it.
   std::shared_ptr<const ApiError> error{};  // The refusal that the body expresses, if known.
+  std::shared_ptr<const void> memory{};     // What the body is charged to, until it is sent.
 };
 
 std::string_view reason_phrase(int status);

@@ -57,6 +57,7 @@ class LokiLines {
     last_ns_ = entry.time_ns;
     streams_.add(entry);
     TRY(check_loki_size(streams_.bytes()));
+    TRY(query_.context.answer_memory()->resize(2 * streams_.bytes()));
     return !is_full();
   }
 
@@ -140,6 +141,7 @@ Result<std::string> metric_json(const LokiQuery& query, const logql::Expr& expr,
     write_loki_point(loki_cell(batch, event::kTime, row).as_int(),
                      loki_text(batch, query::kLogqlValue, row), out);
     TRY(check_loki_size(result.size()));
+    TRY(query.context.answer_memory()->resize(2 * result.size()));
     return true;
   };
   out.begin_array();

@@ -31,6 +31,15 @@ struct PendingUploads {
   std::string problem;        // Why the last upload failed; "" when it did not.
 };
 
+// Of this node.
+struct StoreMemory {
+  std::uint64_t unflushed_bytes = 0;
+  std::uint64_t replication_buffer_bytes = 0;
+  std::uint64_t retry_id_bytes = 0;
+  std::uint64_t retry_id_index_bytes = 0;
+  std::uint64_t block_cache_bytes = 0;
+};
+
 struct StoreStatus {
   std::uint64_t events = 0;
   std::uint64_t storage_bytes = 0;  // Segments.
@@ -44,6 +53,7 @@ struct StoreStatus {
   std::vector<IndexStatus> indexes;
   FeatureLevelStatus feature_level{};
   std::vector<IndexStatus> unflushed{};  // The part of `indexes` that is in no committed segment.
+  StoreMemory memory{};
 };
 
 // Degraded: events are taken and found, but not for ever (uploads or flushes fail), or their

@@ -132,8 +132,8 @@ class BatchRun {
     queries::TimeBounds bounds = bounds_;
     TRY(query::yield_to_own_range(*query, context_.now_ns(), bounds.from_ns, bounds.to_ns));
     const auto running = TRY(context_.start(queries::limited(context_, query, 0, limit), bounds));
-    const queries::RowPage page =
-        TRY(queries::read_page(*running, 0, limit, each.request.value_bytes_max));
+    const queries::RowPage page = TRY(queries::read_page(
+        *running, 0, limit, each.request.value_bytes_max, context_.answer_memory().get()));
     {
       const base::MutexLock lock(mutex_);
       context_.finished(*running);

@@ -63,8 +63,18 @@ ApiError query_error(const Error& error) {
 void HttpQueries::submit(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
                          std::function<Response(queries::QueryContext&)> work,
                          const std::string& text, RefusalWords words) {
-  const auto answer = [exchange, work = std::move(work)](queries::QueryContext& context) {
+  const auto answer = [this, exchange, words,
+                       work = std::move(work)](queries::QueryContext& context) {
+    constexpr std::size_t kUnchargedBytes = 64U << 10U;
     Response response = work(context);
+    const std::size_t bytes = response.body.size();
+    if (const Result<> held =
+            context.answer_memory()->resize(bytes > kUnchargedBytes ? bytes : 0)) {
+      response.memory = context.answer_memory();
+    } else {
+      count_failure(held.error());
+      response = refusal_response(words, exchange->request(), query_error(held.error()));
+    }
     if (response.status >= 400)
       context.note_failure({response.status == 408 ? "QUERY_TIMEOUT" : "QUERY_FAILED",
                             "it was answered with status " + std::to_string(response.status)});

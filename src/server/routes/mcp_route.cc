@@ -35,7 +35,8 @@ class McpBackend final : public mcp::Backend {
     queries::TimeBounds bounds{search.from_ns, search.to_ns};
     TRY(query::yield_to_own_range(*parsed, now_ns(), bounds.from_ns, bounds.to_ns));
     const auto running = TRY(context_.start(queries::limited(context_, parsed, 0, limit), bounds));
-    queries::RowPage page = TRY(queries::read_page(*running, 0, limit, search.value_bytes_max));
+    queries::RowPage page = TRY(queries::read_page(*running, 0, limit, search.value_bytes_max,
+                                                   context_.answer_memory().get()));
     context_.finished(*running);
     return mcp::Rows{std::move(page.batches), page.has_more, page.total,
                      queries::all_hints(*parsed, *running)};

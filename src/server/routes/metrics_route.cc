@@ -4,6 +4,7 @@
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/live/event_streams.h"
+#include "server/metrics/memory_report.h"
 #include "server/metrics/metric_names.h"
 #include "server/query/cache_routes.h"
 #include "server/routes/metrics_page.h"
@@ -56,7 +57,7 @@ void write_queries(metrics::MetricsText& out, queries::QueryService& query) {
   out.sample(counters.refused.load(), {{"reason", "refused"}});
   out.gauge("queries_running", "Running queries.", query.running());
   out.gauge("queries_waiting", "Queued queries.", query.waiting());
-  out.gauge("query_memory_bytes", "Memory held by queries.", query.memory().used_bytes());
+  out.gauge("query_memory_bytes", "Memory held by queries.", query.pools().queries.used_bytes());
   out.counter("query_scanned_events_total", "Events that queries read.",
               counters.rows_scanned.load());
   out.counter("query_spilled_bytes_total", "Bytes that queries spilled to disk.",
@@ -108,7 +109,9 @@ Response metrics_response(Api& api, bool shows_names) {
   for (const base::Shortcut shortcut : base::all_shortcuts())
     out.sample(base::times_taken(shortcut), {{"shortcut", base::name_of(shortcut)}});
   out.gauge("tail_sessions", "Live tails.", api.tails.active());
-  write_store(out, store_status(api));
+  const StoreStatus store = store_status(api);
+  write_store(out, store);
+  api.memory->write_metrics(out, store);
   api.store.write_metrics(out);
   Response page = metrics_page(out);
   if (!shows_names)

@@ -88,8 +88,8 @@ Result<Response> run_query(Api& api, queries::QueryContext& context, const Query
       std::min(request.limit.value_or(limits.rows_default), limits.rows_max);
   const RunningPtr running =
       TRY(context.start(queries::limited(context, query, request.offset, limit), bounds));
-  const queries::RowPage page =
-      TRY(queries::read_page(*running, request.offset, limit, request.value_bytes_max));
+  const queries::RowPage page = TRY(queries::read_page(
+      *running, request.offset, limit, request.value_bytes_max, context.answer_memory().get()));
   context.finished(*running);
   std::vector<std::string> hints = queries::all_hints(*query, *running, page.hints);
   if (request.format == queries::ResultFormat::kJson) {
@@ -131,8 +131,10 @@ Result<> run_query_job(Api& api, queries::QueryContext& context, const QueryRequ
       so_far.has_more = true;
       context.activity().show(queries::keep_page(std::move(so_far), type, ""));
     };
+    TRY(context.answer_memory()->resize(0));  // This page replaces the preview.
     queries::RowPage page =
-        TRY(queries::read_page(running, request.offset, limit, request.value_bytes_max, grew));
+        TRY(queries::read_page(running, request.offset, limit, request.value_bytes_max,
+                               context.answer_memory().get(), grew));
     const bool is_full = type == query::ResultType::kEvents && page.has_more && page.rows == limit;
     rows_shown = page.rows;
     if (is_partial && type == query::ResultType::kEvents) {

@@ -368,6 +368,25 @@ TEST_F(QueryTest, ListsHavePagesAndLines) {
   EXPECT_EQ(ask_get("/api/v1/indexes?limit=x").status, 400);
 }
 
+TEST_F(QueryTest, ListsOfManySourcesAreBounded) {
+  std::string lines;
+  for (int i = 0; i < 10'002; ++i)
+    lines += R"({"_source":"file-)" + std::to_string(100'000 + i) + "\"}\n";
+  ingest(lines + R"({"_source":"file-110001"})", "");
+  const auto names_in = [](std::string_view body) {
+    return std::ranges::distance(std::views::split(body, std::string_view(R"("name":"file-)"))) - 1;
+  };
+  const std::string first = ask_get("/api/v1/sources?limit=50000").body;
+  EXPECT_EQ(names_in(first), 10'000);
+  EXPECT_THAT(first, HasSubstr(R"("total":10002,"has_more":true)"));
+  const std::string rest = ask_get("/api/v1/sources?offset=10000").body;
+  EXPECT_EQ(names_in(rest), 2);
+  EXPECT_THAT(rest, AllOf(HasSubstr("file-110000"), HasSubstr(R"("has_more":false)")));
+  const std::string stats = ask_get("/api/v1/stats").body;
+  EXPECT_EQ(names_in(stats), 1000);
+  EXPECT_THAT(stats, HasSubstr(R"({"name":"file-110001","count":2}])"));
+}
+
 TEST_F(QueryTest, ListsValues) {
   fill(6);
   EXPECT_THAT(ask_get("/api/v1/fields/level/values?limit=1").body,

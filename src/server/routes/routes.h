@@ -55,6 +55,7 @@ class ConnectionLimit;   // server/connection_limit.h
 class DefinitionRoutes;  // server/definitions/definition_routes.h
 class EventStreams;      // server/live/event_streams.h
 class Gate;              // server/auth/gate.h
+class MemoryReport;      // server/metrics/memory_report.h
 class MetricNames;       // server/metrics/metric_names.h
 class RouteQueue;        // server/routes/route_queue.h
 struct QueryRequest;     // server/query/query_request.h
@@ -100,6 +101,7 @@ struct Api {
   std::function<bool()> catch_up{};  // Empty on a single server.
   const ingest::EventSink* sink = nullptr;
   DefinitionRoutes* definitions = nullptr;
+  const MemoryReport* memory = nullptr;
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
 };
 

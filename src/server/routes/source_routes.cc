@@ -1,4 +1,7 @@
 // GET /sources, /indexes.
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <cmath>
 
 #include "data/event/json_writer.h"
@@ -47,12 +50,22 @@ Result<Response> list_sources(const StoreStatus& store, queries::QueryContext& c
   const double bytes_per_event = store.events == 0 ? 0
                                                    : static_cast<double>(store.storage_bytes) /
                                                          static_cast<double>(store.events);
+  // Every loaded file may be a source.
+  constexpr std::uint64_t kSourcesMax = 10'000;
+  const ListPage& page = question.page;
   std::vector<std::string> items;
+  std::uint64_t total = 0;
   while (const std::optional<event::EventBatch> batch = TRY(running->next()))
     for (std::size_t row = 0; row < batch->rows(); ++row)
-      items.push_back(source_json(*batch, row, bytes_per_event));
+      if (total++ >= page.offset && items.size() < std::min(page.limit, kSourcesMax))
+        items.push_back(source_json(*batch, row, bytes_per_event));
   context.finished(*running);
-  return list_response(question.page, "sources", items, "", context.meta_json({}));
+  const bool has_more = total > page.offset + items.size();
+  Response response = list_response({.is_ndjson = page.is_ndjson}, "sources", items,
+                                    fmt::format(R"(,"total":{},"has_more":{})", total, has_more),
+                                    context.meta_json({}));
+  if (has_more) response.headers.add("X-Has-More", "true");
+  return response;
 }
 
 void sources(Api& api, const ExchangePtr& exchange) {

@@ -11,6 +11,7 @@
 #include "server/connection_limit.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/limit_status.h"
+#include "server/metrics/memory_report.h"
 #include "server/metrics/metric_names.h"
 #include "server/receivers/receiver_routes.h"
 #include "server/routes/index_routes.h"
@@ -95,7 +96,9 @@ Health readiness_of(const Api& api, StartupWait& startup) {
 // ----------------------------------------------------------------------------------------
 
 Result<std::string> source_counts(queries::QueryContext& context) {
-  const auto running = TRY(context.start_text("FROM * | stats count by _source", {}));
+  // Only the largest, since every loaded file may be a source.
+  const auto running = TRY(context.start_text(
+      "FROM * | stats count by _source | sort -count | head 1000 | sort _source", {}));
   std::string text;
   event::JsonWriter out(text);
   out.begin_array();
@@ -235,6 +238,7 @@ void status(Api& api, const ExchangePtr& exchange) {
   }
   write_uploads(out, store.pending_uploads);
   write_connections(out, api);
+  api.memory->write_status(out);
   write_queries(out, api);
   write_limit_status(out, api.limit_hits->recent(), indexes);
   const std::size_t views =

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -12,6 +13,7 @@
 #include "platform/base/problems.h"
 #include "platform/io/object_store.h"
 #include "platform/retention/now.h"
+#include "query/execution/scan_memory.h"
 #include "services/auth/root_key.h"
 #include "services/host/flush.h"
 #include "services/messages/change_barrier.h"
@@ -54,6 +56,7 @@ struct ServiceParts {
   std::function<bool()> leads_metadata{};
   messages::Transport transport{};
   messages::ListLivePeers live_peers{};
+  std::shared_ptr<query::QueryPools> query_pools{};
 
   // The time for deadlines.
   lynxdb::retention::Now now() const;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/machine_limits.h"
+#include "platform/config/memory_shares.h"
 #include "services/catalog/kinds/role.h"
 #include "services/host/limits.h"
 #include "services/host/quotations.h"
@@ -80,9 +81,9 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
       searches(parts.metadata, parts.clock, parts.catch_up),
       query_definitions(parts.metadata),
       key_slots(std::bind_front(&metering::UsageService::queries_max, &usage), messenger),
-      activities(
-          parts.clock, messenger,
-          {parts.node_name, config.query.job_ttl, config.query.job_gc_interval, &limit_hits}),
+      activities(parts.clock, messenger,
+                 {parts.node_name, config.query.job_ttl, config.query.job_gc_interval, &limit_hits,
+                  config::memory_shares(config).job_results_bytes}),
       queries({.reader = parts.reader,
                .activities = activities,
                .clock = parts.clock,
@@ -94,7 +95,8 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
                    [this](auto view) {
                      return metering::with_usage_index(views.add_to(std::move(view)), usage);
                    },
-               .limit_hits = &limit_hits},
+               .limit_hits = &limit_hits,
+               .pools = parts.query_pools},
               query_limits(config), config.query.global_query_pool_bytes),
       views({.metadata = parts.metadata,
              .queries = queries,

@@ -163,7 +163,7 @@ Result<bool> Maintainer::update(const metadata::State& state, const metadata::Vi
   const std::int64_t now_ns = parts_.now().earliest_ns();
   const bool expires =
       !view.retired && now_ns > view.keep_until_ns && !backup::is_expiry_paused(state);
-  base::MemoryBudget memory(parts_.memory_bytes);
+  base::MemoryBudget memory(parts_.memory_bytes, parts_.memory_pool);
   const auto new_key = [&] {
     return view_part_key(state.cluster_id, view, base::random_id().substr(0, kPartIdDigits));
   };

@@ -36,6 +36,7 @@ class Maintainer {
     std::function<bool()> is_in_charge{};  // Empty on a single server.
     std::function<retention::PolicyPtr()> policy = [] { return nullptr; };  // Null: keeps all.
     std::size_t memory_bytes = std::size_t{1} << 30U;
+    base::MemoryBudget* memory_pool = nullptr;
     views::PartSizes sizes{};
     // Flushed events are stored no more often. Queries read the rest from the events.
     std::chrono::milliseconds store_interval{10'000};

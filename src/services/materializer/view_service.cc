@@ -27,6 +27,7 @@ query::QueryOptions ViewService::scan_options() const {
   const queries::QueryLimits limits = parts_.queries.limits();
   query::QueryOptions options = queries::limited_options(limits);
   options.threads = 1;
+  options.memory_pool = &parts_.queries.pools().queries;
   options.now_ns = parts_.clock.wall_ns();
   options.cancellation = &stopping_;
   // Other nodes keep replaced segments only for as long as a query may run.
@@ -44,9 +45,10 @@ void ViewService::start() {
     return event_scans(parts_.queries.reader(), scan_options())(arguments...);
   };
   const std::size_t memory_bytes = parts_.queries.limits().memory_bytes_max;
+  base::MemoryPool* const pool = &parts_.queries.pools().queries;
   // A part that is too large to read back would fail every later step.
   views::PartSizes sizes;
-  sizes.bytes_max = std::min(sizes.bytes_max, memory_bytes / 4);
+  sizes.bytes_max = std::min(sizes.bytes_max, std::min(memory_bytes, pool->limit_bytes()) / 4);
   maintainer_ = std::make_unique<Maintainer>(Maintainer::Parts{.metadata = parts_.metadata,
                                                                .objects = *parts_.objects,
                                                                .segments = *parts_.segments,
@@ -57,6 +59,7 @@ void ViewService::start() {
                                                                .is_in_charge = parts_.is_in_charge,
                                                                .policy = parts_.policy,
                                                                .memory_bytes = memory_bytes,
+                                                               .memory_pool = pool,
                                                                .sizes = sizes});
   maintainer_->start();
 }
@@ -91,7 +94,7 @@ Result<ViewSample> ViewService::sample(std::span<const std::string> queries,
   }
   query::QueryOptions options = scan_options();
   options.timeout = kSampleTimeout;
-  base::MemoryBudget memory(options.memory_limit_bytes);
+  base::MemoryBudget memory(options.memory_limit_bytes, options.memory_pool);
   const auto began = parts_.clock.monotonic();
   const views::Rows rows = TRY(views::aggregate_events(
       {*layout, groups_max, memory}, event_scans(parts_.queries.reader(), options), scan));

@@ -16,6 +16,8 @@ namespace {
 // Decides which results are kept. It is asked about the newest first.
 class JobResultRoom {
  public:
+  explicit JobResultRoom(std::size_t bytes_max) : bytes_(bytes_max) {}
+
   bool keeps(const Activity& job) {
     const std::string& tenant = job.tenant();
     const std::size_t bytes = job.kept_bytes();
@@ -28,7 +30,7 @@ class JobResultRoom {
 
  private:
   base::FairShare jobs_{Activities::kJobsMax};
-  base::FairShare bytes_{Activities::kKeptBytesMax};
+  base::FairShare bytes_;
   std::set<std::string> full_;
 };
 
@@ -101,7 +103,7 @@ void Activities::drop_expired() {
   cancel_withdrawn();
   const std::int64_t now_ns = clock_.wall_ns();
   const base::MutexLock lock(mutex_);
-  JobResultRoom room;
+  JobResultRoom room(options_.kept_bytes_max);
   for (auto job = jobs_.rbegin(); job != jobs_.rend(); ++job) {
     const std::optional<std::int64_t> ended_ns = (*job)->ended_ns();
     if (!ended_ns) continue;
@@ -112,12 +114,19 @@ void Activities::drop_expired() {
       options_.limit_hits->note(
           "job_results", (*job)->tenant(),
           fmt::format("a result expired early: a node keeps {} jobs and {} MB of results", kJobsMax,
-                      kKeptBytesMax >> 20U));
+                      options_.kept_bytes_max >> 20U));
     expired_.push_back((*job)->id());
     if (expired_.size() > 10 * kJobsMax) expired_.pop_front();
     job->reset();
   }
   std::erase(jobs_, nullptr);
+}
+
+std::size_t Activities::kept_bytes() {
+  const base::MutexLock lock(mutex_);
+  std::size_t bytes = 0;
+  for (const ActivityPtr& job : jobs_) bytes += job->kept_bytes();
+  return bytes;
 }
 
 void Activities::note_slow(const Activity& activity) {

@@ -22,7 +22,7 @@ class Activities {
  public:
   // Beyond these the oldest jobs that have ended expire early, except for each tenant's fair share.
   static constexpr std::size_t kJobsMax = 1000;
-  static constexpr std::size_t kKeptBytesMax = std::size_t{256} << 20U;
+  static constexpr std::size_t kKeptBytesMax = std::size_t{256} << 20U;  // By default.
   static constexpr std::size_t kSlowMax = 100;
 
   struct Options {
@@ -30,6 +30,7 @@ class Activities {
     std::chrono::nanoseconds job_ttl;
     std::chrono::nanoseconds gc_interval;
     base::LimitHits* limit_hits = nullptr;  // Must outlive it.
+    std::size_t kept_bytes_max = kKeptBytesMax;
   };
 
   // `clock` must outlive it and its activities.
@@ -42,6 +43,7 @@ class Activities {
   // A job is known until it expires, anything else as long as the caller keeps it.
   ActivityPtr add(Activity::About about, const Client& client) EXCLUDES(mutex_);
   void drop_expired() EXCLUDES(mutex_);
+  std::size_t kept_bytes() EXCLUDES(mutex_);
   // The jobs that exist now and read this index are cancelled, and expire.
   void withdraw_results(const std::string& index) EXCLUDES(mutex_);
   // Drops the slow queries and jobs whose description, as JSON, satisfies `is_quoting`.

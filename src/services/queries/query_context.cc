@@ -84,7 +84,8 @@ QueryContext::QueryContext(QueryService& service, QueryJob& job, std::int64_t no
       limits_(service.limits()),
       now_ns_(now_ns),
       activity_(activity),
-      caller_(std::move(caller)) {
+      caller_(std::move(caller)),
+      answer_memory_(std::make_shared<AnswerMemory>(service.pools_)) {
   ++service_.counters_.started;
   activity_.begin();
 }

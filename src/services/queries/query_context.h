@@ -15,6 +15,7 @@
 #include "query/spl2/parser.h"
 #include "services/auth/ownership.h"
 #include "services/queries/activity.h"
+#include "services/queries/answer_memory.h"
 #include "services/queries/event_reader.h"
 #include "services/queries/query_pool.h"
 
@@ -70,6 +71,7 @@ class QueryContext {
   const QueryLimits& limits() const { return limits_; }
   bool cancelled() const { return job_.cancellation.cancelled(); }
   const QueryJob& job() const { return job_; }
+  const std::shared_ptr<AnswerMemory>& answer_memory() const { return answer_memory_; }
   bool is_overdue() const { return std::chrono::steady_clock::now() >= job_.deadline; }
 
   // For texts of users, whose times are in that zone.
@@ -127,6 +129,7 @@ class QueryContext {
   Activity& activity_;
   const std::shared_ptr<const auth::Caller> caller_;  // Null: it sees everything.
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+  const std::shared_ptr<AnswerMemory> answer_memory_;
   std::shared_ptr<QueryView> view_;
   std::shared_ptr<lookups::Writer> writer_;
   bool partial_results_ = false;

@@ -10,8 +10,9 @@
 namespace lynxdb::queries {
 
 QueryPool::QueryPool(std::size_t running_max, std::size_t waiting_max,
-                     std::function<bool()> has_memory)
+                     std::function<bool()> has_memory, std::function<bool()> is_full)
     : has_memory_(std::move(has_memory)),
+      is_full_(std::move(is_full)),
       accepted_(running_max + waiting_max),
       places_(running_max),
       trials_(running_max),
@@ -66,7 +67,7 @@ std::size_t QueryPool::waiting() {
 }
 
 const std::string* QueryPool::next_tenant() const {
-  if (waiting_.empty()) return nullptr;
+  if (waiting_.empty() || (!running_.empty() && is_full_())) return nullptr;
   const auto is_heavy = [](const QueryJobPtr& job) { return job->cpu.is_heavy(); };
   const bool may_try = std::ranges::any_of(running_, is_heavy) && has_memory_();
   return waiting_.next(places_,

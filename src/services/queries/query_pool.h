@@ -41,10 +41,12 @@ using QueryJobPtr = std::shared_ptr<QueryJob>;
 // Thread-safe. Jobs run on the shared threads of the process (base/shared_threads.h).
 class QueryPool {
  public:
-  // `has_memory`: for one more on trial. It is called under a lock.
+  // `has_memory`: for one more on trial. While `is_full`, all wait for those that run. Both are
+  // called under a lock.
   QueryPool(
       std::size_t running_max, std::size_t waiting_max,
-      std::function<bool()> has_memory = [] { return true; });
+      std::function<bool()> has_memory = [] { return true; },
+      std::function<bool()> is_full = [] { return false; });
   ~QueryPool();  // stop()
 
   void set_limits(std::size_t running_max, std::size_t waiting_max) EXCLUDES(mutex_);
@@ -70,6 +72,7 @@ class QueryPool {
   void admit_tried() REQUIRES(mutex_);
 
   const std::function<bool()> has_memory_;
+  const std::function<bool()> is_full_;
   base::Mutex mutex_;
   base::CondVar ready_;                          // Work, or the end.
   base::CondVar ended_;                          // No worker is left.

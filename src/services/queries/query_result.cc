@@ -144,7 +144,8 @@ std::shared_ptr<const spl2::Query> limited(const QueryContext& context,
 }
 
 Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, std::uint64_t limit,
-                          std::size_t value_bytes_max, const std::function<void(RowPage&)>& grew) {
+                          std::size_t value_bytes_max, AnswerMemory* memory,
+                          const std::function<void(RowPage&)>& grew) {
   RowPage page;
   std::uint64_t seen = 0;
   std::size_t bytes = 0;
@@ -155,7 +156,10 @@ Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, st
     if (!batch) break;
     const std::uint64_t rows_before = page.rows;
     if (rows_before < limit) batch = cut_values(*std::move(batch), value_bytes_max);
-    bytes += add_to_page(*batch, seen, offset, limit, page);
+    const std::size_t added = add_to_page(*batch, seen, offset, limit, page);
+    bytes += added;
+    if (memory != nullptr && added > 0)
+      TRY(memory->add(added + (2 * page.batches.back().text_bytes())));
     if (grew && page.rows > rows_before) grew(page);
     seen += batch->rows();
     if (counts_all) columns.add(*batch);

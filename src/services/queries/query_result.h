@@ -53,9 +53,9 @@ std::shared_ptr<const spl2::Query> limited(const QueryContext& context,
 
 // Pulls rows [offset, offset + limit). Events are not read beyond what the page needs; results of
 // other types are counted to their end, which costs nothing more. `grew` is called whenever the
-// page has got another batch.
+// page has got another batch. `memory` is charged for the rows and for their printed forms.
 Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, std::uint64_t limit,
-                          std::size_t value_bytes_max = 0,
+                          std::size_t value_bytes_max = 0, AnswerMemory* memory = nullptr,
                           const std::function<void(RowPage&)>& grew = nullptr);
 
 // The rows of `page` for later requests.

@@ -11,7 +11,6 @@
 #include "platform/base/clock.h"
 #include "platform/base/limit_hits.h"
 #include "platform/base/log.h"
-#include "platform/base/memory_budget.h"
 #include "platform/base/mutex.h"
 #include "platform/metrics/histogram.h"
 #include "services/auth/access.h"
@@ -39,7 +38,7 @@ struct QueryCounters {
 // Thread-safe.
 class QueryService {
  public:
-  // What it refers to must outlive the service. The last five are optional.
+  // What it refers to must outlive the service. All after `log` are optional.
   struct Parts {
     EventReader& reader;
     Activities& activities;
@@ -52,6 +51,7 @@ class QueryService {
     // Adds the indexes that are not stored.
     std::function<std::shared_ptr<QueryView>(std::shared_ptr<QueryView>)> wrap_view{};
     base::LimitHits* limit_hits = nullptr;
+    std::shared_ptr<query::QueryPools> pools{};  // If the node also runs fragments for others.
   };
 
   struct Submission {
@@ -63,7 +63,7 @@ class QueryService {
     std::function<void(QueryContext&)> work;
   };
 
-  // `pool_bytes`: memory of all queries together.
+  // `pool_bytes`: memory of all queries together, unless `parts` has the pools.
   QueryService(Parts parts, const QueryLimits& limits, std::size_t pool_bytes);
 
   void set_limits(QueryLimits limits) EXCLUDES(mutex_);
@@ -95,7 +95,7 @@ class QueryService {
   QueryCounters& counters() { return counters_; }
   std::size_t running() { return pool_.running(); }
   std::size_t waiting() { return pool_.waiting(); }
-  const base::MemoryBudget& memory() const { return memory_; }
+  query::QueryPools& pools() const { return *pools_; }
 
   // Cancels what runs, refuses what waits. Idempotent.
   void stop() { pool_.stop(); }
@@ -103,11 +103,11 @@ class QueryService {
  private:
   friend class QueryContext;
   query::QueryOptions query_options(QueryView& view);
+  bool is_pool_full() const;
 
   const Parts parts_;
   QueryCounters counters_;
-  base::MemoryBudget memory_;
-  base::MemoryBudget tail_memory_;
+  const std::shared_ptr<query::QueryPools> pools_;
   mutable base::Mutex mutex_;
   QueryLimits limits_ GUARDED_BY(mutex_);
   QueryPool pool_;  // Last: its jobs use all of the above.

@@ -35,6 +35,7 @@ class IdRunFile {
 
   // Adds the ids whose keys have one of these `lows`. Errors: kIo.
   Result<> find(const std::vector<std::uint64_t>& lows, std::vector<KnownId>& found) const;
+  std::size_t memory_bytes() const { return (4 * starts_.size()) + (2 * prints_.size()); }
 
  private:
   std::unique_ptr<io::File> file_;

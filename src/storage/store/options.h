@@ -79,10 +79,12 @@ struct Grouping {
 };
 
 struct DedupOptions {
+  static constexpr std::size_t kIdBytes = 50;  // About, in memory.
+
   std::chrono::seconds window{24 * 3600};
   // These limit memory. From feature level 11, ids beyond them are looked up in id_archive.h.
   std::size_t batches_max = 1'000'000;  // Per partition; and as many events with ids of their own.
-  // Of all partitions together, batches and events, about 50 bytes each. Beyond it the oldest go,
+  // Of all partitions together, batches and events. Beyond it the oldest go,
   // whichever partition they are of.
   std::size_t total_max = 10'000'000;
 };
@@ -158,6 +160,8 @@ struct StoreOptions {
   std::function<bool(const metadata::NodeEntry&)> is_fit_to_merge;
   // Of retries that wait for their first attempt to be decided; further ones are refused.
   std::size_t retry_bytes_max = std::size_t{64} << 20U;
+  // Of the batches kept for followers, and of the read cache of each merge.
+  std::size_t buffer_bytes = std::size_t{64} << 20U;
   WalOptions wal;
   FlushOptions flush;
   // The setting of an index, among these definitions. Empty: the default.

@@ -43,6 +43,10 @@ class RecentBatches {
   // the partition's log as of `cuts`.
   Result<std::vector<Batch>> read(PartitionId partition, Cuts cuts, OffsetRange offsets,
                                   std::size_t bytes_max) const EXCLUDES(mutex_);
+  std::size_t bytes() const EXCLUDES(mutex_) {
+    const base::MutexLock lock(mutex_);
+    return bytes_;
+  }
 
  private:
   struct Entry {

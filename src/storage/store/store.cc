@@ -15,7 +15,6 @@ constexpr std::chrono::seconds kFlushPatience{3};
 // Who leads since a moment ago has applied by then what others agreed on.
 constexpr std::chrono::milliseconds kApplied{5000};
 // What followers are given without reading the disk.
-constexpr std::size_t kRecentBytes = std::size_t{64} << 20U;
 
 std::uint32_t partitions_in(const metadata::State& state) {
   return static_cast<std::uint32_t>(state.partitions.size());
@@ -52,7 +51,7 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
       tail_(metadata, options_, std::move(recovered.partitions),
             std::move(recovered.staging.flushes)),
       restored_(tail_.restored()),
-      recent_(kRecentBytes),
+      recent_(options_.buffer_bytes),
       local_(options_.replicator == nullptr ? std::make_unique<LocalReplicator>(tail_, *this)
                                             : nullptr),
       replicator_(local_ ? *local_ : *options_.replicator),
@@ -201,6 +200,9 @@ StoreStats StoreImpl::stats() const {
   const TailSize tail = tail_.size();
   stats.memtable_events = tail.events;
   stats.memtable_bytes = tail.bytes;
+  stats.retry_id_bytes = tail.ids * DedupOptions::kIdBytes;
+  stats.retry_id_index_bytes = tail_.id_index_bytes();
+  stats.replication_buffer_bytes = recent_.bytes();
   stats.memtable_batches = tail.batches;
   stats.parked_bytes = parking_->size_bytes();
   stats.flushes = uploader_.flushes();

@@ -106,6 +106,9 @@ struct StoreStats {
   std::uint64_t memtable_events = 0;  // Now; those being staged included.
   std::uint64_t memtable_bytes = 0;
   std::uint64_t memtable_batches = 0;
+  std::uint64_t retry_id_bytes = 0;
+  std::uint64_t retry_id_index_bytes = 0;  // Of those on disk.
+  std::uint64_t replication_buffer_bytes = 0;
   std::uint64_t parked_bytes = 0;  // Of files for events that memory has no room for.
   std::uint64_t flushes = 0;
   std::uint64_t flush_failures = 0;  // Before the upload: memory is not freed.

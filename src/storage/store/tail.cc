@@ -97,6 +97,7 @@ TailSize Tail::size() const {
   for (const auto& [id, log] : partitions_) {
     size.bytes += log.memtable().bytes();
     size.batches += log.memtable().batches();
+    size.ids += log.windows().size();
     if (!log.leader_epoch()) continue;
     size.led_bytes += log.memtable().bytes();
     size.led_parked_bytes += log.memtable().parked_bytes();
@@ -217,6 +218,13 @@ void Tail::forget_oldest_ids() {
   }
   shed(oldest_ns + ((now_ns - oldest_ns) / 4) + 1);
   if (has_too_many_ids_) shed(now_ns + 1);
+}
+
+std::size_t Tail::id_index_bytes() const {
+  const base::MutexLock lock(mutex_);
+  std::size_t bytes = 0;
+  for (const auto& [name, run] : id_runs_->by_name) bytes += run->memory_bytes();
+  return bytes;
 }
 
 void Tail::set_id_runs(IdRunFilesPtr runs) {

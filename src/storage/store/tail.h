@@ -66,6 +66,7 @@ struct TailSize {
   std::uint64_t led_bytes = 0;         // Of partitions led here.
   std::uint64_t led_parked_bytes = 0;  // What is parked of these, as it was in memory.
   std::uint64_t batches = 0;
+  std::uint64_t ids = 0;  // That recognise retries.
 };
 
 // Thread-safe. Nothing is read or written while the lock is held.
@@ -157,6 +158,7 @@ class Tail {
       EXCLUDES(mutex_);
   // Admissions look there too, and memory may let go of the ids that they hold.
   void set_id_runs(IdRunFilesPtr runs) EXCLUDES(mutex_);
+  std::size_t id_index_bytes() const EXCLUDES(mutex_);
 
  private:
   PartitionLog& log(PartitionId partition) REQUIRES(mutex_) { return partitions_.at(partition); }

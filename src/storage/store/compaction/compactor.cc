@@ -151,9 +151,9 @@ class MergedSegment final : public MergeSink {
 };
 
 Result<std::vector<std::shared_ptr<const segment::SegmentReader>>> open_merge_inputs(
-    io::ObjectStore& objects, const CompactionJob& job) {
+    io::ObjectStore& objects, const CompactionJob& job, std::uint64_t cache_bytes) {
   constexpr std::size_t kOpensMax = 8;
-  const MergeReadCache cache(MergeReadCache::kLimitBytes, job.inputs.size());
+  const MergeReadCache cache(cache_bytes, job.inputs.size());
   std::vector<std::shared_ptr<const segment::SegmentReader>> readers(job.inputs.size());
   const auto open = [&](std::size_t i) -> Result<> {
     auto reader = cache.open(object_source(objects, *job.inputs[i]));
@@ -292,7 +292,7 @@ Result<> Compactor::compact(const Task& task) {
 Result<std::unique_ptr<SegmentBuilder>> Compactor::merge(const Task& task) {
   const CompactionJob& job = task.job;
   const StoreOptions& options = context_.options;
-  const auto readers = TRY(open_merge_inputs(context_.objects, job));
+  const auto readers = TRY(open_merge_inputs(context_.objects, job, context_.options.buffer_bytes));
   std::uint64_t bytes = 0;
   std::uint64_t rows = 0;
   for (const auto& input : job.inputs) {

@@ -13,13 +13,13 @@
 #include "consensus/metadata/metadata_store.h"
 #include "platform/base/backoff.h"
 #include "platform/base/clock.h"
+#include "platform/base/memory_gate.h"
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
 #include "storage/store/compaction/compaction_plan.h"
 #include "storage/store/compaction/garbage.h"
 #include "storage/store/compaction/merge_assignment.h"
 #include "storage/store/compaction/merge_backlog.h"
-#include "storage/store/compaction/merge_memory.h"
 #include "storage/store/compaction/rate_limit.h"
 #include "storage/store/pins.h"
 #include "storage/store/segment_builder.h"
@@ -81,7 +81,7 @@ class Compactor {
   const MergeDeadlines deadlines_;
   CompactionPlanner planner_;
   MergeBacklog backlog_;
-  MergeMemory memory_;
+  base::MemoryGate memory_;
   std::atomic<std::uint64_t> compactions_{0};
   std::atomic<std::uint64_t> failures_{0};
   mutable base::Mutex mutex_;

@@ -11,7 +11,6 @@
 #include "platform/io/local_object_store.h"
 #include "platform/io/memory_file.h"
 #include "storage/segment/segment_writer.h"
-#include "storage/store/compaction/merge_memory.h"
 #include "storage/store/compaction/merge_read_cache.h"
 #include "storage/store/compaction/segment_merge.h"
 #include "storage/store/compaction/write_yield.h"
@@ -152,22 +151,6 @@ TEST(MergeLimits, UngroupedRowGroupsAreDecodedInPiecesButFetchedOnce) {
     // The inputs have eight times what may be decoded at once.
     EXPECT_TRUE(is_cached ? sources[0]->reads == 1 : sources[0]->reads > 8) << sources[0]->reads;
   }
-}
-
-TEST(MergeMemory, AdmitsWhatFitsAndOneMergeOfAnySize) {
-  MergeMemory memory(100);
-  memory.reserve(1000).reset();
-  auto first = memory.reserve(60);
-  auto second = memory.reserve(40);
-  const base::Future<bool> admitted;
-  const base::Thread third([&] {
-    const auto reserved = memory.reserve(50);
-    admitted.set_value(true);
-  });
-  second.reset();
-  EXPECT_FALSE(admitted.wait_until(base::steady_now() + std::chrono::milliseconds(20)));
-  first.reset();
-  EXPECT_TRUE(admitted.get());
 }
 
 TEST(WriteYield, PausesWhileWritesAreLateButNoLongerThanItWorked) {

@@ -1,0 +1,40 @@
+// Charges an answer to the node's query pool, from its first rows until the client has read it.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <utility>
+
+#include "query/execution/budget_error.h"
+#include "query/execution/scan_memory.h"
+
+namespace lynxdb::queries {
+
+// May outlive the services. Errors: kOutOfBudget, caused by kPoolFull.
+class AnswerMemory {
+ public:
+  explicit AnswerMemory(std::shared_ptr<query::QueryPools> pools)
+      : pools_(std::move(pools)), budget_(SIZE_MAX, &pools_->queries) {}
+  ~AnswerMemory() { budget_.release(budget_.used_bytes()); }
+
+  // Thread-safe.
+  Result<> add(std::size_t bytes) {
+    if (budget_.try_reserve(bytes)) return {};
+    Error error = query::pool_exhausted(budget_, "the answer");
+    error.suggestion = "retry, ask for fewer rows, or use POST /api/v1/query/stream";
+    return error;
+  }
+  // Not while others add.
+  Result<> resize(std::size_t bytes) {
+    const std::size_t used = budget_.used_bytes();
+    if (bytes > used) return add(bytes - used);
+    budget_.release(used - bytes);
+    return {};
+  }
+
+ private:
+  const std::shared_ptr<query::QueryPools> pools_;
+  base::MemoryBudget budget_;
+};
+
+}  // namespace lynxdb::queries
