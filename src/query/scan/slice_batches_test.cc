@@ -26,7 +26,7 @@ class LongLines : public ::testing::Test {
                                  std::to_string(random()) + std::string(2000, 'x') + "\"";
         lines += stored_testing::line(-static_cast<std::int64_t>(random() % 7), n++, more);
       }
-      return stored_testing::parsed(lines);
+      return stored_testing::parse(lines);
     };
     stored_.flushed(batch());
     stored_.flushed(batch(), "main", 3);

@@ -96,6 +96,23 @@ TEST(QueryPool, TriesThoseThatWaitWhileHeavyOnesHoldThePlaces) {
   EXPECT_EQ(held.running, 1);
 }
 
+TEST(QueryPool, WhileMemoryIsFullAJobWaitsUnlessNoneRuns) {
+  Outcomes held;
+  Outcomes late;
+  late.gate.set_value();
+  std::atomic<bool> is_full{true};
+  QueryPool pool(3, 5, [] { return true; }, [&is_full] { return is_full.load(); });
+  pool.submit(held.job());
+  ASSERT_TRUE(wait_until([&] { return held.running == 1; }));
+  pool.submit(late.job(1ms));
+  pool.submit(late.job());
+  ASSERT_TRUE(wait_until([&] { return late.refused == 1; }));
+  EXPECT_EQ(late.last, QueryJob::Refusal::kWaitedTooLong);
+  EXPECT_EQ(late.ran, 0);
+  is_full = false;
+  EXPECT_TRUE(wait_until([&] { return late.ran == 1; }));
+}
+
 TEST(QueryPool, TriesAJobThoughMemoryRunsShortWhileItBegins) {
   Outcomes held;
   Outcomes light;

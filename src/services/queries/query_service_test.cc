@@ -90,6 +90,18 @@ TEST_F(QueryServiceTest, AQueryThatIsCancelledInTheQueueIsCounted) {
   EXPECT_EQ(service_.counters().started, 0U);
 }
 
+TEST_F(QueryServiceTest, AnAnswerIsChargedToThePoolUntilItIsDropped) {
+  const auto pools = std::make_shared<query::QueryPools>(1000);
+  {
+    AnswerMemory answer(pools);
+    ASSERT_TRUE(answer.add(600));
+    EXPECT_EQ(answer.add(401).error().cause, ErrorCause::kPoolFull);
+    ASSERT_TRUE(answer.resize(100));
+    EXPECT_EQ(pools->queries.used_bytes(), 100U);
+  }
+  EXPECT_EQ(pools->queries.used_bytes(), 0U);
+}
+
 TEST_F(QueryServiceTest, NothingRunsAfterItHasStopped) {
   service_.stop();
   EXPECT_EQ(sum(), "refused: SHUTTING_DOWN");
