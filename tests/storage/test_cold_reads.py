@@ -1,7 +1,12 @@
-"""With empty caches, a lookup or a count by label fetches a small part of a segment, in a few requests."""
+"""With empty caches, a lookup or a count by label fetches a small part of a segment, in a few requests.
 
+It outlasts a store that throttles it or holds one of them.
+"""
+
+import itertools
 import json
 import random
+import re
 import shutil
 import sys
 from collections import Counter
@@ -21,6 +26,16 @@ LOOKUP, SUMMARY, ONE_COLUMN, WITH_DELETES = (20, 0.10), (4, 0.02), (8, 0.10), (2
 def segment_bytes(db):
     indexes = json.loads(db.request("GET", "/api/v1/indexes")[1])["data"]["indexes"]
     return next(index["storage_bytes"] for index in indexes if index["name"] == DOCUMENTS)
+
+
+def metric(db, name):
+    return int(re.search(rf"(?m)^lynxdb_s3_{name} (\d+)", db.request("GET", "/metrics")[1].decode())[1])
+
+
+def restart_cold(db):
+    db.nodes[0].stop()
+    shutil.rmtree(Path(db.nodes[0].directory, "data", "cache"))
+    db.start()
 
 
 def store_one_segment(db):
@@ -63,9 +78,7 @@ def test_cold_queries_fetch_little(deploy, enter, s3):
     db.settings["storage.compaction_interval"] = "0"
 
     def cold(what, limits, ask):
-        db.nodes[0].stop()
-        shutil.rmtree(Path(db.nodes[0].directory, "data", "cache"))
-        db.start()
+        restart_cold(db)
         proxy.take_traffic()
         answer, traffic = ask(), proxy.take_traffic()
         assert 0 < traffic.requests <= limits[0] and traffic.bytes <= limits[1] * stored_bytes, (what, stored_bytes)
@@ -75,7 +88,9 @@ def test_cold_queries_fetch_little(deploy, enter, s3):
         answer, traffic = cold(text, limits, lambda: db.post("/api/v1/query", {"q": f"FROM {DOCUMENTS} | {text}"}))
         assert answer["data"]["rows"] == rows, text
         reported = answer["meta"]["stats"]["object_store"]
-        assert (reported["requests"], reported["bytes"]) == (traffic.requests, traffic.bytes), text
+        # On a busy machine a read may be sent twice, which the query counts once.
+        if metric(db, "hedged_reads_total") == 0:
+            assert (reported["requests"], reported["bytes"]) == (traffic.requests, traffic.bytes), text
     answer, _ = cold("label values", SUMMARY, lambda: loki.get(db, "label/host/values", start=START, end=END))
     assert answer["data"] == sorted({event.fields["host"] for event in events})
 
@@ -90,3 +105,33 @@ def test_cold_queries_fetch_little(deploy, enter, s3):
         answer, _ = cold(text, WITH_DELETES, lambda: db.post("/api/v1/query", query))
         assert answer["data"]["rows"] == [[sum(event.fields["order"] for event in events),
                                            len({event.fields["host"] for event in events})]]
+
+
+class FaultyProxy(SlowProxy):
+    """Gives each read of a segment the next of `faults`."""
+
+    faults = iter(())
+
+    def _answer(self, head, client):
+        fault = next(self.faults, None) if re.match(rb"GET \S*\.lsg ", head) else None
+        if fault == "refuse":
+            client.sendall(b"HTTP/1.1 503 Slow Down\r\nContent-Length: 0\r\n\r\n")
+        return fault is not None
+
+
+def test_cold_queries_outlast_throttling_and_a_held_read(deploy, enter, s3):
+    proxy = enter(FaultyProxy(s3.endpoint, 0))
+    db = deploy(1, settings={"storage.s3_endpoint": proxy.url, "storage.compaction_interval": "0"})
+    rng, events = random.Random(2), []
+    for _ in range(8):
+        events += make_events(rng, 50, START, END, indexes=[DOCUMENTS])
+        send(db, events[-50:])
+        db.post("/api/v1/cluster/flush", None)
+    query = {"q": f"FROM {DOCUMENTS} | stats sum(order)"}
+    for faults, counter in [(itertools.cycle(["refuse", "refuse", None]), "throttled_total"),
+                            (iter(["hold"]), "hedged_reads_total")]:
+        restart_cold(db)
+        proxy.faults = faults
+        assert db.post("/api/v1/query", query)["data"]["rows"] == [[sum(event.fields["order"] for event in events)]]
+        assert metric(db, counter) > 0
+        assert metric(db, "errors_total") == 0
