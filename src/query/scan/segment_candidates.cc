@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/shortcuts.h"
+#include "query/execution/scan_memory.h"
 #include "query/scan/attached_scan.h"
 #include "query/scan/store_parts.h"
 #include "storage/segment/attached_index.h"
@@ -92,7 +93,8 @@ SegmentCandidates::SegmentCandidates(const UnitScan& scan, SegmentOpener& opener
       [this, positions = std::move(positions)](std::size_t i, const HeadPtr& head) {
         return examine(positions[i], head);
       },
-      std::min(kHeadsAheadBytes, scan.execution.memory.limit_bytes() / 4));
+      std::min(2 * query::batch_bytes_max(scan.execution),
+               scan.execution.memory.limit_bytes() / 4));
 }
 
 void SegmentCandidates::list(const metadata::SegmentEntry& entry, ReaderPtr staged) {

@@ -32,9 +32,14 @@ std::vector<metadata::SegmentPtr> segments_at(const QueryView& view,
   return found;
 }
 
-Refusal pool_refusal(QueryJob::Refusal why, const QueryLimits& limits) {
+Refusal pool_refusal(QueryJob::Refusal why, const QueryLimits& limits, bool lacks_memory) {
   if (why == QueryJob::Refusal::kStopping)
     return {ErrorCode::kUnavailable, {"SHUTTING_DOWN", "the server is shutting down"}};
+  if (why == QueryJob::Refusal::kWaitedTooLong && lacks_memory)
+    return {ErrorCode::kUnavailable,
+            {"QUERY_POOL_EXHAUSTED",
+             "the query timed out while others filled the node's query pool "
+             "(query.global_query_pool_bytes)"}};
   return {ErrorCode::kOverloaded,
           {"TOO_MANY_QUERIES",
            why == QueryJob::Refusal::kQueueFull
@@ -57,12 +62,17 @@ std::string_view limit_behind(const Failure& failure) {
 
 QueryService::QueryService(Parts parts, const QueryLimits& limits, std::size_t pool_bytes)
     : parts_(std::move(parts)),
-      memory_(pool_bytes),
-      tail_memory_(pool_bytes / 4),
+      pools_(parts_.pools ? parts_.pools : std::make_shared<query::QueryPools>(pool_bytes)),
       limits_(limits),
-      pool_(limits.running_max, limits.waiting_max,
-            [this] { return memory_.used_bytes() < memory_.limit_bytes() / 2; }) {
+      pool_(
+          limits.running_max, limits.waiting_max,
+          [this] { return pools_->queries.used_bytes() < pools_->queries.limit_bytes() / 2; },
+          [this] { return is_pool_full(); }) {
   set_limits(limits);
+}
+
+bool QueryService::is_pool_full() const {
+  return pools_->queries.used_bytes() > pools_->queries.limit_bytes() / 16 * 15;
 }
 
 void QueryService::set_limits(QueryLimits limits) {
@@ -109,7 +119,7 @@ Result<std::shared_ptr<QueryView>> QueryService::open_view(const ViewOptions& op
 
 query::QueryOptions QueryService::query_options(QueryView& view) {
   query::QueryOptions options = limited_options(limits());
-  options.memory_pool = &memory_;
+  options.memory_pool = &pools_->queries;
   options.find_view =
       [&view](const auto& names) -> Result<std::shared_ptr<const query::ViewSchema>> {
     const auto found = TRY(find_materialized(view, names));
@@ -138,7 +148,7 @@ std::shared_ptr<lookups::Tables> QueryService::stored_tables(const QueryView& vi
 
 query::QueryOptions QueryService::tail_options(QueryView& view) {
   query::QueryOptions options = query_options(view);
-  options.memory_pool = &tail_memory_;
+  options.memory_pool = &pools_->tails;
   return options;
 }
 
@@ -164,16 +174,14 @@ QueryJobPtr QueryService::admit(Submission submission) {
   job->tenant = tenant;
   job->deadline = timeout.count() == 0 ? std::chrono::steady_clock::time_point::max()
                                        : std::chrono::steady_clock::now() + timeout;
-  job->refused = [this, refuse](QueryJob::Refusal why) { refuse(pool_refusal(why, limits())); };
+  job->refused = [this, refuse](QueryJob::Refusal why) {
+    refuse(pool_refusal(why, limits(), is_pool_full()));
+  };
   job->dropped = [this] { ++counters_.cancelled; };
   job->run = [this, activity = submission.activity, refuse, caller = submission.caller, &job = *job,
               slot = std::move(slot), work = std::move(submission.work)]() mutable {
     const auto held = std::move(slot);
     if (held != nullptr && !held->claim()) return refuse(held->refusal());
-    constexpr std::size_t kNearlyAll = 95;
-    if (memory_.used_bytes() / 100 * 100 > memory_.limit_bytes() / 100 * kNearlyAll)
-      return refuse({ErrorCode::kUnavailable,
-                     {"QUERY_POOL_EXHAUSTED", "other queries hold all the memory for queries"}});
     QueryContext context(*this, job, parts_.clock.wall_ns(), *activity, caller);
     work(context);
   };
