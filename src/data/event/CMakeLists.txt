@@ -6,7 +6,7 @@ lynxdb_module(event NO_TSAN
           parse/label_column.cc parse/line_parser.cc parse/raw_filter.cc parse/syslog.cc
           parse/syslog_scan.cc parse/text.cc
           attached_fields.cc batch_codec.cc column.cc column_builder.cc column_codec.cc column_operations.cc
-          event_batch.cc json_object.cc null_bitmap.cc raw_ranges.cc value.cc value_text.cc
+          event_batch.cc json_object.cc null_bitmap.cc packed_fields.cc raw_ranges.cc value.cc value_text.cc
           time/civil.cc time/time_expression.cc time/time_format.cc time/time_scan.cc
           time/timestamp.cc time/timestamp_formats.cc value_codec.cc parse/event_starts.cc parse/input_traits.cc parse/json_repair.cc
           time/date_order.cc time/rare_formats.cc time/time_zone.cc time/timestamp_parts.cc time/zone_scan.cc
@@ -21,7 +21,7 @@ lynxdb_module(event NO_TSAN
           parse/export_names.cc parse/exported_event.cc
           parse/flow_record.cc parse/record_fields.cc parse/windows_text.cc parse/windows_xml.cc
   TESTS
-          batch_codec_test.cc column_test.cc event_batch_test.cc value_test.cc
+          batch_codec_test.cc column_test.cc event_batch_test.cc packed_fields_test.cc value_test.cc
           time/time_expression_test.cc time/timestamp_test.cc
           parse/event_parser_test.cc parse/json_document_test.cc parse/key_value_test.cc
           parse/text_test.cc parse/array_lines_test.cc parse/json_layout_test.cc parse/layout_path_test.cc
@@ -36,7 +36,7 @@ lynxdb_module(event NO_TSAN
 
 lynxdb_compile_apart(column_codec.cc parse/json_layout.cc parse/json_repair.cc parse/syslog.cc
   time/clock_lines.cc time/time_expression.cc value_text.cc)
-lynxdb_compile_apart(value_codec.cc)
+lynxdb_compile_apart(value_codec.cc packed_fields.cc)
 lynxdb_compile_apart(parse/windows_xml.cc)
 lynxdb_compile_apart(json_spacing.cc label_fields.cc stream_marks.cc line_comparison.cc line_fields.cc)
 lynxdb_compile_apart(column_test.cc event_batch_test.cc time/date_order_test.cc)

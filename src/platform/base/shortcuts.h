@@ -39,6 +39,7 @@ enum class Shortcut : std::uint8_t {
   kExtremes,
   kTextWindows,
   kSkipRaw,
+  kLateFields,
   kKeyIndex,
   kSummaries,
 };
@@ -47,7 +48,8 @@ enum class Shortcut : std::uint8_t {
 inline constexpr std::string_view kShortcutChoices =
     "fold_conditions|filter_pushdown|like_case|sort_limit|dead_evals|any_order|text_prefilter|"
     "dedup_ahead|join_ahead|join_filter|first_groups|top_candidates|series_first|scan_filters|"
-    "whole_filters|scan_limit|best_rows|scan_dedup|extremes|text_windows|skip_raw|key_index|"
+    "whole_filters|scan_limit|best_rows|scan_dedup|extremes|text_windows|skip_raw|late_fields|key_"
+    "index|"
     "summaries|all";
 
 inline constexpr std::size_t kShortcutCount = static_cast<std::size_t>(Shortcut::kSummaries) + 1;

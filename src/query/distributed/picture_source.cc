@@ -64,7 +64,7 @@ class RowsSource final : public query::Source {
     else
       inputs.push_back(query::make_parallel_scan(own_, {}, task_->execution));
     for (const Share& share : shares) inputs.push_back(share_rows(*task_, share));
-    rows_ = merge_newest_first(std::move(inputs));
+    rows_ = merge_newest_first(*task_, std::move(inputs));
   }
 
   Result<std::optional<EventBatch>> next() override EXCLUDES(mutex_) {

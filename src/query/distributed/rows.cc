@@ -4,16 +4,15 @@
 #include <numeric>
 #include <ranges>
 #include <span>
-#include <unordered_set>
 #include <utility>
 
 #include "data/event/batch_codec.h"
+#include "data/event/packed_fields.h"
 #include "query/distributed/share_view.h"
 #include "query/engine/rows/batch_store.h"
 #include "query/engine/run/parallel.h"
 #include "query/engine/run/shard_text.h"
 #include "query/execution/scan_memory.h"
-#include "query/scan/sparse_rows.h"
 
 namespace lynxdb::distributed {
 namespace {
@@ -39,7 +38,7 @@ Result<EventBatch> read_rows(std::string bytes) {
   if (frame.kind != FrameKind::kRows)
     return Error{ErrorCode::kCorruption, "another node answered with something other than rows"};
   EventBatch batch = TRY(event::decode(frame.payload, owned));
-  if (batch.rows() == 0 || !has_order(batch))
+  if (batch.rows() == 0 || !has_order(batch) || batch.find(event::kPackedFields) != nullptr)
     return Error{ErrorCode::kCorruption, "another node answered with rows without their order"};
   return batch;
 }
@@ -190,7 +189,7 @@ class ShareRows final : public query::Operator {
       inputs.push_back(
           query::make_parallel_scan(std::move(source), std::move(passing), task_.execution));
     }
-    return merge_newest_first(std::move(inputs));
+    return merge_newest_first(task_, std::move(inputs));
   }
 
   const ScanTask& task_;
@@ -212,16 +211,16 @@ struct Head {
 
 class MergeNewestFirst final : public query::Operator {
  public:
-  explicit MergeNewestFirst(std::vector<OperatorPtr> inputs)
-      : inputs_(std::move(inputs)), heads_(inputs_.size()) {}
+  MergeNewestFirst(const ScanTask& task, std::vector<OperatorPtr> inputs)
+      : task_(task), inputs_(std::move(inputs)), heads_(inputs_.size()) {}
 
   Result<std::optional<EventBatch>> next() override {
-    if (!sparse_.empty()) return std::optional(sparse_.take());
+    if (!unpacker_.empty()) return std::optional(unpacker_.take());
     for (std::size_t i = 0; i < inputs_.size(); ++i) {
       if (inputs_[i] == nullptr || heads_[i] != nullptr) continue;
       std::optional<EventBatch> batch = TRY(inputs_[i]->next());
       if (batch)
-        heads_[i] = std::make_unique<Head>(*std::move(batch));
+        heads_[i] = std::make_unique<Head>(packed({*std::move(batch)}));
       else
         inputs_[i].reset();
     }
@@ -230,7 +229,9 @@ class MergeNewestFirst final : public query::Operator {
       if (head != nullptr && (border == nullptr || ends_before(*head, *border)))
         border = head.get();
     if (border == nullptr) return std::optional<EventBatch>();
-    return std::optional(take_up_to(*border));
+    if (task_.request.late) return std::optional(take_up_to(*border));
+    unpacker_ = event::FieldUnpacker(take_up_to(*border), query::batch_bytes_max(task_.execution));
+    return std::optional(unpacker_.take());
   }
 
  private:
@@ -261,31 +262,22 @@ class MergeNewestFirst final : public query::Operator {
       parts.push_back(batch.slice(0, counts[i]));
       heads_[i] = std::make_unique<Head>(batch.slice(counts[i], batch.rows() - counts[i]));
     }
-    return parts.size() == 1 ? std::move(parts.front()) : merge(parts);
-  }
-
-  EventBatch merge(const std::vector<EventBatch>& parts) {
-    std::unordered_set<std::string_view> names;
-    std::uint64_t rows = 0;
-    std::uint64_t values = 0;
-    for (const EventBatch& part : parts) {
-      for (const event::Field& field : part.fields()) names.insert(field.name);
-      rows += part.rows();
-      values += scan::count_values(part);
-    }
-    if (scan::is_too_sparse(rows * names.size(), values)) {
-      sparse_ = {};
-      for (const EventBatch& part : parts) sparse_.add_rows(part);
-      sparse_.sort();
-      return sparse_.take();
-    }
-    const EventBatch all = event::concat(parts);
+    if (parts.size() == 1) return std::move(parts.front());
+    const EventBatch all = packed(std::move(parts));
     return all.take(scan::rows_newest_first(all));
   }
 
+  EventBatch packed(std::vector<EventBatch> parts) const {
+    const query::ScanRequest& request = task_.request;
+    return event::concat_packing(std::move(parts), [&](std::string_view name) {
+      return !request.all_fields || request.is_early(name);
+    });
+  }
+
+  const ScanTask& task_;
   std::vector<OperatorPtr> inputs_;  // Null: it has ended.
   std::vector<std::unique_ptr<Head>> heads_;
-  scan::SparseRows sparse_;  // Merged rows that are still to be given.
+  event::FieldUnpacker unpacker_;  // Merged rows that are still to be given.
 };
 
 }  // namespace
@@ -304,8 +296,9 @@ query::OperatorPtr share_rows(const ScanTask& task, Share share) {
   return std::make_unique<ShareRows>(task, std::move(share));
 }
 
-query::OperatorPtr merge_newest_first(std::vector<query::OperatorPtr> inputs) {
-  return std::make_unique<MergeNewestFirst>(std::move(inputs));
+query::OperatorPtr merge_newest_first(const ScanTask& task,
+                                      std::vector<query::OperatorPtr> inputs) {
+  return std::make_unique<MergeNewestFirst>(task, std::move(inputs));
 }
 
 }  // namespace lynxdb::distributed

@@ -21,6 +21,6 @@ Result<query::SourcePtr> open_here(const ScanTask& task,
 query::OperatorPtr share_rows(const ScanTask& task, Share share);
 
 // Inputs are in order and have those columns; so has the output.
-query::OperatorPtr merge_newest_first(std::vector<query::OperatorPtr> inputs);
+query::OperatorPtr merge_newest_first(const ScanTask& task, std::vector<query::OperatorPtr> inputs);
 
 }  // namespace lynxdb::distributed

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "query/engine/plan/attached_values.h"
+#include "query/engine/plan/late_decoding.h"
 #include "query/spl2/printer.h"
 
 namespace lynxdb::query {
@@ -52,6 +53,11 @@ class Describer {
       result.steps.push_back(describe_step(plan, i));
       add_subs(plan.commands[i].command, plan.needed[i + 1], plan.sources, result.subs);
     }
+    const auto surveyed = command_to_survey(pipeline, plan.sources);
+    for (StepDescription& step : result.steps)
+      if (options_.newest_first && surveyed &&
+          step.text == spl2::to_text(pipeline.commands[*surveyed]))
+        step.note = "a first scan finds the matching columns, and the query is planned for those";
     return result;
   }
 
@@ -157,6 +163,10 @@ std::vector<std::string> scan_measures(const ScanRequest& scan) {
   if (scan.limit && !scan.limit->order.empty())
     lines.push_back(fmt::format("keeps the best {} events by {}", scan.limit->rows,
                                 scan.limit->order[0].field));
+  if (scan.late)
+    add(scan.late->by_reference ? "reads whole events only for the result; until then only"
+                                : "keeps sparse fields packed, except for",
+        user_fields(scan.late->early));
   if (scan.passing_wanted > 0)
     lines.push_back(fmt::format("stops after {} events", scan.passing_wanted));
   return lines;

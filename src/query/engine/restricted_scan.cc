@@ -123,9 +123,7 @@ bool request_whole_field(const std::string& field, ScanRequest& request) {
   std::erase_if(request.matched, [&](const MatchedField& each) { return each.field == field; });
   if (field == event::kRaw) request.instead_of_raw.clear();
   if (request.is_unread && request.is_unread(field)) request.is_unread = nullptr;
-  if (request.all_fields || std::ranges::count(request.fields, field) > 0) return false;
-  request.fields.push_back(field);
-  return true;
+  return request.add_field(field);
 }
 
 Result<> prepend_row_filter(const spl2::Command& filter, base::FeatureLevel level,
@@ -221,6 +219,7 @@ class HiddenReads {
     request.matched.clear();
     request.instead_of_raw.clear();
     request.is_unread = nullptr;
+    request.read_whole_events();
     request.shard_text.clear();  // Also keeps the result cache out of it.
     return {};
   }

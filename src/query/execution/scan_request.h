@@ -10,10 +10,11 @@
 #include <string_view>
 #include <vector>
 
+#include "data/event/label_fields.h"
 #include "platform/base/feature_level.h"
 #include "platform/base/match_automaton.h"
-#include "platform/base/wildcard.h"
 #include "query/execution/int_range.h"
+#include "query/execution/late_fields.h"
 #include "query/execution/operator.h"
 #include "query/execution/store_part.h"
 
@@ -88,6 +89,8 @@ struct ScanRequest {
   // With `all_fields`: if there are any, only fields that match one of them are read. See
   // platform/base/wildcard.h.
   std::vector<std::string> field_patterns{};
+  // With `all_fields`. Only with it may batches have event::kPackedFields.
+  std::optional<LateFields> late{};
   // Every event that can pass has a `_raw` that contains each of these (ASCII case ignored); of one
   // with several lines, one of them.
   std::vector<std::string> raw_contains;
@@ -138,9 +141,25 @@ struct ScanRequest {
     return !segments || std::ranges::binary_search(*segments, id);
   }
   bool matches_patterns(std::string_view field) const {
-    return field_patterns.empty() || std::ranges::any_of(field_patterns, [&](const auto& pattern) {
-             return base::matches_wildcards(pattern, field);
-           });
+    return field_patterns.empty() || matches_any_pattern(field_patterns, field);
+  }
+  bool reads(std::string_view field) const {
+    return all_fields ? matches_patterns(field) : std::ranges::count(fields, field) > 0;
+  }
+  bool is_early(std::string_view field) const { return late && late->is_early(field); }
+  // With `all_fields`: every field comes, and as a column.
+  void read_whole_events() {
+    field_patterns.clear();
+    late.reset();
+  }
+  // Makes sure that the field comes as a column. True if it was added to `fields`.
+  bool add_field(const std::string& field) {
+    if (event::is_label_request(field)) read_whole_events();  // It may mean any column.
+    if (!matches_patterns(field)) field_patterns.push_back(field);
+    if (late && !is_early(field)) late->early.push_back(field);
+    if (all_fields || std::ranges::count(fields, field) > 0) return false;
+    fields.push_back(field);
+    return true;
   }
   bool wants_unflushed() const { return !segments || segments->empty(); }
   // Only the number of events matters: no field is read at all.

@@ -1,5 +1,7 @@
 // One compact JSON object per line. This is what pipes get, so it must keep up with the scan: what
 // depends on the column alone (order, key text, kind) is settled once per batch.
+#include <algorithm>
+#include <array>
 #include <string>
 #include <vector>
 
@@ -27,14 +29,31 @@ class NdjsonWriter final : public Writer {
 
   Result<> write(const event::EventBatch& batch) override {
     prepare(batch);
-    for (std::size_t row = 0; row < batch.rows(); ++row) {
-      append_row(row);
-      TRY(out_.flush_if_full());
+    for (std::size_t first = 0; first < batch.rows(); first += kBlockRows) {
+      const std::size_t rows = std::min(kBlockRows, batch.rows() - first);
+      find_printed(first, rows);
+      for (std::size_t i = 0; i < rows; ++i) {
+        append_row(first + i, printed_[i]);
+        TRY(out_.flush_if_full());
+      }
     }
     return {};
   }
 
  private:
+  static constexpr std::size_t kBlockRows = 64;
+  using Columns = std::vector<const PreparedColumn*>;
+
+  // By null bitmaps, so that a row costs only as much as it has values.
+  void find_printed(std::size_t first, std::size_t rows) {
+    for (Columns& columns : printed_) columns.clear();
+    for (const PreparedColumn& column : columns_) {
+      const auto add = [&](std::size_t i) { printed_[i].push_back(&column); };
+      if (!column.field->named) column.column->null_bitmap().for_each_present(first, rows, add);
+      for (std::size_t i = 0; column.field->named && i < rows; ++i) add(i);
+    }
+  }
+
   void prepare(const event::EventBatch& batch) {
     columns_.clear();
     for (const std::size_t i : event::print_order(batch)) {
@@ -49,7 +68,12 @@ class NdjsonWriter final : public Writer {
       prepared.key = ",";
       event::append_json_string(field.name, prepared.key);
       prepared.key += ':';
-      if (column.kind() == Kind::kDictionary) prepare_entries(column, prepared);
+      if (column.kind() != Kind::kDictionary) continue;
+      // Entries that are seldom used are not worth preparing.
+      if (2 * column.dictionary()->size() <= column.size() - column.null_count())
+        prepare_entries(column, prepared);
+      else
+        prepared.kind = Kind::kMixed;
     }
   }
 
@@ -58,9 +82,10 @@ class NdjsonWriter final : public Writer {
       event::append_json_string(entry, prepared.entries.emplace_back());
   }
 
-  void append_row(std::size_t row) {
+  void append_row(std::size_t row, const Columns& columns) {
     const std::size_t begin = out_.size();
-    for (const PreparedColumn& column : columns_) {
+    for (const PreparedColumn* printed : columns) {
+      const PreparedColumn& column = *printed;
       if (column.column->is_null(row)) {
         if (!column.field->prints_null(row)) continue;
         out_.append(column.key);
@@ -103,6 +128,7 @@ class NdjsonWriter final : public Writer {
   OutputBuffer& out_;
   JsonCells cells_;
   std::vector<PreparedColumn> columns_;
+  std::array<Columns, kBlockRows> printed_;  // For each row of a block.
 };
 
 }  // namespace

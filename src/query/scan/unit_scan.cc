@@ -54,9 +54,13 @@ bool has_cheap_keys(const UnitReader& reader, const query::ScanFilter& thinning)
 }
 
 std::vector<std::string> fields_to_fetch(const UnitReader& reader, const UnitScan& scan,
-                                         OrderColumns order) {
+                                         OrderColumns order,
+                                         std::span<const std::string> left_out) {
   std::vector<std::string> fields =
       scan.request.all_fields ? all_fields_of(reader, scan) : scan.fields;
+  std::erase_if(fields, [&](const std::string& field) {
+    return scan.reads_late_rows || std::ranges::binary_search(left_out, field);
+  });
   if (order == OrderColumns::kNo) return fields;
   for (const std::string_view name : {event::kTime, kOffsetColumn, kPartitionColumn, kRankColumn})
     if (std::ranges::count(fields, name) == 0) fields.emplace_back(name);
@@ -64,8 +68,9 @@ std::vector<std::string> fields_to_fetch(const UnitReader& reader, const UnitSca
 }
 
 Result<event::EventBatch> fetch_stored(UnitReader& reader, const RowMask& rows,
-                                       const UnitScan& scan, OrderColumns order) {
-  std::vector<std::string> fields = fields_to_fetch(reader, scan, order);
+                                       const UnitScan& scan, OrderColumns order,
+                                       std::span<const std::string> left_out) {
+  std::vector<std::string> fields = fields_to_fetch(reader, scan, order, left_out);
   if (fields.empty()) return event::EventBatch(rows.count());
   for (const query::MatchedField& matched : scan.request.matched)
     if (std::ranges::count(fields, matched.field) > 0)
@@ -126,8 +131,8 @@ Result<RowMask> passing_rows(UnitReader& reader, const Unit& unit, const TimeRan
 }
 
 Result<event::EventBatch> fetch_rows(UnitReader& reader, const RowMask& rows, const UnitScan& scan,
-                                     OrderColumns order) {
-  event::EventBatch batch = TRY(fetch_stored(reader, rows, scan, order));
+                                     OrderColumns order, std::span<const std::string> left_out) {
+  event::EventBatch batch = TRY(fetch_stored(reader, rows, scan, order, left_out));
   if (names_attached_values(scan.fields) && reader.has_attached()) {
     const segment::RowIds in_order = reader.in_order(rows);
     TRY(add_attached_values(reader, &in_order, batch));

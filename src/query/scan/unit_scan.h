@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,8 @@ inline void count_skipped(event::ScanCounters::Count (&counts)[event::kSkips], e
   counts[static_cast<std::size_t>(why)] += count;
 }
 
+class StoredLateRows;  // late_rows.h
+
 // What is the same for all units of a scan. Outlives their scans; thread-safe.
 struct UnitScan {
   const query::ScanRequest& request;
@@ -42,6 +45,8 @@ struct UnitScan {
   const std::atomic<bool>& stopped;  // Nobody wants the rows any more: they may be left out.
   // Those of the request's that are to come out, unless it wants all.
   std::vector<std::string> fields{};
+  StoredLateRows* late_rows = nullptr;  // If set, each row gets a reference from it.
+  bool reads_late_rows = false;         // Only the late fields come out, and all of them packed.
 
   bool wants_index(std::string_view name) const;
 };
@@ -68,9 +73,10 @@ Result<query::RowMask> passing_rows(UnitReader& reader, const Unit& unit, const 
                                     std::uint64_t enough);
 
 // What the query reads of these rows. Rows newest first; of one time those with the higher offset
-// first. Field names that are not stored are left out.
+// first. Field names that are not stored are left out, and so are those of the sorted `left_out`.
 Result<event::EventBatch> fetch_rows(UnitReader& reader, const query::RowMask& rows,
-                                     const UnitScan& scan, OrderColumns order);
+                                     const UnitScan& scan, OrderColumns order,
+                                     std::span<const std::string> left_out = {});
 
 // Whether the footer alone tells that no row of the row group can pass, and why.
 std::optional<event::Skip> skip_row_group(const segment::Footer& footer,

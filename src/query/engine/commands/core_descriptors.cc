@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "platform/base/shortcuts.h"
 #include "platform/base/units.h"
 #include "query/engine/operators/format.h"
 #include "query/engine/operators/operators.h"
@@ -51,6 +52,11 @@ class FillnullDescriptor final
   spl2::FieldUse fields() const override {
     if (arguments.fields.empty()) return {.output = Output::kAdds};
     return {arguments.fields, arguments.fields, Output::kAdds, arguments.fields};
+  }
+  // It fills each column from that column alone.
+  FieldSet fields_before(FieldSet needed) const override {
+    if (arguments.fields.empty() && base::is_enabled(base::Shortcut::kLateFields)) return needed;
+    return CoreDescriptor::fields_before(std::move(needed));
   }
   Visible visible_to_parser() const override { return Visible::kColumns; }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
@@ -115,6 +121,7 @@ class GlobRenameDescriptor final
     const std::string suffix = arguments.to.substr(prefix.size() + 1);
     const std::size_t fixed = prefix.size() + suffix.size();
     FieldSet before = needed;
+    if (needed.all()) before.add_pattern(arguments.from);
     for (const std::string& name : needed.names())
       for (const std::string& stored : stored_fields_of(name))
         if (stored.size() >= fixed && stored.starts_with(prefix) && stored.ends_with(suffix))

@@ -21,6 +21,8 @@ inline constexpr std::uint64_t kMapSearchesMax = 1'000;
 OperatorPtr make_deferred_command(OperatorPtr input, const spl2::Command& command,
                                   spl2::TimeBounds searched, ContinuePipeline run,
                                   Execution& execution);
+// Its expansion for these rows, which are read and dropped. It must need only their columns.
+Result<std::vector<spl2::Command>> expand_for_rows(const spl2::Command& command, Operator& rows);
 OperatorPtr make_appendpipe(OperatorPtr input, const spl2::AppendpipeCommand& command,
                             ContinuePipeline run, Execution& execution);
 OperatorPtr make_map(OperatorPtr input, const spl2::Command& command, OpenSearch open,

@@ -49,7 +49,7 @@ class InputSpool final : public Operator {
 // Collects InputFacts. They do not depend on how the rows were divided into batches.
 class InputSurvey {
  public:
-  void add_columns(const event::EventBatch& batch) {
+  Result<> add_columns(const event::EventBatch& batch, std::string_view command) {
     for (const event::Field& field : batch.fields()) {
       const bool has_values = field.column->null_count() < batch.rows();
       if (field.name == event::kAttachedValues || (!field.named && !has_values)) continue;
@@ -61,6 +61,11 @@ class InputSurvey {
       for (std::size_t row = 0; row < batch.rows(); ++row)
         seen.longest = std::max(seen.longest, field.column->view(row).list_size());
     }
+    if (columns_.size() <= kDeferredColumnsMax) return {};
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("{}: the rows have more than {} different fields", command,
+                             kDeferredColumnsMax),
+                 "select the fields with `fields` first"};
   }
 
   void add_times(const event::EventBatch& batch) {
@@ -75,7 +80,6 @@ class InputSurvey {
     }
   }
 
-  std::size_t column_count() const { return columns_.size(); }
   spl2::TimeBounds times() const { return times_; }
 
   // The columns of a table keep their order. Fields of events follow, as events print them.
@@ -100,6 +104,14 @@ class InputSurvey {
   std::vector<std::string> placed_;
   spl2::TimeBounds times_;
 };
+
+Result<std::vector<spl2::Command>> expansion_of(const spl2::Command& command,
+                                                const spl2::InputFacts& facts) {
+  std::vector<spl2::Command> commands =
+      TRY(spl2::expand_deferred(std::get<spl2::DeferredCommand>(command.node), facts));
+  for (spl2::Command& each : commands) each.span = command.span;
+  return commands;
+}
 
 class DeferredOperator final : public Operator {
  public:
@@ -133,8 +145,7 @@ class DeferredOperator final : public Operator {
       survey.describe_columns(facts);
       if (reads_times) facts.times = survey.times();
     }
-    std::vector<spl2::Command> commands = TRY(spl2::expand_deferred(deferred, facts));
-    for (spl2::Command& command : commands) command.span = command_.span;
+    const std::vector<spl2::Command> commands = TRY(expansion_of(command_, facts));
     rows_ = TRY(run_(std::move(rows_), commands));
     return {};
   }
@@ -143,13 +154,8 @@ class DeferredOperator final : public Operator {
     InputSurvey survey;
     auto spool = std::make_unique<InputSpool>(execution_, command_.name);
     while (const std::optional<event::EventBatch> batch = TRY(rows_->next())) {
-      if (reads_columns) survey.add_columns(*batch);
+      if (reads_columns) TRY(survey.add_columns(*batch, command_.name));
       if (reads_times) survey.add_times(*batch);
-      if (survey.column_count() > kDeferredColumnsMax)
-        return Error{ErrorCode::kInvalidArgument,
-                     fmt::format("{}: the rows have more than {} different fields", command_.name,
-                                 kDeferredColumnsMax),
-                     "select the fields with `fields` first"};
       TRY(spool->add(*batch));
     }
     rows_ = std::move(spool);
@@ -187,6 +193,15 @@ OperatorPtr make_deferred_command(OperatorPtr input, const spl2::Command& comman
                                   Execution& execution) {
   return std::make_unique<DeferredOperator>(std::move(input), command, searched, std::move(run),
                                             execution);
+}
+
+Result<std::vector<spl2::Command>> expand_for_rows(const spl2::Command& command, Operator& rows) {
+  InputSurvey survey;
+  while (const std::optional<event::EventBatch> batch = TRY(rows.next()))
+    TRY(survey.add_columns(*batch, command.name));
+  spl2::InputFacts facts;
+  survey.describe_columns(facts);
+  return expansion_of(command, facts);
 }
 
 OperatorPtr make_appendpipe(OperatorPtr input, const spl2::AppendpipeCommand& command,

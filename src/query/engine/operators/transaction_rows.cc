@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "data/event/packed_fields.h"
 #include "query/engine/rows/ordinal.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/values.h"
@@ -43,6 +44,7 @@ std::set<std::string> key_fields_of(const std::vector<EventRange>& events) {
   std::set<std::string> names;
   for (const EventRange& range : events)
     for (const event::Field& field : range.batch->fields()) names.insert(field.name);
+  names.erase(std::string(event::kPackedFields));
   return names;
 }
 
@@ -86,7 +88,8 @@ void TransactionRows::read_from(const std::shared_ptr<const event::EventBatch>& 
   for (const std::string& key : key_fields_)
     source_.of_first.push_back({key, resolve_field(*batch, key)});
   for (const event::Field& field : batch->fields())
-    if (!is_computed(field.name)) source_.others.push_back({field.name, field.column});
+    if (!is_computed(field.name) && field.name != event::kPackedFields)
+      source_.others.push_back({field.name, field.column});
 }
 
 void TransactionRows::add(const std::vector<EventRange>& events,
@@ -107,7 +110,8 @@ void TransactionRows::add(const std::vector<EventRange>& events,
     else
       column(field).append(field.values->view(first.begin));
   }
-  add_raw(events);
+  add_joined(event::kRaw, "\n", events);
+  add_joined(event::kPackedFields, "", events);
   if (events.size() == 1 && !command_.lists_all && command_.listed.empty()) {
     for (Source::Field& field : source_.others) {
       for (std::uint32_t row = first.begin; row < first.end; ++row)
@@ -132,19 +136,35 @@ event::Value TransactionRows::take_distinct() {
   return event::Value::list(std::move(elements));
 }
 
-void TransactionRows::add_raw(const std::vector<EventRange>& events) {
+void TransactionRows::add_joined(std::string_view name, std::string_view separator,
+                                 const std::vector<EventRange>& events) {
   std::string joined;
   bool any = false;
   for (const EventRange& range : events) {
-    const event::ColumnPtr* raw = range.batch->find(event::kRaw);
-    for (std::uint32_t row = range.begin; raw != nullptr && row < range.end; ++row) {
-      if ((*raw)->is_null(row)) continue;
-      if (any) joined.push_back('\n');
+    const event::ColumnPtr* texts = range.batch->find(name);
+    for (std::uint32_t row = range.begin; texts != nullptr && row < range.end; ++row) {
+      if ((*texts)->is_null(row)) continue;
+      if (any) joined += separator;
       any = true;
-      event::append_text((*raw)->view(row), joined);
+      event::append_text((*texts)->view(row), joined);
     }
   }
-  if (any) column(std::string(event::kRaw)).append_string(joined);
+  if (any) column(std::string(name)).append_string(joined);
+}
+
+event::ColumnPtr TransactionRows::merge_packed(const event::Column& cells) {
+  event::FieldPacker merged(cells.size());
+  for (std::size_t row = 0; row < cells.size(); ++row) {
+    std::map<std::string_view, std::vector<event::Value>> fields;
+    event::for_each_packed(event::packed_cell(cells, row), [&](auto name, auto value) {
+      if (name != event::kRowReference) fields[name].push_back(value.to_value());
+    });
+    for (const auto& [name, values] : fields) {
+      for (const event::Value& value : values) distinct_.add(value);
+      merged.add(row, name, take_distinct());
+    }
+  }
+  return merged.finish();
 }
 
 void TransactionRows::add_field(const std::string& name, const std::vector<EventRange>& events) {

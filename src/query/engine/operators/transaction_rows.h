@@ -39,6 +39,10 @@ class TransactionRows {
   // All rows added since the last take. They carry kOrdinalField of their first event.
   event::EventBatch take();
 
+  // Of a column of packed fields (event::kPackedFields) in such rows, which holds the cells of all
+  // their events: each field once, with the values that it would have had as a column.
+  event::ColumnPtr merge_packed(const event::Column& cells);
+
   // _time, what transaction computes, the keys, _raw, then the other fields by name.
   event::EventBatch in_print_order(const event::EventBatch& batch) const;
 
@@ -61,7 +65,8 @@ class TransactionRows {
   event::ColumnBuilder& column(Source::Field& field);
   void add_field(const std::string& name, const std::vector<EventRange>& events);
   void add_listed(const std::string& name, const std::vector<EventRange>& events);
-  void add_raw(const std::vector<EventRange>& events);
+  void add_joined(std::string_view name, std::string_view separator,
+                  const std::vector<EventRange>& events);
   event::Value take_distinct();
   bool is_computed(const std::string& name) const;
 

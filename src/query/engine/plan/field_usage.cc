@@ -5,6 +5,7 @@
 
 #include "data/event/common_fields.h"
 #include "data/event/event_batch.h"
+#include "platform/base/shortcuts.h"
 #include "platform/base/wildcard.h"
 #include "query/engine/plan/command_descriptor.h"
 #include "query/expression/nodes/field.h"
@@ -32,6 +33,13 @@ bool FieldSet::may_read(std::string_view stored) const {
     const std::vector<std::string> read = stored_fields_of(name);
     return std::find(read.begin(), read.end(), stored) != read.end();
   });
+}
+
+std::vector<std::string> stored_patterns(const FieldSet& read) {
+  std::set<std::string> patterns = read.patterns();
+  for (const std::string& name : read.names())
+    for (std::string& field : stored_fields_of(name)) patterns.insert(std::move(field));
+  return {patterns.begin(), patterns.end()};
 }
 
 namespace {
@@ -104,8 +112,14 @@ struct Before {
     if (command.remove) return needed;
     FieldSet before;
     for (const spl2::FieldName& field : command.fields) {
-      if (field.glob) return FieldSet::everything();
-      before.add(field.name);
+      if (!field.glob)
+        before.add(field.name);
+      else if (!prunes_wildcards())
+        before.add_all();
+      else if (needed.is_unbounded())
+        before.add_pattern(field.name);
+      else
+        before.add(needed);
     }
     return before;
   }
@@ -119,8 +133,22 @@ struct Before {
     return needed;
   }
   FieldSet operator()(const spl2::DeferredCommand& command) {
-    return command.needs.columns ? FieldSet::everything() : read_by(*command.sample);
+    if (!command.needs.columns) return read_by(*command.sample);
+    if (needed.all() || !prunes_wildcards()) return FieldSet::everything();
+    // It fills each column from that column alone, which may be a path into another one.
+    if (whole.name == "filldown") {
+      for (const std::string& field : stored_patterns(needed)) needed.add(field);
+      return needed;
+    }
+    const auto is_unread = [&](const spl2::Command& step) {
+      return std::holds_alternative<spl2::EvalCommand>(step.node) &&
+             !declares_change(spl2::field_use(step), needed);
+    };
+    return whole.name == "addtotals" && std::ranges::all_of(command.sample->commands, is_unread)
+               ? needed
+               : FieldSet::everything();
   }
+  static bool prunes_wildcards() { return base::is_enabled(base::Shortcut::kLateFields); }
   FieldSet read_by(const spl2::Pipeline& pipeline) const {
     FieldSet before = needed;
     for (const spl2::Command& command : std::views::reverse(pipeline.commands))

@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "query/spl2/descriptor.h"
 
@@ -20,6 +21,7 @@ class FieldSet {
 
   // Whether it holds more than names(). If so, it may still be bounded by patterns().
   bool all() const { return all_ || !patterns_.empty(); }
+  bool is_unbounded() const { return all_; }
   const std::set<std::string>& patterns() const { return patterns_; }
   // See platform/base/wildcard.h.
   void add_pattern(std::string_view pattern);
@@ -43,6 +45,9 @@ class FieldSet {
   std::set<std::string> names_;
   std::set<std::string> patterns_;
 };
+
+// Patterns of the stored fields that a set may read, unless it is unbounded.
+std::vector<std::string> stored_patterns(const FieldSet& read);
 
 FieldSet fields_of(const spl2::Expr& expr);
 FieldSet fields_of(const spl2::SearchExpr& expr);  // With `_raw` when it searches text.

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "data/event/event_batch.h"
+#include "data/event/label_fields.h"
 #include "data/event/time/timestamp.h"
 #include "platform/base/shortcuts.h"
 #include "query/engine/plan/command_descriptor.h"
@@ -257,9 +258,9 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
   for (std::size_t i = commands.size(); i-- > 0;)
     read = fields_before(commands[i].command, std::move(read));
   request.all_fields = read.all();
-  const std::set<std::string> stored = stored_fields(read);
-  (read.all() ? request.field_patterns : request.fields).assign(stored.begin(), stored.end());
-  std::ranges::copy(read.patterns(), std::back_inserter(request.field_patterns));
+  // Labels bring columns that nobody has named.
+  if (!read.all() || std::ranges::none_of(read.names(), event::is_label_request))
+    (read.all() ? request.field_patterns : request.fields) = stored_patterns(read);
   request.matched = matched_fields(commands, needed);
   if (base::is_enabled(base::Shortcut::kSkipRaw))
     request.instead_of_raw = fields_instead_of_raw(commands);

@@ -58,8 +58,7 @@ FoundEvents::FoundEvents(const Plan& plan, const std::set<std::string>& fields, 
   const bool hides_values = plan.scan.thinning && plan.scan.thinning->keep->command() != "stats";
   watch_->sees_all = !hides_values && (!plan.scan.limit || plan.scan.limit->order.empty());
   const auto is_scanned = [&](const std::string& name) {
-    return plan.scan.all_fields || (std::ranges::count(plan.scan.fields, name) > 0 &&
-                                    std::ranges::count(plan.scan.only_filtered_by, name) == 0);
+    return plan.scan.reads(name) && std::ranges::count(plan.scan.only_filtered_by, name) == 0;
   };
   for (const PlannedCommand& planned : plan.commands) {
     const auto* stats = std::get_if<spl2::StatsCommand>(&planned.command.node);

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "query/engine/operators/nested.h"
+#include "query/engine/plan/late_decoding.h"
 #include "query/engine/run/pipeline_builder.h"
 #include "query/execution/error_place.h"
 
@@ -22,6 +23,27 @@ bool runs_nested_commands(const spl2::Command& command) {
   return std::holds_alternative<spl2::DeferredCommand>(command.node) ||
          std::holds_alternative<spl2::AppendpipeCommand>(command.node) ||
          std::holds_alternative<spl2::MapCommand>(command.node);
+}
+
+Result<const spl2::Pipeline*> PipelineBuilder::with_wildcards_expanded(
+    const spl2::Pipeline& pipeline, const Sources& default_sources) {
+  const std::optional<std::size_t> place =
+      command_to_survey(pipeline, sources_of(pipeline, default_sources));
+  if (!place || !options_.newest_first) return &pipeline;
+  const spl2::Command& command = pipeline.commands[*place];
+  spl2::Pipeline before = pipeline;
+  before.commands.resize(*place);
+  // A builder of its own keeps this scan out of the hints and the profile.
+  PipelineBuilder survey(query_, options_, open_, execution_);
+  survey.is_reading_ = true;
+  const Reader reader{surveyed_fields(std::get<spl2::DeferredCommand>(command.node)), true};
+  const OperatorPtr rows = TRY(survey.open_pipeline(before, reader, default_sources));
+  const std::vector<spl2::Command> expansion =
+      TRY(placed(expand_for_rows(command, *rows), command.span));
+  std::vector<spl2::Command>& commands = bound_.emplace_back(pipeline).commands;
+  commands.insert(commands.erase(commands.begin() + static_cast<std::ptrdiff_t>(*place)),
+                  expansion.begin(), expansion.end());
+  return &bound_.back();
 }
 
 OperatorPtr PipelineBuilder::add_nested(const Plan& plan, std::size_t place, OperatorPtr input,

@@ -71,6 +71,11 @@ class PipelineBuilder {
   // Likewise, unless it reads a materialised view (plan/view_states.h).
   Result<const spl2::Pipeline*> with_view_states(const spl2::Pipeline& pipeline,
                                                  const Sources& default_sources);
+  // Likewise, unless it has a command_to_survey() (plan/late_decoding.h).
+  Result<const spl2::Pipeline*> with_wildcards_expanded(const spl2::Pipeline& pipeline,
+                                                        const Sources& default_sources);
+  // Runs commands[opened.commands, plan.late_end), and then builds whole events.
+  Result<OperatorPtr> add_late_operators(const Plan& plan, Opened opened, LateFields late);
   // As far as workers can run the plan; `shard` runs its commands before `next`.
   Result<Opened> open_parallel(const Plan& plan, std::size_t next, OpenShard shard,
                                const TransformPtr& filter);
@@ -117,6 +122,7 @@ class PipelineBuilder {
   std::optional<std::vector<std::string>> series_;  // Reading::series
   std::shared_ptr<const ViewSchema> main_view_;     // Null: the main pipeline reads none.
   RemoteGroups* remote_groups_ = nullptr;           // Of the source opened last.
+  std::optional<LateFields> late_;                  // Likewise.
   QueryProfile profile_;
   QueryHints hints_;
 };

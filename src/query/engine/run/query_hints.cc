@@ -47,9 +47,7 @@ void QueryHints::watch_fields(const spl2::Pipeline& pipeline, const Plan& plan,
     return;
   }
   // A reading that only counts skips the inputs of evals, which would seem to be missing.
-  const auto is_scanned = [&](const std::string& name) {
-    return plan.scan.all_fields || std::ranges::count(plan.scan.fields, name) > 0;
-  };
+  const auto is_scanned = [&](const std::string& name) { return plan.scan.reads(name); };
   if (is_reading && !std::ranges::all_of(missing.names(), is_scanned)) return;
   TransformPtr watch = missing.watch();
   if (watch == nullptr) return;

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "data/event/attached_fields.h"
+#include "data/event/packed_fields.h"
 #include "query/engine/transforms/field_names.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/expression/nodes/field.h"
@@ -86,9 +87,10 @@ class RemoveTransform final : public Transform {
 
  private:
   bool removed(const event::EventBatch& batch, std::size_t field) const {
-    if (batch.fields()[field].name == event::kAttachedValues) return false;
+    const std::string& own = batch.fields()[field].name;
+    if (own == event::kAttachedValues || own == event::kPackedFields) return false;
     return std::any_of(names_.begin(), names_.end(), [&](const NamePattern& name) {
-      if (name.glob) return name.glob->matches(batch.fields()[field].name);
+      if (name.glob) return name.glob->matches(own);
       return stored_index(batch, name.name) == field;
     });
   }

@@ -175,10 +175,10 @@ class TermLowering {
   Names columns_matching(const std::string& pattern) {
     Names names = matching_columns(context_, *clause_.input, {{pattern, true, {}}});
     // In Splunk these are ordinary fields.
-    const Names columns = context_.splunk() ? input_columns(context_, *clause_.input) : Names();
     for (const std::string_view alias : {"index", "source", "sourcetype"})
-      if (match_glob(pattern, alias) &&
-          std::ranges::count(columns, *event::alias_target(alias)) > 0)
+      if (context_.splunk() && match_glob(pattern, alias) &&
+          std::ranges::count(input_columns(context_, *clause_.input), *event::alias_target(alias)) >
+              0)
         names.emplace_back(alias);
     return names;
   }

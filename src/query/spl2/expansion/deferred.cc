@@ -29,6 +29,7 @@ Names placeholder_columns(const std::vector<FieldName>& patterns) {
 Names input_columns(Context& context, const std::vector<Command>& commands) {
   if (std::optional<Names> known = known_columns(commands)) return *std::move(known);
   context.input_needs.columns = true;
+  context.input_needs.patterns.emplace_back("*");
   return {kPlaceholderColumn};
 }
 
@@ -38,6 +39,8 @@ Names matching_columns(Context& context, const std::vector<Command>& commands,
   if (std::ranges::any_of(patterns, &FieldName::glob)) {
     columns = known_columns(commands);
     context.input_needs.columns = context.input_needs.columns || !columns;
+    for (const FieldName& pattern : patterns)
+      if (pattern.glob && !columns) context.input_needs.patterns.push_back(pattern.name);
     if (!columns) columns = placeholder_columns(patterns);
   }
   Names names;
@@ -57,7 +60,10 @@ const InputFacts& input_facts(Context& context, InputNeeds needs) {
   static const InputFacts unknown;
   if (context.input != nullptr) return *context.input;
   InputNeeds& all = context.input_needs;
-  all = {all.columns || needs.columns, all.times || needs.times, all.searched || needs.searched};
+  all.columns = all.columns || needs.columns;
+  all.times = all.times || needs.times;
+  all.searched = all.searched || needs.searched;
+  if (needs.columns) all.patterns.emplace_back("*");
   return unknown;
 }
 
@@ -78,7 +84,7 @@ void defer_command(Context& context, InputNeeds needs, Command written, std::siz
   written.node =
       DeferredCommand{.text = std::string(context.cursor.text().substr(span.offset, span.length)),
                       .options = options_for_later(context),
-                      .needs = needs,
+                      .needs = std::move(needs),
                       .sample = std::make_shared<const Pipeline>(std::move(sample))};
   commands.push_back(std::move(written));
 }

@@ -1,0 +1,27 @@
+// The end of late decoding (query/execution/late_fields.h): rows get all their fields as columns.
+#pragma once
+
+#include <optional>
+
+#include "query/execution/execution.h"
+#include "query/execution/late_fields.h"
+#include "query/execution/operator.h"
+#include "query/spl2/ast.h"
+
+namespace lynxdb::query {
+
+struct WholeEventsOptions {
+  LateFields late{};
+  // Whether it may hold rows back, to fetch the references of several batches at once.
+  bool gathers = false;
+  // The command that has joined the packed fields of several events in each row.
+  std::optional<spl2::TransactionCommand> transaction{};
+};
+
+// Errors: those of a scan.
+OperatorPtr make_whole_events(OperatorPtr input, WholeEventsOptions options, Execution& execution);
+
+// Packs every late field. `transaction` needs that to keep the values of a field in order.
+TransformPtr make_packing(LateFields late);
+
+}  // namespace lynxdb::query
