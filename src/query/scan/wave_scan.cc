@@ -242,7 +242,7 @@ Result<WaveScan::Slice> WaveScan::next_slice() {
   auto rows = std::make_unique<SliceBatches>(
       scan_, units_, shared_.keeps_order,
       [this](std::uint32_t i, const SliceBatches::UseReader& use) { return with_reader(i, use); });
-  if (shared_.top)
+  if (shared_.top || !final_rows_.empty())
     TRY(scan_top(number, *rows));
   else if (!is_head || given < shared_.limit->rows)
     TRY(scan_slice(number, is_head ? shared_.limit->rows - given : 0, *rows));

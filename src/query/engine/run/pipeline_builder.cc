@@ -71,11 +71,6 @@ std::size_t end_of_parallel(const Plan& plan) {
   return plan.scan.late ? plan.late_end : plan.commands.size();
 }
 
-bool has_as_columns(const Plan& plan, const std::vector<std::string>& fields) {
-  return !plan.scan.late ||
-         std::ranges::all_of(fields, [&](const auto& field) { return plan.scan.is_early(field); });
-}
-
 // The others only pass rows on, run pipelines of their own, or wait for the object store.
 bool computes_in_turns(const spl2::Command& command) {
   if (std::holds_alternative<spl2::JoinCommand>(command.node)) return true;
@@ -361,10 +356,8 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan,
       !std::get<spl2::JoinCommand>(plan.commands[next].command.node).fields.empty() &&
       base::is_enabled(base::Shortcut::kJoinAhead))
     shard.transforms.push_back(join = std::make_shared<JoinAhead>());
-  // A `dedup` behind the end of late decoding may have keys that are still packed.
   if (const auto thinning =
-          dedup_ahead(plan, next, options_.newest_first, base::Shortcut::kDedupAhead);
-      thinning && has_as_columns(plan, thinning->fields))
+          dedup_ahead(plan, next, options_.newest_first, base::Shortcut::kDedupAhead))
     shard.transforms.push_back(thinning->keep);
   // The filter of a join learns its keys behind the first rows, and workers should not run ahead.
   const bool wants_few =
