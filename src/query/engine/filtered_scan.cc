@@ -62,7 +62,6 @@ Result<SourcePtr> open_filtered(const std::string& filter, const std::string& fi
   const spl2::Command& command = parsed.main->commands.front();
   request.add_field(field);
   std::erase_if(request.matched, [&](const MatchedField& each) { return each.field == field; });
-  request.is_unread = nullptr;
   // Its events alone tell which fields there are, and the filter here sees them once more.
   std::erase_if(request.only_filtered_by, [](const auto& name) {
     return name != event::kRaw && name != event::kAttachedValues;

@@ -122,7 +122,6 @@ std::string search_of_all(std::span<const ScanGrant> grants) {
 bool request_whole_field(const std::string& field, ScanRequest& request) {
   std::erase_if(request.matched, [&](const MatchedField& each) { return each.field == field; });
   if (field == event::kRaw) request.instead_of_raw.clear();
-  if (request.is_unread && request.is_unread(field)) request.is_unread = nullptr;
   return request.add_field(field);
 }
 
@@ -218,7 +217,6 @@ class HiddenReads {
     request.extremes.clear();
     request.matched.clear();
     request.instead_of_raw.clear();
-    request.is_unread = nullptr;
     request.read_whole_events();
     request.shard_text.clear();  // Also keeps the result cache out of it.
     return {};

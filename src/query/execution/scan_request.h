@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -29,6 +30,9 @@ struct MatchedField {
   // Null: only the length is read, and any text of as many characters will do.
   std::shared_ptr<const base::MatchAutomaton> automaton;
   bool only_presence = false;  // Not even the length is read, and any text will do.
+  // Instead of the length, only its template is read (data/patterns/stand_ins.h)...
+  bool only_template = false;
+  std::vector<std::string> unless{};  // ...and not even that of events with one of these fields.
 };
 
 // A condition that every event must meet to come out of the pipeline.
@@ -111,6 +115,8 @@ struct ScanRequest {
   std::vector<MatchedField> matched;
   // `_raw`, the largest field by far, is not read of events that have one of these.
   std::vector<std::string> instead_of_raw{};
+  // With `all_fields`: whether a field is not read after all. May be empty.
+  std::function<bool(std::string_view)> is_unread{};
   // Events outside from <= _time < to cannot pass.
   std::int64_t from_ns = std::numeric_limits<std::int64_t>::min();
   std::int64_t to_ns = std::numeric_limits<std::int64_t>::max();
@@ -141,6 +147,7 @@ struct ScanRequest {
     return !segments || std::ranges::binary_search(*segments, id);
   }
   bool matches_patterns(std::string_view field) const {
+    if (is_unread && is_unread(field)) return false;
     return field_patterns.empty() || matches_any_pattern(field_patterns, field);
   }
   bool reads(std::string_view field) const {
@@ -150,11 +157,13 @@ struct ScanRequest {
   // With `all_fields`: every field comes, and as a column.
   void read_whole_events() {
     field_patterns.clear();
+    is_unread = nullptr;
     late.reset();
   }
   // Makes sure that the field comes as a column. True if it was added to `fields`.
   bool add_field(const std::string& field) {
     if (event::is_label_request(field)) read_whole_events();  // It may mean any column.
+    if (is_unread && is_unread(field)) is_unread = nullptr;
     if (!matches_patterns(field)) field_patterns.push_back(field);
     if (late && !is_early(field)) late->early.push_back(field);
     if (all_fields || std::ranges::count(fields, field) > 0) return false;

@@ -140,7 +140,10 @@ void skip_unused_fields(Reading& reading, std::span<const spl2::Command> before,
     if (!is_filter(command) && !(is_eval && commutes(messages, command))) return;
     read.add(fields_before(command, {}));
   }
-  if (!read.may_read(event::kRaw) && message_fields.size() > 1)
+  // Word searches and labels read fields without naming them.
+  if (read.may_read(event::kRaw) || std::ranges::any_of(read.names(), event::is_label_request))
+    return;
+  if (message_fields.size() > 1)
     reading.instead_of_raw.assign(event::kMessageFields.begin(), event::kMessageFields.end());
   read.add(messages);
   reading.is_unread = [read, skips_ids](std::string_view name) {
