@@ -29,6 +29,7 @@ enum class Shortcut : std::uint8_t {
   kJoinFilter,
   kFirstGroups,
   kTopCandidates,
+  kLateFields,
   // The rest apply to stored events only.
   kSeriesFirst,
   kScanFilters,
@@ -39,7 +40,6 @@ enum class Shortcut : std::uint8_t {
   kExtremes,
   kTextWindows,
   kSkipRaw,
-  kLateFields,
   kKeyIndex,
   kSummaries,
 };
@@ -47,8 +47,9 @@ enum class Shortcut : std::uint8_t {
 // The values of the setting query.disabled_shortcuts.
 inline constexpr std::string_view kShortcutChoices =
     "fold_conditions|filter_pushdown|like_case|sort_limit|dead_evals|any_order|text_prefilter|"
-    "dedup_ahead|join_ahead|join_filter|first_groups|top_candidates|series_first|scan_filters|"
-    "whole_filters|scan_limit|best_rows|scan_dedup|extremes|text_windows|skip_raw|late_fields|key_"
+    "dedup_ahead|join_ahead|join_filter|first_groups|top_candidates|late_fields|series_first|scan_"
+    "filters|"
+    "whole_filters|scan_limit|best_rows|scan_dedup|extremes|text_windows|skip_raw|key_"
     "index|"
     "summaries|all";
 

@@ -39,9 +39,15 @@ std::optional<std::int64_t> read_time(ByteReader& in) {
   return in.fixed<std::int64_t>();
 }
 
+// Begins a pattern in the list of fields. A node that does not know it sends all fields.
+constexpr std::string_view kPatternMark = "_pattern#";
+
 void put_scan(const query::ScanRequest& scan, std::string& out) {
   put_bool(scan.all_fields, out);
-  metadata::put_strings(scan.fields, out);
+  std::vector<std::string> fields = scan.fields;
+  for (const std::string& pattern : scan.field_patterns)
+    fields.push_back(std::string(kPatternMark) + pattern);
+  metadata::put_strings(fields, out);
   metadata::put_strings(scan.raw_contains, out);
   base::put_fixed(scan.from_ns, out);
   base::put_fixed(scan.to_ns, out);
@@ -57,7 +63,12 @@ void put_scan(const query::ScanRequest& scan, std::string& out) {
 query::ScanRequest read_scan(ByteReader& in) {
   query::ScanRequest scan;
   scan.all_fields = read_bool(in);
-  scan.fields = metadata::read_strings(in);
+  for (std::string& field : metadata::read_strings(in)) {
+    if (scan.all_fields && field.starts_with(kPatternMark))
+      scan.field_patterns.push_back(field.substr(kPatternMark.size()));
+    else
+      scan.fields.push_back(std::move(field));
+  }
   scan.raw_contains = metadata::read_strings(in);
   scan.from_ns = in.fixed<std::int64_t>();
   scan.to_ns = in.fixed<std::int64_t>();

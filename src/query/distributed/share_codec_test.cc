@@ -55,6 +55,16 @@ TEST(ShareCodec, ARequestComesBackAsItWas) {
   EXPECT_EQ(encode(*got), encode(sent));
 }
 
+TEST(ShareCodec, PatternsTravelAmongTheFields) {
+  ShareRequest sent = full_request();
+  sent.scan.all_fields = true;
+  sent.scan.field_patterns = {"took*", "host"};
+  const auto got = decode_share_request(encode(sent));
+  ASSERT_TRUE(got.has_value()) << got.error().message;
+  EXPECT_EQ(got->scan.fields, sent.scan.fields);
+  EXPECT_EQ(got->scan.field_patterns, sent.scan.field_patterns);
+}
+
 TEST(ShareCodec, ARequestNamesItsLevel) {
   ShareRequest request = full_request();
   EXPECT_TRUE(encode(request).starts_with("\x03\x0a"));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <unordered_map>
 #include <utility>
 
@@ -18,15 +19,17 @@ using event::EventBatch;
 
 class Packing final : public Transform {
  public:
-  explicit Packing(LateFields late) : late_(std::move(late)) {}
+  Packing(LateFields late, Packs packs) : late_(std::move(late)), packs_(packs) {}
 
   Result<EventBatch> apply(EventBatch batch) const override {
-    return event::pack_fields(std::move(batch),
-                              [&](std::string_view name) { return !late_.is_early(name); });
+    const auto is_early = [&](std::string_view name) { return late_.is_early(name); };
+    if (packs_ == Packs::kAll) return event::pack_fields(std::move(batch), std::not_fn(is_early));
+    return batch.ordered() ? batch : event::concat_packing({std::move(batch)}, is_early);
   }
 
  private:
   const LateFields late_;
+  const Packs packs_;
 };
 
 template <typename Visit>
@@ -149,6 +152,8 @@ OperatorPtr make_whole_events(OperatorPtr input, WholeEventsOptions options, Exe
   return std::make_unique<WholeEvents>(std::move(input), std::move(options), execution);
 }
 
-TransformPtr make_packing(LateFields late) { return std::make_shared<Packing>(std::move(late)); }
+TransformPtr make_packing(LateFields late, Packs packs) {
+  return std::make_shared<Packing>(std::move(late), packs);
+}
 
 }  // namespace lynxdb::query

@@ -1,6 +1,7 @@
 // The end of late decoding (query/execution/late_fields.h): rows get all their fields as columns.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 
 #include "query/execution/execution.h"
@@ -21,7 +22,11 @@ struct WholeEventsOptions {
 // Errors: those of a scan.
 OperatorPtr make_whole_events(OperatorPtr input, WholeEventsOptions options, Execution& execution);
 
-// Packs every late field. `transaction` needs that to keep the values of a field in order.
-TransformPtr make_packing(LateFields late);
+enum class Packs : std::uint8_t {
+  kSparse,  // For sources that give every field as a column, such as files.
+  kAll,     // `transaction` needs that to keep the values of a field in order.
+};
+// Packs late fields.
+TransformPtr make_packing(LateFields late, Packs packs);
 
 }  // namespace lynxdb::query

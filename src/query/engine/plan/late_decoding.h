@@ -9,7 +9,7 @@
 
 namespace lynxdb::query {
 
-// Sets `scan.late` and `late_end`, if whole stored events pass through an operator.
+// Sets `scan.late` and `late_end`, if whole events pass through an operator.
 void plan_late_fields(Plan& plan, const ShapeOfCte& cte);
 
 // The place of a command with wildcards, such as `stats avg(took*)`, whose columns a scan of its

@@ -197,7 +197,8 @@ void plan_scan(Plan& plan, const QueryOptions& options, const PlanContext& conte
   request_view_states(plan);
   if (options.describes_shards) describe_shard(plan, options);
   if (options.describes_shards && !context.has_private_filter) describe_limit(plan);
-  if (options.newest_first && !context.reads_view) plan_late_fields(plan, context.cte);
+  if (!context.reads_view) plan_late_fields(plan, context.cte);
+  if (plan.scan.late && !options.newest_first) plan.scan.late->by_reference = false;
   narrow_to_time_range(plan.scan, options);
 }
 

@@ -129,6 +129,32 @@ TEST(FieldUsage, ReadsOnlyTheFieldsThatAreUsed) {
   EXPECT_THAT(fields_read("| stats count by a.b.c"), ElementsAre("a", "a.b", "a.b.c"));
 }
 
+TEST(FieldUsage, FollowsWildcardsAndCommandsThatFillEachColumnAlone) {
+  EXPECT_THAT(fields_read("| where x > 1 | fields a*, b"), ElementsAre("a*", "b", "x"));
+  EXPECT_THAT(fields_read("| rename a* AS b* | fields b*"), ElementsAre("a*", "b*"));
+  EXPECT_THAT(fields_read("| table * | stats count by a"), ElementsAre("a"));
+  for (const std::string command : {"fillnull", "filldown", "addtotals"})
+    EXPECT_THAT(fields_read("| " + command + " | stats count by a"), ElementsAre("a")) << command;
+  EXPECT_THAT(fields_read("| addtotals | stats sum(Total)"), ElementsAre("*"));
+}
+
+TEST(Scan, LeavesFieldsInTheStoreIfFewRowsComeOut) {
+  const auto late = [](std::string_view text) {
+    QueryOptions options;
+    options.newest_first = true;
+    return describe(std::get<spl2::Query>(spl2::parse(text)), options).back().scan.late;
+  };
+  const auto rare = late("| eventstats count AS n by user | where n < 3");
+  ASSERT_TRUE(rare && rare->by_reference);
+  EXPECT_THAT(rare->early, ElementsAre("_time", "n", "user"));
+  const auto sorted = late("| sort a");
+  ASSERT_TRUE(sorted);
+  EXPECT_FALSE(sorted->by_reference);
+  EXPECT_FALSE(late("| where a > 1"));
+  EXPECT_FALSE(late("| dedup a | table b"));
+  EXPECT_FALSE(late("| join a [| where b > 1]"));
+}
+
 TEST(Scan, AsksForLinesWithTheSearchedText) {
   EXPECT_THAT(describe_main("\"connection refused\" | stats count").scan.raw_contains,
               ElementsAre("connection refused"));

@@ -71,6 +71,10 @@ std::size_t end_of_parallel(const Plan& plan) {
   return plan.scan.late ? plan.late_end : plan.commands.size();
 }
 
+bool has_head_after_shard(const Plan& plan) {
+  return std::holds_alternative<spl2::HeadCommand>(plan.commands[plan.transforms].command.node);
+}
+
 // The others only pass rows on, run pipelines of their own, or wait for the object store.
 bool computes_in_turns(const spl2::Command& command) {
   if (std::holds_alternative<spl2::JoinCommand>(command.node)) return true;
@@ -245,6 +249,8 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
   }
   if (TransformPtr drop = searches_other_scans_ ? nullptr : drop_attached_values(plan))
     shard.transforms.push_back(std::move(drop));
+  if (plan.scan.late && !has_head_after_shard(plan))
+    shard.transforms.push_back(make_packing(*plan.scan.late, Packs::kSparse));
   if (!plan.partial_aggregation) return shard;
   shard.stage =
       TRY(compile_stage(plan.commands[plan.transforms].command, context(plan, plan.transforms)));
@@ -328,14 +334,14 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
 Result<OperatorPtr> PipelineBuilder::add_late_operators(const Plan& plan, Opened opened,
                                                         LateFields late) {
   // The first hits of a search are shown at once.
-  WholeEventsOptions options{.gathers = !std::holds_alternative<spl2::HeadCommand>(
-                                 plan.commands[plan.transforms].command.node)};
+  WholeEventsOptions options{.gathers = !has_head_after_shard(plan)};
   OperatorPtr rows = std::move(opened.rows);
   for (std::size_t i = opened.commands; i < plan.late_end; ++i) {
     if (const auto* transaction =
             spl2::arguments_of<spl2::TransactionCommand>(plan.commands[i].command)) {
       options.transaction = *transaction;
-      rows = make_transform_operator(std::move(rows), {make_packing(late)}, execution_);
+      rows =
+          make_transform_operator(std::move(rows), {make_packing(late, Packs::kAll)}, execution_);
     }
     rows = TRY(add_operator(plan, i, std::move(rows), std::exchange(opened.join, nullptr)));
   }
