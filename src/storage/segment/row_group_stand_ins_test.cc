@@ -11,6 +11,7 @@
 #include "data/patterns/exceptions.h"
 #include "data/patterns/message.h"
 #include "data/patterns/template.h"
+#include "platform/base/bytes.h"
 #include "platform/base/hash.h"
 
 namespace lynxdb::segment {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "data/event/common_fields.h"
@@ -84,8 +85,9 @@ Result<std::vector<Stratum>> largest_strata(const Rereading& parts, const std::s
                                event::text(read_cell(batch, "fine", row)) == "0"});
                           return Result<>();
                         }));
-  std::ranges::stable_sort(strata, {},
-                           [](const Stratum& each) { return each.events / each.shares; });
+  std::ranges::sort(strata, {}, [](const Stratum& each) {
+    return std::tuple(each.events / each.shares, std::string_view(each.key), each.is_trouble);
+  });
   return strata;
 }
 
