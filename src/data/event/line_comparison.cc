@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -70,12 +71,12 @@ class LineComparer {
   static constexpr std::size_t kMembersMax = 4096;
   static constexpr std::size_t kPathBytesMax = 192;
   static constexpr std::size_t kNotesBytesMax = 2048;
+  static constexpr std::size_t kPathDoubtListsMax = 16;
 
   struct Name {
     std::vector<const Column*> columns{};  // That are spelled so.
     std::size_t seen_in = SIZE_MAX;        // The last row that has the name,
     std::size_t value_in = SIZE_MAX;       // and the last in which it has a value.
-    bool has_path_doubt = false;
   };
   using Names = std::map<std::string, Name>;
   // A key with those of the objects around it.
@@ -147,18 +148,21 @@ class LineComparer {
     if (!is_stored_as(member, written)) note(LineNote::kDoubt, member.name->first);
   }
 
-  void doubt_path(Names::value_type& name) {
-    if (std::exchange(name.second.has_path_doubt, true)) return;
-    path_doubts_ += line_note(syntax_, LineNote::kPathDoubt, name.first) + ',';
-    if (path_doubts_.size() > kNotesBytesMax / 2) doubts_all_paths_ = true;
-    if (doubts_all_paths_) path_doubts_ = line_note(syntax_, LineNote::kPathDoubt, ",");
+  void doubt_path(std::string_view label) {
+    if (can_be_line_field(label))
+      path_doubts_.append(line_note(syntax_, LineNote::kPathDoubt, label)) += ',';
   }
 
   bool read_json(std::string_view line) {
     JsonReader in(line);
     path_.clear();
+    path_doubts_.clear();
     if (!read_object(in)) return false;
-    notes_ += path_doubts_;
+    if (known_path_doubts_.size() <= kPathDoubtListsMax) known_path_doubts_.insert(path_doubts_);
+    if (known_path_doubts_.size() <= kPathDoubtListsMax)
+      notes_ += path_doubts_;
+    else
+      note(LineNote::kPathDoubt, "");
     in.skip_spaces();
     return in.at_end();
   }
@@ -188,9 +192,9 @@ class LineComparer {
     const char* const begin = in.position();
     const bool has_dot = std::ranges::find(key, '.') != key.end();
     // A path also finds containers and null, and does not lead through a key with a dot.
-    if (first == '{' || first == '[' || first == 'n' || has_dot) doubt_path(*member.name);
+    if (first == '{' || first == '[' || first == 'n' || has_dot) doubt_path(member.name->first);
     if (first == '{') {
-      if (has_dot) note(LineNote::kPathDoubt, "");
+      if (has_dot) doubt_path("");
       path_.assign(member.path) += '.';
       return read_object(in);
     }
@@ -228,9 +232,10 @@ class LineComparer {
   std::size_t row_ = 0;
   LineSyntax syntax_ = LineSyntax::kJson;
   std::string notes_;
-  // Doubts that come and go would make the column large, so later rows keep these.
   std::string path_doubts_;
-  bool doubts_all_paths_ = false;
+  // Doubts that come and go would make the column large, so later rows get a lasting one. It names
+  // no field, which would outlive the erasure of its event.
+  std::set<std::string> known_path_doubts_;
   bool doubts_texts_ = false;
   bool doubts_pairs_in_objects_ = false;
   bool doubts_pairs_in_texts_ = false;

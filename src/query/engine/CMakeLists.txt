@@ -12,6 +12,7 @@
 #   cache/       partial results of segments, and which queries may reuse them
 set(logql_sources
   logql/arguments.cc logql/dialect.cc logql/entry_reader.cc logql/log_commands.cc logql/row_classes.cc
+  logql/scan_conditions.cc logql/stored_line.cc
   logql/sampler.cc logql/samples.cc logql/scan_rows.cc logql/series_commands.cc logql/tenant_command.cc
   logql/collapse.cc logql/replay_search.cc logql/times_command.cc logql/translate.cc)
 set(leads_sources
@@ -79,7 +80,7 @@ lynxdb_test(query_operator_test
 target_compile_definitions(query_operator_test PRIVATE
   LYNXDB_COMMANDS_GUIDE="${LYNXDB_CHECKOUT}/docs/guide/commands.md")
 
-lynxdb_test(query_logql_test SOURCES logql/translate_test.cc logql/written_text_test.cc LIBS lynxdb_query)
+lynxdb_test(query_logql_test SOURCES logql/stored_line_test.cc logql/translate_test.cc logql/written_text_test.cc LIBS lynxdb_query)
 
 lynxdb_test(query_leads_test SOURCES leads/vocabulary_test.cc run/lead_rows_test.cc LIBS lynxdb_query)
 
@@ -103,6 +104,6 @@ lynxdb_compile_apart(operators/event_sample.cc operators/field_contrast.cc opera
 lynxdb_compile_apart(${leads_sources})
 lynxdb_compile_apart(${logql_sources})
 lynxdb_compile_apart(logql/written_text.cc)
-lynxdb_compile_apart(logql/written_text_test.cc)
+lynxdb_compile_apart(logql/stored_line_test.cc logql/written_text_test.cc)
 lynxdb_compile_apart(operators/commands_guide_test.cc operators/dedup_test.cc)
 lynxdb_compile_apart(commands/view_commands.cc)

@@ -8,6 +8,7 @@
 #include "data/event/attached_fields.h"
 #include "data/event/json_writer.h"
 #include "data/event/label_fields.h"
+#include "data/event/line_fields.h"
 #include "data/event/parse/export_names.h"
 #include "data/event/parse/field_edits.h"
 #include "data/event/parse/held_lines.h"
@@ -29,7 +30,7 @@ bool is_scan_column(std::string_view name) { return name.starts_with('\x01'); }
 
 bool describes_raw(std::string_view name) {
   return name == event::kRaw || name == event::kAttachedValues || name == event::kAttachedNames ||
-         name == event::kLabelNames;
+         name == event::kLabelNames || name == event::kLineFields;
 }
 
 // Whether `pattern` can match a path into the JSON text of `field`.

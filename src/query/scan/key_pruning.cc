@@ -10,6 +10,7 @@
 
 #include "data/event/common_fields.h"
 #include "data/event/label_fields.h"
+#include "data/event/line_fields.h"
 #include "platform/base/case_fold.h"
 #include "platform/base/shortcuts.h"
 #include "query/engine/plan/row_condition.h"
@@ -80,11 +81,15 @@ std::optional<std::string> literal_as_text(const spl2::Expr& expr) {
 // Whatever it does not understand admits every row group. The parser bounds the nesting.
 class KeyCompiler {
  public:
+  // `has_line_notes`: the segment has event::kLineFields.
+  explicit KeyCompiler(bool has_line_notes) : has_line_notes_(has_line_notes) {}
+
   KeyQuery of_condition(const query::RowCondition& condition) {
     using enum query::RowCondition::Join;
     const auto of_part = [this](const auto& part) { return of_condition(part); };
     if (condition.join == kAll) return keys::all_of(key_queries(condition.parts, of_part));
     if (condition.join == kAny) return keys::any_of(key_queries(condition.parts, of_part));
+    if (condition.line_doubts) return of_label(condition);
     if (condition.search != nullptr) return of_search(*condition.search);
     if (condition.expression == nullptr) return {};
     KeyQuery query = of_expression(*condition.expression);
@@ -93,6 +98,18 @@ class KeyCompiler {
   }
 
  private:
+  KeyQuery of_label(const query::RowCondition& condition) {
+    if (!has_line_notes_ && !condition.line_doubts->empty()) return {};
+    std::vector<KeyQuery> any = key_queries(*condition.line_doubts, keys::line_has_doubt);
+    for (const std::string& request : condition.fields) {
+      if (!event::is_spelling_request(request)) continue;
+      if (!condition.texts) any.push_back(keys_of_field(request, keys::field_is_present));
+      for (const std::string& text : condition.texts.value_or(std::vector<std::string>()))
+        any.push_back(of_value(request, text));
+    }
+    return keys::any_of(std::move(any));
+  }
+
   KeyQuery of_search(const spl2::SearchExpr& expr) {
     using enum spl2::SearchKind;
     if (expr.kind == kAll) return {};
@@ -209,13 +226,14 @@ class KeyCompiler {
 
   bool take_term() { return terms_left_ > 0 && terms_left_-- > 0; }
 
+  const bool has_line_notes_;
   // Bounds time and memory. A lookup could not read the pages of more terms anyway.
   std::size_t terms_left_ = 1024;
 };
 
-KeyQuery keys_of_filters(std::span<const query::ScanFilter> filters) {
+KeyQuery keys_of_filters(std::span<const query::ScanFilter> filters, bool has_line_notes = true) {
   if (!base::is_enabled(base::Shortcut::kKeyIndex)) return {};
-  KeyCompiler compiler;
+  KeyCompiler compiler(has_line_notes);
   return keys::all_of(key_queries(filters, [&](const query::ScanFilter& filter) {
     return filter.condition == nullptr ? KeyQuery() : compiler.of_condition(*filter.condition);
   }));
@@ -230,19 +248,25 @@ bool asks_for_content(const KeyQuery& query) {
 }  // namespace
 
 struct KeyPruner::Plan {
+  const KeyQuery& query_for(const segment::Footer& footer) const {
+    return footer.column_named(event::kLineFields) ? query : without_line_notes;
+  }
+
   KeyQuery query;
+  KeyQuery without_line_notes;
 };
 
 KeyPruner::KeyPruner(std::span<const query::ScanFilter> filters) {
   KeyQuery query = keys_of_filters(filters);
-  if (!query.admits_all()) plan_ = std::make_shared<Plan>(Plan{std::move(query)});
+  if (!query.admits_all())
+    plan_ = std::make_shared<Plan>(Plan{std::move(query), keys_of_filters(filters, false)});
 }
 
 std::vector<segment::ByteRange> KeyPruner::ranges(const segment::SegmentHead& head) const {
   if (!can_prune() || !head.footer().key_index.exists()) return {};
   const Result<keys::KeyTable> table = keys::KeyTable::of(head.footer());
   if (!table) return {};  // candidates() reports it.
-  return keys::lookup_ranges(*table, plan_->query);
+  return keys::lookup_ranges(*table, plan_->query_for(head.footer()));
 }
 
 Result<std::vector<bool>> KeyPruner::candidates(const segment::SegmentHead& head,
@@ -250,7 +274,7 @@ Result<std::vector<bool>> KeyPruner::candidates(const segment::SegmentHead& head
   const segment::Footer& footer = head.footer();
   if (!can_prune() || !footer.key_index.exists())
     return std::vector(footer.row_groups.size(), true);
-  return keys::look_up(TRY(keys::KeyTable::of(footer)), plan_->query, source);
+  return keys::look_up(TRY(keys::KeyTable::of(footer)), plan_->query_for(footer), source);
 }
 
 bool key_index_serves(const query::ScanFilter& filter) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "data/event/label_fields.h"
+#include "data/event/line_fields.h"
 #include "data/event/stream_marks.h"
 
 namespace lynxdb::scan {
@@ -87,6 +88,8 @@ class LabelReader final : public UnitReader {
       if (event::is_spelling_request(field)) {
         for (const std::string& name : *field_names_)
           if (event::is_spelled_as(name, field) && name != event::kLabelNames) stored.insert(name);
+      } else if (field.starts_with(event::kKnownLines)) {
+        stored.insert(event::kLineFields);
       } else {
         stored.insert(event::is_label_request(field) ? event::kAttachedNames
                                                      : std::string_view(field));
@@ -99,6 +102,12 @@ class LabelReader final : public UnitReader {
   Result<event::EventBatch> read_with(std::span<const std::string> fields, const Read& read) {
     if (!has_requests(fields)) return read(fields);
     event::EventBatch batch = TRY(read(stored_fields(fields)));
+    for (const std::string& field : fields) {
+      const event::ColumnPtr* const notes = batch.find(event::kLineFields);
+      if (notes == nullptr || !field.starts_with(event::kKnownLines)) continue;
+      batch.set(field, event::known_lines(*notes, field));
+      batch.remove(event::kLineFields);
+    }
     const event::ColumnPtr* const found = batch.find(event::kAttachedNames);
     if (found == nullptr) return batch;
     const event::ColumnPtr names = *found;

@@ -4,10 +4,12 @@
 #include <atomic>
 #include <utility>
 
+#include "data/event/label_fields.h"
 #include "platform/base/shortcuts.h"
 #include "platform/base/stop_scope.h"
 #include "query/engine/plan/row_condition.h"
 #include "query/execution/cpu_turns.h"
+#include "query/scan/late_rows.h"
 #include "query/scan/wave_planner.h"
 #include "query/scan/wave_scan.h"
 
@@ -70,7 +72,7 @@ class StoreSource final : public query::Source, private WaveSupplier {
   }
 
   const storage::ReadView view_;
-  const query::ScanRequest request_;
+  query::ScanRequest request_;  // Constant after the constructor.
   FindingsRoom findings_room_;
   std::atomic<bool> stopped_{false};
   SharedScan shared_;
@@ -107,9 +109,20 @@ StoreSource::StoreSource(storage::ReadView view, SegmentOpener& opener,
       std::erase(shared_.scan.fields, field);
     base::note_taken(base::Shortcut::kWholeFilters);
   }
+  // A filter that is repeated may need `_raw`.
+  for (const std::string& field : request_.instead_of_raw)
+    if (event::is_label_request(field) && (shared_.marks_batches || request_.whole_filters == 0))
+      shared_.scan.fields.push_back(field);
   if (request_.limit && !request_.window) {
     shared_.limit = &*request_.limit;
     if (!request_.limit->order.empty()) shared_.top.emplace(*request_.limit, execution);
+  }
+  if (const auto& late = request_.late; late && late->by_reference && late->rows && !*late->rows) {
+    const auto rows =
+        std::make_shared<StoredLateRows>(view_, opener, request_, execution, counters);
+    *late->rows = rows;
+    shared_.scan.late_rows = rows.get();
+    request_.field_patterns = late->early;
   }
   if (!request_.filters.empty()) base::note_taken(base::Shortcut::kScanFilters);
   if (!shared_.scan.indexes.empty())

@@ -9,6 +9,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "data/event/line_fields.h"
 #include "platform/base/check.h"
 #include "platform/base/hash.h"
 #include "storage/segment/attached_index.h"
@@ -227,7 +228,10 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
 Result<> SegmentWriter::Impl::write_row_group() {
   if (pending_rows == 0) return {};
   // Columns without any value are not stored.
-  const EventBatch batch = without_empty_columns(event::concat(pending));
+  EventBatch batch = without_empty_columns(event::concat(pending));
+  if (options.feature_level >= base::FeatureLevel::kLevel11)
+    if (ColumnPtr notes = event::compare_lines_with_fields(batch))
+      batch.set(event::kLineFields, std::move(notes));
   pending.clear();
   pending_names.clear();
   pending_rows = 0;

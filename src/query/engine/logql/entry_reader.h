@@ -5,12 +5,14 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "data/event/event_batch.h"
 #include "platform/base/result.h"
 #include "query/engine/logql/arguments.h"
+#include "query/engine/logql/stored_line.h"
 #include "query/logql/stages/pipeline.h"
 #include "query/logql/stored/event_labels.h"
 
@@ -35,9 +37,14 @@ class EntryReader {
   std::vector<std::string> fields_read() const;
   // Those that labels come from.
   const std::vector<std::string>& label_fields() const { return parts_->label_fields; }
-  // Whether all stages only filter or drop labels, and nothing is unwrapped.
+  // Whether all stages only filter or drop labels or have line_fields(), and nothing is unwrapped.
   bool stages_read_only_labels() const;
   bool reads_clock() const { return pipeline_->reads_clock(); }
+  std::span<const logql::Stage> stages() const { return parts_->stages; }
+  std::span<const std::string> stream_labels() const { return parts_->stream_labels; }
+  std::span<const event::LineField> line_fields() const { return pipeline_->line_fields(); }
+  // The rows that have this pseudo-field need no `_raw`. Empty: there are no line_fields().
+  const std::string& known_lines_request() const { return parts_->known_lines_request; }
 
  private:
   friend class BatchEntries;
@@ -47,7 +54,14 @@ class EntryReader {
     std::shared_ptr<const logql::EventLabels> labels{};
     std::vector<std::string> label_fields{};
     bool has_templates = false;
+    std::vector<std::string> stream_labels{};
+    std::string known_lines_request{};
+    // If a number is unwrapped: the fields that it can come from, and those read for anything else.
+    std::vector<std::string> unwrapped_fields{};
+    std::vector<std::string> other_fields{};
   };
+
+  static Result<> find_unwrapped_fields(const std::vector<logql::Matcher>& selector, Parts& parts);
 
   std::shared_ptr<const Parts> parts_;
   std::shared_ptr<const logql::Pipeline> pipeline_;
@@ -73,9 +87,14 @@ class BatchEntries {
   bool is_pushed(std::size_t row) const { return labels_->is_pushed(row); }
   std::uint64_t identity(std::size_t row) const { return labels_->identity(row); }
 
-  // A number below the batch's rows for each row, such that run() gives the same labels and value
-  // for equal numbers. Empty if that depends on the line or the time, or would save little.
+  // A number below the batch's rows for each row, such that run() gives the same labels for equal
+  // numbers, and without unwrapped() the same value. Empty if that depends on the line or the time,
+  // or would save little.
   std::vector<std::uint32_t> classes() const;
+  // A column of ints or floats that has the value of every entry, or null.
+  const event::Column* unwrapped() const { return unwrapped_; }
+  // Whether the selector matches a row whose line the parsers need.
+  bool needs_lines();
 
  private:
   const EntryReader& reader_;
@@ -83,7 +102,9 @@ class BatchEntries {
   const std::unique_ptr<logql::BatchLabels> labels_;
   const event::Column* times_ = nullptr;
   bool has_plain_times_ = false;
+  StoredLine stored_line_;
   const bool reads_line_;
+  const event::Column* unwrapped_ = nullptr;
   logql::Entry entry_;
   event::Arena arena_;
 };

@@ -12,6 +12,7 @@
 
 #include "query/engine/logql/arguments.h"
 #include "query/engine/logql/entry_reader.h"
+#include "query/engine/logql/scan_conditions.h"
 #include "query/engine/logql/translate.h"
 #include "query/execution/expression_memory.h"
 #include "query/execution/interrupted.h"
@@ -71,6 +72,12 @@ class LogqlFilterCommand final : public LogqlCommand {
   }
   bool is_repeatable(bool /*has_stored_time*/) const override { return !reader_.reads_clock(); }
   bool is_costly() const override { return true; }
+  std::vector<ScanFilter> implied_filters() const override {
+    return filters_implied_by_labels(reader_);
+  }
+  std::shared_ptr<const RowCondition> condition() const override {
+    return arguments().texts[0] == "{}" ? line_filter_condition(reader_) : nullptr;
+  }
   Result<TransformPtr> build_transform(const CompileContext& context) const override {
     return TransformPtr(std::make_shared<LogqlFilterTransform>(TRY(reader_.at(context.now_ns))));
   }

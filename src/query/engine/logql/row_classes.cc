@@ -37,6 +37,8 @@ ColumnCodes number_column(const event::Column& column, std::vector<std::uint32_t
     return {codes, number_values(column, column.string_values(), codes)};
   if (column.kind() == event::Kind::kInt)
     return {codes, number_values(column, column.int_values(), codes)};
+  if (column.kind() == event::Kind::kBool)
+    return {codes, number_values(column, column.bool_values(), codes)};
   if (!is_dictionary) return {};
   const std::uint32_t* const entries = column.codes().data();
   column.null_bitmap().for_each_present(codes.size(),

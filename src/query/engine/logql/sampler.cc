@@ -108,6 +108,7 @@ class BatchSampler {
   Result<event::EventBatch> run() {
     const std::vector<std::uint32_t> classes = entries_.classes();
     std::vector<Outcome> known(classes.empty() ? 0 : std::ranges::max(classes) + 1);
+    const event::Column* const numbers = entries_.unwrapped();
     const bool needs_time = has_slices() || sampling_.is_timed() || sampling_.period_ns > 0;
     for (std::size_t row = 0; row < batch_.rows(); ++row) {
       const std::optional<std::int64_t> time_ns = needs_time ? entries_.time_of(row) : 0;
@@ -116,6 +117,12 @@ class BatchSampler {
       Outcome& outcome = classes.empty() ? own : known[classes[row]];
       if (outcome.series == kUnknown) outcome = TRY(outcome_of(row));
       if (outcome.series == kDropped) continue;
+      if (numbers != nullptr) {
+        outcome.value = numbers->kind() == event::Kind::kInt
+                            ? static_cast<double>(numbers->int_values()[row])
+                            : numbers->float_values()[row];
+        outcome.hash = hashes_[outcome.series] ^ std::bit_cast<std::uint64_t>(outcome.value);
+      }
       if (outcome.is_pushed) runs_.add(*time_ns, outcome.hash);
       if (!is_counting_)
         add(row, *time_ns, outcome);

@@ -12,6 +12,7 @@
 
 #include "query/engine/logql/arguments.h"
 #include "query/engine/logql/sampler.h"
+#include "query/engine/logql/scan_conditions.h"
 #include "query/engine/logql/translate.h"
 #include "query/engine/stages/timechart_span.h"
 #include "query/logql/syntax/parser.h"
@@ -137,6 +138,13 @@ class LogqlSamplesCommand final : public LogqlCommand {
     return !reader_.reads_clock() && !sampling_.identifies;
   }
   bool is_costly() const override { return true; }
+  std::vector<ScanFilter> implied_filters() const override {
+    return filters_implied_by_labels(reader_);
+  }
+  std::vector<std::string> instead_of_raw() const override {
+    if (reader_.line_fields().empty() || sampling_.identifies) return {};
+    return {reader_.known_lines_request()};
+  }
   Result<TransformPtr> build_transform(const CompileContext& context) const override {
     return make_sampler(TRY(reader_.at(context.now_ns)), sampling_);
   }
@@ -148,6 +156,13 @@ class LogqlSamplesCommand final : public LogqlCommand {
     WeightedSampling needs{.reads_line_bytes = sampling_.counts_bytes,
                            .finds_replays = sampling_.period_ns > 0};
     for (const std::string& field : reader_.label_fields()) needs.reads.add(field);
+    if (!reader_.line_fields().empty()) {
+      needs.reads.add(reader_.known_lines_request());
+      needs.parsed = requests_for(reader_.line_fields());
+      needs.answers = [reader = reader_](const event::EventBatch& label_sets) {
+        return !BatchEntries(reader, label_sets).needs_lines();
+      };
+    }
     if (sampling_.grid) needs.grids.push_back(*sampling_.grid);
     if (needs.finds_replays) needs.grids.push_back(sampling_.periods());
     return needs;

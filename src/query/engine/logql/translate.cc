@@ -63,6 +63,24 @@ LogqlArguments pipeline_command(std::string word, std::span<const logql::Matcher
           {{"labels", stream_labels_of(scope)}, {"level", kLogqlLevelOption}}};
 }
 
+// Moves the line filters that see the stored line from `stages` into a command of their own. The
+// scan answers it from templates, and what follows may then need no line at all.
+std::string take_line_filters(std::vector<logql::Stage>& stages, const LogqlScope& scope) {
+  std::vector<logql::Stage> taken;
+  bool is_changed = false;
+  for (logql::Stage& stage : std::exchange(stages, {})) {
+    is_changed = is_changed || logql::may_change_line(stage);
+    const auto* const filter = std::get_if<logql::LineFilter>(&stage.node);
+    // Grafana's query builder begins with |= ``, which is left out.
+    if (filter == nullptr || is_changed)
+      stages.push_back(std::move(stage));
+    else if (filter->is_negated || filter->kind == logql::LineFilter::Kind::kPattern ||
+             filter->terms.size() != 1 || !filter->terms.front().text.empty())
+      taken.push_back(std::move(stage));
+  }
+  return taken.empty() ? "" : " | " + pipeline_command("logql_filter", {}, taken, scope).text();
+}
+
 // Here its mistakes still have their place in the user's text.
 Result<> check_stages(std::span<const logql::Stage> stages, const logql::Unwrap* unwrap) {
   TRY(logql::Pipeline::compile(stages, unwrap, {}, 0));
@@ -116,7 +134,9 @@ Result<std::string> range_scan_text(const logql::RangeScan& scan, std::size_t nu
   const logql::LogQuery& logs = aggregation.logs;
   TRY(check_stages(logs.stages, aggregation.unwrap ? &*aggregation.unwrap : nullptr));
   const logql::Summary summary = logql::summary_of(aggregation);
-  LogqlArguments samples = pipeline_command("logql_samples", logs.selector, scan.stages, scope);
+  std::vector<logql::Stage> stages = scan.stages;
+  const std::string line_filters = take_line_filters(stages, scope);
+  LogqlArguments samples = pipeline_command("logql_samples", logs.selector, stages, scope);
   samples.options["summary"] = std::string(kSummaryNames[static_cast<std::size_t>(summary)]);
   if (scan.grouping)
     samples.options[scan.grouping->is_without ? "without" : "by"] = scan.grouping->labels;
@@ -126,8 +146,8 @@ Result<std::string> range_scan_text(const logql::RangeScan& scan, std::size_t nu
   const std::string bounds = times(aggregation, samples);
   const bool collapses = is_changed_by_copies(aggregation);
   if (collapses) samples.options["period"] = replay_period_ns(aggregation.range_ns);
-  return fmt::format("{} | {} {}", candidates_text(logs, scope, bounds), samples.text(),
-                     scan_groups_text(summary, number, collapses));
+  return fmt::format("{}{} | {} {}", candidates_text(logs, scope, bounds), line_filters,
+                     samples.text(), scan_groups_text(summary, number, collapses));
 }
 
 Result<std::string> metric_text(const logql::Expr& expr, std::span<const logql::RangeScan> scans,
@@ -175,12 +195,12 @@ std::string time_bound_text(std::string_view op, std::int64_t ns) {
 
 Result<std::string> logql_events_text(const logql::LogQuery& query, const LogqlScope& scope) {
   TRY(check_stages(query.stages, nullptr));
+  std::vector<logql::Stage> stages = query.stages;
+  const std::string candidates = candidates_text(query, scope) + take_line_filters(stages, scope);
   // What follows the last filter drops no line.
-  std::span<const logql::Stage> stages = query.stages;
   while (!stages.empty() && !std::holds_alternative<logql::LineFilter>(stages.back().node) &&
          !std::holds_alternative<logql::LabelFilter>(stages.back().node))
-    stages = stages.first(stages.size() - 1);
-  const std::string candidates = candidates_text(query, scope);
+    stages.pop_back();
   if (stages.empty() && query.selector.empty()) return candidates;
   return candidates + " | " +
          pipeline_command("logql_filter", query.selector, stages, scope).text();

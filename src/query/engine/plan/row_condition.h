@@ -38,6 +38,10 @@ struct RowCondition {
   // Of a comparison of `_time`, as `earliest` makes: an event passes if its time is in this range.
   std::optional<IntRange> times{};
 
+  // Of a LogQL label filter: a row that passes has one of these doubts (data/event/line_fields.h),
+  // or a value, one of `texts` if they are known, in a field that `fields` ask for by spelling.
+  std::optional<std::vector<std::string>> line_doubts{};
+
   // What follows is about this field, and true where the others of `fields` are null.
   std::string subject{};
   // A string that passes is one of these, ASCII case ignored; so for an int. Nullopt: not known.

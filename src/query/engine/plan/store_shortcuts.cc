@@ -1,9 +1,11 @@
 #include "query/engine/plan/store_shortcuts.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "platform/base/shortcuts.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/dedup_ahead.h"
 #include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/scan_filters.h"
@@ -242,6 +244,10 @@ void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_n
          is_whole_filter(plan.commands[scan.whole_filters].command, now_ns))
     ++scan.whole_filters;
   if (scan.whole_filters > 0) scan.only_filtered_by = only_filtered_by(plan, needed);
+  if (scan.whole_filters < plan.commands.size() && !scan.all_fields &&
+      base::is_enabled(base::Shortcut::kSkipRaw))
+    if (const CommandDescriptor* next = find_descriptor(plan.commands[scan.whole_filters].command))
+      std::ranges::copy(next->instead_of_raw(), std::back_inserter(scan.instead_of_raw));
   if (base::is_enabled(base::Shortcut::kExtremes)) scan.extremes = extremes_of(plan);
   scan.limit = limit_of(plan, now_ns);
   if (scan.limit && !is_worth_taking(*scan.limit)) scan.limit.reset();

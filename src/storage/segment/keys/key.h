@@ -30,6 +30,8 @@ inline constexpr Key kWithoutIds = 0;
 // Random letters filled the row group with grams, so it has word samples instead.
 inline constexpr Key kWithoutGrams = 4;
 inline constexpr Key kHasClocks = 8;
+// Some of its rows lack event::kLineFields. Only in segments that have that column.
+inline constexpr Key kWithoutLineNotes = 12;
 
 enum class FieldFact : std::uint8_t {
   kPresent = 1,

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "data/event/line_fields.h"
 #include "storage/segment/keys/key_merge.h"
 #include "storage/segment/keys/row_group_keys.h"
 #include "storage/segment/segment_head.h"
@@ -57,9 +58,25 @@ PostingRun run_of_table(InputTable& input, std::size_t read_bytes) {
     Result<bool> has_more = cursor.next(out);
     if (!has_more) return std::move(has_more).error().in(input.name);
     if (!*has_more) return false;
+    if (!out.empty() && key_of(out.front()) <= kWithoutLineNotes)  // It is written anew.
+      std::erase_if(out, [](Posting posting) { return key_of(posting) == kWithoutLineNotes; });
     renumber(input.targets.data(), out);
     if (!keeps_order) std::ranges::sort(out);
     return true;
+  };
+}
+
+// Not among a row group's own keys, because copied ones may come from segments without the column.
+PostingRun run_without_line_notes(const Footer& footer) {
+  std::vector<Posting> postings;
+  const auto column = footer.column_named(event::kLineFields);
+  for (std::size_t i = 0; column && i < footer.row_groups.size(); ++i)
+    if (const ColumnChunk* chunk = footer.row_groups[i].find(*column);
+        chunk == nullptr || chunk->null_count > 0)
+      postings.push_back(make_posting(kWithoutLineNotes, i));
+  return [postings](std::vector<Posting>& out) mutable {
+    out = std::exchange(postings, {});
+    return Result<bool>(!out.empty());
   };
 }
 
@@ -101,7 +118,7 @@ class KeyIndexWriter final : public SectionWriter {
                              std::uint64_t data_bytes) override {
     extractor_.reset();
     if (footer.row_groups.empty() || data_bytes < options_.data_bytes_min) return std::string();
-    std::vector<PostingRun> runs;
+    std::vector<PostingRun> runs{run_without_line_notes(footer)};
     for (LooseKeys& each : loose_)
       runs.push_back(run_of_keys(std::move(each.keys), each.row_group));
     for (InputTable& input : inputs_)

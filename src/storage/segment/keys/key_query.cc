@@ -4,6 +4,7 @@
 #include <bitset>
 #include <utility>
 
+#include "data/event/line_fields.h"
 #include "data/event/value.h"
 #include "platform/base/ascii.h"
 #include "storage/segment/keys/text_keys.h"
@@ -137,6 +138,10 @@ KeyQuery text_contains(std::string_view literal) {
 
 KeyQuery field_is_present(std::string_view field) {
   return has_key(field_marker(field_hash(field), FieldFact::kPresent));
+}
+
+KeyQuery line_has_doubt(std::string_view doubt) {
+  return either(has_key(kWithoutLineNotes), field_is_present(event::field_of_doubt(doubt)));
 }
 
 KeyQuery field_text_meets(std::string_view field, KeyQuery text) {

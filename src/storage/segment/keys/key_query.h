@@ -43,6 +43,8 @@ KeyQuery text_contains(std::string_view literal);
 KeyQuery field_is_present(std::string_view field);
 // The text of the field meets `text`, which is made of text_contains().
 KeyQuery field_text_meets(std::string_view field, KeyQuery text);
+// A row has this note of event::kLineFields, or none at all. Only for segments with that column.
+KeyQuery line_has_doubt(std::string_view doubt);
 // As text, or as a number by value.
 KeyQuery field_equals(std::string_view field, std::string_view value);
 

@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "data/event/attached_fields.h"
+#include "data/event/line_fields.h"
+#include "data/event/stream_marks.h"
 #include "platform/base/ascii.h"
 #include "platform/base/byte_block.h"
 #include "platform/base/hash.h"
@@ -226,6 +228,11 @@ void KeyExtractor::add_fields(const event::EventBatch& batch) {
     const event::AttachedFields attached(**names);
     searched.insert(attached.names().begin(), attached.names().end());
   }
+  if (const event::ColumnPtr* notes = batch.find(event::kLineFields))
+    for (const std::string_view list : event::NameLists(notes->get(), batch.rows()).lists)
+      for (const std::string& doubt : event::doubts_in(list))
+        markers_.add(static_cast<std::uint32_t>(
+            field_marker(field_hash(event::field_of_doubt(doubt)), FieldFact::kPresent)));
   const event::ColumnPtr* raw = batch.find(event::kRaw);
   raw_ = raw == nullptr ? nullptr : raw->get();
   text_columns_.clear();

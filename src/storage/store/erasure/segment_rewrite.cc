@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "consensus/metadata/arrival.h"
+#include "data/event/line_fields.h"
 #include "platform/base/parallel.h"
 #include "platform/base/stop_scope.h"
 #include "storage/segment/attached_index.h"
@@ -118,10 +119,12 @@ class ErasingSink final : public MergeSink {
   }
   Result<> add(const event::EventBatch& batch) override {
     TRY(pace(batch.rows()));
-    // Not even the name of a field may remain of the erased rows.
+    // Not even the name of a field may remain of the erased rows. The writer compares lines and
+    // fields again, because an edit may change them.
     std::vector<event::Field> fields;
     for (const event::Field& field : batch.fields())
-      if (field.column->null_count() < batch.rows()) fields.push_back(field);
+      if (field.column->null_count() < batch.rows() && field.name != event::kLineFields)
+        fields.push_back(field);
     event::EventBatch kept(batch.rows());
     kept.replace_fields(std::move(fields));
     return builder_.add(input_.edit == nullptr ? kept : (*input_.edit)(kept));
