@@ -1,6 +1,7 @@
 #include "storage/segment/chunk_codec.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <utility>
 
@@ -79,6 +80,24 @@ Result<ColumnPtr> whole(ChunkInput& in, Result<ColumnPtr> column) {
     return corrupt("a column chunk with bytes behind its end");
   }
   return column;
+}
+
+// One text in a column of numbers must not leave all rows in doubt.
+TextHits hits_of_mixed(const Column& column, const Stretch& rows, const LiteralQuery& query) {
+  TextHits hits = TextHits::zeros(rows.size());
+  std::array<std::optional<bool>, UINT8_MAX + 1> may_be_in{};  // By type.
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const event::ValueView value = column.view(rows.begin + i);
+    if (value.type() == event::Type::kString) {
+      hits.text[i] = query.hit_of(value.as_string());
+      hits.json[i] = query.json_hit_of(value.as_string());
+      continue;
+    }
+    std::optional<bool>& may = may_be_in[static_cast<std::uint8_t>(value.type())];
+    if (!may) may = query.may_be_in(value.type());
+    hits.text[i] = hits.json[i] = *may ? kMayHold : 0;
+  }
+  return hits;
 }
 
 // Parses the whole column, and decodes no row.
@@ -232,6 +251,8 @@ Result<TextHits> ChunkReader::text_hits(const LiteralQuery& query, const Stretch
   const Head head = TRY(take_head(in, body_));
   LYNXDB_CHECK(siblings.size() == head.needs.size());
   const StoredTexts stored = TRY(stored_texts());
+  if (stored.type == BodyType::kMixed && head.needs.empty())
+    return hits_of_mixed(*TRY(column()), rows, query);
   // What the search decodes stays with the original, not with a copy.
   const bool is_kept = parsed_ != nullptr && parsed_->texts != nullptr;
   return text_hits_of(is_kept ? *parsed_->texts : stored, rows, query, siblings);

@@ -116,6 +116,7 @@ class CommonSearch {
       // Nothing follows the last literal, so it only matters for what has begun.
       if (part.slot == 0 && rest.empty() && walk.begun() == 0) break;
       walk.take_ends(part.literal);
+      if (walk.may_hold()) break;  // No value can take its rows out of doubt.
       if (part.slot != 0) {
         const SlotSpec& spec = layout_.specs[part.slot - 1];
         if (spec.kind == SlotKind::kIfPresent) {

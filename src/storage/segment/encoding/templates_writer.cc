@@ -27,6 +27,7 @@ struct TemplateOptions {
 
 struct EncodedDraft : EncodedTemplates {
   std::size_t templates = 0;
+  std::size_t searched_bytes = 0;  // Of the table and the slots of text, which a search may read.
 };
 
 // --- Templates to bytes --------------------------------------------------------------------------
@@ -61,6 +62,7 @@ EncodedDraft encode_draft(const TemplateDraft& draft, Strings texts,
   base::put_varint(text_bytes, out);
   put_specs(filled.slots, result);
   put_template_table(filled.table, options.compression, out);
+  result.searched_bytes = out.size();
   // Every query of a column decodes its dictionary, and a small one has few bytes to save.
   constexpr std::size_t kLargeDictionary = 8192;
   const bool are_few_entries = !options.inner_dictionary && texts.size() < kLargeDictionary;
@@ -69,7 +71,9 @@ EncodedDraft encode_draft(const TemplateDraft& draft, Strings texts,
   for (const auto& [spec, data] : filled.slots) {
     if (is_reference(spec.kind)) continue;
     result.slot_values += data.count(spec);
+    const std::size_t before = out.size();
     put_slot(spec, data, options.inner_dictionary, options.compression, of_numbers, out);
+    if (spec.kind == SlotKind::kText) result.searched_bytes += out.size() - before;
   }
   return result;
 }
@@ -167,7 +171,11 @@ std::optional<EncodedDraft> encode_members(Strings texts, const TemplateOptions&
 // Templates take longer to read than blocks, and the more so the more values they have: each must
 // save a byte. They must also save a tenth. Learning one takes several times as long as compressing
 // its row, so a sample must save up to half more, by the share of its rows that bring a new one.
+// Texts that are mostly ids and numbers need save nothing, because a search then reads little.
 bool pays(const EncodedDraft& draft, std::size_t rows, bool is_sample, std::size_t blocks_bytes) {
+  if (draft.searched_bytes < blocks_bytes / 4 &&
+      draft.bytes.size() <= blocks_bytes + blocks_bytes / 50)
+    return true;
   const std::size_t percent = 10 + (is_sample ? 50 * draft.templates / rows : 0);
   const std::size_t saved_min = std::max(blocks_bytes * percent / 100, draft.slot_values);
   return draft.bytes.size() + saved_min < blocks_bytes;
