@@ -48,13 +48,14 @@ Fields row() {
   };
 }
 
-TEST(Case, BranchesMayShareTheCallThatTheyTest) {
+TEST(CaseFunction, BranchesMayShareTheCallThatTheyTest) {
   expect_results({{R"(case(upper(s) IN ("A"), 1, upper(s) IN ("WEB-1", "B"), 2, 3))", "2"},
                   {R"(case(upper(s) IN ("A"), 1, lower(s) IN ("web-1"), 2, 3))", "2"},
                   {R"(case(upper(gone) IN ("A"), 1, upper(gone) NOT IN ("B"), 2, 3))", "3"},
                   {R"(case(len(s) IN (1), 1, len(s) IN (5), )"
                    R"(case(len(num) IN (5), 2, len(num) IN (2), 3), 4))",
-                   "3"}});
+                   "3"}},
+                 row());
 }
 
 TEST(Comparison, OfNumbersGoesByValueExactly) {

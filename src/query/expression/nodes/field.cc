@@ -208,7 +208,10 @@ ColumnPtr resolve_field(const EventBatch& batch, std::string_view name) {
 }
 
 std::vector<std::string> stored_fields_of(std::string_view name) {
+  constexpr std::size_t kCallBytesMax = 1024;
   std::vector<std::string> fields{std::string(name)};
+  // The text of a long call is no path, and splitting it would take megabytes.
+  if (name.size() > kCallBytesMax && name.ends_with(')')) return fields;
   if (const std::string path = array_path_of(name); !path.empty()) {
     if (is_computed_field(path)) return {std::string(name), path};
     for (std::string& field : stored_fields_of(path)) fields.push_back(std::move(field));
