@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/storage_options.h"
+#include "platform/config/memory_shares.h"
 #include "storage/store/object_source.h"
 
 namespace lynxdb::node {
@@ -19,9 +20,12 @@ Result<std::unique_ptr<ObjectAccess>> ObjectAccess::open(const config::ServerCon
   std::unique_ptr<ObjectAccess> access(new ObjectAccess(config, objects));
   if (config.storage.s3_bucket.empty()) return access;
   const std::string directory = config.data_dir + "/cache";
+  const std::size_t files_max =
+      config::memory_shares(config).buffer_bytes / io::RangeCache::kIndexBytesPerFile;
   access->cache_ = TRY(io::RangeCache::open(files, directory, objects,
                                             {.memory_bytes = config.storage.cache_max_bytes,
-                                             .disk_bytes = config.storage.segment_cache_bytes}));
+                                             .disk_bytes = config.storage.segment_cache_bytes,
+                                             .disk_files = files_max}));
   const storage::DiskOptions disk = storage_options(config).disk;
   if (measure && !config.data_dir.empty())
     access->cache_->set_disk_ceiling({[measure, directory] { return measure(directory); },

@@ -123,6 +123,8 @@ server::StoreStatus StoreMonitor::status(const storage::ReadView& view,
   const retention::PolicyPtr policy =
       sources_.retention == nullptr ? retention::fixed_policy({}) : sources_.retention->policy();
   const storage::StoreStats stats = store_.stats();
+  const io::RangeCacheStats cache =
+      sources_.cache == nullptr ? io::RangeCacheStats() : sources_.cache->stats();
   server::StoreStatus status{
       .wal_bytes = stats.wal_bytes,
       .segments = view.state().segments.size(),
@@ -134,8 +136,7 @@ server::StoreStatus StoreMonitor::status(const storage::ReadView& view,
       .indexes = {},
       .feature_level = level_status(view.state(), look_ahead_alone(view.state())),
       .memory = {stats.memtable_bytes, stats.replication_buffer_bytes, stats.retry_id_bytes,
-                 stats.retry_id_index_bytes,
-                 sources_.cache == nullptr ? 0 : sources_.cache->stats().memory_bytes}};
+                 stats.retry_id_index_bytes, cache.memory_bytes, cache.disk_index_bytes}};
   Indexes indexes;
   for (const auto& [name, segments] : view.state().segments.indexes()) {
     IndexStatus& index = of(indexes, name);

@@ -18,7 +18,8 @@ struct MemoryShares {
   std::uint64_t job_results_bytes = 0;
   std::uint64_t retry_ids_bytes = 0;
   std::uint64_t segment_descriptions_bytes = 0;
-  std::uint64_t buffer_bytes = 0;  // Of the replication buffer, and of the reads of each merge.
+  // Of the replication buffer, the reads of each merge, and the index of the disk cache.
+  std::uint64_t buffer_bytes = 0;
 };
 MemoryShares memory_shares(const ServerConfig& config);
 

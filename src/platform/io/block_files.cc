@@ -240,6 +240,11 @@ std::string BlockFiles::measure_failure() const {
   return measure_failure_;
 }
 
+std::size_t BlockFiles::files() const {
+  const base::MutexLock lock(mutex_);
+  return index_.size();
+}
+
 std::uint64_t BlockFiles::bytes() const {
   const base::MutexLock lock(mutex_);
   return index_.bytes();

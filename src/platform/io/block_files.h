@@ -57,6 +57,7 @@ class BlockFiles {
   std::string measure_failure() const EXCLUDES(ceiling_mutex_);
 
   std::uint64_t bytes() const EXCLUDES(mutex_);
+  std::size_t files() const EXCLUDES(mutex_);
   std::uint64_t damaged() const EXCLUDES(mutex_);  // Dropped since open().
 
  private:

@@ -65,6 +65,7 @@ class BlockIndex {
   // The next block to evict. There must be one.
   Handle victim();
   std::uint64_t bytes() const { return bytes_; }
+  std::size_t size() const { return protected_.size() + probation_.size(); }
 
  private:
   // Objects of different sizes are different, even if they had the same key.

@@ -240,7 +240,8 @@ RangeCacheStats RangeCache::stats() const {
           .misses = flights_->fetched_blocks(),
           .damaged = files_->damaged(),
           .memory_bytes = memory_->bytes(),
-          .disk_bytes = files_->bytes()};
+          .disk_bytes = files_->bytes(),
+          .disk_index_bytes = files_->files() * kIndexBytesPerFile};
 }
 
 }  // namespace lynxdb::io

@@ -41,6 +41,7 @@ struct RangeCacheStats {
   std::uint64_t damaged = 0;  // Files that were not what had been written.
   std::uint64_t memory_bytes = 0;
   std::uint64_t disk_bytes = 0;
+  std::uint64_t disk_index_bytes = 0;  // In memory.
 };
 
 // Thread-safe. A reader that needs bytes which another one is fetching waits for them. A call sends
@@ -50,6 +51,8 @@ class RangeCache {
   static constexpr std::uint64_t kPageBytes = 4096;
   // A block in memory does not cross a multiple of this.
   static constexpr std::uint64_t kBlockBytes = 256U << 10U;
+
+  static constexpr std::uint64_t kIndexBytesPerFile = 200;
 
   struct Limits {
     std::uint64_t memory_bytes = 64U << 20U;

@@ -42,6 +42,7 @@ std::vector<MemoryUse> memory_uses(services::Services& services, const BodyBudge
       {"retry_ids", store.retry_id_bytes, shares.retry_ids_bytes},
       {"retry_id_index", store.retry_id_index_bytes},
       {"block_cache", store.block_cache_bytes, config.storage.cache_max_bytes},
+      {"disk_cache_index", store.disk_cache_index_bytes, shares.buffer_bytes},
       {"segment_descriptions", segments == nullptr ? 0 : segments->cached_bytes(),
        std::max<std::uint64_t>(shares.segment_descriptions_bytes, scan::SegmentOpener::kBytesMin)},
       {"result_cache", segments == nullptr ? 0 : segments->results().stats().bytes,

@@ -38,6 +38,7 @@ struct StoreMemory {
   std::uint64_t retry_id_bytes = 0;
   std::uint64_t retry_id_index_bytes = 0;
   std::uint64_t block_cache_bytes = 0;
+  std::uint64_t disk_cache_index_bytes = 0;
 };
 
 struct StoreStatus {
