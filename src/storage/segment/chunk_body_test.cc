@@ -119,12 +119,31 @@ TEST(SplitChunks, GiveBackAllRowsOrSome) {
 TEST(SplitChunks, CostOneRowAFewPagesOfEachColumn) {
   const auto source = std::make_shared<CountingByteSource>(bulky_segment());
   const auto reader = SegmentReader::open(source).value();
-  for (const std::string name : {"patched", "rising", "bursts", "few", "hex", "pod"}) {
+  for (const std::string name : {"patched", "rising", "bursts", "few", "pod"}) {
     source->reads.clear();
     ASSERT_TRUE(reader->read_rows(0, {&name, 1}, {12'345}));
     EXPECT_EQ(source->reads.size(), 2U) << name;
     EXPECT_LE(source->bytes_read(), chunk_named(*reader, name).bytes.size + (2 * kBodyPageBytes))
         << name;
+  }
+}
+
+TEST(SplitChunks, FindAPartOfAnIdFromHalfOfItsDigits) {
+  const auto source = std::make_shared<CountingByteSource>(bulky_segment());
+  const auto reader = SegmentReader::open(source).value();
+  const event::Column& ids = **bulky_events().find("hex");
+  for (std::size_t i = 0; i < 48; ++i) {
+    const std::string literal(ids.view(i * 400).as_string().substr(i % 24, 6 + i % 13));
+    const std::size_t begin = i % 2 * 100;
+    source->reads.clear();
+    auto hits = reader->literal_hits(0, "hex", {&literal, 1}, begin, kSplitRows).value();
+    hits.resize(kSplitRows - begin);
+    for (std::size_t row = begin; row < kSplitRows; ++row)
+      ASSERT_EQ(hits[row - begin] != 0,
+                ids.view(row).as_string().find(literal) != std::string::npos)
+          << literal;
+    if (literal.size() >= 12)
+      EXPECT_LT(source->bytes_read(), chunk_named(*reader, "hex").body.size * 6 / 10);
   }
 }
 

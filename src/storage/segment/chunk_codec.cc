@@ -10,6 +10,7 @@
 #include "platform/base/hash.h"
 #include "storage/segment/chunk_stats.h"
 #include "storage/segment/encoding/column_body.h"
+#include "storage/segment/encoding/hex_halves.h"
 #include "storage/segment/encoding/limits.h"
 #include "storage/segment/encoding/template_memory.h"
 #include "storage/segment/encoding/text_hits.h"
@@ -163,10 +164,13 @@ Result<SplitChunk> split_chunk(std::string bytes) {
   std::string moved((plan.payloads.size() + 7) / 8, '\0');
   split.body.reserve(content.size());
   for (std::size_t i = 0; i < plan.payloads.size(); ++i) {
-    const std::string_view payload = plan.payloads[i];
+    const auto [payload, is_halved] = plan.payloads[i];
     if (payload.empty()) continue;
     column.append(std::exchange(copied, payload.end()), payload.begin());
-    split.body += payload;
+    if (is_halved)
+      append_hex_halves(payload, split.body);
+    else
+      split.body += payload;
     moved[i / 8] = static_cast<char>(static_cast<unsigned char>(moved[i / 8]) | 1U << (i % 8));
   }
   if (split.body.size() < kBodyBytesMin) return SplitChunk{std::move(bytes), {}};

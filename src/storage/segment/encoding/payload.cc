@@ -10,7 +10,7 @@ Payload ChunkInput::payload(std::uint64_t size) {
   if (number / 8 >= moved_.size() ||
       ((static_cast<unsigned char>(moved_[number / 8]) >> (number % 8)) & 1U) == 0) {
     const std::string_view bytes = take(size);
-    if (plan_ != nullptr) plan_->payloads.push_back(bytes);
+    if (plan_ != nullptr) plan_->payloads.push_back({bytes});
     return Payload(bytes);
   }
   if (failed() || size > body_->size() - taken_) {
@@ -23,10 +23,10 @@ Payload ChunkInput::payload(std::uint64_t size) {
 
 void ChunkInput::keep_in_head(std::size_t first, std::size_t bytes_max) {
   if (plan_ == nullptr) return;
-  const std::span<std::string_view> payloads = std::span(plan_->payloads).subspan(first);
+  const std::span payloads = std::span(plan_->payloads).subspan(first);
   std::size_t bytes = 0;
-  for (const std::string_view payload : payloads) bytes += payload.size();
-  if (bytes <= bytes_max) std::ranges::fill(payloads, std::string_view());
+  for (const SplitPlan::Entry& payload : payloads) bytes += payload.bytes.size();
+  if (bytes <= bytes_max) std::ranges::fill(payloads, SplitPlan::Entry());
 }
 
 }  // namespace lynxdb::segment

@@ -22,6 +22,7 @@ class Payload {
   Payload(ChunkBody& body, ByteRange range) : body_(&body), range_(range) {}
 
   std::size_t size() const { return range_.size; }
+  bool is_in_body() const { return body_ != nullptr; }
   // Which lies within it.
   Payload part(std::size_t begin, std::size_t size) const {
     Payload part = *this;
@@ -45,7 +46,11 @@ class Payload {
 
 // What parsing a whole chunk tells about how to split it.
 struct SplitPlan {
-  std::vector<std::string_view> payloads;  // All, in their order. Empty: it stays in the head.
+  struct Entry {
+    std::string_view bytes;  // Empty: it stays in the head.
+    bool is_halved = false;  // hex_halves.h
+  };
+  std::vector<Entry> payloads;  // All, in their order.
   std::vector<Alphabet> alphabets;
 };
 
@@ -72,6 +77,11 @@ class ChunkInput : public base::ByteReader {
   // The payloads from `first` on stay in the head, unless they have more than `bytes_max`.
   std::size_t next_payload() const { return payloads_; }
   void keep_in_head(std::size_t first, std::size_t bytes_max = SIZE_MAX);
+
+  // If the last payload goes into the body, it does so as hexadecimal halves.
+  void halve_last() {
+    if (plan_ != nullptr) plan_->payloads.back().is_halved = true;
+  }
 
   // Of the texts just parsed, as a split chunk records it. Only a writer calls `find`.
   template <typename Find>

@@ -1,7 +1,10 @@
 #include "storage/segment/encoding/slot_values.h"
 
+#include <algorithm>
+#include <bit>
 #include <utility>
 
+#include "storage/segment/encoding/hex_halves.h"
 #include "storage/segment/encoding/limits.h"
 
 namespace lynxdb::segment {
@@ -72,6 +75,10 @@ Result<SlotValues> SlotValues::parse(ChunkInput& in, const SlotSpec& spec, bool 
     if (result.bytes_.size != result.count_ * spec.size) {
       return corrupt("hexadecimal values of another number");
     }
+    if (result.bytes_.method == Compression::kNone && has_hex_halves(spec.size)) {
+      in.halve_last();
+      result.is_halved_ = result.bytes_.stored.is_in_body();
+    }
   } else {
     result.numbers_ = TRY(Integers::parse(in, result.count_));
   }
@@ -85,11 +92,9 @@ Result<SlotData> SlotValues::all() const {
     data.codes = TRY(texts_->codes().all());
   } else if (texts_) {
     data.texts = TRY(texts_->all({}));
-  } else if (hex_bytes_ != 0 && bytes_.method == Compression::kNone) {
-    data.stored_bytes = TRY(bytes_.stored.read());
   } else if (hex_bytes_ != 0) {
-    data.bytes.resize(bytes_.size);
-    TRY(decompress(bytes_, data.bytes.data()));
+    const std::string_view values = TRY(hex_values(data.bytes));
+    if (data.bytes.empty()) data.stored_bytes = values;
   } else {
     data.numbers.resize(count_);
     TRY(numbers_->decode(data.numbers));
@@ -98,10 +103,63 @@ Result<SlotData> SlotValues::all() const {
 }
 
 Result<std::string_view> SlotValues::hex_values(std::string& room) const {
+  if (is_halved_) {
+    const std::string_view halves = TRY(bytes_.stored.read());
+    append_joined_hex(halves.substr(0, halves.size() / 2), halves.substr(halves.size() / 2), room);
+    return std::string_view(room);
+  }
   if (bytes_.method == Compression::kNone) return bytes_.stored.read();
   room.resize(bytes_.size);
   TRY(decompress(bytes_, room.data()));
   return std::string_view(room);
+}
+
+Result<std::string> SlotValues::hex_at(std::span<const std::uint32_t> positions) const {
+  std::string room;
+  const Payload from =
+      bytes_.method == Compression::kNone ? bytes_.stored : Payload(TRY(hex_values(room)));
+  const std::size_t size = is_halved_ ? hex_bytes_ / 2 : hex_bytes_;
+  // Odd digits lie as if behind those of the last value.
+  const auto part = [&](std::size_t position) { return from.part(position * size, size); };
+  for (const std::size_t position : positions) part(position).want();
+  for (const std::size_t position : positions)
+    if (is_halved_) part(count_ + position).want();
+  std::string even;
+  std::string odd;
+  for (const std::size_t position : positions) even += TRY(part(position).read());
+  if (!is_halved_) return even;
+  for (const std::size_t position : positions) odd += TRY(part(count_ + position).read());
+  append_joined_hex(even, odd, room);
+  return room;
+}
+
+Result<std::optional<TextHits>> SlotValues::hits_by_half(const LiteralQuery& query, Stretch stretch,
+                                                         std::uint64_t entering) const {
+  // Four digits leave about one value in 2,500.
+  constexpr std::size_t kDigitsMin = 8;
+  // Every match has this much of the literal within the value.
+  const std::size_t begin = std::bit_width(entering | 1U) - 1;
+  if (!is_halved_ || query.needle().size() < begin + kDigitsMin) return std::optional<TextHits>();
+  const std::size_t size = hex_bytes_ / 2;
+  const std::string_view half =
+      TRY(bytes_.stored.part(stretch.begin * size, stretch.size() * size).read());
+  std::vector<std::uint32_t> candidates;
+  for (const std::size_t first : {begin, begin + 1}) {
+    std::string digits;
+    for (std::size_t i = first; i < query.needle().size(); i += 2) digits += query.needle()[i];
+    const std::vector<std::uint8_t> found =
+        LiteralQuery(digits).hits_of_hex(half, hex_bytes_, 0).text;
+    for (std::size_t i = 0; i < found.size(); ++i)
+      if (found[i] != 0) candidates.push_back(static_cast<std::uint32_t>(stretch.begin + i));
+  }
+  std::ranges::sort(candidates);
+  const TextHits few = query.hits_of_hex(TRY(hex_at(candidates)), 2 * hex_bytes_, entering);
+  if (few.text.empty()) return std::optional(TextHits::none());
+  TextHits hits = TextHits::zeros(stretch.size());
+  for (std::size_t i = 0; i < candidates.size(); ++i)
+    hits.text[candidates[i] - stretch.begin] = few.text[i];
+  hits.json = hits.text;
+  return std::optional(std::move(hits));
 }
 
 Result<TextHits> SlotValues::hits(const LiteralQuery& query, Stretch stretch,
@@ -111,6 +169,7 @@ Result<TextHits> SlotValues::hits(const LiteralQuery& query, Stretch stretch,
     const SlotData data = TRY(all());
     return query.hits_of_addresses(std::span(data.numbers).subspan(stretch.begin, stretch.size()));
   }
+  if (auto hits = TRY(hits_by_half(query, stretch, crossings.entering))) return *std::move(hits);
   std::string room;
   const std::string_view all = TRY(hex_values(room));
   return query.hits_of_hex(all.substr(stretch.begin * hex_bytes_, stretch.size() * hex_bytes_),
@@ -122,13 +181,7 @@ Result<SlotData> SlotValues::at(std::span<const std::uint32_t> positions) const 
   if (texts_) {
     data.texts = TRY(texts_->at(positions, {}));
   } else if (hex_bytes_ != 0) {
-    std::string room;
-    const Payload from =
-        bytes_.method == Compression::kNone ? bytes_.stored : Payload(TRY(hex_values(room)));
-    for (const std::size_t position : positions)
-      from.part(position * hex_bytes_, hex_bytes_).want();
-    for (const std::size_t position : positions)
-      data.bytes += TRY(from.part(position * hex_bytes_, hex_bytes_).read());
+    data.bytes = TRY(hex_at(positions));
   } else {
     data.numbers = TRY(numbers_->at(positions));
   }

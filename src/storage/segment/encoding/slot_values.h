@@ -56,12 +56,18 @@ class SlotValues {
 
   // The bytes of all hexadecimal values, decompressed in `room` where they need be.
   Result<std::string_view> hex_values(std::string& room) const;
+  Result<std::string> hex_at(std::span<const std::uint32_t> positions) const;
+  // Nullopt unless the values are halved, and the literal is long enough for one half to rule out
+  // most.
+  Result<std::optional<TextHits>> hits_by_half(const LiteralQuery& query, Stretch stretch,
+                                               std::uint64_t entering) const;
 
   std::size_t count_ = 0;
   std::size_t hex_bytes_ = 0;  // Of each value.
   std::optional<Integers> numbers_;
   std::optional<Texts> texts_;
   CompressedBlock bytes_;
+  bool is_halved_ = false;  // hex_halves.h
 };
 
 }  // namespace lynxdb::segment

@@ -151,6 +151,10 @@ Result<> check_optional_parts(TemplateView parts, std::span<const SlotSpec> spec
 }  // namespace
 
 void put_template_table(const TableDraft& table, Compression compression, std::string& out) {
+  // Every search fetches all tables, and zstd makes large ones a third smaller than LZ4 does.
+  constexpr std::size_t kLargeTableBytes = 8192;
+  if (compression == Compression::kLz4 && table.literals.size() >= kLargeTableBytes)
+    compression = Compression::kZstd;
   base::put_varint(table.sizes.size(), out);
   base::put_varint(table.parts.size(), out);
   base::put_varint(table.literals.size(), out);
