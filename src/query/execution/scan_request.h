@@ -164,7 +164,7 @@ struct ScanRequest {
   bool add_field(const std::string& field) {
     if (event::is_label_request(field)) read_whole_events();  // It may mean any column.
     if (is_unread && is_unread(field)) is_unread = nullptr;
-    if (!matches_patterns(field)) field_patterns.push_back(field);
+    if (!field_patterns.empty() && !matches_patterns(field)) field_patterns.push_back(field);
     if (late && !is_early(field)) late->early.push_back(field);
     if (all_fields || std::ranges::count(fields, field) > 0) return false;
     fields.push_back(field);
