@@ -38,7 +38,7 @@ constexpr std::uint64_t kManifestWarningPercent = 75;
 constexpr std::chrono::seconds kHeldUp{5};
 
 // A flush writes an object for each index, however few events it has. So the more indexes only
-// trickle, the longer the next flush waits, unless memory is needed.
+// trickle, the longer the next flush waits.
 std::chrono::milliseconds quiet_delay(std::size_t quiet_indexes, const FlushOptions& flush) {
   constexpr std::int64_t kFreeIndexes = 20;
   constexpr std::int64_t kIndexesPerTimeout = 3;
@@ -101,8 +101,10 @@ bool StoreImpl::should_flush() {
   const std::chrono::nanoseconds age = now - std::chrono::nanoseconds(last_flush_.load());
   const FlushOptions& flush = options_.flush;
   if (flush.age_max.count() > 0 && age >= flush.age_max) return true;
-  if (flush.idle_timeout.count() == 0 || age < quiet_delay(flusher_.quiet_indexes(), flush))
-    return false;
+  constexpr std::size_t kDelayedEventsMax = 100'000;
+  const bool is_delayed =
+      size.events < kDelayedEventsMax && age < quiet_delay(flusher_.quiet_indexes(), flush);
+  if (flush.idle_timeout.count() == 0 || is_delayed) return false;
   return idle >= flush.idle_timeout ||
          (flush.age_max.count() == 0 && age >= kOldestInIdleTimeouts * flush.idle_timeout);
 }
