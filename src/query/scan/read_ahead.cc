@@ -209,7 +209,7 @@ ReadAhead::BatchPtr ReadAhead::gather(std::span<const std::uint32_t> upcoming) c
   while (true) {
     batch->has_rounds = bytes_in(batch->columns) > kSmallBatchBytes &&
                         std::ranges::any_of(tasks, [&](const Task& task) {
-                          return picks_rows(units_[task.unit], scan_.request);
+                          return task.is_late || picks_rows(units_[task.unit], scan_.request);
                         });
     batch->first = batch->has_rounds ? std::vector<io::ByteRange>() : batch->columns;
     for (const Task& task : tasks)
