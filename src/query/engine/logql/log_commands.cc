@@ -72,11 +72,10 @@ class LogqlFilterCommand final : public LogqlCommand {
   }
   bool is_repeatable(bool /*has_stored_time*/) const override { return !reader_.reads_clock(); }
   bool is_costly() const override { return true; }
-  std::vector<ScanFilter> implied_filters() const override {
-    return filters_implied_by_labels(reader_);
-  }
-  std::shared_ptr<const RowCondition> condition() const override {
-    return arguments().texts[0] == "{}" ? line_filter_condition(reader_) : nullptr;
+  void revise_filters(std::vector<ScanFilter>& filters) const override {
+    if (arguments().texts[0] == "{}") take_line_filters_apart(reader_, filters);
+    const std::vector<ScanFilter> implied = filters_implied_by_labels(reader_);
+    filters.insert(filters.end() - 1, implied.begin(), implied.end());
   }
   Result<TransformPtr> build_transform(const CompileContext& context) const override {
     return TransformPtr(std::make_shared<LogqlFilterTransform>(TRY(reader_.at(context.now_ns))));

@@ -138,8 +138,9 @@ class LogqlSamplesCommand final : public LogqlCommand {
     return !reader_.reads_clock() && !sampling_.identifies;
   }
   bool is_costly() const override { return true; }
-  std::vector<ScanFilter> implied_filters() const override {
-    return filters_implied_by_labels(reader_);
+  void revise_filters(std::vector<ScanFilter>& filters) const override {
+    for (ScanFilter& implied : filters_implied_by_labels(reader_))
+      filters.push_back(std::move(implied));
   }
   std::vector<std::string> instead_of_raw() const override {
     if (reader_.line_fields().empty() || sampling_.identifies) return {};

@@ -13,7 +13,9 @@
 #include "data/event/stream_marks.h"
 #include "platform/base/ascii.h"
 #include "platform/base/numbers.h"
+#include "query/engine/parse_query.h"
 #include "query/engine/plan/row_condition.h"
+#include "query/engine/plan/scan_filters.h"
 #include "query/engine/transforms/mask_kernels.h"
 #include "query/engine/transforms/scalar_condition.h"
 #include "query/execution/interrupted.h"
@@ -255,6 +257,16 @@ bool has_word_class(std::string_view regex) {
                              [regex](const char* word) { return regex.find(word) != regex.npos; });
 }
 
+std::vector<ScanFilter> prefilter_of(const EntryReader& reader) {
+  const std::string text = logql::prefilter_text(
+      {.stages = {reader.stages().begin(), reader.stages().end()}}, reader.stream_labels());
+  if (text.empty()) return {};
+  const auto parsed = parse_query(text);
+  const auto* const query = std::get_if<spl2::Query>(&parsed);
+  if (query == nullptr || query->main->commands.empty()) return {};
+  return scan_filters({{.command = query->main->commands.back()}}, 0);
+}
+
 // Keeps the rows whose marks pass.
 RowCondition marks_condition(const std::function<bool(const event::LineMarks&)>& passes) {
   return tested_by({std::string(event::kLabelNames)}, [passes](const auto& batch, RowMask& mask) {
@@ -290,17 +302,17 @@ std::vector<ScanFilter> filters_implied_by_labels(const EntryReader& reader) {
   return filters;
 }
 
-std::shared_ptr<const RowCondition> line_filter_condition(const EntryReader& reader) {
+void take_line_filters_apart(const EntryReader& reader, std::vector<ScanFilter>& filters) {
   std::vector<RowCondition> on_raw;
   bool minds_space = false;
   for (const logql::Stage& stage : reader.stages()) {
     const auto* const filter = std::get_if<logql::LineFilter>(&stage.node);
-    if (filter == nullptr || filter->kind == logql::LineFilter::Kind::kPattern) return nullptr;
+    if (filter == nullptr || filter->kind == logql::LineFilter::Kind::kPattern) return;
     const bool is_regex = filter->kind == logql::LineFilter::Kind::kRegex;
     std::vector<RowCondition> terms;
     for (const auto& [text, is_ip] : filter->terms) {
       std::optional<RowCondition> term = raw_condition(text, is_regex);
-      if (!term || is_ip || text.empty() || (is_regex && has_word_class(text))) return nullptr;
+      if (!term || is_ip || text.empty() || (is_regex && has_word_class(text))) return;
       minds_space = minds_space || !ignores_lost_space(text, is_regex);
       terms.push_back(*std::move(term));
     }
@@ -308,7 +320,7 @@ std::shared_ptr<const RowCondition> line_filter_condition(const EntryReader& rea
                             {joined(Join::kAny, std::move(terms))}));
   }
   const std::optional<RowCondition> has_log = raw_condition(R"("log")", false);
-  if (on_raw.empty() || !has_log) return nullptr;
+  if (on_raw.empty() || !has_log) return;
   const auto lost_space = [minds_space](const event::LineMarks& marks) {
     return minds_space && (!marks.spacing.empty() || !marks.line_end.empty());
   };
@@ -318,14 +330,20 @@ std::shared_ptr<const RowCondition> line_filter_condition(const EntryReader& rea
                             return marks.may_be_envelope || lost_space(marks);
                           }),
                           joined(Join::kAny, {marks_condition(lost_space), *has_log})});
-  const RowCondition on_line =
-      tested_by(reader.fields_read(), [reader](const auto& batch, RowMask& mask) {
-        BatchEntries entries(reader, batch);
-        mask.filter([&](std::size_t row) { return !interrupted() && entries.run(row) != nullptr; });
-      });
+  std::vector<RowCondition> on_line{differs};
+  for (const ScanFilter& part : prefilter_of(reader)) {
+    on_line.push_back(*part.condition);
+    std::erase_if(filters, [&](const ScanFilter& earlier) { return earlier.text == part.text; });
+  }
+  on_line.push_back(tested_by(reader.fields_read(), [reader](const auto& batch, RowMask& mask) {
+    BatchEntries entries(reader, batch);
+    mask.filter([&](std::size_t row) { return !interrupted() && entries.run(row) != nullptr; });
+  }));
   on_raw.push_back(joined(Join::kNot, {differs}));
-  return std::make_shared<RowCondition>(joined(
-      Join::kAny, {joined(Join::kAll, {differs, on_line}), joined(Join::kAll, std::move(on_raw))}));
+  ScanFilter& own = filters.back();
+  own.condition = std::make_shared<RowCondition>(joined(
+      Join::kAny, {joined(Join::kAll, std::move(on_line)), joined(Join::kAll, std::move(on_raw))}));
+  collect_fields(*own.condition, own.fields);
 }
 
 }  // namespace lynxdb::query

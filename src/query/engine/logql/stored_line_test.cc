@@ -186,6 +186,12 @@ bool meets(const RowCondition& condition, const event::EventBatch& batch, std::s
   return mask.any();
 }
 
+std::shared_ptr<const RowCondition> line_filter_condition(const EntryReader& reader) {
+  std::vector<ScanFilter> filters(1);
+  take_line_filters_apart(reader, filters);
+  return filters.back().condition;
+}
+
 std::string line_in(const event::EventBatch& batch, std::size_t row) {
   return event::text((*batch.find(event::kRaw))->view(row));
 }

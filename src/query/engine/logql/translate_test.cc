@@ -216,6 +216,22 @@ TEST_F(LogqlEngine, LetsTheScanFilterAndLimitEntries) {
   }
 }
 
+TEST_F(LogqlEngine, LetsTheScanAnswerParsersAndLineFiltersWithoutLines) {
+  const auto texts = [&] {
+    Texts all;
+    for (const ScanFilter& filter : request_.filters) all.push_back(filter.text.substr(0, 12));
+    return all;
+  };
+  instant(R"(sum by (app) (count_over_time({app="a"} |= "err" | json | n > 1 [1m])))");
+  EXPECT_EQ(texts(), (Texts{"`_attached#a", "logql_filter", "logql | n > "}));
+  EXPECT_NE(request_.filters[1].condition, nullptr);
+  EXPECT_EQ(request_.instead_of_raw.size(), 1U);
+  instant(R"(sum by (app) (count_over_time({app="a"} != "err" [1m])))");
+  EXPECT_EQ(std::ranges::count(request_.only_filtered_by, event::kRaw), 1);
+  instant(R"(sum by (app) (bytes_over_time({app="a"} | json | n > 1 [1m])))");
+  EXPECT_EQ(request_.instead_of_raw, Texts());
+}
+
 TEST_F(LogqlEngine, CachesAMovingRangeAndCountsWithoutTheLine) {
   const auto key_at = [&](std::string_view query, std::int64_t minute) {
     const std::int64_t start_ns = kBaseNs + minute * 60 * kSecondNs;

@@ -66,10 +66,9 @@ class CommandDescriptor : public spl2::Descriptor {
   virtual bool is_costly() const { return false; }
 
   // These are asked of a command that only filters come before.
-  // Cheap filters that pass at least the events which matter to it.
-  virtual std::vector<ScanFilter> implied_filters() const { return {}; }
-  // Of a filter: see ScanFilter::condition.
-  virtual std::shared_ptr<const RowCondition> condition() const { return nullptr; }
+  // Makes the scan's filters so far cheaper. If it is a filter itself, they end in its own. They
+  // must still pass all events that matter to it, and no event that the filter commands drop.
+  virtual void revise_filters(std::vector<ScanFilter>& /*filters*/) const {}
   // Of a command that passes no `_raw` on: see ScanRequest::instead_of_raw.
   virtual std::vector<std::string> instead_of_raw() const { return {}; }
   // Whether it passes on only fields that it reads, and any `_raw` with the same template will do.

@@ -119,19 +119,18 @@ std::optional<ScanFilter> descriptor_filter(const spl2::Command& command, std::i
   context.now_ns = now_ns;
   Result<TransformPtr> keep = descriptor->build_transform(context);
   if (!keep) return std::nullopt;
-  return ScanFilter{.fields = list_of(stored_fields(read)),
-                    .keep = *std::move(keep),
-                    .text = descriptor->text(),
-                    .condition = descriptor->condition()};
+  return ScanFilter{
+      .fields = list_of(stored_fields(read)), .keep = *std::move(keep), .text = descriptor->text()};
 }
 
 std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64_t now_ns) {
   std::vector<ScanFilter> filters;
   for (const PlannedCommand& planned : commands) {
-    if (const CommandDescriptor* descriptor = find_descriptor(planned.command))
-      for (ScanFilter& implied : descriptor->implied_filters())
-        filters.push_back(std::move(implied));
-    if (!is_filter(planned.command)) break;
+    const CommandDescriptor* const descriptor = find_descriptor(planned.command);
+    if (!is_filter(planned.command)) {
+      if (descriptor != nullptr) descriptor->revise_filters(filters);
+      break;
+    }
     if (const auto* search = std::get_if<spl2::SearchCommand>(&planned.command.node)) {
       add(*search->expr, now_ns, filters);
     } else if (const auto* where = std::get_if<spl2::WhereCommand>(&planned.command.node)) {
@@ -151,6 +150,7 @@ std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64
            .condition = parts ? std::make_shared<RowCondition>(*std::move(parts)) : nullptr});
     } else if (std::optional<ScanFilter> filter = descriptor_filter(planned.command, now_ns)) {
       filters.push_back(*std::move(filter));
+      descriptor->revise_filters(filters);
     } else {
       break;
     }

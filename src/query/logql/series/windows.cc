@@ -124,28 +124,53 @@ class SlidingRuns {
   std::size_t end_ = 0;
 };
 
-// A Fenwick tree counts how often each value is in the window.
+// A Fenwick tree counts how often each value is in the window. A window of one slice of time, as
+// when the range is the step, needs none: its values are in order.
 class SlidingQuantile {
  public:
   SlidingQuantile(double quantile, std::span<const Slice> slices)
-      : quantile_(quantile), slices_(slices), counts_(slices.size() + 1) {
-    values_.reserve(slices.size());
-    for (const Slice& slice : slices) values_.push_back(slice.value);
-    std::ranges::sort(values_, is_below_with_nan_first);
-  }
+      : quantile_(quantile), slices_(slices) {}
 
   double value_of(std::size_t begin, std::size_t end, WideNs /*end_ns*/) {
-    for (; end_ < end; ++end_) count(slices_[end_].value, slices_[end_].count);
-    for (; begin_ < begin; ++begin_) count(slices_[begin_].value, -slices_[begin_].count);
     if (std::isnan(quantile_)) return quantile_;
     if (quantile_ < 0 || quantile_ > 1) return quantile_ * std::numeric_limits<double>::infinity();
-    const double rank = quantile_ * static_cast<double>(total_ - 1);
-    const auto lower = static_cast<std::int64_t>(rank);
-    const double weight = rank - std::floor(rank);
-    return nth(lower) * (1 - weight) + nth(std::min(lower + 1, total_ - 1)) * weight;
+    if (begin >= seen_end_ && slices_[begin].end_ns == slices_[end - 1].end_ns) {
+      seen_end_ = end;
+      return of_ordered(slices_.subspan(begin, end - begin));
+    }
+    if (values_.empty()) make_tree();
+    for (; end_ < end; ++end_) count(slices_[end_].value, slices_[end_].count);
+    for (; begin_ < begin; ++begin_) count(slices_[begin_].value, -slices_[begin_].count);
+    return between(total_, [this](std::int64_t rank) { return nth(rank); });
   }
 
  private:
+  double between(std::int64_t total, const auto& value_at) const {
+    const double rank = quantile_ * static_cast<double>(total - 1);
+    const auto lower = static_cast<std::int64_t>(rank);
+    const double weight = rank - std::floor(rank);
+    return value_at(lower) * (1 - weight) + value_at(std::min(lower + 1, total - 1)) * weight;
+  }
+
+  double of_ordered(std::span<const Slice> slices) const {
+    std::int64_t total = 0;
+    for (const Slice& slice : slices) total += slice.count;
+    return between(total, [slices](std::int64_t rank) {
+      std::size_t place = 0;
+      for (; place + 1 < slices.size() && rank >= slices[place].count; ++place)
+        rank -= slices[place].count;
+      return slices[place].value;
+    });
+  }
+
+  void make_tree() {
+    values_.reserve(slices_.size());
+    for (const Slice& slice : slices_) values_.push_back(slice.value);
+    std::ranges::sort(values_, is_below_with_nan_first);
+    values_.erase(std::ranges::unique(values_).begin(), values_.end());
+    counts_.resize(values_.size() + 1);
+  }
+
   void count(double value, std::int64_t change) {
     total_ += change;
     const auto place = std::ranges::lower_bound(values_, value, is_below_with_nan_first);
@@ -169,6 +194,7 @@ class SlidingQuantile {
   std::vector<double> values_;
   std::vector<std::int64_t> counts_;
   std::int64_t total_ = 0;
+  std::size_t seen_end_ = 0;  // No slice is walked twice by of_ordered().
   std::size_t begin_ = 0;
   std::size_t end_ = 0;
 };
