@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 #include "query/scan/unit.h"
@@ -10,11 +9,6 @@ namespace {
 // Length of a range as a floating-point number: never 0, never overflows.
 double length(const TimeRange& time) {
   return static_cast<double>(time.high_ns) - static_cast<double>(time.low_ns) + 1.0;
-}
-
-// Their rows of one time may alternate.
-bool share_stripe(const Unit& a, const Unit& b) {
-  return a.stripe && a.stripe == b.stripe && a.reader == b.reader;
 }
 
 class Slicer {
@@ -48,9 +42,7 @@ class Slicer {
       if (low > high) continue;
       activate(low);
       const TimeRange time{low, high};
-      if (low != lows.back() && expected_rows(time) < std::min(rows_aim_, rows_max(time)) &&
-          !gap_below(low))
-        continue;
+      if (low != lows.back() && expected_rows(time) < rows_aim_ && !gap_below(low)) continue;
       cut(time);
       retire(low);
       high = next_high(low);
@@ -87,30 +79,16 @@ class Slicer {
     return rows;
   }
 
-  // Rows that may be in one slice within that time: they are joined, and then each has all fields.
-  double rows_max(const TimeRange& time) const {
-    std::uint64_t fields = 0;
-    std::uint64_t new_fields = 0;
-    for (const std::uint32_t i : active_) {
-      if (overlap(units_[i].time, time).is_empty()) continue;
-      fields = std::max(fields, units_[i].fields);
-      new_fields += units_[i].new_fields;
-    }
-    const std::uint64_t rows = kCellsMax / std::max<std::uint64_t>(fields + new_fields, 1);
-    return static_cast<double>(std::max<std::uint64_t>(rows, 1));
-  }
-
   // One slice, or several when it would hold far too much: events are taken as evenly spread.
   void cut(const TimeRange& time) {
     constexpr double kTolerance = 2.0;
     constexpr std::size_t kPiecesMax = 1'000'000;
     const double row_length = length(time) / std::max(expected_rows(time), 1.0);
-    const double most = rows_max(time);
     // Unsigned: the range may be longer than a signed number can say.
     const auto low = static_cast<std::uint64_t>(time.low_ns);
     auto high = static_cast<std::uint64_t>(time.high_ns);
     for (std::size_t piece = 1; piece < kPiecesMax; ++piece) {
-      const double step_length = row_length * std::min(rows_aim_, most);
+      const double step_length = row_length * rows_aim_;
       if (static_cast<double>(high - low) + 1.0 <= kTolerance * step_length) break;
       const auto step = std::max<std::uint64_t>(static_cast<std::uint64_t>(step_length), 1);
       if (step > high - low) break;
@@ -125,51 +103,9 @@ class Slicer {
     for (const std::uint32_t i : active_)
       if (!overlap(units_[i].time, time).is_empty()) slice.units.push_back(i);
     if (slice.units.empty()) return;
-    if (time.low_ns == time.high_ns && expected_rows(time) > rows_max(time))
-      return emit_moment(time, std::move(slice.units));
     slices_.push_back(std::move(slice));
     rows_aim_ = std::max(rows_aim_, std::min(2 * rows_aim_, rows_aim_max_));
   }
-
-  bool stands_before(std::uint32_t a, std::uint32_t b) const {
-    const Unit& x = units_[a];
-    const Unit& y = units_[b];
-    if (x.first_offset != y.first_offset) return x.first_offset > y.first_offset;
-    return x.partition != y.partition ? x.partition < y.partition : a < b;
-  }
-
-  // Events of one moment that are too many for one slice, in their order. `units` may be parted
-  // where all that follow stand behind all before.
-  void emit_moment(const TimeRange& moment, std::vector<std::uint32_t> units) {
-    std::ranges::sort(units, [&](auto a, auto b) { return stands_before(a, b); });
-    // The highest offset of each unit and those behind it. Where it is that of a stretch of the
-    // log, equal is not enough: partitions take turns.
-    std::vector<std::int64_t> highest(units.size());
-    std::int64_t high = std::numeric_limits<std::int64_t>::min();
-    for (std::size_t i = units.size(); i-- > 0;) {
-      const Unit& unit = units_[units[i]];
-      high = std::max(high, unit.last_offset + (unit.last_offset > unit.first_offset ? 1 : 0));
-      highest[i] = high;
-    }
-    TimeSlice slice{.time = moment};
-    std::uint64_t rows = 0;
-    std::uint64_t fields = 0;
-    for (std::size_t i = 0; i < units.size(); ++i) {
-      const Unit& unit = units_[units[i]];
-      const bool is_full = (rows + unit.rows) * (fields + unit.fields) > kCellsMax;
-      if (i > 0 && is_full && units_[units[i - 1]].first_offset >= highest[i] &&
-          !share_stripe(units_[units[i - 1]], unit)) {
-        slices_.push_back(std::exchange(slice, TimeSlice{.time = moment}));
-        rows = fields = 0;
-      }
-      slice.units.push_back(units[i]);
-      rows += unit.rows;
-      fields += fields == 0 ? unit.fields : unit.new_fields;
-    }
-    slices_.push_back(std::move(slice));
-  }
-
-  static constexpr std::uint64_t kCellsMax = 8U << 20U;  // Rows of a slice times its fields.
 
   const std::span<const Unit> units_;
   double rows_aim_;  // Of the next slice.

@@ -68,33 +68,6 @@ TEST(TimeSlices, GrowUpToALimitWhenAsked) {
   expect_exact_cover(units, slices);
 }
 
-TEST(TimeSlices, HoldFewerEventsOfVeryManyFields) {
-  std::vector<Unit> units;
-  for (std::int64_t i = 0; i < 50; ++i) {
-    units.push_back(unit(i * 1000, i * 1000 + 999, 1000));
-    units.back().fields = units.back().new_fields = 10'000;
-  }
-  const std::vector<TimeSlice> slices = make_slices(units, 65'536);
-  EXPECT_GE(slices.size(), 50U);
-  expect_exact_cover(units, slices);
-}
-
-TEST(TimeSlices, PartEventsOfOneMomentOnlyWhereTheirOrderAllows) {
-  std::vector<Unit> units;
-  for (std::int64_t i = 0; i < 8; ++i) {
-    units.push_back(unit(7, 7, 100));
-    units.back().fields = units.back().new_fields = 50'000;
-    // Two partitions whose offsets overlap in pairs; the last are of the lowest offsets.
-    units.back().partition = static_cast<std::uint32_t>(i % 2);
-    units.back().first_offset = 1000 - i / 2 * 100;
-    units.back().last_offset = units.back().first_offset + 99;
-  }
-  const std::vector<TimeSlice> slices = make_slices(units, 65'536);
-  ASSERT_EQ(slices.size(), 4U);
-  for (std::uint32_t i = 0; i < 4; ++i)
-    EXPECT_EQ(slices[i].units, (std::vector<std::uint32_t>{2 * i, 2 * i + 1}));
-}
-
 TEST(TimeSlices, KeepEventsOfOneMomentTogether) {
   const std::vector<Unit> units(20, unit(7, 7, 1000));
   const std::vector<TimeSlice> slices = make_slices(units, 100);

@@ -41,13 +41,6 @@ struct Unit {
   // `time.high_ns` before a wave cut it. It keeps the order of units independent of the waves.
   std::int64_t uncut_high_ns = 0;
   std::uint64_t rows = 0;  // That it holds.
-  // Where all fields are read: how many it has, and how many of them no unit before it had.
-  std::uint64_t fields = 0;
-  std::uint64_t new_fields = 0;
-  // By these, rows of one time are ordered (newest_first.h): those of a segment all have the first.
-  std::uint32_t partition = 0;
-  std::int64_t first_offset = 0;
-  std::int64_t last_offset = 0;
 
   std::shared_ptr<const segment::SegmentReader> reader{};  // Null: `tail` is set.
   std::size_t row_group = 0;
@@ -68,10 +61,9 @@ struct TimeSlice {
 };
 
 // Cuts time so that each slice holds about `rows_aim` events, newest first; slices cover all units
-// and do not overlap. Times are taken as evenly spread within a unit; events of one time are cut
-// apart only where they have very many fields, between units that follow each other. Slices whose
-// units have very many fields hold fewer. With a larger `rows_aim_max` each slice aims at twice the
-// rows of the one before, up to that: for who may be content with the first, or need all.
+// and do not overlap. Times are taken as evenly spread within a unit; events of one time are never
+// cut apart. With a larger `rows_aim_max` each slice aims at twice the rows of the one before, up
+// to that: for who may be content with the first, or need all.
 std::vector<TimeSlice> make_slices(std::span<const Unit> units, std::uint64_t rows_aim,
                                    std::uint64_t rows_aim_max = 0);
 

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <numeric>
-#include <string_view>
-#include <unordered_set>
 #include <utility>
 
 #include "platform/base/shortcuts.h"
@@ -37,35 +35,6 @@ std::vector<Unit> newest_first(std::vector<Unit> units) {
   return sorted;
 }
 
-// Row groups of ordinary logs are many, and much alike: their names are not looked at.
-void look_at_units(std::vector<Unit>& units) {
-  constexpr std::size_t kManyFields = 128;
-  std::unordered_set<std::string_view> known;
-  for (Unit& unit : units) {
-    const auto count = [&](std::string_view name) { unit.new_fields += known.insert(name).second; };
-    if (unit.reader != nullptr) {
-      const segment::Footer& footer = unit.reader->footer();
-      const auto& columns = footer.row_groups[unit.row_group].columns;
-      unit.fields = columns.size();
-      if (!footer.sources.empty()) {
-        unit.partition = footer.sources.front().partition;
-        unit.first_offset = static_cast<std::int64_t>(footer.sources.front().begin);
-        unit.last_offset = unit.first_offset;
-      }
-      if (columns.size() < kManyFields) continue;
-      for (const segment::ColumnChunk& chunk : columns) count(footer.columns[chunk.column]);
-      continue;
-    }
-    unit.partition = unit.tail->partition.value();
-    unit.first_offset = static_cast<std::int64_t>(unit.tail->base_offset);
-    unit.last_offset = static_cast<std::int64_t>(unit.tail->end_offset()) - 1;
-    if (unit.tail->events != nullptr) {
-      unit.fields = unit.tail->events->field_count();
-      for (const event::Field& field : unit.tail->events->fields()) count(field.name);
-    }
-  }
-}
-
 }  // namespace
 
 WaveScan::WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first, bool is_last)
@@ -87,7 +56,6 @@ WaveScan::WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first, b
     for (std::uint32_t i = 0; i < units_.size(); ++i)
       slices_.push_back({.time = units_[i].time, .units = {i}});
   } else {
-    if (request.all_fields) look_at_units(units_);
     slices_ = make_slices(units_, first_slice_rows(), kSliceRows);
   }
   prepare_slices(is_first);
