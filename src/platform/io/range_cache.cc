@@ -179,27 +179,17 @@ Result<std::vector<std::string>> RangeCache::read_many(Object object,
   return parts;
 }
 
-Result<std::string> RangeCache::read(std::string_view key, std::uint64_t object_bytes,
-                                     ByteRange range, Observer* observer) {
-  std::vector<std::string> parts = TRY(read_many({key, object_bytes}, {&range, 1}, observer));
-  return std::move(parts.front());
-}
-
 Result<> RangeCache::fetch(Object object, std::span<const ByteRange> ranges, Observer* observer) {
   auto flights = flights_->claim(object, pages_of(ranges, object.size_bytes)).own;
   return flights_->send(object, std::move(flights), observer);
 }
 
-std::vector<ByteRange> RangeCache::requests_for(Object object,
-                                                std::span<const ByteRange> ranges) const {
+std::uint64_t RangeCache::missing_bytes(Object object, std::span<const ByteRange> ranges) const {
   // A warm query should not queue behind one that waits for the disk.
   const auto missing = memory_->missing(object, pages_of(ranges, object.size_bytes));
-  return missing.empty() ? missing : flights_->requests_for(object, missing);
-}
-
-std::uint64_t RangeCache::missing_bytes(Object object, std::span<const ByteRange> ranges) const {
+  if (missing.empty()) return 0;
   std::uint64_t bytes = 0;
-  for (const ByteRange request : requests_for(object, ranges)) bytes += request.size;
+  for (const ByteRange request : flights_->requests_for(object, missing)) bytes += request.size;
   return bytes;
 }
 

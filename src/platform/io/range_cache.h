@@ -99,14 +99,11 @@ class RangeCache {
   // range outside the object.
   Result<std::vector<std::string>> read_many(Object object, std::span<const ByteRange> ranges,
                                              Observer* observer = nullptr);
-  Result<std::string> read(std::string_view key, std::uint64_t object_bytes, ByteRange range,
-                           Observer* observer = nullptr);
 
   // Brings in the parts of `ranges` that are neither here nor on their way.
   // Errors: those of ObjectStore::get.
   Result<> fetch(Object object, std::span<const ByteRange> ranges, Observer* observer = nullptr);
-  // What that would ask for now.
-  std::vector<ByteRange> requests_for(Object object, std::span<const ByteRange> ranges) const;
+  // How much that would ask for now.
   std::uint64_t missing_bytes(Object object, std::span<const ByteRange> ranges) const;
   // For a reader that will soon need these ranges: what is here of them is kept as long as if it
   // had just been fetched. This does not count as a use.

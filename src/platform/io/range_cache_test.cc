@@ -21,6 +21,11 @@
 namespace lynxdb::io {
 namespace {
 
+Result<std::string> read_one(RangeCache& cache, std::string_view key, std::uint64_t object_bytes,
+                             ByteRange range, RangeCache::Observer* observer = nullptr) {
+  return TRY(cache.read_many({key, object_bytes}, {&range, 1}, observer)).front();
+}
+
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
@@ -55,7 +60,7 @@ class Cache : public ::testing::Test {
       EXPECT_EQ(read(i * kPage, 9), content_.substr(i * kPage, 9));
   }
   std::string read(std::uint64_t offset, std::uint64_t size) {
-    const auto bytes = cache_->read("a", kSize, {offset, size});
+    const auto bytes = read_one(*cache_, "a", kSize, {offset, size});
     EXPECT_TRUE(bytes) << bytes.error().message;
     return bytes ? *bytes : std::string();
   }
@@ -222,7 +227,7 @@ TEST_F(Cache, SendsTheRequestsOfOneCallAtTheSameTime) {
 TEST_F(Cache, KeepsNothingOfAnObjectThatWasForgottenOnItsWay) {
   ScanObserver observer;
   observer.on_request = [&] { cache_->forget("a"); };
-  EXPECT_EQ(*cache_->read("a", kSize, {0, 9}, &observer), content_.substr(0, 9));
+  EXPECT_EQ(*read_one(*cache_, "a", kSize, {0, 9}, &observer), content_.substr(0, 9));
   EXPECT_THAT(cache_->keys(), IsEmpty());
   EXPECT_THAT(files(), IsEmpty());
 }
@@ -244,7 +249,7 @@ class CacheScans : public Cache {
     const std::uint64_t before = requests();
     for (int i = first; i < first + count; ++i) {
       EXPECT_TRUE(cache_->fetch({std::to_string(i), kPage}, {&all, 1}, &observer_));
-      EXPECT_TRUE(cache_->read(std::to_string(i), kPage, all, &observer_));
+      EXPECT_TRUE(read_one(*cache_, std::to_string(i), kPage, all, &observer_));
     }
     return requests() - before;
   }
@@ -365,7 +370,7 @@ class SecondReader final : public RangeCache::Observer {
   void requested(std::string_view key, ByteRange /*range*/) override {
     if (requests++ > 0) return;
     bytes = std::async(std::launch::async, [this, name = std::string(key)] {
-      return cache_.read(name, kSize, {7, 9}, this);
+      return read_one(cache_, name, kSize, {7, 9}, this);
     });
     is_waiting_.get_future().wait();
   }
@@ -419,7 +424,7 @@ TEST_F(Cache, GivesWhatItHasWhenItIsInVainToAskForMore) {
   const std::uint64_t before = requests();
   cache_->set_refusal([] { return Error{ErrorCode::kUnavailable, "no answer for 20 s"}; });
   EXPECT_TRUE(read(0, kBlock) == content_.substr(0, kBlock));
-  const auto more = cache_->read("a", kSize, {0, kSize});
+  const auto more = read_one(*cache_, "a", kSize, {0, kSize});
   ASSERT_FALSE(more);
   EXPECT_EQ(more.error().message, "no answer for 20 s");
   EXPECT_EQ(requests(), before);
@@ -437,14 +442,14 @@ TEST_F(Cache, FetchesWhatIsMissingSideBySideAtOnce) {
 TEST_F(Cache, RefusesARangeOutside) {
   for (const ByteRange range : {ByteRange{0, kSize + 1}, ByteRange{kSize + 1, 0},
                                 ByteRange{1, ~0ULL}, ByteRange{~0ULL, 2}}) {
-    const auto bytes = cache_->read("a", kSize, range);
+    const auto bytes = read_one(*cache_, "a", kSize, range);
     ASSERT_FALSE(bytes);
     EXPECT_EQ(bytes.error().code, ErrorCode::kInvalidArgument);
   }
 }
 
 TEST_F(Cache, PassesOnTheErrorsOfTheStore) {
-  const auto bytes = cache_->read("none", 10, {0, 10});
+  const auto bytes = read_one(*cache_, "none", 10, {0, 10});
   ASSERT_FALSE(bytes);
   EXPECT_EQ(bytes.error().code, ErrorCode::kNotFound);
 }
@@ -542,9 +547,9 @@ TEST_F(Cache, HoldsNothingThatWasForgotten) {
 TEST_F(Cache, NoticesAnObjectOfAnotherSizeUnderAnOldKey) {
   EXPECT_EQ(misses_of_all(), 4U);
   ASSERT_TRUE(store_->put("a", "short"));
-  EXPECT_EQ(*cache_->read("a", 5, {1, 3}), "hor");
+  EXPECT_EQ(*read_one(*cache_, "a", 5, {1, 3}), "hor");
   reopen();
-  EXPECT_EQ(*cache_->read("a", 5, {1, 3}), "hor");
+  EXPECT_EQ(*read_one(*cache_, "a", 5, {1, 3}), "hor");
 }
 
 TEST_F(Cache, ServesManyThreads) {
