@@ -1,4 +1,4 @@
-"""Reads the head of a version 4 segment, as docs/formats/segment.md describes it."""
+"""Reads the head of a segment of version 4 or 5, as docs/formats/segment.md describes it."""
 
 import io
 
@@ -7,7 +7,7 @@ class SegmentHead:
     """`pages`, `key_index` and `summary` are ranges of the file."""
 
     def __init__(self, segment):
-        assert segment.endswith(b"LYNXSEG4")
+        assert segment.endswith((b"LYNXSEG4", b"LYNXSEG5"))
         begin = len(segment) - 16 - int.from_bytes(segment[-16:-12], "little")
         self._rest = io.BytesIO(segment[begin:-16])
         self._skip_strings(2)  # id, index

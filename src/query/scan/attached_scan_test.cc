@@ -1,4 +1,4 @@
-// Word searches find attached fields, through the text index, wherever the events are stored.
+// Word searches find attached fields wherever the events are stored.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Fixed texts of which each match of a pattern holds one. They are found much faster than matches:
-// in a line, and by the text index.
+// in a line, and by the key index.
 #pragma once
 
 #include <cstddef>

@@ -115,7 +115,7 @@ TEST_F(CompactionTest, KeepsOrderAndSizesWhereSegmentsDoNotOverlap) {
   std::size_t groups_with_text = 0;
   for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group)
     groups_with_text += segment::rows_containing(*reader, group, "event 17")->size();
-  EXPECT_EQ(groups_with_text, 1U) << "text indexes are those of their row groups";
+  EXPECT_EQ(groups_with_text, 1U);
 }
 
 TEST_F(CompactionTest, KeepsFieldsApartWhenRowGroupsOfDifferentFieldsAreCopied) {
