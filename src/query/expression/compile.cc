@@ -13,6 +13,7 @@
 #include "query/expression/nodes/columns.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/nodes.h"
+#include "query/spl2/expressions/call_rewrites.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/syntax/lexer.h"
@@ -109,10 +110,6 @@ class WithSubject final : public Expression {
   const ExpressionPtr body_;
 };
 
-bool draws_random(const spl2::ExprPtr& expr) {
-  return expr->name == "random" || std::ranges::any_of(expr->args, draws_random);
-}
-
 // Of `case(f(x) IN (...), a, f(x) IN (...), b)`: the same with kSubjectField in place of `f(x)`.
 std::optional<Expr> without_shared_subject(const Expr& call) {
   if (call.kind != ExprKind::kCall || call.name != "case" || call.args.size() < 4) return {};
@@ -120,7 +117,7 @@ std::optional<Expr> without_shared_subject(const Expr& call) {
   for (std::size_t i = 0; i + 1 < call.args.size(); i += 2) {
     Expr test = *call.args[i];
     if (test.kind != ExprKind::kIn || test.args[0]->kind != ExprKind::kCall ||
-        test.args[0]->name == "tonumber" || draws_random(test.args[0]) ||
+        test.args[0]->name == "tonumber" || spl2::is_random(*test.args[0]) ||
         spl2::to_text(*test.args[0]) != spl2::to_text(*call.args[0]->args[0]))
       return {};
     test.args[0] =

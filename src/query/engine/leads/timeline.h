@@ -42,6 +42,7 @@ struct Timeline {
     Id variant = kNoId;
     Id first_cell = 0;
     Id cell_count = 0;
+    Id fingerprint = 0;     // Of its source and values. It orders events that are otherwise equal.
     float weight = 1;       // How many events it stands for in a sample.
     bool is_error = false;  // By `_error`. Its severity also counts a 5xx in other fields.
   };

@@ -60,8 +60,9 @@ void order_events(Timeline& timeline) {
     timeline.fields[i].terms.reserve(sizes[i]);
   }
   auto& events = timeline.events;
-  std::ranges::sort(events, {},
-                    [](const auto& each) { return std::tie(each.time_ns, each.message); });
+  std::ranges::sort(events, {}, [](const auto& each) {
+    return std::tie(each.time_ns, each.message, each.fingerprint);
+  });
   timeline.strays = count_strays(events);
   events.erase(events.begin(), events.begin() + static_cast<std::ptrdiff_t>(timeline.strays));
   for (Id row = 0; row < events.size(); ++row) {
@@ -138,6 +139,7 @@ void TimelineBuilder::add(const event::EventBatch& batch) {
     const ValueView time = times->view(row);
     if (time.type() != Type::kTimestamp || time.as_int() < 0) continue;
     const Id source = source_id(string_at(services, row));
+    fingerprint_ = static_cast<Id>(base::xxh3(timeline_.sources[source].name));
     const auto first_cell = static_cast<Id>(timeline_.cells.size());
     const ValueView error = errors->view(row);
     const bool is_error = error.type() == Type::kBool && error.as_bool();
@@ -161,6 +163,7 @@ void TimelineBuilder::add(const event::EventBatch& batch) {
                               is_inner ? event::kComputedMessage : message_fields_[text]}),
          .first_cell = first_cell,
          .cell_count = static_cast<Id>(timeline_.cells.size()) - first_cell,
+         .fingerprint = fingerprint_ + static_cast<Id>(severity),
          .weight = std::clamp(static_cast<float>(weights->view(row).as_int()), 1.0F, 1e9F),
          .is_error = is_error});
   }
@@ -202,6 +205,7 @@ Id TimelineBuilder::term_id(Id field, ValueView value) {
   const bool is_text = value.type() == Type::kString;
   const auto hash = static_cast<Id>(base::mix64(
       is_text ? base::xxh3(value.as_string()) : static_cast<std::uint64_t>(value.as_int())));
+  fingerprint_ += hash;
   auto& terms = timeline_.terms;
   std::vector<Bucket>& table = term_tables_[field];
   if (2 * timeline_.fields[field].distinct >= table.size()) grow(table);

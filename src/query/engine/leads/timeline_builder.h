@@ -64,6 +64,7 @@ class TimelineBuilder {
   // Open addressing, with a table for each field so that most stay in the CPU cache.
   std::vector<std::vector<Bucket>> term_tables_;
   std::size_t template_bytes_ = 0;
+  Id fingerprint_ = 0;  // Of the event that is being added.
 };
 
 }  // namespace lynxdb::query::leads

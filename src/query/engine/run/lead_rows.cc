@@ -125,6 +125,8 @@ std::int64_t expected_end_ns(const Rereading& parts) {
   for (const spl2::Command& command : parts.before.commands)
     commands.push_back({.command = command});
   const ScanRequest scan = scan_request(commands, {}, parts.options.now_ns);
+  // That a word no longer occurs is more often good news.
+  if (scan.reads(event::kRaw)) return INT64_MIN;
   if (std::max(scan.from_ns, parts.before.range.from_ns) == INT64_MIN) return INT64_MIN;
   return std::min({scan.to_ns, parts.before.range.to_ns, parts.options.now_ns});
 }
@@ -141,7 +143,12 @@ std::optional<Incident> final_silence(Timeline& timeline, std::int64_t end_ns, d
   double patience = std::max(60.0, kExpectedMin * last / timeline.total(all));
   for (std::size_t i = 1; i < all.size(); ++i)
     patience = std::max(patience, 2 * (timeline.seconds[i] - timeline.seconds[i - 1]));
-  if (all.size() < kFrequentRowsMin || quiet < patience) return std::nullopt;
+  // If only errors and warnings were selected, their end is a recovery.
+  const auto is_normal = [&](Id row) {
+    return timeline.stream_of(row).severity == Severity::kNormal;
+  };
+  if (quiet < patience || std::cmp_less(std::ranges::count_if(all, is_normal), kFrequentRowsMin))
+    return std::nullopt;
   // A long silence must not squeeze the events into a few slots.
   timeline.length += std::min(quiet, last / 2);
   const Period period{last, timeline.length};

@@ -1,12 +1,10 @@
 #include "query/engine/run/pattern_samples.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
-#include <cmath>
+#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "query/engine/logql/times_command.h"
 #include "query/engine/operators/pattern_rows.h"
 #include "query/engine/run/onset_window.h"
 
@@ -16,15 +14,13 @@ OperatorPtr with_samples(OperatorPtr templates, const spl2::PatternsCommand& com
                          const Rereading& parts) {
   const auto open_samples = [command,
                              parts](std::vector<std::int64_t> times) -> Result<OperatorPtr> {
-    constexpr std::size_t kTimesMax = 50'000;
-    Reading reading{parts.before.commands, parts.before.range};
-    // Integers are compared fastest. Other events of the same microsecond do no harm.
-    for (std::int64_t& time : times)
-      time = static_cast<std::int64_t>(std::floor(event::epoch_seconds(time) * 1e6));
-    if (times.size() <= kTimesMax)
-      reading = TRY(with_commands(
-          std::move(reading),
-          fmt::format("| where floor(_time * 1000000) IN ({})", fmt::join(times, ", "))));
+    std::ranges::sort(times, std::greater<>());
+    std::vector<IntRange> moments;
+    for (const std::int64_t time : times)
+      if (moments.empty() || moments.back().low != time) moments.push_back({time, time});
+    const Stretch range{times.back(), std::min(times.front(), INT64_MAX - 1) + 1};
+    Reading reading =
+        TRY(with_commands({parts.before.commands, range}, "| " + logql_times_text(moments)));
     spl2::PatternsCommand each = command;
     each.similar = 0;
     reading.commands.push_back({std::move(each), "patterns"});
