@@ -1417,7 +1417,7 @@ paths:
       tags: [Fields]
       operationId: listSources
       summary: List sources
-      description: Requires the `query` scope.
+      description: Requires the `query` scope. A page has at most 10,000 sources.
       parameters:
         - $ref: "#/components/parameters/index"
         - name: pattern
@@ -1440,6 +1440,8 @@ paths:
                     required: [sources]
                     properties:
                       sources: {type: array, items: {$ref: "#/components/schemas/Source"}}
+                      total: {type: integer, description: The sources on all pages.}
+                      has_more: {type: boolean}
                   meta: {$ref: "#/components/schemas/QueryMeta"}
             application/x-ndjson: {schema: {type: string}}
         default: {$ref: "#/components/responses/Error"}
@@ -5442,6 +5444,7 @@ components:
         oldest_event: {type: [string, "null"], format: date-time}
         newest_event: {type: [string, "null"], format: date-time}
         sources:
+          description: The 1,000 with the most events, ordered by name.
           type: array
           items:
             type: object
@@ -5463,6 +5466,11 @@ components:
             open: {type: integer, description: HTTP connections.}
             limit: {type: integer, description: Per listener.}
             warning: {type: string, description: Present if the open file limit lowers `limit`.}
+        memory:
+          type: object
+          properties:
+            limit_bytes: {type: integer, description: What this server may use.}
+            warning: {type: string, description: Present if settings were lowered to fit.}
         problems: {$ref: "#/components/schemas/Problems"}
         certificate_days_left: {type: number}
         feature_level: {type: integer}

@@ -202,6 +202,10 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME cluster_outages
     COMMAND "${CMAKE_SOURCE_DIR}/tests/s3/radosgw.sh" run
       python3 "${CMAKE_CURRENT_SOURCE_DIR}/outages.py" $<TARGET_FILE:lynxdb>)
+  lynxdb_pytest(cluster_memory test_memory.py ARGS -k "tiny_nodes or do_not_fit")
+  lynxdb_pytest(cluster_memory_levels test_memory.py LABELS s3 ARGS -k "levels_off and single")
+  lynxdb_pytest(cluster_memory_more test_memory.py LABELS long s3 TIMEOUT 3000
+    ARGS -k "full_size or (levels_off and not single)")
   lynxdb_pytest(cluster_capacity test_capacity.py LABELS s3 TIMEOUT 600)
   add_test(NAME cluster_parking
     COMMAND "${CMAKE_SOURCE_DIR}/tests/s3/radosgw.sh" run

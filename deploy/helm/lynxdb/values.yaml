@@ -56,7 +56,7 @@ zones:
 # required: at most one pod of each StatefulSet per machine. preferred: share a machine if necessary.
 hostSpread: required
 
-# In split mode these apply to the metadata nodes.
+# In split mode these apply to the metadata nodes. Pools and caches are shares of the memory limit.
 resources:
   requests: {cpu: "1", memory: 4Gi}
   limits: {memory: 4Gi}
