@@ -1,5 +1,6 @@
 // Any bytes as a line for all of LogQL's parsers and filters: no name occurs twice, and a pipeline
-// that is asked for a few labels gives the same values as one that is asked for all.
+// that is asked for a few labels gives the same values as one that is asked for all. The segment
+// writer takes them as a line too, and its readers as the notes about one.
 #include <algorithm>
 #include <cstdint>
 #include <memory>
@@ -7,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "data/event/attached_fields.h"
+#include "data/event/line_fields.h"
 #include "platform/base/check.h"
 #include "query/logql/stages/detected_fields.h"
 #include "query/logql/stages/pipeline.h"
@@ -41,6 +44,18 @@ std::vector<Pipelines> compile_all() {
   return all;
 }
 
+void check_line_notes(std::string_view text) {
+  namespace event = lynxdb::event;
+  const event::ColumnPtr texts = event::Column::strings({text}, {});
+  event::EventBatch batch(1);
+  batch.set(event::kRaw, texts);
+  batch.set(event::kAttachedNames, event::Column::strings({"a\xff"}, {}));
+  LYNXDB_CHECK(!event::compare_lines_with_fields(batch)->has_nulls());
+  const std::vector<std::string> doubts = event::doubts_in(text);
+  LYNXDB_CHECK(event::known_lines(texts, event::known_lines_request(doubts))->has_nulls() ==
+               (text.empty() || !doubts.empty()));
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -61,6 +76,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     LYNXDB_CHECK(std::ranges::adjacent_find(full.labels, {}, &logql::Label::name) ==
                  full.labels.end());
   }
+  check_line_notes(given.line.substr(0, 4096));
   logql::DetectedFields detected({.fields_max = 8, .values_max = 2});
   detected.add(given.line, given.labels);
   LYNXDB_CHECK(detected.fields().size() <= 8);

@@ -96,17 +96,12 @@ class ColumnCoder {
 };
 
 // How LogQL restores a line from `_raw`, by a value of event::kAttachedNames.
-struct LineForm {
-  explicit LineForm(std::string_view names) {
+struct LineForm : event::LineMarks {
+  explicit LineForm(std::string_view names) : LineMarks(names) {
     event::for_each_entry(names, [this](std::string_view entry) {
       using enum event::Mark;
       const event::Mark kind = event::is_mark_entry(entry) ? event::kind_of_mark(entry) : kAdded;
-      if (kind == kClasses || event::is_about_field(kind)) may_be_envelope = false;
-      if (kind == kSpacing)
-        spacing = event::text_of_mark(entry);
-      else if (kind == kLineEnd)
-        line_end = event::text_of_mark(entry);
-      else
+      if (kind != kSpacing && kind != kLineEnd)
         other_entries.append(entry) += event::kAttachedNameEnd;
     });
     // An event with any entry differs from one with none: see logql_tenant.
@@ -122,9 +117,6 @@ struct LineForm {
     return line.size() + line_end.size();
   }
 
-  std::string_view spacing;
-  std::string_view line_end;
-  bool may_be_envelope = true;
   std::string other_entries;
 };
 
