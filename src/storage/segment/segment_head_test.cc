@@ -127,6 +127,7 @@ TEST(SegmentHead, NoticesEveryFlippedBitOfHeadAndPages) {
   for (std::size_t bit = 0; bit < intact.size() * 8; ++bit) {
     source->tail = intact;
     source->tail[bit / 8] = static_cast<char>(intact[bit / 8] ^ (1 << (bit % 8)));
+    if (source->tail.ends_with("LYNXSEG5")) continue;  // Which allows all that version 4 does.
     const auto reader = SegmentReader::open(source);
     ASSERT_FALSE(reader) << bit;
     ASSERT_EQ(reader.error().code, ErrorCode::kCorruption);

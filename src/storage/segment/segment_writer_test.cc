@@ -51,7 +51,7 @@ TEST(PagedSegment, KeepsEachColumnTogetherInABand) {
   const event::EventBatch events = events_of(json_lines(1200, 1));
   WriterOptions options = paged_options();
   const std::string one = segment_of({events}, options).bytes;
-  options.band_bytes = one.size() * 2 / 5;
+  options.band_bytes = one.size() * 3 / 10;
   const std::string three = segment_of({events}, options).bytes;
   for (const std::string_view column : {"_time", "_raw"}) {
     EXPECT_EQ(reads_for_column(one, column), 1U);

@@ -51,7 +51,12 @@ void put_slot(const SlotSpec& spec, const SlotData& data, bool inner_dictionary,
     put_inner_texts(data.texts.values, {.dictionary = inner_dictionary, .templates = false},
                     compression, version, out);
   } else if (is_hex(spec.kind)) {
+    // Compressed values can only be read all together, so they must save a tenth.
+    const std::size_t begin = out.size();
     put_compressed(data.bytes, compression, out);
+    if (out.size() - begin < data.bytes.size() - (data.bytes.size() / 10)) return;
+    out.resize(begin);
+    put_compressed(data.bytes, Compression::kNone, out);
   } else {
     put_integers(data.numbers, out, {version, NumberUse::kRendered});
   }

@@ -118,7 +118,8 @@ class KeyIndexWriter final : public SectionWriter {
                              std::uint64_t data_bytes) override {
     extractor_.reset();
     if (footer.row_groups.empty() || data_bytes < options_.data_bytes_min) return std::string();
-    std::vector<PostingRun> runs{run_without_line_notes(footer)};
+    std::vector<PostingRun> runs;
+    if (footer.column_named(event::kLineFields)) runs.push_back(run_without_line_notes(footer));
     for (LooseKeys& each : loose_)
       runs.push_back(run_of_keys(std::move(each.keys), each.row_group));
     for (InputTable& input : inputs_)
