@@ -190,8 +190,8 @@ def do_a_round(db, number):
 @pytest.mark.parametrize("count, rounds", [(1, 24), (3, 90)], ids=["single", "cluster"])
 def test_memory_levels_off(limited, s3, count, rounds):
     db, limit = limited(count, 256, s3=s3, settings={
-        **PATIENT, "storage.cache_max_bytes": "512kb", "query.result_cache_bytes": "256kb", "lookups.cache_size": "256kb",
-        "storage.row_group_size": 100, "storage.compaction_interval": "1s"})
+        **PATIENT, "storage.cache_max_bytes": "512kb", "query.result_cache_bytes": "256kb",
+        "lookups.cache_size": "256kb", "storage.row_group_size": 100, "storage.compaction_interval": "1s"})
     peaks = {node: Counter() for node in db.nodes}
     unexplained = {node: [] for node in db.nodes}
     for number in range(rounds):

@@ -18,10 +18,11 @@ struct QueryPools {
   base::MemoryPool tails;  // Also for alerts.
 };
 
-// What the query could still reserve, while leaving a quarter of the pool to operators.
+// What the query could still reserve, while leaving a quarter of the pool to operators. Operators
+// that fill the query's own limit do not make its batches tiny.
 inline std::size_t spare_bytes(const Execution& execution) {
   const base::MemoryBudget& own = execution.memory;
-  const std::size_t spare = own.limit_bytes() - own.used_bytes();
+  const std::size_t spare = std::max(own.limit_bytes() - own.used_bytes(), own.limit_bytes() / 4);
   const base::MemoryPool* const pool = own.node_pool();
   if (pool == nullptr) return spare;
   const std::size_t limit = pool->limit_bytes() / 4 * 3;

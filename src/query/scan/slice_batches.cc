@@ -45,8 +45,12 @@ std::size_t decoded_row_bytes(const Unit& unit, const UnitScan& scan) {
       texts += chunk.distinct == 0 ? present : std::min(present, chunk.distinct);
   };
   if (scan.request.all_fields) {
-    for (const segment::ColumnChunk& chunk : footer.row_groups[unit.row_group].columns)
-      if (scan.request.matches_patterns(footer.columns[chunk.column])) count(chunk);
+    const bool is_early_only = scan.late_rows != nullptr && !scan.reads_late_rows;
+    for (const segment::ColumnChunk& chunk : footer.row_groups[unit.row_group].columns) {
+      const std::string& name = footer.columns[chunk.column];
+      if (scan.request.matches_patterns(name) && (!is_early_only || scan.request.is_early(name)))
+        count(chunk);
+    }
   } else {
     for (const std::string& field : scan.request.fields)
       if (const segment::ColumnChunk* chunk = chunk_of(unit, field)) count(*chunk);

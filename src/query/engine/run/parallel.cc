@@ -165,7 +165,7 @@ class ParallelScan final : public Operator {
     for (bool goes_on = await_room(); goes_on; goes_on = await_room()) {
       Result<std::optional<EventBatch>> batch = next_in_turn(*source_, transforms_, execution_);
       MeterScope::poll();  // Before the reader can free the batch.
-      const std::size_t bytes = batch && *batch ? (*batch)->memory_bytes() : 0;
+      const std::size_t bytes = batch && *batch ? counted_bytes(**batch) : 0;
       const base::MutexLock lock(mutex_);
       --busy_;
       if (!batch && !failure_) failure_ = batch.error();
@@ -177,6 +177,13 @@ class ParallelScan final : public Operator {
     --running_;
     room_.notify_all();
     arrived_.notify_all();
+  }
+
+  // Without a pool to share, small batches are not worth the look at each of their values.
+  std::size_t counted_bytes(const EventBatch& batch) const {
+    constexpr std::size_t kFewCells = 64U << 10U;
+    const bool is_small = transforms_.empty() && batch.rows() * batch.field_count() < kFewCells;
+    return is_small && execution_.memory.node_pool() == nullptr ? 0 : batch.memory_bytes();
   }
 
   // False when nobody wants more.
