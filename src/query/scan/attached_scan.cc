@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "data/event/label_fields.h"
+#include "data/event/packed_fields.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -33,7 +34,9 @@ bool names_attached_values(std::span<const std::string> fields) {
 
 std::vector<std::string> all_fields_of(const UnitReader& reader, const UnitScan& scan) {
   std::vector<std::string> fields = reader.field_names();
-  std::erase_if(fields, [&](const auto& field) { return !scan.request.matches_patterns(field); });
+  std::erase_if(fields, [&](const auto& field) {
+    return field == event::kPackedFields || !scan.request.matches_patterns(field);
+  });
   if (std::ranges::count(scan.fields, event::kAttachedNames) > 0 && reader.has_attached())
     fields.emplace_back(event::kAttachedNames);
   std::erase_if(fields, event::is_label_request);

@@ -14,6 +14,7 @@ constexpr std::int64_t kRowsPerUnit = std::int64_t{1} << 32U;
 query::ScanRequest request_for_late_fields(const query::ScanRequest& first) {
   query::ScanRequest request;
   request.field_patterns = first.field_patterns;
+  request.is_unread = first.is_unread;
   request.late = {.early = first.late->early};
   return request;
 }

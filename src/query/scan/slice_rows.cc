@@ -11,10 +11,13 @@
 namespace lynxdb::scan {
 namespace {
 
-Result<std::vector<std::string>> sparse_fields_of(const Unit& unit, UnitReader& reader) {
+Result<std::vector<std::string>> sparse_fields_of(const Unit& unit, UnitReader& reader,
+                                                  std::size_t rows) {
   std::vector<std::string> names;
   if (unit.tail != nullptr) {
-    const event::EventBatch events = TRY(reader.read_all(reader.field_names()));
+    const std::vector<std::string> all = reader.field_names();
+    if (!event::is_worth_packing(all.size(), rows)) return names;
+    const event::EventBatch events = TRY(reader.read_all(all));
     for (const event::Field& field : events.fields())
       if (event::is_sparse(events.rows() - field.column->null_count(), events.rows()))
         names.push_back(field.name);
@@ -35,7 +38,7 @@ Result<std::vector<std::string>> SliceRows::fields_to_pack(const Unit& unit, Uni
   const query::ScanRequest& request = scan_.request;
   if (!request.all_fields) return std::vector<std::string>();
   std::vector<std::string> fields =
-      scan_.reads_late_rows ? reader.field_names() : TRY(sparse_fields_of(unit, reader));
+      scan_.reads_late_rows ? reader.field_names() : TRY(sparse_fields_of(unit, reader, rows));
   std::erase_if(fields, [&](const std::string& field) {
     return !request.matches_patterns(field) || !event::can_pack(field) || request.is_early(field);
   });
