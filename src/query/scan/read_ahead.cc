@@ -1,11 +1,13 @@
 #include "query/scan/read_ahead.h"
 
 #include <algorithm>
+#include <chrono>
 #include <deque>
 #include <iterator>
 #include <optional>
 #include <utility>
 
+#include "platform/base/runtime.h"
 #include "platform/base/stop_scope.h"
 #include "query/execution/cpu_turns.h"
 #include "query/scan/slice_batches.h"
@@ -38,6 +40,16 @@ std::size_t first_reach(const query::ScanRequest& request, bool is_first_wave) {
   return request.any_order && !request.limit ? kFirstReachForAll : kFirstReach;
 }
 
+// A query that is paused must not keep the threads that fetch for all others.
+bool take_turn_soon() {
+  constexpr std::chrono::seconds kPatience{1};
+  const auto end = base::steady_now() + kPatience;
+  const auto is_late = [end] { return base::steady_now() > end; };
+  const base::StopScope scope(is_late);
+  query::TurnScope::take();
+  return !is_late();
+}
+
 std::uint64_t bytes_in(std::span<const io::ByteRange> ranges) {
   std::uint64_t bytes = 0;
   for (const io::ByteRange& range : ranges) bytes += range.size;
@@ -54,13 +66,14 @@ struct ReadAhead::Task {
 };
 
 // Row groups of one segment that are fetched together.
-struct ReadAhead::Batch {
+struct ReadAhead::Batch : std::enable_shared_from_this<Batch> {
   std::vector<Task> tasks;
   std::vector<io::ByteRange> columns;  // Whole chunks.
   std::vector<io::ByteRange> first;    // Fetched without trying anything.
   bool has_rounds = false;
   std::uint64_t missing_bytes = 0;  // Of `first`.
   std::uint64_t fetched_bytes = 0;
+  bool is_put_off = false;  // It got no turn, and is to be run again.
   // Under the mutex.
   bool is_started = false;
   std::optional<Result<>> result;
@@ -119,11 +132,11 @@ Result<> ReadAhead::await(std::uint32_t unit) {
   plan(upcoming.first(std::min(upcoming.size(), reach_)));
   start_if_cold();
   if (const BatchPtr batch = is_cold_ ? items_[unit].batch : nullptr) {
-    if (!batch->result) run(*batch);
-    if (!batch->result) {
+    while (!batch->result) {
+      run(*batch);
       FetchScope worker(account_);
       worker.set_waiting(true);
-      while (!batch->result) fetched_.wait(mutex_);
+      while (batch->is_started && !batch->result) fetched_.wait(mutex_);
       worker.set_waiting(false);
     }
     if (!*batch->result) return *batch->result;
@@ -267,6 +280,12 @@ void ReadAhead::run(Batch& batch) {
   mutex_.unlock();
   Result<> result = fetch(batch);
   mutex_.lock();
+  fetched_.notify_all();
+  if (std::exchange(batch.is_put_off, false)) {
+    batch.is_started = false;
+    unstarted_.push_back(batch.shared_from_this());
+    return;
+  }
   if (batch.has_rounds) {
     const double share =
         static_cast<double>(batch.fetched_bytes) / static_cast<double>(bytes_in(batch.columns));
@@ -274,14 +293,13 @@ void ReadAhead::run(Batch& batch) {
   }
   batch.tasks.clear();
   batch.result = std::move(result);
-  fetched_.notify_all();
 }
 
 Result<> ReadAhead::fetch(Batch& batch) {
   TRY(bring(batch, batch.first));
   if (!batch.has_rounds) return {};
   TRY(in_rounds(batch, [&](Task& task, std::vector<io::ByteRange>&) -> Result<> {
-    if (task.is_late) return {};
+    if (task.rows) return {};
     task.rows = TRY(try_filters(units_[task.unit], scan_));
     findings_[task.unit].set_filtered(scan_.findings_room, *task.rows);
     rows_found_ += task.rows->count();
@@ -306,7 +324,7 @@ Result<> ReadAhead::fetch(Batch& batch) {
 Result<> ReadAhead::in_rounds(Batch& batch, const Step& step) {
   std::deque<std::pair<Task*, int>> open;  // With the number of tries.
   for (Task& task : batch.tasks) open.emplace_back(&task, 0);
-  while (!open.empty()) {
+  while (!open.empty() && !batch.is_put_off) {
     std::vector<io::ByteRange> wanted;
     {
       const query::TurnScope turn(scan_.execution.cpu);
@@ -317,7 +335,8 @@ Result<> ReadAhead::in_rounds(Batch& batch, const Step& step) {
         const auto [task, tries] = open.front();
         open.pop_front();
         if (is_taken(task->unit)) continue;
-        query::TurnScope::take();
+        batch.is_put_off = !take_turn_soon() && !base::must_stop();
+        if (batch.is_put_off) return {};
         const auto room = await_decoding_room(units_[task->unit], scan_);
         if (base::must_stop()) return {};
         const std::size_t known = wanted.size();
