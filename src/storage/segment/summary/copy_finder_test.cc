@@ -111,7 +111,7 @@ TEST(CopyFinder, AMergeSuspectsOnlyTheTimesThatOneStreamHasInSeveralInputs) {
   PushedSegment older;
   older.add({{50}, {10}, {40, "b"}, {20, "b"}});
   older.finish();
-  PushedSegment merged;
+  PushedSegment merged({.tables = false});  // Otherwise inputs this small are decoded.
   merged.begin_stripe();
   merged.copy(newer, 0);
   merged.copy(older, 0);
@@ -135,7 +135,7 @@ TEST(CopyFinder, NoCopyEscapesRandomMergesOfOldAndNewSegments) {
       ++row_group;
       return entries;
     };
-    PushedSegment merged;
+    PushedSegment merged({.tables = seed % 4 == 0});
     merged.begin_stripe();
     for (int i = 0; i < 3; ++i) {
       if (random() % 2 == 0) merged.add(draw());
