@@ -21,6 +21,7 @@
 #include "query/engine/run/misread_values.h"
 #include "query/engine/run/shard_text.h"
 #include "query/engine/transforms/search.h"
+#include "query/engine/transforms/transforms.h"
 #include "query/execution/allocation_meter.h"
 #include "query/execution/execution.h"
 #include "query/execution/expression_memory.h"
