@@ -121,20 +121,31 @@ Result<std::string_view> SlotValues::hex_values(std::string& room) const {
 
 Result<std::string> SlotValues::hex_at(std::span<const std::uint32_t> positions) const {
   std::string room;
+  if (positions.empty()) return room;
   const Payload from =
       bytes_.method == Compression::kNone ? bytes_.stored : Payload(TRY(hex_values(room)));
   const std::size_t size = is_halved_ ? hex_bytes_ / 2 : hex_bytes_;
-  // Odd digits lie as if behind those of the last value.
-  const auto part = [&](std::size_t position) { return from.part(position * size, size); };
-  for (const std::size_t position : positions) part(position).want();
-  for (const std::size_t position : positions)
-    if (is_halved_) part(count_ + position).want();
-  std::string even;
-  std::string odd;
-  for (const std::size_t position : positions) even += TRY(part(position).read());
-  if (!is_halved_) return even;
-  for (const std::size_t position : positions) odd += TRY(part(count_ + position).read());
-  append_joined_hex(even, odd, room);
+  const std::size_t first = positions.front();
+  const std::size_t bytes = (positions.back() - first + 1) * size;
+  // Values that lie this close are on every page between them.
+  const bool is_dense = bytes <= positions.size() * (kBodyPageBytes / 4);
+  std::vector<Payload> runs{from.part(first * size, bytes)};
+  if (is_halved_) runs.push_back(from.part((count_ + first) * size, bytes));
+  for (const Payload& run : runs) {
+    if (is_dense) run.want();
+    for (std::size_t i = 0; !is_dense && i < positions.size(); ++i)
+      run.part((positions[i] - first) * size, size).want();
+  }
+  std::string picked;
+  picked.reserve(positions.size() * hex_bytes_);
+  for (Payload& run : runs) {
+    if (is_dense) run = Payload(TRY(run.read()));
+    for (const std::size_t position : positions)
+      picked += TRY(run.part((position - first) * size, size).read());
+  }
+  if (!is_halved_) return picked;
+  const std::string_view halves = picked;
+  append_joined_hex(halves.substr(0, halves.size() / 2), halves.substr(halves.size() / 2), room);
   return room;
 }
 
