@@ -18,7 +18,8 @@ struct PreparedColumn {
   const event::Field* field = nullptr;
   const Column* column = nullptr;
   Kind kind = Kind::kNull;
-  std::string key;  // `,"name":`
+  bool is_sparse = false;  // Mostly null, and not printed there.
+  std::string key;         // `,"name":`
   // JSON text of each entry of a dictionary.
   std::vector<std::string> entries;
 };
@@ -41,16 +42,23 @@ class NdjsonWriter final : public Writer {
   }
 
  private:
-  static constexpr std::size_t kBlockRows = 64;
-  using Columns = std::vector<const PreparedColumn*>;
+  static constexpr std::size_t kBlockRows = 256;
+  struct Cell {
+    const PreparedColumn* column = nullptr;
+    event::ValueView value{};  // Only of a sparse column.
+  };
 
-  // By null bitmaps, so that a row costs only as much as it has values.
+  // A row must cost only as much as it has values. Sparse ones are fetched column by column, as
+  // each would otherwise miss the cache several times.
   void find_printed(std::size_t first, std::size_t rows) {
-    for (Columns& columns : printed_) columns.clear();
+    for (std::size_t i = 0; i < rows; ++i) printed_[i].clear();
     for (const PreparedColumn& column : columns_) {
-      const auto add = [&](std::size_t i) { printed_[i].push_back(&column); };
-      if (!column.field->named) column.column->null_bitmap().for_each_present(first, rows, add);
-      for (std::size_t i = 0; column.field->named && i < rows; ++i) add(i);
+      for (std::size_t i = 0; !column.is_sparse && i < rows; ++i) printed_[i].push_back({&column});
+      if (!column.is_sparse) continue;
+      column.column->null_bitmap().for_each_present(first, rows, [&](std::size_t i) {
+        if (const event::ValueView value = column.column->view(first + i); !value.is_null())
+          printed_[i].push_back({&column, value});
+      });
     }
   }
 
@@ -68,7 +76,8 @@ class NdjsonWriter final : public Writer {
       prepared.key = ",";
       event::append_json_string(field.name, prepared.key);
       prepared.key += ':';
-      if (column.kind() != Kind::kDictionary) continue;
+      prepared.is_sparse = !field.named && 2 * column.null_count() > column.size();
+      if (column.kind() != Kind::kDictionary || prepared.is_sparse) continue;
       // Entries that are seldom used are not worth preparing.
       if (2 * column.dictionary()->size() <= column.size() - column.null_count())
         prepare_entries(column, prepared);
@@ -82,11 +91,14 @@ class NdjsonWriter final : public Writer {
       event::append_json_string(entry, prepared.entries.emplace_back());
   }
 
-  void append_row(std::size_t row, const Columns& columns) {
+  void append_row(std::size_t row, const std::vector<Cell>& cells) {
     const std::size_t begin = out_.size();
-    for (const PreparedColumn* printed : columns) {
-      const PreparedColumn& column = *printed;
-      if (column.column->is_null(row)) {
+    for (const Cell& cell : cells) {
+      const PreparedColumn& column = *cell.column;
+      if (column.is_sparse) {
+        out_.append(column.key);
+        cells_.append(cell.value, out_);
+      } else if (column.column->is_null(row)) {
         if (!column.field->prints_null(row)) continue;
         out_.append(column.key);
         out_.append("null");
@@ -128,7 +140,7 @@ class NdjsonWriter final : public Writer {
   OutputBuffer& out_;
   JsonCells cells_;
   std::vector<PreparedColumn> columns_;
-  std::array<Columns, kBlockRows> printed_;  // For each row of a block.
+  std::array<std::vector<Cell>, kBlockRows> printed_;  // For each row of a block.
 };
 
 }  // namespace

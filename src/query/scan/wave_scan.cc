@@ -7,6 +7,7 @@
 #include "platform/base/shortcuts.h"
 #include "platform/base/stop_scope.h"
 #include "query/execution/cpu_turns.h"
+#include "query/execution/scan_memory.h"
 #include "query/scan/extremes.h"
 #include "query/scan/unit_reader.h"
 
@@ -35,6 +36,14 @@ std::vector<Unit> newest_first(std::vector<Unit> units) {
   return sorted;
 }
 
+// A slice that turns out too large for a batch is read again in parts. It may get twice these rows.
+std::uint64_t slice_rows_max(std::span<const Unit> units, const UnitScan& scan) {
+  if (units.empty() || !scan.request.filters.empty() || scan.request.limit) return kSliceRows;
+  const std::size_t row_bytes = decoded_row_bytes(units[units.size() / 2], scan) + 1;
+  return std::clamp<std::uint64_t>(query::batch_bytes_max(scan.execution) / (2 * row_bytes),
+                                   query::kBatchRows, kSliceRows);
+}
+
 }  // namespace
 
 WaveScan::WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first, bool is_last)
@@ -56,7 +65,8 @@ WaveScan::WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first, b
     for (std::uint32_t i = 0; i < units_.size(); ++i)
       slices_.push_back({.time = units_[i].time, .units = {i}});
   } else {
-    slices_ = make_slices(units_, first_slice_rows(), kSliceRows);
+    const std::uint64_t most = slice_rows_max(units_, scan_);
+    slices_ = make_slices(units_, std::min(first_slice_rows(), most), most);
   }
   prepare_slices(is_first);
 }
