@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <atomic>
 #include <csignal>
+#include <fstream>
+#include <functional>
 #include <string_view>
 #include <thread>
 #include <vector>
@@ -19,10 +21,15 @@
 #include "cli/terminal/server_log.h"
 #include "node/instance.h"
 #include "node/repair/refusal.h"
+#include "platform/base/periodic_thread.h"
 #include "platform/config/server_config.h"
 #include "platform/config/setting_keys.h"
 #include "server/ui/page.h"
 #include "services/auth/token.h"
+
+// Null unless the program is linked with jemalloc.
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* value, std::size_t* value_bytes,
+                                     void* new_value, std::size_t new_value_bytes);
 
 namespace lynxdb::cli {
 namespace {
@@ -218,6 +225,20 @@ node::Log keeping_refusals(const std::string& directory, ServerLog& log) {
       };
 }
 
+// The allocator keeps freed pages for ten seconds, which near the limit would get the process
+// killed. Returns the time until the next look.
+std::chrono::milliseconds release_freed_memory(std::uint64_t limit_bytes) {
+  std::uint64_t pages = 0;
+  std::uint64_t resident = 0;
+  std::uint64_t of_files = 0;
+  std::ifstream("/proc/self/statm") >> pages >> resident >> of_files;
+  const auto bytes = (resident - of_files) * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+  // 4096 stands for all arenas.
+  if (mallctl != nullptr && bytes > limit_bytes / 8 * 5)
+    (void)mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0);
+  return std::chrono::milliseconds(bytes > limit_bytes / 4 ? 50 : 500);
+}
+
 int run_server_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kServerCommand, "server takes no arguments");
@@ -240,6 +261,8 @@ int run_server_command(const Session& session) {
   const Signals signals;
   save_crashes_in(config->data_dir);
   raise_file_limit();
+  base::PeriodicThread releaser;
+  releaser.start(std::bind_front(release_freed_memory, config->memory_bytes));
   ServerLog log(config->log_level, config->log_format);
   for (const std::string& warning : settings->warnings()) log.write(LogLevel::kWarn, warning);
   const auth::RootKeyOptions root_key{

@@ -43,6 +43,9 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   writer.level = plan_.level;
   writer.compression = context.options.flush.compression;
   writer.row_group_rows = context.options.flush.row_group_rows;
+  // Below 4 GB of memory, so that a row group can be written and read.
+  writer.row_group_bytes = std::min(writer.row_group_bytes, 2 * context.options.buffer_bytes);
+  writer.row_group_cells = std::min(writer.row_group_cells, context.options.buffer_bytes / 8);
   writer.raw_bytes = plan_.raw_bytes;
   writer.rows_expected = plan_.rows_expected;
   writer.threads = plan_.threads;

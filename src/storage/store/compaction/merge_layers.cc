@@ -21,6 +21,8 @@ MergeLayer layer_of_row_group(const segment::Footer& footer, std::size_t number,
   // Its lines, the same text in fields, and the cells.
   layer.decoded_bytes =
       group.rows * ((2 * (footer.raw_bytes / footer.rows)) + (kCellBytes * group.columns.size()));
+  for (const segment::ColumnChunk& chunk : group.columns)
+    if (chunk.mixed) layer.decoded_bytes += group.rows * (sizeof(event::Value) - kCellBytes);
   const segment::ColumnChunk* ties = tie_column ? group.find(*tie_column) : nullptr;
   if (ties == nullptr) return layer;
   const bool has_bounds = ties->null_count == 0 && ties->min.type() == event::Type::kInt &&

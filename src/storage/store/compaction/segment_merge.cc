@@ -51,6 +51,21 @@ std::vector<MergeLayer> layers_of_readers(
   return layers_of(footers);
 }
 
+// A field whose type changes takes a whole Value in each merged row, also in those that lack it.
+std::size_t mixed_row_bytes(std::span<const std::shared_ptr<const segment::SegmentReader>> inputs) {
+  std::map<std::string_view, event::Type> types;  // kNull: several.
+  for (const auto& input : inputs)
+    for (const segment::RowGroup& group : input->footer().row_groups)
+      for (const segment::ColumnChunk& chunk : group.columns) {
+        if (chunk.null_count == group.rows) continue;
+        event::Type& type =
+            types.try_emplace(input->footer().columns[chunk.column], chunk.type).first->second;
+        if (type != chunk.type) type = event::Type::kNull;
+      }
+  const auto is_mixed = [](const auto& field) { return field.second == event::Type::kNull; };
+  return sizeof(event::Value) * static_cast<std::size_t>(std::ranges::count_if(types, is_mixed));
+}
+
 class Merge {
  public:
   Merge(std::span<const std::shared_ptr<const segment::SegmentReader>> inputs,
@@ -269,7 +284,7 @@ class Merge {
 
   Result<> take_row(Cursor cursor) {
     rows_.push_back({cursor.time_ns, *cursor.piece, cursor.row++});
-    bytes_ += pieces_[*cursor.piece]->bytes_per_row;
+    bytes_ += std::max(pieces_[*cursor.piece]->bytes_per_row, row_bytes_min_);
     --rows_left_;
     ++uncut_rows_;
     push_next_row(cursor);
@@ -370,6 +385,7 @@ class Merge {
   const MergeGrouping& grouping_;
   const std::vector<MergeLayer> layers_;
   const std::vector<bool> keeps_grouped_;  // Of each layer.
+  const std::size_t row_bytes_min_ = mixed_row_bytes(inputs_);
   bool is_stacked_ = false;
   std::int64_t next_tie_break_ = 0;  // Of a stack.
   std::vector<Cursor> cursors_;      // A heap.
