@@ -18,7 +18,8 @@ def entries(count):
     rng = random.Random(1)
     for i in range(count):
         fields = {"level": rng.choice(["info"] * 9 + ["error"]), "status": rng.choice([200, 200, 404, 500]),
-                  "took": rng.randrange(1000) / 8, "user": f"u{rng.randrange(count)}"}
+                  "took": rng.randrange(1000) / 8, "user": f"u{rng.randrange(count)}",
+                  "id": f"{rng.getrandbits(64):x}"}
         app = rng.choice(["json", "json", "pairs", "odd"])
         line = " ".join(f"{name}={value}" for name, value in fields.items())
         if app != "pairs":
@@ -26,7 +27,7 @@ def entries(count):
                               separators=(",", ":"))
         if app == "odd" and rng.random() < 0.3:
             line = rng.choice(ODD_LINES)
-        yield entry(START + NS + i * 100_000_007, line, metadata={"user": "u7"} if i % 997 == 0 else {}, app=app)
+        yield entry(START + NS + i * 50_000_007, line, metadata={"user": "u7"} if i % 997 == 0 else {}, app=app)
 
 
 def queries():
@@ -62,7 +63,7 @@ def store(db, count):
 def test_answers_are_those_of_the_lines(db):
     store(db, 3000)
     assert define_role(db, "support", can=["read"], hide=["user"]) < 300
-    assert define_role(db, "errors", can=["read"], where="error") < 300
+    assert define_role(db, "errors", can=["read"], where="level=error") < 300
     readers = [None, key_with(db, "support"), key_with(db, "errors")]
     fast = [answers(db, reader) for reader in readers]
     assert db.shortcuts_taken()["skip_raw"] > 0
@@ -72,22 +73,29 @@ def test_answers_are_those_of_the_lines(db):
         assert answers(db, reader) == expected
 
 
+def read(db, query):
+    """The result, and the events that were read for it."""
+    data = get(db, "query_range", query=query, start=START + 600 * NS, end=END, step=600)["data"]
+    return data["result"], data["stats"]["summary"]["totalLinesProcessed"]
+
+
 @pytest.mark.deployment(settings=SETTINGS)
-def test_summaries_and_the_key_index_serve_parsed_labels(server):
+def test_summaries_count_by_parsed_labels_unless_a_line_is_in_doubt(server):
     store(server, 30_000)
-
-    def read(query):
-        data = get(server, "query_range", query=query, start=START + 600 * NS, end=END, step=600)["data"]
-        return data["result"], data["stats"]["summary"]["totalLinesProcessed"]
-
-    counts = 'sum by (app) (count_over_time({{app="{}"}} | {} | level="error" | drop __error__ [10m]))'
-    cheap = [counts.format("json", "json"), counts.format("pairs", "logfmt"), '{app="json"} | json | level="absent"']
-    doubtful = counts.format("odd", "json")
-    fast = {query: read(query) for query in cheap + [doubtful]}
-    assert [fast[query][1] for query in cheap[:2]] == [0, 0]
-    assert fast[doubtful][1] > 0
+    counts = [f'sum by (app) (count_over_time({{app="{app}"}} | {parser} | level="error" | drop __error__ [10m]))'
+              for app, parser in (("json", "json"), ("pairs", "logfmt"), ("odd", "json"))]
+    fast = [read(server, query) for query in counts]
+    assert [(len(result), lines_read > 0) for result, lines_read in fast] == [(1, False), (1, False), (1, True)]
     server.reload({"query.disabled_shortcuts": ["all"]})
-    for query, (result, lines_read) in fast.items():
-        slow, all_lines = read(query)
-        assert result == slow, query
-        assert query == doubtful or lines_read < all_lines / 2, query
+    assert [read(server, query)[0] for query in counts] == [result for result, _ in fast]
+
+
+@pytest.mark.deployment(settings=SETTINGS)
+def test_the_key_index_serves_parsed_labels(server):
+    plain = [each for each in entries(30_000) if each.stream["app"] == "json"]
+    push(server, plain)
+    server.post("/api/v1/cluster/flush", None)
+    query = '{{app="json"}} | json | id="{}"'
+    assert read(server, query.format("0123456789abcdef")) == ([], 0)
+    (stream,), _ = read(server, query.format(json.loads(plain[-1].line)["id"]))
+    assert stream["values"] == [[str(plain[-1].time), plain[-1].line]]

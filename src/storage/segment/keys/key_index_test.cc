@@ -8,6 +8,7 @@
 #include <map>
 #include <random>
 
+#include "data/event/attached_fields.h"
 #include "platform/base/ascii.h"
 #include "platform/base/hash.h"
 #include "storage/segment/keys/key_lookup.h"
@@ -227,6 +228,29 @@ TEST(KeyIndex, AMergeEqualsAnIndexOfTheRowGroupsThatItKeeps) {
   EXPECT_EQ(index_bytes(merged),
             index_bytes(indexed(kept, event::kRaw, {.data_bytes_min = 0, .loose_keys_max = 200})));
   EXPECT_TRUE(check_key_index(*merged->head()).has_value());
+}
+
+TEST(KeyIndex, KnowsTheRowGroupsWhoseLinesAreInDoubtAlsoAmongCopiedOnes) {
+  const ReaderPtr without_notes = indexed({{R"({"a":"x"})"}});
+  const auto pushed = [](const std::string& line) {
+    event::EventBatch batch = rows_with({line});
+    batch.set("a", event::Column::strings({"x"}, {}));
+    batch.set(event::kAttachedNames, event::Column::strings({"app\xff"}, {}));
+    return batch;
+  };
+  ReaderPtr reader = open_bytes(written_by([&](SegmentWriter& writer) {
+    for (const char* line : {R"({"a":"x"})", R"({"a":"y"})", R"({"a":"x","b":1})"})
+      EXPECT_TRUE(writer.add(pushed(line)) && writer.cut());
+    EXPECT_TRUE(writer.copy_row_group(without_notes, 0));
+  }));
+  for (int merges = 0; merges < 2; ++merges) {
+    EXPECT_EQ(admitted(reader, line_has_doubt("jDa")), (Groups{1, 3}));
+    EXPECT_EQ(admitted(reader, line_has_doubt("jDb")), (Groups{2, 3}));
+    reader = open_bytes(written_by([&](SegmentWriter& writer) {
+      for (std::size_t group = 0; group < 4; ++group)
+        EXPECT_TRUE(writer.copy_row_group(reader, group));
+    }));
+  }
 }
 
 TEST(KeyIndex, UnusedDictionaryEntriesLeaveNoKeys) {
