@@ -6,6 +6,7 @@
 #include <array>
 #include <deque>
 #include <optional>
+#include <unordered_set>
 #include <utility>
 
 #include "platform/base/text.h"
@@ -77,6 +78,7 @@ std::size_t builtin_rank(std::string_view name) {
   constexpr std::array<std::string_view, 7> kBuiltin = {
       event::kTime,       event::kRaw,   event::kId,  event::kSource,
       event::kSourcetype, event::kIndex, event::kHost};
+  if (!name.starts_with('_') && name != event::kHost) return kBuiltin.size();
   return static_cast<std::size_t>(std::ranges::find(kBuiltin, name) - kBuiltin.begin());
 }
 
@@ -91,6 +93,11 @@ bool is_event_order(const Row& row) {
     before = place;
   }
   return true;
+}
+
+void remove_repeated(Row& row) {
+  std::unordered_set<std::string_view> names;
+  std::erase_if(row, [&](const output::Cell& cell) { return !names.insert(cell.name).second; });
 }
 
 // The fields of `row` stand in `order` one behind the other.
@@ -141,15 +148,16 @@ Result<> JsonRows::parse(std::string_view line) {
         field.unescaped_key().get(name) != simdjson::SUCCESS)
       return kUnreadable;
     if (!read_value(field.value(), parser_->lists, value)) return kUnreadable;
-    if (std::ranges::find(row_, name, &output::Cell::name) == row_.end())
-      row_.push_back({name, value});
+    row_.push_back({name, value});
   }
   return {};
 }
 
 Result<> JsonRows::add(std::string_view line) {
   TRY(parse(line));
-  if (row_writer_ != nullptr) return row_writer_->write_row(row_, is_event_order(row_));
+  const bool is_event = is_event_order(row_);
+  if (!is_event) remove_repeated(row_);
+  if (row_writer_ != nullptr) return row_writer_->write_row(row_, is_event);
   if (rows_ >= kRowsMax || !fits()) TRY(flush());
   if (rows_ == 0) ordered_ = !is_event_order(row_);
   append_row();

@@ -13,6 +13,11 @@
 namespace lynxdb::output {
 namespace {
 
+bool is_plain(char c) {
+  const auto byte = static_cast<unsigned char>(c);
+  return (byte > ',' && byte < 0x80 && byte != '\\') || byte == ' ';
+}
+
 // Until the last row has told the columns, a row is held as one string. It has the column's number
 // and the finished text of each cell that is not null.
 class DelimitedWriter final : public Writer {
@@ -49,8 +54,12 @@ class DelimitedWriter final : public Writer {
   Result<> write_row(std::span<const Cell> cells, bool is_event) override {
     const std::size_t known = seen_.size();
     std::size_t least = 0;
-    for (const Cell& cell : cells) {
-      const std::size_t number = seen_.number_of(cell.name);
+    if (last_names_.size() < cells.size()) last_names_.resize(cells.size());
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      const Cell& cell = cells[i];
+      auto& [name, number] = last_names_[i];
+      if (name.empty() || name != cell.name)
+        last_names_[i] = {std::string(cell.name), seen_.number_of(cell.name)};
       // A row of a table may happen to look like an event. Then it fits the columns so far.
       if (is_event && (number >= known || number < least)) seen_.set_unordered();
       least = number;
@@ -135,8 +144,11 @@ class DelimitedWriter final : public Writer {
 
   // Valid until the next call.
   std::string_view cell_text(event::ValueView value) {
-    if (value.type() == event::Type::kString && is_valid_utf8(value.as_string()))
-      return escaped(value.as_string());
+    if (value.type() == event::Type::kString) {
+      const std::string_view text = value.as_string();
+      if (std::ranges::all_of(text, is_plain)) return text;
+      if (is_valid_utf8(text)) return escaped(text);
+    }
     text_.clear();
     // A list of one is an array here, too, so that a column's cells can be told apart.
     if (value.type() == event::Type::kList)
@@ -149,11 +161,10 @@ class DelimitedWriter final : public Writer {
   }
 
   std::string_view escaped(std::string_view text) {
-    bool is_special = false;
-    for (const char c : text)
-      is_special |=
-          c == '\n' || (tsv_ ? c == '\t' || c == '\\' : c == ',' || c == '"' || c == '\r');
-    if (!is_special) return text;
+    const auto is_special = [this](char c) {
+      return c == '\n' || (tsv_ ? c == '\t' || c == '\\' : c == ',' || c == '"' || c == '\r');
+    };
+    if (std::ranges::none_of(text, is_special)) return text;
     escaped_.resize(2 * text.size() + 2);
     char* out = escaped_.data();
     if (tsv_) {
@@ -181,6 +192,7 @@ class DelimitedWriter final : public Writer {
   std::size_t place_ = 0;  // The column that the line has reached.
   bool is_line_empty_ = true;
   SeenColumns seen_;
+  std::vector<std::pair<std::string, std::size_t>> last_names_;  // And numbers, by place in a row.
   std::string row_;
   event::ColumnBuilder rows_;
   std::size_t rows_bytes_ = 0;

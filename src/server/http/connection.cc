@@ -492,13 +492,20 @@ class Connection final : public ConnectionBase,
       co_return sent&& goes_on;
     }
     bool sent = co_await write({asio::buffer(head), {}});
-    if (sent && !is_head) sent = co_await send_stream(*response.stream);
+    if (sent && !is_head) sent = co_await send_stream(*response.stream, watch_interval(response));
     response.stream->close();
     if (!sent && exchange != nullptr) exchange->cancel();
     co_return sent&& goes_on;
   }
 
-  asio::awaitable<bool> send_stream(BodyStream& stream) {
+  // A stream of events mostly waits, and its client's leaving frees little.
+  static std::chrono::nanoseconds watch_interval(const Response& response) {
+    return std::string_view(response.content_type).starts_with("text/event-stream")
+               ? 250ms
+               : kWatchInterval;
+  }
+
+  asio::awaitable<bool> send_stream(BodyStream& stream, std::chrono::nanoseconds watch_interval) {
     signal_->woken = false;
     stream.set_wake(Waker{thread_.context, signal_});
     std::string piece;
@@ -508,7 +515,7 @@ class Connection final : public ConnectionBase,
           if (!co_await write_piece(piece)) co_return false;
           break;
         case BodyStream::State::kWaiting:
-          co_await wait(true);
+          co_await pause(watch_interval);
           if (client_left()) co_return false;
           break;
         case BodyStream::State::kFinished:
