@@ -165,6 +165,14 @@ def memory_of(node):
             for name in ("memory_bytes", "memory_limit_bytes")]
 
 
+def run_job(node, text):
+    def data(*request):
+        return json.loads(body_of(text, lambda: node.request(*request)))["data"]
+
+    job = data("POST", "/api/v1/query", json.dumps({"q": text, "wait": 0}))["job_id"]
+    await_true(text, lambda: data("GET", f"/api/v1/query/jobs/{job}?limit=1")["status"] == "complete")
+
+
 def do_a_round(db, number):
     """Adds something new to every cache."""
     now = int(time.time())
@@ -181,10 +189,8 @@ def do_a_round(db, number):
     for node in db.nodes:
         assert node.query("FROM wide | where len(key) = 40 | stats count") == [{"count": 1000 * (number + 1)}]
         node.query("FROM wide | head 1 | lookup names round")
-        for text in f"FROM wide round={number} | stats count by key", "FROM wide | head 1000":
-            job = json.loads(node.request("POST", "/api/v1/query", json.dumps({"q": text, "wait": 0}))[1])["data"]
-            await_true("the job", lambda: b'"running"' not in node.request(
-                "GET", f"/api/v1/query/jobs/{job['job_id']}?limit=1")[1][:200])
+        for text in f"FROM wide | where round={number} | stats count by key", "FROM wide | head 1000":
+            run_job(node, text)
 
 
 @pytest.mark.parametrize("count, rounds", [(1, 24), (3, 90)], ids=["single", "cluster"])
@@ -201,10 +207,12 @@ def test_memory_levels_off(limited, s3, count, rounds):
             assert not {use: used[use] for use in limits if used[use] > limits[use]}, (number, limits)
             peaks[node] |= Counter(used)
             unexplained[node].append(2 * used["process"] - sum(used.values()))
+    print(list(peaks.values()), limits, [[size // MB for size in each] for each in unexplained.values()])
     limit.check()
+    limits["segment_descriptions"] = MB  # The rest of its minimum is for heads alone.
     for use in "block_cache", "segment_descriptions", "result_cache", "lookup_cache", "job_results", "retry_ids":
-        assert max(peak[use] for peak in peaks.values()) > limits[use] / 2, f"{use} was not filled: {peaks}"
+        assert max(peak[use] for peak in peaks.values()) > limits[use] / 2, f"{use} was not filled"
     for samples in unexplained.values():
         # The lowest of several, because a merge may be running.
         middle, last = min(samples[rounds // 3:2 * rounds // 3]), min(samples[2 * rounds // 3:])
-        assert last < middle + 4 * MB, [size // MB for size in samples]
+        assert last < middle + 4 * MB
