@@ -197,7 +197,8 @@ def do_a_round(db, number):
 def test_memory_levels_off(limited, s3, count, rounds):
     db, limit = limited(count, 256, s3=s3, settings={
         **PATIENT, "storage.cache_max_bytes": "512kb", "query.result_cache_bytes": "256kb",
-        "lookups.cache_size": "256kb", "storage.row_group_size": 100, "storage.compaction_interval": "1s"})
+        "lookups.cache_size": "256kb", "storage.row_group_size": 250, "storage.compaction_interval": "1s",
+        "storage.l2_target_size": "1mb"})
     peaks = {node: Counter() for node in db.nodes}
     unexplained = {node: [] for node in db.nodes}
     for number in range(rounds):
@@ -213,6 +214,6 @@ def test_memory_levels_off(limited, s3, count, rounds):
     for use in "block_cache", "segment_descriptions", "result_cache", "lookup_cache", "job_results", "retry_ids":
         assert max(peak[use] for peak in peaks.values()) > limits[use] / 2, f"{use} was not filled"
     for samples in unexplained.values():
-        # The lowest of several, because a merge may be running.
+        # The lowest of several, because a merge may be running. Each new thread keeps a few buffers.
         middle, last = min(samples[rounds // 3:2 * rounds // 3]), min(samples[2 * rounds // 3:])
-        assert last < middle + 4 * MB
+        assert last < middle + 8 * MB
