@@ -238,6 +238,25 @@ TEST(SplitChunks, AreWrittenFromLevel11AndMadeByACopy) {
   }
 }
 
+TEST(SerialIds, AreFoundByAnyPart) {
+  event::ColumnBuilder ids;
+  for (std::size_t row = 0; row < 3000; ++row)
+    ids.append_string(
+        fmt::format("01KDT3W9V2Q5N7X{}Z{:03}", (row / 400) + (row % 2), 999 - (row % 400)));
+  const event::ColumnPtr column = ids.finish();
+  const std::string bytes = encode_chunk(*column, {}).bytes;
+  const NamedChunk chunk{"id", bytes};
+  for (std::size_t i = 0; i < 100; ++i) {
+    const std::string literal(column->view(i * 29).as_string().substr(i % 20, 1 + i % 23));
+    auto hits = literal_hits({&chunk, 1}, "id", {&literal, 1}, 5, 3000).value();
+    hits.resize(2995);
+    for (std::size_t row = 5; row < 3000; ++row)
+      ASSERT_EQ(hits[row - 5] != 0,
+                column->view(row).as_string().find(literal) != std::string::npos)
+          << literal;
+  }
+}
+
 TEST(LogOffsets, CostNextToNothingWhereTheIdsHaveTheSameGaps) {
   constexpr std::string_view kDigits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
   constexpr std::size_t kRequestRows = 1000;

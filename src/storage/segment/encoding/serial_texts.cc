@@ -147,6 +147,29 @@ Result<TextValues> SerialTexts::at(std::span<const std::uint32_t> rows) const {
   return render(positions);
 }
 
+Result<std::vector<std::uint32_t>> SerialTexts::candidates(const LiteralQuery& query,
+                                                           Stretch stretch) const {
+  const std::string_view needle = query.needle();
+  const LiteralQuery of_stem(
+      needle.substr(0, needle.size() - std::min(needle.size(), kCounterDigits)));
+  const TextHits stems = of_stem.hits_of(TRY(stems_.all()).values);
+  std::vector<std::uint32_t> rows;
+  if (!stems.any()) return rows;
+  const auto is_hit = [&](std::size_t stem) { return (stems.text[stem] | stems.json[stem]) != 0; };
+  std::size_t first = 0;
+  std::size_t end = highest_.size();
+  while (!is_hit(first)) ++first;
+  while (!is_hit(end - 1)) --end;
+  std::vector<std::int64_t> positions(positions_.size());
+  TRY(positions_.decode(positions));
+  for (std::size_t row = stretch.begin; row < stretch.end; ++row) {
+    add_row(row, positions[row]);
+    if (positions[row] >= starts_[first] && positions[row] < starts_[end])
+      rows.push_back(static_cast<std::uint32_t>(row));
+  }
+  return rows;
+}
+
 Result<TextValues> SerialTexts::render(std::span<const std::int64_t> positions) const {
   std::vector<std::uint32_t> stem_of_row;
   stem_of_row.reserve(positions.size());

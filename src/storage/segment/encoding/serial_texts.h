@@ -17,6 +17,7 @@
 #include "storage/segment/encoding/integers.h"
 #include "storage/segment/encoding/payload.h"
 #include "storage/segment/encoding/text_blocks.h"
+#include "storage/segment/encoding/text_hits.h"
 
 namespace lynxdb::segment {
 
@@ -36,6 +37,8 @@ class SerialTexts {
   Result<TextValues> all() const;
   // By position: ascending, each below the count.
   Result<TextValues> at(std::span<const std::uint32_t> rows) const;
+  // The positions in `stretch` whose stems allow that they hold the literal.
+  Result<std::vector<std::uint32_t>> candidates(const LiteralQuery& query, Stretch stretch) const;
 
  private:
   SerialTexts(TextBlocks stems, Integers positions)

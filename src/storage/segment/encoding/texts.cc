@@ -298,6 +298,11 @@ Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
     return hits_of_few(query, stretch, crossings);
   if (blocks_) return hits_in_blocks(query, stretch, crossings);
   if (templates_ != nullptr) return templates_->hits(query, stretch, siblings, rows);
+  if (serials_ != nullptr && (crossings.entering | crossings.leaving) == 0) {
+    const std::vector<std::uint32_t> few = TRY(serials_->candidates(query, stretch));
+    if (few.empty()) return TextHits::none();
+    return hits_of_few(query, {stretch.begin, stretch.end, few}, crossings);
+  }
   if (serials_ != nullptr || many_entries > stretch.size())
     return query.hits_of(TRY(at(places(stretch), {})).values, crossings);
   const TextHits entries = TRY(hits_of_entries(query, crossings));
