@@ -19,9 +19,9 @@ namespace {
 
 constexpr std::size_t kListedNamesBytesMax = 64U << 10U;
 
-// Removes from `names` as many as fit into one command, and lists them.
+// Removes from `names` as many as fit into one command, and lists them, each after a comma.
 std::string take_name_list(std::vector<std::string>& names) {
-  std::string list = "_time";
+  std::string list;
   for (; !names.empty() && list.size() < kListedNamesBytesMax; names.pop_back())
     if (const Result<std::string> quoted = spl2_field(names.back())) list += ", " + *quoted;
   return list;
@@ -38,9 +38,9 @@ class OtherFieldFinder {
 
   Result<OtherFields> run() {
     std::vector<std::string> known(search_.known.begin(), search_.known.end());
-    TRY(describe(
-        fmt::format("{} | fields - {}", fields_with_prefix(search_.prefix), take_name_list(known)),
-        {}));
+    TRY(describe(fmt::format("{} | fields - _time, _raw, _id{}", fields_with_prefix(search_.prefix),
+                             take_name_list(known)),
+                 {}));
     if (scan::SegmentOpener* opener = context_.segment_opener(); opener && view_.state())
       TRY(ask_segments(*opener));
     return std::move(found_);
@@ -96,7 +96,8 @@ class OtherFieldFinder {
     std::ranges::sort(segments);
     std::vector<std::string> names(sought.begin(), sought.end());
     while (!names.empty() && found_.is_complete)
-      TRY(describe("| fields " + take_name_list(names), segments));
+      if (const std::string list = take_name_list(names); !list.empty())
+        TRY(describe("| fields" + list.substr(1), segments));
     return {};
   }
 
