@@ -93,7 +93,8 @@ TEST_F(LateDecoding, GivesEachEventTheFieldsOfItsLine) {
 }
 
 TEST_F(LateDecoding, SurvivesSpilling) {
-  const std::string text = "| eval wide = printf(\"%2000d\", n) | sort took_ms, n | dedup user";
+  const std::string text = fmt::format(
+      R"(| eval wide = "{}" . user | sort took_ms, n | dedup user)", std::string(2000, 'x'));
   const Answer tight = in_mode(base::ShortcutMode::kForced, text, 4U << 20U);
   EXPECT_GT(tight.spilled_bytes, 0U);
   EXPECT_EQ(tight.rows, in_mode(base::ShortcutMode::kOff, text).rows);
