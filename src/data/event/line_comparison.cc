@@ -139,7 +139,7 @@ class LineComparer {
     if (written.has_escapes && has_replacement(text)) return false;
     if (value.type() == Type::kString) return base::same_text(value.as_string(), text);
     stored_text_.clear();
-    append_text(value, stored_text_);
+    append_as_in_line(value, stored_text_);
     return stored_text_ == text;
   }
 

@@ -38,6 +38,14 @@ std::vector<std::string> doubts_in(std::string_view notes) {
   return doubts;
 }
 
+void append_as_in_line(ValueView value, std::string& out) {
+  const std::size_t begin = out.size();
+  append_text(value, out);
+  if (value.type() == Type::kFloat && out.find('.', begin) == std::string::npos &&
+      out.find('e', begin) == std::string::npos)
+    out += ".0";
+}
+
 std::vector<std::string> doubts_about(std::span<const LineField> fields) {
   std::vector<std::string> doubts;
   for (const LineField& field : fields) {

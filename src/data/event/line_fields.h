@@ -42,6 +42,10 @@ struct LineField {
   bool is_path = false;
 };
 
+// The text of a value that is no list, as its line has it. Ingest keeps 5.0 as a float, which
+// elsewhere prints as 5.
+void append_as_in_line(ValueView value, std::string& out);
+
 // False for names that built-in fields can have, about which there are no notes.
 inline bool can_be_line_field(std::string_view label) { return !label.starts_with('_'); }
 // A row's columns give all of `fields` unless it has one of these notes.

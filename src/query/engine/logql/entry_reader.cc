@@ -124,7 +124,12 @@ BatchEntries::BatchEntries(const EntryReader& reader, const event::EventBatch& b
   if (reads_line_ || std::ranges::count_if(batch.fields(), is_source) != 1) return;
   const event::Field& source = *std::ranges::find_if(batch.fields(), is_source);
   const event::Kind kind = source.column->kind();
-  if ((kind == event::Kind::kInt || kind == event::Kind::kFloat) &&
+  const auto is_plain = [](const event::Value& value) {
+    return value.is_null() || plain_number(value);
+  };
+  if ((kind == event::Kind::kInt || kind == event::Kind::kFloat ||
+       (kind == event::Kind::kMixed &&
+        std::ranges::all_of(source.column->mixed_values(), is_plain))) &&
       !is_requested(source.name, reader.parts_->other_fields))
     unwrapped_ = source.column.get();
 }

@@ -91,7 +91,7 @@ class BatchEntries {
   // numbers, and without unwrapped() the same value. Empty if that depends on the line or the time,
   // or would save little.
   std::vector<std::uint32_t> classes() const;
-  // A column of ints or floats that has the value of every entry, or null.
+  // A column of plain_number()s that has the value of every entry, or null.
   const event::Column* unwrapped() const { return unwrapped_; }
   // Whether the selector matches a row whose line the parsers need.
   bool needs_lines();

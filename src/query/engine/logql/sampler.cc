@@ -118,9 +118,9 @@ class BatchSampler {
       if (outcome.series == kUnknown) outcome = TRY(outcome_of(row));
       if (outcome.series == kDropped) continue;
       if (numbers != nullptr) {
-        outcome.value = numbers->kind() == event::Kind::kInt
-                            ? static_cast<double>(numbers->int_values()[row])
-                            : numbers->float_values()[row];
+        outcome.value = numbers->kind() == event::Kind::kFloat
+                            ? numbers->float_values()[row]
+                            : plain_number(numbers->view(row)).value_or(0);
         outcome.hash = hashes_[outcome.series] ^ std::bit_cast<std::uint64_t>(outcome.value);
       }
       if (outcome.is_pushed) runs_.add(*time_ns, outcome.hash);

@@ -84,7 +84,7 @@ class LabelTest {
   void keep(const event::Column& column, RowMask& mask) const {
     const logql::Matcher& matcher = filter_.matcher;
     if (filter_.kind == logql::LabelFilter::Kind::kNumber &&
-        (column.kind() == event::Kind::kInt || column.kind() == event::Kind::kFloat))
+        column.kind() != event::Kind::kString && column.kind() != event::Kind::kDictionary)
       return keep_numbers(column, mask);
     const bool is_equality =
         filter_.kind == logql::LabelFilter::Kind::kText && matcher.op == logql::MatchOp::kEqual;
@@ -107,14 +107,18 @@ class LabelTest {
     keep_present(column, mask);
     const double bound = filter_.number;
     if (filter_.op == kNe || !(std::abs(bound) < kExactMax)) return;
-    const bool has_low = filter_.op != kLt && filter_.op != kLe;
-    const bool has_high = filter_.op != kGt && filter_.op != kGe;
+    const double low = filter_.op == kLt || filter_.op == kLe ? -HUGE_VAL : bound;
+    const double high = filter_.op == kGt || filter_.op == kGe ? HUGE_VAL : bound;
     if (column.kind() == event::Kind::kFloat)
-      return keep_within(column.float_values(), has_low ? bound : -HUGE_VAL,
-                         has_high ? bound : HUGE_VAL, mask);
+      return keep_within(column.float_values(), low, high, mask);
     const auto whole = static_cast<std::int64_t>(bound);
-    keep_within(column.int_values(), {has_low ? whole : INT64_MIN, has_high ? whole : INT64_MAX},
-                mask);
+    if (column.kind() == event::Kind::kInt)
+      return keep_within(column.int_values(),
+                         {low < bound ? INT64_MIN : whole, high > bound ? INT64_MAX : whole}, mask);
+    mask.filter([&](std::size_t row) {
+      const std::optional<double> number = plain_number(column.view(row));
+      return !number || (*number >= low && *number <= high);
+    });
   }
 
   logql::LabelFilter filter_;

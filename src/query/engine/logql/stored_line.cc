@@ -82,10 +82,10 @@ std::span<const std::optional<std::string_view>> StoredLine::read(std::size_t ro
     if (fields_[i].name.empty()) values_[i].emplace();
     for (const event::Column* column : place.columns) {
       const event::ValueView value = column->view(row);
-      if (value.type() == event::Type::kString)
-        values_[i] = value.as_string();
-      else if (!value.is_null() && value.type() != event::Type::kList)
-        values_[i] = arena.copy(event::text(value));
+      if (value.is_null() || value.type() == event::Type::kList) continue;
+      std::string text;
+      if (value.type() != event::Type::kString) event::append_as_in_line(value, text);
+      values_[i] = text.empty() ? value.as_string() : arena.copy(text);
     }
   }
   return values_;

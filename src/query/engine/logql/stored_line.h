@@ -28,6 +28,12 @@ struct LabelOrigin {
 std::optional<LabelOrigin> origin_of(const std::string& label, std::span<const logql::Stage> stages,
                                      std::span<const std::string> stream_labels);
 
+// The number that LogQL reads in the text of an int or a float. Nullopt for other values.
+inline std::optional<double> plain_number(event::ValueView value) {
+  if (value.type() == event::Type::kInt) return static_cast<double>(value.as_int());
+  return value.type() == event::Type::kFloat ? std::optional(value.as_float()) : std::nullopt;
+}
+
 // Borrows its arguments. Belongs to one thread.
 class StoredLine {
  public:

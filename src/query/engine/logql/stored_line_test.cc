@@ -61,10 +61,12 @@ class AwkwardEvents {
                             {"5", Value::integer(5)},
                             {"500", Value::integer(500)},
                             {"1.5", Value::floating(1.5)},
+                            {"5.0", Value::floating(5)},
                             {"true", Value::boolean(true)}});
     return pick<Written>({{"1.50", Value::floating(1.5)},
                           {"5e2", Value::integer(500)},
                           {"05", Value::integer(5)},
+                          {"5", Value::floating(5)},
                           {R"("")", Value::string("")},
                           {R"("2s")", Value::string("2s")},
                           {R"("\u0078")", Value::string("x")},
@@ -229,8 +231,8 @@ TEST(StoredLine, ImpliedFiltersKeepEveryEntryThatPasses) {
   std::size_t ruled_out = 0;
   for (const std::string& parser : kParsers)
     for (const char* filter :
-         {R"(a="x")", R"(a="x y")", R"(n="5")", R"(n="1.50")", R"(o_a=~"x|5.*")", R"(a!="")",
-          "n>=500", "n<1.6", "n==5", "n>1s", R"(a="x" or n>5)"}) {
+         {R"(a="x")", R"(a="x y")", R"(n="5")", R"(n="1.50")", R"(n="5.0")", R"(o_a=~"x|5.*")",
+          R"(a!="")", "n>=500", "n<1.6", "n==5", "n>1s", R"(a="x" or n>5)"}) {
       const EntryReader reader = reader_of(parser + " | " + filter);
       const std::vector<ScanFilter> implied = filters_implied_by_labels(reader);
       for (unsigned seed = 0; seed < 40 && !implied.empty(); ++seed) {
@@ -272,8 +274,8 @@ TEST(StoredLine, UnwrapsAColumnOnlyIfNothingElseReadsIt) {
                        {"app", Value::string("x")},
                        {std::string(event::kAttachedNames), Value::string("app\xff")}};
   };
-  const event::EventBatch batch = stored_batch({event_of(R"({"n":1.5})", Value::floating(1.5)),
-                                                event_of(R"({"n":2.5})", Value::floating(2.5))});
+  const event::EventBatch batch = stored_batch(
+      {event_of(R"({"n":1.5})", Value::floating(1.5)), event_of(R"({"n":2})", Value::integer(2))});
   const auto unwraps = [&](const std::string& stages, const std::string& label,
                            const std::string& by) {
     const EntryReader reader = reader_of(stages, {by}, logql::Unwrap{label});
@@ -298,6 +300,7 @@ TEST(StoredLine, NotesSayWhereLineAndColumnsDiffer) {
   EXPECT_EQ(notes(R"({"n":1.5})", fields), "jAapp,lA,");
   EXPECT_EQ(notes(R"({"n":1.50,"app":"x","o":{}})", fields), "jDn,jPo,lA,");
   EXPECT_EQ(notes(R"({"n":1.5,"n":1.5})", fields), "jD,lA,");
+  EXPECT_EQ(notes(R"({"n":2.0})", {{"n", Value::floating(2)}}), "lA,");
   EXPECT_EQ(notes("n=1.5", fields), "jA,lAapp,");
   EXPECT_EQ(notes("[x] n=1.5", fields), "jA,jP,lD,");
 }
