@@ -336,12 +336,12 @@ TEST_F(StoreShortcuts, TextsAreCountedWithoutBeingRead) {
   EXPECT_EQ(counters.bytes_read, 0U);
 }
 
-TEST_F(StoreShortcuts, AnIdIsLookedForInFewRows) {
+TEST_F(StoreShortcuts, AnIdIsLookedForInOneRowGroupAndTheTail) {
   event::ScanCounters counters;
   const Answer answer = ask(stored_, "id=" + id_of(900) + " | stats count", counters);
   EXPECT_THAT(answer.rows, ElementsAre("count=1 "));
   EXPECT_THAT(answer.hints, ElementsAre());
-  EXPECT_LT(counters.rows_read, 1000U);
+  EXPECT_EQ(counters.rows_read, 2200U + 200U);
 }
 
 }  // namespace

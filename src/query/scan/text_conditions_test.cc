@@ -93,20 +93,23 @@ class TextConditions : public ::testing::Test {
   }
 
   std::string some_filter() {
-    const std::array<const char*, 14> forms = {R"(search "{0}")",
-                                               R"(search NOT "{0}")",
-                                               R"(search "{0}" OR "{1}")",
-                                               R"(search status=503 "{0}*{1}")",
-                                               R"(search trace="*{0}*" OR msg!="*{1}*")",
-                                               R"(search _raw=~"{0}" _raw!="{1}")",
-                                               R"(where contains(_raw, "{0}"))",
-                                               R"(where NOT contains(_raw, "{0}"))",
-                                               R"(where _raw !~ "{0}|{1}")",
-                                               R"(where _raw NOT LIKE "%{0}%" AND status=501)",
-                                               R"(where NOT match(msg, "(?i){0}"))",
-                                               R"(regex "(?i).*({0}|{1}).*")",
-                                               R"(regex _raw!="{0}.*\d$")",
-                                               R"(regex "status.{{1,2}}50[12].*{0}")"};
+    const std::array<const char*, 16> forms = {
+        R"(search "{0}")",
+        R"(search NOT "{0}")",
+        R"-(search TERM("{0}") OR TERM(at))-",
+        R"-(search TERM("{0}", word) NOT TERM("tat", word))-",
+        R"(search "{0}" OR "{1}")",
+        R"(search status=503 "{0}*{1}")",
+        R"(search trace="*{0}*" OR msg!="*{1}*")",
+        R"(search _raw=~"{0}" _raw!="{1}")",
+        R"(where contains(_raw, "{0}"))",
+        R"(where NOT contains(_raw, "{0}"))",
+        R"(where _raw !~ "{0}|{1}")",
+        R"(where _raw NOT LIKE "%{0}%" AND status=501)",
+        R"(where NOT match(msg, "(?i){0}"))",
+        R"(regex "(?i).*({0}|{1}).*")",
+        R"(regex _raw!="{0}.*\d$")",
+        R"(regex "status.{{1,2}}50[12].*{0}")"};
     std::array<std::string, 2> texts = {some_text(), some_text()};
     for (std::string& text : texts)
       std::ranges::replace_if(text, [](char c) { return c == '?' || c == '}' || c == ']'; }, '.');
@@ -161,7 +164,8 @@ TEST_P(TextConditionsOfLines, ReadNoIdsThatAMatchCannotTouch) {
   for (const std::string filter :
        {"search timeout", R"(search "connection refused")", R"(search NOT "request completed")",
         R"(regex "(?i)error|fail|panic")", R"(where NOT contains(_raw, "completed"))",
-        R"(regex "after \d\d ms")", R"(search "after 10")", R"(regex "status\W+50[12]")"}) {
+        R"(regex "after \d\d ms")", R"(search "after 10")", R"(search TERM("timeout", word))",
+        R"(search "=503 ")", R"(regex "status\W+50[12]")"}) {
     const auto count = [&] { stored_testing::rows_of(flushed_, "| " + filter + " | stats count"); };
     EXPECT_LT(share_read_by(count), 0.1) << filter;
   }

@@ -130,6 +130,25 @@ std::optional<RegexTree> tree_with_escapes(std::vector<std::string> pieces, bool
   return tree;
 }
 
+// Covers a term without escapable characters, and all that decides whether it has a boundary: the
+// character on each side, any escape or colour before it, and an escape right behind it.
+std::optional<RegexTree> tree_with_boundaries(const spl2::SearchPattern& term) {
+  if (term.pieces.size() != 1 || term.pieces[0].size() > base::MatchAutomaton::kStatesMax ||
+      term.pieces[0].empty() || std::ranges::any_of(term.pieces[0], spl2::may_be_escaped))
+    return std::nullopt;
+  const auto run_of = [](const RegexTree::Bytes& bytes, std::size_t max = RegexTree::kNoLimit) {
+    return RegexTree::repeated({.kind = RegexTree::Kind::kBytes, .bytes = bytes}, 0, max);
+  };
+  const RegexTree::Bytes any = RegexTree::Bytes().set();
+  RegexTree escape = RegexTree::of_byte('\\');
+  escape.bytes.set('\x1b');
+  const RegexTree escaped = RegexTree::repeated(sequence_of({escape, run_of(any)}), 0, 1);
+  RegexTree tree = sequence_of({escaped, run_of(any << 0x80), run_of(any, 1)});
+  for (const char c : term.pieces[0]) tree.parts.push_back(RegexTree::of_byte(c, true));
+  tree.parts.insert(tree.parts.end(), {escaped, run_of(any, 1), run_of(any << 0x80)});
+  return tree;
+}
+
 // Matches each text but the empty one, up to the end of that many characters.
 RegexTree tree_of_first_characters(std::int64_t count) {
   const RegexTree character{
@@ -199,6 +218,8 @@ class FieldUses {
       for (const spl2::SearchPtr& arg : expr.args) add(*arg);
     } else if (expr.kind == Kind::kText || expr.kind == Kind::kCase) {
       add_words(expr);
+    } else if (expr.kind == Kind::kTerm) {
+      match(std::string(event::kRaw), tree_with_boundaries(expr.values.front()));
     } else if (expr.kind == Kind::kCondition) {
       add(*expr.condition);
     } else if (expr.kind == Kind::kLike) {

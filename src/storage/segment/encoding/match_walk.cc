@@ -17,6 +17,7 @@ using base::MatchAutomaton;
 using States = MatchAutomaton::States;
 
 constexpr std::array kWays = {MatchAutomaton::kForward, MatchAutomaton::kBackward};
+constexpr std::size_t kCountedBytesMax = 16;
 
 States states_behind(const MatchAutomaton::Way& way, States states) {
   States next = 0;
@@ -69,7 +70,10 @@ class MatchWalk {
 
   bool take(const TextEffect& slot) {
     const States next = states_behind(way_, states_);
-    states_ = states_reached(way_, next, slot.taking) | slot.begun[1 - other_way_] |
+    States crossing = next;
+    for (std::size_t i = 1; i < std::min(slot.size_min, kCountedBytesMax) && crossing != 0; ++i)
+      crossing = states_behind(way_, crossing & slot.taking);
+    states_ = states_reached(way_, crossing, slot.taking) | slot.begun[1 - other_way_] |
               (slot.may_be_empty ? states_ : 0);
     return slot.holds_match || (next & slot.begun[other_way_]) != 0;
   }
@@ -189,6 +193,7 @@ void TextEffect::add(const TextEffect& other) {
   for (const std::size_t way : kWays) begun[way] |= other.begun[way];
   holds_match = holds_match || other.holds_match;
   may_be_empty = may_be_empty || other.may_be_empty;
+  size_min = std::min(size_min, other.size_min);
 }
 
 TextEffect effect_of_bytes(const MatchAutomaton& automaton, std::string_view bytes) {
@@ -250,6 +255,7 @@ TextEffect effect_of_template(const MatchSieve& sieve, TemplateView parts,
     effect.taking |= part.literal.size() > kReadBytesMax ? ~MatchAutomaton::kEdge
                                                          : states_taking(automaton, part.literal);
     if (part.slot != 0) effect.taking |= slots[part.slot - 1].taking;
+    effect.size_min += part.literal.size() + (part.slot != 0 ? slots[part.slot - 1].size_min : 0);
     if (!part.literal.empty() || (part.slot != 0 && !slots[part.slot - 1].may_be_empty))
       effect.may_be_empty = false;
   }

@@ -21,6 +21,7 @@ struct TextEffect {
   std::array<States, 2> begun{};  // Each way: where matches that begin in a text are at its end.
   bool holds_match = false;
   bool may_be_empty = false;
+  std::size_t size_min = 0;  // None is shorter, so a shorter match cannot cross one.
 
   void add(const TextEffect& other);
 };

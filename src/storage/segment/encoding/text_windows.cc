@@ -200,8 +200,11 @@ Result<const TextValues*> TextWindows::plain_texts() {
 
 Result<TextEffect> TextWindows::slot_effect(std::size_t slot) {
   const SlotSpec& spec = layout_->specs[slot];
-  if (const std::string_view bytes = bytes_of_kind(spec.kind); !bytes.empty())
-    return effect_of_bytes(automaton_, bytes);
+  if (const std::string_view bytes = bytes_of_kind(spec.kind); !bytes.empty()) {
+    TextEffect effect = effect_of_bytes(automaton_, bytes);
+    if (is_hex(spec.kind)) effect.size_min = std::size_t{spec.size} * 2;
+    return effect;
+  }
   if (spec.kind == SlotKind::kText) {
     const Texts& values = layout_->values[slot]->texts();
     const TextEffect rough = effect_of_alphabet(automaton_, values.alphabet());
@@ -244,7 +247,7 @@ Result<TextEffect> TextWindows::effect() {
   TRY(choose());
   if (entries_ != nullptr) return entries_->effect();
   TRY(find_slot_effects());
-  TextEffect effect;
+  TextEffect effect{.size_min = SIZE_MAX};
   std::size_t seen = 0;
   for (const TemplateView parts : templates_) {
     if (seen++ % kTemplatesPerLook == 0 && base::must_stop()) return stopped_decoding();
