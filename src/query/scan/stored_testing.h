@@ -132,7 +132,7 @@ class Stored {
   // Its texts, not its footer.
   void damage(const std::string& object_key) { bytes_.at(object_key)[30] ^= 1; }
   // So that it cannot be opened; the second time puts it back.
-  void damage_end(const std::string& object_key) { bytes_.at(object_key).back() ^= 1; }
+  void damage_end(const std::string& object_key) { bytes_.at(object_key).back() ^= 0x40; }
 
  private:
   const std::size_t row_group_rows_;

@@ -61,7 +61,8 @@ void add_log_positions(std::span<const TailBatchPtr> batches, std::span<const Ro
 Result<> write_stripes(std::span<const event::EventBatch* const> events,
                        std::span<const RowRef> rows, const Grouping& grouping,
                        std::size_t row_group_rows, segment::SegmentWriter& writer,
-                       const std::function<Result<>(const StreamRows&)>& add) {
+                       const std::function<Result<>(const StreamRows&)>& add,
+                       const std::function<bool()>& stays_newest) {
   const std::size_t rows_max = kStripeRowGroups * row_group_rows;
   for (std::size_t left = (rows.size() + rows_max - 1) / rows_max; left > 0; --left) {
     const std::span<const RowRef> stripe = rows.first(rows.size() / left);
@@ -71,7 +72,8 @@ Result<> write_stripes(std::span<const event::EventBatch* const> events,
       TRY(add({{stripe.begin(), stripe.end()}, {}}));
       continue;
     }
-    if (writer.rows() == 0) TRY(add(take_newest(events, stripe, row_group_rows, streams)));
+    if (writer.rows() == 0 && stays_newest())
+      TRY(add(take_newest(events, stripe, row_group_rows, streams)));
     TRY(writer.begin_stripe());
     for (const StreamRows& stream : streams) {
       TRY(add(stream));
@@ -231,8 +233,16 @@ Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
     }
     return {};
   };
+  // A mixed row group of the newest rows serves `head` only until newer events come, but every
+  // search has to read it for good.
+  const auto stays_newest = [&] {
+    std::uint64_t flushed = 0;
+    for (const event::EventBatch* batch : events) flushed += batch->rows();
+    const TailSize size = tail_.size();
+    return size.events <= flushed && size.bytes < context_.options.flush.begin_bytes();
+  };
   TRY(write_stripes(events, part.rows, grouping_of(context_.options, *state, part.index),
-                    context_.options.flush.row_group_rows, builder->writer(), add));
+                    context_.options.flush.row_group_rows, builder->writer(), add, stays_newest));
   return builder->stage();
 }
 
