@@ -41,6 +41,12 @@ class RowFilter {
   // Nesting is bounded by the parser.
   Result<> keep(const query::RowCondition& condition, query::RowMask& mask) {
     if (!mask.any()) return {};
+    if (condition.reads_whole_texts && std::exchange(lends_, false)) {
+      for (const std::string& field : std::exchange(lent_, {})) reader_.drop_windows(field);
+      const Result<> kept = keep(condition, mask);
+      lends_ = true;
+      return kept;
+    }
     if (condition.join == Join::kNone) {
       TRY(reader_.rule_out(condition, mask));
       return test(condition, mask);
@@ -177,7 +183,7 @@ class RowFilter {
       const auto own = std::ranges::find(filter_->matched, field, &query::MatchedField::field);
       if (lasting != of_pipeline.end())
         TRY(reader_.use_windows(*lasting, rows));
-      else if (own != filter_->matched.end() && TRY(reader_.use_windows(*own, rows)))
+      else if (lends_ && own != filter_->matched.end() && TRY(reader_.use_windows(*own, rows)))
         lent_.push_back(field);
     }
     return {};
@@ -187,6 +193,7 @@ class RowFilter {
   const UnitScan& scan_;
   const query::ScanFilter* filter_ = nullptr;  // That is being applied.
   std::vector<std::string> lent_;              // Fields that are windows for it.
+  bool lends_ = true;
   std::optional<event::AttachedFields> attached_;
   bool all_attached_ = false;  // Every row has such fields.
   event::ColumnPtr values_;    // The attached values built last, and their rows (none: all).

@@ -14,6 +14,7 @@
 #include "platform/base/ascii.h"
 #include "platform/base/numbers.h"
 #include "query/engine/parse_query.h"
+#include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/row_condition.h"
 #include "query/engine/plan/scan_filters.h"
 #include "query/engine/transforms/mask_kernels.h"
@@ -65,6 +66,85 @@ void keep_texts(const event::Column& column, RowMask& mask, const auto& passes) 
     if (is_new) known->second = passes(event::text(value));
     return known->second;
   });
+}
+
+// --- Line filters
+
+// Of a function such as `contains`, or without one of a regular expression.
+std::optional<RowCondition> raw_condition(const std::string& function, const std::string& text) {
+  const spl2::Expr field{.kind = spl2::ExprKind::kField, .name = std::string(event::kRaw)};
+  return row_condition(
+      spl2::Expr{.kind = function.empty() ? spl2::ExprKind::kRegex : spl2::ExprKind::kCall,
+                 .name = function,
+                 .args = {std::make_shared<spl2::Expr>(field),
+                          std::make_shared<spl2::Expr>(spl2::Expr{.literal = text})}},
+      0);
+}
+
+// Whether a match is the same with and without the white space that `_raw` may have lost: at the
+// end of a line, and beside the punctuation of JSON.
+bool ignores_lost_space(std::string_view text, bool is_regex) {
+  if (is_regex && text.starts_with("(?i)")) text.remove_prefix(4);
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const bool is_inside = i > 0 && i + 1 < text.size() && base::is_alphanumeric(text[i - 1]) &&
+                           base::is_alphanumeric(text[i + 1]);
+    if (event::is_token_space(text[i]) ? !is_inside : event::is_json_punctuation(text[i]))
+      return false;
+    if (is_regex && std::string_view("\\.^$?*+").find(text[i]) != text.npos) return false;
+  }
+  return true;
+}
+
+// Only these mean something else to SPL2.
+bool has_word_class(std::string_view regex) {
+  return std::ranges::any_of(std::array{"\\w", "\\W", "\\b", "\\B"},
+                             [regex](const char* word) { return regex.find(word) != regex.npos; });
+}
+
+std::vector<ScanFilter> prefilter_of(std::span<const logql::Stage> stages) {
+  const std::string text = logql::prefilter_text({.stages = {stages.begin(), stages.end()}}, {});
+  if (text.empty()) return {};
+  const auto parsed = parse_query(text);
+  const auto* const query = std::get_if<spl2::Query>(&parsed);
+  if (query == nullptr || query->main->commands.empty()) return {};
+  return scan_filters({{.command = query->main->commands.back()}}, 0);
+}
+
+// Keeps the rows whose marks pass.
+RowCondition marks_condition(const std::function<bool(const event::LineMarks&)>& passes) {
+  return tested_by({std::string(event::kLabelNames)}, [passes](const auto& batch, RowMask& mask) {
+    RowMask failing = mask;
+    const event::ColumnPtr* const found = batch.find(event::kLabelNames);
+    const event::ColumnPtr names = found != nullptr ? *found : event::Column::nulls(batch.rows());
+    RowMask named = mask;
+    keep_present(*names, named);
+    if (passes(event::LineMarks(""))) failing = named;
+    keep_texts(*names, named,
+               [&](std::string_view list) { return passes(event::LineMarks(list)); });
+    failing.subtract(named);
+    mask.subtract(failing);
+  });
+}
+
+// `on_raw` for the rows whose line is their `_raw`, as far as it matters; all of `on_line` for
+// others.
+RowCondition on_raw_or_line(RowCondition on_raw, bool minds_space,
+                            std::vector<RowCondition> on_line) {
+  const auto lost_space = [minds_space](const event::LineMarks& marks) {
+    return minds_space && (!marks.spacing.empty() || !marks.line_end.empty());
+  };
+  const auto may_differ = [=](const auto& marks) {
+    return marks.may_be_envelope || lost_space(marks);
+  };
+  std::vector<RowCondition> reasons{marks_condition(lost_space)};
+  if (auto has_log = raw_condition("contains", R"("log")")) reasons.push_back(*std::move(has_log));
+  RowCondition differs =
+      joined(Join::kAll, {marks_condition(may_differ), joined(Join::kAny, std::move(reasons))});
+  differs.reads_whole_texts = true;
+  on_line.insert(on_line.begin(), differs);
+  return joined(Join::kAny,
+                {{.join = Join::kAll, .parts = std::move(on_line), .reads_whole_texts = true},
+                 joined(Join::kAll, {std::move(on_raw), joined(Join::kNot, {differs})})});
 }
 
 // --- Label filters
@@ -176,6 +256,46 @@ bool lists_fields(const logql::Stage& stage) {
          (logfmt != nullptr && !logfmt->extractions.empty());
 }
 
+// Of `| pattern ... | code="502"`, or `regexp`: the value is in the line, unless the event has such
+// a label anyway.
+std::optional<RowCondition> capture_condition(const logql::LabelFilter& filter,
+                                              std::span<const logql::Stage> before,
+                                              std::span<const std::string> stream_labels) {
+  const auto& [label, op, value] = filter.matcher;
+  const auto captures = [](const logql::Stage& stage) {
+    return std::holds_alternative<logql::PatternStage>(stage.node) ||
+           std::holds_alternative<logql::RegexpStage>(stage.node);
+  };
+  const auto parser = std::ranges::find_if(before, captures);
+  if (parser == before.end() || filter.kind != logql::LabelFilter::Kind::kText ||
+      op != logql::MatchOp::kEqual)
+    return std::nullopt;
+  std::vector<logql::Stage> others(before.begin(), before.end());
+  others.erase(others.begin() + (parser - before.begin()));
+  const auto origin = origin_of(label, others, stream_labels);
+  const auto stored = origin ? comparison_condition(filter, *origin) : std::nullopt;
+  std::string text = value;
+  std::string behind;  // Unless the line ends with the value.
+  if (const auto* const stage = std::get_if<logql::PatternStage>(&parser->node)) {
+    const std::size_t at = stage->pattern.find('<' + label + '>');
+    if (at == std::string::npos) return std::nullopt;
+    const std::string start = stage->pattern.substr(0, at);
+    const std::string rest = stage->pattern.substr(at + label.size() + 2);
+    text = start.substr(start.rfind('>') + 1) + value;
+    behind = rest.substr(0, rest.find('<'));
+  }
+  const auto inside = raw_condition("contains", text + behind);
+  const auto at_end = raw_condition("endswith", text);
+  if (!stored || !inside || !at_end) return std::nullopt;
+  const logql::Stage contains{.node = logql::LineFilter{.terms = {{text}}}};
+  std::vector<RowCondition> on_line;
+  for (const ScanFilter& part : prefilter_of({&contains, 1})) on_line.push_back(*part.condition);
+  return joined(
+      Join::kAny,
+      {*stored, on_raw_or_line(behind.empty() ? *inside : joined(Join::kAny, {*inside, *at_end}),
+                               !ignores_lost_space(text + behind, false), std::move(on_line))});
+}
+
 class ImpliedFilters {
  public:
   explicit ImpliedFilters(const EntryReader& reader) : reader_(reader) {}
@@ -198,7 +318,8 @@ class ImpliedFilters {
       return std::nullopt;
     --comparisons_left_;
     const auto origin = origin_of(filter.matcher.name, before, reader_.stream_labels());
-    return origin ? comparison_condition(filter, *origin) : std::nullopt;
+    return origin ? comparison_condition(filter, *origin)
+                  : capture_condition(filter, before, reader_.stream_labels());
   }
 
  private:
@@ -223,68 +344,21 @@ class ImpliedTransform final : public Transform {
   const std::shared_ptr<const RowCondition> condition_;
 };
 
-void collect_fields(const RowCondition& condition, std::vector<std::string>& fields) {
-  for (const RowCondition& part : condition.parts) collect_fields(part, fields);
+// Nesting is bounded by the parser.
+void collect(const RowCondition& condition, bool is_matched, std::vector<std::string>& fields,
+             spl2::Expr& patterns) {
+  is_matched = is_matched && !condition.reads_whole_texts;
+  for (const RowCondition& part : condition.parts) collect(part, is_matched, fields, patterns);
+  if (is_matched && condition.expression != nullptr) patterns.args.push_back(condition.expression);
   for (const std::string& field : condition.fields)
     if (std::ranges::count(fields, field) == 0) fields.push_back(field);
 }
 
-// --- Line filters
-
-std::optional<RowCondition> raw_condition(const std::string& text, bool is_regex) {
-  const spl2::Expr field{.kind = spl2::ExprKind::kField, .name = std::string(event::kRaw)};
-  return row_condition(
-      spl2::Expr{.kind = is_regex ? spl2::ExprKind::kRegex : spl2::ExprKind::kCall,
-                 .name = is_regex ? "" : "contains",
-                 .args = {std::make_shared<spl2::Expr>(field),
-                          std::make_shared<spl2::Expr>(spl2::Expr{.literal = text})}},
-      0);
-}
-
-// Whether a match is the same with and without the white space that `_raw` may have lost: at the
-// end of a line, and beside the punctuation of JSON.
-bool ignores_lost_space(std::string_view text, bool is_regex) {
-  if (is_regex && text.starts_with("(?i)")) text.remove_prefix(4);
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool is_inside = i > 0 && i + 1 < text.size() && base::is_alphanumeric(text[i - 1]) &&
-                           base::is_alphanumeric(text[i + 1]);
-    if (event::is_token_space(text[i]) ? !is_inside : event::is_json_punctuation(text[i]))
-      return false;
-    if (is_regex && std::string_view("\\.^$?*+").find(text[i]) != text.npos) return false;
-  }
-  return true;
-}
-
-// Only these mean something else to SPL2.
-bool has_word_class(std::string_view regex) {
-  return std::ranges::any_of(std::array{"\\w", "\\W", "\\b", "\\B"},
-                             [regex](const char* word) { return regex.find(word) != regex.npos; });
-}
-
-std::vector<ScanFilter> prefilter_of(const EntryReader& reader) {
-  const std::string text = logql::prefilter_text(
-      {.stages = {reader.stages().begin(), reader.stages().end()}}, reader.stream_labels());
-  if (text.empty()) return {};
-  const auto parsed = parse_query(text);
-  const auto* const query = std::get_if<spl2::Query>(&parsed);
-  if (query == nullptr || query->main->commands.empty()) return {};
-  return scan_filters({{.command = query->main->commands.back()}}, 0);
-}
-
-// Keeps the rows whose marks pass.
-RowCondition marks_condition(const std::function<bool(const event::LineMarks&)>& passes) {
-  return tested_by({std::string(event::kLabelNames)}, [passes](const auto& batch, RowMask& mask) {
-    RowMask failing = mask;
-    const event::ColumnPtr* const found = batch.find(event::kLabelNames);
-    const event::ColumnPtr names = found != nullptr ? *found : event::Column::nulls(batch.rows());
-    RowMask named = mask;
-    keep_present(*names, named);
-    if (passes(event::LineMarks(""))) failing = named;
-    keep_texts(*names, named,
-               [&](std::string_view list) { return passes(event::LineMarks(list)); });
-    failing.subtract(named);
-    mask.subtract(failing);
-  });
+void set_condition(RowCondition condition, ScanFilter& filter) {
+  spl2::Expr patterns{.kind = spl2::ExprKind::kOr};
+  collect(condition, true, filter.fields, patterns);
+  filter.matched = matched_fields(patterns);
+  filter.condition = std::make_shared<RowCondition>(std::move(condition));
 }
 
 }  // namespace
@@ -298,9 +372,8 @@ std::vector<ScanFilter> filters_implied_by_labels(const EntryReader& reader) {
     auto condition = filter == nullptr ? std::nullopt : implied.condition(*filter, stages.first(i));
     if (!condition) continue;
     ScanFilter& made = filters.emplace_back();
-    collect_fields(*condition, made.fields);
     made.text = "logql " + logql::to_text(stages.subspan(i, 1));
-    made.condition = std::make_shared<RowCondition>(*std::move(condition));
+    set_condition(*std::move(condition), made);
     made.keep = std::make_shared<ImpliedTransform>(made.condition);
   }
   return filters;
@@ -315,7 +388,7 @@ void take_line_filters_apart(const EntryReader& reader, std::vector<ScanFilter>&
     const bool is_regex = filter->kind == logql::LineFilter::Kind::kRegex;
     std::vector<RowCondition> terms;
     for (const auto& [text, is_ip] : filter->terms) {
-      std::optional<RowCondition> term = raw_condition(text, is_regex);
+      std::optional<RowCondition> term = raw_condition(is_regex ? "" : "contains", text);
       if (!term || is_ip || text.empty() || (is_regex && has_word_class(text))) return;
       minds_space = minds_space || !ignores_lost_space(text, is_regex);
       terms.push_back(*std::move(term));
@@ -323,19 +396,9 @@ void take_line_filters_apart(const EntryReader& reader, std::vector<ScanFilter>&
     on_raw.push_back(joined(filter->is_negated ? Join::kNot : Join::kAny,
                             {joined(Join::kAny, std::move(terms))}));
   }
-  const std::optional<RowCondition> has_log = raw_condition(R"("log")", false);
-  if (on_raw.empty() || !has_log) return;
-  const auto lost_space = [minds_space](const event::LineMarks& marks) {
-    return minds_space && (!marks.spacing.empty() || !marks.line_end.empty());
-  };
-  // The rows whose line may not be their `_raw`.
-  const RowCondition differs =
-      joined(Join::kAll, {marks_condition([=](const auto& marks) {
-                            return marks.may_be_envelope || lost_space(marks);
-                          }),
-                          joined(Join::kAny, {marks_condition(lost_space), *has_log})});
-  std::vector<RowCondition> on_line{differs};
-  for (const ScanFilter& part : prefilter_of(reader)) {
+  if (on_raw.empty()) return;
+  std::vector<RowCondition> on_line;
+  for (const ScanFilter& part : prefilter_of(reader.stages())) {
     on_line.push_back(*part.condition);
     std::erase_if(filters, [&](const ScanFilter& earlier) { return earlier.text == part.text; });
   }
@@ -343,11 +406,9 @@ void take_line_filters_apart(const EntryReader& reader, std::vector<ScanFilter>&
     BatchEntries entries(reader, batch);
     mask.filter([&](std::size_t row) { return !interrupted() && entries.run(row) != nullptr; });
   }));
-  on_raw.push_back(joined(Join::kNot, {differs}));
-  ScanFilter& own = filters.back();
-  own.condition = std::make_shared<RowCondition>(joined(
-      Join::kAny, {joined(Join::kAll, std::move(on_line)), joined(Join::kAll, std::move(on_raw))}));
-  collect_fields(*own.condition, own.fields);
+  set_condition(
+      on_raw_or_line(joined(Join::kAll, std::move(on_raw)), minds_space, std::move(on_line)),
+      filters.back());
 }
 
 }  // namespace lynxdb::query

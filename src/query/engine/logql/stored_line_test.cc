@@ -209,34 +209,42 @@ const std::vector<std::string> kParsers = {"| json",
 TEST(StoredLine, GivesTheLabelsThatTheLineGives) {
   const std::vector<std::vector<std::string>> wanted = {
       {"a", "__error__", "__error_details__"}, {"n", "app"}, {"o_a", "o"}, {"a_extracted"}};
+  std::vector<event::EventBatch> batches;
+  for (unsigned seed = 0; seed < 100; ++seed) batches.push_back(awkward_batch(seed));
   std::size_t known = 0;
-  for (unsigned seed = 0; seed < 100; ++seed) {
-    const event::EventBatch batch = awkward_batch(seed);
-    for (const std::string& stages : kParsers)
-      for (const std::vector<std::string>& labels : wanted) {
-        const EntryReader reader = reader_of(stages, labels);
+  for (const std::string& stages : kParsers) {
+    for (const std::vector<std::string>& labels : wanted)
+      for (const EntryReader reader = reader_of(stages, labels);
+           const event::EventBatch& batch : batches) {
         const event::EventBatch scanned = without_known_lines(batch, reader.known_lines_request());
         known += (*scanned.find(event::kRaw))->null_count();
         BatchEntries plain(reader, batch);
         BatchEntries stored(reader, scanned);
         for (std::size_t row = 0; row < batch.rows(); ++row)
           ASSERT_EQ(entry_text(stored.run(row), labels), entry_text(plain.run(row), labels))
-              << "seed " << seed << ": " << line_in(batch, row) << ' ' << stages;
+              << line_in(batch, row) << ' ' << stages;
       }
   }
   EXPECT_GT(known, 10'000U);
 }
 
 TEST(StoredLine, ImpliedFiltersKeepEveryEntryThatPasses) {
+  std::vector<event::EventBatch> batches;
+  for (unsigned seed = 0; seed < 30; ++seed) batches.push_back(awkward_batch(seed));
   std::size_t ruled_out = 0;
-  for (const std::string& parser : kParsers)
+  std::vector<std::string> parsers = kParsers;
+  for (const char* captures : {R"(| pattern `<_>n=<n> <a>`)", R"(| json | pattern `<_>"a":"<a>"`)",
+                               R"(| pattern `<_>: <n>,`)", R"(| regexp `a=(?P<a>\S+)`)"})
+    parsers.emplace_back(captures);
+  EXPECT_EQ(filters_implied_by_labels(reader_of(parsers.back() + R"(| a="x")")).size(), 1U);
+  for (const std::string& parser : parsers)
     for (const char* filter :
          {R"(a="x")", R"(a="x y")", R"(n="5")", R"(n="1.50")", R"(n="5.0")", R"(o_a=~"x|5.*")",
           R"(a!="")", "n>=500", "n<1.6", "n==5", "n>1s", R"(a="x" or n>5)"}) {
       const EntryReader reader = reader_of(parser + " | " + filter);
       const std::vector<ScanFilter> implied = filters_implied_by_labels(reader);
-      for (unsigned seed = 0; seed < 40 && !implied.empty(); ++seed) {
-        const event::EventBatch batch = awkward_batch(seed);
+      if (implied.empty()) continue;
+      for (const event::EventBatch& batch : batches) {
         BatchEntries entries(reader, batch);
         for (std::size_t row = 0; row < batch.rows(); ++row) {
           if (meets(*implied.front().condition, batch, row)) continue;

@@ -22,6 +22,7 @@ struct RowCondition {
   enum class Join : std::uint8_t { kNone, kAll, kAny, kNot };
   Join join = Join::kNone;
   std::vector<RowCondition> parts{};
+  bool reads_whole_texts = false;  // ScanFilter::matched does not cover it or its parts.
 
   // --- Where it has no parts.
 

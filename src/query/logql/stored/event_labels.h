@@ -56,7 +56,7 @@ class EventLabels {
 };
 
 // SPL2 commands, each beginning with `|`, that let a scan skip events. They pass at least the
-// events that match the selector and the filters of `query`.
+// events that match the selector and the line filters of `query`.
 std::string prefilter_text(const LogQuery& query, std::span<const std::string> stream_labels);
 
 }  // namespace lynxdb::logql

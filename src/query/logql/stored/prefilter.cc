@@ -193,51 +193,15 @@ void add_line_filter(const LineFilter& filter, std::vector<std::string>& conditi
   add_line_texts(of_all_terms, conditions);
 }
 
-// --- Captures
-
-// What a line contains if `parser` takes `value` from it for `label`. Empty: unknown.
-std::string captured_text(const Stage& parser, const std::string& label, const std::string& value) {
-  if (std::holds_alternative<RegexpStage>(parser.node)) return value;
-  const auto* const stage = std::get_if<PatternStage>(&parser.node);
-  const std::size_t at =
-      stage == nullptr ? std::string::npos : stage->pattern.find('<' + label + '>');
-  if (at == std::string::npos) return {};
-  const std::string before = stage->pattern.substr(0, at);
-  return before.substr(before.rfind('>') + 1) + value;
-}
-
-// `| pattern ... | code="502"`: the value is in the line, or the event has such a label anyway.
-void add_capture_filter(const LabelFilter& filter, const Stage& parser,
-                        std::span<const std::string> stream_labels,
-                        std::vector<std::string>& conditions) {
-  const Matcher& matcher = filter.matcher;
-  if (filter.kind != LabelFilter::Kind::kText || matcher.op != MatchOp::kEqual ||
-      matcher.value.empty() || matcher.value.starts_with('[') ||
-      !has_only_stored_values(matcher.name))
-    return;
-  const std::vector<TextChoice> parts =
-      stored_parts({{captured_text(parser, matcher.name, matcher.value)}});
-  std::vector<std::string> any;
-  add_matcher(matcher, stream_labels, any);
-  if (!parts.empty()) add_line_texts(parts.front(), any);
-  if (any.size() == 2) conditions.push_back(any_of_text(any));
-}
-
 }  // namespace
 
 std::string prefilter_text(const LogQuery& query, std::span<const std::string> stream_labels) {
   std::vector<std::string> conditions;
   for (const Matcher& matcher : query.selector) add_matcher(matcher, stream_labels, conditions);
-  std::vector<const Stage*> makers;  // The stages so far that can set labels.
   for (const Stage& stage : query.stages) {
     if (may_change_line(stage)) break;
-    const auto* const label_filter = std::get_if<LabelFilter>(&stage.node);
     if (const auto* filter = std::get_if<LineFilter>(&stage.node))
       add_line_filter(*filter, conditions);
-    else if (label_filter != nullptr && makers.size() == 1)
-      add_capture_filter(*label_filter, *makers.front(), stream_labels, conditions);
-    else if (label_filter == nullptr && !std::holds_alternative<LabelListStage>(stage.node))
-      makers.push_back(&stage);
   }
   std::string text;
   std::size_t count = 0;

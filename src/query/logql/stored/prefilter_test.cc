@@ -35,17 +35,6 @@ TEST(Prefilter, NamesTheTextsOfLineFilters) {
       R"(| search (_raw="*disc*" OR _raw="*diſc*" OR `_attached#as:log`="*diſc*" OR "*diſc*"))");
 }
 
-TEST(Prefilter, NamesTheTextOfACaptureThatAFilterAsksFor) {
-  EXPECT_EQ(line_prefilter_of(R"(| pattern "<_> took <ms> <_>" | ms="15")"),
-            R"(| search (`_attached#as:ms`="15" OR _raw="*took 15*"))");
-  EXPECT_EQ(line_prefilter_of(R"(| regexp `(?P<ms>\d+)` | ms="15")"),
-            R"(| search (`_attached#as:ms`="15" OR _raw="*15*"))");
-  for (const char* stages :
-       {R"(| pattern "<ms> <_>" | ms!="15")", R"(| pattern "<a> <_>" | ms="15")",
-        R"(| pattern "<ms> <_>" | json | ms="15")"})
-    EXPECT_EQ(line_prefilter_of(stages), "") << stages;
-}
-
 TEST(Prefilter, LeavesOutWhatTheStoredLineMayLack) {
   EXPECT_EQ(line_prefilter_of(R"(|= "id: 12\n")"), R"(| search _raw="*id:*" _raw="*12*")");
   for (const char* stages : {R"(|= "ab" or "")", R"(| decolorize |= "ab")", R"(|~ "(ab)?")",
