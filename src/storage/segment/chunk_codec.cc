@@ -149,8 +149,8 @@ EncodedChunk encode_chunk(const Column& column, const ChunkOptions& options) {
 }
 
 Result<SplitChunk> split_chunk(std::string bytes) {
-  // Less is not worth a request of its own.
-  constexpr std::size_t kBodyBytesMin = kBodyPageBytes;
+  // Less is not worth another read. More would make the heads of wide events much larger.
+  constexpr std::size_t kBodyBytesMin = 1024;
   if (bytes.size() < kBodyBytesMin + kCrcBytes) return SplitChunk{std::move(bytes), {}};
   const std::string_view content(bytes.data(), bytes.size() - kCrcBytes);
   SplitPlan plan;

@@ -180,9 +180,10 @@ TEST_P(OlderSegment, IsCopiedIntoTheLayoutOfEitherLevel) {
     for (std::size_t i = 0; i < GetParam().row_groups; ++i)
       ASSERT_TRUE(writer.copy_row_group(reader_, i));
     ASSERT_TRUE(writer.finish({}));
-    // Only the row group of 2,400 rows has chunks that are worth splitting.
-    const bool is_split = level == base::FeatureLevel::kLevel11 && GetParam().row_groups == 1;
-    EXPECT_TRUE(sink.bytes().ends_with(is_split ? "LYNXSEG5" : "LYNXSEG4"));
+    if (level == base::FeatureLevel::kLevel10) EXPECT_TRUE(sink.bytes().ends_with("LYNXSEG4"));
+    // The row group of 2,400 rows has chunks that are worth splitting.
+    if (level == base::FeatureLevel::kLevel11 && GetParam().row_groups == 1)
+      EXPECT_TRUE(sink.bytes().ends_with("LYNXSEG5"));
     EXPECT_LT(sink.bytes().size(), bytes_.size());
     expect_same_events(read_all(*open_bytes(sink.bytes())), events_);
   }

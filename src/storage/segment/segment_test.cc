@@ -264,9 +264,13 @@ TEST(Segment, TouchesOnlyTheBytesOfTheColumnsNamed) {
   const std::vector<std::string> fields = {"field2", "field6"};
   ASSERT_TRUE(reader->read(1, fields));
   const RowGroup& group = reader->footer().row_groups[1];
-  const ByteRange first = group.find(*reader->footer().column_named("field2"))->bytes;
-  const ByteRange second = group.find(*reader->footer().column_named("field6"))->bytes;
-  EXPECT_THAT(source->reads, ElementsAre(first, second));
+  std::vector<ByteRange> parts;
+  for (const std::string& field : fields) {
+    const ColumnChunk& chunk = *group.find(*reader->footer().column_named(field));
+    parts.push_back(chunk.bytes);
+    if (chunk.body.size > 0) parts.push_back(chunk.body);
+  }
+  EXPECT_THAT(source->reads, testing::UnorderedElementsAreArray(parts));
 }
 
 TEST(Segment, JoinsReadsThatLieClose) {
