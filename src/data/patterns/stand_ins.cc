@@ -99,6 +99,44 @@ void append_value_key(std::string_view value, Freedom freedom, std::string& key)
   key += value;
 }
 
+// No branches, so that it is vectorised.
+std::string_view shape_of_digits(std::string_view message, std::string& buffer) {
+  const std::size_t size = message.size();
+  buffer.resize(std::max(buffer.size(), 2 * size + 2));
+  auto* __restrict const in = reinterpret_cast<unsigned char*>(buffer.data() + size);
+  char* __restrict const out = buffer.data();
+  in[0] = in[size + 1] = ' ';
+  std::ranges::copy(message, in + 1);
+  for (std::size_t i = 0; i < size; ++i) {
+    const unsigned char c = in[i + 1];
+    const unsigned char next = in[i + 2];
+    const auto is = [](bool fact) { return static_cast<std::uint8_t>(fact); };
+    const std::uint8_t century =
+        (is(c == '1') & is(next == '9')) | (is(c == '2') & is(next == '0'));
+    const std::uint8_t matters =
+        (is(in[i] <= ' ') & century) | (is(c == '0') & is((next | 0x20U) == 'x'));
+    const auto digit = static_cast<char>('1' - matters);
+    out[i] = static_cast<unsigned char>(c - '0') < 10 ? digit : static_cast<char>(c);
+  }
+  return {out, size};
+}
+
+unsigned digits_in(std::string_view text) {
+  unsigned digits = 0;
+  for (const char c : text)
+    digits |= class_of(c) == kDigit ? 1U << static_cast<unsigned>(c - '0') : 0;
+  return digits;
+}
+
+std::u16string places_of_digits(std::string_view message, unsigned digits) {
+  std::u16string places;
+  for (std::size_t at = 0; digits != 0 && at < message.size(); ++at)
+    if ((digits_in(message.substr(at, 1)) & digits) != 0 && !is_at(message, at - 1, kDigit) &&
+        !is_at(message, at + 1, kDigit))
+      places += static_cast<char16_t>(at);
+  return places;
+}
+
 bool may_stand_in(std::string_view message) {
   if (without_last(message, "\n").find('\n') != kNowhere) return false;
   return !message.starts_with('{') ||

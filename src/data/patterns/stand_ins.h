@@ -27,6 +27,13 @@ Freedom freedom_before(std::string_view text, Freedom beyond);
 // Values with the same key can stand in for each other.
 void append_value_key(std::string_view value, Freedom freedom, std::string& key);
 
+// Messages with the same shape are masked alike, except for the digits that are not masked.
+std::string_view shape_of_digits(std::string_view message, std::string& buffer);
+// A bit for each digit that occurs.
+unsigned digits_in(std::string_view text);
+// Where a message has one of these on its own. Only such a digit can escape masking.
+std::u16string places_of_digits(std::string_view message, unsigned digits);
+
 // All of this holds only for messages of at most so many bytes, since longer ones are cut.
 inline constexpr std::size_t kStandInBytesMax = 1024;
 // Nor does it hold if there may be a stack trace, or digits that spell a character in JSON.

@@ -189,6 +189,12 @@ class RowGroupReader final : public UnitReader {
     };
     if (std::ranges::any_of(matched.unless, all_have)) return use_stand_ins(matched.field);
     if (rows_wanted < base::threshold_of(base::Shortcut::kTextWindows, kRowsMin)) return false;
+    // For few of the rows, thousands of templates cost more than the texts.
+    constexpr std::size_t kLargeHeadBytes = 4096;
+    const segment::ColumnChunk* chunk = chunk_of(unit_, matched.field);
+    if (rows_wanted < rows() / 8 && chunk != nullptr && chunk->bytes.size > kLargeHeadBytes &&
+        !base::is_forced(base::Shortcut::kTextWindows))
+      return false;
     ColumnPtr column = TRY(unit_.reader->read_stand_ins(unit_.row_group, matched.field, &parsed_));
     if (column == nullptr) return false;
     base::note_taken(base::Shortcut::kTextWindows);

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <boost/unordered/unordered_flat_map.hpp>
-#include <numeric>
+#include <cmath>
 #include <utility>
 #include <vector>
 
@@ -315,6 +315,12 @@ class StandInReader {
       return ValueClasses::all_like("11", kIntBytesMax);
     const event::ColumnPtr column = *TRY(decode_row_group(chunks_, name, owner_)).find(name[0]);
     if (column->kind() == event::Kind::kInt) return classes_of_numbers(column->int_values(), spec);
+    const auto has_no_exponent = [](double x) {
+      return x == 0 || (std::abs(x) >= 1e-3 && std::abs(x) < 1e12);
+    };
+    if (column->kind() == event::Kind::kFloat && sides.allow(patterns::kFreeSign) &&
+        std::ranges::all_of(column->float_values(), has_no_exponent))
+      return ValueClasses::all_like("11", slot_text::kNumberBytesMax);
     std::string text;
     return classes_by_key(column->size(), sides, [&](std::size_t row) {
       text.clear();

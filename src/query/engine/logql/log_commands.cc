@@ -142,13 +142,16 @@ class LogqlEntriesCommand final : public LogqlCommand {
  public:
   LogqlEntriesCommand(LogqlArguments given, EntryReader reader)
       : LogqlCommand(std::move(given)), reader_(std::move(reader)) {
+    if (arguments().number("stand_ins") != 0) std::erase(kept_, event::kId);
     if (arguments().number("built_ins") == 0) return;
     for (const auto name : {event::kSource, event::kSourcetype, event::kIndex, event::kHost})
       kept_.emplace_back(name);
   }
 
   static Result<LogqlCommandPtr> make(LogqlArguments given) {
-    EntryReader reader = TRY(EntryReader::make(given, {}));
+    logql::Pipeline::Output output;
+    if (given.number("stand_ins") != 0) output.labels.emplace().emplace("detected_level");
+    EntryReader reader = TRY(EntryReader::make(given, {.output = output}));
     return LogqlCommandPtr(
         std::make_shared<LogqlEntriesCommand>(std::move(given), std::move(reader)));
   }

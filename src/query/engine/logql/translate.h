@@ -36,8 +36,8 @@ Result<std::string> logql_events_text(const logql::LogQuery& query, const LogqlS
 // labels and their classes. Row by row, so that `head`, `sort` or a live tail can follow. The
 // selector may be empty, also for logql_streams_text().
 Result<std::string> logql_entries_text(const logql::LogQuery& query, const LogqlScope& scope);
-// A random `share` of them. Their lines may have other values than the real ones, but the same
-// templates.
+// A random `share` of them, for patterns. They may lack `_id` and all labels but `detected_level`,
+// and a line may be another with the same template.
 Result<std::string> logql_sampled_entries_text(const logql::LogQuery& query,
                                                const LogqlScope& scope, double share);
 // All of them with kLogqlIdentity.

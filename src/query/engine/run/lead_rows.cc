@@ -159,6 +159,26 @@ std::optional<Incident> final_silence(Timeline& timeline, std::int64_t end_ns, d
       lookback_of(timeline, period)};
 }
 
+// What was found before may tell why everything stopped, and so stays in front.
+Result<> add_final_silence(Timeline& timeline, std::int64_t end_ns, double since,
+                           const Cancellation& cancellation, std::vector<Incident>& incidents,
+                           std::vector<Leads>& lists) {
+  std::optional<Incident> silence = final_silence(timeline, end_ns, since);
+  if (!silence) return {};
+  std::erase_if(incidents, [](const Incident& each) { return each.symptoms.empty(); });
+  incidents.push_back(*std::move(silence));
+  lists.resize(incidents.size());
+  // All messages are gone, so only rare events say something.
+  const std::vector<Leads> own =
+      TRY(ranked_leads(timeline, {&incidents.back(), 1}, since, cancellation));
+  for (const Lead& lead : own.front()) {
+    const auto is_same = [&](const Lead& other) { return other.rows.front() == lead.rows.front(); };
+    if (lead.kind == LeadKind::kRare && std::ranges::none_of(lists.front(), is_same))
+      lists.back().push_back(lead);
+  }
+  return {};
+}
+
 Result<> add_findings(Timeline& timeline, std::int64_t since_ns, std::int64_t end_ns,
                       std::uint64_t limit, Execution& execution, RowSpool& out) {
   if (timeline.length <= 0) {
@@ -177,20 +197,9 @@ Result<> add_findings(Timeline& timeline, std::int64_t since_ns, std::int64_t en
         kOnsetsMax, incidents.size()));
     incidents.resize(kOnsetsMax);
   }
-  // Other onsets may tell why everything stopped. Their leads are those of the time with events.
-  const bool has_onset = !incidents.empty() && !incidents[0].symptoms.empty();
-  std::vector<Leads> lists;
-  if (has_onset) lists = TRY(ranked_leads(timeline, incidents, since, execution.cancellation));
-  if (incidents.size() < kOnsetsMax) {
-    if (std::optional<Incident> silence = final_silence(timeline, end_ns, since)) {
-      if (!has_onset) incidents.clear();
-      incidents.push_back(*std::move(silence));
-    }
-  }
-  if (has_onset)
-    lists.resize(incidents.size());
-  else
-    lists = TRY(ranked_leads(timeline, incidents, since, execution.cancellation));
+  std::vector<Leads> lists = TRY(ranked_leads(timeline, incidents, since, execution.cancellation));
+  if (incidents.size() < kOnsetsMax)
+    TRY(add_final_silence(timeline, end_ns, since, execution.cancellation, incidents, lists));
   if (incidents.empty())
     execution.hints.add(fmt::format(
         "{}: errors, latency and volume show no clear change; use a time range that starts "

@@ -14,6 +14,7 @@
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/run/onset_window.h"
 #include "query/execution/budget_error.h"
+#include "query/expression/functions/templates.h"
 #include "query/spl2/printer.h"
 
 namespace lynxdb::query::leads {
@@ -64,27 +65,40 @@ std::string stratum_expression(const std::vector<std::string>& message_fields) {
   return fmt::format("substr(template({}), 1, 200)", spl2::to_text(message));
 }
 
-// Those with the fewest events for each share come first.
-Result<std::vector<Stratum>> largest_strata(const Rereading& parts, const std::string& stratum) {
+// Counts one event in `weight`, and gives those with the fewest events for each share first. Sets
+// `others` to the events of smaller strata.
+Result<std::vector<Stratum>> largest_strata(const Rereading& parts, const std::string& stratum,
+                                            std::int64_t weight, std::int64_t& others) {
+  constexpr std::size_t kStrataMax = 200;
   constexpr std::int64_t kSharesMax = 64;
   const std::string commands = fmt::format(
-      R"(| eval _stratum = {}, _trouble = if({}, 1, 0), _owner = coalesce(_service, "") )"
+      R"({} | eval _stratum = coalesce({}, ""), _trouble = if({}, 1, 0), )"
+      R"(_owner = coalesce(_service, "") )"
       "| stats count, min(_time) AS oldest, max(_time) AS newest by _stratum, _trouble, _owner "
       "| stats sum(count) AS events, count AS services, "
-      "max(if(oldest % 1 + newest % 1 > 0, 1, 0)) AS fine by _stratum, _trouble "
-      "| sort -events | head 200",
-      stratum, kIsTrouble);
+      "max(if(oldest % 1 + newest % 1 > 0, 1, 0)) AS fine by _stratum, _trouble | sort -events",
+      weight > 1 ? fmt::format("| where {} % {} = 0", kDrawByTime, weight) : "", stratum,
+      kIsTrouble);
   std::vector<Stratum> strata;
+  others = 0;
   TRY(for_each_read_row(parts, TRY(followed_by(parts, commands)),
                         [&](const event::EventBatch& batch, std::size_t row) {
-                          strata.push_back(
-                              {event::text(read_cell(batch, "_stratum", row)),
-                               event::text(read_cell(batch, "_trouble", row)) == "1",
-                               read_cell(batch, "events", row).as_int(),
-                               std::min(read_cell(batch, "services", row).as_int(), kSharesMax),
-                               event::text(read_cell(batch, "fine", row)) == "0"});
+                          Stratum each{
+                              event::text(read_cell(batch, "_stratum", row)),
+                              event::text(read_cell(batch, "_trouble", row)) == "1",
+                              read_cell(batch, "events", row).as_int() * weight,
+                              std::min(read_cell(batch, "services", row).as_int(), kSharesMax),
+                              event::text(read_cell(batch, "fine", row)) == "0"};
+                          if (strata.size() < kStrataMax && !each.key.empty())
+                            strata.push_back(std::move(each));
+                          else
+                            others += each.events;
                           return Result<>();
                         }));
+  // Events of one second are drawn together, so their counts cannot be trusted.
+  const auto is_clumped = [](const Stratum& each) { return each.has_whole_seconds; };
+  if (weight > 1 && (strata.empty() || is_clumped(strata.front())))
+    return largest_strata(parts, stratum, 1, others);
   std::ranges::sort(strata, {}, [](const Stratum& each) {
     return std::tuple(each.events / each.shares, std::string_view(each.key), each.is_trouble);
   });
@@ -94,7 +108,7 @@ Result<std::vector<Stratum>> largest_strata(const Rereading& parts, const std::s
 // Keeps one event in `weight`, a power of two. Small strata are kept whole, and the large ones
 // share the room that is left.
 std::string sampling_commands(const std::vector<Stratum>& strata, const std::string& stratum,
-                              std::int64_t events, std::int64_t room) {
+                              std::int64_t others, std::int64_t room) {
   const auto allot = [&](std::int64_t count, std::int64_t share) {
     std::int64_t weight = 1;
     while (count / weight > share) weight *= 2;
@@ -102,11 +116,8 @@ std::string sampling_commands(const std::vector<Stratum>& strata, const std::str
     return weight;
   };
   std::int64_t shares = 0;
-  for (const Stratum& each : strata) {
-    events -= each.events;
-    shares += each.shares;
-  }
-  const std::int64_t unlisted = allot(std::max<std::int64_t>(events, 0), room / 2);
+  for (const Stratum& each : strata) shares += each.shares;
+  const std::int64_t unlisted = allot(others, room / 2);
   std::int64_t least = unlisted;
   std::string_view draw = kDrawByTime;
   std::map<std::pair<bool, std::int64_t>, std::string> keys;  // Each after a comma.
@@ -171,15 +182,19 @@ Result<Timeline> read_timeline(const Rereading& parts,
                                const std::vector<std::string>& message_fields,
                                base::MemoryReservation& memory) {
   const std::int64_t events = TRY(count_events(parts));
+  const auto memo = hold_template_memo();
   std::vector<Stratum> strata;
+  std::int64_t others = 0;
   for (std::int64_t room = kEventsMax; room >= kSampleEventsMin;
        room = std::min(room, events) / 3) {
     memory.clear();
     std::string commands;
     if (events > room) {
       const std::string stratum = stratum_expression(message_fields);
-      if (strata.empty()) strata = TRY(largest_strata(parts, stratum));
-      commands = sampling_commands(strata, stratum, events, room);
+      // An odd number, so that this draw says nothing about the next.
+      if (strata.empty())
+        strata = TRY(largest_strata(parts, stratum, events / kEventsMax | 1, others));
+      commands = sampling_commands(strata, stratum, others, room);
     }
     Reading reading = TRY(followed_by(parts, commands));
     reading.any_order = true;

@@ -6,7 +6,9 @@
 #include "query/engine/rows/row_spool.h"
 #include "query/engine/stages/messages.h"
 #include "query/engine/stages/stage.h"
+#include "query/expression/functions/templates.h"
 #include "query/expression/nodes/computed_fields.h"
+#include "query/expression/nodes/field.h"
 #include "query/groups/compile_spec.h"
 
 namespace lynxdb::query {
@@ -37,7 +39,8 @@ Result<StagePtr> make_stage(const spl2::PatternsCommand& command, const CompileC
                 TRY(field_call("min", "_time", "first_seen")),
                 TRY(field_call("max", "_time", "last_seen"))};
   if (command.has_samples) spec.calls.push_back(TRY(field_call("newest", kMessageField, "sample")));
-  spec.prepare = [field = command.field, has_samples = command.has_samples](EventBatch batch) {
+  spec.prepare = [field = command.field, has_samples = command.has_samples,
+                  memo = hold_template_memo()](EventBatch batch) {
     const event::ColumnPtr texts =
         field.empty() ? compute_field(batch, event::kComputedMessage) : resolve_field(batch, field);
     if (has_samples) batch.set(kMessageField, messages_of(texts));

@@ -319,7 +319,10 @@ Result<ExpressionPtr> build_template(FunctionArguments arguments, const Function
     std::string scratch;
     append_made(patterns::template_of(text_of(values[0], scratch)), out);
   };
-  return make_call(std::move(arguments), {.row = row, .whole = templates_of});
+  const auto whole = [memo = hold_template_memo()](const Column& texts) {
+    return templates_of(texts);
+  };
+  return make_call(std::move(arguments), {.row = row, .whole = whole});
 }
 
 constexpr std::array kTextFunctions = {

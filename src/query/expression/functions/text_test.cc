@@ -1,4 +1,7 @@
 // What the functions of text give, for any script and for bytes that are no UTF-8.
+#include "data/patterns/template.h"
+#include "platform/base/hash.h"
+#include "query/expression/functions/templates.h"
 #include "query/expression/functions/testing.h"
 
 namespace lynxdb::query::function_tests {
@@ -192,6 +195,29 @@ TEST(Concatenation, JoinsFewIntsAsItJoinsEachRow) {
         row % 7 == 0 ? "null " : '"' + std::to_string(number) + std::to_string(number % 2) + "\" ";
   }
   EXPECT_EQ(results_of("tostring(x) . (x % 2)", ints.finish()), wanted);
+}
+
+TEST(TemplatesOfAColumn, AreThoseOfEachTextAlthoughTheyAreRemembered) {
+  const std::array pieces = {" ", " ", "#", "##", "####", "x",          "ssh#", "#x#f",
+                             ":", ".", "-", ",",  "ms",   " ##:##:## ", "Jan ", "/"};
+  const auto memo = hold_template_memo();
+  for (std::uint64_t batch = 0; batch < 30; ++batch) {
+    event::ColumnBuilder texts;
+    for (std::uint64_t row = 1; row <= 1000; ++row) {
+      std::string text;
+      for (std::uint64_t n = base::mix64(row) >> 40U; n != 0; n /= pieces.size())
+        text += pieces.at(n % pieces.size());
+      std::uint64_t draw = batch * 1000 + row;
+      for (char& c : text)
+        if (c == '#') c = "0129"[(draw = base::mix64(draw)) % 4];
+      texts.append_string(text);
+    }
+    const event::ColumnPtr column = texts.finish();
+    const event::ColumnPtr templates = templates_of(*column);
+    for (std::size_t row = 0; row < column->size(); ++row)
+      ASSERT_EQ(templates->view(row).as_string(),
+                patterns::template_of(column->view(row).as_string()));
+  }
 }
 
 }  // namespace
