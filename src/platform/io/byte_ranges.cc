@@ -41,15 +41,15 @@ std::vector<bool> gaps_to_fill(const std::vector<ByteRange>& ranges) {
   std::iota(order.begin(), order.end(), std::size_t{1});
   std::ranges::sort(order, {}, [&](std::size_t i) { return std::pair(gap(i), i); });
   std::uint64_t waste_max = 64 * kKb;
-  for (const ByteRange range : ranges) waste_max += range.size / 4;
-  const std::uint64_t requests_aim = 4 + (end_of(ranges.back()) - ranges[0].offset) / (2048 * kKb);
+  for (const ByteRange range : ranges) waste_max += range.size / 16;
+  const std::uint64_t requests_aim = 16 + (end_of(ranges.back()) - ranges[0].offset) / (2048 * kKb);
   std::vector<bool> is_filled(ranges.size());
   std::uint64_t waste = 0;
   std::size_t requests = ranges.size();
   for (const std::size_t i : order) {
     waste += gap(i);
     // A gap above 512 KB takes more time to transfer than another request does.
-    const std::uint64_t gap_max_kb = waste <= waste_max ? 512 : requests > requests_aim ? 128 : 16;
+    const std::uint64_t gap_max_kb = waste <= waste_max ? 512 : requests > requests_aim ? 64 : 4;
     if (gap(i) > gap_max_kb * kKb) break;
     is_filled[i] = true;
     --requests;

@@ -26,8 +26,8 @@ std::vector<ByteRange> normalized(std::vector<ByteRange> ranges);
 std::vector<ByteRange> without(const std::vector<ByteRange>& ranges, ByteRange cut);
 
 // Ascending requests of at most kRangeRequestBytesMax that cover `ranges`. Gaps are filled smallest
-// first: those of up to 16 KB always; up to 512 KB while they add at most 64 KB plus a quarter of
-// the wanted bytes; and up to 128 KB while there is more than a request for each 2 MB, beyond four.
+// first: those of up to 4 KB always; up to 512 KB while they add at most 64 KB plus a sixteenth of
+// the wanted bytes; and up to 64 KB while there is more than a request for each 2 MB, beyond 16.
 std::vector<ByteRange> join_into_requests(std::vector<ByteRange> ranges);
 
 }  // namespace lynxdb::io

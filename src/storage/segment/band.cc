@@ -30,12 +30,20 @@ class BandOrder {
     for (const BandPart& part : parts) {
       if (!shape_of_.contains(part.row_group)) add_row_group(footer, part.row_group);
       columns_[part.column].bytes += std::ssize(part.bytes);
+      shape_bytes_[shape_of_[part.row_group]] += part.bytes.size();
+      bytes_ += part.bytes.size();
     }
   }
 
+  // The heads of a large shape lie together. Among those of the others they would be many small
+  // ranges, which cost a request each or the bytes between them.
   auto key(const BandPart& part) const {
-    return std::tuple(part.kind, columns_.at(part.column).rank(), part.column,
-                      shape_of_.at(part.row_group), part.row_group);
+    constexpr std::size_t kLargeShapesMax = 8;
+    const std::size_t shape = shape_of_.at(part.row_group);
+    const bool is_apart =
+        part.kind == BandPart::Kind::kHead && shape_bytes_.at(shape) * kLargeShapesMax >= bytes_;
+    return std::tuple(part.kind, is_apart ? shape : SIZE_MAX, columns_.at(part.column).rank(),
+                      part.column, shape, part.row_group);
   }
 
  private:
@@ -57,6 +65,8 @@ class BandOrder {
   // A shape is named by the first row group that has it.
   std::map<std::vector<std::uint32_t>, std::size_t> shapes_;
   std::unordered_map<std::size_t, std::size_t> shape_of_;
+  std::unordered_map<std::size_t, std::size_t> shape_bytes_;
+  std::size_t bytes_ = 0;
 };
 
 }  // namespace
@@ -68,9 +78,11 @@ void arrange_band(const Footer& footer, std::vector<BandPart>& parts) {
 
 bool share_a_band(const RowGroup& a, const RowGroup& b) {
   const auto span_of = [](const RowGroup& group) {
-    const auto offset = [](const ColumnChunk& chunk) { return chunk.bytes.offset; };
-    const auto [first, last] = std::ranges::minmax_element(group.columns, {}, offset);
-    return std::pair(first->bytes.offset, last->bytes.offset);
+    std::pair<std::uint64_t, std::uint64_t> span{UINT64_MAX, 0};
+    for (const ColumnChunk& chunk : group.columns)
+      span = {std::min(span.first, chunk.bytes.offset),
+              std::max({span.second, chunk.bytes.offset, chunk.body.offset})};
+    return span;
   };
   // The chunks of a band's row groups are interleaved.
   return !a.columns.empty() && !b.columns.empty() && span_of(a).first <= span_of(b).second &&
