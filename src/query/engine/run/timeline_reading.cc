@@ -118,13 +118,18 @@ std::string sampling_commands(const std::vector<Stratum>& strata, const std::str
   std::int64_t shares = 0;
   for (const Stratum& each : strata) shares += each.shares;
   const std::int64_t unlisted = allot(others, room / 2);
-  std::int64_t least = unlisted;
+  std::array least = {unlisted, unlisted};
   std::string_view draw = kDrawByTime;
   std::map<std::pair<bool, std::int64_t>, std::string> keys;  // Each after a comma.
   for (const Stratum& each : strata) {
-    const std::int64_t weight = allot(each.events, room * each.shares / shares);
+    // A frequent message need not be sampled more densely than the rare ones.
+    const std::int64_t enough = std::max(kSampleEventsMin, each.events / unlisted);
+    const std::int64_t share = room * each.shares / shares;
+    const std::int64_t weight =
+        allot(each.events, each.is_trouble ? share : std::min(share, enough));
     shares -= each.shares;
-    least = std::min(least, weight);
+    std::int64_t& of_kind = least.at(each.is_trouble ? 1 : 0);
+    of_kind = std::min(of_kind, weight);
     if (weight > 1 && each.has_whole_seconds) draw = kDrawByText;
     if (weight != unlisted)
       keys[{each.is_trouble, weight}] += ", " + spl2::to_text(spl2::Expr{.literal = each.key});
@@ -136,8 +141,8 @@ std::string sampling_commands(const std::vector<Stratum>& strata, const std::str
   for (std::string& each : weights)
     each = each.empty() ? std::to_string(unlisted) : fmt::format("case({}{})", each, unlisted);
   // Leading filters run in the scan, on any node. The first needs no messages.
-  return fmt::format("{0} | where {1} % {2} = 0 | eval {3} = {2}",
-                     least > 1 ? fmt::format("| where {} % {} = 0", draw, least) : "", draw,
+  return fmt::format("| where {0} % if({1}, {2}, {3}) = 0 | where {0} % {4} = 0 | eval {5} = {4}",
+                     draw, kIsTrouble, least[1], least[0],
                      fmt::format("if({}, {}, {})", kIsTrouble, weights[1], weights[0]),
                      kWeightField);
 }
