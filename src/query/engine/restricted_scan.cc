@@ -123,6 +123,7 @@ std::string search_of_all(std::span<const ScanGrant> grants) {
 bool request_whole_field(const std::string& field, ScanRequest& request) {
   std::erase_if(request.matched, [&](const MatchedField& each) { return each.field == field; });
   if (field == event::kRaw) request.instead_of_raw.clear();
+  if (field == event::kTime) request.time_grids.clear();
   return request.add_field(field);
 }
 

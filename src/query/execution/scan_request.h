@@ -81,6 +81,12 @@ struct ScanExtreme {
 // The name is no UTF-8, so no event has it.
 inline constexpr std::string_view kFilteredField = "\x01\xffpassed";
 
+// The last nanosecond of the bucket that holds a time. Thread-safe.
+using BucketEnd = std::function<std::int64_t(std::int64_t time_ns)>;
+
+// A field without values, which a batch has on request if its times may be rounded down.
+inline constexpr std::string_view kRoundedField = "\x01\xffrounded";
+
 // Everything here is permission, not duty: the pipeline filters every batch without kFilteredField,
 // so a source that ignores all of it is slower but right.
 struct ScanRequest {
@@ -117,6 +123,9 @@ struct ScanRequest {
   std::vector<std::string> instead_of_raw{};
   // With `all_fields`: whether a field is not read after all. May be empty.
   std::function<bool(std::string_view)> is_unread{};
+  // If there are any, `_time` may be rounded down within the time range and its bucket of each.
+  // The filters need exact times.
+  std::vector<BucketEnd> time_grids{};
   // Events outside from <= _time < to cannot pass.
   std::int64_t from_ns = std::numeric_limits<std::int64_t>::min();
   std::int64_t to_ns = std::numeric_limits<std::int64_t>::max();

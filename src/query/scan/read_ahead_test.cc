@@ -328,6 +328,7 @@ TEST_F(Remote, FetchesAColumnOfManyRowGroupsAtOnceAndNoTimesInsideTheRange) {
   EXPECT_EQ(ask("| stats count"), "3000 ");
   EXPECT_EQ(requests_, 1U);
   EXPECT_EQ(counters_->bytes_read, 0U);
+  cache_->forget("segment1");  // Small columns came with the footer.
   EXPECT_EQ(ask("| stats sum(n)", 4), "4498500 ");
   EXPECT_EQ(requests_, 1U);
   EXPECT_LT(bytes_, state_.segments.begin()->second->size_bytes / 20);

@@ -9,6 +9,7 @@
 #include "query/scan/attached_scan.h"
 #include "query/scan/label_reader.h"
 #include "query/scan/row_group_lookup.h"
+#include "query/scan/unit_ranges.h"
 #include "query/scan/unit_reader.h"
 #include "storage/segment/encoding/integers.h"
 #include "storage/segment/encoding/row_places.h"
@@ -220,6 +221,17 @@ class RowGroupReader final : public UnitReader {
   // `rows`: null for all.
   Result<EventBatch> decode(std::span<const std::string> fields, const RowIds* rows) {
     if (fields.empty()) return EventBatch();
+    if (std::ranges::count(fields, event::kTime) > 0 && rounds_times(unit_, scan_.request)) {
+      std::vector<std::string> others(fields.begin(), fields.end());
+      std::erase(others, event::kTime);
+      // Both are tried, so that read-ahead hears of all that they lack.
+      const Result<ColumnPtr> times = read_rounded_times(rows);
+      EventBatch batch = others.empty() ? EventBatch(rows == nullptr ? group_.rows : rows->size())
+                                        : TRY(decode(others, rows));
+      if (!times) return times.error();
+      batch.set(event::kTime, *times);
+      return batch;
+    }
     EventBatch batch =
         TRY(rows == nullptr ? unit_.reader->read(unit_.row_group, fields, &parsed_)
                             : unit_.reader->read_rows(unit_.row_group, fields, *rows, &parsed_));
@@ -268,6 +280,8 @@ class RowGroupReader final : public UnitReader {
         set(field, event::Value::integer(static_cast<std::int64_t>(place_in_log().begin)));
       else if (field == kPartitionColumn)
         set(field, event::Value::integer(place_in_log().partition));
+      else if (field == query::kRoundedField && rounds_times(unit_, scan_.request))
+        batch.set(field, Column::nulls(batch.rows()));
       else if (field == event::kIndex && batch.find(field) == nullptr)
         set(field, event::Value::string(footer_.index));
     }
@@ -285,13 +299,50 @@ class RowGroupReader final : public UnitReader {
                  "segment " + footer_.segment_id + " has rows without a time"};
   }
 
+  // The chunk's head has them.
+  Result<ColumnPtr> first_times_of_blocks() const {
+    RowIds ids;
+    for (std::uint32_t row = 0; row < rows(); row += segment::kIntegerBlock) ids.push_back(row);
+    return read_times(&ids);
+  }
+
+  // The rows of a block that lies within one bucket get its lowest time, and no page is read.
+  Result<ColumnPtr> read_rounded_times(const RowIds* rows) const {
+    const ColumnPtr column = TRY(first_times_of_blocks());
+    const std::span<const std::int64_t> firsts = column->int_values();
+    std::vector<std::int64_t> times(rows == nullptr ? group_.rows : rows->size());
+    RowIds exact;
+    std::vector<std::size_t> places;
+    for (std::size_t block = 0, at = 0; block < firsts.size(); ++block) {
+      const std::size_t next = (block + 1) * segment::kIntegerBlock;
+      const std::size_t end = rows == nullptr
+                                  ? std::min(next, times.size())
+                                  : std::ranges::lower_bound(*rows, next) - rows->begin();
+      const TimeRange time = overlap(
+          unit_.time,
+          {block + 1 < firsts.size() ? firsts[block + 1] : group_.time_min_ns, firsts[block]});
+      const auto is_within = [&](const query::BucketEnd& bucket_end) {
+        return time.high_ns <= bucket_end(time.low_ns);
+      };
+      if (at == end || std::ranges::all_of(scan_.request.time_grids, is_within)) {
+        for (; at < end; ++at) times[at] = time.low_ns;
+        continue;
+      }
+      for (; at < end; ++at) {
+        exact.push_back(rows == nullptr ? static_cast<std::uint32_t>(at) : (*rows)[at]);
+        places.push_back(at);
+      }
+    }
+    const ColumnPtr found = exact.empty() ? nullptr : TRY(read_times(&exact));
+    for (std::size_t i = 0; i < places.size(); ++i) times[places[i]] = found->int_values()[i];
+    return Column::timestamps(std::move(times));
+  }
+
   // A stream's row group covers hours, so decoding all its times would dominate a short range. The
   // first time of each block tells in which two blocks the range begins and ends.
   Result<> keep_times_by_blocks(const TimeRange& time, query::RowMask& mask) const {
     constexpr std::size_t kBlock = segment::kIntegerBlock;
-    RowIds ids;
-    for (std::uint32_t row = 0; row < rows(); row += kBlock) ids.push_back(row);
-    const ColumnPtr firsts = TRY(read_times(&ids));
+    const ColumnPtr firsts = TRY(first_times_of_blocks());
     const auto blocks_where = [&](const auto& is_before) {
       const std::span<const std::int64_t> times = firsts->int_values();
       return static_cast<std::size_t>(std::ranges::partition_point(times, is_before) -
@@ -303,7 +354,7 @@ class RowGroupReader final : public UnitReader {
     if (!mask.any()) return {};
     query::RowMask edges = mask;
     edges.clear_stretch(before * kBlock, (end - 1) * kBlock);
-    ids = edges.selected();
+    const RowIds ids = edges.selected();
     if (ids.empty()) return {};
     const ColumnPtr column = TRY(read_times(&ids));
     const std::span<const std::int64_t> times = column->int_values();

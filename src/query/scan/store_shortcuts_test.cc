@@ -344,5 +344,34 @@ TEST_F(StoreShortcuts, AnIdIsLookedForInOneRowGroupAndTheTail) {
   EXPECT_EQ(counters.rows_read, 2200U + 200U);
 }
 
+TEST(RoundedTimes, GiveTheBucketsOfExactOnes) {
+  std::mt19937 random(1);
+  std::string lines;
+  for (std::size_t n = 0; n < 40'000; ++n)
+    lines += fmt::format("{{\"_time\":{}.{:06},\"n\":{},\"r\":{}}}\n", kStart / kSecond + n / 200,
+                         random() % 1'000'000, n, random() % 50);
+  const EventBatch events = parse(lines);
+  Stored stored(20'000);
+  stored.flushed(events);
+  const auto plain = [&](const auto&, const auto&, auto&) -> Result<query::SourcePtr> {
+    return query::SourcePtr(std::make_shared<PlainSource>(events.take(newest_first(events))));
+  };
+  for (const auto& [text, is_rounded] : std::map<std::string, bool>{
+           {"| bin _time span=1m | stats p50(n) by _time", true},
+           {"r=7 | timechart span=20s sum(n)", true},
+           {"_time>1768473033 _time<1768473151 | timechart span=1m max(n)", true},
+           {"| bin _time span=1m AS a | bin _time span=7s | stats sum(n) by a, _time", true},
+           {"| bin _time span=1m AS a | stats max(_time) by a", false},
+           {"| where _time % 2 < 1 | timechart span=1m sum(n)", false}}) {
+    event::ScanCounters counters;
+    EXPECT_EQ(ask(stored, text, counters).rows, ask(text, plain).rows) << text;
+    event::ScanCounters exact;
+    base::set_mode(base::Shortcut::kSummaries, base::ShortcutMode::kOff);
+    ask(stored, text, exact);
+    base::set_mode(base::Shortcut::kSummaries, base::ShortcutMode::kAuto);
+    EXPECT_EQ(counters.bytes_read < exact.bytes_read, is_rounded) << text;
+  }
+}
+
 }  // namespace
 }  // namespace lynxdb::scan::stored_testing

@@ -5,6 +5,8 @@
 #include <string>
 
 #include "data/event/label_fields.h"
+#include "data/event/line_fields.h"
+#include "platform/base/shortcuts.h"
 #include "query/expression/nodes/field.h"
 #include "query/scan/attached_scan.h"
 #include "query/scan/row_group_lookup.h"
@@ -22,8 +24,12 @@ const segment::RowGroup& row_group_of(const Unit& unit) {
 
 bool has_instead_of_raw(const Unit& unit, const query::ScanRequest& request) {
   return std::ranges::any_of(request.instead_of_raw, [&](const std::string& field) {
-    const segment::ColumnChunk* chunk = chunk_of(unit, field);
-    return chunk != nullptr && chunk->null_count == 0;
+    const bool is_of_lines = field.starts_with(event::kKnownLines);
+    const segment::ColumnChunk* chunk = chunk_of(unit, is_of_lines ? event::kLineFields : field);
+    if (chunk == nullptr || chunk->null_count > 0) return false;
+    // A guess, unless all rows have the same notes. A wrong one costs a round of reads.
+    return !is_of_lines || chunk->min.type() != event::Type::kString ||
+           event::is_known_line(chunk->min.as_string(), field);
   });
 }
 
@@ -52,6 +58,7 @@ void add_label_fields(const Unit& unit, std::vector<std::string>& fields) {
     const auto asks = [&](const std::string& request) {
       if (event::is_spelling_request(request)) return event::is_spelled_as(name, request);
       if (request == event::kLabelNames) return name == event::kAttachedNames;
+      if (request.starts_with(event::kKnownLines)) return name == event::kLineFields;
       return has_attached && name != event::kRaw && name != event::kId && !is_hidden(name);
     };
     if (std::ranges::any_of(requests, asks)) fields.push_back(std::move(name));
@@ -151,8 +158,20 @@ bool wants_few(const query::ScanRequest& request) {
          (request.limit && request.limit->order.empty());
 }
 
+bool rounds_times(const Unit& unit, const query::ScanRequest& request) {
+  if (request.time_grids.empty() || !request.any_order || request.all_fields) return false;
+  const segment::ColumnChunk* times = chunk_of(unit, event::kTime);
+  const auto reads_time = [](const query::ScanFilter& filter) {
+    return std::ranges::count(filter.fields, event::kTime) > 0;
+  };
+  return times != nullptr &&
+         (times->body.size > 0 || base::is_forced(base::Shortcut::kSummaries)) &&
+         std::ranges::none_of(request.filters, reads_time);
+}
+
 bool picks_rows(const Unit& unit, const query::ScanRequest& request) {
   return !request.filters.empty() || request.limit || unit.deletes != nullptr ||
+         rounds_times(unit, request) ||
          std::ranges::any_of(request.matched, [&](const query::MatchedField& matched) {
            return is_read_in_part(matched, request);
          });
@@ -213,6 +232,10 @@ Result<> try_fields(const Unit& unit, const UnitScan& scan, const query::RowMask
   const std::unique_ptr<UnitReader> reader = open_row_group_reader(unit, trial, findings);
   if (rows.count() * kRowsPerTried > rows.rows()) {
     Result<> tried = try_matched(*reader, scan.request, rows, fields);
+    if (rounds_times(unit, scan.request) && std::erase(fields, event::kTime) > 0) {
+      const auto times = reader->read_in_order(std::vector{std::string(event::kTime)}, rows);
+      if (!times) tried = times.error();
+    }
     std::ranges::copy(stored_ranges(unit, std::move(fields), /*only_heads=*/false),
                       std::back_inserter(wanted));
     return tried;

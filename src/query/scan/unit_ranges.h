@@ -20,6 +20,8 @@ inline io::RangeCache::Object object_of(const Unit& unit) {
 
 // Whether the query ends after its first few rows.
 bool wants_few(const query::ScanRequest& request);
+// Whether it reads `_time` only as far as ScanRequest::time_grids need it.
+bool rounds_times(const Unit& unit, const query::ScanRequest& request);
 // Whether the scan reads only some rows of the unit, or only some values of a text.
 bool picks_rows(const Unit& unit, const query::ScanRequest& request);
 

@@ -63,8 +63,9 @@ bool keeps_events_and_times(const spl2::Command& command) {
 // to copy it or to find its bucket.
 class WeightedWalk {
  public:
-  WeightedWalk(std::vector<BucketEnd>& grids, std::set<std::int64_t> event_times)
-      : grids_(grids), event_times_(std::move(event_times)) {}
+  WeightedWalk(std::vector<BucketEnd>& grids, std::set<std::int64_t> event_times,
+               bool has_weights = true)
+      : grids_(grids), event_times_(std::move(event_times)), has_weights_(has_weights) {}
 
   bool accepts(const spl2::Command& command) {
     if (!keeps_events_and_times(command)) event_times_.clear();
@@ -130,7 +131,7 @@ class WeightedWalk {
 
   bool accepts(const std::vector<spl2::Aggregate>& aggregates) {
     return std::ranges::all_of(aggregates, [this](const spl2::Aggregate& each) {
-      return takes_weights(each) && accepts(each.argument);
+      return (!has_weights_ || takes_weights(each)) && accepts(each.argument);
     });
   }
 
@@ -168,6 +169,7 @@ class WeightedWalk {
 
   std::vector<BucketEnd>& grids_;
   std::set<std::int64_t> event_times_;
+  const bool has_weights_;
   std::set<std::string> times_{std::string(event::kTime)};  // Fields with the exact time.
 };
 
@@ -185,6 +187,10 @@ void note_level_fields(FieldSet read, SummaryShard& summary) {
   }
 }
 
+BucketEnd bucket_end_of(const logql::WindowGrid& grid) {
+  return [grid](std::int64_t ns) { return logql::slice_at(grid, ns).last_ns; };
+}
+
 // LogQL asks for `_raw` also when it only counts bytes.
 bool reads_lines(const ScanRequest& scan) {
   return !scan.raw_contains.empty() || (std::ranges::count(scan.fields, event::kRaw) > 0 &&
@@ -192,6 +198,23 @@ bool reads_lines(const ScanRequest& scan) {
 }
 
 }  // namespace
+
+void request_rounded_times(std::span<const spl2::Command> commands, ScanRequest& scan) {
+  if (!base::is_enabled(base::Shortcut::kSummaries) || !scan.any_order || scan.all_fields) return;
+  std::vector<BucketEnd> grids;
+  WeightedWalk walk(grids, {}, /*has_weights=*/false);
+  bool follows_filters = true;
+  for (const spl2::Command& command : commands) {
+    if (const auto windows = sampling_grids(command); windows && follows_filters) {
+      for (const logql::WindowGrid& grid : *windows) grids.push_back(bucket_end_of(grid));
+      scan.add_field(std::string(kRoundedField));
+      break;
+    }
+    if (!walk.accepts(command)) return;
+    follows_filters = follows_filters && is_filter(command);
+  }
+  scan.time_grids = std::move(grids);
+}
 
 bool may_use_summaries(const spl2::Query& query) {
   if (!base::is_enabled(base::Shortcut::kSummaries)) return false;
@@ -228,8 +251,7 @@ std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t 
     commands = commands.first(commands.size() - 2);
     read = sampling->reads;
     for (const logql::WindowGrid& grid : sampling->grids)
-      summary.grids.emplace_back(
-          [grid](std::int64_t ns) { return logql::slice_at(grid, ns).last_ns; });
+      summary.grids.push_back(bucket_end_of(grid));
     summary.parsed = sampling->parsed;
     summary.answers = sampling->answers;
     summary.reads_line_bytes = sampling->reads_line_bytes;

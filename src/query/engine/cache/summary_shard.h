@@ -6,15 +6,13 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "query/engine/cache/cacheable_shard.h"
 
 namespace lynxdb::query {
-
-// The last nanosecond of the bucket that holds a time. Thread-safe.
-using BucketEnd = std::function<std::int64_t(std::int64_t time_ns)>;
 
 struct SummaryShard {
   CacheableShard shard;
@@ -30,6 +28,10 @@ struct SummaryShard {
   bool reads_line_bytes = false;
   bool finds_replays = false;
 };
+
+// Sets the request's time_grids, if `commands` read times only for their buckets. They follow the
+// filters that the scan applies, and end with an aggregation.
+void request_rounded_times(std::span<const spl2::Command> commands, ScanRequest& scan);
 
 // A quick test, before planning. False if its scans are not worth describing for summaries.
 bool may_use_summaries(const spl2::Query& query);

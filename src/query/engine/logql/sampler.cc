@@ -23,6 +23,7 @@
 #include "query/engine/logql/translate.h"
 #include "query/execution/expression_memory.h"
 #include "query/execution/interrupted.h"
+#include "query/execution/scan_request.h"
 #include "query/logql/series/evaluate.h"
 #include "query/logql/syntax/printer.h"
 
@@ -63,6 +64,14 @@ class RunCollector {
       ++run.ties;
     run.digest += base::mix64(hash + static_cast<std::uint64_t>(time_ns));
     ++run.samples;
+  }
+
+  // For times that were rounded down: any two samples of a period may have the same one.
+  void widen() {
+    for (SampleRun& run : runs_) {
+      run.last_ns = run.period;
+      run.ties = 1;
+    }
   }
 
   // For samples from `time_ns` on within one period, whose end it returns.
@@ -130,6 +139,7 @@ class BatchSampler {
         counted_.push_back(outcome.series);
     }
     add_counts();
+    if (batch_.find(kRoundedField) != nullptr) runs_.widen();
     if (!runs_.runs().empty()) add_records(pack_records(runs_.runs()));
     return finish();
   }

@@ -164,9 +164,21 @@ class LogqlSamplesCommand final : public LogqlCommand {
         return !BatchEntries(reader, label_sets).needs_lines();
       };
     }
-    if (sampling_.grid) needs.grids.push_back(*sampling_.grid);
-    if (needs.finds_replays) needs.grids.push_back(sampling_.periods());
+    needs.grids = grids();
     return needs;
+  }
+
+  std::vector<logql::WindowGrid> grids() const {
+    std::vector<logql::WindowGrid> grids;
+    if (sampling_.grid) grids.push_back(*sampling_.grid);
+    if (sampling_.period_ns > 0) grids.push_back(sampling_.periods());
+    return grids;
+  }
+  // A template may print the time.
+  bool needs_exact_times() const {
+    return sampling_.identifies || sampling_.is_timed() ||
+           sampling_.summary == logql::Summary::kSamples ||
+           arguments().texts[1].find("_format") != std::string::npos;
   }
 
  private:
@@ -184,6 +196,12 @@ bool parse_logql_samples(spl2::Context& context, std::string_view word,
 }
 
 }  // namespace
+
+std::optional<std::vector<logql::WindowGrid>> sampling_grids(const spl2::Command& command) {
+  const auto* const samples = dynamic_cast<const LogqlSamplesCommand*>(find_descriptor(command));
+  if (samples == nullptr || samples->needs_exact_times()) return std::nullopt;
+  return samples->grids();
+}
 
 std::optional<WeightedSampling> weighted_sampling(const spl2::Command& command) {
   const auto* const samples = dynamic_cast<const LogqlSamplesCommand*>(find_descriptor(command));

@@ -60,6 +60,9 @@ struct WeightedSampling {
   bool finds_replays = false;  // The summary must count copies of pushed entries apart.
 };
 
+// Nullopt unless `command` is a logql_samples that reads times only for their slices in these.
+std::optional<std::vector<logql::WindowGrid>> sampling_grids(const spl2::Command& command);
+
 // Nullopt unless `command` is a logql_samples that counts lines or bytes by their labels alone.
 std::optional<WeightedSampling> weighted_sampling(const spl2::Command& command);
 

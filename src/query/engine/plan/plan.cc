@@ -7,6 +7,7 @@
 
 #include "platform/base/shortcuts.h"
 #include "query/engine/cache/cacheable_shard.h"
+#include "query/engine/cache/summary_shard.h"
 #include "query/engine/plan/attached_values.h"
 #include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/fragment_text.h"
@@ -200,6 +201,11 @@ void plan_scan(Plan& plan, const QueryOptions& options, const PlanContext& conte
   if (!context.reads_view) plan_late_fields(plan, context.cte);
   if (plan.scan.late && !options.newest_first) plan.scan.late->by_reference = false;
   narrow_to_time_range(plan.scan, options);
+  if (!options.newest_first || !plan.partial_aggregation || context.reads_view) return;
+  std::vector<spl2::Command> shard;
+  for (std::size_t i = plan.whole_filters; i <= plan.transforms; ++i)
+    shard.push_back(plan.commands[i].command);
+  request_rounded_times(shard, plan.scan);
 }
 
 }  // namespace
