@@ -84,7 +84,7 @@ inline constexpr std::string_view kFilteredField = "\x01\xffpassed";
 // The last nanosecond of the bucket that holds a time. Thread-safe.
 using BucketEnd = std::function<std::int64_t(std::int64_t time_ns)>;
 
-// A field without values, which a batch has on request if its times may be rounded down.
+// A hash of their segment, which rows have on request if their times may be rounded down.
 inline constexpr std::string_view kRoundedField = "\x01\xffrounded";
 
 // Everything here is permission, not duty: the pipeline filters every batch without kFilteredField,

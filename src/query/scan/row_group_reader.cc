@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "data/event/label_fields.h"
+#include "platform/base/hash.h"
 #include "platform/base/shortcuts.h"
 #include "query/scan/attached_scan.h"
 #include "query/scan/label_reader.h"
@@ -281,7 +282,7 @@ class RowGroupReader final : public UnitReader {
       else if (field == kPartitionColumn)
         set(field, event::Value::integer(place_in_log().partition));
       else if (field == query::kRoundedField && rounds_times(unit_, scan_.request))
-        batch.set(field, Column::nulls(batch.rows()));
+        set(field, event::Value::integer(static_cast<std::int64_t>(base::xxh3(unit_.object_key))));
       else if (field == event::kIndex && batch.find(field) == nullptr)
         set(field, event::Value::string(footer_.index));
     }

@@ -159,7 +159,9 @@ bool wants_few(const query::ScanRequest& request) {
 }
 
 bool rounds_times(const Unit& unit, const query::ScanRequest& request) {
-  if (request.time_grids.empty() || !request.any_order || request.all_fields) return false;
+  if (request.time_grids.empty() || !request.any_order || request.all_fields ||
+      unit.deletes != nullptr)
+    return false;
   const segment::ColumnChunk* times = chunk_of(unit, event::kTime);
   const auto reads_time = [](const query::ScanFilter& filter) {
     return std::ranges::count(filter.fields, event::kTime) > 0;

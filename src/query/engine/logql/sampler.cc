@@ -66,11 +66,13 @@ class RunCollector {
     ++run.samples;
   }
 
-  // For times that were rounded down: any two samples of a period may have the same one.
-  void widen() {
+  // For times that were rounded down: any two samples of a period may have the same one. The
+  // digest then no longer tells samples apart, so it includes their `origin`.
+  void widen(std::uint64_t origin) {
     for (SampleRun& run : runs_) {
       run.last_ns = run.period;
       run.ties = 1;
+      run.digest += origin * run.samples;
     }
   }
 
@@ -139,7 +141,8 @@ class BatchSampler {
         counted_.push_back(outcome.series);
     }
     add_counts();
-    if (batch_.find(kRoundedField) != nullptr) runs_.widen();
+    if (const event::ColumnPtr* origin = batch_.find(kRoundedField); origin && batch_.rows() > 0)
+      runs_.widen(static_cast<std::uint64_t>((*origin)->view(0).as_int()));
     if (!runs_.runs().empty()) add_records(pack_records(runs_.runs()));
     return finish();
   }
