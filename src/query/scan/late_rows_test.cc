@@ -93,8 +93,9 @@ TEST_F(LateDecoding, GivesEachEventTheFieldsOfItsLine) {
 }
 
 TEST_F(LateDecoding, SurvivesSpilling) {
-  const std::string text = fmt::format(
-      R"(| eval wide = "{}" . user | sort took_ms, n | dedup user)", std::string(2000, 'x'));
+  const std::string text =
+      fmt::format(R"(| eval wide = "{}" . user | eventstats count AS c by user | where c > 11)",
+                  std::string(2000, 'x'));
   const Answer tight = in_mode(base::ShortcutMode::kForced, text, 4U << 20U);
   EXPECT_GT(tight.spilled_bytes, 0U);
   EXPECT_EQ(tight.rows, in_mode(base::ShortcutMode::kOff, text).rows);
