@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <numeric>
 #include <random>
 
 #include "data/event/parse/event_parser.h"
@@ -17,6 +18,7 @@
 #include "query/scan/store_source.h"
 #include "query/spl2/parser.h"
 #include "storage/segment/keys/key_index.h"
+#include "storage/segment/log_positions.h"
 #include "storage/segment/segment_head.h"
 #include "storage/segment/segment_writer.h"
 
@@ -158,7 +160,8 @@ class Remote : public ::testing::Test {
                                  {INT64_MIN, {}}, nullptr);
     auto running = TRY(query::start(
         std::make_shared<spl2::Query>(std::get<spl2::Query>(spl2::parse(text))), options,
-        [&](const auto& names, const auto& request, query::Execution& execution) {
+        [&](const auto& names, query::ScanRequest request, query::Execution& execution) {
+          request.window = window_;
           return open_store_source(view, opener, names, request, execution, *counters_);
         }));
     std::string rows;
@@ -196,6 +199,7 @@ class Remote : public ::testing::Test {
   bool has_keys_ = false;
   std::size_t memory_bytes_ = 1U << 30U;
   std::optional<std::int64_t> from_ns_;
+  std::optional<query::LogWindow> window_;
   std::mt19937 random_{1};
   query::Cancellation cancellation_;
   // Of the last query.
@@ -380,6 +384,25 @@ TEST_F(Remote, FetchesOnlyThePagesOfFewRowsAndFiltersOnce) {
     restart(8'192);
     EXPECT_EQ(ask(query), expected);
   }
+}
+
+TEST_F(Remote, OrdersAWindowByTheLogAlsoWhereReadAheadHasFiltered) {
+  event::EventBatch batch = events(0, 0, 4'000, 400);
+  std::vector<std::int64_t> offsets(batch.rows());
+  std::iota(offsets.begin(), offsets.end(), 0);
+  batch.set(segment::kLogPartition, event::Column::ints(std::vector<std::int64_t>(batch.rows())));
+  batch.set(segment::kLogOffset, event::Column::ints(std::move(offsets)));
+  flushed(batch, 4'000);
+  window_ = {{0}, {3'000}};
+  const std::string query = "| where n % 1000 = 7 AND len(noise) > 0 | table n";
+  EXPECT_EQ(*ask(query, local_), "2007 1007 7 ");
+  EXPECT_EQ(ask(query), "2007 1007 7 ");
+}
+
+TEST_F(Remote, CountsTheBodiesOfChunksAsRead) {
+  flushed(events(20'000, 1, 4'000, 400), 4'000);
+  ask("| stats dc(noise)");
+  EXPECT_GT(counters_->bytes_read, 4'000U * 100);
 }
 
 TEST_F(Remote, FetchesNothingAgainForTheSameQuery) {

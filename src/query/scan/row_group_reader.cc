@@ -262,7 +262,8 @@ class RowGroupReader final : public UnitReader {
     const std::unordered_set<std::string_view> wanted(fields.begin(), fields.end());
     std::uint64_t bytes = 0;
     for (const segment::ColumnChunk& chunk : group_.columns)
-      if (wanted.contains(footer_.columns[chunk.column])) bytes += chunk.bytes.size;
+      if (wanted.contains(footer_.columns[chunk.column]))
+        bytes += chunk.bytes.size + chunk.body.size;
     scan_.counters.bytes_read += bytes;
   }
 

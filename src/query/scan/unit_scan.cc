@@ -109,9 +109,10 @@ Result<RowMask> passing_rows(UnitReader& reader, const Unit& unit, const TimeRan
   const query::ScanRequest& request = scan.request;
   const auto find = [&](const TimeRange& within, bool thins) -> Result<RowMask> {
     std::optional<RowMask> rows = findings.filtered();
+    // A window is ordered by the places in the log, which the reader learns in keep_within().
     if (!rows)
       rows = TRY(filtered_rows(reader, unit, within, scan, enough));
-    else if (rows->any() && !within.covers(unit.time))
+    else if (rows->any() && (request.window || !within.covers(unit.time)))
       TRY(reader.keep_within(within, *rows));
     if (thins && rows->any()) TRY(thin_rows(reader, scan, *rows));
     return *std::move(rows);
