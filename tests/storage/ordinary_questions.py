@@ -46,9 +46,13 @@ def make_line(rng, app):
 
 
 def make_entries(rng, count, start=START, end=END):
-    """No two have the same time, so that the newest few are always the same ones."""
-    entries = []
-    for time_ns in rng.sample(range(start, end), count):
+    """No two have the same time, so that the newest few are always the same ones.
+
+    Half come in a burst, so that whole blocks of a row group lie within one bucket of time, and others cross its end.
+    """
+    entries, burst_end = [], start + 80 * loki.NS
+    times = rng.sample(range(start, burst_end), count // 2) + rng.sample(range(burst_end, end), count - count // 2)
+    for time_ns in rng.sample(times, count):
         app = rng.choice(["cart"] * 10 + ["search", "ledger", "edge", "agent"] * 3 + ["odd"])
         labels = (("app", app), ("host", "node-1"), ("pod", f"{app}-{rng.randrange(2)}"))
         entries.append(Entry(time_ns, labels, make_line(rng, app)))
@@ -97,7 +101,8 @@ class Questions:
 
     def one_of_each_kind(self):
         return [make() for make in [self.counted_text, self.counts, self.events, self.metric, self.lines] * 2 + [
-            self.counted_lines, self.metric, self.unwrapped, self.whole_events, self.patterns, self.volume]]
+            self.counted_lines, self.metric, self.unwrapped, self.whole_events, self.patterns, self.volume,
+            self.buckets, self.buckets]]
 
     def piece(self):
         """A common word, or any part of a line: it may begin and end within a value."""
@@ -134,6 +139,14 @@ class Questions:
             " | stats count by app", " | bin _time span=1m | stats count by _time, level", " | stats count by path",
             " | stats max(took), sum(status), dc(user) by pod", " | stats count(extra1*), avg(to*) by app",
             " | fillnull | stats count by user | sort -count, user | head 20"]))
+
+    def buckets(self):
+        """Some need only the bucket of each time, and some also the time itself."""
+        span = self.pick(["30s", "47s", "1m", "5m", "1h tz=Asia/Kathmandu"])
+        return spl2(self.pick(["app=cart", "took>20", "*", f"_time>{START // loki.NS + 33} took>2"]) + self.pick([
+            f" | timechart span={span} sum(status), max(took)", f" | bin _time span={span} | stats dc(user) by _time",
+            f" | bin _time span={span} AS at | stats max(_time), max(took) by at",
+            f' | where _time % 2 < 1 OR user="u7" | timechart span={span} max(took)']))
 
     def events(self):
         return spl2(self.search() + self.pick([" | head 7", " | head 300", " | tail 9",
@@ -174,8 +187,8 @@ class Questions:
         errors = self.pick(["", ' | __error__=""', " | drop __error__", " | drop __error__, __error_details__"])
         by = self.pick(["", "by (app)", "by (level, detected_level)", "by (path)", "by (pod, status)"])
         function = self.pick(["count_over_time", "count_over_time", "rate", "bytes_over_time"])
-        minutes = self.pick([1, 5])
-        return logql(f"sum {by} ({function}({self.log_query()}{errors} [{minutes}m]))", step=self.pick([60, 300, 47]))
+        window = f'[{self.pick([1, 5])}m]{self.pick(["", "", " offset 17s"])}'
+        return logql(f"sum {by} ({function}({self.log_query()}{errors} {window}))", step=self.pick([60, 300, 47]))
 
     def counted_lines(self):
         """A replayed entry counts once."""

@@ -53,6 +53,10 @@ class History:
         assert not faults, "\n".join([f"{stage}: {len(faults)} wrong answers", *faults[:8]])
 
 
+def bytes_read(db, text):
+    return db.post("/api/v1/query", {"q": text})["meta"]["stats"]["bytes_read"]
+
+
 def check_history(history, count):
     db, rng = history.db, history.rng
     history.add(make_entries(rng, count, START, START + 12 * MINUTE))
@@ -61,6 +65,8 @@ def check_history(history, count):
     history.check("in memory")
     flush(db)
     history.check("flushed")
+    rounded, exact = (bytes_read(db, f"took>0 | timechart span=1m max({field})") for field in ("took", "_time"))
+    assert exact - rounded > count, "the row groups are too small for the buckets of whole blocks"
 
     # Copies lie in another segment, and in memory.
     history.add(make_entries(rng, count // 2, START + 11 * MINUTE, END) + rng.sample(history.live, 40))

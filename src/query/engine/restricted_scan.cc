@@ -217,6 +217,7 @@ class HiddenReads {
     request.only_filtered_by.clear();
     request.thinning.reset();
     request.extremes.clear();
+    request.time_grids.clear();  // A filter that was dropped may need exact times.
     request.matched.clear();
     request.instead_of_raw.clear();
     request.read_whole_events();

@@ -10,6 +10,7 @@
 #include "platform/base/ascii.h"
 #include "platform/base/hash.h"
 #include "platform/base/shortcuts.h"
+#include "query/engine/restricted_scan.h"
 #include "query/scan/stored_testing.h"
 
 namespace lynxdb::scan::stored_testing {
@@ -361,7 +362,11 @@ TEST(RoundedTimes, GiveTheBucketsOfExactOnes) {
            {"r=7 | timechart span=20s sum(n)", true},
            {"_time>1768473033 _time<1768473151 | timechart span=1m max(n)", true},
            {"| bin _time span=1m AS a | bin _time span=7s | stats sum(n) by a, _time", true},
+           {"| timechart span=1d tz=Asia/Kathmandu sum(n)", true},
+           {"| eval t=_time | stats sum(n) by time_bucket(t, \"90s\")", true},
            {"| bin _time span=1m AS a | stats max(_time) by a", false},
+           {"| bin _time span=1m AS a | stats latest(n) by a", false},
+           {"| eval t=_time | bin _time span=1m | rename t AS u | stats max(u) by _time", false},
            {"| where _time % 2 < 1 | timechart span=1m sum(n)", false}}) {
     event::ScanCounters counters;
     EXPECT_EQ(ask(stored, text, counters).rows, ask(text, plain).rows) << text;
@@ -371,6 +376,18 @@ TEST(RoundedTimes, GiveTheBucketsOfExactOnes) {
     base::set_mode(base::Shortcut::kSummaries, base::ShortcutMode::kAuto);
     EXPECT_EQ(counters.bytes_read < exact.bytes_read, is_rounded) << text;
   }
+
+  // The role takes this filter from the store, which then cannot know that it reads times.
+  const std::string text = "| where _time % 2 < 1 OR r > 99 | timechart span=1m sum(n)";
+  event::ScanCounters counters;
+  const auto hiding = [&](const auto& names, const auto& request, query::Execution& execution) {
+    const query::ScanGrant grant{.hide = {"r"}};
+    return query::open_restricted({&grant, 1}, request, kStart, [&](const auto& restricted) {
+      return open_store_source(stored.view(), stored.opener(), names, restricted, execution,
+                               counters);
+    });
+  };
+  EXPECT_EQ(ask(text, hiding).rows, ask(text, plain).rows);
 }
 
 }  // namespace
