@@ -62,7 +62,7 @@ void Fetches::add(Job job) {
 }
 
 void Fetches::run(const Job& job) {
-  const auto asks = [this] { return has_ended_ || must_stop_(); };
+  const auto asks = [this] { return must_stop(); };
   const base::StopScope scope(asks);
   if (!has_failed_ && !asks() && !job()) has_failed_ = true;
 }

@@ -49,6 +49,7 @@ class Fetches {
   Fetches& operator=(const Fetches&) = delete;
 
   void add(Job job);
+  bool must_stop() const { return has_ended_ || must_stop_(); }
 
  private:
   friend class FetchPool;

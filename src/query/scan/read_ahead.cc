@@ -41,10 +41,10 @@ std::size_t first_reach(const query::ScanRequest& request, bool is_first_wave) {
 }
 
 // A query that is paused must not keep the threads that fetch for all others.
-bool take_turn_soon() {
+bool take_turn_soon(const Fetches& fetches) {
   constexpr std::chrono::seconds kPatience{1};
   const auto end = base::steady_now() + kPatience;
-  const auto is_late = [end] { return base::steady_now() > end; };
+  const auto is_late = [&] { return base::steady_now() > end || fetches.must_stop(); };
   const base::StopScope scope(is_late);
   query::TurnScope::take();
   return !is_late();
@@ -73,6 +73,8 @@ struct ReadAhead::Batch : std::enable_shared_from_this<Batch> {
   bool has_rounds = false;
   std::uint64_t missing_bytes = 0;  // Of `first`.
   std::uint64_t fetched_bytes = 0;
+  // A worker keeps its place in the queue for turns. In a long one, it would never get any.
+  bool is_run_by_worker = false;
   bool is_put_off = false;  // It got no turn, and is to be run again.
   // Under the mutex.
   bool is_started = false;
@@ -133,7 +135,7 @@ Result<> ReadAhead::await(std::uint32_t unit) {
   start_if_cold();
   if (const BatchPtr batch = is_cold_ ? items_[unit].batch : nullptr) {
     while (!batch->result) {
-      run(*batch);
+      run(*batch, /*by_worker=*/true);
       FetchScope worker(account_);
       worker.set_waiting(true);
       while (batch->is_started && !batch->result) fetched_.wait(mutex_);
@@ -270,13 +272,14 @@ void ReadAhead::start_if_cold() {
       const base::MutexLock lock(mutex_);
       bool is_wanted = false;
       for (const Task& task : batch->tasks) is_wanted = is_wanted || !items_[task.unit].is_taken;
-      if (is_wanted) run(*batch);
+      if (is_wanted) run(*batch, /*by_worker=*/false);
       return batch->result.value_or(Result<>());
     });
 }
 
-void ReadAhead::run(Batch& batch) {
+void ReadAhead::run(Batch& batch, bool by_worker) {
   if (std::exchange(batch.is_started, true)) return;
+  batch.is_run_by_worker = by_worker;
   mutex_.unlock();
   Result<> result = fetch(batch);
   mutex_.lock();
@@ -335,7 +338,10 @@ Result<> ReadAhead::in_rounds(Batch& batch, const Step& step) {
         const auto [task, tries] = open.front();
         open.pop_front();
         if (is_taken(task->unit)) continue;
-        batch.is_put_off = !take_turn_soon() && !base::must_stop();
+        if (batch.is_run_by_worker)
+          query::TurnScope::take();
+        else
+          batch.is_put_off = !take_turn_soon(fetches_);
         if (batch.is_put_off) return {};
         const auto room = await_decoding_room(units_[task->unit], scan_);
         if (base::must_stop()) return {};

@@ -65,7 +65,7 @@ class ReadAhead {
   BatchPtr gather(std::span<const std::uint32_t> upcoming) const REQUIRES(mutex_);
   void start_if_cold() REQUIRES(mutex_);
   // Does nothing if another thread has started the batch.
-  void run(Batch& batch) REQUIRES(mutex_);
+  void run(Batch& batch, bool by_worker) REQUIRES(mutex_);
   Result<> fetch(Batch& batch) EXCLUDES(mutex_);
   // Repeats `step` for each task until it no longer lacks bytes.
   Result<> in_rounds(Batch& batch, const Step& step) EXCLUDES(mutex_);
