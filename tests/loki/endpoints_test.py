@@ -171,10 +171,14 @@ def check_other_protocols(db):
 def check_patterns_of_many_lines_are_estimated(db):
     at = START - 9000 * NS
     push(db, [entry(at + i, f"sent {i}" if i % 4 else "queue is full", app="busy") for i in range(60_000)])
-    found = get(db, "patterns", query='{app="busy"}', start=at, end=at + NS)["data"]
-    assert [each["pattern"] for each in found] == ["sent <_>", "queue is full"]
-    for each, count in zip(found, (45_000, 15_000)):
-        assert abs(each["samples"][0][1] - count) < 1000, each  # Over ten standard deviations.
+    for _ in before_and_after_flush(db):
+        found = get(db, "patterns", query='{app="busy"}', start=at, end=at + NS)["data"]
+        assert [each["pattern"] for each in found] == ["sent <_>", "queue is full"]
+        for each, count in zip(found, (45_000, 15_000)):
+            assert abs(each["samples"][0][1] - count) < 1000, each  # Over ten standard deviations.
+    # A stand-in may be made from a hidden line, so no query can ask for one.
+    status, body = db.request("POST", "/api/v1/query", {"q": '| logql_entries "{}" "" stand_ins=1'})
+    assert status == 400 and b"stand_ins" in body
 
 
 def check_refusals(db):

@@ -2,9 +2,11 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <memory>
 #include <string>
 #include <tuple>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "platform/base/hash.h"
@@ -44,25 +46,27 @@ Result<std::int64_t> count_entries(const LokiQuery& query, const logql::LogQuery
 }
 
 // Halves the sample whenever long lines make it too large.
-Result<PatternSample> read_pattern_sample(const LokiQuery& query, const std::string& text,
-                                          const LokiRange& range) {
+Result<PatternSample> read_pattern_sample(query::RunningQuery& entries) {
   PatternSample sample;
   std::uint64_t seen = 0;
   std::uint64_t one_in = 1;
   std::size_t bytes = 0;
-  TRY(query.for_entries(text, range, [&](const LokiEntry& entry) -> Result<bool> {
-    const std::uint64_t lot = base::mix64(++seen);
-    if (lot % one_in != 0) return true;
-    sample.lines.push_back({entry.time_ns, std::string(entry.line),
-                            std::string(logql::label_value(entry.labels, "detected_level")), lot});
-    bytes += entry.line.size();
-    if (bytes <= kPatternBytesMax) return true;
-    one_in *= 2;
-    std::erase_if(sample.lines, [&](const PatternLine& line) { return line.lot % one_in != 0; });
-    bytes = 0;
-    for (const PatternLine& line : sample.lines) bytes += line.text.size();
-    return true;
-  }));
+  while (const std::optional<event::EventBatch> batch = TRY(entries.next())) {
+    for (std::size_t row = 0; row < batch->rows(); ++row) {
+      const std::uint64_t lot = base::mix64(++seen);
+      if (lot % one_in != 0) continue;
+      const LokiEntry entry = TRY(loki_entry(*batch, row));
+      sample.lines.push_back({entry.time_ns, std::string(entry.line),
+                              std::string(logql::label_value(entry.labels, "detected_level")),
+                              lot});
+      bytes += entry.line.size();
+      if (bytes <= kPatternBytesMax) continue;
+      one_in *= 2;
+      std::erase_if(sample.lines, [&](const PatternLine& line) { return line.lot % one_in != 0; });
+      bytes = 0;
+      for (const PatternLine& line : sample.lines) bytes += line.text.size();
+    }
+  }
   sample.weight = static_cast<double>(one_in);
   return sample;
 }
@@ -74,7 +78,14 @@ Result<PatternSample> sample_for_patterns(const LokiQuery& query, const LokiRang
   const std::string text =
       TRY(weight > 1 ? query::logql_sampled_entries_text(logs, query.scope, 1 / weight)
                      : query::logql_entries_text(logs, query.scope));
-  PatternSample sample = TRY(read_pattern_sample(query, text, range));
+  auto parsed = spl2::parse(text, query.context.parse_options());
+  auto* const entries = std::get_if<spl2::Query>(&parsed);
+  if (entries == nullptr) return Error{ErrorCode::kInvalidArgument, std::get<1>(parsed)[0].message};
+  if (weight > 1 && logs.stages.empty()) TRY(query::allow_stand_ins(*entries));
+  const auto running = TRY(query.context.start(std::make_shared<spl2::Query>(std::move(*entries)),
+                                               {range.start_ns, range.end_ns}));
+  PatternSample sample = TRY(read_pattern_sample(*running));
+  query.context.finished(*running);
   sample.weight *= weight;
   return sample;
 }

@@ -262,12 +262,21 @@ bool parse_logql_log_command(spl2::Context& context, std::string_view word,
                                commands);
   if (word == "logql_fields")
     return parse_logql_command(context, word, 0, {}, LogqlFieldsCommand::make, commands);
-  return parse_logql_command(context, word, 2,
-                             {"labels", "level", "built_ins", "identify", "stand_ins"},
+  return parse_logql_command(context, word, 2, {"labels", "level", "built_ins", "identify"},
                              LogqlEntriesCommand::make, commands);
 }
 
 }  // namespace
+
+Result<> allow_stand_ins(spl2::Query& query) {
+  spl2::Pipeline pipeline = *query.main;
+  auto& last = std::get<spl2::DescriptorCommand>(pipeline.commands.back().node).descriptor;
+  LogqlArguments given = dynamic_cast<const LogqlEntriesCommand&>(*last).arguments();
+  given.options["stand_ins"] = std::int64_t{1};
+  last = TRY(LogqlEntriesCommand::make(std::move(given)));
+  query.main = std::make_shared<const spl2::Pipeline>(std::move(pipeline));
+  return {};
+}
 
 extern constexpr CommandWords kLogqlLogWords = {
     {"logql_filter", parse_logql_log_command, false, "SELECTOR STAGES", R"("{}" "|= `k=v`")",

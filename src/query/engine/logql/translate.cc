@@ -213,7 +213,7 @@ Result<std::string> logql_entries_text(const logql::LogQuery& query, const Logql
 Result<std::string> logql_sampled_entries_text(const logql::LogQuery& query,
                                                const LogqlScope& scope, double share) {
   constexpr double kRandomValues = 2147483648.0;  // Of random().
-  return entries_text(query, scope, query.stages.empty() ? "stand_ins" : "",
+  return entries_text(query, scope, "",
                       fmt::format(" | where random() < {}", std::llround(kRandomValues * share)));
 }
 

@@ -11,6 +11,7 @@
 #include "platform/base/result.h"
 #include "query/logql/series/series.h"
 #include "query/logql/syntax/ast.h"
+#include "query/spl2/ast.h"
 #include "query/spl2/dialect.h"
 
 namespace lynxdb::query {
@@ -36,10 +37,12 @@ Result<std::string> logql_events_text(const logql::LogQuery& query, const LogqlS
 // labels and their classes. Row by row, so that `head`, `sort` or a live tail can follow. The
 // selector may be empty, also for logql_streams_text().
 Result<std::string> logql_entries_text(const logql::LogQuery& query, const LogqlScope& scope);
-// A random `share` of them, for patterns. They may lack `_id` and all labels but `detected_level`,
-// and a line may be another with the same template.
+// A random `share` of them.
 Result<std::string> logql_sampled_entries_text(const logql::LogQuery& query,
                                                const LogqlScope& scope, double share);
+// Lets the query of such a text without stages drop `_id` and all labels but `detected_level`, and
+// give any line with the same template. That may be a hidden one, so no text can ask for this.
+Result<> allow_stand_ins(spl2::Query& query);
 // All of them with kLogqlIdentity.
 Result<std::string> logql_identified_entries_text(const logql::LogQuery& query,
                                                   const LogqlScope& scope);
