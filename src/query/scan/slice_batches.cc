@@ -40,7 +40,7 @@ std::size_t decoded_row_bytes(const Unit& unit, const UnitScan& scan) {
   const auto count = [&](const segment::ColumnChunk& chunk) {
     const std::uint64_t present = unit.rows - std::min(unit.rows, chunk.null_count);
     values += present;
-    stored_bytes += chunk.bytes.size;
+    stored_bytes += chunk.bytes.size + chunk.body.size;
     if (chunk.type == event::Type::kString || chunk.mixed)
       texts += chunk.distinct == 0 ? present : std::min(present, chunk.distinct);
   };
