@@ -205,8 +205,25 @@ std::string part_in_one_field(std::string_view literal) {
   return std::string(part.substr(in_escape));
 }
 
-std::optional<RowCondition> word_in_visible_fields(std::span<const std::string> literals,
-                                                   const std::vector<HiddenFields>& roles) {
+// Keeps the rows in which a field's value is not hidden.
+class ShownMatcher final : public SearchMatcher {
+ public:
+  ShownMatcher(std::shared_ptr<const HiddenFields> hidden, std::string field)
+      : hidden_(std::move(hidden)), field_(std::move(field)) {}
+
+  void filter(const event::EventBatch& batch, RowMask& mask) const override {
+    const VisibleRows part{mask, hidden_.get()};
+    if (const event::ColumnPtr* const column = batch.find(field_))
+      mask = rows_showing(batch, {field_, *column}, {&part, 1});
+  }
+
+ private:
+  const std::shared_ptr<const HiddenFields> hidden_;
+  const std::string field_;
+};
+
+std::optional<RowCondition> word_in_visible_fields(
+    std::span<const std::string> literals, const std::shared_ptr<const HiddenFields>& hidden) {
   constexpr std::size_t kWordBytesMin = 2;
   std::string word;
   for (const std::string& literal : literals)
@@ -215,10 +232,15 @@ std::optional<RowCondition> word_in_visible_fields(std::span<const std::string> 
   // JSON has a word for the null in a list.
   if (word.size() < kWordBytesMin || std::string_view("null").find(word) != std::string_view::npos)
     return std::nullopt;
-  const auto is_shown = [roles](std::string_view field) {
-    return belongs_in_raw(field) && std::ranges::any_of(roles, [&](const HiddenFields& hidden) {
-             return hidden.effect_on(field) != HiddenFields::Effect::kAll;
-           });
+  // Reading the whole event of a hit in hidden text would take long enough to confirm a guess.
+  const auto is_shown = [hidden](const std::string& field) -> std::optional<RowCondition> {
+    const HiddenFields::Effect effect = hidden->effect_on(field);
+    if (!belongs_in_raw(field) || effect == HiddenFields::Effect::kAll) return std::nullopt;
+    if (effect == HiddenFields::Effect::kNone) return RowCondition();
+    RowCondition shown{.test = std::make_shared<ShownMatcher>(hidden, field),
+                       .fields = hidden->first_names(field)};
+    shown.fields.push_back(field);
+    return shown;
   };
   const spl2::SearchExpr search{.kind = spl2::SearchKind::kText,
                                 .values = {{.pieces = {word}, .text = word}}};
@@ -362,18 +384,16 @@ HiddenFields::Effect HiddenFields::effect_by_name(std::string_view field) const 
 }
 
 // Nesting is bounded by the parser.
-std::optional<RowCondition> condition_before_hiding(const RowCondition& condition,
-                                                    const std::vector<HiddenFields>& roles) {
+std::optional<RowCondition> condition_before_hiding(
+    const RowCondition& condition, const std::shared_ptr<const HiddenFields>& hidden) {
   using enum RowCondition::Join;
-  // A role that hides nothing sees the stored `_raw`.
-  if (condition.join == kNot || std::ranges::any_of(roles, &HiddenFields::empty))
-    return std::nullopt;
+  if (condition.join == kNot) return std::nullopt;
   std::vector<std::optional<RowCondition>> parts;
   for (const RowCondition& part : condition.parts)
-    parts.push_back(condition_before_hiding(part, roles));
+    parts.push_back(condition_before_hiding(part, hidden));
   if (condition.subject == event::kRaw)
     for (const auto& literals : condition.literals)
-      parts.push_back(word_in_visible_fields(literals, roles));
+      parts.push_back(word_in_visible_fields(literals, hidden));
   RowCondition joined{.join = condition.join == kAll ? kAll : kAny};
   for (std::optional<RowCondition>& part : parts) {
     if (!part && joined.join == kAny) return std::nullopt;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -60,8 +61,8 @@ event::EventBatch hide_fields(event::EventBatch batch, std::span<const VisibleRo
                               bool rebuilds_raw);
 
 // A condition on stored fields that a row meets if its rebuilt `_raw` meets `condition`, or nullopt
-// if none is known. It reads neither the stored `_raw` nor the fields that all `roles` hide.
-std::optional<RowCondition> condition_before_hiding(const RowCondition& condition,
-                                                    const std::vector<HiddenFields>& roles);
+// if none is known. Which rows meet it does not depend on hidden values. `hidden` is not empty.
+std::optional<RowCondition> condition_before_hiding(
+    const RowCondition& condition, const std::shared_ptr<const HiddenFields>& hidden);
 
 }  // namespace lynxdb::query

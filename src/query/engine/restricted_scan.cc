@@ -202,9 +202,9 @@ class HiddenReads {
 
   // Leaves the store only the filters that give the same result before and after hiding, and lets
   // it look for the words of the others in the visible fields.
-  Result<> remove_from(ScanRequest& request, bool rebuilds_raw) const {
+  Result<> remove_from(ScanRequest& request, bool finds_words) const {
     const std::vector<ScanFilter> words =
-        rebuilds_raw ? filters_on_visible_fields(request.filters) : std::vector<ScanFilter>();
+        finds_words ? filters_on_visible_fields(request.filters) : std::vector<ScanFilter>();
     const bool drops_filters =
         std::erase_if(request.filters, [&](const ScanFilter& each) { return in_filter(each); }) > 0;
     const bool keeps_text = TRY(remove_from_text(request));
@@ -235,13 +235,12 @@ class HiddenReads {
   }
 
   std::vector<ScanFilter> filters_on_visible_fields(std::span<const ScanFilter> filters) const {
-    std::vector<HiddenFields> roles;
-    for (const CompiledGrant& grant : grants_) roles.push_back(grant.hidden);
+    const auto hidden = std::make_shared<const HiddenFields>(grants_.front().hidden);
     std::vector<ScanFilter> visible;
     for (const ScanFilter& filter : filters) {
       if (filter.condition == nullptr || !base::is_enabled(base::Shortcut::kTextPrefilter))
         continue;
-      if (auto condition = condition_before_hiding(*filter.condition, roles))
+      if (auto condition = condition_before_hiding(*filter.condition, hidden))
         visible.push_back({.keep = *make_search({}, 0),
                            .condition = std::make_shared<RowCondition>(*std::move(condition))});
     }
@@ -286,11 +285,14 @@ class HiddenReads {
   const std::span<const CompiledGrant> grants_;
 };
 
+bool hide_alike(std::span<const ScanGrant> grants) {
+  return std::ranges::all_of(grants, [&](const auto& each) { return each.hide == grants[0].hide; });
+}
+
 // Grants that hide different fields need to know their rows, and so the fields of their searches.
 Result<> match_grants(std::span<const ScanGrant> grants, std::int64_t now_ns,
                       std::vector<CompiledGrant>& compiled, ScanRequest& request) {
-  const auto is_like_first = [&](const ScanGrant& each) { return each.hide == grants[0].hide; };
-  if (std::ranges::all_of(grants, is_like_first)) return {};
+  if (hide_alike(grants)) return {};
   for (std::size_t i = 0; i < grants.size(); ++i) {
     if (grants[i].search.empty()) continue;
     const spl2::Command filter = TRY(read_row_filter(grants[i].search, request.level));
@@ -427,7 +429,7 @@ Result<SourcePtr> open_restricted(
                                  std::ranges::count(request.fields, event::kRaw) > 0 ||
                                  std::ranges::count(request.fields, event::kAttachedValues) > 0;
       request.all_fields = restriction.rebuilds_raw;
-      TRY(hidden.remove_from(request, restriction.rebuilds_raw));
+      TRY(hidden.remove_from(request, restriction.rebuilds_raw && hide_alike(grants)));
       TRY(match_grants(grants, now_ns, restriction.grants, request));
       request_first_names(restriction.grants, request);
     }

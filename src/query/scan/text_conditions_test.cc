@@ -189,5 +189,19 @@ TEST_F(TextConditions, FindWordsInTheFieldsThatARoleShows) {
   EXPECT_LT(share_read_by(guess), 0.1);
 }
 
+TEST_F(TextConditions, ReadNoWholeEventForAWordInAHiddenLine) {
+  std::string lines;
+  for (std::size_t n = 0; n < kRows; ++n)
+    lines += stored_testing::line(
+        0, n,
+        fmt::format(R"(,"message":"{}","trace":"{}")",
+                    n == 7 ? "a secret that is shown" : R"({\"pod\":\"secret guess\"})",
+                    word_of("0123456789abcdef", 64)));
+  flushed_.flushed(stored_testing::parse(lines));
+  EXPECT_EQ(rows_hiding_pods(flushed_, "secret").size(), 1U);
+  const auto guess = [&] { EXPECT_TRUE(rows_hiding_pods(flushed_, "guess").empty()); };
+  EXPECT_LT(share_read_by(guess), 0.1);
+}
+
 }  // namespace
 }  // namespace lynxdb::scan

@@ -103,13 +103,15 @@ class RowFilter {
     const std::vector<std::string> fields = reader_.field_names();
     RowMask rest = mask;
     TRY(segment::try_each(fields.size(), [&](std::size_t i) -> Result<> {
-      if (!word.in_fields(fields[i])) return {};
+      const std::optional<query::RowCondition> shown = word.in_fields(fields[i]);
+      if (!shown) return {};
       RowMask hits = rest;
       if (!finder.contains(fields[i]))
         TRY(keep_holding(word, fields[i], hits));
       else if (const event::EventBatch named = TRY(reader_.read_all({&fields[i], 1}));
                named.field_count() > 0)
         query::keep_present(*named.fields().front().column, hits);
+      if (shown->test != nullptr && hits.any()) TRY(test_fields(*shown, hits));
       rest.subtract(hits);
       return {};
     }));

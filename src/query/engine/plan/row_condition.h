@@ -33,9 +33,10 @@ struct RowCondition {
   std::vector<std::string> fields{};  // The stored fields that `test` can read.
   // A word or phrase: a row also passes if one of its attached fields would as its `_raw`.
   bool is_word = false;
-  // If set, the word is looked for in the name and the value of each field that this accepts,
-  // instead. A source that cannot do that lets every row pass.
-  std::function<bool(std::string_view field)> in_fields{};
+  // If set, the word is looked for in the name and the value of each field for which this gives a
+  // condition, instead. A hit must meet that too, if it has a test. A source that cannot do this
+  // lets every row pass.
+  std::function<std::optional<RowCondition>(const std::string& field)> in_fields{};
   // Of a comparison of `_time`, as `earliest` makes: an event passes if its time is in this range.
   std::optional<IntRange> times{};
 
