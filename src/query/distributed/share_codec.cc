@@ -40,11 +40,13 @@ std::optional<std::int64_t> read_time(ByteReader& in) {
 }
 
 // Begins a pattern in the list of fields. A node that does not know it sends all fields.
-constexpr std::string_view kPatternMark = "_pattern#";
+constexpr std::string_view kPatternMark = "\x01\xffpattern:";
 
 void put_scan(const query::ScanRequest& scan, std::string& out) {
   put_bool(scan.all_fields, out);
   std::vector<std::string> fields = scan.fields;
+  // A query that names such a field must not choose which ones its role's checks get.
+  std::erase_if(fields, [](const std::string& name) { return name.starts_with(kPatternMark); });
   for (const std::string& pattern : scan.field_patterns)
     fields.push_back(std::string(kPatternMark) + pattern);
   metadata::put_strings(fields, out);

@@ -65,6 +65,13 @@ TEST(ShareCodec, PatternsTravelAmongTheFields) {
   EXPECT_EQ(got->scan.field_patterns, sent.scan.field_patterns);
 }
 
+TEST(ShareCodec, NoFieldIsTakenForAPattern) {
+  ShareRequest sent = full_request();
+  sent.scan.all_fields = true;
+  sent.scan.fields = {"_pattern#a*", "\x01\xffpattern:a*"};
+  EXPECT_TRUE(decode_share_request(encode(sent)).value().scan.field_patterns.empty());
+}
+
 TEST(ShareCodec, ARequestNamesItsLevel) {
   ShareRequest request = full_request();
   EXPECT_TRUE(encode(request).starts_with("\x03\x0a"));
