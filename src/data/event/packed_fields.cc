@@ -7,6 +7,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include "data/event/attached_fields.h"
+#include "data/event/label_fields.h"
 #include "data/event/value_codec.h"
 #include "platform/base/bytes.h"
 #include "platform/base/shortcuts.h"
@@ -79,7 +81,8 @@ ColumnPtr spread_values(ColumnPtr values, std::span<const std::uint32_t> rows, s
 }  // namespace
 
 bool can_pack(std::string_view name) {
-  return name != kTime && !name.starts_with('\x01') && !name.starts_with("_attached#");
+  return name != kTime && !name.starts_with('\x01') && name != kAttachedValues &&
+         !is_label_request(name);
 }
 
 bool is_worth_packing(std::size_t sparse_fields, std::size_t rows) {
@@ -183,13 +186,15 @@ EventBatch FieldUnpacker::take() {
   if (packed_ == nullptr) return std::exchange(batch_, {});
   // Commands that keep the pieces must not need much more memory than the values do.
   constexpr std::size_t kBytesPerValue = 160;
+  // A small result comes whole, because `table *` puts only the columns of one batch in order.
+  const std::size_t free_bytes = next_ == 0 ? 1U << 20U : 0;
   std::unordered_map<std::string_view, std::size_t> places;
   std::vector<UnpackedField> unpacked;
   std::size_t row_bytes = 0;
   std::size_t values = 0;
   std::uint32_t rows = 0;
   for (; next_ + rows < batch_.rows(); ++rows) {
-    if (rows * row_bytes > std::min(bytes_max_, values * kBytesPerValue)) break;
+    if (rows * row_bytes > std::min(bytes_max_, free_bytes + (values * kBytesPerValue))) break;
     values += batch_.field_count();
     visit_entries(packed_cell(*packed_, next_ + rows), [&](std::string_view name, ValueView value) {
       if (name == kRowReference) return;

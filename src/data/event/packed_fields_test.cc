@@ -88,7 +88,8 @@ TEST(PackedFields, TakeLittleMemoryWhenEachRowHasItsOwnField) {
     bytes += piece.memory_bytes();
   }
   EXPECT_EQ(rows, kRows);
-  EXPECT_LT(bytes, kRows * 1000);
+  EXPECT_LT(bytes, (1U << 20U) + (kRows * 1000));
+  EXPECT_EQ(FieldUnpacker(batch.slice(0, 300), 1U << 30U).take().rows(), 300U);
 }
 
 TEST(PackedFields, LeaveTheTimeAndNamedFieldsAlone) {

@@ -19,6 +19,7 @@ event::EventBatch wide_events(std::size_t first, std::size_t count, std::mt19937
     std::string more = fmt::format(R"(,"user":"u{}","took_ms":{},"app{}_word":"w{}")",
                                    random() % 300, random() % 90, program, random() % 4);
     if (n % 3 == 0) more += fmt::format(R"(,"app{}_size":{}.50)", program, random() % 9);
+    if (n % 11 == 0) more += R"(,"_attached#own":1)";
     if (n % 17 == 0) more += n % 2 == 0 ? R"(,"code":7)" : R"(,"code":["a","b","a"])";
     if (n % 19 == 0) more += first == 0 ? R"(,"req":{"took":5})" : R"(,"req":"{\"took\":900}")";
     lines += line(static_cast<std::int64_t>(random() % 400), n, more);
