@@ -20,7 +20,10 @@ class JobResultRoom {
 
   bool keeps(const Activity& job) {
     const std::string& tenant = job.tenant();
-    const std::size_t bytes = job.kept_bytes();
+    std::size_t bytes = job.kept_bytes();
+    // On a small node, a result may be larger than the room. Its client must still get it.
+    const bool is_too_large = bytes > bytes_.limit() / 2 && !bytes_.admits(tenant, bytes);
+    if (is_too_large && !full_.contains(tenant) && !std::exchange(has_extra_, true)) bytes = 0;
     if (!jobs_.admits(tenant) || !bytes_.admits(tenant, bytes)) full_.insert(tenant);
     if (full_.contains(tenant)) return false;
     jobs_.take(tenant);
@@ -32,6 +35,7 @@ class JobResultRoom {
   base::FairShare jobs_{Activities::kJobsMax};
   base::FairShare bytes_;
   std::set<std::string> full_;
+  bool has_extra_ = false;
 };
 
 }  // namespace

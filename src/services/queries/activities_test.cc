@@ -78,6 +78,17 @@ TEST_F(ActivitiesTest, TheOldestResultsMakeRoomForNewOnes) {
   EXPECT_THAT(get(jobs[1]), ElementsAre(HasSubstr("complete")));
 }
 
+TEST_F(ActivitiesTest, KeepsTheNewestResultThatIsLargerThanTheRoom) {
+  std::vector<ActivityPtr> jobs;
+  for (const std::size_t rooms : {2U, 2U, 0U}) {
+    jobs.push_back(add_job(a_));
+    jobs.back()->complete({.json = {}, .bytes = rooms * Activities::kKeptBytesMax}, "{}");
+  }
+  EXPECT_THAT(get(jobs[0]), ElementsAre(kExpiredJob));
+  EXPECT_THAT(get(jobs[1]), ElementsAre(HasSubstr("complete")));
+  EXPECT_THAT(get(jobs[2]), ElementsAre(HasSubstr("complete")));
+}
+
 TEST_F(ActivitiesTest, ADeleteWithdrawsJobsThatReadItsIndexEvenLater) {
   const ActivityPtr finished = add_job(a_);
   const ActivityPtr late = add_job(a_);
