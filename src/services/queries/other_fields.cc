@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <numeric>
 #include <utility>
 #include <vector>
@@ -27,6 +28,17 @@ std::string take_name_list(std::vector<std::string>& names) {
   return list;
 }
 
+// `min` reads texts as numbers, and empty lists have none.
+event::Value example_of(event::ValueView min, std::string_view types) {
+  const auto has = [types](std::string_view type) {
+    return types.find(type) != std::string_view::npos;
+  };
+  const bool is_number = min.type() == event::Type::kInt || min.type() == event::Type::kFloat;
+  if (is_number && has("float")) return event::Value::floating(0.5);
+  const bool is_text = min.is_null() || (is_number && !has("int") && !has("list"));
+  return is_text ? event::Value::string("") : min.to_value();
+}
+
 class OtherFieldFinder {
  public:
   OtherFieldFinder(QueryContext& context, QueryView& view, FieldSearch search)
@@ -34,6 +46,8 @@ class OtherFieldFinder {
     for (const std::string_view name :
          {event::kTime, event::kRaw, event::kId, event::kSource, event::kSourcetype, event::kIndex})
       search_.known.emplace(name);
+    // An incomplete list is better than a timeout. The last query may take as long as all before.
+    end_ += (context.job().deadline - end_) / 4;
   }
 
   Result<OtherFields> run() {
@@ -48,6 +62,11 @@ class OtherFieldFinder {
 
  private:
   using Cells = std::vector<event::ValueView>;
+
+  bool goes_on() {
+    if (std::chrono::steady_clock::now() >= end_) found_.is_complete = false;
+    return found_.is_complete;
+  }
 
   Result<> ask_segments(scan::SegmentOpener& opener) {
     query::ScanRequest range;
@@ -67,7 +86,7 @@ class OtherFieldFinder {
     std::set<std::string> tried;
     std::vector<std::uint64_t> group;
     std::set<std::string> sought;
-    for (std::size_t i = 0, group_size = 1; i < segments.size() && found_.is_complete; ++i) {
+    for (std::size_t i = 0, group_size = 1; i < segments.size() && goes_on(); ++i) {
       const scan::HeadPtr head = TRY(heads.next());
       bool has_news = false;
       for (const std::string& name : missing_of(head->footer()))
@@ -95,7 +114,7 @@ class OtherFieldFinder {
   Result<> look_for(const std::set<std::string>& sought, std::vector<std::uint64_t> segments) {
     std::ranges::sort(segments);
     std::vector<std::string> names(sought.begin(), sought.end());
-    while (!names.empty() && found_.is_complete)
+    while (!names.empty() && goes_on())
       if (const std::string list = take_name_list(names); !list.empty())
         TRY(describe("| fields" + list.substr(1), segments));
     return {};
@@ -120,10 +139,8 @@ class OtherFieldFinder {
   Result<> describe(const std::string& fields, const std::vector<std::uint64_t>& segments) {
     return read(fields + " | describe", segments, {"field", "min", "count", "types"},
                 [this](const Cells& cells) {
-                  const bool is_float = cells[1].type() == event::Type::kInt &&
-                                        event::text(cells[3]).find("float") != std::string::npos;
                   add(std::string(cells[0].as_string()),
-                      {is_float ? event::Value::floating(0.5) : cells[1].to_value(),
+                      {example_of(cells[1], event::text(cells[3])),
                        static_cast<std::uint64_t>(cells[2].as_int())});
                 });
   }
@@ -152,7 +169,8 @@ class OtherFieldFinder {
   }
 
   void add(const std::string& name, OtherFields::Field field) {
-    if (field.example.is_null() || !found_.is_complete || !is_missing(name)) return;
+    if (field.events == 0 || field.example.is_null() || !found_.is_complete || !is_missing(name))
+      return;
     found_.fields.emplace(name, std::move(field));
     found_.is_complete = found_.fields.size() < search_.count_max;
   }
@@ -191,6 +209,7 @@ class OtherFieldFinder {
   QueryContext& context_;
   QueryView& view_;
   FieldSearch search_;
+  std::chrono::steady_clock::time_point end_ = std::chrono::steady_clock::now();
   OtherFields found_;
 };
 

@@ -30,7 +30,7 @@ struct OtherFields {
     std::uint64_t events = 0;  // At least so many have it.
   };
   std::map<std::string, Field> fields{};
-  bool is_complete = true;  // False at `count_max`.
+  bool is_complete = true;  // False at `count_max`, or after a quarter of the time that is left.
 };
 
 // Never finds built-in fields. Errors: those of a query.
