@@ -384,7 +384,7 @@ TEST_F(QueryTest, ListsOfManySourcesAreBounded) {
   EXPECT_THAT(rest, AllOf(HasSubstr("file-110000"), HasSubstr(R"("has_more":false)")));
   const std::string stats = ask_get("/api/v1/stats").body;
   EXPECT_EQ(names_in(stats), 1000);
-  EXPECT_THAT(stats, HasSubstr(R"({"name":"file-110001","count":2}])"));
+  EXPECT_THAT(stats, HasSubstr(R"("file-100998","count":1},{"name":"file-110001","count":2}])"));
 }
 
 TEST_F(QueryTest, ListsValues) {

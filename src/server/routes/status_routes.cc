@@ -98,7 +98,7 @@ Health readiness_of(const Api& api, StartupWait& startup) {
 Result<std::string> source_counts(queries::QueryContext& context) {
   // Only the largest, since every loaded file may be a source.
   const auto running = TRY(context.start_text(
-      "FROM * | stats count by _source | sort -count | head 1000 | sort _source", {}));
+      "FROM * | stats count by _source | sort -count, _source | head 1000 | sort _source", {}));
   std::string text;
   event::JsonWriter out(text);
   out.begin_array();
