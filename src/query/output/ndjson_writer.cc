@@ -30,11 +30,12 @@ class NdjsonWriter final : public Writer {
 
   Result<> write(const event::EventBatch& batch) override {
     prepare(batch);
+    const bool rows_differ = std::ranges::any_of(columns_, &PreparedColumn::is_sparse);
     for (std::size_t first = 0; first < batch.rows(); first += kBlockRows) {
       const std::size_t rows = std::min(kBlockRows, batch.rows() - first);
-      find_printed(first, rows);
+      find_printed(first, rows_differ ? rows : 1);
       for (std::size_t i = 0; i < rows; ++i) {
-        append_row(first + i, printed_[i]);
+        append_row(first + i, printed_[rows_differ ? i : 0]);
         TRY(out_.flush_if_full());
       }
     }
