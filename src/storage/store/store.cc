@@ -14,7 +14,6 @@ constexpr std::chrono::seconds kFlushPatience{3};
 
 // Who leads since a moment ago has applied by then what others agreed on.
 constexpr std::chrono::milliseconds kApplied{5000};
-// What followers are given without reading the disk.
 
 std::uint32_t partitions_in(const metadata::State& state) {
   return static_cast<std::uint32_t>(state.partitions.size());
