@@ -48,11 +48,11 @@ class BandOrder {
 
  private:
   // Row groups with the same columns tend to come from the same programs, so a query needs either
-  // most of them or none.
+  // most of them or none. A rare field would only scatter the row groups of one program.
   void add_row_group(const Footer& footer, std::size_t row_group) {
     std::vector<std::uint32_t> shape;
     for (const ColumnChunk& chunk : footer.row_groups[row_group].columns) {
-      shape.push_back(chunk.column);
+      if (2 * chunk.null_count < footer.row_groups[row_group].rows) shape.push_back(chunk.column);
       if (footer.columns[chunk.column] == event::kTime) columns_[chunk.column].is_time = true;
       if (footer.columns[chunk.column] == event::kRaw) columns_[chunk.column].is_text = true;
       if (chunk.type != event::Type::kString) continue;
@@ -80,13 +80,12 @@ bool share_a_band(const RowGroup& a, const RowGroup& b) {
   const auto span_of = [](const RowGroup& group) {
     std::pair<std::uint64_t, std::uint64_t> span{UINT64_MAX, 0};
     for (const ColumnChunk& chunk : group.columns)
-      span = {std::min(span.first, chunk.bytes.offset),
-              std::max({span.second, chunk.bytes.offset, chunk.body.offset})};
+      span = {std::min(span.first, (chunk.body.size > 0 ? chunk.body : chunk.bytes).offset),
+              std::max(span.second, chunk.bytes.offset)};
     return span;
   };
-  // The chunks of a band's row groups are interleaved.
-  return !a.columns.empty() && !b.columns.empty() && span_of(a).first <= span_of(b).second &&
-         span_of(b).first <= span_of(a).second;
+  // The chunks of a band's row groups are interleaved, and all its bodies come before its heads.
+  return span_of(a).first <= span_of(b).second && span_of(b).first <= span_of(a).second;
 }
 
 void place_band_part(const BandPart& part, std::uint64_t offset, Footer& footer) {

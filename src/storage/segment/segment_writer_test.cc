@@ -70,6 +70,16 @@ TEST(PagedSegment, TellsWhichRowGroupsShareABand) {
       EXPECT_EQ(share_a_band(groups[a], groups[b]), a / 2 == b / 2);
 }
 
+TEST(PagedSegment, KnowsTheBandOfRowGroupsWhoseHeadsLieApart) {
+  const event::EventBatch events = events_of(json_lines(4000, 2));
+  std::vector<event::EventBatch> batches = {events.slice(0, 2000), events.slice(2000, 2000)};
+  batches[1].set("seen", event::ColumnPtr(*batches[1].find(event::kTime)));
+  WriterOptions options;
+  options.row_group_rows = 2000;
+  const auto groups = open_bytes(segment_of(batches, options).bytes)->footer().row_groups;
+  EXPECT_TRUE(share_a_band(groups[0], groups[1]));
+}
+
 TEST(PagedSegment, PutsRowGroupsWithTheSameColumnsSideBySide) {
   const event::EventBatch events = events_of(json_lines(600, 2));
   std::vector<event::EventBatch> batches;
