@@ -8,6 +8,7 @@
 #include <random>
 #include <set>
 
+#include "platform/base/ascii.h"
 #include "platform/base/hash.h"
 #include "storage/segment/encoding/column_body.h"
 #include "storage/segment/log_positions.h"
@@ -145,6 +146,69 @@ TEST(SplitChunks, FindAPartOfAnIdFromHalfOfItsDigits) {
     if (literal.size() >= 12)
       EXPECT_LT(source->bytes_read(), chunk_named(*reader, "hex").body.size * 6 / 10);
   }
+}
+
+// Lines of JSON that repeat a message, whose slots each have an alphabet of their own.
+event::EventBatch events_with_unlike_slots(std::size_t rows, std::mt19937_64& random) {
+  const auto some = [&](std::string_view letters, std::size_t size) {
+    std::string text;
+    while (text.size() < size) text += letters[random() % letters.size()];
+    return text;
+  };
+  event::ColumnBuilder messages;
+  event::ColumnBuilder others;
+  event::ColumnBuilder lines;
+  for (std::size_t row = 0; row < rows; ++row) {
+    const std::string id = some("0123456789abcdef", 32);
+    const std::string word = "x1y2" + some("XYxy12", 6);
+    const std::string message =
+        std::array{fmt::format("Ошибка {}:{} of \"{}\"", id, random() % 999, word),
+                   fmt::format("took {}ms\n\tat {}/k3m4{}", random() % 99, word, some("km34", 6)),
+                   fmt::format("{} done", id)}[random() % 3];
+    const std::string other = some("ab\xd0\xb0 ", 3 + random() % 9);
+    std::string line = "{\"msg\":";
+    event::append_json_string(message, line);
+    messages.append_string(message);
+    others.append_string(other);
+    lines.append_string(line + ",\"other\":\"" + other + "\"}");
+  }
+  event::EventBatch events(rows);
+  events.set(event::kTime, event::Column::timestamps(std::vector<std::int64_t>(rows, 5)));
+  events.set("msg", messages.finish());
+  events.set("other", others.finish());
+  events.set(event::kRaw, lines.finish());
+  return events;
+}
+
+TEST(SplitChunks, NeitherMissNorInventAPartOfAText) {
+  constexpr std::size_t kRows = 1500;
+  std::mt19937_64 random(6);
+  const event::EventBatch events = events_with_unlike_slots(kRows, random);
+  const auto reader = open_bytes(segment_of({events}).bytes);
+  ASSERT_GT(chunk_named(*reader, "msg").body.size, 0U);
+  ASSERT_FALSE(chunk_named(*reader, event::kRaw).needs.empty());
+  std::size_t ruled_out = 0;
+  for (std::size_t i = 0; i < 400; ++i) {
+    const std::string name(i % 2 == 0 ? event::kRaw : "msg");
+    const event::Column& texts = **events.find(name);
+    const std::string_view from = texts.view(random() % kRows).as_string();
+    std::string literal(from.substr(random() % from.size(), 1 + random() % 24));
+    if (i % 3 == 0) std::ranges::transform(literal, literal.begin(), base::to_upper);
+    const auto letter_case = i % 5 == 0 ? base::LetterCase::kExact : base::LetterCase::kIgnoreAscii;
+    const base::SubstringFinder finder(literal, letter_case);
+    const std::size_t begin = i % 7 == 0 ? random() % kRows : 0;
+    auto hits = reader->literal_hits(0, name, {&literal, 1}, begin, kRows, nullptr, {}, letter_case)
+                    .value();
+    hits.resize(kRows - begin);
+    for (std::size_t row = begin; row < kRows; ++row) {
+      const std::uint8_t hit = hits[row - begin];
+      ruled_out += hit == 0 ? 1 : 0;
+      if (hit == kMayHold) continue;
+      ASSERT_EQ(hit == kHolds, finder.contains(texts.view(row).as_string()))
+          << literal << " in " << texts.view(row).as_string();
+    }
+  }
+  EXPECT_GT(ruled_out, 100 * kRows);
 }
 
 TEST(SplitChunks, HaveTheFirstValueOfEachBlockOfStepsInTheHead) {
