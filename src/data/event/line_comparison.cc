@@ -59,7 +59,7 @@ class LineComparer {
     }
     syntax_ = LineSyntax::kLogfmt;
     bool& doubts_pairs = is_object ? doubts_pairs_in_objects_ : doubts_pairs_in_texts_;
-    if (line.find('=') == line.npos)
+    if (line.size() <= kWordsBytesMax && line.find('=') == line.npos)
       note(doubts_pairs ? LineNote::kDoubt : LineNote::kAbsent, "");
     else
       doubts_pairs = !compare(line, [&] { return !is_object && read_logfmt(line); });
@@ -69,6 +69,7 @@ class LineComparer {
  private:
   // These keep a line within the parsers' limits, and the notes small.
   static constexpr std::size_t kMembersMax = 4096;
+  static constexpr std::size_t kWordsBytesMax = 8192;  // logfmt counts words without a value too.
   static constexpr std::size_t kPathBytesMax = 192;
   static constexpr std::size_t kNotesBytesMax = 2048;
   static constexpr std::size_t kPathDoubtListsMax = 16;

@@ -57,13 +57,14 @@ std::vector<std::string> doubts_about(std::span<const LineField> fields) {
 }
 
 std::string known_lines_request(std::span<const std::string> doubts) {
-  std::string request(kKnownLines);
+  // No UTF-8, so an event that is read straight from ingest cannot have a field of this name.
+  std::string request = std::string(kKnownLines) + '\xff';
   for (const std::string& doubt : doubts) request.append(doubt) += ',';
   return request;
 }
 
 bool is_known_line(std::string_view notes, std::string_view request) {
-  return !any_note(request.substr(kKnownLines.size()),
+  return !any_note(request.substr(request.find('\xff') + 1),
                    [notes](std::string_view doubt) { return has_line_note(notes, doubt); });
 }
 

@@ -130,7 +130,8 @@ BatchEntries::BatchEntries(const EntryReader& reader, const event::EventBatch& b
   if ((kind == event::Kind::kInt || kind == event::Kind::kFloat ||
        (kind == event::Kind::kMixed &&
         std::ranges::all_of(source.column->mixed_values(), is_plain))) &&
-      !is_requested(source.name, reader.parts_->other_fields))
+      !is_requested(source.name, reader.parts_->other_fields) &&
+      std::ranges::count(batch.fields(), source.column, &event::Field::column) == 1)
     unwrapped_ = source.column.get();
 }
 

@@ -13,6 +13,7 @@
 
 #include "data/event/label_fields.h"
 #include "data/event/stream_marks.h"
+#include "platform/base/utf8.h"
 #include "query/engine/logql/entry_reader.h"
 #include "query/engine/logql/scan_conditions.h"
 #include "query/engine/plan/row_condition.h"
@@ -282,7 +283,7 @@ TEST(StoredLine, UnwrapsAColumnOnlyIfNothingElseReadsIt) {
                        {"app", Value::string("x")},
                        {std::string(event::kAttachedNames), Value::string("app\xff")}};
   };
-  const event::EventBatch batch = stored_batch(
+  event::EventBatch batch = stored_batch(
       {event_of(R"({"n":1.5})", Value::floating(1.5)), event_of(R"({"n":2})", Value::integer(2))});
   const auto unwraps = [&](const std::string& stages, const std::string& label,
                            const std::string& by) {
@@ -296,6 +297,8 @@ TEST(StoredLine, UnwrapsAColumnOnlyIfNothingElseReadsIt) {
   EXPECT_FALSE(unwraps("| json | n>2", "n", "app"));
   EXPECT_FALSE(unwraps(R"(| json took="n", copy="n")", "took", "copy"));
   EXPECT_FALSE(unwraps(R"(| json | drop n="1.5")", "n", "app"));
+  batch.set("app", event::ColumnPtr(*batch.find("n")));  // As by `eval app=n` in a pipeline.
+  EXPECT_FALSE(unwraps("| json", "n", "app"));
 }
 
 TEST(StoredLine, NotesSayWhereLineAndColumnsDiffer) {
@@ -311,6 +314,13 @@ TEST(StoredLine, NotesSayWhereLineAndColumnsDiffer) {
   EXPECT_EQ(notes(R"({"n":2.0})", {{"n", Value::floating(2)}}), "lA,");
   EXPECT_EQ(notes("n=1.5", fields), "jA,lAapp,");
   EXPECT_EQ(notes("[x] n=1.5", fields), "jA,jP,lD,");
+  std::string words;  // More than logfmt reads without an error.
+  while (words.size() < 30'000) words += "a ";
+  EXPECT_EQ(notes(words, fields), "jA,lD,");
+}
+
+TEST(StoredLine, NoFieldOfAnEventCanPassForItsNotes) {
+  EXPECT_FALSE(base::is_utf8(reader_of(R"(| json | a="x")").known_lines_request()));
 }
 
 }  // namespace

@@ -27,6 +27,7 @@ struct PushedEntry {
   std::string line = "line";
   std::string sender = "x";  // Added by ingest, so it does not identify the entry.
   bool is_pushed = true;
+  bool claims_to_be_copy = false;
 };
 using PushedEntries = std::vector<PushedEntry>;
 
@@ -43,7 +44,9 @@ event::EventBatch pushed_batch(PushedEntries entries) {
     columns[event::kRaw].append_string(entry.line);
     columns["pod"].append_string(entry.pod);
     columns["sender"].append_string(entry.sender);
-    columns[event::kAttachedNames].append_string(entry.is_pushed ? marks : "pod\xff");
+    columns[event::kAttachedNames].append_string(
+        (entry.is_pushed ? marks : "pod\xff") +
+        std::string(entry.claims_to_be_copy ? event::kCopyMark : ""));
   }
   event::EventBatch batch(entries.size());
   for (auto& [name, column] : columns) batch.set(name, column.finish());
@@ -162,6 +165,7 @@ TEST(CopyFinder, TheSummaryCountsMarkedCopiesApartAlsoAfterAMerge) {
   std::mt19937_64 random(1);
   for (std::int64_t i = 0; i < 20'000; ++i) {
     entries.push_back({i, fmt::format("p{}", i % 5), fmt::format("{:x}", random())});
+    entries.back().claims_to_be_copy = i % 7 == 0;
     if (i % 100 == 0) entries.push_back(entries.back());
   }
   PushedSegment input;

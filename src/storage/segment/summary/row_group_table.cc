@@ -101,7 +101,8 @@ struct LineForm : event::LineMarks {
     event::for_each_entry(names, [this](std::string_view entry) {
       using enum event::Mark;
       const event::Mark kind = event::is_mark_entry(entry) ? event::kind_of_mark(entry) : kAdded;
-      if (kind != kSpacing && kind != kLineEnd)
+      // An import can bring any mark, also that of a copy.
+      if (kind != kSpacing && kind != kLineEnd && kind != event::kind_of_mark(event::kCopyMark))
         other_entries.append(entry) += event::kAttachedNameEnd;
     });
     // An event with any entry differs from one with none: see logql_tenant.
