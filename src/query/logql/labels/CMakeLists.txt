@@ -2,4 +2,4 @@
 lynxdb_module(logql_labels NO_TSAN
   SOURCES labels.cc
   TESTS   labels_test.cc
-  DEPS    base)
+  DEPS    base event)

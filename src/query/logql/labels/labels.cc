@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "platform/base/ascii.h"
-#include "platform/base/utf8.h"
+#include "data/event/label_fields.h"
 
 namespace lynxdb::logql {
 namespace {
@@ -42,14 +41,7 @@ std::string_view label_value(const Labels& labels, std::string_view name) {
   return label == nullptr ? std::string_view() : label->value;
 }
 
-std::string label_name_of(std::string_view field) {
-  std::string name = !field.empty() && base::is_digit(field.front()) ? "_" : "";
-  for (const char c : field) {
-    const bool continues_character = base::is_continuation(c);
-    if (!continues_character) name += base::is_alphanumeric(c) ? c : '_';
-  }
-  return name;
-}
+std::string label_name_of(std::string_view field) { return event::spelling_of(field); }
 
 void encode_labels(Labels& labels, std::string& out) {
   std::ranges::sort(labels, {}, &Label::name);
