@@ -1,6 +1,8 @@
 """LogQL shows and counts a pushed entry once, however often it is stored. random_queries_test.py has each function."""
 
+import collections
 import json
+import random
 
 import pytest
 from loki_client import END, NS, START, before_and_after_flush, define_role, entry, get, key_with, lines, points, push
@@ -139,3 +141,32 @@ def test_a_copy_counts_once_its_original_is_deleted(db):
         return all(each["status"] in ("purging", "scrubbing", "erased") for each in deletes)
     await_true("the erasure", is_erased)
     assert (totals(db)[0], db.count("app=shop")) == (24_000, 24_001)
+
+
+@pytest.mark.deployment(settings={"storage.compaction_interval": "200ms", "storage.l0_threshold": 2,
+                                  "storage.row_group_size": 4096})
+def test_random_replays_count_once_through_flushes_and_merges(db):
+    rng = random.Random(1)
+    sent = []
+
+    def check():
+        step = rng.choice([60, 300, 77])
+        function, stages = rng.choice([("count", ""), ("count", '| logfmt | level="error"'), ("bytes", ""),
+                                       ("count", '|= "order=1"')])
+        needle = {"": "", '|= "order=1"': "order=1"}.get(stages, "level=error")
+        expected = collections.defaultdict(collections.Counter)
+        for time, line, pod in {(each.time, each.line, each.stream["pod"]) for each in sent if needle in each.line}:
+            expected[time + -time % (step * NS)][(("pod", pod),)] += len(line) if function == "bytes" else 1
+        query = f"sum by (pod) ({function}_over_time({SHOP} {stages} [{step}s]))"
+        assert points(db, "query_range", query, step=step) == expected, query
+
+    for turn in range(6):
+        begin = START + (turn * 500 + rng.choice([1, 1, 300])) * NS
+        fresh = [entry(begin + i // 2 * 50_000_000, f"level={rng.choice(['info', 'error'])} order={rng.getrandbits(30)}",
+                       app="shop", pod=rng.choice("abc")) for i in range(18_000)]
+        copies = [each for source in (fresh, sent) if rng.random() < 0.6 for each in source[rng.randrange(9000):][:40]]
+        push(db, fresh + copies)
+        sent += fresh
+        for _ in before_and_after_flush(db):
+            check()
+            check()
