@@ -1417,7 +1417,7 @@ paths:
       tags: [Fields]
       operationId: listSources
       summary: List sources
-      description: Requires the `query` scope. A page has at most 10,000 sources.
+      description: Requires the `query` scope. Without `limit`, a page has 10,000 sources.
       parameters:
         - $ref: "#/components/parameters/index"
         - name: pattern
@@ -5443,6 +5443,7 @@ components:
         ingest_rate: {type: number}
         oldest_event: {type: [string, "null"], format: date-time}
         newest_event: {type: [string, "null"], format: date-time}
+        source_count: {type: integer}
         sources:
           description: The 1,000 with the most events, ordered by name.
           type: array

@@ -376,7 +376,9 @@ TEST_F(QueryTest, ListsOfManySourcesAreBounded) {
   const auto names_in = [](std::string_view body) {
     return std::ranges::distance(std::views::split(body, std::string_view(R"("name":"file-)"))) - 1;
   };
-  const std::string first = ask_get("/api/v1/sources?limit=50000").body;
+  EXPECT_EQ(names_in(ask_get("/api/v1/sources?limit=50000").body), 10'002);
+  const std::string first = ask_get("/api/v1/sources").body;
+  EXPECT_THAT(first, HasSubstr("there are more sources"));
   EXPECT_EQ(names_in(first), 10'000);
   EXPECT_THAT(first, HasSubstr(R"("total":10002,"has_more":true)"));
   const std::string rest = ask_get("/api/v1/sources?offset=10000").body;
@@ -385,6 +387,7 @@ TEST_F(QueryTest, ListsOfManySourcesAreBounded) {
   const std::string stats = ask_get("/api/v1/stats").body;
   EXPECT_EQ(names_in(stats), 1000);
   EXPECT_THAT(stats, HasSubstr(R"("file-100998","count":1},{"name":"file-110001","count":2}])"));
+  EXPECT_THAT(stats, HasSubstr(R"("source_count":10002)"));
 }
 
 TEST_F(QueryTest, ListsValues) {

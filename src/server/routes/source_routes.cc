@@ -1,7 +1,6 @@
 // GET /sources, /indexes.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cmath>
 
 #include "data/event/json_writer.h"
@@ -51,19 +50,26 @@ Result<Response> list_sources(const StoreStatus& store, queries::QueryContext& c
                                                    : static_cast<double>(store.storage_bytes) /
                                                          static_cast<double>(store.events);
   // Every loaded file may be a source.
-  constexpr std::uint64_t kSourcesMax = 10'000;
+  constexpr std::uint64_t kSourcesByDefault = 10'000;
   const ListPage& page = question.page;
+  const bool has_limit = page.limit != ListPage().limit;
   std::vector<std::string> items;
   std::uint64_t total = 0;
-  while (const std::optional<event::EventBatch> batch = TRY(running->next()))
-    for (std::size_t row = 0; row < batch->rows(); ++row)
-      if (total++ >= page.offset && items.size() < std::min(page.limit, kSourcesMax))
-        items.push_back(source_json(*batch, row, bytes_per_event));
+  while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
+    for (std::size_t row = 0; row < batch->rows(); ++row) {
+      if (total++ < page.offset || items.size() >= (has_limit ? page.limit : kSourcesByDefault))
+        continue;
+      items.push_back(source_json(*batch, row, bytes_per_event));
+      TRY(context.answer_memory()->add(3 * items.back().size()));
+    }
+  }
   context.finished(*running);
   const bool has_more = total > page.offset + items.size();
+  std::vector<std::string> hints;
+  if (has_more && !has_limit) hints.emplace_back("there are more sources; use limit and offset");
   Response response = list_response({.is_ndjson = page.is_ndjson}, "sources", items,
                                     fmt::format(R"(,"total":{},"has_more":{})", total, has_more),
-                                    context.meta_json({}));
+                                    context.meta_json(hints));
   if (has_more) response.headers.add("X-Has-More", "true");
   return response;
 }

@@ -95,25 +95,31 @@ Health readiness_of(const Api& api, StartupWait& startup) {
 // --- /stats
 // ----------------------------------------------------------------------------------------
 
-Result<std::string> source_counts(queries::QueryContext& context) {
-  // Only the largest, since every loaded file may be a source.
+struct Sources {
+  std::string largest;  // As JSON. Not all, since every loaded file may be a source.
+  std::int64_t count = 0;
+};
+
+Result<Sources> source_counts(queries::QueryContext& context) {
   const auto running = TRY(context.start_text(
-      "FROM * | stats count by _source | sort -count, _source | head 1000 | sort _source", {}));
-  std::string text;
-  event::JsonWriter out(text);
+      "FROM * | stats count by _source | eventstats count AS sources | sort -count, _source | "
+      "head 1000 | sort _source", {}));
+  Sources sources;
+  event::JsonWriter out(sources.largest);
   out.begin_array();
   while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
     for (std::size_t row = 0; row < batch->rows(); ++row) {
+      sources.count = (*batch->find("sources"))->view(row).as_int();
       out.begin_object().member("name", (*batch->find("_source"))->view(row));
       out.member("count", (*batch->find("count"))->view(row)).end_object();
     }
   }
   out.end_array();
   context.finished(*running);
-  return text;
+  return sources;
 }
 
-std::string stats_json(Api& api, std::string_view sources) {
+std::string stats_json(Api& api, const Sources& sources) {
   const StoreStatus store = store_status(api);
   const std::int64_t now_ns = api.clock.wall_ns();
   const ingest::EventRate& rate = api.ingest.counters().rate;
@@ -128,7 +134,8 @@ std::string stats_json(Api& api, std::string_view sources) {
   out.member("segment_count", store.segments).member("segments", store.segments);
   out.member("memtable_events", store.memtable_events);
   out.member("buffered_events", store.memtable_events);
-  out.member("wal_bytes", store.wal_bytes).name("sources").raw(sources);
+  out.member("wal_bytes", store.wal_bytes).name("sources").raw(sources.largest);
+  out.member("source_count", sources.count);
   write_time(out, "oldest_event", oldest);
   write_time(out, "newest_event", newest);
   out.end_object();
@@ -141,7 +148,7 @@ void stats(Api& api, const ExchangePtr& exchange) {
     return exchange->respond(metrics_response(api));
   api.query.submit(exchange, api.query.limits().sync_timeout,
                    [&api](queries::QueryContext& context) {
-                     const Result<std::string> sources = source_counts(context);
+                     const Result<Sources> sources = source_counts(context);
                      if (!sources.has_value()) return api.query.failure(sources.error());
                      return data_response(stats_json(api, *sources));
                    });
