@@ -96,6 +96,9 @@ bool StoreImpl::should_flush() {
   constexpr std::size_t kLedPartMin = 8;
   const bool is_worth_it = size.led_bytes >= size.bytes / kLedPartMin;
   if (size.bytes >= options_.flush.begin_bytes() && is_worth_it) return true;
+  // Ids leave memory only after their flush. A node may also follow twice as much as it leads.
+  const std::size_t ids_max = options_.dedup.total_max;
+  if (size.ids >= ids_max / 2 && size.events >= ids_max / 6) return true;
   const std::chrono::nanoseconds now(now_ns());
   const std::chrono::nanoseconds idle = now - std::chrono::nanoseconds(last_append_.load());
   const std::chrono::nanoseconds age = now - std::chrono::nanoseconds(last_flush_.load());

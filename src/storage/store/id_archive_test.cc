@@ -125,6 +125,19 @@ TEST_F(ArchivedIds, AreRefusedRatherThanForgottenUntilTheyAreFlushed) {
   EXPECT_EQ(send_all(60), 60U);
 }
 
+TEST_F(ArchivedIds, StartAFlushBeforeTheyFillTheirMemory) {
+  node_.close();
+  node_.options.background = true;
+  node_.options.flush.idle_timeout = {};
+  ASSERT_TRUE(node_.open());
+  EXPECT_EQ(send_all(30, 1000), 30U);
+  for (auto state = node_.metadata->state(); state->segments.size() == 0;) {
+    const metadata::Version version = state->version;
+    state = node_.metadata->wait_beyond(version, std::chrono::seconds(20));
+    ASSERT_GT(state->version, version);
+  }
+}
+
 TEST_F(ArchivedIds, ADamagedCopyIsFetchedAgainAndALostRunIsGivenUp) {
   send_all(20);
   ASSERT_EQ(runs().size(), 2U);
