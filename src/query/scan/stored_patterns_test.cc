@@ -70,5 +70,40 @@ TEST_F(StoredPatterns, EventsThatAllStopWithinTheRangeAreAnOnset) {
   EXPECT_THAT(onsets(""), ::testing::IsEmpty());
 }
 
+TEST_F(StoredPatterns, EventsThatTheQueryMovesOrCutsOffDoNotStop) {
+  for (const std::string command :
+       {"eval _time = _time - 3600", "eval age = now() - _time | where age > 1000"}) {
+    EXPECT_THAT(rows_of(stored_, "earliest=-2h latest=-6m level=info | " + command +
+                                     R"( | spotlight | where kind="silence")"),
+                ::testing::IsEmpty())
+        << command;
+  }
+}
+
+TEST(StoredPatternSamples, MoreRowsThanAQueryCouldListAllHaveTheirOwn) {
+  std::string lines;
+  for (std::int64_t n = 0; n < 30'000; ++n)
+    lines += line(-n * 2 - n % 2, n, fmt::format(R"(,"message":"sent {} mails")", n));
+  Stored stored(10'000);
+  stored.flushed(parse(lines));
+  EXPECT_THAT(
+      rows_of(stored, R"(| patterns by n | where sample = "sent " . n . " mails" | stats count)"),
+      ::testing::ElementsAre("count=30000 "));
+}
+
+TEST(StoredPatternSamples, OneServiceThatStopsIsAnOnset) {
+  std::string lines;
+  for (std::int64_t n = 0; n < 7200; ++n)
+    if (n % 4 != 0 || n < 6000)
+      lines += line(n / 2 - 3600, 1, fmt::format(R"(,"service":"s{}","message":"sold")", n % 4));
+  Stored stored(1000);
+  stored.flushed(parse(lines));
+  for (const std::string search : {"", "service=s0"}) {
+    EXPECT_THAT(rows_of(stored, "earliest=-1h " + search + " | spotlight | table kind, service"),
+                ::testing::Contains("kind=silence service=s0 "))
+        << search;
+  }
+}
+
 }  // namespace
 }  // namespace lynxdb::scan::stored_testing

@@ -119,7 +119,15 @@ Result<> add_rows(const Timeline& timeline, std::span<const Incident> onsets,
 
 // When the events should have gone on until: the end of a range that the user chose on a store.
 std::int64_t expected_end_ns(const Rereading& parts) {
-  if (!parts.options.newest_first || !std::ranges::all_of(parts.before.commands, is_transform))
+  FieldSet time;
+  time.add(event::kTime);
+  // Only a search tells the scan how it narrows the range.
+  const auto keeps_range = [&](const spl2::Command& command) {
+    return std::holds_alternative<spl2::SearchCommand>(command.node) ||
+           (is_transform(command) && !fields_before(command, {}).may_read(event::kTime) &&
+            (is_filter(command) || commutes(time, command)));
+  };
+  if (!parts.options.newest_first || !std::ranges::all_of(parts.before.commands, keeps_range))
     return INT64_MIN;
   PlannedCommands commands;
   for (const spl2::Command& command : parts.before.commands)

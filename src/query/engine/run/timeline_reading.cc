@@ -35,7 +35,7 @@ constexpr std::string_view kIsTrouble = R"(_error = true OR _level = "warn")";
 // The events with one template that are trouble, or are not. They are thinned out alike at all
 // times.
 struct Stratum {
-  std::string key;
+  std::string key;  // As an SPL2 string.
   bool is_trouble = false;
   std::int64_t events = 0;
   std::int64_t shares = 1;  // Each service needs enough events to show a change of its own.
@@ -70,6 +70,7 @@ std::string stratum_expression(const std::vector<std::string>& message_fields) {
 Result<std::vector<Stratum>> largest_strata(const Rereading& parts, const std::string& stratum,
                                             std::int64_t weight, std::int64_t& others) {
   constexpr std::size_t kStrataMax = 200;
+  constexpr std::size_t kKeysBytesMax = 50'000;  // They become part of a query, twice.
   constexpr std::int64_t kSharesMax = 64;
   const std::string commands = fmt::format(
       R"({} | eval _stratum = coalesce({}, ""), _trouble = if({}, 1, 0), )"
@@ -81,20 +82,22 @@ Result<std::vector<Stratum>> largest_strata(const Rereading& parts, const std::s
       kIsTrouble);
   std::vector<Stratum> strata;
   others = 0;
-  TRY(for_each_read_row(parts, TRY(followed_by(parts, commands)),
-                        [&](const event::EventBatch& batch, std::size_t row) {
-                          Stratum each{
-                              event::text(read_cell(batch, "_stratum", row)),
-                              event::text(read_cell(batch, "_trouble", row)) == "1",
-                              read_cell(batch, "events", row).as_int() * weight,
-                              std::min(read_cell(batch, "services", row).as_int(), kSharesMax),
-                              event::text(read_cell(batch, "fine", row)) == "0"};
-                          if (strata.size() < kStrataMax && !each.key.empty())
-                            strata.push_back(std::move(each));
-                          else
-                            others += each.events;
-                          return Result<>();
-                        }));
+  std::size_t key_bytes = 0;
+  const auto add = [&](const event::EventBatch& batch, std::size_t row) {
+    const std::string key = event::text(read_cell(batch, "_stratum", row));
+    Stratum each{spl2::to_text(spl2::Expr{.literal = key}),
+                 event::text(read_cell(batch, "_trouble", row)) == "1",
+                 read_cell(batch, "events", row).as_int() * weight,
+                 std::min(read_cell(batch, "services", row).as_int(), kSharesMax),
+                 event::text(read_cell(batch, "fine", row)) == "0"};
+    key_bytes += each.key.size();
+    if (strata.size() < kStrataMax && key_bytes <= kKeysBytesMax && !key.empty())
+      strata.push_back(std::move(each));
+    else
+      others += each.events;
+    return Result<>();
+  };
+  TRY(for_each_read_row(parts, TRY(followed_by(parts, commands)), add));
   // Events of one second are drawn together, so their counts cannot be trusted.
   const auto is_clumped = [](const Stratum& each) { return each.has_whole_seconds; };
   if (weight > 1 && (strata.empty() || is_clumped(strata.front())))
@@ -131,8 +134,7 @@ std::string sampling_commands(const std::vector<Stratum>& strata, const std::str
     std::int64_t& of_kind = least.at(each.is_trouble ? 1 : 0);
     of_kind = std::min(of_kind, weight);
     if (weight > 1 && each.has_whole_seconds) draw = kDrawByText;
-    if (weight != unlisted)
-      keys[{each.is_trouble, weight}] += ", " + spl2::to_text(spl2::Expr{.literal = each.key});
+    if (weight != unlisted) keys[{each.is_trouble, weight}] += ", " + each.key;
   }
   std::array<std::string, 2> weights;
   for (const auto& [group, list] : keys)
