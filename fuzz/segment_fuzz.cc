@@ -10,6 +10,7 @@
 #include "platform/base/bytes.h"
 #include "platform/base/check.h"
 #include "platform/base/hash.h"
+#include "segment_pattern.h"
 #include "storage/segment/encoding/compression.h"
 #include "storage/segment/footer.h"
 #include "storage/segment/footer_format.h"
@@ -22,18 +23,6 @@ using namespace lynxdb;           // NOLINT(google-build-using-namespace)
 using namespace lynxdb::segment;  // NOLINT(google-build-using-namespace)
 
 const std::vector<std::string> kLiterals = {"refused", "GET /", "0123456789abcdef"};
-
-// A space, and digits behind it.
-const base::MatchAutomaton kPattern = [] {
-  constexpr unsigned kSpace = 2;
-  constexpr unsigned kDigit = 4;
-  base::MatchAutomaton automaton;
-  automaton.taking[' '] = kSpace;
-  for (std::size_t digit = '0'; digit <= '9'; ++digit) automaton.taking[digit] = kDigit;
-  automaton.ways = {{{.next = {0, kDigit, kDigit}, .first = kSpace, .last = kDigit},
-                     {.next = {0, 0, kSpace | kDigit}, .first = kDigit, .last = kSpace}}};
-  return automaton;
-}();
 
 // What is read must be within its bounds; the values themselves are for the sanitizers.
 void touch(const event::EventBatch& batch) {
@@ -60,8 +49,8 @@ void check_segment(const std::string& bytes) {
     const RowIds few{static_cast<std::uint32_t>(rows / 2)};
     for (const std::string& field : (*reader)->field_names(i)) {
       for (const auto& windows :
-           {(*reader)->read_windows(i, field, &kPattern),
-            (*reader)->read_windows(i, field, &kPattern, nullptr, &few),
+           {(*reader)->read_windows(i, field, &space_and_digits()),
+            (*reader)->read_windows(i, field, &space_and_digits(), nullptr, &few),
             (*reader)->read_windows(i, field, nullptr), (*reader)->read_stand_ins(i, field)}) {
         if (!windows || *windows == nullptr) continue;
         event::EventBatch parts((*windows)->size());

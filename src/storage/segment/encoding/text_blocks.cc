@@ -75,11 +75,10 @@ Result<std::vector<BlockString>> locate(const Integers& lengths,
 // Of blocks that are whole and at hand.
 Result<Alphabet> alphabet_of_blocks(std::span<const CompressedBlock> blocks) {
   Alphabet alphabet = 0;
-  std::string text;
   for (const CompressedBlock& block : blocks) {
-    text.resize(block.size);
-    TRY(decompress(block, text.data()));
-    alphabet |= alphabet_of(text);
+    const std::shared_ptr<char[]> text = room_for(block.size);
+    TRY(decompress(block, text.get()));
+    alphabet |= alphabet_of(std::string_view(text.get(), block.size));
   }
   return alphabet;
 }
