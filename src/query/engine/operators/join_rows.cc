@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "data/event/packed_fields.h"
 #include "query/expression/nodes/columns.h"
 
 namespace lynxdb::query {
@@ -87,6 +88,7 @@ event::EventBatch combine(event::EventBatch left, const event::EventBatch& right
   std::vector<event::Field> partners;
   partners.reserve(right.field_count());
   for (const event::Field& field : right.fields()) {
+    if (field.name == event::kPackedFields) continue;  // Only a scan may make references.
     partners.push_back({.name = field.name,
                         .column = event::take(field.column, right_rows),
                         .named = field.named,

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "data/event/label_fields.h"
+#include "data/event/packed_fields.h"
 #include "platform/base/shortcuts.h"
 #include "query/engine/plan/command_descriptor.h"
 #include "query/spl2/traits.h"
@@ -42,6 +43,12 @@ bool add_changed_fields(const spl2::Command& command, const ShapeOfCte& cte, Fie
   }
   const bool is_plain = traits.filters() || keeps_row_count(command);
   return use.only_adds() && !traits.writes() && (is_plain || find_descriptor(command) == nullptr);
+}
+
+// Labels bring columns that nobody has named. And a query that names the packed column could forge
+// a reference to a row that its role hides.
+bool needs_whole_events(const std::string& field) {
+  return event::is_label_request(field) || field == event::kPackedFields;
 }
 
 // The fields of a transaction are put in order when they are unpacked, so no command between may
@@ -109,7 +116,7 @@ void plan_late_fields(Plan& plan, const ShapeOfCte& cte) {
     const spl2::Command& command = plan.commands[end].command;
     FieldSet touched = fields_before(command, FieldSet());
     if (!add_changed_fields(command, cte, touched) || touched.is_unbounded() ||
-        std::ranges::any_of(touched.names(), event::is_label_request) ||
+        std::ranges::any_of(stored_patterns(touched), needs_whole_events) ||
         (transaction != nullptr && !keeps_columns_of(*transaction, command)))
       break;
     if (spl2::arguments_of<spl2::TransactionCommand>(command) != nullptr) transaction = &command;
