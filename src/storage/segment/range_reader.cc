@@ -1,16 +1,19 @@
-#include "storage/segment/range_reader.h"
-
+// ByteSource::read_many(): many ranges of one source in few reads.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <numeric>
 
 #include "platform/base/stop_scope.h"
+#include "storage/segment/byte_source.h"
 #include "storage/segment/encoding/limits.h"
+#include "storage/segment/footer.h"
 
 namespace lynxdb::segment {
 
 namespace {
+
+constexpr std::uint64_t kJoinedBytesMax = 16U << 20U;
 
 struct Joined {
   ByteRange bytes;
@@ -36,11 +39,6 @@ Joined join(std::span<const ByteRange> ranges, std::span<const std::size_t> orde
 }
 
 }  // namespace
-
-Result<std::vector<SharedBytes>> read_ranges(ByteSource& source,
-                                             std::span<const ByteRange> ranges) {
-  return source.read_many(ranges);
-}
 
 Result<std::vector<SharedBytes>> ByteSource::read_many(std::span<const ByteRange> ranges) {
   std::vector<std::size_t> order(ranges.size());

@@ -5,7 +5,6 @@
 
 #include "platform/base/check.h"
 #include "storage/segment/footer_format.h"
-#include "storage/segment/range_reader.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -74,7 +73,7 @@ std::vector<ByteRange> SegmentHead::description_ranges(
 
 Result<Footer> SegmentHead::describe(std::span<const std::size_t> row_groups) const {
   const std::vector<DescriptionPage> pages = description_pages_of(footer_, row_groups);
-  const std::vector<SharedBytes> read = TRY(read_ranges(*source_, description_ranges(row_groups)));
+  const std::vector<SharedBytes> read = TRY(source_->read_many(description_ranges(row_groups)));
   const auto kept = [&](ByteRange page) {
     return std::string_view(pages_).substr(page.offset - footer_.pages[0].bytes.offset, page.size);
   };

@@ -7,7 +7,6 @@
 
 #include "platform/base/hash.h"
 #include "storage/segment/band.h"
-#include "storage/segment/range_reader.h"
 #include "storage/segment/section_writer.h"
 #include "storage/segment/segment_head.h"
 #include "storage/segment/segment_test_support.h"
@@ -43,7 +42,7 @@ std::size_t reads_for_column(const std::string& bytes, std::string_view column,
     ranges.push_back(group.find(*number)->bytes);
   }
   CountingByteSource source(bytes);
-  EXPECT_TRUE(read_ranges(source, ranges));
+  EXPECT_TRUE(source.read_many(ranges));
   return source.reads.size();
 }
 

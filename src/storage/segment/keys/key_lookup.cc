@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "storage/segment/keys/text_keys.h"
-#include "storage/segment/range_reader.h"
 
 namespace lynxdb::segment::keys {
 namespace {
@@ -156,7 +155,7 @@ std::vector<ByteRange> lookup_ranges(const KeyTable& table, const KeyQuery& quer
 Result<std::vector<bool>> look_up(const KeyTable& table, const KeyQuery& query,
                                   ByteSource& source) {
   const std::vector<std::size_t> pages = choose_pages(table, query);
-  Evaluator evaluator(table, pages, TRY(read_ranges(source, page_ranges(table, pages))));
+  Evaluator evaluator(table, pages, TRY(source.read_many(page_ranges(table, pages))));
   GroupBits groups(table.row_groups.count / 64, UINT64_MAX);
   groups.push_back((std::uint64_t{1} << table.row_groups.count % 64) - 1);
   Result<> narrowed = evaluator.narrow(query, groups);

@@ -8,7 +8,6 @@
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
 #include "storage/segment/encoding/compression.h"
-#include "storage/segment/range_reader.h"
 #include "storage/segment/summary/label_kinds.h"
 
 namespace lynxdb::segment::summary {
@@ -291,7 +290,7 @@ Result<Directory> decode_directory(const Footer& footer) { return DirectoryParse
 
 Result<event::StreamTimes> read_stream_times(ByteRange streams, const Footer& footer,
                                              ByteSource& source) {
-  const std::vector<SharedBytes> parts = TRY(read_ranges(source, std::vector{streams}));
+  const std::vector<SharedBytes> parts = TRY(source.read_many(std::vector{streams}));
   std::string_view part = parts.front().view;
   return decoded_times(TRY(take_block(part, kStreamTimesBytesMax)), footer);
 }
@@ -300,7 +299,7 @@ TableReader::TableReader(StoredTable stored, std::vector<SharedBytes> parts)
     : stored_(std::move(stored)), parts_(std::move(parts)) {}
 
 Result<TableReader> TableReader::fetch(StoredTable stored, ByteSource& source) {
-  std::vector<SharedBytes> parts = TRY(read_ranges(source, stored.ranges()));
+  std::vector<SharedBytes> parts = TRY(source.read_many(stored.ranges()));
   return TableReader(std::move(stored), std::move(parts));
 }
 
