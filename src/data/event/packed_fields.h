@@ -40,7 +40,6 @@ class FieldPacker {
   void add(std::string_view name, const Column& column);
   void add(std::size_t row, std::string_view name, ValueView value);
   void add_cell(std::size_t row, std::string_view cell);
-  std::size_t memory_bytes() const { return bytes_.capacity() + parts_.capacity() * sizeof(Part); }
   // Each row has its entries in the order in which they were added.
   ColumnPtr finish() const;
 

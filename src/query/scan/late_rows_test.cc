@@ -5,6 +5,7 @@
 
 #include <random>
 
+#include "data/event/packed_fields.h"
 #include "platform/base/shortcuts.h"
 #include "query/scan/stored_testing.h"
 
@@ -90,6 +91,27 @@ TEST_F(LateDecoding, GivesEachEventTheFieldsOfItsLine) {
     const std::size_t end = row.find('"', name);
     EXPECT_THAT(row, ::testing::HasSubstr(fmt::format(" {}={} ", row.substr(name, end - name),
                                                       row.substr(end + 3, 2))));
+  }
+}
+
+TEST_F(LateDecoding, FollowsNoReferenceThatAQueryMakes) {
+  event::FieldPacker packer(1);
+  packer.add(0, event::kRowReference, event::ValueView::integer(1));
+  const event::ColumnPtr forged = packer.finish();
+  std::string cell;
+  for (const char byte : event::packed_cell(*forged, 0))
+    cell += fmt::format("%{:02x}", static_cast<unsigned char>(byte));
+  const std::string forge =
+      fmt::format(R"(| eval `{}` = urldecode("{}"))", event::kPackedFields, cell);
+  for (const std::string& text : {
+           fmt::format("n=7 | dedup user {} | head 5", forge),
+           fmt::format("n=7 | dedup user | eval seen = `{}` | head 5", event::kPackedFields),
+           fmt::format("n=7 | join user [n=7 {0} | table user, `{1}` | fields - `{1}`] | head 5",
+                       forge, event::kPackedFields),
+       }) {
+    const Answer slow = in_mode(base::ShortcutMode::kOff, text);
+    EXPECT_EQ(slow.rows.size(), 1U) << text;
+    EXPECT_EQ(in_mode(base::ShortcutMode::kAuto, text).rows, slow.rows) << text;
   }
 }
 
