@@ -73,6 +73,23 @@ def test_answers_are_those_of_the_lines(db):
         assert answers(db, reader) == expected
 
 
+@pytest.mark.deployment(settings=SETTINGS)
+@pytest.mark.parametrize("steps", [
+    [{"run": 'eval level="error", took=took*2 | rename status AS req_path'}],
+    [{"run": 'eval _raw=replace(_raw, "500", "200")'}, {"mask": {"field": "user"}}]], ids=["fields", "lines"])
+def test_parsers_read_the_line_whatever_a_pipeline_or_a_delete_does(server, steps):
+    pipeline = {"pipeline": "edit", "match": "status=500", "steps": steps}
+    assert server.request("PUT", "/api/v1/definitions/pipeline/edit", pipeline)[0] < 300
+    push(server, list(entries(3000)))
+    from_lines = answers(server)  # Unflushed events have no notes.
+    server.post("/api/v1/cluster/flush", None)
+    assert answers(server) == from_lines
+    server.post("/api/v1/deletes", {"index": "main", "filter": "status=404", "now": True})
+    rest = answers(server)
+    server.reload({"query.disabled_shortcuts": ["all"]})
+    assert answers(server) == rest != from_lines
+
+
 def read(db, query):
     """The result, and the events that were read for it."""
     data = get(db, "query_range", query=query, start=START + 600 * NS, end=END, step=600)["data"]
