@@ -1,7 +1,7 @@
 // One compact JSON object per line. This is what pipes get, so it must keep up with the scan: what
 // depends on the column alone (order, key text, kind) is settled once per batch.
 #include <algorithm>
-#include <array>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -30,12 +30,11 @@ class NdjsonWriter final : public Writer {
 
   Result<> write(const event::EventBatch& batch) override {
     prepare(batch);
-    const bool rows_differ = std::ranges::any_of(columns_, &PreparedColumn::is_sparse);
     for (std::size_t first = 0; first < batch.rows(); first += kBlockRows) {
       const std::size_t rows = std::min(kBlockRows, batch.rows() - first);
-      find_printed(first, rows_differ ? rows : 1);
+      find_sparse_cells(first, rows);
       for (std::size_t i = 0; i < rows; ++i) {
-        append_row(first + i, printed_[rows_differ ? i : 0]);
+        append_row(first + i, sparse_[i]);
         TRY(out_.flush_if_full());
       }
     }
@@ -43,22 +42,22 @@ class NdjsonWriter final : public Writer {
   }
 
  private:
-  static constexpr std::size_t kBlockRows = 256;
+  static constexpr std::size_t kBlockRows = 2048;
   struct Cell {
     const PreparedColumn* column = nullptr;
-    event::ValueView value{};  // Only of a sparse column.
+    event::ValueView value{};
   };
 
   // A row must cost only as much as it has values. Sparse ones are fetched column by column, as
   // each would otherwise miss the cache several times.
-  void find_printed(std::size_t first, std::size_t rows) {
-    for (std::size_t i = 0; i < rows; ++i) printed_[i].clear();
+  void find_sparse_cells(std::size_t first, std::size_t rows) {
+    if (sparse_.size() < rows) sparse_.resize(rows);
+    for (std::size_t i = 0; i < rows; ++i) sparse_[i].clear();
     for (const PreparedColumn& column : columns_) {
-      for (std::size_t i = 0; !column.is_sparse && i < rows; ++i) printed_[i].push_back({&column});
       if (!column.is_sparse) continue;
       column.column->null_bitmap().for_each_present(first, rows, [&](std::size_t i) {
         if (const event::ValueView value = column.column->view(first + i); !value.is_null())
-          printed_[i].push_back({&column, value});
+          sparse_[i].push_back({&column, value});
       });
     }
   }
@@ -85,6 +84,9 @@ class NdjsonWriter final : public Writer {
       else
         prepared.kind = Kind::kMixed;
     }
+    dense_.clear();
+    for (const PreparedColumn& column : columns_)
+      if (!column.is_sparse) dense_.push_back(&column);
   }
 
   static void prepare_entries(const Column& column, PreparedColumn& prepared) {
@@ -92,22 +94,22 @@ class NdjsonWriter final : public Writer {
       event::append_json_string(entry, prepared.entries.emplace_back());
   }
 
-  void append_row(std::size_t row, const std::vector<Cell>& cells) {
+  void append_row(std::size_t row, std::span<const Cell> sparse) {
     const std::size_t begin = out_.size();
-    for (const Cell& cell : cells) {
-      const PreparedColumn& column = *cell.column;
-      if (column.is_sparse) {
-        out_.append(column.key);
-        cells_.append(cell.value, out_);
-      } else if (column.column->is_null(row)) {
-        if (!column.field->prints_null(row)) continue;
-        out_.append(column.key);
-        out_.append("null");
-      } else {
-        out_.append(column.key);
-        append_cell(column, row);
+    const auto append_sparse_before = [&](const PreparedColumn* end) {
+      for (; !sparse.empty() && sparse.front().column < end; sparse = sparse.subspan(1)) {
+        out_.append(sparse.front().column->key);
+        cells_.append(sparse.front().value, out_);
       }
+    };
+    for (const PreparedColumn* column : dense_) {
+      append_sparse_before(column);
+      const bool is_null = column->column->is_null(row);
+      if (is_null && !column->field->prints_null(row)) continue;
+      out_.append(column->key);
+      is_null ? out_.append("null") : append_cell(*column, row);
     }
+    append_sparse_before(columns_.data() + columns_.size());
     // Every key starts with a comma; the first one's becomes the brace.
     if (out_.size() == begin)
       out_.append('{');
@@ -141,7 +143,8 @@ class NdjsonWriter final : public Writer {
   OutputBuffer& out_;
   JsonCells cells_;
   std::vector<PreparedColumn> columns_;
-  std::array<std::vector<Cell>, kBlockRows> printed_;  // For each row of a block.
+  std::vector<const PreparedColumn*> dense_;
+  std::vector<std::vector<Cell>> sparse_;  // For each row of a block.
 };
 
 }  // namespace
