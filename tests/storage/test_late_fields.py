@@ -33,7 +33,8 @@ STEPS = [
     "foreach app1*_size [eval <<FIELD>>_x = n]", "spath output=u path=user", "makemv delim=\".\" ip", "nomv code",
 ]
 ENDS = [
-    "head 40", "head 40", "tail 30", "where n % 50 = 1", "sort -n | head 20", "head 9 | tojson", "head 5 | transpose",
+    "head 40", "head 40", "eval r = n % 50 | where r = 1", "tail 30", "where n % 50 = 1", "sort -n | head 20",
+    "head 9 | tojson", "head 5 | transpose",
     "head 20 | table *", "head 20 | fillnull", "fillnull | stats count by code, app9_word", "head 30 | describe",
     "filldown | stats count by code, req.took", "stats count(app1*), max(*took*) by host", "addtotals | stats count",
     "addtotals app2*_size | stats max(Total)", "fields app3*, n | head 50", "stats first(code), list(app3_size)",

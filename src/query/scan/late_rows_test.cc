@@ -63,6 +63,7 @@ TEST_F(LateDecoding, GivesTheAnswersOfTheSlowPath) {
            "| sort took_ms, n | reverse",
            "| sort took_ms, n | dedup user | head 20 | tojson",
            "| eval odd = n % 2 | where odd = 1 | head 500 | fields app1*, user",
+           "| eval odd = n % 2 | where odd = 1 | rename code AS app1_word",
            "| transaction user maxpause=1m | head 30",
            "| transaction user rules=splunk | where eventcount > 9 | sort -duration, _time",
            "| transaction user mvlist=code | eval x = 1 | tail 5",

@@ -102,8 +102,8 @@ bool ignores_other_columns(const spl2::Pipeline& sample) {
 
 }  // namespace
 
-void plan_late_fields(Plan& plan, const ShapeOfCte& cte) {
-  if (!plan.scan.all_fields || plan.sources.empty() ||
+void plan_late_fields(Plan& plan, const QueryOptions& options, const PlanContext& context) {
+  if (!plan.scan.all_fields || plan.sources.empty() || context.reads_view ||
       !base::is_enabled(base::Shortcut::kLateFields) ||
       std::ranges::any_of(plan.sources, &spl2::SourceName::cte) ||
       std::ranges::any_of(plan.commands, rereads, &PlannedCommand::command))
@@ -115,14 +115,19 @@ void plan_late_fields(Plan& plan, const ShapeOfCte& cte) {
   for (; end < plan.commands.size(); ++end) {
     const spl2::Command& command = plan.commands[end].command;
     FieldSet touched = fields_before(command, FieldSet());
-    if (!add_changed_fields(command, cte, touched) || touched.is_unbounded() ||
+    if (!add_changed_fields(command, context.cte, touched) || touched.is_unbounded() ||
         std::ranges::any_of(stored_patterns(touched), needs_whole_events) ||
         (transaction != nullptr && !keeps_columns_of(*transaction, command)))
       break;
     if (spl2::arguments_of<spl2::TransactionCommand>(command) != nullptr) transaction = &command;
     early.add(touched);
   }
-  if (end <= plan.transforms) return;
+  // A subsearch would lose the filter that its `join` gives to the workers.
+  const bool filters_late =
+      options.newest_first && context.default_sources.empty() && end == plan.commands.size() &&
+      std::ranges::any_of(std::span(plan.commands).subspan(plan.whole_filters), is_filter,
+                          &PlannedCommand::command);
+  if (end <= plan.transforms && !filters_late) return;
   // Hints and `dedup` look at the fields of later commands as they leave the scan.
   for (const PlannedCommand& planned : std::span(plan.commands).subspan(end)) {
     const FieldSet read = fields_before(planned.command, FieldSet());
@@ -130,8 +135,9 @@ void plan_late_fields(Plan& plan, const ShapeOfCte& cte) {
   }
   const auto operators = std::span(plan.commands).first(end).subspan(plan.transforms);
   plan.late_end = end;
-  plan.scan.late = {.early = stored_patterns(early),
-                    .by_reference = !plan.scan.limit && lets_few_rows_out(operators)};
+  plan.scan.late = {
+      .early = stored_patterns(early),
+      .by_reference = options.newest_first && !plan.scan.limit && lets_few_rows_out(operators)};
   base::note_taken(base::Shortcut::kLateFields);
 }
 

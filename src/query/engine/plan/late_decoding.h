@@ -9,8 +9,9 @@
 
 namespace lynxdb::query {
 
-// Sets `scan.late` and `late_end`, if whole events pass through an operator.
-void plan_late_fields(Plan& plan, const ShapeOfCte& cte);
+// Sets `scan.late` and `late_end`, if whole events pass through an operator, or through a filter
+// that the store cannot apply.
+void plan_late_fields(Plan& plan, const QueryOptions& options, const PlanContext& context);
 
 // The place of a command with wildcards, such as `stats avg(took*)`, whose columns a scan of its
 // own can find. The pipeline is then planned as if they had been named.

@@ -198,8 +198,7 @@ void plan_scan(Plan& plan, const QueryOptions& options, const PlanContext& conte
   request_view_states(plan);
   if (options.describes_shards) describe_shard(plan, options);
   if (options.describes_shards && !context.has_private_filter) describe_limit(plan);
-  if (!context.reads_view) plan_late_fields(plan, context.cte);
-  if (plan.scan.late && !options.newest_first) plan.scan.late->by_reference = false;
+  plan_late_fields(plan, options, context);
   narrow_to_time_range(plan.scan, options);
   if (!options.newest_first || !plan.partial_aggregation || context.reads_view) return;
   std::vector<spl2::Command> shard;

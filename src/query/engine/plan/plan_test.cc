@@ -150,6 +150,9 @@ TEST(Scan, LeavesFieldsInTheStoreIfFewRowsComeOut) {
   const auto sorted = late("| sort a");
   ASSERT_TRUE(sorted);
   EXPECT_FALSE(sorted->by_reference);
+  const auto filtered = late("| eval b = a * 2 | where b > 1");
+  ASSERT_TRUE(filtered);
+  EXPECT_FALSE(filtered->by_reference);
   EXPECT_FALSE(late("| where a > 1"));
   EXPECT_FALSE(late("| dedup a | table b"));
   EXPECT_FALSE(late("| join a [| where b > 1]"));

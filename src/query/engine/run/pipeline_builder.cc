@@ -71,8 +71,10 @@ std::size_t end_of_parallel(const Plan& plan) {
   return plan.scan.late ? plan.late_end : plan.commands.size();
 }
 
-bool has_head_after_shard(const Plan& plan) {
-  return std::holds_alternative<spl2::HeadCommand>(plan.commands[plan.transforms].command.node);
+// No operator holds the rows of the workers back.
+bool streams_rows(const Plan& plan) {
+  return plan.transforms == plan.commands.size() ||
+         std::holds_alternative<spl2::HeadCommand>(plan.commands[plan.transforms].command.node);
 }
 
 // The others only pass rows on, run pipelines of their own, or wait for the object store.
@@ -249,7 +251,7 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
   }
   if (TransformPtr drop = searches_other_scans_ ? nullptr : drop_attached_values(plan))
     shard.transforms.push_back(std::move(drop));
-  if (plan.scan.late && !has_head_after_shard(plan))
+  if (plan.scan.late && !streams_rows(plan))
     shard.transforms.push_back(make_packing(*plan.scan.late, Packs::kSparse));
   if (!plan.partial_aggregation) return shard;
   shard.stage =
@@ -334,7 +336,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
 Result<OperatorPtr> PipelineBuilder::add_late_operators(const Plan& plan, Opened opened,
                                                         LateFields late) {
   // The first hits of a search are shown at once.
-  WholeEventsOptions options{.gathers = !has_head_after_shard(plan)};
+  WholeEventsOptions options{.gathers = !streams_rows(plan)};
   OperatorPtr rows = std::move(opened.rows);
   for (std::size_t i = opened.commands; i < plan.late_end; ++i) {
     if (const auto* transaction =
