@@ -13,12 +13,15 @@
 #include "platform/base/problems.h"
 #include "platform/io/object_store.h"
 #include "platform/retention/now.h"
-#include "query/execution/scan_memory.h"
 #include "services/auth/root_key.h"
 #include "services/host/flush.h"
 #include "services/messages/change_barrier.h"
 #include "services/messages/messenger.h"
 #include "services/queries/event_reader.h"
+
+namespace lynxdb::query {
+struct QueryPools;
+}
 
 namespace lynxdb::deletes {
 class Eraser;
