@@ -257,7 +257,11 @@ ColumnPtr compare_lines_with_fields(const EventBatch& batch) {
   const std::vector<LineMarks> marks(lists.lists.begin(), lists.lists.end());
   LineComparer comparer(batch);
   LabelColumn notes;
+  const std::span<const std::string_view> texts = (*lines)->string_values();
   for (std::size_t row = 0; row < batch.rows(); ++row) {
+    // The lines lie far apart, and nothing has read them since they came.
+    const std::string_view next = row + 8 < texts.size() ? texts[row + 8].substr(0, 512) : "";
+    for (std::size_t at = 0; at < next.size(); at += 64) __builtin_prefetch(&next[at]);
     const ValueView line = (*lines)->view(row);
     if (known != nullptr && (*known)->view(row).type() == Type::kString)
       notes.append((*known)->view(row).as_string());

@@ -12,8 +12,10 @@
 #include "data/event/line_fields.h"
 #include "platform/base/check.h"
 #include "platform/base/hash.h"
+#include "platform/base/stop_scope.h"
 #include "storage/segment/attached_index.h"
 #include "storage/segment/band.h"
+#include "storage/segment/encoding/distinct_texts.h"
 #include "storage/segment/log_positions.h"
 #include "storage/segment/row_group_encoder.h"
 #include "storage/segment/section_writer.h"
@@ -104,6 +106,26 @@ std::uint64_t text_form_bytes(const Column& column) {
         value.type() == event::Type::kString ? value.as_string().size() : event::text(value).size();
   }
   return bytes;
+}
+
+// The encoder and each section would otherwise hash every row of a label anew.
+void code_labels(EventBatch& batch) {
+  constexpr std::size_t kProbeRows = 512;
+  constexpr std::size_t kLabelValuesMax = 512;
+  for (const event::Field& field : batch.fields()) {
+    const Column& column = *field.column;
+    if (column.kind() != Kind::kString || column.has_nulls() || column.size() < kProbeRows ||
+        field.name == event::kRaw)
+      continue;
+    std::optional<DistinctTexts> found = distinct_texts(column.string_values().first(kProbeRows));
+    if (!found || found->entries.size() > kProbeRows / 4) continue;
+    found = distinct_texts(column.string_values());
+    if (!found || found->entries.size() > std::min(kLabelValuesMax, column.size() / 16)) continue;
+    // Setting a field that exists moves none of them.
+    batch.set(field.name,
+              Column::dictionary(std::move(found->codes),
+                                 Column::strings(std::move(found->entries), column.owners())));
+  }
 }
 
 ColumnChunk chunk_of(const ChunkStats& stats, std::uint32_t column) {
@@ -229,6 +251,9 @@ Result<> SegmentWriter::Impl::write_row_group() {
   if (pending_rows == 0) return {};
   // Columns without any value are not stored.
   EventBatch batch = without_empty_columns(event::concat(pending));
+  // A stop can leave columns empty without an error.
+  if (base::must_stop()) return Error{ErrorCode::kCancelled, "the writing was stopped"};
+  code_labels(batch);
   if (options.feature_level >= base::FeatureLevel::kLevel11)
     if (ColumnPtr notes = event::compare_lines_with_fields(batch))
       batch.set(event::kLineFields, std::move(notes));

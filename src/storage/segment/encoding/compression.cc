@@ -12,9 +12,6 @@
 namespace lynxdb::segment {
 namespace {
 
-// Level 1 is three times as fast as the default and gives away a tenth of the size on logs.
-constexpr int kZstdLevel = 1;
-
 struct FreeContext {
   void operator()(ZSTD_CCtx* context) const { ZSTD_freeCCtx(context); }
   void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
@@ -38,7 +35,7 @@ struct CompressedBytes {
   std::size_t size = 0;           // 0 if they were not compressed.
 };
 
-CompressedBytes compressed(std::string_view bytes, Compression method) {
+CompressedBytes compressed(std::string_view bytes, Compression method, int zstd_level) {
   CompressedBytes out;
   if (method == Compression::kLz4 && bytes.size() <= LZ4_MAX_INPUT_SIZE) {
     const int size = static_cast<int>(bytes.size());
@@ -50,7 +47,7 @@ CompressedBytes compressed(std::string_view bytes, Compression method) {
     const std::size_t room = ZSTD_compressBound(bytes.size());
     out.bytes = std::make_unique_for_overwrite<char[]>(room);
     const std::size_t written = ZSTD_compressCCtx(compressor(), out.bytes.get(), room, bytes.data(),
-                                                  bytes.size(), kZstdLevel);
+                                                  bytes.size(), zstd_level);
     out.size = ZSTD_isError(written) != 0 ? 0 : written;
   }
   return out;
@@ -77,8 +74,9 @@ Result<CompressedBlock> take_block(base::ByteReader& in, std::size_t size_max, c
 
 }  // namespace
 
-void put_compressed(std::string_view bytes, Compression method, std::string& out) {
-  const CompressedBytes smaller = bytes.empty() ? CompressedBytes() : compressed(bytes, method);
+void put_compressed(std::string_view bytes, Compression method, std::string& out, int zstd_level) {
+  const CompressedBytes smaller =
+      bytes.empty() ? CompressedBytes() : compressed(bytes, method, zstd_level);
   const bool stored = smaller.size == 0 || smaller.size >= bytes.size();
   base::put_fixed(static_cast<std::uint8_t>(stored ? Compression::kNone : method), out);
   base::put_varint(bytes.size(), out);

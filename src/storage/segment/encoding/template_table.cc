@@ -151,17 +151,18 @@ Result<> check_optional_parts(TemplateView parts, std::span<const SlotSpec> spec
 }  // namespace
 
 void put_template_table(const TableDraft& table, Compression compression, std::string& out) {
-  // Every search fetches all tables, and zstd makes large ones a third smaller than LZ4 does.
+  // Every search fetches all tables, so large ones are worth more effort than other blocks.
   constexpr std::size_t kLargeTableBytes = 8192;
-  if (compression == Compression::kLz4 && table.literals.size() >= kLargeTableBytes)
-    compression = Compression::kZstd;
+  const bool is_large = table.literals.size() >= kLargeTableBytes;
+  const int zstd_level = is_large ? 5 : 1;
+  if (compression == Compression::kLz4 && is_large) compression = Compression::kZstd;
   base::put_varint(table.sizes.size(), out);
   base::put_varint(table.parts.size(), out);
   base::put_varint(table.literals.size(), out);
-  put_compressed(shapes_of(table), compression, out);
+  put_compressed(shapes_of(table), compression, out, zstd_level);
   const std::string_view literals = table.literals;
   for (std::size_t at = 0; at < literals.size(); at += kLiteralBlockBytes)
-    put_compressed(literals.substr(at, kLiteralBlockBytes), compression, out);
+    put_compressed(literals.substr(at, kLiteralBlockBytes), compression, out, zstd_level);
 }
 
 Result<> TemplateLiterals::load_blocks(std::size_t begin, std::size_t end) const {

@@ -1,6 +1,7 @@
 #include "storage/segment/summary/copy_finder.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -49,6 +50,23 @@ std::uint64_t hash_of_text(const event::Column& column, std::size_t row) {
   return value.as_string().empty() ? 0 : base::xxh3(value.as_string());
 }
 
+// hash_of_text(), once for each entry of a dictionary.
+class TextHashes {
+ public:
+  explicit TextHashes(const event::Column& column) : column_(column) {
+    if (column.kind() != event::Kind::kDictionary || column.has_nulls()) return;
+    for (std::size_t i = 0; i < column.dictionary()->size(); ++i)
+      of_entries_.push_back(hash_of_text(*column.dictionary(), i));
+  }
+  std::uint64_t of(std::size_t row) const {
+    return of_entries_.empty() ? hash_of_text(column_, row) : of_entries_[column_.codes()[row]];
+  }
+
+ private:
+  const event::Column& column_;
+  std::vector<std::uint64_t> of_entries_;
+};
+
 // For each row a hash of the tenant and these fields, or 0 unless it is pushed. Shippers may order
 // and spell names differently, so only the values count. Empty if no row is pushed.
 std::vector<std::uint64_t> hash_fields(const event::EventBatch& batch,
@@ -57,17 +75,20 @@ std::vector<std::uint64_t> hash_fields(const event::EventBatch& batch,
                                        std::vector<std::string_view> EntryFields::* fields) {
   if (std::ranges::none_of(forms, &EntryFields::is_pushed)) return {};
   const event::ColumnPtr* const tenants = batch.find("tenant");
-  std::vector<std::vector<const event::Column*>> columns(forms.size());
+  std::map<const event::Column*, TextHashes> all;
+  std::vector<std::vector<const TextHashes*>> columns(forms.size());
   for (std::size_t i = 0; i < forms.size(); ++i) {
-    if (tenants != nullptr) columns[i].push_back(tenants->get());
-    for (const std::string_view name : forms[i].*fields)
-      if (const event::ColumnPtr* column = batch.find(name)) columns[i].push_back(column->get());
+    const auto add = [&](const event::ColumnPtr* column) {
+      if (column != nullptr)
+        columns[i].push_back(&all.try_emplace(column->get(), **column).first->second);
+    };
+    add(tenants);
+    for (const std::string_view name : forms[i].*fields) add(batch.find(name));
   }
   std::vector<std::uint64_t> hashes(batch.rows());
   for (std::size_t row = 0; row < hashes.size(); ++row) {
     if (!forms[names.list_of_row[row]].is_pushed) continue;
-    for (const event::Column* column : columns[names.list_of_row[row]])
-      hashes[row] += hash_of_text(*column, row);
+    for (const TextHashes* column : columns[names.list_of_row[row]]) hashes[row] += column->of(row);
     hashes[row] |= 1U;
   }
   return hashes;
@@ -102,16 +123,21 @@ std::vector<std::uint32_t> CopyFinder::add(const event::EventBatch& batch) {
   continue_part(nullptr);
   const std::span<const std::int64_t> times = (*batch.find(event::kTime))->int_values();
   note_streams(times, streams);
-  const auto metadata = hash_fields(batch, names, forms, &EntryFields::metadata);
+  std::vector<std::uint64_t> hashes = hash_fields(batch, names, forms, &EntryFields::metadata);
   const event::ColumnPtr* const lines = batch.find(event::kRaw);
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    if (streams[row] == 0) continue;
+    if (lines != nullptr) prefetch_text((*lines)->string_values(), row);
+    hashes[row] += base::mix64(streams[row] + static_cast<std::uint64_t>(times[row])) +
+                   (lines != nullptr ? hash_of_text(**lines, row) : 0);
+  }
   const std::uint32_t earlier = entries_.size();
   std::vector<std::uint32_t> first_rows;  // Of the entries from `earlier` on.
   std::vector<std::uint32_t> copies;
   for (std::uint32_t row = 0; row < batch.rows(); ++row) {
     if (streams[row] == 0) continue;
-    if (lines != nullptr) prefetch_text((*lines)->string_values(), row);
-    const std::uint64_t entry = base::mix64(streams[row] + static_cast<std::uint64_t>(times[row])) +
-                                metadata[row] + (lines != nullptr ? hash_of_text(**lines, row) : 0);
+    if (row + 16 < hashes.size()) entries_.prefetch(hashes[row + 16]);
+    const std::uint64_t entry = hashes[row];
     const std::uint32_t number = entries_.of(entry);
     if (number == earlier + first_rows.size()) {
       first_rows.push_back(row);

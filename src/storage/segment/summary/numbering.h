@@ -24,6 +24,9 @@ class Numbering {
     return slot != 0 ? slot - 1 : add(key, slot);
   }
 
+  // For a table that is larger than the processor's caches.
+  void prefetch(Key key) const { __builtin_prefetch(&slots_[hash(key) & (slots_.size() - 1)]); }
+
   std::uint32_t size() const { return static_cast<std::uint32_t>(keys_.size()); }
   const std::vector<Key>& keys() const { return keys_; }
 
