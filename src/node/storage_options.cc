@@ -78,7 +78,8 @@ storage::StoreOptions storage_options(const config::ServerConfig& config) {
   };
   options.dedup = {.window = duration_cast<std::chrono::seconds>(config.ingest.dedup_window),
                    .batches_max = config.ingest.dedup_max_batches,
-                   .total_max = shares.retry_ids_bytes / storage::DedupOptions::kIdBytes};
+                   .total_max = shares.retry_ids_bytes / storage::DedupOptions::kIdBytes,
+                   .unarchived_min = storage::DedupOptions().total_max};
   options.buffer_bytes = shares.buffer_bytes;
   options.compaction.interval = in_ms(from.compaction_interval);
   options.compaction.workers = from.compaction_workers;

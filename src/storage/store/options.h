@@ -87,6 +87,7 @@ struct DedupOptions {
   // Of all partitions together, batches and events. Beyond it the oldest go,
   // whichever partition they are of.
   std::size_t total_max = 10'000'000;
+  std::size_t unarchived_min = 0;  // Below level 11 an evicted id is lost, so this many may stay.
 };
 
 struct CompactionOptions {

@@ -319,6 +319,15 @@ TEST(StoreRetry, IsStoredAgainBelowLevel11OnceItsIdIsEvicted) {
   for (std::uint32_t n = 0; n < 3; ++n) EXPECT_TRUE(is_stored(n)) << n;
 }
 
+TEST(StoreRetry, IsRecognisedBelowLevel11BeyondASmallNodesShare) {
+  const auto node = std::make_unique<TestNode>();
+  node->options.dedup = {.total_max = 8, .unarchived_min = 100};
+  ASSERT_TRUE(node->open());
+  for (const bool is_retry : {false, true})
+    for (int n = 0; n < 20; ++n)
+      EXPECT_EQ(append(*node, request(events({"a"}), std::to_string(n), 1)).duplicate, is_retry);
+}
+
 // --- Refusals ------------------------------------------------------------------------------------
 
 TEST(StoreRefusal, OfWhatNoSegmentWouldTake) {

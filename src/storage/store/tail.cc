@@ -208,7 +208,7 @@ void Tail::forget_oldest_ids() {
     has_too_many_ids_ = archives && ids > dedup_.total_max;
     return ids;
   };
-  if (shed(0) <= dedup_.total_max) return;
+  if (shed(0) <= std::max(dedup_.total_max, archives ? 0 : dedup_.unarchived_min)) return;
   std::int64_t now_ns = 0;
   for (const auto& [id, log] : partitions_) now_ns = std::max(now_ns, log.windows().newest_ns());
   std::int64_t oldest_ns = now_ns;
