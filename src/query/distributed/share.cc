@@ -286,7 +286,9 @@ void ShareAnswer::report(const ShareReport& report) {
 
 bool is_lost(const query::Execution& execution, const Error& error) {
   // What the query itself met would be met again.
-  return execution.cancellation.check() && error.code != ErrorCode::kOutOfBudget &&
+  const bool is_too_large =
+      error.code == ErrorCode::kOutOfBudget && error.cause != ErrorCause::kPoolFull;
+  return execution.cancellation.check() && !is_too_large &&
          error.code != ErrorCode::kInvalidArgument;
 }
 

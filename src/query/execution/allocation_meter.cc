@@ -60,7 +60,8 @@ void AllocationMeter::add(std::int64_t bytes) {
   const std::size_t allowed = limit - (std::min(budget.peak_bytes(), limit) / 4);
   if (std::cmp_less_equal(unreserved, std::max(allowed, slack))) return;
   if (limit < budget.own_limit_bytes() && budget.is_limited_by_pool())
-    return execution_.cancellation.fail(pool_exhausted(budget, "the query"));
+    return execution_.cancellation.fail(
+        pool_exhausted(budget, "the query").caused_by(ErrorCause::kNone));
   execution_.cancellation.fail(
       {ErrorCode::kOutOfBudget,
        fmt::format("allocated {} bytes, more than the query's memory limit of {} bytes "

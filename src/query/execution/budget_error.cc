@@ -15,12 +15,15 @@ Error costly_search(std::size_t pattern_bytes, std::size_t text_bytes) {
 }
 
 Error pool_exhausted(const base::MemoryBudget& budget, std::string_view command) {
+  // A query that takes most of the pool itself would fail again, so no retry is invited.
+  const base::MemoryPool& pool = *budget.node_pool();
+  const bool is_too_large = &budget != &pool && budget.peak_bytes() > pool.limit_bytes() / 2;
   return Error{ErrorCode::kOutOfBudget,
                fmt::format("{}: needs more memory than is left in the node's query pool of {} "
                            "bytes (query.global_query_pool_bytes)",
-                           command, budget.node_pool()->limit_bytes()),
+                           command, pool.limit_bytes()),
                "retry when fewer queries run, work on fewer rows or fields, or enlarge the pool"}
-      .caused_by(ErrorCause::kPoolFull);
+      .caused_by(is_too_large ? ErrorCause::kNone : ErrorCause::kPoolFull);
 }
 
 Error out_of_memory(const base::MemoryBudget& budget, std::string_view command) {

@@ -42,5 +42,17 @@ TEST(OutOfMemory, NamesTheBudgetThatRefused) {
   EXPECT_NE(refusal(5000).message.find("query.global_query_pool_bytes"), std::string::npos);
 }
 
+TEST(OutOfMemory, InvitesNoRetryOfAQueryThatFillsThePoolItself) {
+  SpillSpace no_disk("", 0);
+  base::MemoryPool pool(1000);
+  Execution execution(5000, no_disk, nullptr, &pool);
+  base::MemoryReservation held(execution.memory);
+  ASSERT_TRUE(held.resize(800));
+  EXPECT_FALSE(held.resize(1001));
+  const Error error = out_of_memory(execution.memory, "sort");
+  EXPECT_EQ(error.cause, ErrorCause::kNone);
+  EXPECT_NE(error.message.find("query.global_query_pool_bytes"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace lynxdb::query

@@ -17,9 +17,12 @@ class AnswerMemory {
       : pools_(std::move(pools)), budget_(SIZE_MAX, &pools_->queries) {}
   ~AnswerMemory() { budget_.release(budget_.used_bytes()); }
 
+  // For a query that writes: its rows come after the write, which a retry would repeat.
+  void never_refuse() { may_refuse_ = false; }
+
   // Thread-safe.
   Result<> add(std::size_t bytes) {
-    if (budget_.try_reserve(bytes)) return {};
+    if (budget_.try_reserve(bytes) || !may_refuse_) return {};
     Error error = query::pool_exhausted(budget_, "the answer");
     error.suggestion = "retry, ask for fewer rows, or use POST /api/v1/query/stream";
     return error;
@@ -35,6 +38,7 @@ class AnswerMemory {
  private:
   const std::shared_ptr<query::QueryPools> pools_;
   base::MemoryBudget budget_;
+  bool may_refuse_ = true;
 };
 
 }  // namespace lynxdb::queries

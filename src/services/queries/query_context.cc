@@ -137,7 +137,9 @@ Result<TimeBounds> QueryContext::time_bounds(std::string_view from, std::string_
 }
 
 void QueryContext::allow_writes(const spl2::Query& query, std::shared_ptr<lookups::Writer> writer) {
-  if (spl2::first_write(query) != nullptr) writer_ = std::move(writer);
+  if (spl2::first_write(query) == nullptr) return;
+  writer_ = std::move(writer);
+  answer_memory_->never_refuse();
 }
 
 scan::SegmentOpener* QueryContext::segment_opener() const {

@@ -94,8 +94,10 @@ TEST_F(QueryServiceTest, AnAnswerIsChargedToThePoolUntilItIsDropped) {
   const auto pools = std::make_shared<query::QueryPools>(1000);
   {
     AnswerMemory answer(pools);
-    ASSERT_TRUE(answer.add(600));
-    EXPECT_EQ(answer.add(401).error().cause, ErrorCause::kPoolFull);
+    ASSERT_TRUE(answer.add(400));
+    EXPECT_EQ(answer.add(601).error().cause, ErrorCause::kPoolFull);
+    answer.never_refuse();
+    EXPECT_TRUE(answer.add(601)) << "the query has written, and must not be sent again";
     ASSERT_TRUE(answer.resize(100));
     EXPECT_EQ(pools->queries.used_bytes(), 100U);
   }
