@@ -3,8 +3,15 @@ if(LYNXDB_UI)
   find_program(LYNXDB_NODE NAMES node nodejs NO_CACHE)
   find_program(LYNXDB_NPM npm NO_CACHE)
   if(NOT LYNXDB_NODE OR NOT LYNXDB_NPM)
-    message(FATAL_ERROR "The web page is built with node and npm: run scripts/install-deps, "
+    message(FATAL_ERROR "The web page needs Node.js 26 or later and npm: put them on the PATH, "
                         "or leave the page out with -DLYNXDB_UI=OFF")
+  endif()
+  execute_process(COMMAND "${LYNXDB_NODE}" --version
+    OUTPUT_VARIABLE node_version OUTPUT_STRIP_TRAILING_WHITESPACE)
+  string(REGEX REPLACE "^v" "" node_version "${node_version}")
+  if(NOT node_version VERSION_GREATER_EQUAL 26)
+    message(FATAL_ERROR "The web page needs Node.js 26 or later, but ${LYNXDB_NODE} is version '${node_version}': "
+                        "put a newer node first on the PATH, or leave the page out with -DLYNXDB_UI=OFF")
   endif()
   set(page_source "${CMAKE_BINARY_DIR}/page/page_files.cc")
   add_custom_target(lynxdb_page_source

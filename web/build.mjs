@@ -1,12 +1,11 @@
 // Builds the page into one flat folder, which CMake embeds: node build.mjs OUTDIR
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { basename, join, relative } from "node:path";
 import { brotliCompressSync, gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { buildManual } from "./manual.mjs";
 
-const here = dirname(fileURLToPath(import.meta.url));
+const here = import.meta.dirname;
 
 /**
  * esbuild makes a chunk for each combination of dynamic imports that share a module, and many small
@@ -91,7 +90,7 @@ export async function buildPage({ minify }) {
   return files;
 }
 
-if (resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   const folder = process.argv[2];
   if (!folder) throw new Error("usage: node build.mjs OUTDIR");
   const files = await buildPage({ minify: true });

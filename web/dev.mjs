@@ -1,9 +1,8 @@
 // The page from its sources, in front of a running server: node dev.mjs [SERVER_URL] [PORT]
 // The browser reloads when a source changes.
-import { readdirSync, statSync } from "node:fs";
+import { watch } from "node:fs";
 import { createServer, request } from "node:http";
-import { extname } from "node:path";
-import { fileURLToPath } from "node:url";
+import { extname, join } from "node:path";
 import { buildPage } from "./build.mjs";
 
 const [server = "http://127.0.0.1:3100", port = "5173"] = process.argv.slice(2);
@@ -14,28 +13,23 @@ const TYPES = {
   ".svg": "image/svg+xml",
 };
 const RELOAD = '<script>new EventSource("/reload").onmessage = () => location.reload()</script>';
-const sources = fileURLToPath(new URL("src", import.meta.url));
 const browsers = new Set();
 let files = new Map();
-let builtAt = 0;
+let building = rebuild();
+let pause;
 
-function changedAt(path) {
-  const stat = statSync(path, { throwIfNoEntry: false });
-  const inside = stat?.isDirectory()
-    ? readdirSync(path).map((name) => changedAt(`${path}/${name}`))
-    : [];
-  return Math.max(stat?.mtimeMs ?? 0, ...inside);
+async function rebuild() {
+  // esbuild has printed what is wrong.
+  files = await buildPage({ minify: false }).catch(() => files);
+  for (const browser of browsers) browser.write("data: reload\n\n");
 }
 
-// Node.js 18 cannot watch a tree on Linux.
-async function rebuild() {
-  if (changedAt(sources) > builtAt) {
-    builtAt = Date.now();
-    // esbuild has printed what is wrong.
-    files = await buildPage({ minify: false }).catch(() => files);
-    for (const browser of browsers) browser.write("data: reload\n\n");
-  }
-  setTimeout(rebuild, 300);
+// Saving a file gives several events. Builds run in turn, so that an older one never ends last.
+function rebuildSoon() {
+  clearTimeout(pause);
+  pause = setTimeout(() => {
+    building = building.then(rebuild);
+  }, 50);
 }
 
 function forward(incoming, response) {
@@ -49,7 +43,8 @@ function forward(incoming, response) {
   incoming.pipe(outgoing);
 }
 
-await rebuild();
+watch(join(import.meta.dirname, "src"), { recursive: true }, rebuildSoon);
+await building;
 createServer((incoming, response) => {
   if (incoming.url === "/reload") {
     browsers.add(response.writeHead(200, { "Content-Type": "text/event-stream" }));

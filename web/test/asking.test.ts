@@ -1,7 +1,7 @@
 // The query line, the time range and the histogram.
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import commands from "../src/spl/commands.json";
+import commands from "../src/spl/commands.json" with { type: "json" };
 import { Visitor } from "./support/browser";
 import { becomes, comesToMatch } from "./support/eventually";
 import {

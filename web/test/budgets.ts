@@ -142,7 +142,7 @@ function scrollThrough(me: Visitor, count: number) {
   return me.page.getByRole("listbox").evaluate(async (list, rows) => {
     const frames: number[] = [];
     const frame = () => new Promise<number>(requestAnimationFrame);
-    for (let last = await frame(); list.scrollTop < rows * 24; ) {
+    for (let last = await frame(); list.scrollTop < rows * 24;) {
       list.scrollTop += Math.min(720, 240 + frames.length);
       const now = await frame();
       frames.push(now - last);

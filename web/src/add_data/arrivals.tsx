@@ -36,7 +36,7 @@ function Grown({ index, added }: { index: Index; added: number }) {
 
 export function Arrivals() {
   const load = usePoll(loadIndexes, POLL_MS);
-  const atFirst = useRef<Map<string, number>>();
+  const atFirst = useRef<Map<string, number> | undefined>(undefined);
   const indexes = load.data.value?.indexes;
   if (!indexes) return <LastKnown of={[load]} />;
   if (indexes.some(({ event_count }) => event_count == null))

@@ -14,11 +14,13 @@ interface Failure {
 }
 
 export class ApiError extends Error {
-  constructor(
-    readonly status: number,
-    readonly failure: Failure,
-  ) {
+  readonly status: number;
+  readonly failure: Failure;
+
+  constructor(status: number, failure: Failure) {
     super(failure.message);
+    this.status = status;
+    this.failure = failure;
   }
 }
 

@@ -9,7 +9,7 @@ const library = deferred(() => import("./plot"));
 
 export function usePlot(data: TimeData, kind: ChartKind) {
   const frame = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot>();
+  const plot = useRef<uPlot | undefined>(undefined);
   const latest = useRef(data);
   latest.current = data;
   const [, setDrawn] = useState({});

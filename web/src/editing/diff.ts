@@ -21,7 +21,7 @@ export function diffTexts(before: string, after: string): DiffLine[] {
           ? common(i + 1, j + 1) + 1
           : Math.max(common(i + 1, j), common(i, j + 1));
   const lines: DiffLine[] = [];
-  for (let i = 0, j = 0; i < old.length || j < fresh.length; ) {
+  for (let i = 0, j = 0; i < old.length || j < fresh.length;) {
     const isRemoved =
       j === fresh.length || (i < old.length && common(i + 1, j) >= common(i, j + 1));
     const sign = old[i] === fresh[j] ? " " : isRemoved ? "-" : "+";

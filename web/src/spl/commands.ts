@@ -1,7 +1,7 @@
 // The server's command table. The page needs it before any request, so commands.json is a copy of
 // `command_details` from /api/v1/language; a browser test fails if they differ. The build keeps
 // only the traits.
-import table from "./commands.json";
+import table from "./commands.json" with { type: "json" };
 
 export type Trait =
   | "leading"

@@ -111,7 +111,7 @@ function termsOf(query: string, stage: Stage): Term[] {
     return [{ from, to, text, isNegated: false, inverse: `NOT (${text})`, stage }];
   }
   const terms: Term[] = [];
-  for (let at = 0; at < tokens.length; ) {
+  for (let at = 0; at < tokens.length;) {
     const start = tokens[at]?.text === "AND" ? at + 1 : at;
     at = Math.max(start + 1, endOfTerm(tokens, start));
     const own = tokens.slice(start, at);

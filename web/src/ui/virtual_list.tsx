@@ -5,7 +5,7 @@ import {
   observeElementRect,
   Virtualizer,
 } from "@tanstack/virtual-core";
-import type { ComponentChildren, JSX } from "preact";
+import type { ComponentChildren, HTMLAttributes } from "preact";
 import { useCallback, useLayoutEffect, useMemo, useReducer, useRef } from "preact/hooks";
 
 export interface ListHandle {
@@ -20,8 +20,8 @@ interface VirtualListProps {
   measure?: boolean;
   keyOf?: (index: number) => string | number;
   /** Of the element that scrolls. */
-  attributes: JSX.HTMLAttributes<HTMLDivElement>;
-  rowAttributes?: (index: number) => JSX.HTMLAttributes<HTMLDivElement>;
+  attributes: HTMLAttributes<HTMLDivElement>;
+  rowAttributes?: (index: number) => HTMLAttributes<HTMLDivElement>;
   /** Stays above the rows. */
   header?: ComponentChildren;
   headerHeight?: number;

@@ -27,7 +27,11 @@ export async function define(server: Pick<Server, "url" | "key">, text: string) 
 }
 
 export class Admin {
-  constructor(readonly me: Visitor) {}
+  readonly me: Visitor;
+
+  constructor(me: Visitor) {
+    this.me = me;
+  }
 
   get dialog() {
     return this.me.page.getByRole("dialog");

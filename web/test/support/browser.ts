@@ -34,8 +34,10 @@ const VIEWPORT = { width: 1200, height: 560 };
 export class Visitor {
   /** Exceptions of the page, and whatever its content security policy had to refuse. */
   readonly faults: string[] = [];
+  readonly page: Page;
 
-  constructor(readonly page: Page) {
+  constructor(page: Page) {
+    this.page = page;
     page.setDefaultTimeout(PATIENCE_MS);
     page.on("pageerror", (error) => this.faults.push(String(error.stack)));
     page.on("console", (line) => {

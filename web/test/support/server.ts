@@ -36,7 +36,7 @@ export function launch(program: string, words: string[]): ChildProcess {
   const env = Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !name.startsWith("LYNXDB_")),
   );
-  env["LYNXDB_CHECK_INVARIANTS"] = "1";
+  env.LYNXDB_CHECK_INVARIANTS = "1";
   const child = spawn(program, words, { env, stdio: "ignore" });
   children.add(child);
   child.unref();
@@ -50,15 +50,14 @@ export async function end(child: ChildProcess | undefined, signal: NodeJS.Signal
 }
 
 export class Server {
+  readonly port: number;
   readonly url: string;
   readonly folder: string;
   key = "";
   process: ChildProcess | undefined;
 
-  constructor(
-    readonly port: number,
-    settings: object = {},
-  ) {
+  constructor(port: number, settings: object = {}) {
+    this.port = port;
     this.url = `http://127.0.0.1:${port}`;
     this.folder = join(scratch, String(port));
     mkdirSync(this.folder);

@@ -1,6 +1,6 @@
 // Dialogs that show an answer of the server.
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { Button, Fault, useAction } from "../../editing/controls";
 import { useLoad } from "../../state/load";
 import { Dialog } from "../../ui/dialog";
@@ -38,7 +38,7 @@ interface PreviewProps<T> extends DetailsProps<T> {
 export function Preview<T>({ title, get, children, ...props }: PreviewProps<T>) {
   const { isBusy, error, run } = useAction();
   const isOpen = useRef(true);
-  useEffect(
+  useLayoutEffect(
     () => () => {
       isOpen.current = false;
     },

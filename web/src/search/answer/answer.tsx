@@ -1,5 +1,5 @@
 // Answers that are not events draw themselves.
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import type { Row } from "../../api/values";
 import { iso, type Range } from "../../format/time";
 import { recipeOf } from "../../spl/chart_recipe";
@@ -41,7 +41,7 @@ function SortedTable(props: Parameters<typeof DataTable>[0]) {
     clickedOrder.value = next;
     if (isCut) narrow(sorted(next));
   };
-  useEffect(
+  useLayoutEffect(
     () => () => {
       clickedOrder.value = undefined;
     },

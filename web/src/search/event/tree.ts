@@ -109,7 +109,7 @@ export function treeOf(row: Row, message = messageField(row)): TreeNode[] {
 
 function piecesOf(text: string): string[] {
   const pieces: string[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     let end = at + PIECE_LENGTH;
     const lineEnd = end < text.length ? text.slice(at, end).lastIndexOf("\n") : -1;
     if (lineEnd > 0) end = at + lineEnd + 1;

@@ -1,4 +1,4 @@
-import { useCallback, useEffect, useMemo } from "preact/hooks";
+import { useCallback, useLayoutEffect, useMemo } from "preact/hooks";
 import { rounded } from "../../format/number";
 import { go } from "../../state/place";
 import { wrap } from "../../state/settings";
@@ -110,7 +110,7 @@ export function EventList() {
   const keyOf = useCallback((index: number) => all[index]?.key ?? 0, [all]);
   const first = useMemo(() => all.slice(0, 100).map(({ row }) => row), [all]);
   const { date, widths } = layoutOf(first, all.at(-1)?.row);
-  useEffect(
+  useLayoutEffect(
     () => () => {
       list.current = null;
       isScrolled.value = false;

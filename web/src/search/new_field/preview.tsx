@@ -73,7 +73,7 @@ async function loadOutcome(recipe: Recipe, signal: AbortSignal): Promise<Reply<O
 
 /** `isReady` once the server has run exactly this recipe. */
 export function usePreview(recipe: Recipe | null) {
-  const tried = useRef<string>();
+  const tried = useRef<string | undefined>(undefined);
   const load = useLoad<Outcome | null>(
     async ({ signal }) => {
       tried.current = recipe?.commands;

@@ -1,6 +1,6 @@
 // The ways to make a field. All the rest loads when text is first selected, or one is asked for.
 import { signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import type { Row } from "../../api/values";
 import { onDemand } from "../../ui/on_demand";
 import { isLogql } from "../question";
@@ -14,7 +14,7 @@ export const sourceRow = signal<Row | null>(null);
 const hasSelected = signal(false);
 
 export function NewField() {
-  useEffect(() => {
+  useLayoutEffect(() => {
     const notice = () => {
       const selection = getSelection();
       if (!selection?.isCollapsed && selection?.anchorNode?.parentElement?.closest(".panes"))

@@ -1,6 +1,6 @@
 // What a search reads: one sentence while it is slow, and the details on request.
 import { signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { type Explanation, loadReads, type Query } from "../../api/search";
 import { bytes } from "../../format/number";
 import { keepsTimeOrder, piped } from "../../spl/pipeline";
@@ -21,7 +21,7 @@ const explain = (q: string | null) => {
 
 /** Explains what is typed, without running it. */
 export function ExplainButton() {
-  useEffect(() => () => explain(null), []);
+  useLayoutEffect(() => () => explain(null), []);
   return (
     <>
       <button
