@@ -3,11 +3,8 @@
 //   node bulk.mjs MODULES VERSION URL EVENTS ID      VERSION: 7, 8 or 9; ID: `create`, `index`, `none`
 //
 // Prints what the helper counted, as JSON. Fields of an event: n, from 1 to EVENTS, and a message.
-import { File } from 'node:buffer';
 import { createRequire } from 'node:module';
 
-// The HTTP library of version 9 expects it, and Node.js 18 has no such global.
-globalThis.File ??= File;
 const [modules, version, node, events, id] = process.argv.slice(2);
 const { Client } = createRequire(`${modules}/`)(`elasticsearch${version}`);
 // Enough for a restart; without answers the client waits longer from try to try, up to 4 s.

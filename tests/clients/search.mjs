@@ -2,11 +2,8 @@
 //
 //   node search.mjs MODULES URL
 import assert from 'node:assert/strict';
-import { File } from 'node:buffer';
 import { createRequire } from 'node:module';
 
-// The client's HTTP library expects it, and Node.js 18 has no such global.
-globalThis.File ??= File;
 const [modules, node] = process.argv.slice(2);
 const { Client } = createRequire(`${modules}/`)('elasticsearch9');
 const client = new Client({ node });

@@ -2,11 +2,8 @@
 // result is printed as one line.
 //
 //   LYNXDB_TOKEN=... node client.mjs MODULES handshake|stateless stdio|http LYNXDB URL
-import { webcrypto } from "node:crypto";
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
-
-globalThis.crypto ??= webcrypto; // Not a global in Node.js 18.
 
 const [modules, era, transport, lynxdb, url] = process.argv.slice(2);
 const load = createRequire(`${modules}/`);
