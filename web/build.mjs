@@ -90,6 +90,12 @@ export async function buildPage({ minify }) {
   return files;
 }
 
+/** The memory level sets the length of the blocks, and the best one differs from file to file. */
+const smallestGzip = (bytes) =>
+  [6, 7, 8, 9]
+    .map((memLevel) => gzipSync(bytes, { level: 9, memLevel }))
+    .reduce((best, each) => (each.length < best.length ? each : best));
+
 if (import.meta.main) {
   const folder = process.argv[2];
   if (!folder) throw new Error("usage: node build.mjs OUTDIR");
@@ -98,7 +104,7 @@ if (import.meta.main) {
   mkdirSync(folder, { recursive: true });
   for (const [name, bytes] of files) {
     writeFileSync(join(folder, name), bytes);
-    writeFileSync(join(folder, `${name}.gz`), gzipSync(bytes, { level: 9 }));
+    writeFileSync(join(folder, `${name}.gz`), smallestGzip(bytes));
     writeFileSync(join(folder, `${name}.br`), brotliCompressSync(bytes));
   }
   // Without Brotli, which would add seconds to each build.

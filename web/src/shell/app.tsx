@@ -14,7 +14,6 @@ import { onDemand } from "../ui/on_demand";
 import { Toast } from "../ui/toast";
 import { Header, page } from "./header";
 import { Help } from "./shortcuts";
-import { Welcome } from "./welcome";
 import "./shell.css";
 
 const PAGES = new Map([
@@ -30,6 +29,7 @@ const AddToDashboard = onDemand(
   async () => (await import("../dashboards/dashboards")).AddToDashboard,
 );
 const SignIn = onDemand(async () => (await import("./sign_in")).SignIn);
+const Welcome = onDemand(async () => (await import("./welcome")).Welcome);
 const opened = part("name");
 const kiosk = part("kiosk");
 
