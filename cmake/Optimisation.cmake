@@ -5,7 +5,7 @@ set(LYNXDB_OPTIONS_FOR_none -O0)
 set(LYNXDB_OPTIONS_FOR_preset "")
 # Skylake and Cascade Lake decode a loop anew in each round if a jump in it crosses 32 bytes.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-  list(APPEND LYNXDB_OPTIONS_FOR_speed -mbranches-within-32B-boundaries)
+  list(APPEND LYNXDB_OPTIONS_FOR_speed -Wa,-mbranches-within-32B-boundaries)
 endif()
 
 function(lynxdb_read_optimisation table)

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include "pch.h"  // IWYU pragma: export
 
+#if defined(__clang__)
 namespace lynxdb::pch {
 
 // Never called; see pch/platform.h.
@@ -24,3 +25,4 @@ inline void instantiate_tests(const std::string& text) {
 }
 
 }  // namespace lynxdb::pch
+#endif

@@ -8,6 +8,7 @@
 #include "platform/base/text_hash.h"
 #include "platform/base/utf8.h"
 
+#if defined(__clang__)
 namespace lynxdb::pch {
 
 inline void instantiate_data() {
@@ -15,3 +16,4 @@ inline void instantiate_data() {
 }
 
 }  // namespace lynxdb::pch
+#endif

@@ -1,8 +1,8 @@
 // Precompiled for platform/. Each header in this folder holds what at least a quarter of its
 // layer's units include; a change to any of that rebuilds the layer and those above it.
 //
-// The functions here are never called. They make the compiler instantiate common templates once
-// per layer instead of once per unit.
+// The functions here are never called. They make Clang instantiate common templates once per layer
+// instead of once per unit. GCC would do it in every unit all the same.
 #pragma once
 #include <fmt/ranges.h>
 
@@ -16,6 +16,7 @@
 #include "platform/base/thread.h"
 #include "platform/io/file.h"
 
+#if defined(__clang__)
 namespace lynxdb::pch {
 
 template <typename T>
@@ -56,3 +57,4 @@ inline void instantiate_platform(const std::string& text, std::vector<std::strin
 }
 
 }  // namespace lynxdb::pch
+#endif

@@ -9,8 +9,10 @@
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
 
+#if defined(__clang__)
 namespace lynxdb::pch {
 
 inline void instantiate_query() { instantiate_containers<spl2::Command, spl2::Pipeline>(); }
 
 }  // namespace lynxdb::pch
+#endif

@@ -7,8 +7,10 @@
 #include "storage/store/options.h"
 #include "storage/store/read_view.h"
 
+#if defined(__clang__)
 namespace lynxdb::pch {
 
 inline void instantiate_storage() { instantiate_containers<metadata::Command, metadata::State>(); }
 
 }  // namespace lynxdb::pch
+#endif

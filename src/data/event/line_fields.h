@@ -57,7 +57,7 @@ bool is_known_line(std::string_view notes, std::string_view request);
 ColumnPtr known_lines(const ColumnPtr& notes, std::string_view request);
 
 // kLineFields for `batch`, whose fields must not change afterwards. Rows keep the notes that they
-// have. Only events with attached fields or marks get any. Null if there are none.
+// have. Only events that cannot be envelopes get any. Null if there are none.
 ColumnPtr compare_lines_with_fields(const EventBatch& batch);
 
 }  // namespace lynxdb::event

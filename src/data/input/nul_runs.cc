@@ -31,13 +31,13 @@ LYNXDB_INLINE bool scan_ascii_without_nul(std::string_view text) {
   for (; text.size() >= kStepBytes; text.remove_prefix(kStepBytes)) {
     SignedBlock least;
     std::memcpy(&least, text.data(), sizeof least);
-#pragma clang loop unroll(full)
+#pragma GCC unroll 16
     for (std::size_t at = sizeof least; at < kStepBytes; at += sizeof least) {
       SignedBlock block;
       std::memcpy(&block, text.data() + at, sizeof block);
-      least = __builtin_elementwise_min(least, block);
+      least = block < least ? block : least;
     }
-    if (LYNXDB_MASK_OF(least < 1, base::BlockBits, std::uint32_t) != 0) return false;
+    if (base::mask_of(least < 1) != 0) return false;
   }
   signed char least = 1;
   for (const char c : text) least = std::min(least, static_cast<signed char>(c));

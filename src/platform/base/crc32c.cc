@@ -4,6 +4,7 @@
 #include <cstring>
 
 #if defined(__aarch64__)
+#include <arm_acle.h>
 #include <asm/hwcap.h>
 #include <sys/auxv.h>
 #endif
@@ -39,9 +40,9 @@ std::uint32_t crc32c_portable(const unsigned char* p, std::size_t n, std::uint32
 using CrcRegister = std::uint64_t;
 bool has_crc_instruction() { return __builtin_cpu_supports("sse4.2") != 0; }
 #else
-#define LYNXDB_TARGET_CRC __attribute__((target("crc")))
-#define LYNXDB_CRC_WORD __builtin_arm_crc32cd
-#define LYNXDB_CRC_BYTE __builtin_arm_crc32cb
+#define LYNXDB_TARGET_CRC __attribute__((target("+crc")))
+#define LYNXDB_CRC_WORD __crc32cd
+#define LYNXDB_CRC_BYTE __crc32cb
 using CrcRegister = std::uint32_t;
 bool has_crc_instruction() { return (::getauxval(AT_HWCAP) & HWCAP_CRC32) != 0; }
 #endif

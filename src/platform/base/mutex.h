@@ -7,20 +7,25 @@
 #include <cstdint>
 #include <mutex>
 
-#define LYNXDB_CAPABILITY(x) __attribute__((capability(x)))
-#define LYNXDB_SCOPED_CAPABILITY __attribute__((scoped_lockable))
-#define GUARDED_BY(x) __attribute__((guarded_by(x)))
-#define REQUIRES(...) __attribute__((requires_capability(__VA_ARGS__)))
-#define EXCLUDES(...) __attribute__((locks_excluded(__VA_ARGS__)))
-#define ACQUIRE(...) __attribute__((acquire_capability(__VA_ARGS__)))
-#define RELEASE(...) __attribute__((release_capability(__VA_ARGS__)))
+#if defined(__clang__)
+#define LYNXDB_LOCK_ATTRIBUTE(...) __attribute__((__VA_ARGS__))
+#else
+#define LYNXDB_LOCK_ATTRIBUTE(...)
+#endif
+#define LYNXDB_CAPABILITY(x) LYNXDB_LOCK_ATTRIBUTE(capability(x))
+#define LYNXDB_SCOPED_CAPABILITY LYNXDB_LOCK_ATTRIBUTE(scoped_lockable)
+#define GUARDED_BY(x) LYNXDB_LOCK_ATTRIBUTE(guarded_by(x))
+#define REQUIRES(...) LYNXDB_LOCK_ATTRIBUTE(requires_capability(__VA_ARGS__))
+#define EXCLUDES(...) LYNXDB_LOCK_ATTRIBUTE(locks_excluded(__VA_ARGS__))
+#define ACQUIRE(...) LYNXDB_LOCK_ATTRIBUTE(acquire_capability(__VA_ARGS__))
+#define RELEASE(...) LYNXDB_LOCK_ATTRIBUTE(release_capability(__VA_ARGS__))
 
 namespace lynxdb::base {
 
 class LYNXDB_CAPABILITY("mutex") Mutex {
  public:
-  void lock() ACQUIRE() __attribute__((no_thread_safety_analysis));
-  void unlock() RELEASE() __attribute__((no_thread_safety_analysis));
+  void lock() ACQUIRE() LYNXDB_LOCK_ATTRIBUTE(no_thread_safety_analysis);
+  void unlock() RELEASE() LYNXDB_LOCK_ATTRIBUTE(no_thread_safety_analysis);
 
  private:
   friend class CondVar;

@@ -18,10 +18,10 @@ __attribute__((always_inline)) inline void scatter(std::size_t count, PlaceOf&& 
   std::size_t i = 0;
   for (; i + kTogether <= count; i += kTogether) {
     std::array<std::size_t, kTogether> places;
-#pragma unroll
+#pragma GCC unroll 16
     for (std::size_t k = 0; k < kTogether; ++k) places[k] = place_of(i + k);
     __asm__ volatile("" ::: "memory");  // Or the compiler moves each lookup to its use.
-#pragma unroll
+#pragma GCC unroll 16
     for (std::size_t k = 0; k < kTogether; ++k) use(i + k, places[k]);
   }
   for (; i < count; ++i) use(i, place_of(i));

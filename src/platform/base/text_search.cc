@@ -50,9 +50,9 @@ LYNXDB_INLINE bool any_pair(const Pair& pair, const char* p) {
     // Zero where both are the searched bytes.
     const ByteBlock differs = ((first | pair.first_fold) ^ pair.first_byte) |
                               ((second | pair.second_fold) ^ pair.second_byte);
-    any |= static_cast<ByteBlock>(differs == 0);
+    any |= reinterpret_cast<ByteBlock>(differs == 0);
   }
-  return LYNXDB_BLOCK_MASK(any != 0) != 0;
+  return mask_of(any != 0) != 0;
 }
 
 // Places in [begin, end) from which both bytes fit. Precondition: end - begin >= 32. `fits`
@@ -82,13 +82,6 @@ LYNXDB_INLINE const char* find_pair(const Pair& pair, const char* begin, const c
 }
 
 // Bit i: whether (p[i] | fold) is `wanted`, of 16 bytes.
-LYNXDB_INLINE std::uint32_t short_equal_folded(const char* p, unsigned char fold,
-                                               unsigned char wanted) {
-  ShortBlock block;
-  std::memcpy(&block, p, sizeof block);
-  return LYNXDB_MASK_OF((block | fold) == wanted, ShortBlockBits, std::uint16_t);
-}
-
 // The same for fewer than 32 places, as most fields and messages have.
 template <typename Fits>
 LYNXDB_INLINE const char* find_pair_among_few(const Pair& pair, const char* begin, const char* end,

@@ -67,7 +67,7 @@ const char* curl_easy_strerror(CURLcode code) { return LYNXDB_LIBCURL(curl_easy_
 // The two that take anything: a long, a curl_off_t or a pointer, all of which are one word.
 static_assert(sizeof(long) == sizeof(void*) && sizeof(curl_off_t) == sizeof(void*));
 // The enums before it are promoted to a type of their own size.
-#pragma clang diagnostic ignored "-Wvarargs"
+#pragma GCC diagnostic ignored "-Wvarargs"
 
 CURLcode curl_easy_setopt(CURL* easy, CURLoption option, ...) {
   std::va_list rest;

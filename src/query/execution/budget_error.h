@@ -12,7 +12,7 @@ namespace lynxdb::query {
 // kOutOfBudget: `command` cannot go on within the query's memory, not even by spilling. It
 // names the limit that refused.
 Error out_of_memory(const base::MemoryBudget& budget, std::string_view command);
-// The same if the node's pool above `budget` refused: the cause is kPoolFull.
+// The same if the node's pool above `budget` refused. The cause is kPoolFull if a retry may help.
 Error pool_exhausted(const base::MemoryBudget& budget, std::string_view command);
 
 // kInvalidArgument, kCostlySearch. It does not quote the pattern, which may be part of a role's

@@ -104,8 +104,7 @@ bool is_bracketed(std::string_view text, std::size_t begin, std::size_t end) {
 std::uint32_t word_chars_at(const char* p) {
   base::ShortBlock block;
   std::memcpy(&block, p, sizeof block);
-  return LYNXDB_MASK_OF(((block | 0x20) - 'a' < 26) | (block - '0' < 10) | (block == '_'),
-                        base::ShortBlockBits, std::uint16_t);
+  return base::mask_of(((block | 0x20) - 'a' < 26) | (block - '0' < 10) | (block == '_'));
 }
 
 // The same at `at` in a text, of which fewer may be left.

@@ -44,7 +44,7 @@ void copy_flipped(std::string_view text, char first, char* out) {
   const auto flip_block = [&](std::size_t at) {
     base::ShortBlock bytes;
     std::memcpy(&bytes, text.data() + at, kBlock);
-    bytes ^= static_cast<base::ShortBlock>(bytes - from < 26) & 0x20;
+    bytes ^= reinterpret_cast<base::ShortBlock>(bytes - from < 26) & 0x20;
     std::memcpy(out + at, &bytes, kBlock);
   };
   if (text.size() < kBlock) {

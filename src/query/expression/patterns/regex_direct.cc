@@ -77,9 +77,8 @@ class Backtracking {
          at += base::kShortBlockBytes) {
       base::ShortBlock block;
       std::memcpy(&block, at, sizeof block);
-      const std::uint16_t ends =
-          LYNXDB_MASK_OF((block == static_cast<unsigned char>(*step.stop)) | (block >= 0x80),
-                         base::ShortBlockBits, std::uint16_t);
+      const std::uint32_t ends =
+          base::mask_of((block == static_cast<unsigned char>(*step.stop)) | (block >= 0x80));
       if (ends != 0) return at + std::countr_zero(ends);
     }
     while (at != limit && step.takes[byte_at(at)]) ++at;

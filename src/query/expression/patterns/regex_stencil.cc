@@ -132,9 +132,8 @@ class StencilChoice {
 LYNXDB_INLINE std::uint32_t probe_fits(const Probe& probe, const char* p) {
   base::ByteBlock block;
   std::memcpy(&block, p + probe.offset, sizeof block);
-  using base::BlockBits;
-  return LYNXDB_BLOCK_MASK(((block - probe.ranges[0].low) <= probe.ranges[0].width) |
-                           ((block - probe.ranges[1].low) <= probe.ranges[1].width));
+  return base::mask_of(((block - probe.ranges[0].low) <= probe.ranges[0].width) |
+                       ((block - probe.ranges[1].low) <= probe.ranges[1].width));
 }
 
 // The two rarest rule out most blocks.

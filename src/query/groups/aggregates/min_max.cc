@@ -40,8 +40,7 @@ LYNXDB_INLINE bool has_letter(std::string_view text) {
   base::ShortBlock bytes;
   if (text.size() < sizeof bytes) return false;
   std::memcpy(&bytes, text.data(), sizeof bytes);
-  return LYNXDB_MASK_OF((bytes > '9') & ((bytes | 0x20) != 'e'), base::ShortBlockBits,
-                        std::uint16_t) != 0;
+  return base::mask_of((bytes > '9') & ((bytes | 0x20) != 'e')) != 0;
 }
 
 bool is_no_number(std::string_view text) {

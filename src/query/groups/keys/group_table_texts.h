@@ -30,9 +30,8 @@ class TextTable {
     static_assert(sizeof near == kNearSlots * sizeof(Slot));
     std::memcpy(near.data(), &slots_[hash & mask_], sizeof near);
     const Four hashes = __builtin_shufflevector(near[0], near[1], 0, 2, 4, 6);
-    using FourBits = bool __attribute__((ext_vector_type(kNearSlots)));
-    const unsigned same = LYNXDB_MASK_OF(hashes == hash, FourBits, std::uint8_t) & 0xfU;
-    const std::uint32_t code = slots_[(hash & mask_) + std::countr_zero(same | 8U)].code;
+    const unsigned same = base::mask_of(hashes == hash);  // Four bits for each slot.
+    const std::uint32_t code = slots_[(hash & mask_) + (std::countr_zero(same | 0x1000U) / 4)].code;
     static_assert(kNoCode == ~std::uint32_t{0});
     return code | (0U - (same == 0 ? 1U : 0U));
   }

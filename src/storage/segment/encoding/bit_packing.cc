@@ -28,7 +28,7 @@ LYNXDB_INLINE void unpack_group(const char* group, std::uint32_t* out) {
     std::memset(out, 0, kPackedGroup * sizeof(std::uint32_t));
   } else {
     const Lanes mask = Lanes{} + static_cast<std::uint32_t>(low_bits(Width));
-#pragma clang loop unroll(full)
+#pragma GCC unroll 32
     for (std::size_t step = 0; step < kSteps; ++step) {
       const std::size_t word = step * Width / 32;
       const unsigned shift = step * Width % 32;

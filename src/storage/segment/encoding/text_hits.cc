@@ -110,15 +110,14 @@ struct Harmless {
 // The first control character from `at` on that is not harmless, or one near the end.
 LYNXDB_INLINE std::size_t find_control_plain(std::string_view text, std::size_t at,
                                              Harmless harmless) {
-  using base::BlockBits;
   for (; at + base::kBlockBytes < text.size(); at += base::kBlockBytes) {
     base::ByteBlock block;
     base::ByteBlock next;
     std::memcpy(&block, &text[at], sizeof block);
     std::memcpy(&next, &text[at + 1], sizeof next);
     const std::uint32_t found =
-        LYNXDB_BLOCK_MASK((block < 0x20) & (((block != harmless.one) & (block != harmless.other)) |
-                                            ((next | 0x20) == harmless.next)));
+        base::mask_of((block < 0x20) & (((block != harmless.one) & (block != harmless.other)) |
+                                        ((next | 0x20) == harmless.next)));
     if (found != 0) return at + static_cast<std::size_t>(std::countr_zero(found));
   }
   while (at < text.size() && static_cast<unsigned char>(text[at]) >= 0x20) ++at;

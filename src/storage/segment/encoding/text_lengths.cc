@@ -96,7 +96,7 @@ class TemplateLengths {
     for (std::size_t i = 0; i < codes_.size(); ++i) {
       const std::uint32_t code = codes_[i];
       std::uint32_t length = fixed[code];
-#pragma clang loop unroll(disable)
+#pragma GCC unroll 1
       for (std::size_t at = borders[code], end = borders[code + 1]; at < end; ++at)
         length += *next[slots[at]]++;
       lengths_[i] = length;

@@ -15,7 +15,6 @@
 namespace lynxdb::segment::keys {
 namespace {
 
-using base::BlockBits;
 using base::ByteBlock;
 
 constexpr unsigned kGramBits = 20;
@@ -49,7 +48,7 @@ LYNXDB_INLINE std::size_t token_length(const char* text) {
   for (std::size_t size = 0;; size += base::kBlockBytes) {
     ByteBlock bytes;
     std::memcpy(&bytes, text + size, sizeof bytes);
-    const std::uint32_t others = LYNXDB_BLOCK_MASK((bytes - 'a' > 25) & (bytes - '0' > 9));
+    const std::uint32_t others = base::mask_of((bytes - 'a' > 25) & (bytes - '0' > 9));
     if (others != 0) return size + std::countr_zero(others);
   }
 }
@@ -69,48 +68,86 @@ LYNXDB_INLINE std::uint32_t decimal_value(std::string_view digits) {
 // --- Long tokens
 
 constexpr std::size_t kWindowsAtOnce = 18;
-using Ranks = std::uint16_t __attribute__((vector_size(64)));
+// 32 lanes, in quarters: GCC moves the lanes of a wider vector one by one.
+using Quarter = std::uint16_t __attribute__((vector_size(16)));
+using Ranks = std::array<Quarter, 4>;
 
-// Lane i becomes the least of itself and lane i + Shift. The last lanes become useless.
-template <std::size_t Shift, std::size_t... I>
-LYNXDB_INLINE void take_least(Ranks& ranks, std::index_sequence<I...> /*lanes*/) {
-  ranks = __builtin_elementwise_min(ranks, __builtin_shufflevector(ranks, ranks, (I + Shift)...));
+// Lane i of the quarter becomes lane i + S of the whole. The last lanes become useless.
+template <int S>
+LYNXDB_INLINE Quarter shifted(const Ranks& ranks, std::size_t quarter) {
+  return __builtin_shufflevector(ranks[quarter], ranks[(quarter + 1) % 4], S, S + 1, S + 2, S + 3,
+                                 S + 4, S + 5, S + 6, S + 7);
 }
+
+// Lane i becomes the least of itself and lane i + Shift.
+template <int Shift>
+LYNXDB_INLINE Ranks take_least(const Ranks& ranks) {
+  Ranks least;
+#pragma GCC unroll 4
+  for (std::size_t i = 0; i < 4; ++i) {
+    const Quarter own = ranks[i];
+    const Quarter next = shifted<Shift>(ranks, i);
+    least[i] = next < own ? next : own;
+  }
+  return least;
+}
+
+LYNXDB_INLINE Quarter widened(const char* text) {
+  using Words = std::uint64_t __attribute__((vector_size(16)));
+  std::uint64_t word = 0;
+  std::memcpy(&word, text, sizeof word);
+  return reinterpret_cast<Quarter>(__builtin_shufflevector(
+      reinterpret_cast<base::ShortBlock>(Words{word, 0}), base::ShortBlock{}, 0, 16, 1, 17, 2, 18,
+      3, 19, 4, 20, 5, 21, 6, 22, 7, 23));
+}
+
+// The low bytes of sixteen lanes.
+LYNXDB_INLINE base::ShortBlock narrowed(Quarter first, Quarter second) {
+  return __builtin_shufflevector(reinterpret_cast<base::ShortBlock>(first),
+                                 reinterpret_cast<base::ShortBlock>(second), 0, 2, 4, 6, 8, 10, 12,
+                                 14, 16, 18, 20, 22, 24, 26, 28, 30);
+}
+
+struct Samples {
+  std::array<std::uint8_t, base::kBlockBytes> starts;
+  std::uint32_t changes;  // Bit i: window i + 1 has another sample.
+};
 
 // For each of kWindowsAtOnce windows of 16 bytes, where its sample of 8 begins. Samples whose
 // middle pair of bytes has the least hash come first: they lie apart, so more windows share one.
-template <std::size_t... I>
-LYNXDB_INLINE auto choose_samples(const char* text, std::index_sequence<I...> lanes) {
-  ByteBlock first;
-  ByteBlock second;
-  std::memcpy(&first, text, sizeof first);
-  std::memcpy(&second, text + 1, sizeof second);
-  const Ranks pairs = __builtin_convertvector(first, Ranks) * 0x9e37 +
-                      __builtin_convertvector(second, Ranks) * 0x6a09;
-  Ranks least = pairs;
-  take_least<1>(least, lanes);
-  take_least<2>(least, lanes);
-  take_least<3>(least, lanes);
-  const Ranks middle = __builtin_shufflevector(pairs, pairs, (I + 3)...);
-  Ranks ranks = (static_cast<Ranks>(middle != least) & 0x8000) | (middle >> 6 << 5) | Ranks{I...};
-  take_least<1>(ranks, lanes);
-  take_least<2>(ranks, lanes);
-  take_least<4>(ranks, lanes);
-  take_least<1>(ranks, lanes);
-  const ByteBlock starts = __builtin_convertvector(ranks & 31, ByteBlock);
-  struct {
-    std::array<std::uint8_t, base::kBlockBytes> starts;
-    std::uint32_t changes;  // Bit i: window i + 1 has another sample.
-  } chosen;
-  std::memcpy(chosen.starts.data(), &starts, sizeof starts);
-  chosen.changes = LYNXDB_BLOCK_MASK(starts != __builtin_shufflevector(starts, starts, (I + 1)...));
+LYNXDB_INLINE Samples choose_samples(const char* text) {
+  Ranks pairs;
+#pragma GCC unroll 4
+  for (std::size_t i = 0; i < 4; ++i)
+    pairs[i] = (widened(text + (8 * i)) * 0x9e37) + (widened(text + (8 * i) + 1) * 0x6a09);
+  const Ranks least = take_least<3>(take_least<2>(take_least<1>(pairs)));
+  Ranks ranks;
+#pragma GCC unroll 4
+  for (std::size_t i = 0; i < 4; ++i) {
+    const Quarter middle = shifted<3>(pairs, i);
+    const Quarter lanes = Quarter{0, 1, 2, 3, 4, 5, 6, 7} + static_cast<std::uint16_t>(8 * i);
+    ranks[i] =
+        (reinterpret_cast<Quarter>(middle != least[i]) & 0x8000) | (middle >> 6 << 5) | lanes;
+  }
+  ranks = take_least<1>(take_least<4>(take_least<2>(take_least<1>(ranks))));
+  const base::ShortBlock low = narrowed(ranks[0], ranks[1]) & 31;
+  const base::ShortBlock high = narrowed(ranks[2], ranks[3]) & 31;
+  const auto next = [](base::ShortBlock first, base::ShortBlock second) {
+    return __builtin_shufflevector(first, second, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15,
+                                   16);
+  };
+  Samples chosen;
+  std::memcpy(chosen.starts.data(), &low, sizeof low);
+  std::memcpy(chosen.starts.data() + sizeof low, &high, sizeof high);
+  chosen.changes =
+      ~(base::mask_of(low == next(low, high)) | base::mask_of(high == next(high, low)) << 16U);
   return chosen;
 }
 
 LYNXDB_INLINE void sample_token(std::string_view token, auto& sink) {
   const std::size_t windows = token.size() - kTokenWindowBytes + 1;
   for (std::size_t at = 0; at < windows; at += kWindowsAtOnce) {
-    const auto chosen = choose_samples(&token[at], std::make_index_sequence<32>());
+    const auto chosen = choose_samples(&token[at]);
     const std::uint32_t last = 1U << (std::min(windows - at, kWindowsAtOnce) - 1);
     for (std::uint32_t bits = (chosen.changes & (last - 1)) | last; bits != 0; bits &= bits - 1)
       sink.id(&token[at + chosen.starts[std::countr_zero(bits)]], kSampleBytes);
@@ -388,7 +425,7 @@ LYNXDB_INLINE std::optional<ValueKeys> hex_id_keys(std::string_view value) {
   ByteBlock bytes;
   std::memcpy(&bytes, value.data(), sizeof bytes);
   const auto letters = (bytes | 0x20) - 'a' < 6;
-  const std::uint32_t hex = LYNXDB_BLOCK_MASK(letters | (bytes - '0' < 10));
+  const std::uint32_t hex = base::mask_of(letters | (bytes - '0' < 10));
   bytes |= 0x20;
   std::array<char, 2 * sizeof bytes> lower{};
   std::memcpy(lower.data(), &bytes, sizeof bytes);
@@ -396,13 +433,13 @@ LYNXDB_INLINE std::optional<ValueKeys> hex_id_keys(std::string_view value) {
     return make_key(KeyKind::kId, id_code(&lower[at], kSampleBytes));
   };
   // A number has at most one letter, and ids with few are more likely padded counters.
-  if (std::popcount(LYNXDB_BLOCK_MASK(letters)) < 5) return std::nullopt;
+  if (std::popcount(base::mask_of(letters)) < 5) return std::nullopt;
   if (value.size() == 36 && hex == ~kUuidDashes) {
-    const bool has_seven_digits = (LYNXDB_BLOCK_MASK(letters) >> 24U & 0x7fU) == 0;
+    const bool has_seven_digits = (base::mask_of(letters) >> 24U & 0x7fU) == 0;
     return ValueKeys{key_at(0), key_at(has_seven_digits ? 23 : 24)};
   }
   if (value.size() != 32 || ~hex != 0) return std::nullopt;
-  const auto chosen = choose_samples(lower.data(), std::make_index_sequence<32>());
+  const auto chosen = choose_samples(lower.data());
   return ValueKeys{key_at(chosen.starts[0]), key_at(chosen.starts[16])};
 }
 

@@ -9,7 +9,6 @@
 namespace lynxdb::segment::keys {
 namespace {
 
-using base::BlockBits;
 using base::ByteBlock;
 
 enum ByteClass : std::uint8_t { kAlnum, kDigit, kHex, kJoiner, kDot, kColon, kRare, kByteClasses };
@@ -34,19 +33,18 @@ LYNXDB_INLINE void classify_bytes(char* text, char* symbols, std::size_t words,
     const ByteBlock from_a = (bytes | 0x20) - 'a';
     const auto letters = from_a < 26;
     const auto digits = bytes - '0' < 10;
-    put(kAlnum, LYNXDB_BLOCK_MASK(letters | digits));
-    put(kDigit, LYNXDB_BLOCK_MASK(digits));
-    put(kHex, LYNXDB_BLOCK_MASK((from_a < 6) | digits));
-    put(kJoiner, LYNXDB_BLOCK_MASK(((bytes | 2) == '/') | (bytes == '_') | (bytes == '+')));
+    put(kAlnum, base::mask_of(letters | digits));
+    put(kDigit, base::mask_of(digits));
+    put(kHex, base::mask_of((from_a < 6) | digits));
+    put(kJoiner, base::mask_of(((bytes | 2) == '/') | (bytes == '_') | (bytes == '+')));
     static_assert(('-' | 2) == '/');
-    put(kDot, LYNXDB_BLOCK_MASK(bytes == '.'));
-    put(kColon, LYNXDB_BLOCK_MASK(bytes == ':'));
-    put(kRare,
-        LYNXDB_BLOCK_MASK((bytes == '@') | ((bytes == '\\') & ((next == 'u') | (next == 'x')))));
-    const ByteBlock symbol = (static_cast<ByteBlock>(letters | (bytes >= 0x80)) & bytes & 31) |
-                             static_cast<ByteBlock>(digits | (bytes == 0));
+    put(kDot, base::mask_of(bytes == '.'));
+    put(kColon, base::mask_of(bytes == ':'));
+    put(kRare, base::mask_of((bytes == '@') | ((bytes == '\\') & ((next == 'u') | (next == 'x')))));
+    const ByteBlock symbol = (reinterpret_cast<ByteBlock>(letters | (bytes >= 0x80)) & bytes & 31) |
+                             reinterpret_cast<ByteBlock>(digits | (bytes == 0));
     std::memcpy(symbols + at, &symbol, sizeof symbol);
-    bytes |= static_cast<ByteBlock>(letters) & 0x20;
+    bytes |= reinterpret_cast<ByteBlock>(letters) & 0x20;
     std::memcpy(text + at, &bytes, sizeof bytes);
   }
 }
