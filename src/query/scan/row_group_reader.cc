@@ -367,8 +367,9 @@ class RowGroupReader final : public UnitReader {
 
   Result<> keep_times(const TimeRange& time, query::RowMask& mask) {
     // Of few rows, read-ahead has fetched only their own pages.
+    const bool needs_few_times = unit_.stripe || rounds_times(unit_, scan_.request);
     const bool is_by_blocks =
-        (rows() > 4 * segment::kIntegerBlock && unit_.stripe) || mask.count() * 8 <= rows();
+        (rows() > 4 * segment::kIntegerBlock && needs_few_times) || mask.count() * 8 <= rows();
     if (whole_.find(event::kTime) == nullptr && is_by_blocks)
       return keep_times_by_blocks(time, mask);
     if (whole_.find(event::kTime) == nullptr)
