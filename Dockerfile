@@ -3,7 +3,11 @@
 
 FROM debian:12 AS build
 WORKDIR /src
-COPY scripts/install-deps scripts/common.sh scripts/
+# Not the image gcc:16: its standard library needs the glibc of Debian 13, and so would the program.
+COPY scripts/install-toolchain scripts/common.sh scripts/
+RUN scripts/install-toolchain /toolchain
+ENV PATH=/toolchain/bin:$PATH
+COPY scripts/install-deps scripts/
 RUN scripts/install-deps --manual && apt-get update && apt-get install -y --no-install-recommends tzdata
 COPY . .
 RUN scripts/build

@@ -28,6 +28,10 @@ require_linux() { [ "$(uname -s)" = Linux ] || unsupported_system "this is $(una
 
 require_apt() { type -P apt-get >/dev/null || unsupported_system "this system has no apt"; }
 
+can_be_root() { [ "$(id -u)" = 0 ] || command -v sudo >/dev/null; }
+
+as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
+
 # cgroup_folders CONTROLLER PREFIX: this process's cgroup (v1 or v2) and its ancestors, whose limits all apply.
 cgroup_folders() {
   local controllers path mount

@@ -57,7 +57,7 @@ jobs:
     name: ${{ matrix.job }}
     needs: list
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.job == 'extended' && 300 || 90 }}
+    timeout-minutes: ${{ matrix.job == 'extended' && 360 || 150 }}
     strategy:
       fail-fast: false
       matrix:
@@ -76,6 +76,7 @@ jobs:
         with:
           # The upgrade tests build earlier releases from the history, and lint compares with the last one.
           fetch-depth: 0
+      - uses: ./.github/actions/toolchain
       - uses: actions/cache@v4
         with:
           path: |
@@ -102,8 +103,8 @@ jobs:
   package:
     if: github.ref_type == 'tag'
     needs: test
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    runs-on: ${{ matrix.architecture == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    timeout-minutes: 150
     strategy:
       matrix:
         architecture: [amd64, arm64]
@@ -112,9 +113,10 @@ jobs:
       - name: Install what the actions need
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git
+          apt-get install -y -qq --no-install-recommends ca-certificates git zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
+      - uses: ./.github/actions/toolchain
       - run: scripts/package --arch "$ARCHITECTURE"
         env:
           ARCHITECTURE: ${{ matrix.architecture }}
@@ -129,7 +131,7 @@ jobs:
     if: github.ref_type == 'tag'
     needs: test
     runs-on: ${{ matrix.architecture == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
-    timeout-minutes: 90
+    timeout-minutes: 150
     strategy:
       matrix:
         architecture: [amd64, arm64]

@@ -21,6 +21,8 @@ class Machine(unittest.TestCase):
         self.path = f"{self.root}/bin:/usr/bin:/bin"
         self.program("bin/apt-get", "exit 1")
         self.program("bin/sudo", '"$@"')
+        for name, version in ("g++", "16.1.0"), ("cmake", "cmake version 4.10.0"), ("node", "v26.0.0"), ("npm", "11"):
+            self.program(f"bin/{name}", f"echo {version}")
 
     def write(self, name, text):
         (self.root / name).parent.mkdir(parents=True, exist_ok=True)
@@ -84,6 +86,59 @@ class OtherSystems(Machine):
         self.assert_one_message("no apt")
 
 
+class Toolchain(Machine):
+    def setUp(self):
+        super().setUp()
+        self.write("installed", "\n".join(
+            f"{name} installed" for name in self.output("scripts/install-deps", "--list").split()))
+        self.program("bin/dpkg-query", "cat installed")
+
+    def test_everything_that_is_too_old_is_named_before_apt_runs(self):
+        self.write("installed", "")
+        self.program("bin/apt-get", "touch apt-ran")
+        self.program("bin/g++", "echo 9.5.0")
+        self.program("bin/cmake", "echo cmake version 4.3.9")
+        self.program("bin/node", "exit 127")
+        result = self.call("scripts/build")
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("  g++ 16 or later (found 9.5.0)\n  cmake 4.4 or later (found 4.3.9)\n"
+                      "  node 26 or later (found none)\nhint: scripts/install-toolchain", result.stderr)
+        self.assertFalse((self.root / "apt-ran").exists())
+
+    def test_only_the_page_needs_node(self):
+        self.output("scripts/install-deps")
+        self.program("bin/node", "echo v18.20.4")
+        self.assertEqual(self.call("scripts/install-deps").returncode, 1)
+        self.output("scripts/install-deps", "--no-page")
+
+    def test_root_needs_no_compiler_to_install_the_packages(self):
+        self.program("bin/g++", "exit 127")
+        self.output("scripts/install-deps", "--apt-only")
+
+    def test_a_download_with_a_wrong_checksum_is_not_installed(self):
+        self.program("bin/curl", 'echo damaged >"$(basename "${@: -1}")"')
+        self.program("bin/apt-get", "")
+        for tool in ("gcc", "cmake", "node"):
+            result = self.call("scripts/install-toolchain", "tools", tool)
+            self.assertEqual(result.returncode, 1)
+            self.assertRegex(result.stderr, f"error: {tool}-.* has the wrong checksum")
+            self.assertEqual(list((self.root / "tools").iterdir()), [])
+
+    def test_a_tool_is_downloaded_once(self):
+        self.program("archive/top/bin/cmake", "echo new")
+        self.output("tar", "-czf", "cmake.tar.gz", "-C", "archive", "top")
+        self.program("bin/apt-get", "")
+        self.program("bin/curl", f"""name=$(basename "${{@: -1}}")
+            case $name in
+                *.txt) sha256sum ./*.tar.gz | sed 's|\\./||' >"$name" ;;
+                *) cp {self.root}/cmake.tar.gz "$name" ;;
+            esac""")
+        self.output("scripts/install-toolchain", "tools", "cmake")
+        self.program("bin/curl", "exit 1")
+        self.output("scripts/install-toolchain", "tools", "cmake")
+        self.assertEqual(self.output("tools/bin/cmake"), "new")
+
+
 class Packages(Machine):
     def test_apt_may_remove_nothing_and_is_not_called_once_all_is_there(self):
         self.write("installed", "")
@@ -94,9 +149,14 @@ class Packages(Machine):
         self.output("scripts/install-deps", "--basic-tests", "--no-page")
         words = set((self.root / "installed").read_text().split())
         self.assertLessEqual({"--no-remove", "python3-pytest"}, words)
-        self.assertFalse(words & {"npm", "clang-tidy-22", "chromium-headless-shell"})
+        self.assertFalse(words & {"clang-22", "clang-tidy-22", "chromium-headless-shell"})
         self.program("bin/apt-get", "exit 1")
         self.output("scripts/install-deps", "--basic-tests", "--no-page")
+
+    def test_no_old_toolchain_is_installed(self):
+        packages = set(self.output("scripts/install-deps", "--list", "--long").split())
+        self.assertFalse(packages & {"g++", "cmake", "nodejs", "npm"})
+        self.assertEqual({name for name in packages if "-19" in name}, {"clang-format-19"})
 
     def test_no_server_is_installed(self):
         servers = set(self.output("bash", "-c", '. scripts/servers.sh; echo "${server_packages[@]}"').split())
