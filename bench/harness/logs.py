@@ -7,7 +7,8 @@ from .tools import ROOT, WORK, built
 
 
 def generator() -> Path:
-    return built("make_logs", sorted((ROOT / "bench" / "logs").iterdir()), "-lfmt")
+    # The shared fmt would load a second libstdc++.
+    return built("make_logs", sorted((ROOT / "bench" / "logs").iterdir()), "-DFMT_HEADER_ONLY")
 
 
 def log_file(shape: str, size: str) -> Path:

@@ -7,12 +7,13 @@ ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build" / "bench"
 
 
-def built(name: str, sources: list[Path], *libraries: str) -> Path:
+def built(name: str, sources: list[Path], *flags: str) -> Path:
     program = WORK / name
     if not program.exists() or any(source.stat().st_mtime > program.stat().st_mtime for source in sources):
         WORK.mkdir(parents=True, exist_ok=True)
         units = [source for source in sources if source.suffix == ".cc"]
-        subprocess.run(["clang++-19", "-O2", "-std=c++20", *map(str, units), *libraries, "-o", str(program)], check=True)
+        # The system's libstdc++ may be older than the compiler's.
+        subprocess.run(["g++", "-O2", "-std=c++23", "-static-libstdc++", *units, *flags, "-o", program], check=True)
     return program
 
 

@@ -23,6 +23,6 @@ fi
 duckdb_library=$(find "$work/npm/node_modules" -name libduckdb.so | head -1)
 chdb_library=$(find "$work/npm/node_modules" -name libchdb.so | head -1)
 [ "$work/sql_peer" -nt "$root/bench/peers/sql_peer.cc" ] ||
-  clang++-19 -O2 -std=c++20 "$root/bench/peers/sql_peer.cc" -ldl -o "$work/sql_peer"
+  g++ -O2 -std=c++23 -static-libstdc++ "$root/bench/peers/sql_peer.cc" -ldl -o "$work/sql_peer"
 
 [ -n "$data" ] || data=$("$root/bench/peers/access_logs" "$lines")

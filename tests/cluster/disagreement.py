@@ -29,7 +29,7 @@ def set_clock(node, ahead_s):
 def give_clocks(cluster, nodes):
     """From their next start on, set_clock() sets the wall clocks of these nodes."""
     library = os.path.join(cluster.directory, "clock_shift.so")
-    subprocess.run(["clang-19", "-shared", "-fPIC", "-o", library, os.path.join(HERE, "clock_shift.c")], check=True)
+    subprocess.run(["gcc", "-shared", "-fPIC", "-o", library, os.path.join(HERE, "clock_shift.c")], check=True)
     for node in nodes:
         with open(clock_file(node), "wb") as file:
             file.write(struct.pack("l", 0))

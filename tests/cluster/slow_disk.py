@@ -27,7 +27,7 @@ DEADLINE = 30
 def give_slow_disks(cluster, below=""):
     """From their next start on, set_delays() slows down the data directories of the nodes, or a part of them."""
     library = os.path.join(cluster.directory, "slow_disk.so")
-    subprocess.run(["clang-19", "-shared", "-fPIC", "-o", library, os.path.join(HERE, "slow_disk.c")], check=True)
+    subprocess.run(["gcc", "-shared", "-fPIC", "-o", library, os.path.join(HERE, "slow_disk.c")], check=True)
     for node in cluster.nodes:
         delays = os.path.join(node.directory, "delays")
         with open(delays, "wb") as file:

@@ -138,7 +138,7 @@ def an_hour_passes(binary):
     with unstarted(binary, 1) as db:
         db.settings["storage.deletion_grace"] = "0"  # Clock jumps are accepted at once.
         library, shift = Path(db.directory, "clock_shift.so"), Path(db.directory, "shift")
-        subprocess.run(["clang-19", "-shared", "-fPIC", "-o", library,
+        subprocess.run(["gcc", "-shared", "-fPIC", "-o", library,
                         Path(__file__).resolve().parent.parent / "cluster/clock_shift.c"], check=True)
         shift.write_bytes(struct.pack("l", 0))
         db.nodes[0].launcher = ["env", f"LD_PRELOAD={library}", f"CLOCK_SHIFT={shift}"]

@@ -4,7 +4,8 @@
     release.py --build [NAME]    builds it first when it is missing
 
 Without a name: the newest. Kept in ${LYNXDB_RELEASES:-${XDG_CACHE_HOME:-~/.cache}/lynxdb/releases}/NAME, so
-that clean clones need not build them again.
+that clean clones need not build them again. A release is built by its own scripts, which install the
+compiler that it was written for.
 """
 
 import fcntl
