@@ -72,7 +72,7 @@ class Guard(unittest.TestCase):
 
 
 class Lint(Project):
-    EXEMPT = "scripts/lint\nsrc/old.h\nsrc/platform/base/feature_level.h\n"
+    EXEMPT = "scripts/lint\nscripts/clang-commands\nsrc/old.h\nsrc/platform/base/feature_level.h\n"
 
     def failing_tools(self, *options):
         result = self.call("scripts/lint", *options)
@@ -94,14 +94,17 @@ class Lint(Project):
         super().setUp()
         (self.root / "scripts").mkdir()
         (self.root / "src/platform/base").mkdir(parents=True)
-        for name in ("scripts/lint", ".clang-tidy", ".clang-format", "src/platform/base/feature_level.h"):
+        for name in ("scripts/lint", "scripts/clang-commands", ".clang-tidy", ".clang-format",
+                     "src/platform/base/feature_level.h"):
             shutil.copy(ROOT / name, self.root / name)
         self.write("src/old.h", "int   OldName();\n")
         self.write("old.py", "import os\n")
         self.write("scripts/unlinted_files.txt", "# Old.\nold.py\n" + self.EXEMPT)
         self.write("scripts/old_level_files.txt", "")
-        self.write("build/release/compile_commands.json", json.dumps(
-            [{"file": f"{self.root}/src/new.cc", "command": "clang++-19 -std=c++20 -o new.o -c src/new.cc"}]))
+        command = ("g++ -std=c++23 -Werror -Wno-maybe-uninitialized -fno-gnu-unique -Wa,--noexecstack -Winvalid-pch "
+                   "-include build/cmake_pch.hxx -o new.o -c src/new.cc")
+        self.write("build/release/compile_commands.json",
+                   json.dumps([{"file": f"{self.root}/src/new.cc", "command": command}]))
         self.write(".gitignore", "/cache\n/tests/upgrade\n")
         self.call("git", "init", check=True)
         self.record_release(self.commit())
@@ -145,6 +148,17 @@ class Lint(Project):
         self.write("scripts/unlinted_files.txt", "moved.py\n" + self.EXEMPT)
         self.assertEqual(self.failing_tools(), [])
 
+    def test_the_standard_library_is_that_of_the_compiler(self):
+        self.write("src/new.cc", "#include <version>\n\nstatic_assert(_GLIBCXX_RELEASE >= 16);\n")
+        self.assertEqual(self.failing_tools(), [])
+
+    def test_a_missing_lock_is_found(self):
+        self.write("src/new.cc", 'struct [[clang::capability("mutex")]] Mutex {};\n'
+                                 "struct Counter {\n  Mutex mutex;\n  int count __attribute__((guarded_by(mutex)));\n"
+                                 "  void add() { ++count; }\n};\n")
+        self.assertEqual(self.failing_tools(), ["clang-tidy"])
+        self.assertIn("requires holding mutex", self.call("scripts/lint").stdout)
+
     def test_only_listed_files_name_a_level_below_the_floor(self):
         for text, tools in [
             ("level < base::FeatureLevel::kLevel9", ["feature levels"]),
@@ -178,8 +192,10 @@ class CMakeProject(Project):
         self.write(f"{clone}/cmake/pch/services.h", f"#pragma once\n{header}\n")
         self.write(f"{clone}/cmake/optimisation.txt", levels)
         self.write(f"{clone}/CMakeLists.txt", f"""
-            cmake_minimum_required(VERSION 3.25)
+            cmake_minimum_required(VERSION 4.4)
             project(small CXX)
+            set(CMAKE_CXX_STANDARD 23)
+            set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
             find_package(fmt REQUIRED)
             find_package(simdjson REQUIRED)
             include(cmake/Toolchain.cmake)
@@ -190,7 +206,7 @@ class CMakeProject(Project):
             {targets}
             lynxdb_form_units()
             """)
-        return self.call("cmake", "-GNinja", "-S", clone, "-B", f"{clone}/build", "-DCMAKE_CXX_COMPILER=clang++-19",
+        return self.call("cmake", "-GNinja", "-S", clone, "-B", f"{clone}/build", "-DCMAKE_CXX_COMPILER=g++",
                          "-DCMAKE_UNITY_BUILD=ON", "-DCMAKE_BUILD_TYPE=Release")
 
 
