@@ -169,10 +169,10 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
   if (format == "esbulk")
     input = std::make_unique<DocumentLines>(std::move(input), source_label(session, path), refuse);
   if (own.transform) {
+    auto transform = TRY(read_transform(*own.transform, now_ns, is_text));
     input = std::make_unique<TransformedLines>(
-        std::move(input), TRY(read_transform(*own.transform, now_ns, is_text)),
-        TRY(transform_options(session, now_ns, is_text)), written_ns,
-        [&session](const std::string& hint) { session.console.hint(hint); });
+        std::move(input), std::move(transform), TRY(transform_options(session, now_ns, is_text)),
+        written_ns, [&session](const std::string& hint) { session.console.hint(hint); });
   }
   return ConvertedInput{
       .lines = std::move(input), .has_sources = format == "esbulk", .is_text = is_text};

@@ -213,8 +213,10 @@ std::string DemoLogs::postgres(std::int64_t time_ns) {
   const std::string_view table = one_of(kTables);
   if (below(4) == 0)
     return fmt::format(R"({} ERROR:  deadlock detected while updating "{}")", stamp, table);
+  const auto ms = below(80);
+  const auto us = below(1000);
   return fmt::format("{} LOG:  duration: {}.{:03} ms  statement: SELECT * FROM {} WHERE id = {}",
-                     stamp, below(80), below(1000), table, below(100'000));
+                     stamp, ms, us, table, below(100'000));
 }
 
 std::string DemoLogs::redis(std::int64_t time_ns) {

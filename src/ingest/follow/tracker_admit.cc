@@ -248,7 +248,8 @@ Result<bool> Tracker::may_be_copy(const Found& found, LogFile& file, TrackedFile
   if (!is_rotation && file.is_compressed()) return true;  // It may be incomplete.
   LogFile& source = *TRY(acquire(original));
   const std::uint64_t length = TRY(file.length());
-  if (TRY(file.tail(length)) == TRY(source.tail(length))) return true;
+  const auto copied = TRY(file.tail(length));
+  if (copied == TRY(source.tail(length))) return true;
   // Last, because the original may have been truncated since this scan verified it.
   return !TRY(source.continues(position));
 }

@@ -58,7 +58,8 @@ Result<bool> repeats(LogFile& file, const std::string& start, const TrackedFile&
   LogFile& source = opened != nullptr ? *opened : *original.file;
   if (TRY(source.read(0, start.size())) == start) {
     const std::uint64_t length = TRY(file.length());
-    if (TRY(file.tail(length)) == TRY(source.tail(length))) return true;
+    const auto copied = TRY(file.tail(length));
+    if (copied == TRY(source.tail(length))) return true;
   }
   if (!source.is_compressed() && !TRY(source.continues(original.position)))
     return Error{ErrorCode::kNotFound, "the original was truncated"};

@@ -157,7 +157,8 @@ Result<> S3ObjectStore::compare_bytes(const std::string& key, const Given& given
   constexpr std::uint64_t kPieceBytes = 8U << 20U;  // Two of them are held.
   for (std::uint64_t offset = 0; offset < given.size_bytes; offset += kPieceBytes) {
     const io::ByteRange range{offset, std::min(kPieceBytes, given.size_bytes - offset)};
-    if (TRY(get_range(key, range)) != TRY(given.read(range)))
+    const auto stored = TRY(get_range(key, range));
+    if (stored != TRY(given.read(range)))
       return Error{ErrorCode::kCorruption, "the service stored other bytes than it was given"};
   }
   return {};

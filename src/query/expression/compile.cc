@@ -141,9 +141,11 @@ class Compiler {
     if (expr.kind == ExprKind::kCall && upstream_columns_.contains(expr.call_text))
       return make_field(expr.call_text);
 
-    if (const std::optional<Expr> body = without_shared_subject(expr))
-      return ExpressionPtr(std::make_shared<WithSubject>(
-          TRY(compile(*expr.args[0]->args[0], depth + 2)), TRY(compile(*body, depth))));
+    if (const std::optional<Expr> body = without_shared_subject(expr)) {
+      ExpressionPtr subject = TRY(compile(*expr.args[0]->args[0], depth + 2));
+      return ExpressionPtr(
+          std::make_shared<WithSubject>(std::move(subject), TRY(compile(*body, depth))));
+    }
 
     std::vector<ExpressionPtr> args;
     args.reserve(expr.args.size());

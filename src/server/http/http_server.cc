@@ -198,7 +198,7 @@ void HttpServer::Impl::stop(std::chrono::nanoseconds grace) {
     });
   }
   // Every wait of a connection is on its socket or its timer: they see that it is over, and end.
-  while (front.counters().connections_active.load() + accepting.load() > 0)
+  while (accepting.load() > 0 || front.counters().connections_active.load() > 0)
     std::this_thread::sleep_for(1ms);
   for (const auto& thread : threads) thread->context->stop();
   for (const auto& thread : threads) thread->thread.join();

@@ -156,7 +156,8 @@ Result<Response> run(queries::QueryContext& context, const Question& question,
   const auto running = TRY(context.start(work.query, work.bounds));
   const queries::KeptResult result = TRY(work.read(*running, false));
   context.finished(*running);
-  return data_response(*result.json(0, 0), context.meta_json(work.hints(*running)));
+  const auto data = result.json(0, 0);
+  return data_response(*data, context.meta_json(work.hints(*running)));
 }
 
 void histogram(Api& api, const ExchangePtr& exchange) {

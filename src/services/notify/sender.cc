@@ -62,8 +62,10 @@ Verdict Sender::send_mail(const config::ReceiverConfig& receiver, const std::str
   transfer.timeout = time_limit_.value_or(kMailTimeMax);
   transfer.recipients = recipients;
   transfer.clock = options_.clock;
-  if (chooses_login(transfer.url))
-    return judge(receiver, perform(transfer), options_.clock->wall_ns());
+  if (chooses_login(transfer.url)) {
+    const Reply reply = perform(transfer);
+    return judge(receiver, reply, options_.clock->wall_ns());
+  }
   std::optional<Reply> denial;
   for (std::size_t step = 0; step < kLoginGroups; ++step) {
     const std::size_t group = (login_group_ + step) % kLoginGroups;

@@ -77,12 +77,14 @@ Result<Condition> read_range(const Json& body, Clauses& clauses) {
   TRY(limits.expect({"gte", "gt", "lte", "lt", "from", "to", "include_lower", "include_upper",
                      "format", "time_zone", "boost"}));
   std::optional<DateFormat> format;
-  if (limits.find("format") != nullptr || limits.find("time_zone") != nullptr)
-    format =
-        TRY(DateFormat::named(TRY(limits.text("format", "")), TRY(limits.text("time_zone", ""))));
-  return clauses.range(TRY(Field::named(limits.name)),
-                       TRY(read_bound(limits, "gte", "gt", "from", "include_lower")),
-                       TRY(read_bound(limits, "lte", "lt", "to", "include_upper")), format);
+  if (limits.find("format") != nullptr || limits.find("time_zone") != nullptr) {
+    const auto names = TRY(limits.text("format", ""));
+    format = TRY(DateFormat::named(names, TRY(limits.text("time_zone", ""))));
+  }
+  const auto field = TRY(Field::named(limits.name));
+  const auto lower = TRY(read_bound(limits, "gte", "gt", "from", "include_lower"));
+  const auto upper = TRY(read_bound(limits, "lte", "lt", "to", "include_upper"));
+  return clauses.range(field, lower, upper, format);
 }
 
 // {"FIELD": VALUE} or {"FIELD": {"value": VALUE, ...}}
