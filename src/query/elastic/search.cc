@@ -106,8 +106,8 @@ Result<Question> read_question(const SearchRequest& request) {
 
 Result<Condition> read_condition(const IndexPattern& pattern, const Json& body, Clauses& clauses) {
   const Json* query = body.find("query");
-  return all_of(
-      {pattern.condition, query != nullptr ? TRY(read_query(*query, clauses)) : Condition()});
+  Condition asked = query != nullptr ? TRY(read_query(*query, clauses)) : Condition();
+  return all_of({pattern.condition, std::move(asked)});
 }
 
 // A first reading of the request tells which names may be objects, and in which time range.

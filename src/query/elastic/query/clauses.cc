@@ -138,7 +138,9 @@ Result<Condition> Clauses::term(const Field& field, std::string_view value) {
   if (!matches_words_ || !field.may_have_words || is_numeric) return text(field, value);
   Field as_text = field;
   as_text.kind = Field::Kind::kText;
-  return any_of({TRY(text(field, value)), TRY(text(as_text, value))});
+  Condition whole = TRY(text(field, value));
+  Condition words = TRY(text(as_text, value));
+  return any_of({std::move(whole), std::move(words)});
 }
 
 Result<Condition> Clauses::one_of(const Field& field, std::span<const std::string> values) {
