@@ -298,8 +298,8 @@ class QueryGenerator {
   }
   std::string append(Scope& scope) {
     Scope inner{kEventFields, true};
-    const std::string text = "append [search " + expressions_.search(inner, 1) +
-                             commands(inner, random_.below(3), false) + "]";
+    std::string text = "append [search " + expressions_.search(inner, 1);
+    text += commands(inner, random_.below(3), false) + "]";
     scope.events = scope.events && inner.events;
     scope.lists = scope.lists || inner.lists;
     return text;

@@ -389,8 +389,14 @@ void World::disturb_disk(Action action, base::Random& random) {
     Disk& disk = victim->disk();
     if (action == Action::kSlowDisk)
       disk.set_slowness(random.chance(30) ? kNever : random_time(random, 20ms, 3s));
-    if (action == Action::kFullDisk) disk.fill(random.below(20'000), random.chance(50));
-    if (action == Action::kFailWrite) disk.files().fail_append(random.below(20), random.below(200));
+    if (action == Action::kFullDisk) {
+      const auto room = random.below(20'000);
+      disk.fill(room, random.chance(50));
+    }
+    if (action == Action::kFailWrite) {
+      const auto after = random.below(20);
+      disk.files().fail_append(after, random.below(200));
+    }
     if (action == Action::kFailSync) disk.files().fail_sync(random.below(10));
   }
   last(random, 25s);
@@ -407,7 +413,8 @@ void World::jump_clocks(bool while_down, base::Random& random) {
   if (!has_faults_) return;
   constexpr std::array<Time, 5> kJumps{2s, 10min, 3h, std::chrono::days(30),
                                        std::chrono::days(400)};
-  const Time jump = kJumps[random.below(kJumps.size())] * (random.chance(70) ? 1 : -1);
+  const Time distance = kJumps[random.below(kJumps.size())];
+  const Time jump = distance * (random.chance(70) ? 1 : -1);
   Machines victims;
   const auto set = [&](Machine& machine) {
     journal_.trace(machine.name(), "FAULT: its clock is off by {} s", in_seconds(jump));

@@ -122,9 +122,11 @@ void CrashRun::order_fault() {
     case 0:
       disk_.fail_sync(random(100));
       break;
-    case 1:
-      disk_.fail_append(random(100), random(200));
+    case 1: {
+      const auto appends = random(100);
+      disk_.fail_append(appends, random(200));
       break;
+    }
     case 2:
       disk_.set_free_bytes(random(50'000));
       break;
