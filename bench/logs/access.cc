@@ -34,20 +34,20 @@ std::string message_of(Random& random, const Request& request) {
   std::string text;
   const unsigned shard = random.below(64);
   if (random.one_in(100'000))
-    put(text, "connect() failed (111: connection refused) while connecting to upstream shard={}",
+    PUT(text, "connect() failed (111: connection refused) while connecting to upstream shard={}",
         shard);
   else if (request.status >= 500)
-    put(text,
+    PUT(text,
         "upstream timed out (110: Connection timed out) while reading response header, "
         R"(request: \"{} {} HTTP/1.1\" shard={})",
         request.method, request.uri, shard);
   else if (request.status >= 400)
-    put(text, "request rejected: code={} reason=no such resource shard={}", request.status, shard);
+    PUT(text, "request rejected: code={} reason=no such resource shard={}", request.status, shard);
   else
-    put(text, "handled {} {} in {:.1f} ms, {} rows fetched from shard={} pool={}/50 cache={}",
+    PUT(text, "handled {} {} in {:.1f} ms, {} rows fetched from shard={} pool={}/50 cache={}",
         request.method, request.uri, request.ms, random.below(500), shard, random.below(50),
         random.one_in(4) ? "miss" : "hit");
-  put(text, " trace={:016x}{:016x}", random.next(), random.next());
+  PUT(text, " trace={:016x}{:016x}", random.next(), random.next());
   return text;
 }
 
@@ -67,9 +67,9 @@ Request next_request(Random& random) {
   Request request;
   request.status = status_of(random.unit());
   request.method = random.any(kMethods);
-  put(request.uri, "/api/v{}/{}", 1 + random.below(2), random.popular(kResources));
-  if (random.one_in(4)) put(request.uri, "/{}", 1000 + random.skewed(20'000));
-  if (random.below(100) < 15) put(request.uri, "?page={}", 1 + random.below(20));
+  PUT(request.uri, "/api/v{}/{}", 1 + random.below(2), random.popular(kResources));
+  if (random.one_in(4)) PUT(request.uri, "/{}", 1000 + random.skewed(20'000));
+  if (random.below(100) < 15) PUT(request.uri, "?page={}", 1 + random.below(20));
   request.ms = random.duration_ms() * (request.status >= 500 ? 8 : 1);
   if (request.status != 304)
     request.bytes = static_cast<unsigned>(std::exp(7.5 + 1.3 * random.unit()));
@@ -81,7 +81,7 @@ Request next_request(Random& random) {
 }
 
 std::string address_of(unsigned user) {
-  return fmt::format("10.{}.{}.{}", user >> 16U, user >> 8U & 255U, user & 255U);
+  return FORMAT("10.{}.{}.{}", user >> 16U, user >> 8U & 255U, user & 255U);
 }
 
 }  // namespace
@@ -89,7 +89,7 @@ std::string address_of(unsigned user) {
 void access(Random& random, std::uint32_t ms_of_day, std::string& out) {
   const Request r = next_request(random);
   const char* level = r.status >= 500 ? "ERROR" : (r.status >= 400 ? "WARN" : "INFO");
-  put(out,
+  PUT(out,
       R"({{"time":"{}Z","host":"web-{:02}","source":"/var/log/nginx/access.log","level":"{}",)"
       R"("status":{},"method":"{}","uri":"{}","duration_ms":{:.3f},"bytes":{},"user":"u{:06}",)"
       R"("client_ip":"{}","user_agent":"{}","message":"{}"}})",
@@ -99,7 +99,7 @@ void access(Random& random, std::uint32_t ms_of_day, std::string& out) {
 
 void combined(Random& random, std::uint32_t ms_of_day, std::string& out) {
   const Request r = next_request(random);
-  put(out, R"({} - u{:06} [01/May/2024:{} +0000] "{} {} HTTP/1.1" {} {} "-" "{}")",
+  PUT(out, R"({} - u{:06} [01/May/2024:{} +0000] "{} {} HTTP/1.1" {} {} "-" "{}")",
       address_of(r.user), r.user, iso_time(ms_of_day).substr(11, 8), r.method, r.uri, r.status,
       r.bytes, r.agent);
 }

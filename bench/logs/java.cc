@@ -19,27 +19,27 @@ constexpr const char* kExceptions[] = {
 std::string class_name(Random random) {
   std::string name = word(random.below(300)) + "Service";
   name[0] = static_cast<char>(name[0] - 'a' + 'A');
-  return fmt::format("com.example.{}.{}", word(random.below(25)), name);
+  return FORMAT("com.example.{}.{}", word(random.below(25)), name);
 }
 
 std::string argument(unsigned kind, Random& random) {
   switch (kind) {
     case 0:
-      return fmt::format("id={}", random.below(10'000'000));
+      return FORMAT("id={}", random.below(10'000'000));
     case 1:
-      return fmt::format("{} ms", static_cast<unsigned>(random.duration_ms()));
+      return FORMAT("{} ms", static_cast<unsigned>(random.duration_ms()));
     case 2:
       return uuid(random);
     case 3:
-      return fmt::format("'{} {}'", word(random.skewed(9000)), word(random.skewed(9000)));
+      return FORMAT("'{} {}'", word(random.skewed(9000)), word(random.skewed(9000)));
     case 4:
-      return fmt::format("{}:{}", address(Random::of(30, random.skewed(400))), 8080);
+      return FORMAT("{}:{}", address(Random::of(30, random.skewed(400))), 8080);
     case 5:
       return email(random.skewed(100'000));
     case 6:
-      return fmt::format("/data/{}/{}.bin", word(random.below(50)), hex(random, 6));
+      return FORMAT("/data/{}/{}.bin", word(random.below(50)), hex(random, 6));
     default:
-      return fmt::format("[{}]", word(random.skewed(200)));
+      return FORMAT("[{}]", word(random.skewed(200)));
   }
 }
 
@@ -58,10 +58,10 @@ std::string message(Random statement, Random& random) {
 
 std::string stack_trace(Random& random) {
   Random place = Random::of(31, random.skewed(300));
-  std::string text = fmt::format("\\n{}: {}", place.popular(kExceptions), argument(0, random));
+  std::string text = FORMAT("\\n{}: {}", place.popular(kExceptions), argument(0, random));
   for (unsigned frames = 4 + place.below(14); frames > 0; --frames) {
     const std::string name = class_name(Random::of(32, place.below(kStatements)));
-    put(text, "\\n\\tat {}.{}({}.java:{})", name, word(place.below(500)),
+    PUT(text, "\\n\\tat {}.{}({}.java:{})", name, word(place.below(500)),
         name.substr(name.rfind('.') + 1), 20 + place.below(700));
   }
   return text;
@@ -77,7 +77,7 @@ void java(Random& random, std::uint32_t ms_of_day, std::string& out) {
   if (level == "ERROR" && random.one_in(2)) text += stack_trace(random);
   // Some hundred requests are under way at a time.
   Random request = Random::of(34, ms_of_day / 40 + random.below(300));
-  put(out,
+  PUT(out,
       R"({{"time":"{}Z","host":"app-{:02}","level":"{}","thread":"http-nio-8080-exec-{}",)"
       R"("logger":"{}","trace":"{}","message":"{}"}})",
       iso_time(ms_of_day), request.below(20), level, 1 + request.below(200),

@@ -17,18 +17,18 @@ constexpr const char* kUsualWords[] = {
 std::string program_value(unsigned kind, Random& random) {
   switch (kind) {
     case 0:
-      return fmt::format("{}", random.below(1'000'000));
+      return FORMAT("{}", random.below(1'000'000));
     case 1:
-      return fmt::format("{} ms", static_cast<unsigned>(random.duration_ms()));
+      return FORMAT("{} ms", static_cast<unsigned>(random.duration_ms()));
     case 2:
-      return fmt::format("{}:{}", address(Random::of(41, random.skewed(2000))),
-                         1024 + random.below(60'000));
+      return FORMAT("{}:{}", address(Random::of(41, random.skewed(2000))),
+                    1024 + random.below(60'000));
     case 3:
-      return fmt::format("task_{:04}", random.below(10'000));
+      return FORMAT("task_{:04}", random.below(10'000));
     case 4:
-      return fmt::format("0x{}", hex(random, 8));
+      return FORMAT("0x{}", hex(random, 8));
     default:
-      return fmt::format("{}", random.below(20));
+      return FORMAT("{}", random.below(20));
   }
 }
 
@@ -57,7 +57,7 @@ void programs(Random& random, std::uint32_t ms_of_day, std::string& out) {
   const char* level = statement.any(kSeverities);
   const unsigned host = random.below(12);
   const std::string message = program_message(program, statement, random);
-  put(out, R"({{"time":"{0}Z","host":"{1}-{2}","app":"{1}","level":"{3}","message":"{4}"}})",
+  PUT(out, R"({{"time":"{0}Z","host":"{1}-{2}","app":"{1}","level":"{3}","message":"{4}"}})",
       iso_time(ms_of_day), word(900'000 + program), host, level, message);
 }
 

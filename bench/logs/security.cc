@@ -21,26 +21,26 @@ void security(Random& random, std::uint32_t ms_of_day, std::string& out) {
   const unsigned port = 1024 + random.below(64'000);
   const std::string stranger = address(Random::of(10, random.skewed(300'000)));
   const unsigned kind = random.below(100);
-  put(out, "{}{:03}+00:00 srv-{:02} ", iso_time(ms_of_day), random.below(1000), host);
+  PUT(out, "{}{:03}+00:00 srv-{:02} ", iso_time(ms_of_day), random.below(1000), host);
   if (random.one_in(80'000))
-    put(out, "sshd[{}]: reverse mapping for {} failed - POSSIBLE BREAK-IN ATTEMPT!", pid, stranger);
+    PUT(out, "sshd[{}]: reverse mapping for {} failed - POSSIBLE BREAK-IN ATTEMPT!", pid, stranger);
   else if (kind < 25)
-    put(out, "sshd[{}]: Failed password for {}{} from {} port {} ssh2", pid,
+    PUT(out, "sshd[{}]: Failed password for {}{} from {} port {} ssh2", pid,
         random.one_in(2) ? "invalid user " : "", random.popular(kGuesses), stranger, port);
   else if (kind < 42)
-    put(out, "sshd[{}]: Connection closed by {} port {} [preauth]", pid, stranger, port);
+    PUT(out, "sshd[{}]: Connection closed by {} port {} [preauth]", pid, stranger, port);
   else if (kind < 48)
-    put(out, "sshd[{}]: Accepted publickey for {} from 10.0.{}.{} port {} ssh2: ED25519 SHA256:{}",
+    PUT(out, "sshd[{}]: Accepted publickey for {} from 10.0.{}.{} port {} ssh2: ED25519 SHA256:{}",
         pid, random.any(kStaff), random.below(4), random.below(250), port,
         [key = Random::of(11, random.below(40))]() mutable { return hex(key, 43); }());
   else if (kind < 52)
-    put(out, "sudo[{}]: {} : TTY=pts/{} ; PWD=/srv ; USER=root ; COMMAND={}", pid,
+    PUT(out, "sudo[{}]: {} : TTY=pts/{} ; PWD=/srv ; USER=root ; COMMAND={}", pid,
         random.any(kStaff), random.below(6), random.popular(kCommands));
   else if (kind < 68)
-    put(out, "CRON[{}]: pam_unix(cron:session): session {} for user {}", pid,
+    PUT(out, "CRON[{}]: pam_unix(cron:session): session {} for user {}", pid,
         random.one_in(2) ? "opened" : "closed", random.any(kStaff));
   else
-    put(out,
+    PUT(out,
         "kernel: [UFW BLOCK] IN=eth0 OUT= SRC={} DST=10.1.0.{} LEN={} TTL={} ID={} PROTO=TCP "
         "SPT={} DPT={} WINDOW=1024 SYN",
         stranger, host, 40 + 4 * random.below(6), 40 + random.below(210), random.below(65'536),

@@ -21,15 +21,15 @@ std::string sku(Random& random) {
 std::string statement(Random& random) {
   switch (random.below(3)) {
     case 0:
-      return fmt::format(
+      return FORMAT(
           "SELECT p.id, p.title, p.price FROM products p WHERE p.category_id = {} AND p.stock > 0 "
           "ORDER BY p.rank LIMIT {}",
           random.skewed(900), 10 * (1 + random.below(5)));
     case 1:
-      return fmt::format("UPDATE stock SET reserved = reserved + {} WHERE sku = '{}'",
-                         1 + random.skewed(5), sku(random));
+      return FORMAT("UPDATE stock SET reserved = reserved + {} WHERE sku = '{}'",
+                    1 + random.skewed(5), sku(random));
     default:
-      return fmt::format("SELECT * FROM sessions WHERE token = '{}'", hex(random, 24));
+      return FORMAT("SELECT * FROM sessions WHERE token = '{}'", hex(random, 24));
   }
 }
 
@@ -41,29 +41,28 @@ struct Happening {
 Happening happening(Random& random, const std::string& customer, unsigned order, double price) {
   const unsigned kind = random.below(100);
   if (random.one_in(50'000))
-    return {"error", fmt::format("deadlock detected while locking order ORD-{}", order)};
+    return {"error", FORMAT("deadlock detected while locking order ORD-{}", order)};
   if (kind < 18)
-    return {"info", fmt::format("Order ORD-{} placed by {} for {:.2f} EUR ({} items)", order,
-                                customer, price, 1 + random.skewed(9))};
+    return {"info", FORMAT("Order ORD-{} placed by {} for {:.2f} EUR ({} items)", order, customer,
+                           price, 1 + random.skewed(9))};
   if (kind < 21)
-    return {"error",
-            fmt::format("Payment for order ORD-{} declined: code {}{}, gateway ref ch_{}", order,
-                        letters(random, 1, "ABCDEFGH"), 10 + random.below(90),
-                        letters(random, 14, "abcdefghijkmnopqrstuvwxyzABCFGHJK0123456789"))};
+    return {"error", FORMAT("Payment for order ORD-{} declined: code {}{}, gateway ref ch_{}",
+                            order, letters(random, 1, "ABCDEFGH"), 10 + random.below(90),
+                            letters(random, 14, "abcdefghijkmnopqrstuvwxyzABCFGHJK0123456789"))};
   if (kind < 45)
     return {"debug",
-            fmt::format("query done in {:.1f} ms: {}", random.duration_ms(), statement(random))};
-  if (kind < 62) return {"info", fmt::format("Added {} to cart {}", sku(random), uuid(random))};
+            FORMAT("query done in {:.1f} ms: {}", random.duration_ms(), statement(random))};
+  if (kind < 62) return {"info", FORMAT("Added {} to cart {}", sku(random), uuid(random))};
   if (kind < 77)
-    return {"info", fmt::format("Search for '{} {}' done, {} results", random.any(kWords),
-                                random.any(kWords), random.skewed(4000))};
+    return {"info", FORMAT("Search for '{} {}' done, {} results", random.any(kWords),
+                           random.any(kWords), random.skewed(4000))};
   if (kind < 83)
-    return {"warn", fmt::format("Stock of {} is low in aisle {}{}", sku(random),
-                                letters(random, 1, "ABCDEFGHJKLM"), 1 + random.below(40))};
+    return {"warn", FORMAT("Stock of {} is low in aisle {}{}", sku(random),
+                           letters(random, 1, "ABCDEFGHJKLM"), 1 + random.below(40))};
   if (kind < 90)
-    return {"info", fmt::format("Sent confirmation to <{}>, message id {}@mail.shop.example",
-                                customer, hex(random, 20))};
-  return {"info", fmt::format("Page /p/{} rendered, done", sku(random))};
+    return {"info", FORMAT("Sent confirmation to <{}>, message id {}@mail.shop.example", customer,
+                           hex(random, 20))};
+  return {"info", FORMAT("Page /p/{} rendered, done", sku(random))};
 }
 
 }  // namespace
@@ -74,7 +73,7 @@ void shop(Random& random, std::uint32_t ms_of_day, std::string& out) {
   const unsigned order = 100'000'000 + random.below(900'000'000);
   const double price = (99 + random.skewed(50'000)) / 100.0;
   const Happening what = happening(random, customer, order, price);
-  put(out,
+  PUT(out,
       R"({{"time":"{}Z","host":"shop-{}","service":"{}","level":"{}","request_id":"{}",)"
       R"("order_id":{},"email":"{}","country":"{}","price":{:.2f},"took_ms":{},"message":"{}"}})",
       iso_time(ms_of_day), 1 + random.below(12), random.popular(kServices), what.level,

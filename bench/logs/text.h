@@ -6,16 +6,19 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "random.h"
 
-namespace logs {
+// Like fmt::format, but with the arguments evaluated from left to right, as only braces guarantee.
+// They draw random numbers, and the logs must not depend on the compiler.
+#define FORMAT(pattern, ...)                                                                       \
+  std::apply([](const auto&... values) -> std::string { return fmt::format(pattern, values...); }, \
+             std::tuple{__VA_ARGS__})
+#define PUT(out, ...) static_cast<void>((out) += FORMAT(__VA_ARGS__))
 
-template <typename... Args>
-void put(std::string& out, fmt::format_string<Args...> format, Args&&... args) {
-  out += fmt::format(format, std::forward<Args>(args)...);
-}
+namespace logs {
 
 // All logs are of 1 May 2024. Without a zone.
 inline std::string iso_time(std::uint32_t ms_of_day) {

@@ -14,17 +14,17 @@ constexpr unsigned kNamedFields = 7;
 void put_field(Random& random, unsigned number, std::string& out) {
   switch (number % 6) {
     case 0:
-      return put(out, R"(,"count_{}":{})", number, random.skewed(10 + number * 7));
+      return PUT(out, R"(,"count_{}":{})", number, random.skewed(10 + number * 7));
     case 1:
-      return put(out, R"(,"ms_{}":{:.1f})", number, random.duration_ms());
+      return PUT(out, R"(,"ms_{}":{:.1f})", number, random.duration_ms());
     case 2:
-      return put(out, R"(,"flag_{}":{})", number, random.one_in(2 + number % 17));
+      return PUT(out, R"(,"flag_{}":{})", number, random.one_in(2 + number % 17));
     case 3:
-      return put(out, R"(,"variant_{}":"{}")", number, random.popular(kVariants));
+      return PUT(out, R"(,"variant_{}":"{}")", number, random.popular(kVariants));
     case 4:
-      return put(out, R"(,"build_{}":"v{}.{}")", number, number % 9, random.skewed(30));
+      return PUT(out, R"(,"build_{}":"v{}.{}")", number, number % 9, random.skewed(30));
     default:
-      if (random.one_in(5)) put(out, R"(,"ref_{}":"{}")", number, hex(random, 10));
+      if (random.one_in(5)) PUT(out, R"(,"ref_{}":"{}")", number, hex(random, 10));
   }
 }
 
@@ -33,7 +33,7 @@ void put_field(Random& random, unsigned number, std::string& out) {
 void wide(Random& random, std::uint32_t ms_of_day, std::string& out) {
   const unsigned tenant = random.skewed(20'000);
   Random of_tenant = Random::of(12, tenant);
-  put(out,
+  PUT(out,
       R"({{"time":"{}Z","host":"api-{}","request_id":"{}","tenant":"{}","plan":"{}",)"
       R"("status":{},"duration_ms":{:.2f})",
       iso_time(ms_of_day), random.below(20), uuid(random), uuid(of_tenant),
