@@ -17,7 +17,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GRE
     -Wno-cpp -Wno-dangling-else
     # These guess, and are wrong about inlined standard containers.
     -Wno-maybe-uninitialized -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread
-    -Wno-free-nonheap-object -Wno-dangling-reference)
+    -Wno-free-nonheap-object -Wno-dangling-reference -Wno-dangling-pointer
+    # It takes the files of a unit for headers.
+    -Wno-subobject-linkage)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 22)
   execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
   cmake_path(GET libgcc PARENT_PATH gcc_folder)
