@@ -40,11 +40,14 @@ std::string meant_by(std::string_view word) {
   if (is_one_of(kNeedPipe, word)) return std::string(word);
   // They hold pipelines, which are not to be read twice; `from` is no command here.
   constexpr std::array<std::string_view, 4> kLeftOut = {"append", "join", "multisearch", "from"};
-  std::vector<std::string_view> names = command_names();
-  std::erase_if(names, [&](std::string_view name) {
-    return is_one_of(kLeftOut, name) || !is_leading_command(name);
-  });
-  const std::string name = base::suggest(word, names).value_or("");
+  static const std::vector<std::string_view> kNames = [&] {
+    std::vector<std::string_view> names = command_names();
+    std::erase_if(names, [&](std::string_view name) {
+      return is_one_of(kLeftOut, name) || !is_leading_command(name);
+    });
+    return names;
+  }();
+  const std::string name = base::suggest(word, kNames).value_or("");
   return name != word && is_typing_mistake(word, name) ? name : "";
 }
 
