@@ -1,6 +1,7 @@
 # How far a release optimises each file: optimisation.txt assigns the levels, and Units.cmake applies them.
 set(LYNXDB_OPTIONS_FOR_speed -O3)
-set(LYNXDB_OPTIONS_FOR_size -Os)
+# Not -Os, with which GCC calls even the comparison of two string views.
+set(LYNXDB_OPTIONS_FOR_size -O2)
 set(LYNXDB_OPTIONS_FOR_none -O0)
 set(LYNXDB_OPTIONS_FOR_preset "")
 # Skylake and Cascade Lake decode a loop anew in each round if a jump in it crosses 32 bytes.

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <type_traits>
 
 #define LYNXDB_INLINE __attribute__((always_inline)) inline
 
@@ -41,10 +42,23 @@ inline constexpr std::size_t kShortBlockBytes = 16;
 using ByteBlock = unsigned char __attribute__((vector_size(kBlockBytes)));
 using ShortBlock = unsigned char __attribute__((vector_size(kShortBlockBytes)));
 
-// Bit i is the high bit of byte i, so it is set where a comparison of bytes holds.
+#if defined(__x86_64__)
+// Not forced inline: only a caller with the same target can take it in.
 template <typename Vector>
+LYNXDB_TARGET_AVX2 inline std::uint32_t avx2_mask_of(const Vector& bytes) {
+  using Chars = char __attribute__((vector_size(kBlockBytes)));
+  return static_cast<std::uint32_t>(__builtin_ia32_pmovmskb256(reinterpret_cast<Chars>(bytes)));
+}
+#endif
+
+// Bit i is the high bit of byte i, so it is set where a comparison of bytes holds. `Avx2` says that
+// the caller is a LYNXDB_TARGET_AVX2 function, which saves a few instructions.
+template <bool Avx2 = false, typename Vector>
 LYNXDB_INLINE std::uint32_t mask_of(const Vector& bytes) {
   if constexpr (sizeof bytes == kBlockBytes) {
+#if defined(__x86_64__)
+    if constexpr (Avx2) return avx2_mask_of(bytes);
+#endif
     std::array<ShortBlock, 2> halves;
     std::memcpy(halves.data(), &bytes, sizeof halves);
     return mask_of(halves[0]) | mask_of(halves[1]) << 16U;
@@ -100,37 +114,77 @@ LYNXDB_INLINE std::uint32_t short_special_or_not_ascii(const char* p) {
   return short_special_in_json(p) | short_not_ascii(p);
 }
 
-// These read exactly 32 bytes. They work in halves, because without AVX2 GCC would compare a
+// These read exactly 32 bytes. Without AVX2 they work in halves, because GCC would compare a
 // ByteBlock byte by byte.
+template <bool Avx2>
+using NativeBlock = std::conditional_t<Avx2, ByteBlock, ShortBlock>;
 
+template <bool Avx2 = false>
 LYNXDB_INLINE std::uint32_t bytes_equal_folded(const char* p, unsigned char fold,
                                                unsigned char wanted) {
-  return short_equal_folded(p, fold, wanted) | short_equal_folded(p + 16, fold, wanted) << 16U;
+  std::uint32_t mask = 0;
+  for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
+    NativeBlock<Avx2> block;
+    std::memcpy(&block, p + at, sizeof block);
+    mask |= mask_of<Avx2>((block | fold) == wanted) << at;
+  }
+  return mask;
 }
 
+template <bool Avx2 = false>
 LYNXDB_INLINE std::uint32_t bytes_equal(const char* p, char wanted) {
-  return bytes_equal_folded(p, 0, static_cast<unsigned char>(wanted));
+  return bytes_equal_folded<Avx2>(p, 0, static_cast<unsigned char>(wanted));
 }
 
+template <bool Avx2 = false>
 LYNXDB_INLINE std::uint32_t bytes_special_in_json(const char* p) {
-  return short_special_in_json(p) | short_special_in_json(p + 16) << 16U;
+  std::uint32_t mask = 0;
+  for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
+    NativeBlock<Avx2> block;
+    std::memcpy(&block, p + at, sizeof block);
+    mask |= mask_of<Avx2>((block == '"') | (block == '\\') | (block <= 0x1f)) << at;
+  }
+  return mask;
 }
 
+template <bool Avx2 = false>
 LYNXDB_INLINE std::uint32_t bytes_not_digits(const char* p) {
-  return ~(mask_of(short_block(p) - '0' <= 9) | mask_of(short_block(p + 16) - '0' <= 9) << 16U);
+  std::uint32_t mask = 0;
+  for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
+    NativeBlock<Avx2> block;
+    std::memcpy(&block, p + at, sizeof block);
+    mask |= mask_of<Avx2>(block - '0' <= 9) << at;
+  }
+  return ~mask;
 }
 
 // Bytes up to and including the space: whitespace and control characters.
+template <bool Avx2 = false>
 LYNXDB_INLINE std::uint32_t bytes_blank(const char* p) {
-  return mask_of(short_block(p) <= ' ') | mask_of(short_block(p + 16) <= ' ') << 16U;
+  std::uint32_t mask = 0;
+  for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
+    NativeBlock<Avx2> block;
+    std::memcpy(&block, p + at, sizeof block);
+    mask |= mask_of<Avx2>(block <= ' ') << at;
+  }
+  return mask;
+}
+
+template <bool Avx2 = false>
+LYNXDB_INLINE std::uint32_t bytes_different(const char* p, const char* q) {
+  std::uint32_t mask = 0;
+  for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
+    NativeBlock<Avx2> block;
+    std::memcpy(&block, p + at, sizeof block);
+    NativeBlock<Avx2> other;
+    std::memcpy(&other, q + at, sizeof other);
+    mask |= mask_of<Avx2>(block == other) << at;
+  }
+  return ~mask;
 }
 
 LYNXDB_INLINE std::uint32_t bytes_not_ascii(const char* p) {
   return short_not_ascii(p) | short_not_ascii(p + 16) << 16U;
-}
-
-LYNXDB_INLINE std::uint32_t bytes_different(const char* p, const char* q) {
-  return short_different(p, q) | short_different(p + 16, q + 16) << 16U;
 }
 
 }  // namespace lynxdb::base

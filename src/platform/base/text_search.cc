@@ -40,24 +40,27 @@ struct Pair {
 
 // Whether any of the four blocks at `p` holds a place where both bytes fit: asked at once, without
 // leaving the vector registers, because most have none.
+template <bool Avx2>
 LYNXDB_INLINE bool any_pair(const Pair& pair, const char* p) {
-  ByteBlock any{};
-  for (std::size_t i = 0; i < 4; ++i, p += kBlockBytes) {
-    ByteBlock first;
-    ByteBlock second;
+  using Block = NativeBlock<Avx2>;
+  Block any{};
+#pragma GCC unroll 8
+  for (std::size_t at = 0; at < 4 * kBlockBytes; at += sizeof any, p += sizeof any) {
+    Block first;
+    Block second;
     std::memcpy(&first, p + pair.first, sizeof first);
     std::memcpy(&second, p + pair.second, sizeof second);
     // Zero where both are the searched bytes.
-    const ByteBlock differs = ((first | pair.first_fold) ^ pair.first_byte) |
-                              ((second | pair.second_fold) ^ pair.second_byte);
-    any |= reinterpret_cast<ByteBlock>(differs == 0);
+    const Block differs = ((first | pair.first_fold) ^ pair.first_byte) |
+                          ((second | pair.second_fold) ^ pair.second_byte);
+    any |= reinterpret_cast<Block>(differs == 0);
   }
-  return mask_of(any != 0) != 0;
+  return mask_of<Avx2>(any) != 0;
 }
 
 // Places in [begin, end) from which both bytes fit. Precondition: end - begin >= 32. `fits`
 // confirms.
-template <typename Fits>
+template <bool Avx2 = false, typename Fits>
 LYNXDB_INLINE const char* find_pair(const Pair& pair, const char* begin, const char* end,
                                     const Fits& fits) {
   constexpr std::ptrdiff_t kStrideBytes = 4 * kBlockBytes;
@@ -65,11 +68,12 @@ LYNXDB_INLINE const char* find_pair(const Pair& pair, const char* begin, const c
   while (true) {
     // At least one whole block is left for what follows.
     while (end - p >= kStrideBytes + static_cast<std::ptrdiff_t>(kBlockBytes) &&
-           !any_pair(pair, p)) {
+           !any_pair<Avx2>(pair, p)) {
       p += kStrideBytes;
     }
-    std::uint32_t mask = bytes_equal_folded(p + pair.first, pair.first_fold, pair.first_byte) &
-                         bytes_equal_folded(p + pair.second, pair.second_fold, pair.second_byte);
+    std::uint32_t mask =
+        bytes_equal_folded<Avx2>(p + pair.first, pair.first_fold, pair.first_byte) &
+        bytes_equal_folded<Avx2>(p + pair.second, pair.second_fold, pair.second_byte);
     for (; mask != 0; mask &= mask - 1) {
       const char* place = p + std::countr_zero(mask);
       if (fits(place)) return place;
@@ -81,7 +85,6 @@ LYNXDB_INLINE const char* find_pair(const Pair& pair, const char* begin, const c
   }
 }
 
-// Bit i: whether (p[i] | fold) is `wanted`, of 16 bytes.
 // The same for fewer than 32 places, as most fields and messages have.
 template <typename Fits>
 LYNXDB_INLINE const char* find_pair_among_few(const Pair& pair, const char* begin, const char* end,
@@ -105,11 +108,12 @@ LYNXDB_INLINE const char* find_pair_among_few(const Pair& pair, const char* begi
   return nullptr;
 }
 
+template <bool Avx2 = false>
 LYNXDB_INLINE std::size_t count_byte_blocks(std::string_view text, char wanted) {
   std::size_t count = 0;
   std::size_t i = 0;
   for (; i + kBlockBytes <= text.size(); i += kBlockBytes) {
-    count += static_cast<std::size_t>(std::popcount(bytes_equal(text.data() + i, wanted)));
+    count += static_cast<std::size_t>(std::popcount(bytes_equal<Avx2>(text.data() + i, wanted)));
   }
   for (; i < text.size(); ++i) count += text[i] == wanted ? 1 : 0;
   return count;
@@ -123,15 +127,16 @@ bool blank_line_from(std::string_view text, std::size_t from) {
 }
 
 // Counts line starts; only those with a blank byte are looked at more closely.
+template <bool Avx2 = false>
 LYNXDB_INLINE std::size_t count_lines_blocks(std::string_view text) {
   std::size_t count = 0;
   std::uint32_t start_here = 1;  // Whether byte i begins a line.
   std::size_t i = 0;
   for (; i + kBlockBytes <= text.size(); i += kBlockBytes) {
-    const std::uint32_t ends = bytes_equal(text.data() + i, '\n');
+    const std::uint32_t ends = bytes_equal<Avx2>(text.data() + i, '\n');
     const std::uint32_t starts = (ends << 1U) | start_here;
     start_here = ends >> 31U;
-    const std::uint32_t doubtful = starts & bytes_blank(text.data() + i);
+    const std::uint32_t doubtful = starts & bytes_blank<Avx2>(text.data() + i);
     count += static_cast<std::size_t>(std::popcount(starts & ~doubtful));
     for (std::uint32_t rest = doubtful; rest != 0; rest &= rest - 1) {
       const std::size_t at = i + static_cast<std::size_t>(std::countr_zero(rest));
@@ -145,10 +150,11 @@ LYNXDB_INLINE std::size_t count_lines_blocks(std::string_view text) {
   return count;
 }
 
+template <bool Avx2 = false>
 LYNXDB_INLINE std::size_t find_special_blocks(std::string_view text, std::size_t from) {
   std::size_t i = from;
   for (; i + kBlockBytes <= text.size(); i += kBlockBytes) {
-    const std::uint32_t mask = bytes_special_in_json(text.data() + i);
+    const std::uint32_t mask = bytes_special_in_json<Avx2>(text.data() + i);
     if (mask != 0) return i + static_cast<std::size_t>(std::countr_zero(mask));
   }
   for (; i < text.size(); ++i) {
@@ -161,16 +167,16 @@ LYNXDB_INLINE std::size_t find_special_blocks(std::string_view text, std::size_t
 template <typename Fits>
 LYNXDB_TARGET_AVX2 const char* find_pair_avx2(const Pair& pair, const char* begin, const char* end,
                                               const Fits& fits) {
-  return find_pair(pair, begin, end, fits);
+  return find_pair<true>(pair, begin, end, fits);
 }
 LYNXDB_TARGET_AVX2 std::size_t count_byte_avx2(std::string_view text, char wanted) {
-  return count_byte_blocks(text, wanted);
+  return count_byte_blocks<true>(text, wanted);
 }
 LYNXDB_TARGET_AVX2 std::size_t count_lines_avx2(std::string_view text) {
-  return count_lines_blocks(text);
+  return count_lines_blocks<true>(text);
 }
 LYNXDB_TARGET_AVX2 std::size_t find_special_avx2(std::string_view text, std::size_t from) {
-  return find_special_blocks(text, from);
+  return find_special_blocks<true>(text, from);
 }
 
 }  // namespace

@@ -143,16 +143,17 @@ void JsonLayout::add_literal(std::string_view text) {
   literals_.push_back(literal);
 }
 
+template <bool Avx2>
 LYNXDB_INLINE const char* JsonLayout::match_inlined(const char* line, JsonSlice* values) const {
   const char* p = line;
   base::ByteBlock seen{};
   const std::size_t count = names_.size();
   for (std::size_t i = 0; i < count; ++i) {
-    if (!literal_fits(bytes_.data(), literals_[i], p)) return nullptr;
-    p = scan_value(p + literals_[i].size, values[i], seen);
+    if (!literal_fits<Avx2>(bytes_.data(), literals_[i], p)) return nullptr;
+    p = scan_value<Avx2>(p + literals_[i].size, values[i], seen);
     if (p == nullptr) return nullptr;
   }
-  if (!literal_fits(bytes_.data(), literals_[count], p)) return nullptr;
+  if (!literal_fits<Avx2>(bytes_.data(), literals_[count], p)) return nullptr;
   p += literals_[count].size;
   if (has_non_ascii(seen) && !simdjson::validate_utf8(line, static_cast<std::size_t>(p - line))) {
     return nullptr;
@@ -161,11 +162,11 @@ LYNXDB_INLINE const char* JsonLayout::match_inlined(const char* line, JsonSlice*
 }
 
 LYNXDB_TARGET_AVX2 const char* JsonLayout::match_avx2(const char* line, JsonSlice* values) const {
-  return match_inlined(line, values);
+  return match_inlined<true>(line, values);
 }
 
 const char* JsonLayout::match_plain(const char* line, JsonSlice* values) const {
-  return match_inlined(line, values);
+  return match_inlined<false>(line, values);
 }
 
 const char* JsonLayout::match(const char* line, JsonSlice* values) const {

@@ -71,17 +71,19 @@ class JsonLayout {
 
   // Whole blocks first: each that fits lies within the line, since a literal holds no LF but as its
   // last byte, so the next one may be read.
+  template <bool Avx2>
   LYNXDB_INLINE static bool literal_fits(const char* bytes, const Literal& literal, const char* p) {
     const char* expected = bytes + literal.offset;
     for (std::uint32_t i = 0; i < literal.whole_blocks; ++i) {
-      if (base::bytes_different(p, expected) != 0) return false;
+      if (base::bytes_different<Avx2>(p, expected) != 0) return false;
       p += base::kBlockBytes;
       expected += base::kBlockBytes;
     }
-    return (base::bytes_different(p, expected) & literal.mask) == 0;
+    return (base::bytes_different<Avx2>(p, expected) & literal.mask) == 0;
   }
 
-  const char* match_inlined(const char* line, JsonSlice* values) const;
+  template <bool Avx2>
+  LYNXDB_INLINE const char* match_inlined(const char* line, JsonSlice* values) const;
   const char* match_avx2(const char* line, JsonSlice* values) const;
 
   std::vector<std::string> names_;

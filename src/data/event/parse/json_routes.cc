@@ -73,6 +73,7 @@ bool JsonRoutes::learn(const JsonLayout& layout) {
   return !is_full;
 }
 
+template <bool Avx2>
 LYNXDB_INLINE const char* JsonRoutes::match_inlined(const char* line) {
   const std::uint64_t this_line = ++lines_;
   const Step* const steps = steps_.data();
@@ -85,7 +86,7 @@ LYNXDB_INLINE const char* JsonRoutes::match_inlined(const char* line) {
   for (std::uint32_t at = first_; at != kNone;) {
     const Step& step = steps[at];
     at = step.other;
-    if (!JsonLayout::literal_fits(bytes, step.literal, p)) continue;
+    if (!JsonLayout::literal_fits<Avx2>(bytes, step.literal, p)) continue;
     const char* const begin = p + step.literal.size;
     if (step.member == kNone) {
       count_ = static_cast<std::size_t>(value - values_.data());
@@ -93,7 +94,7 @@ LYNXDB_INLINE const char* JsonRoutes::match_inlined(const char* line) {
                             simdjson::validate_utf8(line, static_cast<std::size_t>(begin - line));
       return is_valid && !may_be_envelope && count_ <= fields_max_ ? begin : nullptr;
     }
-    const char* const end = scan_value(begin, value->slice, seen);
+    const char* const end = scan_value<Avx2>(begin, value->slice, seen);
     if (end == nullptr) continue;
     if (last_lines[step.member] == this_line) return nullptr;
     last_lines[step.member] = this_line;
@@ -106,11 +107,11 @@ LYNXDB_INLINE const char* JsonRoutes::match_inlined(const char* line) {
 }
 
 LYNXDB_TARGET_AVX2 const char* JsonRoutes::match_avx2(const char* line) {
-  return match_inlined(line);
+  return match_inlined<true>(line);
 }
 
 std::optional<JsonRoutes::Match> JsonRoutes::match(const char* line) {
-  const char* const end = base::has_avx2() ? match_avx2(line) : match_inlined(line);
+  const char* const end = base::has_avx2() ? match_avx2(line) : match_inlined<false>(line);
   if (end == nullptr) return std::nullopt;
   return Match{.line_end = end, .values = {values_.data(), count_}};
 }

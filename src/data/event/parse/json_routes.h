@@ -63,7 +63,8 @@ class JsonRoutes {
   bool number_members(const JsonLayout& layout, std::vector<std::uint32_t>& numbers);
   void add_step(std::uint32_t& first, const JsonLayout& layout, std::size_t literal,
                 std::uint32_t member);
-  const char* match_inlined(const char* line);
+  template <bool Avx2>
+  LYNXDB_INLINE const char* match_inlined(const char* line);
   const char* match_avx2(const char* line);
 
   const std::size_t fields_max_;

@@ -43,6 +43,7 @@ inline std::size_t escape_size(const char* p) {
 
 // The string whose opening quote is at `p`; the answer is the place behind its closing quote. ORs
 // what it reads (and a few bytes more) into `seen`: no high bit there means no byte outside ASCII.
+template <bool Avx2 = false>
 LYNXDB_INLINE const char* scan_string(const char* p, JsonSlice& value, base::ByteBlock& seen) {
   value.begin = p + 1;
   value.kind = JsonKind::kString;
@@ -51,7 +52,7 @@ LYNXDB_INLINE const char* scan_string(const char* p, JsonSlice& value, base::Byt
     base::ByteBlock block;
     std::memcpy(&block, p, sizeof block);
     seen |= block;
-    const std::uint32_t special = base::bytes_special_in_json(p);
+    const std::uint32_t special = base::bytes_special_in_json<Avx2>(p);
     if (special == 0) {
       p += base::kBlockBytes;
       continue;
@@ -80,12 +81,13 @@ inline const char* scan_exponent(const char* p) {
   return digit(*p) ? nullptr : p;
 }
 
+template <bool Avx2 = false>
 LYNXDB_INLINE const char* scan_number(const char* p, JsonSlice& value) {
   constexpr int kDigitsMax = 18;
   value.begin = p;
   value.kind = JsonKind::kInt;
   p += *p == '-' ? 1 : 0;
-  std::uint32_t others = base::bytes_not_digits(p);
+  std::uint32_t others = base::bytes_not_digits<Avx2>(p);
   const int whole = std::countr_zero(others);
   // No digit, too many, or a zero in front of others; also -0, which is an int nowhere else.
   if (whole == 0 || whole > kDigitsMax) return nullptr;
@@ -124,10 +126,11 @@ LYNXDB_INLINE const char* scan_word(const char* p, JsonSlice& value) {
   return p + value.size;
 }
 
+template <bool Avx2 = false>
 LYNXDB_INLINE const char* scan_scalar(const char* p, JsonSlice& value, base::ByteBlock& seen) {
   if (*p == '"') [[likely]]
-    return scan_string(p, value, seen);
-  if ((*p >= '0' && *p <= '9') || *p == '-') return scan_number(p, value);
+    return scan_string<Avx2>(p, value, seen);
+  if ((*p >= '0' && *p <= '9') || *p == '-') return scan_number<Avx2>(p, value);
   return scan_word(p, value);
 }
 
@@ -137,13 +140,14 @@ inline const char* skip_json_space(const char* p) {
 }
 
 // A flat array at `p`.
+template <bool Avx2 = false>
 LYNXDB_INLINE const char* scan_array(const char* p, JsonSlice& value, base::ByteBlock& seen) {
   value.begin = p;
   value.kind = JsonKind::kArray;
   p = skip_json_space(p + 1);
   JsonSlice element;
   while (*p != ']') {
-    p = scan_scalar(p, element, seen);
+    p = scan_scalar<Avx2>(p, element, seen);
     if (p == nullptr) return nullptr;
     p = skip_json_space(p);
     if (*p == ']') break;
@@ -155,10 +159,11 @@ LYNXDB_INLINE const char* scan_array(const char* p, JsonSlice& value, base::Byte
   return p + 1;
 }
 
+template <bool Avx2 = false>
 LYNXDB_INLINE const char* scan_value(const char* p, JsonSlice& value, base::ByteBlock& seen) {
   if (*p == '[') [[unlikely]]
-    return scan_array(p, value, seen);
-  return scan_scalar(p, value, seen);
+    return scan_array<Avx2>(p, value, seen);
+  return scan_scalar<Avx2>(p, value, seen);
 }
 
 // Whether any byte that went into `seen` is outside ASCII.
