@@ -1,5 +1,9 @@
 #include "platform/base/mutex.h"
 
+#include <pthread.h>
+
+#include <algorithm>
+
 #include "platform/base/runtime.h"
 
 namespace lynxdb::base {
@@ -45,10 +49,11 @@ bool CondVar::wait_until(Mutex& mutex, SteadyTime deadline) {
     mutex.acquire_simulated();
     return woken;
   }
-  std::unique_lock<std::mutex> lock(mutex.mutex_, std::adopt_lock);
-  const bool woken = condition_.wait_until(lock, deadline) == std::cv_status::no_timeout;
-  lock.release();
-  return woken;
+  // A libstdc++ that was built for an old glibc would wait by the wall clock, which can jump.
+  const std::int64_t ns = std::max<std::int64_t>(deadline.time_since_epoch().count(), 0);
+  const timespec at{.tv_sec = ns / 1'000'000'000, .tv_nsec = ns % 1'000'000'000};
+  return ::pthread_cond_clockwait(condition_.native_handle(), mutex.mutex_.native_handle(),
+                                  CLOCK_MONOTONIC, &at) == 0;
 }
 
 void CondVar::notify_one() {
