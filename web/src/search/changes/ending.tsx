@@ -1,4 +1,4 @@
-// `spotlight` sees only the time up to the newest event. Whether events stopped is found out here.
+// Whether all events of a search stopped. `spotlight` reports that only for some searches.
 import { now } from "../../api/http";
 import { rowsOf, runQuery } from "../../api/search";
 import { cell, numberOf, textOf } from "../../api/values";

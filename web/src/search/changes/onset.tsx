@@ -13,29 +13,50 @@ import { LeadsCards, periodOf } from "./leads_card";
 const NO_ONSET =
   "No clear change in errors, latency or volume. Choose a time range that starts well before the trouble.";
 
-function NoOnset({ events, base }: { events: string; base: string }) {
+interface OnsetProps {
+  events: string;
+  base: string;
+}
+
+function OtherEvents({ stop, base }: { stop: number; base: string }) {
+  const unfiltered = withoutFilters(inScope(base));
+  if (unfiltered === null) return null;
+  const selection = selectionOf({ from: stop, to: range.value.to });
+  return (
+    <button type="button" class="link" onClick={() => narrow(unfiltered, { selection })}>
+      See what changed in other events then
+    </button>
+  );
+}
+
+function NoOnset({ events, base }: OnsetProps) {
   const { stop, load } = useStop(events);
   if (stop === undefined) return load.error.value ? <Failure of={[load]} /> : <>Comparing…</>;
   if (stop === null) return <>{NO_ONSET}</>;
-  const unfiltered = withoutFilters(inScope(base));
-  const selection = selectionOf({ from: stop, to: range.value.to });
   return (
     <>
       These events stop at {clock(stop)}. Until then, nothing changed clearly.{" "}
-      {unfiltered !== null && (
-        <button type="button" class="link" onClick={() => narrow(unfiltered, { selection })}>
-          See what changed in other events then
-        </button>
-      )}
+      <OtherEvents stop={stop} base={base} />
     </>
   );
 }
 
-export function Onset({ events, base }: { events: string; base: string }) {
+/** If all of these events went silent, the cause is likely among those that the search leaves out. */
+function AllSilent({ events, base }: OnsetProps) {
+  const { stop } = useStop(events);
+  return typeof stop === "number" ? (
+    <span>
+      These events stop at {clock(stop)}. <OtherEvents stop={stop} base={base} />
+    </span>
+  ) : null;
+}
+
+export function Onset({ events, base }: OnsetProps) {
   const load = useTabQuery("changes", "spotlight * limit=0", LEAD_ROWS, events);
   const result = load.data.value;
   const findings = findingsOf(result ? rowsOf(result) : []);
-  const { onset, leads } = findings;
+  const { onset, onsets, leads } = findings;
+  const endsSilent = onsets.some(({ kind, until }) => kind === "silence" && Number.isNaN(until));
   const leftOut = load.meta.value.hints?.filter((hint) => /left out|onsets are listed/.test(hint));
   const isSampled = load.meta.value.hints?.some((hint) => hint.includes("sampled"));
   return (
@@ -53,6 +74,7 @@ export function Onset({ events, base }: { events: string; base: string }) {
           Compare errors with other events
         </button>
         <span class="faint">Drag over the histogram to choose the time yourself.</span>
+        {endsSilent && <AllSilent events={events} base={base} />}
         {isSampled && <span class="faint">Figures are estimated from a sample.</span>}
         {leftOut?.map((hint) => (
           <span key={hint} class="faint">
