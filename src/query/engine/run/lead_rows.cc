@@ -53,7 +53,8 @@ ValueView services_cell(std::size_t count) {
 Period without_quiet_end(const Timeline& timeline, const Symptom& symptom) {
   const Period period = symptom.period;
   const RowSpan rows = timeline.within(symptom.rows, period);
-  if (symptom.signal == Signal::kSilence || period.to < timeline.length || rows.empty())
+  // Not `length`, which a final silence has extended.
+  if (symptom.signal == Signal::kSilence || period.to < timeline.seconds.back() || rows.empty())
     return period;
   const double last = timeline.seconds[rows.back()];
   double patience = std::max(60.0, 10 * (last - period.from) / size_of(rows));

@@ -290,6 +290,20 @@ TEST_F(Spotlight, ABriefSilenceAtTheEndIsNoOnset) {
   EXPECT_THAT(until("3480"), ElementsAre("silence -"));
 }
 
+TEST_F(Spotlight, AFinalSilenceDoesNotProlongAnOnsetThatIsOver) {
+  options_.newest_first = true;
+  options_.from_ns = 0;
+  const auto ends = [&](std::int64_t now_seconds) {
+    options_.now_ns = now_seconds * 1'000'000'000;
+    return run(R"(eval service = if(_a < 600, "bank", service) | where _a >= 600 OR _t < 3000 | )"
+               R"(eval ms = if(_a < 600, if(_t > 2400, 900, 20) + _b % 7, null()) | )"
+               R"(spotlight | where kind = "latency")",
+               "tostring(round(until / 100))");
+  };
+  EXPECT_THAT(ends(3600), ElementsAre("30"));
+  EXPECT_THAT(ends(4000), ElementsAre("30"));
+}
+
 TEST_F(Spotlight, AnOnsetIsNamedAfterAServiceWhoseOwnErrorsRose) {
   EXPECT_THAT(run(R"(eval service = "s" . (_b % 8) | )"
                   R"(eval level = if(_t > 3000 AND _b % 8 < 3 AND _a < 900, "error", level) | )"
