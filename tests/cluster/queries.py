@@ -260,7 +260,8 @@ def test_upper_case_ids(binary):
         whole = ask(cluster.nodes[0], f"id={ids[9].lower()} | stats count by id")[1]
         assert whole["data"]["rows"] == [[ids[9], 1]], whole
         for path in c.await_true("a segment", lambda: list(objects.rglob("*.lsg"))):
-            assert bytes.fromhex(ids[9]) in path.read_bytes()
+            # The even digits lie apart from the odd ones.
+            assert all(bytes.fromhex(ids[9][half::2]) in path.read_bytes() for half in (0, 1))
 
 
 def test_lost_nodes(binary):

@@ -54,7 +54,7 @@ def test_a_merge_builds_the_sections_for_older_segments(server):
         archive.extractall(Path(node.directory, "data"))
     server.start()
     assert [path.read_bytes()[-8:] for path in segments(server)] == [b"LYNXSEG2"]
-    assert flush_segment(server, 1).read_bytes().endswith(b"LYNXSEG4")
+    assert flush_segment(server, 1).read_bytes().endswith(b"LYNXSEG5")
     server.restart(MERGING)
     await_true("the merge", lambda: not segments(server, 0))
     (merged,) = segments(server)

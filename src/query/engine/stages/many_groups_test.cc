@@ -54,7 +54,7 @@ std::vector<std::string> lines_of_many_groups(unsigned seed) {
 }
 
 std::vector<HarnessOptions> ways_to_share() {
-  constexpr std::size_t kNever = std::size_t{1} << 30U;
+  static constexpr std::size_t kNever = std::size_t{1} << 30U;
   const auto with = [](SharedGroups::Limits limits, std::size_t memory_bytes = kNever) {
     return HarnessOptions{
         .parts = 3, .rows_per_batch = 100, .memory_bytes = memory_bytes, .sharing = limits};
@@ -166,7 +166,7 @@ TEST(ManyGroups, AreTheSameWhenTheirRowsWaitInMemoryOrOnDisk) {
     // The groups of top are only counts. Its 1,600 keys need more than this, however they are
     // shared.
     const std::size_t too_little = std::string_view(command).starts_with("top") ? 50'000 : 150'000;
-    for (const auto [resident, memory] :
+    for (const auto& [resident, memory] :
          {std::pair{kNever, kNever}, {20'000, kNever}, {kNever, too_little}}) {
       Harness harness({.parts = 2,
                        .rows_per_batch = 200,
