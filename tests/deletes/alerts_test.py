@@ -57,8 +57,9 @@ def queue_messages(db, inbox):
 
 
 def assert_erased(db, inbox):
-    assert leftovers(db, TEXT) == [] and in_metadata(db, TEXT) == []
-    assert leftovers(db, USER) == [] and in_metadata(db, USER) == []
+    for text in TEXT, USER:
+        places = leftovers(db, text) + in_metadata(db, text)
+        assert not places, (text, places)
     for node in db.nodes:
         listed = json.dumps(call(node, "GET", "alerts"))
         assert TEXT not in listed and USER not in listed, listed

@@ -54,8 +54,8 @@ std::vector<std::string> lines_of_many_groups(unsigned seed) {
 }
 
 std::vector<HarnessOptions> ways_to_share() {
-  static constexpr std::size_t kNever = std::size_t{1} << 30U;
-  const auto with = [](SharedGroups::Limits limits, std::size_t memory_bytes = kNever) {
+  constexpr std::size_t kNever = std::size_t{1} << 30U;
+  const auto with = [](SharedGroups::Limits limits, std::size_t memory_bytes = 1U << 30U) {
     return HarnessOptions{
         .parts = 3, .rows_per_batch = 100, .memory_bytes = memory_bytes, .sharing = limits};
   };
