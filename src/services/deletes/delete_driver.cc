@@ -12,6 +12,7 @@
 #include "platform/base/stop_scope.h"
 #include "services/deletes/own_records.h"
 #include "services/deletes/steps.h"
+#include "services/deletes/stored_labels.h"
 #include "storage/backup/restore.h"
 #include "storage/store/store.h"
 
@@ -111,8 +112,9 @@ Result<Pace> DeleteDriver::advance(metadata::Delete entry) {
 Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
   TRY(metadata::check_views_corrected(parts_.metadata.state()->records, entry.id));
   if (!labels_.contains(entry.id)) {
-    // At once, because a restart forgets them. Later records are redacted with the filter's values.
     ErasedValues labels = TRY(erased_labels(parts_, entry.filter));
+    TRY(store_labels(parts_.metadata, entry.id, labels));
+    // At once, because below level 11 a restart forgets them.
     if (!labels.empty()) TRY(redact_own_records(parts_, labels, false));
     labels_.emplace(entry.id, std::move(labels));
   }
@@ -179,6 +181,7 @@ Result<Pace> DeleteDriver::sweep(const metadata::Delete& entry) {
   if (entry.phase == DeletePhase::kPurging) {
     TRY(remove_earlier_texts(parts_.metadata, metadata::kDefinitionVersionKind));
     TRY(remove_earlier_texts(parts_.metadata, kFormerRuleNamesKind));
+    TRY(remove_stored_labels(parts_.metadata, entry.id));
     metadata::Delete next = entry;
     next.forget_filter();
     return store(entry, next);
@@ -238,7 +241,8 @@ Result<> DeleteDriver::redact_records_of(const metadata::Delete& entry) {
   if (!values.empty() && TRY(has_own_records_with(parts_, values)))
     TRY(values.drop_surviving({*state, parts_.store.erasure().objects()}));
   if (const auto labels = labels_.find(entry.id); labels != labels_.end())
-    values.add(labels->second);
+    values.add(labels->second.values());
+  TRY(add_stored_labels(*state, entry.id, values));
   return values.empty() ? Result<>() : redact_own_records(parts_, values, true);
 }
 

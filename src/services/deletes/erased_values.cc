@@ -190,8 +190,8 @@ Result<> ErasedValues::drop_surviving(const Events& events) {
   return {};
 }
 
-void ErasedValues::add(const ErasedValues& more) {
-  values_.insert(values_.end(), more.values_.begin(), more.values_.end());
+void ErasedValues::add(std::span<const Value> more) {
+  values_.append_range(more);
   make_finders();
 }
 

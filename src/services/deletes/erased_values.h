@@ -55,7 +55,8 @@ class ErasedValues {
   // Gives up the values of events that the delete leaves in place. Only the first call searches,
   // which can take as long as a query of the whole index. Errors: those of reading segments.
   Result<> drop_surviving(const Events& events);
-  void add(const ErasedValues& more);
+  std::span<const Value> values() const { return values_; }
+  void add(std::span<const Value> more);
 
   // Replaces each value with kRedacted, and leaves the result unchanged if called again. A value of
   // one field is replaced only if the text names that field.

@@ -456,6 +456,25 @@ TEST(DeleteSteps, RedactTheServersOwnRecordsAndKeepThem) {
   EXPECT_THAT(node.ids(), ElementsAre("_alerts", "_alerts", "_audit", "_audit", "bob"));
 }
 
+TEST(DeleteSteps, RedactLabelsAlthoughTheNodeRestartsAfterTheRewrite) {
+  ErasingNode node;
+  const auto record_alert = [&] {
+    event::EventBatch batch = storage::testing::events({"alert"}, testing::kNow, "_alerts");
+    const std::string line = R"({"labels":"{\"id\":\"ann hunter2\"}"})";
+    batch.set(event::kRaw, event::Column::constant(event::Value::string(line), 1));
+    node.store->append_and_wait(storage::testing::request(batch)).value();
+  };
+  record_alert();
+  node.flush({"ann hunter2", "bob"});
+  node.request_delete(node.filter_for());
+  ASSERT_TRUE(node.run_until(Phase::kPurging));
+  record_alert();
+  node.stop();
+  node.start();
+  ASSERT_TRUE(node.run_until(Phase::kDone));
+  EXPECT_THAT(node.files_with("ann"), IsEmpty());
+}
+
 TEST(Eraser, ConfirmsADeleteOnlyOnceTheBucketHasIt) {
   NodeWithDelete node(1h);
   const Eraser eraser(*node.parts);
