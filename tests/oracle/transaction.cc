@@ -66,9 +66,12 @@ std::vector<Transaction> cut(const spl2::TransactionCommand& command, const Even
 Value distinct(const EventRows& events, const std::string& field) {
   std::vector<Value> values;
   std::set<std::string> seen;
-  for (const Event& event : events)
+  for (const Event& event : events) {
+    // Another branch may have named it. That does not make it a field of this event.
+    if (field == "_level" && event.row.find(field) == nullptr) continue;
     for (const Value& v : elements(event.row.read(field)))
       if (seen.insert(text_form(v)).second) values.push_back(v);
+  }
   return single(Value::of_list(values));
 }
 

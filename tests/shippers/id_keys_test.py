@@ -77,7 +77,7 @@ def check_query_limit(db):
     now = int(time.time())
     send(db, "ingest", "large", [{"time": now - n % 2, "text": "x" * 4000, f"u{n}": 1} for n in range(2000)])
     # Sparse fields stay packed, so they fit. One group with all the text does not.
-    fields = db.get("/api/v1/fields?index=large")["data"]["fields"]
+    fields = json.loads(db.request("GET", "/api/v1/fields?index=large")[1])["data"]["fields"]
     assert {field["name"] for field in fields} >= {f"u{n}" for n in range(2000)}
     status, answer = db.request("POST", "/api/v1/query", {"q": "FROM large | stats list(_raw)"})
     assert status >= 400 and b"query.max_query_memory_bytes" in answer, (status, answer[:500])

@@ -360,13 +360,13 @@ TEST(RoundedTimes, GiveTheBucketsOfExactOnes) {
   for (const auto& [text, is_rounded] : std::map<std::string, bool>{
            {"| bin _time span=1m | stats p50(n) by _time", true},
            {"r=7 | timechart span=20s sum(n)", true},
-           {"_time>1768473033 _time<1768473151 | timechart span=1m max(n)", true},
            {"| bin _time span=1m AS a | bin _time span=7s | stats sum(n) by a, _time", true},
            {"| timechart span=1d tz=Asia/Kathmandu sum(n)", true},
            {"| eval t=_time | stats sum(n) by time_bucket(t, \"90s\")", true},
            {"| bin _time span=1m AS a | stats max(_time) by a", false},
            {"| bin _time span=1m AS a | stats latest(n) by a", false},
            {"| eval t=_time | bin _time span=1m | rename t AS u | stats max(u) by _time", false},
+           {"_time>1768473033 _time<1768473151 | timechart span=1m max(n)", false},
            {"| where _time % 2 < 1 | timechart span=1m sum(n)", false}}) {
     event::ScanCounters counters;
     EXPECT_EQ(ask(stored, text, counters).rows, ask(text, plain).rows) << text;
@@ -377,9 +377,18 @@ TEST(RoundedTimes, GiveTheBucketsOfExactOnes) {
     EXPECT_EQ(counters.bytes_read < exact.bytes_read, is_rounded) << text;
   }
 
+  event::ScanCounters counters;
+  // The range of a request is no filter: only the blocks at its ends need exact times.
+  const std::string chart = "| bin _time span=1m | stats sum(n) by _time";
+  const auto within = [&](const auto& names, query::ScanRequest request, auto& execution) {
+    request.from_ns = kStart + (33 * kSecond);
+    request.to_ns = kStart + (151 * kSecond);
+    return open_store_source(stored.view(), stored.opener(), names, request, execution, counters);
+  };
+  EXPECT_EQ(ask(chart, within).rows, ask("n>=6600 n<30200 " + chart, plain).rows);
+
   // The role takes this filter from the store, which then cannot know that it reads times.
   const std::string text = "| where _time % 2 < 1 OR r > 99 | timechart span=1m sum(n)";
-  event::ScanCounters counters;
   const auto hiding = [&](const auto& names, const auto& request, query::Execution& execution) {
     const query::ScanGrant grant{.hide = {"r"}};
     return query::open_restricted({&grant, 1}, request, kStart, [&](const auto& restricted) {
