@@ -113,7 +113,7 @@ Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
   TRY(metadata::check_views_corrected(parts_.metadata.state()->records, entry.id));
   if (!labels_.contains(entry.id)) {
     ErasedValues labels = TRY(erased_labels(parts_, entry.filter));
-    TRY(store_labels(parts_.metadata, entry.id, labels));
+    TRY(store_labels(parts_.metadata, entry, labels));
     // At once, because below level 11 a restart forgets them.
     if (!labels.empty()) TRY(redact_own_records(parts_, labels, false));
     labels_.emplace(entry.id, std::move(labels));

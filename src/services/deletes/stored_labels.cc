@@ -22,7 +22,7 @@ std::vector<metadata::RecordPtr> label_records(const metadata::State& state, std
 
 }  // namespace
 
-Result<> store_labels(metadata::MetadataStore& store, std::string_view id,
+Result<> store_labels(metadata::MetadataStore& store, const metadata::Delete& entry,
                       const ErasedValues& labels) {
   if (store.state()->feature_level < base::FeatureLevel::kLevel11) return {};
   const std::size_t part_bytes =
@@ -39,12 +39,18 @@ Result<> store_labels(metadata::MetadataStore& store, std::string_view id,
     if (bytes < part_bytes && &value != &labels.values().back()) continue;
     // Named by its content, so that another attempt replaces only an equal part.
     const std::string body = part.SerializeAsString();
-    const auto put =
-        change_records(store, {{.record = {.kind = std::string(kDeleteLabelsKind),
-                                           .name = fmt::format("{}/{:016x}", id, base::xxh3(body)),
-                                           .body = body}}});
-    const bool is_too_much = !put && (put.error().code == ErrorCode::kConflict ||
-                                      put.error().code == ErrorCode::kInvalidArgument);
+    // The check stops a deposed leader, whose labels nobody would remove any more.
+    const auto put = change_records(
+        store, {{.action = metadata::RecordChange::Action::kCheck,
+                 .record = {.kind = std::string(metadata::kDeletesKind), .name = entry.id},
+                 .expected = entry.revision},
+                {.record = {.kind = std::string(kDeleteLabelsKind),
+                            .name = fmt::format("{}/{:016x}", entry.id, base::xxh3(body)),
+                            .body = body}}});
+    const auto current = find_delete(*store.state(), entry.id);
+    const bool is_too_much = !put && current && current->revision == entry.revision &&
+                             (put.error().code == ErrorCode::kConflict ||
+                              put.error().code == ErrorCode::kInvalidArgument);
     if (!put && !is_too_much) return put.error();
     part.Clear();
     bytes = 0;

@@ -4,6 +4,7 @@
 
 #include <string_view>
 
+#include "consensus/metadata/deletes.h"
 #include "consensus/metadata/metadata_store.h"
 #include "services/deletes/erased_values.h"
 
@@ -13,8 +14,8 @@ namespace lynxdb::deletes {
 inline constexpr std::string_view kDeleteLabelsKind = "_delete_labels";
 
 // Adds to what the delete has stored. Labels beyond the quota of records stay only in memory.
-// Errors: those of changing the metadata.
-Result<> store_labels(metadata::MetadataStore& store, std::string_view id,
+// Errors: kConflict if the delete has moved on, and those of changing the metadata.
+Result<> store_labels(metadata::MetadataStore& store, const metadata::Delete& entry,
                       const ErasedValues& labels);
 // Errors: kCorruption.
 Result<> add_stored_labels(const metadata::State& state, std::string_view id, ErasedValues& values);
