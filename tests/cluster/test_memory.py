@@ -148,7 +148,9 @@ def test_settings_that_do_not_fit_are_lowered_and_reported(limited):
     assert 128 <= threshold < 256
     assert f"storage.flush_threshold is {threshold}mb instead of 1gb" in warning()
     assert warning() in node.log_text()
-    assert warning() in command("doctor", "--format", "ndjson")
+    assert command("doctor", "--format", "ndjson").count(warning()) == 1
+    assert warning() in subprocess.run([db.binary, "doctor", "--format", "ndjson", "--server",
+                                        f"http://{node.host}:{node.http_port}"], capture_output=True, text=True).stdout
     assert command("config", "get", "storage.flush_threshold") == f"{threshold}mb\n"
     assert json.loads(node.request("GET", "/health")[1]) == {"status": "ok"}
 

@@ -165,7 +165,8 @@ def test_lists_of_fields_are_complete_and_name_only_what_the_caller_sees(db):
         assert db.request("PUT", f"/api/v1/definitions/role/{role}", document)[0] < 300
         return {"Authorization": "Bearer " + db.create_key(name=role, roles=[role])}
 
-    old = [{"team": "a", "x_int": 1, "x_mixed": 1, "x_digits": "42"}, {"team": "a", "x_mixed": 2.5, "x_object": {"member": True}},
+    old = [{"team": "a", "x_int": 1, "x_mixed": 1, "x_digits": "42"},
+           {"team": "a", "x_mixed": 2.5, "x_object": {"member": True}},
            {"team": "b", "x_of_b": "text"}]
     db.post("/api/v1/ingest", [{"_time": iso(now - 600), **event} for event in old])
     db.post("/api/v1/ingest", [{"_time": iso(now - 60), "team": "a", "n": n} for n in range(10_500)])

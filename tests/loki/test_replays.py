@@ -162,7 +162,8 @@ def test_random_replays_count_once_through_flushes_and_merges(db):
 
     for turn in range(6):
         begin = START + (turn * 500 + rng.choice([1, 1, 300])) * NS
-        fresh = [entry(begin + i // 2 * 50_000_000, f"level={rng.choice(['info', 'error'])} order={rng.getrandbits(30)}",
+        fresh = [entry(begin + i // 2 * 50_000_000,
+                       f"level={rng.choice(['info', 'error'])} order={rng.getrandbits(30)}",
                        app="shop", pod=rng.choice("abc")) for i in range(18_000)]
         copies = [each for source in (fresh, sent) if rng.random() < 0.6 for each in source[rng.randrange(9000):][:40]]
         push(db, fresh + copies)

@@ -223,6 +223,9 @@ void check_server_warnings(client::HttpClient& client, std::vector<Check>& check
     for (const std::string& warning : json_elements(found.value_or("[]")))
       checks.push_back({section, Verdict::kWarning, base::Json(warning).text()});
   }
+  const std::string lowered = base::Json(data.value_or("{}"))["memory"]["warning"].text();
+  if (!lowered.empty() && std::ranges::count(checks, lowered, &Check::detail) == 0)
+    checks.push_back({"memory", Verdict::kWarning, lowered});
 }
 
 // The elements of a list in the answer's data; none if the server does not give it to this key.

@@ -82,8 +82,8 @@ void fit_to_memory(const Settings& settings, ServerConfig& config) {
 
   // The last eighth is for the program, its threads, small buffers and the allocator.
   const MemoryShares others = memory_shares(config);
-  auto room = static_cast<double>(memory - (memory / 8) - others.job_results_bytes -
-                                  others.retry_ids_bytes -
+  const std::uint64_t divided = memory - (memory / 8);
+  auto room = static_cast<double>(divided - others.job_results_bytes - others.retry_ids_bytes -
                                   (has_s3 ? 0 : others.segment_descriptions_bytes));
   for (const SizeSetting& size : fixed)
     room -= static_cast<double>(std::min(*size.bytes, size.share_bytes)) * size.cost;

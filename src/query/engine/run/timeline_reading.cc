@@ -213,7 +213,8 @@ Result<Timeline> read_timeline(const Rereading& parts,
     if (!TRY(fill(builder, parts, reading, memory))) continue;
     if (events > room)
       parts.execution.hints.add_estimate(
-          "spotlight: frequent messages were sampled, so their figures are estimates");
+          "spotlight: frequent messages were sampled, so their figures are estimates and findings "
+          "may be missing; a narrower range or more memory for the query keeps more");
     return std::move(builder).finish(parts.execution.cancellation);
   }
   return out_of_memory(parts.execution.memory, "spotlight");
