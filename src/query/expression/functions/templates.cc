@@ -91,7 +91,10 @@ event::ColumnPtr templates_of(const event::Column& texts) {
     const std::shared_lock lock(memo->mutex);
     texts.null_bitmap().for_each_present(values.size(), [&](std::size_t row) {
       const std::string* known = memo->find(shapes[row], values[row]);
-      if (known == nullptr) return unknown.push_back({row, 0});
+      if (known == nullptr) {
+        unknown.emplace_back(row, 0);
+        return;
+      }
       const auto [code, is_new] = of_known.try_emplace(known, templates.size());
       if (is_new) templates.append_string(*known);
       bytes += is_new ? known->size() : 0;

@@ -56,7 +56,7 @@ Names matching_columns(Context& context, const std::vector<Command>& commands,
   return names;
 }
 
-const InputFacts& input_facts(Context& context, InputNeeds needs) {
+const InputFacts& input_facts(Context& context, const InputNeeds& needs) {
   static const InputFacts unknown;
   if (context.input != nullptr) return *context.input;
   InputNeeds& all = context.input_needs;

@@ -38,7 +38,7 @@ std::vector<std::string> input_columns(Context& context, const std::vector<Comma
 std::vector<std::string> matching_columns(Context& context, const std::vector<Command>& commands,
                                           const std::vector<FieldName>& patterns);
 // Facts that are never known at parse time. Only the members that `needs` names are valid.
-const InputFacts& input_facts(Context& context, InputNeeds needs);
+const InputFacts& input_facts(Context& context, const InputNeeds& needs);
 
 // The options for parsing the current command again at run time.
 std::shared_ptr<const ParseOptions> options_for_later(const Context& context);

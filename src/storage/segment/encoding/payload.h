@@ -68,6 +68,7 @@ class ChunkInput : public base::ByteReader {
   }
 
   // Of head and body.
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method)
   std::size_t remaining() const {
     return ByteReader::remaining() + (body_ == nullptr || failed() ? 0 : body_->size() - taken_);
   }
