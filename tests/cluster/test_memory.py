@@ -92,7 +92,7 @@ def check_heavy_queries(node, events, large_events):
     def rows(text):
         return node.query(text, SECONDS, BUSY)
 
-    count = min(events // 20, 5000)  # A page of over 10,000 such events ends at its size limit.
+    count = events // 20
     assert [row["n"] for row in page(node, "FROM wide | sort n", count)] == list(range(count))
     assert [row["n"] for row in rows("FROM wide | sort -n | fillnull | tail 3 | sort n")] == [0, 1, 2]
     assert rows("FROM wide | stats count by message, n | stats count, sum(n) AS n") == [
