@@ -11,14 +11,14 @@ set(LYNXDB_GCC g++)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 16)
   set(LYNXDB_GCC "${CMAKE_CXX_COMPILER}")
   target_compile_options(lynxdb_options INTERFACE
-    # Designated initialisers leave fields out on purpose, and no vector crosses a library's border.
+    # Designated initialisers leave fields out on purpose, and no library's interface passes a vector type.
     -Wno-missing-field-initializers -Wno-psabi
     # Debian's Abseil includes <ciso646>, and GoogleTest's macros end in an else.
     -Wno-cpp -Wno-dangling-else
     # These guess, and are wrong about inlined standard containers.
     -Wno-maybe-uninitialized -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread
     -Wno-free-nonheap-object -Wno-dangling-reference -Wno-dangling-pointer
-    # It takes the files of a unit for headers.
+    # GCC mistakes the source files of a unity build for headers.
     -Wno-subobject-linkage)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 22)
   execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)

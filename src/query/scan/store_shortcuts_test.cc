@@ -378,7 +378,7 @@ TEST(RoundedTimes, GiveTheBucketsOfExactOnes) {
   }
 
   event::ScanCounters counters;
-  // The range of a request is no filter: only the blocks at its ends need exact times.
+  // A request's time range must cut rounded blocks exactly.
   const std::string chart = "| bin _time span=1m | stats sum(n) by _time";
   const auto within = [&](const auto& names, query::ScanRequest request, auto& execution) {
     request.from_ns = kStart + (33 * kSecond);

@@ -113,7 +113,11 @@ Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
   TRY(metadata::check_views_corrected(parts_.metadata.state()->records, entry.id));
   if (!labels_.contains(entry.id)) {
     ErasedValues labels = TRY(erased_labels(parts_, entry.filter));
-    TRY(store_labels(parts_.metadata, entry, labels));
+    if (!TRY(store_labels(parts_.metadata, entry, labels)))
+      parts_.log(base::Severity::kWarning,
+                 "delete " + entry.id +
+                     " has too many alert labels to store; if this node stops before the delete is "
+                     "done, check _alerts for them");
     // At once, because below level 11 a restart forgets them.
     if (!labels.empty()) TRY(redact_own_records(parts_, labels, false));
     labels_.emplace(entry.id, std::move(labels));

@@ -22,13 +22,14 @@ std::vector<metadata::RecordPtr> label_records(const metadata::State& state, std
 
 }  // namespace
 
-Result<> store_labels(metadata::MetadataStore& store, const metadata::Delete& entry,
-                      const ErasedValues& labels) {
-  if (store.state()->feature_level < base::FeatureLevel::kLevel11) return {};
+Result<bool> store_labels(metadata::MetadataStore& store, const metadata::Delete& entry,
+                          const ErasedValues& labels) {
+  if (store.state()->feature_level < base::FeatureLevel::kLevel11) return true;
   const std::size_t part_bytes =
       std::min(store.command_bytes_max(), metadata::kRecordBodyBytesMax) / 4;
   wire::Labels part;
   std::size_t bytes = 0;
+  bool has_all = true;
   for (const ErasedValues::Value& value : labels.values()) {
     wire::Value& stored = *part.add_values();
     stored.set_field(value.field);
@@ -52,10 +53,11 @@ Result<> store_labels(metadata::MetadataStore& store, const metadata::Delete& en
                              (put.error().code == ErrorCode::kConflict ||
                               put.error().code == ErrorCode::kInvalidArgument);
     if (!put && !is_too_much) return put.error();
+    has_all = has_all && !is_too_much;
     part.Clear();
     bytes = 0;
   }
-  return {};
+  return has_all;
 }
 
 Result<> add_stored_labels(const metadata::State& state, std::string_view id,

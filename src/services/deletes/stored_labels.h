@@ -13,10 +13,10 @@ namespace lynxdb::deletes {
 // Its records quote the erased events, so they must go before the history is scrubbed.
 inline constexpr std::string_view kDeleteLabelsKind = "_delete_labels";
 
-// Adds to what the delete has stored. Labels beyond the quota of records stay only in memory.
+// Adds to what the delete has stored. False if some did not fit the quota of records.
 // Errors: kConflict if the delete has moved on, and those of changing the metadata.
-Result<> store_labels(metadata::MetadataStore& store, const metadata::Delete& entry,
-                      const ErasedValues& labels);
+Result<bool> store_labels(metadata::MetadataStore& store, const metadata::Delete& entry,
+                          const ErasedValues& labels);
 // Errors: kCorruption.
 Result<> add_stored_labels(const metadata::State& state, std::string_view id, ErasedValues& values);
 Result<> remove_stored_labels(metadata::MetadataStore& store, std::string_view id);

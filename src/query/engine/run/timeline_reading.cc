@@ -214,7 +214,7 @@ Result<Timeline> read_timeline(const Rereading& parts,
     if (events > room)
       parts.execution.hints.add_estimate(
           "spotlight: frequent messages were sampled, so their figures are estimates and findings "
-          "may be missing; a narrower range or more memory for the query keeps more");
+          "may be missing; to sample less, narrow the range or give the query more memory");
     return std::move(builder).finish(parts.execution.cancellation);
   }
   return out_of_memory(parts.execution.memory, "spotlight");
