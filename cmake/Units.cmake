@@ -38,7 +38,7 @@ function(lynxdb_add_units target group level)
     target_sources(${target} PRIVATE "${path}")
     set_source_files_properties("${path}" TARGET_DIRECTORY ${target}
       PROPERTIES COMPILE_OPTIONS "${LYNXDB_OPTIONS_FOR_${level}}")
-    if(level MATCHES "size|none" AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    if(level MATCHES "usual|none" AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
       lynxdb_use_header_for_level(${target} "${path}" ${LYNXDB_OPTIONS_FOR_${level}})
     endif()
   endforeach()
