@@ -14,6 +14,7 @@
 #include <type_traits>
 
 #define LYNXDB_INLINE __attribute__((always_inline)) inline
+#define LYNXDB_INLINE_LAMBDA __attribute__((always_inline))
 
 #if defined(__x86_64__)
 #define LYNXDB_TARGET_AVX2 __attribute__((target("avx2,bmi,bmi2,lzcnt,popcnt")))
@@ -83,6 +84,12 @@ LYNXDB_INLINE ShortBlock short_block(const char* p) {
   return block;
 }
 
+// Bytes that end or interrupt a JSON string: quote, backslash, control characters.
+template <bool Avx2 = false, typename Vector>
+LYNXDB_INLINE std::uint32_t special_in_json(const Vector& block) {
+  return mask_of<Avx2>((block == '"') | (block == '\\') | (block <= 0x1f));
+}
+
 // These read exactly 16 bytes at `p`; bit i of the answer stands for byte p[i].
 
 // Bytes for which (byte | fold) is `wanted`.
@@ -91,10 +98,8 @@ LYNXDB_INLINE std::uint32_t short_equal_folded(const char* p, unsigned char fold
   return mask_of((short_block(p) | fold) == wanted);
 }
 
-// Bytes that end or interrupt a JSON string: quote, backslash, control characters.
 LYNXDB_INLINE std::uint32_t short_special_in_json(const char* p) {
-  const ShortBlock block = short_block(p);
-  return mask_of((block == '"') | (block == '\\') | (block <= 0x1f));
+  return special_in_json(short_block(p));
 }
 
 // Bytes that are no hexadecimal digits. `ten` is 'a' or 'A'.
@@ -119,16 +124,24 @@ LYNXDB_INLINE std::uint32_t short_special_or_not_ascii(const char* p) {
 template <bool Avx2>
 using NativeBlock = std::conditional_t<Avx2, ByteBlock, ShortBlock>;
 
-template <bool Avx2 = false>
-LYNXDB_INLINE std::uint32_t bytes_equal_folded(const char* p, unsigned char fold,
-                                               unsigned char wanted) {
+// Joins the masks that `test(block, offset)` gives for the native blocks of the 32 bytes at `p`.
+template <bool Avx2, typename Test>
+LYNXDB_INLINE std::uint32_t block_mask(const char* p, const Test& test) {
   std::uint32_t mask = 0;
   for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
     NativeBlock<Avx2> block;
     std::memcpy(&block, p + at, sizeof block);
-    mask |= mask_of<Avx2>((block | fold) == wanted) << at;
+    mask |= test(block, at) << at;
   }
   return mask;
+}
+
+template <bool Avx2 = false>
+LYNXDB_INLINE std::uint32_t bytes_equal_folded(const char* p, unsigned char fold,
+                                               unsigned char wanted) {
+  return block_mask<Avx2>(p, [=](const auto& block, std::size_t) LYNXDB_INLINE_LAMBDA {
+    return mask_of<Avx2>((block | fold) == wanted);
+  });
 }
 
 template <bool Avx2 = false>
@@ -138,49 +151,30 @@ LYNXDB_INLINE std::uint32_t bytes_equal(const char* p, char wanted) {
 
 template <bool Avx2 = false>
 LYNXDB_INLINE std::uint32_t bytes_special_in_json(const char* p) {
-  std::uint32_t mask = 0;
-  for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
-    NativeBlock<Avx2> block;
-    std::memcpy(&block, p + at, sizeof block);
-    mask |= mask_of<Avx2>((block == '"') | (block == '\\') | (block <= 0x1f)) << at;
-  }
-  return mask;
+  return block_mask<Avx2>(p, [](const auto& block, std::size_t)
+                                 LYNXDB_INLINE_LAMBDA { return special_in_json<Avx2>(block); });
 }
 
 template <bool Avx2 = false>
 LYNXDB_INLINE std::uint32_t bytes_not_digits(const char* p) {
-  std::uint32_t mask = 0;
-  for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
-    NativeBlock<Avx2> block;
-    std::memcpy(&block, p + at, sizeof block);
-    mask |= mask_of<Avx2>(block - '0' <= 9) << at;
-  }
-  return ~mask;
+  return ~block_mask<Avx2>(p, [](const auto& block, std::size_t)
+                                  LYNXDB_INLINE_LAMBDA { return mask_of<Avx2>(block - '0' <= 9); });
 }
 
 // Bytes up to and including the space: whitespace and control characters.
 template <bool Avx2 = false>
 LYNXDB_INLINE std::uint32_t bytes_blank(const char* p) {
-  std::uint32_t mask = 0;
-  for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
-    NativeBlock<Avx2> block;
-    std::memcpy(&block, p + at, sizeof block);
-    mask |= mask_of<Avx2>(block <= ' ') << at;
-  }
-  return mask;
+  return block_mask<Avx2>(p, [](const auto& block, std::size_t)
+                                 LYNXDB_INLINE_LAMBDA { return mask_of<Avx2>(block <= ' '); });
 }
 
 template <bool Avx2 = false>
 LYNXDB_INLINE std::uint32_t bytes_different(const char* p, const char* q) {
-  std::uint32_t mask = 0;
-  for (std::size_t at = 0; at < kBlockBytes; at += sizeof(NativeBlock<Avx2>)) {
-    NativeBlock<Avx2> block;
-    std::memcpy(&block, p + at, sizeof block);
+  return ~block_mask<Avx2>(p, [q](const auto& block, std::size_t at) LYNXDB_INLINE_LAMBDA {
     NativeBlock<Avx2> other;
     std::memcpy(&other, q + at, sizeof other);
-    mask |= mask_of<Avx2>(block == other) << at;
-  }
-  return ~mask;
+    return mask_of<Avx2>(block == other);
+  });
 }
 
 LYNXDB_INLINE std::uint32_t bytes_not_ascii(const char* p) {
