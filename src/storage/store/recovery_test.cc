@@ -17,6 +17,8 @@ class DamagedReplica : public ::testing::Test {
     node_.options.wal.file_bytes_max = 1;
     node_.open();
     node_.lead(2);
+    // Otherwise the epoch's record may be written together with the first batch.
+    EXPECT_TRUE(node_.replicator->wait_durable(0, 0));
     for (const char* id : {"a", "b", "c", "d"}) node_.append_and_commit({id});
     node_.store.reset();
   }
@@ -39,10 +41,10 @@ class DamagedReplica : public ::testing::Test {
   ClusterNode node_;
 };
 
-// Each batch has a file. Without the third, the first two are kept.
+// The epoch and each batch have a file. Without the third batch, the first two are kept.
 TEST_F(DamagedReplica, AFileIsMissingInTheMiddle) {
-  ASSERT_EQ(files().size(), 4U);
-  ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[2]));
+  ASSERT_EQ(files().size(), 5U);
+  ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[3]));
   ASSERT_FALSE(recover(node_.options, node_.disk, *node_.metadata));
   for (const bool accepts : {true, false}) {
     node_.options.accept_log_damage = accepts;
@@ -54,7 +56,7 @@ TEST_F(DamagedReplica, AFileIsMissingInTheMiddle) {
 }
 
 TEST_F(DamagedReplica, TheFirstFilesAreMissing) {
-  for (int i = 0; i < 2; ++i) ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[0]));
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[0]));
   expect_refusal_then_empty_log();
 }
 
