@@ -25,8 +25,9 @@ bool looks_like_event(std::string_view start) {
 }
 
 // As signed bytes, these are the ones above zero.
+template <std::size_t Bytes = base::kShortBlockBytes>
 LYNXDB_INLINE bool scan_ascii_without_nul(std::string_view text) {
-  using SignedBlock = signed char __attribute__((vector_size(base::kBlockBytes)));
+  using SignedBlock [[gnu::vector_size(Bytes)]] = signed char;
   constexpr std::size_t kStepBytes = 16 * base::kBlockBytes;
   for (; text.size() >= kStepBytes; text.remove_prefix(kStepBytes)) {
     SignedBlock least;
@@ -45,7 +46,7 @@ LYNXDB_INLINE bool scan_ascii_without_nul(std::string_view text) {
 }
 
 LYNXDB_TARGET_AVX2 bool scan_ascii_without_nul_avx2(std::string_view text) {
-  return scan_ascii_without_nul(text);
+  return scan_ascii_without_nul<base::kBlockBytes>(text);
 }
 
 }  // namespace

@@ -129,43 +129,47 @@ class StencilChoice {
 };
 
 // Bit i: whether the probe fits at p + i.
+template <bool Avx2>
 LYNXDB_INLINE std::uint32_t probe_fits(const Probe& probe, const char* p) {
-  base::ByteBlock block;
-  std::memcpy(&block, p + probe.offset, sizeof block);
-  return base::mask_of(((block - probe.ranges[0].low) <= probe.ranges[0].width) |
-                       ((block - probe.ranges[1].low) <= probe.ranges[1].width));
+  return base::block_mask<Avx2>(
+      p + probe.offset, [&](const auto& block, std::size_t) LYNXDB_INLINE_LAMBDA {
+        return base::mask_of<Avx2>(((block - probe.ranges[0].low) <= probe.ranges[0].width) |
+                                   ((block - probe.ranges[1].low) <= probe.ranges[1].width));
+      });
 }
 
 // The two rarest rule out most blocks.
+template <bool Avx2>
 LYNXDB_INLINE std::uint32_t stencil_fits(const std::array<Probe, RegexStencil::kProbes>& probes,
                                          const char* p) {
   static_assert(RegexStencil::kProbes == 4);
-  const std::uint32_t some = probe_fits(probes[0], p) & probe_fits(probes[1], p);
-  return some == 0 ? 0 : some & probe_fits(probes[2], p) & probe_fits(probes[3], p);
+  const std::uint32_t some = probe_fits<Avx2>(probes[0], p) & probe_fits<Avx2>(probes[1], p);
+  return some == 0 ? 0 : some & probe_fits<Avx2>(probes[2], p) & probe_fits<Avx2>(probes[3], p);
 }
 
+template <bool Avx2>
 LYNXDB_INLINE std::size_t find_stencil(const RegexStencil& stencil, std::string_view text,
                                        std::size_t at) {
   const std::size_t end = text.size() - stencil.bytes + 1;
   for (; at + base::kBlockBytes <= end; at += base::kBlockBytes)
-    if (const std::uint32_t fits = stencil_fits(stencil.probes, &text[at]); fits != 0)
+    if (const std::uint32_t fits = stencil_fits<Avx2>(stencil.probes, &text[at]); fits != 0)
       return at + static_cast<std::size_t>(std::countr_zero(fits));
   if (at == end) return std::string_view::npos;
   std::uint32_t fits = 0;
   if (end >= base::kBlockBytes) {
     const std::size_t last = end - base::kBlockBytes;
-    fits = stencil_fits(stencil.probes, &text[last]) >> (at - last);
+    fits = stencil_fits<Avx2>(stencil.probes, &text[last]) >> (at - last);
   } else {
     std::array<char, base::kBlockBytes + kStencilBytesMax> padded{};
     text.copy(padded.data(), text.size() - at, at);
-    fits = stencil_fits(stencil.probes, padded.data()) & ((1U << (end - at)) - 1);
+    fits = stencil_fits<Avx2>(stencil.probes, padded.data()) & ((1U << (end - at)) - 1);
   }
   return fits == 0 ? std::string_view::npos : at + static_cast<std::size_t>(std::countr_zero(fits));
 }
 
 LYNXDB_TARGET_AVX2 std::size_t find_stencil_avx2(const RegexStencil& stencil, std::string_view text,
                                                  std::size_t at) {
-  return find_stencil(stencil, text, at);
+  return find_stencil<true>(stencil, text, at);
 }
 
 }  // namespace
@@ -173,7 +177,7 @@ LYNXDB_TARGET_AVX2 std::size_t find_stencil_avx2(const RegexStencil& stencil, st
 std::size_t RegexStencil::find(std::string_view text, std::size_t start) const {
   if (start + bytes > text.size()) return std::string_view::npos;
   return base::has_avx2() ? find_stencil_avx2(*this, text, start)
-                          : find_stencil(*this, text, start);
+                          : find_stencil<false>(*this, text, start);
 }
 
 std::optional<RegexStencil> stencil_of(const RegexTree& tree,

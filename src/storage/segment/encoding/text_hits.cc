@@ -108,11 +108,12 @@ struct Harmless {
 };
 
 // The first control character from `at` on that is not harmless, or one near the end.
+template <typename Block = base::ShortBlock>
 LYNXDB_INLINE std::size_t find_control_plain(std::string_view text, std::size_t at,
                                              Harmless harmless) {
-  for (; at + base::kBlockBytes < text.size(); at += base::kBlockBytes) {
-    base::ByteBlock block;
-    base::ByteBlock next;
+  for (; at + sizeof(Block) < text.size(); at += sizeof(Block)) {
+    Block block;
+    Block next;
     std::memcpy(&block, &text[at], sizeof block);
     std::memcpy(&next, &text[at + 1], sizeof next);
     const std::uint32_t found =
@@ -126,7 +127,7 @@ LYNXDB_INLINE std::size_t find_control_plain(std::string_view text, std::size_t 
 
 LYNXDB_TARGET_AVX2 std::size_t find_control_avx2(std::string_view text, std::size_t at,
                                                  Harmless harmless) {
-  return find_control_plain(text, at, harmless);
+  return find_control_plain<base::ByteBlock>(text, at, harmless);
 }
 
 // Hexadecimal digits, to be found in bytes that hold two each.
@@ -222,7 +223,7 @@ std::size_t LiteralQuery::find_risky_byte(std::string_view text, std::size_t fro
     harmless.next = static_cast<unsigned char>(needle()[1] | 0x20);
     if (needle().size() == 1 || (leaving >> 1U & 1U) != 0) harmless = {};
   }
-  const auto find = base::has_avx2() ? find_control_avx2 : find_control_plain;
+  const auto find = base::has_avx2() ? find_control_avx2 : find_control_plain<>;
   for (;; ++from) {
     from = find(text, from, harmless);
     if (from == text.size() || (risky_controls_ >> static_cast<unsigned>(text[from]) & 1U) != 0)

@@ -15,8 +15,6 @@
 namespace lynxdb::segment::keys {
 namespace {
 
-using base::ByteBlock;
-
 constexpr unsigned kGramBits = 20;
 constexpr std::size_t kSampleBytes = 8;
 constexpr std::size_t kTokenWindowBytes = 16;
@@ -45,9 +43,8 @@ LYNXDB_INLINE std::uint32_t gram_code(const char* symbols) {
 }
 
 LYNXDB_INLINE std::size_t token_length(const char* text) {
-  for (std::size_t size = 0;; size += base::kBlockBytes) {
-    ByteBlock bytes;
-    std::memcpy(&bytes, text + size, sizeof bytes);
+  for (std::size_t size = 0;; size += base::kShortBlockBytes) {
+    const base::ShortBlock bytes = base::short_block(text + size);
     const std::uint32_t others = base::mask_of((bytes - 'a' > 25) & (bytes - '0' > 9));
     if (others != 0) return size + std::countr_zero(others);
   }
@@ -420,22 +417,24 @@ void add_word_samples(std::string_view text, CodeSet& ids) {
 
 namespace {
 
+template <bool Avx2>
 LYNXDB_INLINE std::optional<ValueKeys> hex_id_keys(std::string_view value) {
   constexpr std::uint32_t kUuidDashes = 1U << 8U | 1U << 13U | 1U << 18U | 1U << 23U;
-  ByteBlock bytes;
-  std::memcpy(&bytes, value.data(), sizeof bytes);
-  const auto letters = (bytes | 0x20) - 'a' < 6;
-  const std::uint32_t hex = base::mask_of(letters | (bytes - '0' < 10));
-  bytes |= 0x20;
-  std::array<char, 2 * sizeof bytes> lower{};
-  std::memcpy(lower.data(), &bytes, sizeof bytes);
+  std::array<char, 2 * base::kBlockBytes> lower{};
+  const std::uint32_t letters = base::block_mask<Avx2>(
+      value.data(), [&](const auto& bytes, std::size_t at) LYNXDB_INLINE_LAMBDA {
+        const auto folded = bytes | 0x20;
+        std::memcpy(&lower[at], &folded, sizeof folded);
+        return base::mask_of<Avx2>(folded - 'a' < 6);
+      });
+  const std::uint32_t hex = letters | ~base::bytes_not_digits<Avx2>(value.data());
   const auto key_at = [&](std::size_t at) {
     return make_key(KeyKind::kId, id_code(&lower[at], kSampleBytes));
   };
   // A number has at most one letter, and ids with few are more likely padded counters.
-  if (std::popcount(base::mask_of(letters)) < 5) return std::nullopt;
+  if (std::popcount(letters) < 5) return std::nullopt;
   if (value.size() == 36 && hex == ~kUuidDashes) {
-    const bool has_seven_digits = (base::mask_of(letters) >> 24U & 0x7fU) == 0;
+    const bool has_seven_digits = (letters >> 24U & 0x7fU) == 0;
     return ValueKeys{key_at(0), key_at(has_seven_digits ? 23 : 24)};
   }
   if (value.size() != 32 || ~hex != 0) return std::nullopt;
@@ -444,14 +443,14 @@ LYNXDB_INLINE std::optional<ValueKeys> hex_id_keys(std::string_view value) {
 }
 
 LYNXDB_TARGET_AVX2 std::optional<ValueKeys> hex_id_keys_avx2(std::string_view value) {
-  return hex_id_keys(value);
+  return hex_id_keys<true>(value);
 }
 
 }  // namespace
 
 std::optional<ValueKeys> keys_of_hex_id(std::string_view value) {
   if (value.size() != 32 && value.size() != 36) return std::nullopt;
-  return base::has_avx2() ? hex_id_keys_avx2(value) : hex_id_keys(value);
+  return base::has_avx2() ? hex_id_keys_avx2(value) : hex_id_keys<false>(value);
 }
 
 LiteralKeys literal_keys(std::string_view literal) {

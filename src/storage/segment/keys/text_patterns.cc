@@ -9,8 +9,6 @@
 namespace lynxdb::segment::keys {
 namespace {
 
-using base::ByteBlock;
-
 enum ByteClass : std::uint8_t { kAlnum, kDigit, kHex, kJoiner, kDot, kColon, kRare, kByteClasses };
 constexpr std::size_t kPatterns = 4;
 
@@ -19,18 +17,19 @@ void grow_to(std::vector<T>& buffer, std::size_t size) {
   if (buffer.size() < size) buffer.resize(size + size / 8);
 }
 
+template <typename Block>
 LYNXDB_INLINE void classify_bytes(char* text, char* symbols, std::size_t words,
                                   std::uint64_t* classes) {
-  for (std::size_t at = 0; at < 64 * words; at += base::kBlockBytes) {
-    ByteBlock bytes;
-    ByteBlock next;
+  for (std::size_t at = 0; at < 64 * words; at += sizeof(Block)) {
+    Block bytes;
+    Block next;
     std::memcpy(&bytes, text + at, sizeof bytes);
     std::memcpy(&next, text + at + 1, sizeof next);
     next |= 0x20;
     const auto put = [&](ByteClass of, std::uint32_t bits) {
-      std::memcpy(reinterpret_cast<char*>(classes + of * words) + at / 8, &bits, sizeof bits);
+      std::memcpy(reinterpret_cast<char*>(classes + of * words) + at / 8, &bits, sizeof(Block) / 8);
     };
-    const ByteBlock from_a = (bytes | 0x20) - 'a';
+    const Block from_a = (bytes | 0x20) - 'a';
     const auto letters = from_a < 26;
     const auto digits = bytes - '0' < 10;
     put(kAlnum, base::mask_of(letters | digits));
@@ -41,10 +40,10 @@ LYNXDB_INLINE void classify_bytes(char* text, char* symbols, std::size_t words,
     put(kDot, base::mask_of(bytes == '.'));
     put(kColon, base::mask_of(bytes == ':'));
     put(kRare, base::mask_of((bytes == '@') | ((bytes == '\\') & ((next == 'u') | (next == 'x')))));
-    const ByteBlock symbol = (reinterpret_cast<ByteBlock>(letters | (bytes >= 0x80)) & bytes & 31) |
-                             reinterpret_cast<ByteBlock>(digits | (bytes == 0));
+    const Block symbol = (reinterpret_cast<Block>(letters | (bytes >= 0x80)) & bytes & 31) |
+                         reinterpret_cast<Block>(digits | (bytes == 0));
     std::memcpy(symbols + at, &symbol, sizeof symbol);
-    bytes |= reinterpret_cast<ByteBlock>(letters) & 0x20;
+    bytes |= reinterpret_cast<Block>(letters) & 0x20;
     std::memcpy(text + at, &bytes, sizeof bytes);
   }
 }
@@ -96,16 +95,17 @@ LYNXDB_INLINE void match_patterns(const std::uint64_t* classes, std::size_t word
   }
 }
 
+template <typename Block>
 LYNXDB_INLINE void find_patterns(char* text, char* symbols, std::size_t words,
                                  std::uint64_t* __restrict classes,
                                  std::uint64_t* __restrict patterns) {
-  classify_bytes(text, symbols, words, classes);
+  classify_bytes<Block>(text, symbols, words, classes);
   match_patterns(classes, words, patterns);
 }
 
 LYNXDB_TARGET_AVX2 void find_patterns_avx2(char* text, char* symbols, std::size_t words,
                                            std::uint64_t* classes, std::uint64_t* patterns) {
-  find_patterns(text, symbols, words, classes, patterns);
+  find_patterns<base::ByteBlock>(text, symbols, words, classes, patterns);
 }
 
 // Where bits are set cannot be foreseen, so the usual cases take no branch.
@@ -161,7 +161,8 @@ void TextPatterns::find() {
   if (base::has_avx2())
     find_patterns_avx2(text_.data(), symbols_.data(), words(), classes_.data(), patterns_.data());
   else
-    find_patterns(text_.data(), symbols_.data(), words(), classes_.data(), patterns_.data());
+    find_patterns<base::ShortBlock>(text_.data(), symbols_.data(), words(), classes_.data(),
+                                    patterns_.data());
 }
 
 std::span<const std::uint32_t> TextPatterns::places(Pattern pattern) {
