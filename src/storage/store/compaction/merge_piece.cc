@@ -40,6 +40,8 @@ Result<std::unique_ptr<MergePiece>> read_merge_piece(const segment::SegmentReade
   event::EventBatch& events = piece->events;
   const std::vector<std::string> names = reader.field_names(row_group);
   const bool is_whole = rows.size() == reader.footer().row_groups[row_group].rows;
+  // Scattered rows fetch the body of each column by itself, so the cache gets them all at once.
+  if (!is_whole) TRY(reader.source()->read_many(reader.ranges(row_group, names)));
   events = TRY(is_whole ? reader.read(row_group, names) : reader.read_rows(row_group, names, rows));
   const event::ColumnPtr* time = events.find(event::kTime);
   if (time == nullptr || (*time)->kind() != event::Kind::kTimestamp || (*time)->has_nulls())

@@ -202,7 +202,7 @@ Result<SegmentRemainder> find_remainder(PlannedSource& bytes, const SegmentReade
 Result<bool> rewrite_without_matches(const Erasure::Parts& parts,
                                      const metadata::SegmentEntry& entry, const MatchRows& match,
                                      const Erasure::Progress& progress) {
-  const MergeReadCache cache;
+  const MergeReadCache cache(parts.context.options.buffer_bytes);
   const auto bytes = cache.wrap(object_source(parts.context.objects, entry), cache.window_bytes());
   const SegmentReaderPtr reader = TRY(segment::SegmentReader::open(bytes));
   const SegmentRemainder remainder = TRY(find_remainder(*bytes, reader, match));
@@ -234,7 +234,7 @@ Result<> rewrite_edited(const Erasure::Parts& parts, const metadata::SegmentEntr
   MatchRows none;
   none.candidates = [](const segment::SegmentHead&) { return std::vector<std::size_t>(); };
   none.rows = [](const SegmentReaderPtr&, std::size_t) { return segment::RowIds(); };
-  const MergeReadCache cache;
+  const MergeReadCache cache(parts.context.options.buffer_bytes);
   const auto bytes = cache.wrap(object_source(parts.context.objects, entry), cache.window_bytes());
   const SegmentReaderPtr reader = TRY(segment::SegmentReader::open(bytes));
   SegmentRemainder remainder = TRY(find_remainder(*bytes, reader, none));
