@@ -60,6 +60,20 @@ TEST(AttachedScan, OnlyTheRowsThatHadAFieldAttachedAreSearchedInIt) {
   EXPECT_EQ(rows_of(stored, "| head 9 | search err | stats count"), count_row(2));
 }
 
+TEST(AttachedScan, SpotlightFindsItsPhraseInThem) {
+  std::string lines;
+  for (std::size_t n = 0; n < 40; ++n)
+    lines += attached_line(n, n < 10 ? R"("pod":"blue cart","zone":"a")" : R"("zone":"b")");
+  Stored stored;
+  stored.flushed(parse(lines, event::AttachedColumn::kNames));
+  stored.unflushed(parse(lines, event::AttachedColumn::kNames));
+  for (const std::string options : {"", "zone", "rank=true"})
+    EXPECT_THAT(rows_of(stored, R"(| spotlight "Blue Cart" )" + options +
+                                    R"( | where field = "zone" AND diff > 0 | table value, diff)"),
+                ElementsAre("value=a diff=100 "))
+        << options;
+}
+
 TEST(AttachedScan, WordSearchesOfOlderEventsGetAHint) {
   for (const bool is_flushed : {false, true}) {
     Stored stored;

@@ -42,6 +42,10 @@ bool reads_attached(const spl2::Command& command) {
   if (const auto* transaction = spl2::arguments_of<spl2::TransactionCommand>(command))
     return (transaction->startswith && has_word_term(transaction->startswith->search)) ||
            (transaction->endswith && has_word_term(transaction->endswith->search));
+  // It reads all fields, and such a set names none.
+  if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node))
+    return facets->condition &&
+           fields_of(*facets->condition).names().contains(std::string(event::kAttachedValues));
   // Elasticsearch queries name the column in expressions.
   return fields_before(command, FieldSet()).names().contains(std::string(event::kAttachedValues));
 }

@@ -8,7 +8,9 @@
 
 #include "data/event/common_fields.h"
 #include "query/spl2/commands/command_parsers.h"
+#include "query/spl2/expressions/call_rewrites.h"
 #include "query/spl2/expressions/expression_parser.h"
+#include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/field_list_parser.h"
 #include "query/spl2/syntax/option_parser.h"
 
@@ -85,6 +87,27 @@ bool set_spotlight_mode(Context& context, Span span, bool is_ranked, bool is_ons
   command.since = since;
   command.zone = context.options.zone;
   return true;
+}
+
+// A text that stands where a condition belongs is a phrase to search for. Nesting is bounded by the
+// parser.
+ExprPtr with_phrases(Context& context, ExprPtr condition) {
+  if (condition == nullptr) return nullptr;
+  const Span span = condition->span;
+  if (const auto* phrase = std::get_if<std::string>(&condition->literal)) {
+    // A search has escapes of its own, such as `\*`.
+    const std::string_view written = context.cursor.text().substr(span.offset, span.length);
+    const Expr search{
+        .literal = written.starts_with('"') ? std::string(written) : in_quotes(*phrase),
+        .span = span};
+    return search_as_condition(context, search, span.offset);
+  }
+  const ExprKind kind = condition->kind;
+  if (kind != ExprKind::kAnd && kind != ExprKind::kOr && kind != ExprKind::kNot) return condition;
+  std::vector<ExprPtr> args;
+  for (const ExprPtr& arg : condition->args) args.push_back(with_phrases(context, arg));
+  if (args == condition->args) return condition;
+  return CallBuilder(context, span.offset).node(kind, std::move(args));
 }
 
 // spotlight without a condition, which looks for an onset in everything.
@@ -164,7 +187,7 @@ bool parse_facets_command(Context& context, std::string_view word, std::vector<C
     if (context.at_command_end() || context.cursor.accept('*'))
       return parse_leads(context, commands);
     command.limit = 20;
-    command.condition = parse_expression(context);
+    command.condition = with_phrases(context, parse_expression(context));
     if (!command.condition) return false;
   } else if (is_digit(context.cursor.peek()) &&
              !read_number_into(context, command.limit, kValuesMax)) {
