@@ -20,7 +20,8 @@ using Clusters = std::vector<Cluster>;
 
 // Sorts by words, and makes one of those that have become equal. `sorted` are added.
 Patterns unite(Clusters& clusters, Clusters sorted = {}) {
-  std::ranges::sort(clusters, {}, &Cluster::words);
+  // They are nearly in order, which a merge sort finds with fewer of these long comparisons.
+  std::ranges::stable_sort(clusters, {}, &Cluster::words);
   Clusters united;
   united.reserve(clusters.size() + sorted.size());
   const auto add = [&](Cluster& cluster) {
@@ -80,14 +81,16 @@ Result<> merge_most_frequent(Clusters& clusters, Merging& merging) {
 }  // namespace
 
 Result<> merge(Templates& templates, std::size_t similar, const std::function<Result<>()>& check) {
+  if (similar == 0) {
+    for (auto& [text, each] : templates) each.pattern = text;
+    return {};
+  }
   Merging merging{similar, check};
   Clusters clusters;
   for (auto& [text, each] : templates) clusters.push_back({words_of(text), each.count, {&each}});
-  if (similar > 0) {
-    TRY(merge_digits(unite(clusters), merging));
-    TRY(merge_outlines(unite(clusters), merging));
-    TRY(merge_most_frequent(clusters, merging));
-  }
+  TRY(merge_digits(unite(clusters), merging));
+  TRY(merge_outlines(unite(clusters), merging));
+  TRY(merge_most_frequent(clusters, merging));
   for (const Cluster& cluster : clusters) {
     std::string pattern;
     for (const std::string_view word : cluster.words) pattern += word;

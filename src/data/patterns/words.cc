@@ -10,9 +10,15 @@ bool divides_list(char c) { return c == ',' || c == ';' || c == '|'; }
 }  // namespace
 
 Words words_of(std::string_view text) {
+  static constexpr auto kEndsWord = [] {
+    std::array<bool, 256> table{};
+    table[' '] = table[','] = table[';'] = table['|'] = true;
+    return table;
+  }();
   Words words;
+  words.reserve(static_cast<std::size_t>(std::ranges::count(text, ' ')) + 1);
   for (std::size_t begin = 0, end = 0; begin < text.size(); begin = end) {
-    while (end < text.size() && text[end] != ' ' && !divides_list(text[end])) ++end;
+    while (end < text.size() && !kEndsWord[static_cast<unsigned char>(text[end])]) ++end;
     while (end < text.size() && divides_list(text[end])) ++end;
     if (is_at(text, end, ' ')) ++end;
     words.push_back(text.substr(begin, end - begin));

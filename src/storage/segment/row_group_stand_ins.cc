@@ -236,8 +236,15 @@ class StandInReader {
     std::vector<std::size_t> taken(slots.size());
     std::vector<std::uint32_t> picked(kTemplatePartsMax);
     boost::unordered_flat_map<std::uint64_t, std::uint32_t> known;
+    known.reserve(layout.templates.size());
     ValueClasses out{{}, std::vector<std::uint32_t>(codes.size())};
+    out.classes.reserve(layout.templates.size());
+    // Most templates have no slot that matters, and so only one class.
+    constexpr std::uint32_t kNotOne = UINT32_MAX;
+    std::vector<std::uint32_t> only_class(layout.templates.size(), kNotOne);
     for (std::size_t i = 0; i < codes.size(); ++i) {
+      out.codes[i] = only_class[codes[i]];
+      if (out.codes[i] != kNotOne) continue;
       std::uint64_t hash = base::kHashSecret + codes[i];
       std::uint32_t* next = picked.data();
       for (const std::uint16_t slot : lists.of(codes[i])) {
@@ -249,6 +256,7 @@ class StandInReader {
       const auto [found, is_new] =
           known.try_emplace(hash, static_cast<std::uint32_t>(known.size()));
       out.codes[i] = found->second;
+      if (next == picked.data()) only_class[codes[i]] = found->second;
       if (is_new)
         out.classes.push_back(is_free[codes[i]]
                                   ? filled(layout.templates[codes[i]], slots, picked.data())

@@ -16,36 +16,27 @@
 #include "query/execution/interrupted.h"
 
 namespace lynxdb::query {
+namespace {
 
 // Texts of one shape have the same template if they agree in the few digits that it may show.
-class TemplateMemo {
+template <typename Value>
+class ByShape {
  public:
   // Null if it is not known.
-  const std::string* find(std::uint64_t shape, std::string_view text) const {
-    const auto places = shown_.find(shape);
-    if (places == shown_.end()) return nullptr;
-    const auto found = known_.find(key_of(shape, places->second, text));
-    return found == known_.end() ? nullptr : found->second;
+  const Value* find(std::uint64_t shape, std::string_view text) const {
+    auto found = known_.find(shape);
+    if (found == known_.end())
+      if (const auto places = shown_.find(shape); places != shown_.end())
+        found = known_.find(key_of(shape, places->second, text));
+    return found == known_.end() ? nullptr : &found->second;
   }
 
-  void add(std::uint64_t shape, std::string_view text, unsigned shown, std::string_view result) {
-    constexpr std::size_t kMemoBytesMax = std::size_t{16} << 20U;
-    constexpr std::size_t kEntryBytes = 96;
-    if (bytes_ > kMemoBytesMax) {
-      shown_.clear();
-      known_.clear();
-      templates_.clear();
-      bytes_ = 0;
-    }
-    const auto [places, is_new] = shown_.try_emplace(shape);
-    if (is_new) places->second = patterns::places_of_digits(text, shown);
-    const auto [kept, is_added] = templates_.emplace(result);
-    known_[key_of(shape, places->second, text)] = &*kept;
-    bytes_ +=
-        kEntryBytes + 2 * places->second.size() + (is_added ? kEntryBytes + result.size() : 0);
+  // `places`: those of the digits that the template may show.
+  void add(std::uint64_t shape, std::string_view text, const std::u16string& places, Value value) {
+    known_[places.empty() ? shape
+                          : key_of(shape, shown_.try_emplace(shape, places).first->second, text)] =
+        value;
   }
-
-  std::shared_mutex mutex;
 
  private:
   static std::uint64_t key_of(std::uint64_t key, const std::u16string& places,
@@ -56,8 +47,42 @@ class TemplateMemo {
   }
 
   boost::unordered_flat_map<std::uint64_t, std::u16string> shown_;
-  boost::unordered_flat_map<std::uint64_t, const std::string*> known_;
-  std::unordered_set<std::string, base::TextHash> templates_;
+  boost::unordered_flat_map<std::uint64_t, Value> known_;
+};
+
+}  // namespace
+
+class TemplateMemo {
+ public:
+  // Null if it is not known.
+  const std::string* find(std::uint64_t shape, std::string_view text) const {
+    const std::string* const* found = known_.find(shape, text);
+    return found == nullptr ? nullptr : *found;
+  }
+
+  void add(std::uint64_t shape, std::string_view text, const std::u16string& places,
+           std::string_view result) {
+    constexpr std::size_t kMemoBytesMax = std::size_t{32} << 20U;
+    constexpr std::size_t kEntryBytes = 96;
+    if (bytes_ > kMemoBytesMax) {
+      known_ = {};
+      templates_.clear();
+      bytes_ = 0;
+    }
+    auto kept = templates_.find(result);
+    if (kept == templates_.end()) {
+      kept = templates_.emplace(result).first;
+      bytes_ += kEntryBytes + result.size();
+    }
+    known_.add(shape, text, places, &*kept);
+    bytes_ += kEntryBytes + 2 * places.size();
+  }
+
+  std::shared_mutex mutex;
+
+ private:
+  ByShape<const std::string*> known_;
+  std::unordered_set<std::string, base::TextHash, std::equal_to<>> templates_;
   std::size_t bytes_ = 0;
 };
 
@@ -84,7 +109,7 @@ event::ColumnPtr templates_of(const event::Column& texts) {
 
   event::ColumnBuilder templates;
   std::vector<std::uint32_t> codes(values.size());
-  std::vector<std::pair<std::size_t, unsigned>> unknown;  // With the digits that it shows.
+  std::vector<std::size_t> unknown;
   std::size_t bytes = 0;
   {
     boost::unordered_flat_map<const std::string*, std::uint32_t> of_known;
@@ -92,7 +117,7 @@ event::ColumnPtr templates_of(const event::Column& texts) {
     texts.null_bitmap().for_each_present(values.size(), [&](std::size_t row) {
       const std::string* known = memo->find(shapes[row], values[row]);
       if (known == nullptr) {
-        unknown.emplace_back(row, 0);
+        unknown.push_back(row);
         return;
       }
       const auto [code, is_new] = of_known.try_emplace(known, templates.size());
@@ -106,7 +131,13 @@ event::ColumnPtr templates_of(const event::Column& texts) {
       of_masked;
   event::Arena masked_texts;
   patterns::ValueMasker masker;
-  for (auto& [row, shown] : unknown) {
+  ByShape<std::uint32_t> of_shapes;
+  std::vector<std::pair<std::size_t, std::u16string>> learned;  // Rows, and their digits that show.
+  for (const std::size_t row : unknown) {
+    if (const std::uint32_t* code = of_shapes.find(shapes[row], values[row])) {
+      codes[row] = *code;
+      continue;
+    }
     const std::string_view masked = masker.mask(values[row]);
     auto found = of_masked.find(masked);
     if (found == of_masked.end()) {
@@ -119,7 +150,11 @@ event::ColumnPtr templates_of(const event::Column& texts) {
               .first;
       templates.append_string(text);
     }
-    std::tie(codes[row], shown) = found->second;
+    const auto [code, shown] = found->second;
+    codes[row] = code;
+    if (shapes[row] == 0) continue;
+    learned.emplace_back(row, patterns::places_of_digits(values[row], shown));
+    of_shapes.add(shapes[row], values[row], learned.back().second, code);
   }
   if (templates.size() == 0 || !take_expression_memory(bytes))
     return event::Column::nulls(values.size());
@@ -128,9 +163,8 @@ event::ColumnPtr templates_of(const event::Column& texts) {
   // Texts that never repeat must not make the workers wait for each other.
   if (const std::unique_lock lock(memo->mutex, std::try_to_lock); lock.owns_lock()) {
     unmetered([&] {
-      for (const auto& [row, shown] : unknown)
-        if (shapes[row] != 0)
-          memo->add(shapes[row], values[row], shown, entries->string_values()[codes[row]]);
+      for (const auto& [row, places] : learned)
+        memo->add(shapes[row], values[row], places, entries->string_values()[codes[row]]);
     });
   }
   return event::Column::dictionary(std::move(codes), std::move(entries), texts.null_bitmap());

@@ -8,7 +8,7 @@
 namespace lynxdb::query {
 
 // Remembers the templates of texts for those that differ only in digits. All queries share one, of
-// at most 16 MB, which lives while any of them holds it.
+// at most 32 MB, which lives while any of them holds it.
 class TemplateMemo;
 std::shared_ptr<TemplateMemo> hold_template_memo();
 

@@ -203,11 +203,11 @@ TEST(TemplatesOfAColumn, AreThoseOfEachTextAlthoughTheyAreRemembered) {
   const auto memo = hold_template_memo();
   for (std::uint64_t batch = 0; batch < 30; ++batch) {
     event::ColumnBuilder texts;
-    for (std::uint64_t row = 1; row <= 1000; ++row) {
+    for (std::uint64_t row = 1; row <= 2000; ++row) {  // Each shape occurs twice.
       std::string text;
-      for (std::uint64_t n = base::mix64(row) >> 40U; n != 0; n /= pieces.size())
+      for (std::uint64_t n = base::mix64(row % 1000 + 1) >> 40U; n != 0; n /= pieces.size())
         text += pieces.at(n % pieces.size());
-      std::uint64_t draw = batch * 1000 + row;
+      std::uint64_t draw = batch * 2000 + row;
       for (char& c : text)
         if (c == '#') c = "0129"[(draw = base::mix64(draw)) % 4];
       texts.append_string(text);

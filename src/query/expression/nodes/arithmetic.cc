@@ -71,10 +71,27 @@ bool int_loop(const A& a, const B& b, std::vector<std::int64_t>& out, Overflows 
   return !any;
 }
 
+// A multiplication takes a fraction of the time of a division. Its quotient is at most one short.
+ColumnPtr remainders_by(const Column& numbers, std::uint64_t divisor) {
+  const std::uint64_t inverse = UINT64_MAX / divisor;
+  std::vector<std::int64_t> out(numbers.size());
+  std::ranges::transform(numbers.int_values(), out.begin(), [=](std::int64_t number) {
+    const auto bits = static_cast<std::uint64_t>(number);
+    const std::uint64_t size = number < 0 ? 0 - bits : bits;
+    const auto quotient = static_cast<std::uint64_t>(__uint128_t{size} * inverse >> 64U);
+    const std::uint64_t rest = size - quotient * divisor;
+    const auto remainder = static_cast<std::int64_t>(std::min(rest, rest - divisor));
+    return number < 0 ? -remainder : remainder;
+  });
+  return Column::ints(std::move(out), numbers.null_bitmap());
+}
+
 // Null when a row overflows (or divides): the general way deals with it. Rows that are null hold
 // any value and may overflow, too; that costs time only.
 ColumnPtr ints_fast(Op op, const Side& a, const Side& b, std::size_t rows) {
   using Int = std::int64_t;
+  if (op == Op::kMod && b.column == nullptr && b.constant.as_int() > 0)
+    return remainders_by(*a.column, static_cast<std::uint64_t>(b.constant.as_int()));
   std::vector<Int> out(rows);
   const bool ok = with_ints(a, b, [&](const auto& x, const auto& y) {
     switch (op) {

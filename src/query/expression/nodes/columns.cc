@@ -20,10 +20,14 @@ using event::NullBitmap;
 std::vector<std::uint8_t> to_ternary(const Column& column) {
   std::vector<std::uint8_t> result = column.null_flags();
   if (column.kind() == Kind::kBool) {
-    std::ranges::transform(result, column.bool_values(), result.begin(),
-                           [](std::uint8_t is_null, std::uint8_t value) {
-                             return is_null != 0 ? kUnknown : value != 0 ? kTrue : kFalse;
-                           });
+    // Without a branch, so that it is vectorised.
+    static_assert(kFalse == 0 && kUnknown == 1 && kTrue == 2);
+    const std::uint8_t* value = column.bool_values().data();
+    for (std::uint8_t& each : result) {
+      const unsigned is_null = each != 0 ? 1 : 0;
+      const unsigned is_true = *value++ != 0 ? 1 : 0;
+      each = static_cast<std::uint8_t>(is_null | (is_true & ~is_null) << 1U);
+    }
     return result;
   }
   for (std::size_t row = 0; row < result.size(); ++row)
@@ -136,7 +140,9 @@ ColumnPtr texts_of_close_ints(const Column& column) {
 
 ColumnPtr gather_entries(const ColumnPtr& per_entry, const Column& codes) {
   if (per_entry->kind() == Kind::kString) return gather_strings(per_entry, codes);
-  if (per_entry->kind() == Kind::kDictionary)
+  // A smaller dictionary has united equal results already.
+  if (per_entry->kind() == Kind::kDictionary &&
+      per_entry->dictionary()->size() >= per_entry->size())
     return gather_strings(event::flatten(per_entry), codes);
   const ColumnPtr from =
       per_entry->kind() == Kind::kList ? with_coded_elements(per_entry) : per_entry;
