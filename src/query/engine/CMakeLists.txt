@@ -18,7 +18,7 @@ set(logql_sources
 set(leads_sources
   leads/description.cc leads/edges.cc leads/focus.cc leads/incident.cc leads/outliers.cc leads/plain_changes.cc
   leads/ranking.cc leads/rare_events.cc leads/rate_change.cc leads/shifts.cc leads/timeline.cc
-  leads/timeline_builder.cc leads/vocabulary.cc run/lead_rows.cc run/timeline_reading.cc)
+  leads/timeline_builder.cc leads/vocabulary.cc run/lead_rows.cc run/overview.cc run/timeline_reading.cc)
 lynxdb_module(query
   SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc hidden_fields.cc parse_query.cc
           restricted_scan.cc rounds.cc shard.cc

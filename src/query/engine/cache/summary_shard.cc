@@ -228,6 +228,8 @@ bool may_use_summaries(const spl2::Query& query) {
       return std::ranges::all_of(stats->aggregates, takes_weights);
     if (const auto* chart = std::get_if<spl2::TimechartCommand>(&command.node))
       return std::ranges::all_of(chart->aggregates, takes_weights);
+    if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node))
+      return facets->mode == spl2::SpotlightMode::kOnset;  // It begins by counting.
     if (!is_transform(command)) return std::holds_alternative<spl2::TopCommand>(command.node);
     const auto* const search = std::get_if<spl2::SearchCommand>(&command.node);
     if (search != nullptr && fields_of(*search->expr).may_read(event::kRaw)) return false;

@@ -10,6 +10,20 @@ double Period::overlap(Period other) const {
   return std::max(0.0, std::min(to, other.to) - std::max(from, other.from));
 }
 
+double Timeline::seconds_at(std::int64_t time_ns) const {
+  const std::int64_t first_ns = events.front().time_ns;
+  return static_cast<double>(std::max(time_ns, first_ns) - first_ns) / 1e9;
+}
+
+std::int64_t Timeline::time_at(double second) const {
+  // An event's own time stays exact, so that a search for it finds the event.
+  const auto next = std::ranges::lower_bound(seconds, second);
+  if (next != seconds.end() && *next == second) return events[next - seconds.begin()].time_ns;
+  const std::int64_t first_ns = events.front().time_ns;
+  const std::int64_t length_ms = (events.back().time_ns - first_ns) / 1'000'000;
+  return first_ns + std::min<std::int64_t>(std::llround(second * 1e3), length_ms) * 1'000'000;
+}
+
 std::size_t Timeline::slot_of(Id row) const {
   return std::min(kSlots - 1, static_cast<std::size_t>(seconds[row] / slot_length()));
 }

@@ -95,6 +95,9 @@ struct Timeline {
   std::size_t strays = 0;  // Events that were left out for being far older than the rest.
 
   double slot_length() const { return length / kSlots; }
+  // These two need an event. Earlier times than the oldest one count as its time.
+  double seconds_at(std::int64_t time_ns) const;
+  std::int64_t time_at(double second) const;
   std::size_t slot_of(Id row) const;
   const Stream& stream_of(Id row) const { return streams[events[row].stream]; }
   std::span<const Id> terms_of(Id row) const;

@@ -13,6 +13,8 @@
 #include "query/engine/operators/facet_rows.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/rows/row_spool.h"
+#include "query/engine/run/onset_window.h"
+#include "query/engine/run/overview.h"
 #include "query/engine/run/timeline_reading.h"
 
 namespace lynxdb::query::leads {
@@ -34,14 +36,7 @@ ValueView number_cell(double number, bool is_median = false) {
 }
 
 ValueView time_cell(const Timeline& timeline, double seconds) {
-  // An event's own time stays exact, so that a search for it finds the event.
-  const auto next = std::ranges::lower_bound(timeline.seconds, seconds);
-  if (next != timeline.seconds.end() && *next == seconds)
-    return ValueView::timestamp(timeline.events[next - timeline.seconds.begin()].time_ns);
-  const std::int64_t first_ns = timeline.events.front().time_ns;
-  const std::int64_t length_ms = (timeline.events.back().time_ns - first_ns) / 1'000'000;
-  const std::int64_t ms = std::llround(seconds * 1e3);
-  return ValueView::timestamp(first_ns + std::min(ms, length_ms) * 1'000'000);
+  return ValueView::timestamp(timeline.time_at(seconds));
 }
 
 ValueView services_cell(std::size_t count) {
@@ -63,8 +58,9 @@ Period without_quiet_end(const Timeline& timeline, const Symptom& symptom) {
   return period.to - last > patience ? Period{period.from, last + 1e-3} : period;
 }
 
+// `later_end` is for one that lasts to the end of the timeline.
 Result<> add_onset(const Timeline& timeline, const Symptom& symptom, ValueView number,
-                   RowSpool& out) {
+                   ValueView later_end, RowSpool& out) {
   constexpr std::array kNames = {"errors", "latency", "warnings", "volume", "silence"};
   const Period period = without_quiet_end(timeline, symptom);
   const RowSpan rows = timeline.within(symptom.rows, period);
@@ -80,7 +76,7 @@ Result<> add_onset(const Timeline& timeline, const Symptom& symptom, ValueView n
                   number_cell(timeline.per_minute(symptom.rows, {0, period.from})),
                   number_cell(timeline.per_minute(symptom.rows, period)), text_cell("per minute"),
                   ValueView::integer(std::llround(count)), ValueView(), ValueView(), ValueView(),
-                  period.to < timeline.length ? time_cell(timeline, period.to) : ValueView(),
+                  period.to < timeline.length ? time_cell(timeline, period.to) : later_end,
                   services_cell(source.of), number, ValueView()});
 }
 
@@ -104,18 +100,74 @@ Result<> add_lead(const Timeline& timeline, const Lead& lead, ValueView onset, R
 
 // Current onsets come before all leads, so that the leads of one cannot hide another.
 Result<> add_rows(const Timeline& timeline, std::span<const Incident> onsets,
-                  const std::vector<Leads>& lists, std::uint64_t limit, RowSpool& out) {
+                  const std::vector<Leads>& lists, std::uint64_t limit, ValueView first_end,
+                  RowSpool& out) {
   const auto number = [&](std::size_t i) {
     return onsets.empty() ? ValueView() : ValueView::integer(static_cast<std::int64_t>(i + 1));
   };
   for (std::size_t i = 0, written = 0; i < lists.size(); ++i) {
     for (; written < onsets.size() && (written == i || timeline.is_current(onsets[written].period));
          ++written)
-      TRY(add_onset(timeline, onsets[written].symptoms.front(), number(written), out));
+      TRY(add_onset(timeline, onsets[written].symptoms.front(), number(written),
+                    written == 0 ? first_end : ValueView(), out));
     for (std::size_t place = 0; place < lists[i].size() && (limit == 0 || place < limit); ++place)
       TRY(add_lead(timeline, lists[i][place], number(i), out));
   }
   return {};
+}
+
+// The window was chosen for the overview's first onset, so lesser ones must not hide it there.
+// False if the window does not show it.
+bool put_chosen_first(const Timeline& timeline, const Overview& overview,
+                      std::vector<Incident>& incidents) {
+  if (overview.onsets.empty()) return false;
+  const Symptom& chosen = overview.onsets.front().symptoms.front();
+  for (auto each = incidents.begin(); each != incidents.end(); ++each) {
+    const auto same = std::ranges::find_if(each->symptoms, [&](const Symptom& symptom) {
+      return symptom.signal == chosen.signal &&
+             (chosen.source.empty() || symptom.source == chosen.source);
+    });
+    if (same == each->symptoms.end()) continue;
+    if (same == each->symptoms.begin())
+      std::rotate(incidents.begin(), each, each + 1);
+    else
+      incidents.insert(incidents.begin(),
+                       Incident{same->period, {*same}, lookback_of(timeline, same->period)});
+    return true;
+  }
+  return false;
+}
+
+// When the overview's first onset ended, if that was after the window.
+ValueView end_after_window(const Overview& overview) {
+  const Timeline& timeline = overview.timeline;
+  const double end = overview.onsets.front().period.to;
+  const bool is_after = end < timeline.length && timeline.time_at(end) >= overview.window.to_ns;
+  return is_after ? time_cell(timeline, end) : ValueView();
+}
+
+// The first if the window did not show it, and those at other times.
+Result<> add_other_onsets(const Overview& overview, bool has_first, std::size_t listed,
+                          RowSpool& out) {
+  for (const Incident& each : overview.onsets) {
+    const std::int64_t time_ns = overview.timeline.time_at(each.period.from);
+    const bool is_read = time_ns >= overview.window.from_ns && time_ns < overview.window.to_ns;
+    if (listed < kOnsetsMax && !(&each == overview.onsets.data() ? has_first : is_read))
+      TRY(add_onset(overview.timeline, each.symptoms.front(),
+                    ValueView::integer(static_cast<std::int64_t>(++listed)), {}, out));
+  }
+  return {};
+}
+
+// Whether a part of the time range gives the same events as the whole has at that time, for less.
+bool can_narrow(const Rereading& parts) {
+  FieldSet time;
+  time.add(event::kTime);
+  const auto keeps_times = [&](const spl2::Command& command) {
+    return is_transform(command) && (is_filter(command) || commutes(time, command));
+  };
+  return parts.options.newest_first && std::ranges::all_of(parts.before.commands, keeps_times) &&
+         std::ranges::none_of(parts.sources, &spl2::SourceName::cte);
 }
 
 // When the events should have gone on until: the end of a range that the user chose on a store.
@@ -188,51 +240,72 @@ Result<> add_final_silence(Timeline& timeline, std::int64_t end_ns, double since
   return {};
 }
 
-Result<> add_findings(Timeline& timeline, std::int64_t since_ns, std::int64_t end_ns,
-                      std::uint64_t limit, Execution& execution, RowSpool& out) {
+Result<> add_findings(Timeline& timeline, const Overview& overview, std::int64_t since_ns,
+                      std::int64_t end_ns, std::uint64_t limit, Execution& execution,
+                      RowSpool& out) {
   if (timeline.length <= 0) {
     execution.hints.add("spotlight: onset needs events from different times");
-    return {};
+    return add_other_onsets(overview, /*has_first=*/false, 0, out);
   }
-  const std::int64_t first_ns = timeline.events.front().time_ns;
-  const double since = static_cast<double>(std::max(since_ns, first_ns) - first_ns) / 1e9;
+  const double since = timeline.seconds_at(since_ns);
   if (timeline.strays > 0)
     execution.hints.add(fmt::format("spotlight: left out {} of the events, far older than the rest",
                                     timeline.strays));
   std::vector<Incident> incidents = TRY(find_incidents(timeline, since, execution.cancellation));
-  if (incidents.size() > kOnsetsMax) {
+  const bool has_first = put_chosen_first(timeline, overview, incidents);
+  const std::size_t room =
+      kOnsetsMax - std::min<std::size_t>(overview.onsets.size() - (has_first ? 1 : 0), 2);
+  if (incidents.size() > room) {
     execution.hints.add(fmt::format(
         "spotlight: {} of {} onsets are listed; narrow the search or the time range to see others",
-        kOnsetsMax, incidents.size()));
-    incidents.resize(kOnsetsMax);
+        room, incidents.size()));
+    incidents.resize(room);
   }
   std::vector<Leads> lists = TRY(ranked_leads(timeline, incidents, since, execution.cancellation));
   if (incidents.size() < kOnsetsMax)
     TRY(add_final_silence(timeline, end_ns, since, execution.cancellation, incidents, lists));
-  if (incidents.empty())
+  if (incidents.empty() && overview.onsets.empty())
     execution.hints.add(fmt::format(
         "{}: errors, latency and volume show no clear change; use a time range that starts "
         "well before the trouble",
         lists[0].empty() ? "no rows" : "only weak leads"));
-  else if (incidents[0].symptoms.empty() && lists[0].empty())
+  else if (overview.onsets.empty() && incidents[0].symptoms.empty() && lists[0].empty())
     execution.hints.add("no rows: spotlight finds no clear change since that time");
   std::erase_if(incidents, [](const Incident& each) { return each.symptoms.empty(); });
-  return add_rows(timeline, incidents, lists, limit, out);
+  TRY(add_rows(timeline, incidents, lists, limit,
+               has_first ? end_after_window(overview) : ValueView(), out));
+  return add_other_onsets(overview, has_first, incidents.size(), out);
 }
 
 }  // namespace
 
-Result<OperatorPtr> open_leads(const spl2::FacetsCommand& command, const Rereading& parts) {
+Result<OperatorPtr> open_leads(const spl2::FacetsCommand& command, const Rereading& parts,
+                               std::int64_t events_max) {
   std::int64_t since_ns = 0;
   if (!command.since.empty())
     since_ns = TRY(event::parse_since(command.since, parts.options.now_ns, command.zone));
   spl2::PatternsCommand messages;
   if (!command.fields.empty()) messages.field = command.fields.front();
+  std::int64_t events = TRY(count_events(parts));
+  std::int64_t end_ns = expected_end_ns(parts);
+  Rereading compared = parts;
+  Overview overview;
+  if (events > events_max && can_narrow(parts)) {
+    overview = TRY(read_overview(parts, events, events_max, since_ns));
+    compared.before.range = overview.window;
+    events = TRY(count_events(compared));
+    parts.execution.hints.add_estimate(fmt::format(
+        "spotlight: the range has too many events, so only those from {} to {} were compared; "
+        "of other times it saw only counts by service and level",
+        time_literal(overview.window.from_ns), time_literal(overview.window.to_ns)));
+  }
+  if (!overview.has_newest)
+    if (auto silence = final_silence(overview.timeline, std::exchange(end_ns, INT64_MIN), 0))
+      overview.onsets.push_back(*std::move(silence));
   base::MemoryReservation memory(parts.execution.memory);
-  Timeline timeline = TRY(read_timeline(parts, messages.text_fields(), memory));
+  Timeline timeline = TRY(read_timeline(compared, events, messages.text_fields(), memory));
   auto out = std::make_unique<RowSpool>(command.columns(), parts.execution, "spotlight");
-  TRY(add_findings(timeline, since_ns, expected_end_ns(parts), command.limit, parts.execution,
-                   *out));
+  TRY(add_findings(timeline, overview, since_ns, end_ns, command.limit, parts.execution, *out));
   return OperatorPtr(std::move(out));
 }
 

@@ -10,6 +10,9 @@
 #include "query/engine/engine.h"
 #include "query/engine/leads/lead.h"
 #include "query/engine/leads/timeline_builder.h"
+#include "query/engine/run/lead_rows.h"
+#include "query/engine/run/onset_window.h"
+#include "query/execution/spill.h"
 #include "query/execution/testing/batch_source.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
@@ -405,6 +408,141 @@ TEST_F(Spotlight, ARareEventHasItsExactTime) {
               R"(eval _time = if(_t = 1700, 1700.0625, _t) | spotlight | where kind = "rare")",
           "time"),
       ElementsAre("1970-01-01T00:28:20.0625Z"));
+}
+
+class RowsOfQuery final : public Operator {
+ public:
+  explicit RowsOfQuery(std::unique_ptr<RunningQuery> query) : query_(std::move(query)) {}
+  Result<std::optional<event::EventBatch>> next() override { return query_->next(); }
+
+ private:
+  std::unique_ptr<RunningQuery> query_;
+};
+
+// Six days with an event every 10 seconds, of which about 2,000 are compared. `_t` counts hours.
+class LongSpotlight : public Spotlight {
+ protected:
+  static constexpr std::int64_t kHourNs = 3'600'000'000'000;
+
+  LongSpotlight() {
+    events_ = 51'600;
+    options_.newest_first = true;
+  }
+
+  Result<OperatorPtr> open(const Reading& reading) {
+    whole_events_range_ = reading.range;
+    QueryOptions options = options_;
+    if (reading.range.from_ns != INT64_MIN) options.from_ns = reading.range.from_ns;
+    if (reading.range.to_ns != INT64_MAX) options.to_ns = reading.range.to_ns;
+    auto query = std::make_shared<spl2::Query>();
+    query->main = std::make_shared<spl2::Pipeline>(spl2::Pipeline{{}, false, reading.commands, {}});
+    std::vector<event::EventBatch> batches = hour();
+    std::int64_t n = 0;
+    for (event::EventBatch& batch : batches) {
+      std::vector<std::int64_t> times;
+      std::vector<std::int64_t> hours;
+      for (; times.size() < batch.rows(); ++n) {
+        times.push_back(n * kHourNs / 360);
+        hours.push_back(n / 360);
+      }
+      batch.set("_n", event::Column::ints(times));
+      batch.set("_time", event::Column::timestamps(std::move(times)));
+      batch.set("_t", event::Column::ints(std::move(hours)));
+    }
+    const auto source = [batches](const auto&, const auto&, auto&) -> Result<SourcePtr> {
+      return SourcePtr(std::make_shared<testing::BatchSource>(batches));
+    };
+    return OperatorPtr(std::make_unique<RowsOfQuery>(TRY(start(query, options, source))));
+  }
+
+  // Each row is its kind, service, the nearest hours of its start and end, and its value.
+  std::vector<std::string> leads(const std::string& commands, const std::string& since = "") {
+    const auto parsed = spl2::parse(R"(| eval service = if(_a < 600, "bank", "shop"), )"
+                                    R"(message = "sold", level = if(_c < 12, "error", "info") | )" +
+                                    commands);
+    SpillSpace spill(::testing::TempDir(), 1U << 30U);
+    Execution execution(1U << 30U, spill);
+    const Stretch range{options_.from_ns.value_or(INT64_MIN), INT64_MAX};
+    const Rereading parts{{std::get<spl2::Query>(parsed).main->commands, range},
+                          [this](const Reading& reading) { return open(reading); },
+                          options_,
+                          execution};
+    spl2::FacetsCommand command;
+    command.mode = spl2::SpotlightMode::kOnset;
+    command.since = since;
+    const Result<OperatorPtr> found = open_leads(command, parts, 2000);
+    if (!found) return {found.error().message};
+    hints_ = execution.hints.list();
+    std::vector<std::string> rows;
+    while (const std::optional<event::EventBatch> batch = *(*found)->next()) {
+      for (std::size_t row = 0; row < batch->rows(); ++row) {
+        std::string text;
+        for (const char* name : {"kind", "service", "time", "until", "value"}) {
+          const event::ValueView value = read_cell(*batch, name, row);
+          if (value.type() == event::Type::kTimestamp)
+            text += fmt::format(" {}", (value.as_int() + kHourNs / 2) / kHourNs);
+          else if (!value.is_null())
+            text += " " + event::text(value);
+        }
+        rows.push_back(text.substr(1));
+      }
+    }
+    return rows;
+  }
+
+  std::int64_t hours_compared() const {
+    return (whole_events_range_.to_ns / kHourNs) - (whole_events_range_.from_ns / kHourNs);
+  }
+
+  Stretch whole_events_range_;  // Of the last reading.
+};
+
+const std::string kBankFails =
+    R"(eval level = if(_t >= 70 AND _t < 100 AND _a < 200, "error", level), )"
+    R"(message = case(_n = 251000000000000, "ledger password rotated", )"
+    R"(_t >= 70 AND _t < 100 AND _a < 200, "wrong password", message))";
+
+TEST_F(LongSpotlight, OnlyTheTimeAroundTheOnsetIsRead) {
+  const std::vector<std::string> rows = leads(kBankFails);
+  ASSERT_THAT(rows, Not(IsEmpty()));
+  EXPECT_EQ(rows.front(), "errors bank 70 100");
+  EXPECT_THAT(rows, Contains("new bank 70 wrong password"));
+  EXPECT_THAT(rows, Contains(HasSubstr("ledger password rotated")));
+  EXPECT_LE(hours_compared(), 6);
+  EXPECT_THAT(hints_, Contains(HasSubstr("only those from \"1970-01-03T")));
+}
+
+TEST_F(LongSpotlight, OnsetsAtOtherTimesAreListedWithoutLeads) {
+  const std::vector<std::string> rows = leads(kBankFails + " | where _a < 600 OR _t < 125");
+  ASSERT_THAT(rows, Not(IsEmpty()));
+  EXPECT_EQ(rows.front(), "silence shop 125");
+  EXPECT_EQ(rows.back(), "errors bank 70 100");
+
+  options_.from_ns = 0;
+  options_.now_ns = 160 * kHourNs;
+  EXPECT_THAT(leads(kBankFails), Contains("silence 143"));
+}
+
+TEST_F(LongSpotlight, AGraverOnsetNearbyDoesNotHideTheOneThatWasChosen) {
+  const std::vector<std::string> rows =
+      leads("where _a < 600 OR _t < 100 | eval ms = if(_t >= 100, 900, 20) + _b / 20");
+  ASSERT_THAT(rows, Contains("latency bank 100"));
+  EXPECT_EQ(rows.front(), "silence shop 100");
+}
+
+TEST_F(LongSpotlight, WithoutAnOnsetInTheCountsTheNewestOrTheGivenTimeIsRead) {
+  EXPECT_THAT(leads("eval ms = 20 + _b / 20"), IsEmpty());
+  EXPECT_THAT(leads("eval ms = if(_t >= 142 AND _a < 600, 900, 20) + _b / 20"),
+              Contains("latency bank 142"));
+  EXPECT_THAT(
+      leads("eval ms = if(_t >= 48 AND _a < 600, 900, 20) + _b / 20", "1970-01-02T23:45:00Z"),
+      Contains("latency bank 48"));
+  EXPECT_LE(hours_compared(), 6);
+}
+
+TEST_F(LongSpotlight, EventsThatTheQueryMovesAreAllRead) {
+  EXPECT_THAT(leads(kBankFails + " | eval _time = _time + 36000"), Contains("errors bank 80 110"));
+  EXPECT_THAT(hints_, Not(Contains(HasSubstr("too many events"))));
 }
 
 TEST_F(Spotlight, OptionsFollowAStar) {

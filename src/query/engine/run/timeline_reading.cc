@@ -22,6 +22,7 @@ namespace {
 
 constexpr std::int64_t kEventsMax = 200'000;
 constexpr std::int64_t kSampleEventsMin = 500;
+constexpr std::size_t kStrataMax = 200;
 constexpr std::size_t kTimelineBytesMax = std::size_t{256} << 20U;
 // Not random(): a filter may run on two nodes, and the same query should give the same answer.
 constexpr std::string_view kDrawByTime =
@@ -47,16 +48,6 @@ Result<Reading> followed_by(const Rereading& parts, const std::string& commands)
   return commands.empty() ? Result<Reading>(input) : with_commands(input, commands);
 }
 
-Result<std::int64_t> count_events(const Rereading& parts) {
-  std::int64_t events = 0;
-  TRY(for_each_read_row(parts, TRY(followed_by(parts, "| stats count")),
-                        [&](const event::EventBatch& batch, std::size_t row) {
-                          events = read_cell(batch, "count", row).as_int();
-                          return Result<>();
-                        }));
-  return events;
-}
-
 std::string stratum_expression(const std::vector<std::string>& message_fields) {
   const spl2::Expr message{.kind = spl2::ExprKind::kField,
                            .name = message_fields.size() == 1
@@ -69,7 +60,6 @@ std::string stratum_expression(const std::vector<std::string>& message_fields) {
 // `others` to the events of smaller strata.
 Result<std::vector<Stratum>> largest_strata(const Rereading& parts, const std::string& stratum,
                                             std::int64_t weight, std::int64_t& others) {
-  constexpr std::size_t kStrataMax = 200;
   constexpr std::size_t kKeysBytesMax = 50'000;  // They become part of a query, twice.
   constexpr std::int64_t kSharesMax = 64;
   const std::string commands = fmt::format(
@@ -120,13 +110,16 @@ std::string sampling_commands(const std::vector<Stratum>& strata, const std::str
   };
   std::int64_t shares = 0;
   for (const Stratum& each : strata) shares += each.shares;
-  const std::int64_t unlisted = allot(others, room / 2);
+  const std::int64_t unlisted = allot(others, room * 2 / 3);
+  // With a full list, all others are rarer. To sample one listed message more densely than those,
+  // the scan would have to find the templates of that many more events of every message.
+  const std::int64_t fewest = strata.size() < kStrataMax ? kSampleEventsMin : 1;
   std::array least = {unlisted, unlisted};
   std::string_view draw = kDrawByTime;
   std::map<std::pair<bool, std::int64_t>, std::string> keys;  // Each after a comma.
   for (const Stratum& each : strata) {
     // A frequent message need not be sampled more densely than the rare ones.
-    const std::int64_t enough = std::max(kSampleEventsMin, each.events / unlisted);
+    const std::int64_t enough = std::max(fewest, each.events / unlisted);
     const std::int64_t share = room * each.shares / shares;
     const std::int64_t weight =
         allot(each.events, each.is_trouble ? share : std::min(share, enough));
@@ -185,10 +178,19 @@ Result<bool> fill(TimelineBuilder& builder, const Rereading& parts, const Readin
 
 }  // namespace
 
-Result<Timeline> read_timeline(const Rereading& parts,
+Result<std::int64_t> count_events(const Rereading& parts) {
+  std::int64_t events = 0;
+  TRY(for_each_read_row(parts, TRY(followed_by(parts, "| stats count")),
+                        [&](const event::EventBatch& batch, std::size_t row) {
+                          events = read_cell(batch, "count", row).as_int();
+                          return Result<>();
+                        }));
+  return events;
+}
+
+Result<Timeline> read_timeline(const Rereading& parts, std::int64_t events,
                                const std::vector<std::string>& message_fields,
                                base::MemoryReservation& memory) {
-  const std::int64_t events = TRY(count_events(parts));
   const auto memo = hold_template_memo();
   std::vector<Stratum> strata;
   std::int64_t others = 0;
