@@ -32,6 +32,8 @@ constexpr std::uint64_t kFetchBatchBytesMax = std::uint64_t{24} << 20U;
 constexpr std::uint64_t kSmallBatchBytes = std::uint64_t{256} << 10U;
 // Row groups that read more than expected overfill the room by at most its inverse.
 constexpr double kFetchedShareMin = 1.0 / 8;
+// With fewer matches than one in so many, a look at the first rows only costs another round.
+constexpr std::uint64_t kRowsPerRare = 4096;
 // After that, as when the cache is too small, the worker fetches for itself.
 constexpr int kTriesMax = 12;
 
@@ -301,10 +303,12 @@ void ReadAhead::run(Batch& batch, bool by_worker) {
 Result<> ReadAhead::fetch(Batch& batch) {
   TRY(bring(batch, batch.first));
   if (!batch.has_rounds) return {};
+  const bool are_rare = rows_tried_ > kRowsPerRare * (rows_found_ + 1);
   TRY(in_rounds(batch, [&](Task& task, std::vector<io::ByteRange>&) -> Result<> {
     if (task.rows) return {};
-    task.rows = TRY(try_filters(units_[task.unit], scan_));
+    task.rows = TRY(try_filters(units_[task.unit], scan_, are_rare));
     findings_[task.unit].set_filtered(scan_.findings_room, *task.rows);
+    rows_tried_ += task.rows->rows();
     rows_found_ += task.rows->count();
     const base::MutexLock lock(mutex_);
     if (!task.rows->any()) release(task.unit);

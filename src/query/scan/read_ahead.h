@@ -82,6 +82,8 @@ class ReadAhead {
   std::vector<std::uint32_t> order_;    // Units in the object store, as slices first need them.
   std::vector<std::size_t> positions_;  // Of each of these units in `order_`.
   std::vector<std::size_t> needed_by_;  // For each slice, how many of these up to and with it.
+  // Of the row groups that were filtered here.
+  std::atomic<std::uint64_t> rows_tried_{0};
   std::atomic<std::uint64_t> rows_found_{0};
 
   base::Mutex mutex_;

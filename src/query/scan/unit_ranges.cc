@@ -204,7 +204,7 @@ std::vector<io::ByteRange> first_ranges(const Unit& unit, const UnitScan& scan) 
   return stored_ranges(unit, std::move(fields), /*only_heads=*/true);
 }
 
-Result<query::RowMask> try_filters(const Unit& unit, const UnitScan& scan) {
+Result<query::RowMask> try_filters(const Unit& unit, const UnitScan& scan, bool are_rare) {
   event::ScanCounters counters;
   const UnitScan trial = counting_in(counters, scan);
   const std::optional<query::ScanLimit>& limit = scan.request.limit;
@@ -212,7 +212,7 @@ Result<query::RowMask> try_filters(const Unit& unit, const UnitScan& scan) {
       limit && limit->order.empty() && !scan.request.window ? limit->rows : 0;
   UnitFindings findings;
   const std::unique_ptr<UnitReader> reader = open_row_group_reader(unit, trial, findings);
-  query::RowMask rows = TRY(filtered_rows(*reader, unit, unit.time, trial, enough));
+  query::RowMask rows = TRY(filtered_rows(*reader, unit, unit.time, trial, are_rare ? 0 : enough));
   if (enough > 0) reader->keep_first(enough, rows);
   scan.counters.rows_read += counters.rows_read;
   scan.counters.bytes_read += counters.bytes_read;

@@ -30,9 +30,10 @@ std::vector<io::ByteRange> column_ranges(const Unit& unit, const UnitScan& scan)
 // The heads with which a scan that picks rows begins.
 std::vector<io::ByteRange> first_ranges(const Unit& unit, const UnitScan& scan);
 
-// The rows that pass the filters and may be within the limit. Only a success counts in the query's
-// statistics. Errors: those of passing_rows().
-Result<query::RowMask> try_filters(const Unit& unit, const UnitScan& scan);
+// The rows that pass the filters and may be within the limit. `are_rare`: the first rows are
+// unlikely to fill it, so all are tried at once. Only a success counts in the query's statistics.
+// Errors: those of passing_rows().
+Result<query::RowMask> try_filters(const Unit& unit, const UnitScan& scan, bool are_rare);
 
 enum class RowFields : std::uint8_t {
   kRanking,  // What decides which rows are within the limit.
