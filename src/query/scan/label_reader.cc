@@ -43,6 +43,12 @@ class LabelReader final : public UnitReader {
                                           const query::RowMask& mask) override {
     return read_with(fields, [&](auto stored) { return reader_->read_in_order(stored, mask); });
   }
+  Result<event::EventBatch> combinations(std::span<const std::string> fields) override {
+    // These take a second read, whose rows would not belong to those of the first.
+    if (has(fields, event::kAllAttached) || has(fields, event::kAllStreamLabels))
+      return event::EventBatch();
+    return read_with(fields, [&](auto stored) { return reader_->combinations(stored); });
+  }
   bool is_cheap(std::span<const std::string> fields) const override {
     return has_requests(fields) ? reader_->is_cheap(stored_fields(fields))
                                 : reader_->is_cheap(fields);

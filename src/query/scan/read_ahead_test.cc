@@ -8,6 +8,7 @@
 
 #include <numeric>
 #include <random>
+#include <ranges>
 
 #include "data/event/parse/event_parser.h"
 #include "platform/base/stop_scope.h"
@@ -363,6 +364,28 @@ TEST_F(Remote, FetchesOnlyHeadsForWordsThatNoValueCanHold) {
   EXPECT_EQ(ask("\"zyx wvu tsr\" OR n=7 | stats count"), "1 ");
   restart();
   EXPECT_EQ(ask("\"zyx wvu tsr\" OR NOT trace_id=zyx | stats count"), "900 ");
+}
+
+TEST_F(Remote, FetchesNoCodesOfALabelWhoseValuesAllPassOrAllFail) {
+  constexpr int kRows = 400'000;
+  std::vector<std::int64_t> times(kRows);
+  std::ranges::iota(times | std::views::reverse, 1'768'000'000'000'000'000);
+  std::vector<std::string> names;
+  for (int i = 0; i < 200; ++i) names.push_back(fmt::format("pod-{}", i));
+  std::vector<std::string_view> pods(kRows);
+  for (std::string_view& pod : pods) pod = names[random_() % names.size()];
+  const auto sevens = std::ranges::count_if(pods, [](auto pod) { return pod.ends_with('7'); });
+  event::EventBatch batch(kRows);
+  batch.set(event::kTime, event::Column::timestamps(std::move(times)));
+  batch.set("pod", event::Column::strings(std::move(pods), {}));
+  flushed(batch, 50'000);
+  for (const auto& [filter, count] :
+       {std::pair("pod=*", kRows), {"| where len(pod) > 4", kRows}, {"| where len(pod) > 7", 0}}) {
+    restart();
+    EXPECT_EQ(ask(fmt::format("{} | stats count", filter)), fmt::format("{} ", count)) << filter;
+    EXPECT_LT(bytes_, kRows / 2) << filter;
+  }
+  EXPECT_EQ(ask("| where endswith(pod, \"7\") | stats count"), fmt::format("{} ", sevens));
 }
 
 TEST_F(Remote, FetchesOnlyThePagesOfFewRowsAndFiltersOnce) {

@@ -1,11 +1,14 @@
 #include "query/scan/row_group_lookup.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "data/event/label_fields.h"
 #include "query/engine/transforms/mask_kernels.h"
 #include "query/expression/nodes/computed_fields.h"
 #include "storage/segment/chunk_body.h"
+#include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/dictionary_search.h"
 #include "storage/segment/encoding/text_hits.h"
 
@@ -58,6 +61,21 @@ bool may_pass(const segment::ColumnChunk& chunk, const RowCondition& condition) 
          std::ranges::any_of(*condition.ints, [&](std::int64_t number) {
            return number >= chunk.min.as_int() && number <= chunk.max.as_int();
          });
+}
+
+// The distinct strings of a chunk without nulls, or null if it has no dictionary.
+Result<event::ColumnPtr> strings_in(const Unit& unit, const segment::ColumnChunk& chunk) {
+  if (!chunk.min.is_null() && chunk.min == chunk.max) return event::Column::constant(chunk.min, 1);
+  const std::shared_ptr<segment::ByteSource>& source = unit.reader->source();
+  const segment::SharedBytes head = TRY(source->read(chunk.bytes.offset, chunk.bytes.size));
+  segment::ChunkBody body(source, chunk.body, head);
+  const auto reader = segment::ChunkReader::open(head.view, head.owner, false, nullptr,
+                                                 body.size() > 0 ? &body : nullptr);
+  Result<event::ColumnPtr> entries = reader ? reader->dictionary() : reader.error();
+  TRY(source->check());
+  if (entries) return entries;
+  const std::string& name = unit.reader->footer().columns[chunk.column];
+  return std::move(entries).error().in(name).in(fmt::format("row group {}", unit.row_group));
 }
 
 void keep_rows(const segment::RowIds& rows, RowMask& mask) {
@@ -153,6 +171,38 @@ const segment::ColumnChunk* chunk_of(const Unit& unit, std::string_view field) {
 
 bool has_few_values(const Unit& unit, const segment::ColumnChunk& chunk) {
   return chunk.distinct > 0 && chunk.distinct <= (unit.rows - chunk.null_count + 1) / 2;
+}
+
+Result<event::EventBatch> value_combinations(const Unit& unit,
+                                             std::span<const std::string> fields) {
+  // With more, testing them costs a good part of what testing the rows does.
+  const std::size_t count_max = std::min<std::size_t>(256, unit.rows / 4);
+  std::size_t count = 1;
+  std::vector<const segment::ColumnChunk*> chunks;
+  for (const std::string& field : fields) {
+    const segment::ColumnChunk* chunk = chunk_of(unit, field);
+    if (chunk == nullptr) continue;
+    count *= chunk->distinct;
+    if (chunk->type != event::Type::kString || chunk->mixed || chunk->null_count > 0 ||
+        !chunk->needs.empty() || count == 0 || count > count_max)
+      return event::EventBatch();
+    chunks.push_back(chunk);
+  }
+  std::vector<event::ColumnPtr> values(chunks.size());
+  TRY(segment::try_each(chunks.size(), [&](std::size_t i) -> Result<> {
+    values[i] = TRY(strings_in(unit, *chunks[i]));
+    return {};
+  }));
+  event::EventBatch batch(count);
+  segment::RowIds picks(count);
+  for (std::size_t i = 0, step = 1; i < chunks.size(); step *= values[i++]->size()) {
+    if (values[i] == nullptr || values[i]->size() != chunks[i]->distinct)
+      return event::EventBatch();
+    for (std::size_t row = 0; row < count; ++row)
+      picks[row] = static_cast<std::uint32_t>(row / step % values[i]->size());
+    batch.set(unit.reader->footer().columns[chunks[i]->column], event::take(values[i], picks));
+  }
+  return batch;
 }
 
 void rule_out_by_bounds(const Unit& unit, const RowCondition& condition, RowMask& mask) {

@@ -2,6 +2,8 @@
 // and its encoded text.
 #pragma once
 
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "platform/base/result.h"
@@ -18,7 +20,8 @@ const segment::ColumnChunk* chunk_of(const Unit& unit, std::string_view field);
 // Of strings: whether they have a dictionary with at most one entry for every two of them.
 bool has_few_values(const Unit& unit, const segment::ColumnChunk& chunk);
 
-// As UnitReader::rule_out and UnitReader::settle.
+// As UnitReader::combinations, UnitReader::rule_out and UnitReader::settle.
+Result<event::EventBatch> value_combinations(const Unit& unit, std::span<const std::string> fields);
 void rule_out_by_bounds(const Unit& unit, const query::RowCondition& condition,
                         query::RowMask& mask);
 Result<> settle_by_encoded_text(const Unit& unit, segment::ParsedChunks& parsed,

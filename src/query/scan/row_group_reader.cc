@@ -121,6 +121,12 @@ class RowGroupReader final : public UnitReader {
     });
   }
 
+  Result<EventBatch> combinations(std::span<const std::string> fields) override {
+    EventBatch batch = TRY(value_combinations(unit_, fields));
+    add_constants(fields, batch);
+    return batch;
+  }
+
   Result<> rule_out(const query::RowCondition& condition, query::RowMask& mask) override {
     rule_out_by_bounds(unit_, condition, mask);
     return {};

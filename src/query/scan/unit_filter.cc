@@ -142,10 +142,25 @@ class RowFilter {
     return batch;
   }
 
+  // Labels have few values. If these all pass or all fail, the rows need not be read.
+  Result<event::EventBatch> combinations(std::span<const std::string> fields, const RowMask& mask) {
+    // Thinning does not judge each row by itself.
+    const bool thins = scan_.request.thinning && filter_ == &*scan_.request.thinning;
+    if (thins || names_attached_values(fields) || !mask.any()) return event::EventBatch();
+    return reader_.combinations(fields);
+  }
+
   Result<> test_fields(const query::RowCondition& condition, query::RowMask& mask) {
     TRY(scan_.execution.cancellation.check());
     query::RowMask passing(mask.rows(), false);
     TRY(reader_.settle(condition, mask, passing));
+    if (const event::EventBatch values = TRY(combinations(condition.fields, mask));
+        values.rows() > 0) {
+      RowMask kept(values.rows(), true);
+      condition.test->filter(values, kept);
+      if (kept.count() == values.rows()) passing.unite(mask);
+      if (kept.count() == values.rows() || !kept.any()) mask.keep_stretch(0, 0);
+    }
     const std::size_t count = mask.count();
     if (count > 0) TRY(use_windows(condition.fields, count));
     // A single row is tested alone, so that an event rule can tell which event is too costly.
@@ -164,6 +179,12 @@ class RowFilter {
   }
 
   Result<> transform(const query::ScanFilter& filter, query::RowMask& mask) {
+    if (const event::EventBatch values = TRY(combinations(filter.fields, mask));
+        values.rows() > 0) {
+      const std::size_t kept = TRY(filter.keep->apply(values)).rows();
+      if (kept == 0) mask.keep_stretch(0, 0);
+      if (kept == 0 || kept == values.rows()) return {};
+    }
     const segment::RowIds rows = reader_.in_order(mask);
     TRY(use_windows(filter.fields, rows.size()));
     event::EventBatch batch = TRY(read(filter.fields, &rows));

@@ -43,6 +43,12 @@ class UnitReader {
   // Whether these fields are read about as fast for all rows as for some of them.
   virtual bool is_cheap(std::span<const std::string> fields) const = 0;
 
+  // A row for each combination of the values that these fields have here. No rows unless they are
+  // few, and known without reading any row.
+  virtual Result<event::EventBatch> combinations(std::span<const std::string> /*fields*/) {
+    return event::EventBatch();
+  }
+
   // Whether, until drop_windows(), the field is read as parts of texts that will do for these
   // patterns: where that saves work for so many rows.
   virtual Result<bool> use_windows(const query::MatchedField& /*matched*/, std::size_t /*rows*/) {
