@@ -191,8 +191,7 @@ def do_a_round(db, number):
     for node in db.nodes:
         assert node.query("FROM wide | where len(key) = 40 | stats count") == [{"count": 1000 * (number + 1)}]
         node.query("FROM wide | head 1 | lookup names round")
-        # One result of over half the room for jobs would be kept beside it.
-        for text in f"FROM wide | where round={number} | stats count by key", "FROM wide | head 400":
+        for text in f"FROM wide | where round={number} | stats count by key", "FROM wide | head 1000":
             run_job(node, text)
 
 

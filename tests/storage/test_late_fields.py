@@ -99,3 +99,11 @@ def test_late_decoding_changes_no_answer(db, s3):
             first = next(((a, b) for a, b in zip(rows, slow) if a != b), (len(rows), len(slow)))
             faults.append(f"{caller}: {text}\n  quick: {first[0]!s:.1500}\n  slow:  {first[1]!s:.1500}")
     assert not faults, "\n".join([f"{len(faults)} wrong answers", *faults[:8]])
+
+
+@pytest.mark.deployment(settings=SETTINGS)
+def test_a_page_prints_packed_fields_as_a_stream_does(server):
+    server.post("/api/v1/ingest", make_lines(random.Random(SEED), 0), {"Content-Type": "application/x-ndjson"})
+    for text in "*", "sort n", "eval x = code | fields - _raw", "fields app*, odd*, code":
+        status, page = server.request("POST", "/api/v1/query", {"q": text, "format": "ndjson"})
+        assert (status, page.decode().splitlines()) == (200, printed(server, text, None)), text

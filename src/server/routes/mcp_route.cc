@@ -35,11 +35,15 @@ class McpBackend final : public mcp::Backend {
     queries::TimeBounds bounds{search.from_ns, search.to_ns};
     TRY(query::yield_to_own_range(*parsed, now_ns(), bounds.from_ns, bounds.to_ns));
     const auto running = TRY(context_.start(queries::limited(context_, parsed, 0, limit), bounds));
-    queries::RowPage page = TRY(queries::read_page(*running, 0, limit, search.value_bytes_max,
-                                                   context_.answer_memory().get()));
+    const queries::RowPage page = TRY(queries::read_page(*running, 0, limit, search.value_bytes_max,
+                                                         context_.answer_memory().get()));
     context_.finished(*running);
-    return mcp::Rows{std::move(page.batches), page.has_more, page.total,
-                     queries::all_hints(*parsed, *running)};
+    mcp::Rows rows{{}, page.has_more, page.total, queries::all_hints(*parsed, *running)};
+    TRY(queries::for_each_unpacked(page.batches, [&](const event::EventBatch& batch) {
+      rows.batches.push_back(batch);
+      return Result<>();
+    }));
+    return rows;
   }
 
   Result<mcp::Rows> fields(const mcp::Search& search, const std::string& prefix) override {

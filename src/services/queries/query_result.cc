@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "data/event/json_writer.h"
+#include "data/event/packed_fields.h"
 #include "platform/base/units.h"
 #include "query/engine/explain.h"
 #include "query/engine/stages/timechart_span.h"
@@ -23,19 +24,31 @@ using query::ResultType;
 
 constexpr std::size_t kSeparatorSlack = 64U << 20U;  // A last row, on top of the limit.
 
-// Appends the part of `batch` that belongs to the page, and gives its bytes; `seen` rows came
-// before.
-std::size_t add_to_page(const EventBatch& batch, std::uint64_t seen, std::uint64_t offset,
-                        std::uint64_t limit, RowPage& page) {
+// Packs the sparse fields of events if they take a large part of the batch, with their empty cells.
+EventBatch without_empty_cells(EventBatch batch) {
+  if (batch.ordered()) return batch;
+  const auto is_sparse = [&](const event::Column& column) {
+    return event::is_sparse(batch.rows() - column.null_count(), batch.rows());
+  };
+  std::size_t sparse_bytes = 0;
+  for (const event::Field& field : batch.fields())
+    if (is_sparse(*field.column)) sparse_bytes += field.column->memory_bytes();
+  if (sparse_bytes == 0 || sparse_bytes < batch.memory_bytes() / 3) return batch;
+  return event::pack_fields(batch, [&](auto name) { return is_sparse(**batch.find(name)); });
+}
+
+// Appends the part of `batch` that belongs to the page, if any; `seen` rows came before.
+bool add_to_page(const EventBatch& batch, std::uint64_t seen, std::uint64_t offset,
+                 std::uint64_t limit, RowPage& page) {
   const std::uint64_t end = seen + batch.rows();
   const std::uint64_t from = std::max(seen, offset);
   const std::uint64_t to = std::min(end, limit > UINT64_MAX - offset ? UINT64_MAX : offset + limit);
-  if (from >= to) return 0;
+  if (from >= to) return false;
   const auto size = static_cast<std::size_t>(to - from);
   page.batches.push_back(
       size == batch.rows() ? batch : batch.slice(static_cast<std::size_t>(from - seen), size));
   page.rows += size;
-  return page.batches.back().memory_bytes();
+  return true;
 }
 
 Result<std::string> event_rows(const RowPage& page) {
@@ -102,11 +115,18 @@ Result<> StringSink::write(std::string_view bytes) {
   return {};
 }
 
+Result<> for_each_unpacked(std::span<const EventBatch> batches,
+                           const std::function<Result<>(const EventBatch&)>& visit) {
+  for (const EventBatch& batch : batches)
+    for (event::FieldUnpacker rows(batch, SIZE_MAX); !rows.empty();) TRY(visit(rows.take()));
+  return {};
+}
+
 Result<std::string> rows_json(std::span<const EventBatch> batches) {
   StringSink sink(kAnswerBytesMax + kSeparatorSlack);
   output::OutputBuffer buffer(sink);
   const std::unique_ptr<output::Writer> writer = output::make_ndjson_writer(buffer);
-  for (const EventBatch& batch : batches) TRY(writer->write(batch));
+  TRY(for_each_unpacked(batches, [&](const EventBatch& rows) { return writer->write(rows); }));
   TRY(writer->finish());
   TRY(buffer.flush());
   return std::move(sink.text());
@@ -154,13 +174,16 @@ Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, st
   while (true) {
     std::optional<EventBatch> batch = TRY(running.next());
     if (!batch) break;
-    const std::uint64_t rows_before = page.rows;
-    if (rows_before < limit) batch = cut_values(*std::move(batch), value_bytes_max);
-    const std::size_t added = add_to_page(*batch, seen, offset, limit, page);
-    bytes += added;
-    if (memory != nullptr && added > 0)
-      TRY(memory->add(added + (2 * page.batches.back().text_bytes())));
-    if (grew && page.rows > rows_before) grew(page);
+    if (page.rows < limit) batch = cut_values(*std::move(batch), value_bytes_max);
+    if (add_to_page(*batch, seen, offset, limit, page)) {
+      EventBatch& added = page.batches.back();
+      // A table prints its empty cells too.
+      if (!counts_all) added = without_empty_cells(std::move(added));
+      const std::size_t added_bytes = added.memory_bytes();
+      bytes += added_bytes;
+      if (memory != nullptr) TRY(memory->add(added_bytes + (2 * added.text_bytes())));
+      if (grew) grew(page);
+    }
     seen += batch->rows();
     if (counts_all) columns.add(*batch);
     if (bytes > kAnswerBytesMax) {
@@ -213,11 +236,14 @@ Result<std::string> page_text(const RowPage& page, const query::RunningQuery& ru
     options.columns = page.columns;
   } else if (options.columns) {
     output::SeenColumns seen;
-    for (const EventBatch& batch : page.batches) seen.add(batch);
+    TRY(for_each_unpacked(page.batches, [&](const EventBatch& rows) {
+      seen.add(rows);
+      return Result<>();
+    }));
     options.columns = columns_of(running, seen);
   }
   const std::unique_ptr<output::Writer> writer = output::make_writer(options, buffer, spill);
-  for (const EventBatch& batch : page.batches) TRY(writer->write(batch));
+  TRY(for_each_unpacked(page.batches, [&](const EventBatch& rows) { return writer->write(rows); }));
   TRY(writer->finish());
   TRY(buffer.flush());
   return std::move(sink.text());

@@ -37,7 +37,7 @@ inline constexpr std::size_t kAnswerBytesMax = 64U << 20U;
 
 // The rows of one page.
 struct RowPage {
-  std::vector<event::EventBatch> batches;
+  std::vector<event::EventBatch> batches;  // Events may be packed: see for_each_unpacked().
   std::uint64_t rows = 0;
   std::optional<std::uint64_t> total;  // Known when the query ran to its end.
   bool has_more = false;
@@ -57,6 +57,10 @@ std::shared_ptr<const spl2::Query> limited(const QueryContext& context,
 Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, std::uint64_t limit,
                           std::size_t value_bytes_max = 0, AnswerMemory* memory = nullptr,
                           const std::function<void(RowPage&)>& grew = nullptr);
+
+// Gives the rows with their packed fields as columns, a piece at a time. Errors: those of `visit`.
+Result<> for_each_unpacked(std::span<const event::EventBatch> batches,
+                           const std::function<Result<>(const event::EventBatch&)>& visit);
 
 // The rows of `page` for later requests.
 KeptResult keep_page(RowPage page, query::ResultType type, std::string interval);
