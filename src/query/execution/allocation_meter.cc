@@ -61,7 +61,7 @@ void AllocationMeter::add(std::int64_t bytes) {
   if (std::cmp_less_equal(unreserved, std::max(allowed, slack))) return;
   if (limit < budget.own_limit_bytes() && budget.is_limited_by_pool())
     return execution_.cancellation.fail(
-        pool_exhausted(budget, "the query").caused_by(ErrorCause::kNone));
+        pool_exhausted(budget, "the query", static_cast<std::size_t>(before + bytes)));
   execution_.cancellation.fail(
       {ErrorCode::kOutOfBudget,
        fmt::format("allocated {} bytes, more than the query's memory limit of {} bytes "

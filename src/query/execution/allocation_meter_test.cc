@@ -42,6 +42,19 @@ struct MeteredQuery : ::testing::Test {
   MeterScope scope{&meter};
 };
 
+TEST(AllocationMeter, InvitesNoRetryOfAQueryThatOutgrowsThePool) {
+  FakeHeap heap;
+  SpillSpace spill("", 0);
+  base::MemoryPool pool(100U << 20U);
+  Execution execution(1U << 30U, spill, nullptr, &pool);
+  AllocationMeter meter(execution);
+  const MeterScope scope(&meter);
+  heap.allocate_mb(500);
+  const Error error = execution.cancellation.check().error();
+  EXPECT_EQ(error.cause, ErrorCause::kNone);
+  EXPECT_EQ(error.suggestion, "work on fewer rows or fields, or enlarge the pool");
+}
+
 TEST_F(MeteredQuery, FailsForGoodBeforeItHoldsTwiceItsLimit) {
   base::MemoryReservation reserved(execution.memory);
   ASSERT_TRUE(reserved.resize(100U << 20U));

@@ -14,18 +14,18 @@ Error costly_search(std::size_t pattern_bytes, std::size_t text_bytes) {
       .caused_by(ErrorCause::kCostlySearch);
 }
 
-Error pool_exhausted(const base::MemoryBudget& budget, std::string_view command) {
+Error pool_exhausted(const base::MemoryBudget& budget, std::string_view command,
+                     std::size_t needed_bytes, std::string_view remedy) {
   // A query that takes most of the pool itself would fail again, so no retry is invited.
   const base::MemoryPool& pool = *budget.node_pool();
-  const bool is_too_large = &budget != &pool && budget.peak_bytes() > pool.limit_bytes() / 2;
-  return Error{
-      ErrorCode::kOutOfBudget,
-      fmt::format("{}: needs more memory than is left in the node's query pool of {} "
-                  "bytes (query.global_query_pool_bytes)",
-                  command, pool.limit_bytes()),
-      is_too_large
-          ? "work on fewer rows or fields, or enlarge the pool"
-          : "retry when fewer queries run, work on fewer rows or fields, or enlarge the pool"}
+  const bool is_too_large = needed_bytes > pool.limit_bytes() ||
+                            (&budget != &pool && budget.peak_bytes() > pool.limit_bytes() / 2);
+  return Error{ErrorCode::kOutOfBudget,
+               fmt::format("{}: needs more memory than is left in the node's query pool of {} "
+                           "bytes (query.global_query_pool_bytes)",
+                           command, pool.limit_bytes()),
+               fmt::format("{}{}, or enlarge the pool",
+                           is_too_large ? "" : "retry when fewer queries run, ", remedy)}
       .caused_by(is_too_large ? ErrorCause::kNone : ErrorCause::kPoolFull);
 }
 

@@ -12,8 +12,11 @@ namespace lynxdb::query {
 // kOutOfBudget: `command` cannot go on within the query's memory, not even by spilling. It
 // names the limit that refused.
 Error out_of_memory(const base::MemoryBudget& budget, std::string_view command);
-// The same if the node's pool above `budget` refused. The cause is kPoolFull if a retry may help.
-Error pool_exhausted(const base::MemoryBudget& budget, std::string_view command);
+// The same if the node's pool above `budget` refused. Only if a retry may help is it advised, and
+// the cause is then kPoolFull. `needed_bytes`: in all, if known. `remedy`: how to need less.
+Error pool_exhausted(const base::MemoryBudget& budget, std::string_view command,
+                     std::size_t needed_bytes = 0,
+                     std::string_view remedy = "work on fewer rows or fields");
 
 // kInvalidArgument, kCostlySearch. It does not quote the pattern, which may be part of a role's
 // filter.

@@ -10,7 +10,7 @@
 
 namespace lynxdb::queries {
 
-// May outlive the services. Errors: kOutOfBudget, caused by kPoolFull.
+// May outlive the services. Errors: those of pool_exhausted().
 class AnswerMemory {
  public:
   explicit AnswerMemory(std::shared_ptr<query::QueryPools> pools)
@@ -23,9 +23,8 @@ class AnswerMemory {
   // Thread-safe.
   Result<> add(std::size_t bytes) {
     if (budget_.try_reserve(bytes) || !may_refuse_) return {};
-    Error error = query::pool_exhausted(budget_, "the answer");
-    error.suggestion = "retry, ask for fewer rows, or use POST /api/v1/query/stream";
-    return error;
+    return query::pool_exhausted(budget_, "the answer", budget_.used_bytes() + bytes,
+                                 "ask for fewer rows, use POST /api/v1/query/stream");
   }
   // Not while others add.
   Result<> resize(std::size_t bytes) {

@@ -95,13 +95,28 @@ TEST_F(QueryServiceTest, AnAnswerIsChargedToThePoolUntilItIsDropped) {
   {
     AnswerMemory answer(pools);
     ASSERT_TRUE(answer.add(400));
-    EXPECT_EQ(answer.add(601).error().cause, ErrorCause::kPoolFull);
+    EXPECT_FALSE(answer.add(601));
     answer.never_refuse();
     EXPECT_TRUE(answer.add(601)) << "the query has written, and must not be sent again";
     ASSERT_TRUE(answer.resize(100));
     EXPECT_EQ(pools->queries.used_bytes(), 100U);
   }
   EXPECT_EQ(pools->queries.used_bytes(), 0U);
+}
+
+TEST_F(QueryServiceTest, OnlyAnAnswerThatMayFitLaterIsToldToRetry) {
+  using ::testing::StartsWith;
+  const auto pools = std::make_shared<query::QueryPools>(1000);
+  AnswerMemory large(pools);
+  ASSERT_TRUE(large.add(700));
+  const Error crowded = AnswerMemory(pools).add(400).error();
+  EXPECT_EQ(crowded.cause, ErrorCause::kPoolFull);
+  EXPECT_THAT(crowded.suggestion, StartsWith("retry"));
+  for (const Error& oversized : {large.add(400).error(), AnswerMemory(pools).add(1001).error()}) {
+    EXPECT_EQ(oversized.cause, ErrorCause::kNone);
+    EXPECT_THAT(oversized.suggestion,
+                StartsWith("ask for fewer rows, use POST /api/v1/query/stream"));
+  }
 }
 
 TEST_F(QueryServiceTest, NothingRunsAfterItHasStopped) {
