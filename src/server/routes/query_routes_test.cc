@@ -320,6 +320,8 @@ TEST_F(QueryTest, ExplainsWithoutRunning) {
               AllOf(HasSubstr("\"is_valid\":false"), HasSubstr("\"suggestion\":\"stats\"")));
   EXPECT_THAT(ask_get("/api/v1/query/explain?q=level%3Derror&analyze=true").body,
               AllOf(HasSubstr("\"execution\":{\"rows\":2"), HasSubstr("\"rows_in\"")));
+  EXPECT_THAT(ask_get("/api/v1/query/explain?q=level%3Derror|stats+count&analyze=true").body,
+              HasSubstr(R"("where":"shard + coordinator","rows_in":2,"rows_out":1)"));
 }
 
 TEST_F(QueryTest, CountsPerInterval) {

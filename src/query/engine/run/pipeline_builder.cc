@@ -66,6 +66,20 @@ class TimeRangeSource final : public Source {
   bool keeps_mark_;
 };
 
+// Counts the rows that workers feed to an aggregation.
+class InputCounter final : public Transform {
+ public:
+  explicit InputCounter(StepCountersPtr counters) : counters_(std::move(counters)) {}
+
+  Result<EventBatch> apply(EventBatch batch) const override {
+    counters_->rows_in += batch.rows();
+    return batch;
+  }
+
+ private:
+  StepCountersPtr counters_;
+};
+
 // Workers stop where whole events are built.
 std::size_t end_of_parallel(const Plan& plan) {
   return plan.scan.late ? plan.late_end : plan.commands.size();
@@ -410,6 +424,9 @@ OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, Open
   const auto watch =
       options_.newest_first && !series_ ? watch_series(plan, options_.now_ns) : nullptr;
   if (watch != nullptr) shard.transforms.push_back(watch);
+  const StepCountersPtr counters =
+      step(command, place == plan.transforms ? "shard + coordinator" : "coordinator");
+  shard.transforms.push_back(std::make_shared<InputCounter>(counters));
   OperatorPtr rows = make_parallel_aggregation(std::move(shard.source), std::move(shard.transforms),
                                                std::move(shard.stage), execution_, shard.remote);
   if (watch != nullptr)
@@ -418,8 +435,7 @@ OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, Open
   if (plan.patterns && place == plan.transforms)
     rows = with_samples(std::move(rows), *plan.patterns,
                         rereading(plan, place, FieldSet::everything()));
-  return profiled(std::move(rows),
-                  step(command, place == plan.transforms ? "shard + coordinator" : "coordinator"));
+  return profiled(std::move(rows), counters);
 }
 
 Rereading PipelineBuilder::rereading(const Plan& plan, std::size_t place, const FieldSet& needed) {
