@@ -13,6 +13,8 @@ using ::testing::Not;
 
 class LiveTest : public testing::KeysTest {
  protected:
+  LiveTest() { store_.use_segments(); }
+
   void store(std::string_view lines, const std::string& source = "app") {
     clock_.advance(std::chrono::milliseconds(1));
     ASSERT_EQ(call(root_, "POST", "/api/v1/ingest?source=" + source, lines).status, 200);

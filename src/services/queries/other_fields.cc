@@ -186,13 +186,12 @@ class OtherFieldFinder {
   }
 
   // Runs `commands` over the events of these segments, or without any over the unflushed ones.
-  // In a store whose segments cannot be asked, it runs over all.
   Result<> read(const std::string& commands, const std::vector<std::uint64_t>& segments,
                 const std::vector<std::string>& columns,
                 const std::function<void(const Cells&)>& take) {
     const auto open = [&](const auto& names, query::ScanRequest request,
                           query::Execution& execution) {
-      if (context_.segment_opener() != nullptr) request.segments = segments;
+      request.segments = segments;
       return view_.open(names, request, execution);
     };
     const auto running = TRY(context_.start(TRY(parsed(commands)), search_.bounds, open));

@@ -15,6 +15,7 @@ namespace {
 class UnsearchedIndexesTest : public testing::ServiceTest {
  protected:
   UnsearchedIndexesTest() {
+    events_.use_segments();
     add_events(R"({"app":"cart","n":1})");
     add_events(R"({"app":"cart","n":2})", {.index = "web"});
     add_events(R"({"app":"pay","n":3})", {.index = "billing"});

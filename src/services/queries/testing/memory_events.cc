@@ -58,15 +58,21 @@ class MemorySource final : public query::Source {
 class MemoryView final : public QueryView {
  public:
   MemoryView(std::vector<EventBatch> batches, std::chrono::milliseconds delay, bool stalls,
-             std::shared_ptr<std::atomic<int>> open)
-      : batches_(std::move(batches)), delay_(delay), stalls_(stalls), open_(std::move(open)) {}
+             bool has_segments, std::shared_ptr<std::atomic<int>> open)
+      : batches_(std::move(batches)),
+        delay_(delay),
+        stalls_(stalls),
+        has_segments_(has_segments),
+        open_(std::move(open)) {}
 
   Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
                                 const query::ScanRequest& request,
                                 query::Execution& execution) override {
     std::vector<EventBatch> wanted;
     for (std::size_t i = 0; i < batches_.size(); ++i) {
-      if (!request.wants_segment(i) || (request.window && !request.window->has(0, i))) continue;
+      const bool is_wanted =
+          has_segments_ ? request.wants_segment(i) : !request.segments || request.segments->empty();
+      if (!is_wanted || (request.window && !request.window->has(0, i))) continue;
       const EventBatch& batch = batches_[i];
       const std::string index = index_of(batch, 0);
       const bool matches = std::ranges::any_of(names, [&](const spl2::SourceName& name) {
@@ -82,12 +88,11 @@ class MemoryView final : public QueryView {
         std::make_shared<MemorySource>(sorted(wanted), delay, execution, open_));
   }
   const event::ScanCounters& counters() const override { return counters_; }
-  // Each batch is one offset, and one segment.
   query::LogPosition log_end() const override { return {batches_.size()}; }
   std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& /*names*/,
                                            const query::ScanRequest& /*request*/) const override {
     std::vector<query::SegmentSize> sizes;
-    for (std::size_t i = batches_.size(); i-- > 0;) {
+    for (std::size_t i = has_segments_ ? batches_.size() : 0; i-- > 0;) {
       const std::int64_t ns = (*batches_[i].find(event::kTime))->view(0).as_int();
       sizes.push_back({i, batches_[i].rows(), ns, ns});
     }
@@ -122,6 +127,7 @@ class MemoryView final : public QueryView {
   const std::vector<EventBatch> batches_;
   const std::chrono::milliseconds delay_;
   const bool stalls_;
+  const bool has_segments_;
   const std::shared_ptr<std::atomic<int>> open_;
 };
 
@@ -129,7 +135,7 @@ class MemoryView final : public QueryView {
 
 Result<std::shared_ptr<QueryView>> MemoryEvents::view() {
   return std::shared_ptr<QueryView>(
-      std::make_shared<MemoryView>(batches(), delay_, stalls_, open_sources_));
+      std::make_shared<MemoryView>(batches(), delay_, stalls_, has_segments_, open_sources_));
 }
 
 }  // namespace lynxdb::queries::testing
