@@ -113,11 +113,7 @@ Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
   TRY(metadata::check_views_corrected(parts_.metadata.state()->records, entry.id));
   if (!labels_.contains(entry.id)) {
     ErasedValues labels = TRY(erased_labels(parts_, entry.filter));
-    if (!TRY(store_labels(parts_.metadata, entry, labels)))
-      parts_.log(base::Severity::kWarning,
-                 "delete " + entry.id +
-                     " has too many alert labels to store; if this node stops before the delete is "
-                     "done, check _alerts for them");
+    TRY(store_labels(parts_.metadata, parts_.store.erasure().objects(), entry, labels));
     // At once, because below level 11 a restart forgets them.
     if (!labels.empty()) TRY(redact_own_records(parts_, labels, false));
     labels_.emplace(entry.id, std::move(labels));
@@ -185,7 +181,7 @@ Result<Pace> DeleteDriver::sweep(const metadata::Delete& entry) {
   if (entry.phase == DeletePhase::kPurging) {
     TRY(remove_earlier_texts(parts_.metadata, metadata::kDefinitionVersionKind));
     TRY(remove_earlier_texts(parts_.metadata, kFormerRuleNamesKind));
-    TRY(remove_stored_labels(parts_.metadata, entry.id));
+    TRY(remove_label_records(parts_.metadata, entry.id));
     metadata::Delete next = entry;
     next.forget_filter();
     return store(entry, next);
@@ -233,6 +229,7 @@ Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
                                 since));
     return redact_records_of(entry);
   }
+  TRY(remove_label_objects(erasure.objects(), entry.id));
   TRY(parts_.metadata.forget_history(metadata::History::kShared));
   return erasure.forget_manifests(entry.cluster_id != parts_.metadata.state()->cluster_id);
 }
@@ -245,8 +242,8 @@ Result<> DeleteDriver::redact_records_of(const metadata::Delete& entry) {
   if (!values.empty() && TRY(has_own_records_with(parts_, values)))
     TRY(values.drop_surviving({*state, parts_.store.erasure().objects()}));
   if (const auto labels = labels_.find(entry.id); labels != labels_.end())
-    values.add(labels->second.values());
-  TRY(add_stored_labels(*state, entry.id, values));
+    TRY(values.add(labels->second.values()));
+  TRY(add_stored_labels(*state, parts_.store.erasure().objects(), entry.id, values));
   return values.empty() ? Result<>() : redact_own_records(parts_, values, true);
 }
 

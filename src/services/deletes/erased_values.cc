@@ -21,6 +21,13 @@ namespace {
 
 using Values = std::vector<ErasedValues::Value>;
 
+// It must not quote the label. The values of a filter are checked before its delete is accepted.
+Error unusable_label(std::string_view action) {
+  return {ErrorCode::kInvalidArgument,
+          fmt::format("a label in the history of alerts is too complex to be {}", action),
+          "delete the records with very long or unusual labels from the index _alerts"};
+}
+
 // Searches segments for values, either among a delete's events or among the other earlier ones.
 class ValueSearch {
  public:
@@ -56,7 +63,8 @@ class ValueSearch {
       TRY(sort_out(values.first(values.size() / 2), absent, found));
       return sort_out(values.subspan(values.size() / 2), absent, found);
     }
-    // A value that cannot be searched for, such as a costly regex, must not stop the erasure.
+    if (is_refused && is_among_deleted_) return unusable_label("searched for");
+    // A value whose survivors cannot be searched for, such as a costly regex, is redacted.
     std::ranges::copy(values, std::back_inserter(!is_refused && *has_some ? found : absent));
     return {};
   }
@@ -185,17 +193,17 @@ Result<> ErasedValues::drop_surviving(const Events& events) {
   if (fields.size() == 1 && std::ranges::any_of(surviving, is_qualifier))
     for (Value& value : left) value.is_distinctive = value.is_distinctive || !value.field.empty();
   values_ = std::move(left);
+  TRY(make_finders());
   has_dropped_surviving_ = true;
-  make_finders();
   return {};
 }
 
-void ErasedValues::add(std::span<const Value> more) {
+Result<> ErasedValues::add(std::span<const Value> more) {
   values_.append_range(more);
-  make_finders();
+  return make_finders();
 }
 
-bool ErasedValues::make_finders() {
+Result<> ErasedValues::make_finders() {
   constexpr std::size_t kFinderBytes = 4096;
   // Longer values first, or "ann" would leave the rest of "ann lee".
   std::ranges::sort(values_, std::greater(), [](const Value& value) { return value.regex.size(); });
@@ -212,19 +220,19 @@ bool ErasedValues::make_finders() {
     else
       list.back() += "|" + value.regex;
   }
-  finders_.clear();
-  bool is_whole = true;
+  std::vector<Finder> finders;
   for (const auto& [kind, list] : lists) {
     // The value of a field is whole: user=ann is not ann.lee.
     const std::string_view edge = kind.first.empty() ? R"([^\pL\pN])" : R"([^\pL\pN.@_-])";
     for (const std::string& any : list) {
       auto regex = query::BoundedRegex::compile(
           fmt::format(R"((?i)(?:^|\\[nrt]|%[0-9a-f]{{2}}|{0})({1})(?:$|{0}))", edge, any));
-      is_whole = is_whole && regex.has_value();
-      if (regex) finders_.push_back({kind.first, kind.second, *std::move(regex)});
+      if (!regex) return unusable_label("redacted");
+      finders.push_back({kind.first, kind.second, *std::move(regex)});
     }
   }
-  return is_whole;
+  finders_ = std::move(finders);
+  return {};
 }
 
 std::string ErasedValues::redact(std::string_view text) const {

@@ -47,7 +47,7 @@ class ErasedValues {
   // Errors: kInvalidArgument.
   static Result<ErasedValues> of_filter(const metadata::DeleteFilter& filter);
   // Those of `labels` that only the delete's events have. They must not have been rewritten yet.
-  // Errors: those of reading segments.
+  // Errors: those of reading segments; kInvalidArgument for one that cannot be found or redacted.
   static Result<ErasedValues> of_labels(const metadata::DeleteFilter& filter,
                                         std::span<const Label> labels, const Events& events);
 
@@ -56,7 +56,8 @@ class ErasedValues {
   // which can take as long as a query of the whole index. Errors: those of reading segments.
   Result<> drop_surviving(const Events& events);
   std::span<const Value> values() const { return values_; }
-  void add(std::span<const Value> more);
+  // Errors: kInvalidArgument.
+  Result<> add(std::span<const Value> more);
 
   // Replaces each value with kRedacted, and leaves the result unchanged if called again. A value of
   // one field is replaced only if the text names that field.
@@ -75,8 +76,8 @@ class ErasedValues {
   };
 
   explicit ErasedValues(metadata::DeleteFilter filter) : filter_(std::move(filter)) {}
-  // False if a value is too large for a regular expression.
-  bool make_finders();
+  // Errors: kInvalidArgument if a value is too large for a regular expression.
+  Result<> make_finders();
 
   metadata::DeleteFilter filter_;
   std::vector<Value> values_;

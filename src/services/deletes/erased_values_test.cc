@@ -1,6 +1,7 @@
 // A delete's values are what its filter asks for, unless an earlier event still has them.
 #include "services/deletes/erased_values.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <tuple>
@@ -68,6 +69,25 @@ TEST(ErasedValues, SpareWhatAnEarlierEventStillHas) {
   node.outage.is_down = false;
   ASSERT_TRUE(values.drop_surviving({*node.metadata->state(), *node.objects}));
   EXPECT_EQ(values.redact("ann cy refused"), "[deleted] [deleted] refused");
+}
+
+TEST(ErasedValues, ALabelThatCannotBeFoundOrRedactedFailsTheErasure) {
+  testing::ErasingNode node;
+  const std::string large = "ann " + std::string(50'000, '!');
+  node.flush({large});
+  const auto failure_of = [&](const ErasedValues::Label& label) {
+    const auto values = ErasedValues::of_labels(node.filter_for("ann"), {&label, 1},
+                                                {*node.metadata->state(), *node.objects});
+    return values ? "" : values.error().message;
+  };
+  EXPECT_THAT(failure_of({"id", large}), ::testing::EndsWith("to be redacted"));
+  EXPECT_THAT(failure_of({"id", std::string(300'000, '7')}), ::testing::EndsWith("searched for"));
+  const ErasedValues::Value invalid{.field = "", .regex = "(", .condition = ""};
+  EXPECT_FALSE(values_of_text("| search ann").add({&invalid, 1}));
+  for (const char* name :
+       {"_time", "_index", "index", "earliest", "latest", "a b", "a*", "'\"`\\", ""})
+    for (const char* value : {"v1.2/*", "7", "a\"\\\n$x$ `m`", "10.0.0.0/99"})
+      EXPECT_EQ(failure_of({name, value}), "") << name << '=' << value;
 }
 
 TEST(ErasedValues, ACommonWordIsEnoughOnceTheOtherConditionsAreOnlyQualifiers) {

@@ -192,6 +192,9 @@ Result<std::vector<ErasedValues::Value>> filter_literals(const metadata::DeleteF
 std::vector<ErasedValues::Value> label_literals(const ErasedValues::Label& label) {
   LiteralReader reader;
   reader.add_pieces(label.name, {label.value}, false);
+  // A search reads these two names as bounds of time, so it can only look for the text.
+  if (!reader.values.empty() && (label.name == "earliest" || label.name == "latest"))
+    reader.values.back().condition = reader.values.front().condition;
   // A rule's own labels, such as its name, are common words that an event may have by chance.
   std::erase_if(reader.values, [](const ErasedValues::Value& value) {
     return value.field.empty() && !value.is_distinctive;

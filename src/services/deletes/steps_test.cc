@@ -11,6 +11,7 @@
 #include "platform/base/sanitized_testing.h"
 #include "platform/base/stop_scope.h"
 #include "query/scan/stored_testing.h"
+#include "services/deletes/stored_labels.h"
 #include "services/deletes/testing.h"
 #include "storage/backup/restore.h"
 #include "storage/backup/snapshots.h"
@@ -456,23 +457,44 @@ TEST(DeleteSteps, RedactTheServersOwnRecordsAndKeepThem) {
   EXPECT_THAT(node.ids(), ElementsAre("_alerts", "_alerts", "_audit", "_audit", "bob"));
 }
 
-TEST(DeleteSteps, RedactLabelsAlthoughTheNodeRestartsAfterTheRewrite) {
-  ErasingNode node;
-  const auto record_alert = [&] {
+struct NodeWithAlert : ErasingNode {
+  NodeWithAlert() {
+    record_alert();
+    flush({"ann hunter2", "bob"});
+    request_delete(filter_for());
+  }
+
+  void record_alert() {
     event::EventBatch batch = storage::testing::events({"alert"}, testing::kNow, "_alerts");
     const std::string line = R"({"labels":"{\"id\":\"ann hunter2\"}"})";
     batch.set(event::kRaw, event::Column::constant(event::Value::string(line), 1));
-    node.store->append_and_wait(storage::testing::request(batch)).value();
-  };
-  record_alert();
-  node.flush({"ann hunter2", "bob"});
-  node.request_delete(node.filter_for());
+    store->append_and_wait(storage::testing::request(batch)).value();
+  }
+  void expect_redaction_after_restart() {
+    ASSERT_TRUE(run_until(Phase::kPurging));
+    record_alert();
+    stop();
+    start();
+    ASSERT_TRUE(run_until(Phase::kDone));
+    EXPECT_THAT(files_with("ann"), IsEmpty());
+  }
+};
+
+TEST(DeleteSteps, RedactLabelsAlthoughTheNodeRestartsAfterTheRewrite) {
+  NodeWithAlert().expect_redaction_after_restart();
+}
+
+TEST(DeleteSteps, RedactLabelsThatDoNotFitTheMetadata) {
+  NodeWithAlert node;
+  metadata::RecordChange other{.record = {.kind = std::string(kDeleteLabelsKind)}};
+  for (std::size_t bytes = metadata::kRecordBodyBytesMax; bytes > 0;) {
+    other.record.name += 'x';
+    other.record.body.assign(bytes, ' ');
+    if (!change_records(*node.metadata, {other})) bytes /= 8;
+  }
   ASSERT_TRUE(node.run_until(Phase::kPurging));
-  record_alert();
-  node.stop();
-  node.start();
-  ASSERT_TRUE(node.run_until(Phase::kDone));
-  EXPECT_THAT(node.files_with("ann"), IsEmpty());
+  EXPECT_THAT(node.files_with("ann"), ::testing::Contains(HasSubstr("delete-labels/d/")));
+  node.expect_redaction_after_restart();
 }
 
 TEST(Eraser, ConfirmsADeleteOnlyOnceTheBucketHasIt) {

@@ -13,6 +13,8 @@
 namespace lynxdb::deletes {
 namespace {
 
+constexpr std::string_view kLabelObjectsPrefix = "delete-labels/";
+
 std::vector<metadata::RecordPtr> label_records(const metadata::State& state, std::string_view id) {
   std::vector<metadata::RecordPtr> records;
   for (const metadata::RecordPtr& record : state.records.list(kDeleteLabelsKind))
@@ -20,16 +22,55 @@ std::vector<metadata::RecordPtr> label_records(const metadata::State& state, std
   return records;
 }
 
+Result<std::vector<io::ObjectInfo>> label_objects(io::ObjectStore& objects, std::string_view id) {
+  return io::list_all(objects, fmt::format("{}{}/", kLabelObjectsPrefix, id), SIZE_MAX);
+}
+
+Result<> store_label_part(metadata::MetadataStore& store, io::ObjectStore& objects,
+                          const metadata::Delete& entry, const std::string& body) {
+  // Named by its content, so that another attempt replaces only an equal part.
+  const std::string name = fmt::format("{}/{:016x}", entry.id, base::xxh3(body));
+  // The check stops a deposed leader, whose labels nobody would remove any more.
+  const metadata::RecordChange check{
+      .action = metadata::RecordChange::Action::kCheck,
+      .record = {.kind = std::string(metadata::kDeletesKind), .name = entry.id},
+      .expected = entry.revision};
+  const auto put = change_records(
+      store,
+      {check, {.record = {.kind = std::string(kDeleteLabelsKind), .name = name, .body = body}}});
+  if (put) return {};
+  if (put.error().code != ErrorCode::kConflict && put.error().code != ErrorCode::kInvalidArgument)
+    return put.error();
+  TRY(change_records(store, {check}));
+  TRY(objects.put(fmt::format("{}{}", kLabelObjectsPrefix, name), body));
+  const auto checked = change_records(store, {check});
+  if (checked) return {};
+  // The upload may have ended after the next leader removed these objects.
+  if (const auto current = find_delete(*store.state(), entry.id);
+      !current || current->phase > metadata::DeletePhase::kPurging)
+    TRY(remove_label_objects(objects, entry.id));
+  return checked.error();
+}
+
+Result<> read_label_part(std::string_view name, const std::string& body,
+                         std::vector<ErasedValues::Value>& values) {
+  wire::Labels part;
+  if (!name.ends_with(fmt::format("{:016x}", base::xxh3(body))) || !part.ParseFromString(body))
+    return Error{ErrorCode::kCorruption, fmt::format("the stored labels {} are damaged", name)};
+  for (const wire::Value& value : part.values())
+    values.push_back({value.field(), value.regex(), value.condition(), value.is_distinctive()});
+  return {};
+}
+
 }  // namespace
 
-Result<bool> store_labels(metadata::MetadataStore& store, const metadata::Delete& entry,
-                          const ErasedValues& labels) {
-  if (store.state()->feature_level < base::FeatureLevel::kLevel11) return true;
+Result<> store_labels(metadata::MetadataStore& store, io::ObjectStore& objects,
+                      const metadata::Delete& entry, const ErasedValues& labels) {
+  if (store.state()->feature_level < base::FeatureLevel::kLevel11) return {};
   const std::size_t part_bytes =
       std::min(store.command_bytes_max(), metadata::kRecordBodyBytesMax) / 4;
   wire::Labels part;
   std::size_t bytes = 0;
-  bool has_all = true;
   for (const ErasedValues::Value& value : labels.values()) {
     wire::Value& stored = *part.add_values();
     stored.set_field(value.field);
@@ -38,43 +79,30 @@ Result<bool> store_labels(metadata::MetadataStore& store, const metadata::Delete
     stored.set_is_distinctive(value.is_distinctive);
     bytes += stored.ByteSizeLong();
     if (bytes < part_bytes && &value != &labels.values().back()) continue;
-    // Named by its content, so that another attempt replaces only an equal part.
-    const std::string body = part.SerializeAsString();
-    // The check stops a deposed leader, whose labels nobody would remove any more.
-    const auto put = change_records(
-        store, {{.action = metadata::RecordChange::Action::kCheck,
-                 .record = {.kind = std::string(metadata::kDeletesKind), .name = entry.id},
-                 .expected = entry.revision},
-                {.record = {.kind = std::string(kDeleteLabelsKind),
-                            .name = fmt::format("{}/{:016x}", entry.id, base::xxh3(body)),
-                            .body = body}}});
-    const auto current = find_delete(*store.state(), entry.id);
-    const bool is_too_much = !put && current && current->revision == entry.revision &&
-                             (put.error().code == ErrorCode::kConflict ||
-                              put.error().code == ErrorCode::kInvalidArgument);
-    if (!put && !is_too_much) return put.error();
-    has_all = has_all && !is_too_much;
+    TRY(store_label_part(store, objects, entry, part.SerializeAsString()));
     part.Clear();
     bytes = 0;
   }
-  return has_all;
-}
-
-Result<> add_stored_labels(const metadata::State& state, std::string_view id,
-                           ErasedValues& values) {
-  std::vector<ErasedValues::Value> all;
-  for (const metadata::RecordPtr& record : label_records(state, id)) {
-    wire::Labels part;
-    if (!part.ParseFromString(record->body))
-      return Error{ErrorCode::kCorruption, "the stored labels " + record->name + " are damaged"};
-    for (const wire::Value& value : part.values())
-      all.push_back({value.field(), value.regex(), value.condition(), value.is_distinctive()});
-  }
-  values.add(all);
   return {};
 }
 
-Result<> remove_stored_labels(metadata::MetadataStore& store, std::string_view id) {
+Result<> add_stored_labels(const metadata::State& state, io::ObjectStore& objects,
+                           std::string_view id, ErasedValues& values) {
+  std::vector<ErasedValues::Value> all;
+  for (const metadata::RecordPtr& record : label_records(state, id))
+    TRY(read_label_part(record->name, record->body, all));
+  for (const io::ObjectInfo& object : TRY(label_objects(objects, id)))
+    TRY(read_label_part(object.key, TRY(objects.get(object.key, {0, object.size_bytes})), all));
+  return values.add(all);
+}
+
+Result<> remove_label_objects(io::ObjectStore& objects, std::string_view id) {
+  for (const io::ObjectInfo& object : TRY(label_objects(objects, id)))
+    TRY(objects.remove({&object.key, 1}));
+  return {};
+}
+
+Result<> remove_label_records(metadata::MetadataStore& store, std::string_view id) {
   for (const metadata::RecordPtr& record : label_records(*store.state(), id))
     TRY(change_records(store, {{.action = metadata::RecordChange::Action::kDelete,
                                 .record = {.kind = record->kind, .name = record->name}}}));

@@ -1,5 +1,6 @@
-// Keeps the labels that an erasure redacts (own_records.h) in the metadata, from feature level 11.
-// Once the events are rewritten, a node that takes over could not find them again.
+// Keeps the labels that an erasure redacts (own_records.h), from feature level 11. Once the events
+// are rewritten, a node that takes over could not find them again. They are records of the
+// metadata, which backups include, and objects beyond the quota of records.
 #pragma once
 
 #include <string_view>
@@ -13,12 +14,15 @@ namespace lynxdb::deletes {
 // Its records quote the erased events, so they must go before the history is scrubbed.
 inline constexpr std::string_view kDeleteLabelsKind = "_delete_labels";
 
-// Adds to what the delete has stored. False if some did not fit the quota of records.
-// Errors: kConflict if the delete has moved on, and those of changing the metadata.
-Result<bool> store_labels(metadata::MetadataStore& store, const metadata::Delete& entry,
-                          const ErasedValues& labels);
-// Errors: kCorruption.
-Result<> add_stored_labels(const metadata::State& state, std::string_view id, ErasedValues& values);
-Result<> remove_stored_labels(metadata::MetadataStore& store, std::string_view id);
+// Adds to what the delete has stored.
+// Errors: kConflict if the delete has moved on, and those of the metadata and the object store.
+Result<> store_labels(metadata::MetadataStore& store, io::ObjectStore& objects,
+                      const metadata::Delete& entry, const ErasedValues& labels);
+// Errors: kCorruption, and those of the object store.
+Result<> add_stored_labels(const metadata::State& state, io::ObjectStore& objects,
+                           std::string_view id, ErasedValues& values);
+Result<> remove_label_records(metadata::MetadataStore& store, std::string_view id);
+// Only once the delete has left the purging phase, which may be repeated until then.
+Result<> remove_label_objects(io::ObjectStore& objects, std::string_view id);
 
 }  // namespace lynxdb::deletes
