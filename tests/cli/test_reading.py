@@ -203,6 +203,15 @@ def test_a_server_gives_the_same_lines_from_the_chosen_indexes(server, shell):
     assert done.returncode == 0 and '"_raw"' not in done.stdout, done
 
 
+def test_an_event_counts_as_scanned_once(server, shell):
+    node = server.running()[0]
+    shell.environment["LYNXDB_SERVER"] = f"http://{node.host}:{node.http_port}"
+    events = [{"time": int(time.time()) - n, "n": n, "message": f"order {n} was paid"} for n in range(500)]
+    assert shell.piped("ingest", stdin=ndjson(events)).returncode == 0
+    for query in "| spotlight", "| patterns", "| foreach n* [eval x = 1] | stats sum(x)":
+        assert "Scanned 500 events | " in shell.piped("query", query).stderr, query
+
+
 def test_help_explains_the_language_too(shell):
     text = shell.piped("help", "spotlight").stdout
     assert text.startswith("| spotlight ") and "```" not in text and "compare D" not in text

@@ -46,6 +46,7 @@ class JobScan {
       return open_rounds(names, request, std::move(segments), execution);
     request.from_ns = show_previews(names, request, segments);
     context_.activity().count_slices_from_now();
+    context_.begin_pass(work_.query, request);
     return view_.open(names, request, execution);
   }
 
@@ -81,6 +82,7 @@ class JobScan {
       const std::optional<bool> is_full =
           show([&](const auto&, query::ScanRequest newest, query::Execution& execution) {
             newest.from_ns = *start_ns;
+            context_.begin_pass(work_.query, newest);
             return view_.open(names, newest, execution);
           });
       if (!is_full) break;

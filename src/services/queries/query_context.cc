@@ -11,6 +11,7 @@
 #include "services/queries/materialized.h"
 #include "services/queries/query_service.h"
 #include "services/queries/restricted_view.h"
+#include "services/queries/scan_tally.h"
 #include "services/queries/table_guard.h"
 
 namespace lynxdb::queries {
@@ -85,7 +86,8 @@ QueryContext::QueryContext(QueryService& service, QueryJob& job, std::int64_t no
       now_ns_(now_ns),
       activity_(activity),
       caller_(std::move(caller)),
-      answer_memory_(std::make_shared<AnswerMemory>(service.pools_)) {
+      answer_memory_(std::make_shared<AnswerMemory>(service.pools_)),
+      tally_(std::make_unique<ScanTally>()) {
   ++service_.counters_.started;
   activity_.begin();
 }
@@ -181,6 +183,13 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
                                    job_.deadline - std::chrono::steady_clock::now()),
                                std::chrono::milliseconds(0));
   if (!open) open = std::bind_front(&QueryView::open, view);
+  // A preview may be made of what a pass has read so far, in the middle of that pass.
+  if (!is_preview)
+    open = [this, query, inner = std::move(open)](const auto& names, const auto& request,
+                                                  query::Execution& execution) {
+      begin_pass(query, request);
+      return inner(names, request, execution);
+    };
   if (activity_.is_job())
     open = [&job = activity_, view, inner = std::move(open)](const auto& names, const auto& request,
                                                              query::Execution& execution) {
@@ -214,8 +223,15 @@ void QueryContext::note_estimate(std::string text) {
   if (std::ranges::count(estimates_, text) == 0) estimates_.push_back(std::move(text));
 }
 
+void QueryContext::begin_pass(const std::shared_ptr<const spl2::Query>& query,
+                              const query::ScanRequest& request) {
+  tally_->begin_pass(query, request, view_->counters().rows_read);
+}
+
 std::uint64_t QueryContext::scanned() const {
-  return view_ == nullptr ? scanned_ : std::max(scanned_, view_->counters().rows_read.load());
+  if (view_ == nullptr) return scanned_;
+  const std::uint64_t rows_read = view_->counters().rows_read;
+  return std::max(scanned_, rows_read) - std::min(rows_read, tally_->repeated_rows(rows_read));
 }
 
 std::int64_t QueryContext::took_ms() const {

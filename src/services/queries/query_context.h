@@ -21,6 +21,8 @@
 
 namespace lynxdb::queries {
 
+class ScanTally;
+
 struct QueryLimits {
   std::chrono::nanoseconds sync_timeout{std::chrono::seconds(30)};
   std::chrono::nanoseconds runtime_max{std::chrono::minutes(5)};  // 0 = no limit.
@@ -108,7 +110,10 @@ class QueryContext {
   // Which figures of the finished queries are estimates, for answers that have no place for hints.
   const std::vector<std::string>& estimates() const { return estimates_; }
   void note_estimate(std::string text);
-  // Events that were looked at, also by filters within the store.
+  // For a scan that `query` opens past start(). Thread-safe once the view is open.
+  void begin_pass(const std::shared_ptr<const spl2::Query>& query,
+                  const query::ScanRequest& request);
+  // Events that were looked at, also by filters within the store. A repeated pass adds none.
   std::uint64_t scanned() const;
   std::uint64_t spilled_bytes() const { return spilled_bytes_; }
   std::int64_t took_ms() const;
@@ -131,6 +136,7 @@ class QueryContext {
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   const std::shared_ptr<AnswerMemory> answer_memory_;
   std::shared_ptr<QueryView> view_;
+  const std::unique_ptr<ScanTally> tally_;
   std::shared_ptr<lookups::Writer> writer_;
   bool partial_results_ = false;
   query::CacheUse cache_use_ = query::CacheUse::kWhenRepeated;
