@@ -41,8 +41,9 @@ double bytes_in_time_range(const metadata::SegmentEntry& entry, const query::Sca
   const __int128 end = __int128{entry.time_max_ns} + 1;
   const __int128 inside =
       std::min<__int128>(end, request.to_ns) - std::max(entry.time_min_ns, request.from_ns);
-  return static_cast<double>(entry.size_bytes) * std::max(0.0, static_cast<double>(inside)) /
-         static_cast<double>(end - entry.time_min_ns);
+  // The share comes first, so that a whole segment gives exactly its size.
+  return std::max(0.0, static_cast<double>(inside)) / static_cast<double>(end - entry.time_min_ns) *
+         static_cast<double>(entry.size_bytes);
 }
 
 // The share of the request's columns in the first of `row_groups`, whose descriptions lie together.
