@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 from collections import namedtuple
 
 from random_searches import END, MINUTE, START, loki
@@ -19,7 +20,8 @@ AWKWARD = ['{{"level":"error","status":"{n}","took":1.50}}', '{{"status":200,"st
            'level=error status= took="{n}" status=502 bare', 'note {{"status":500}} level=warn', '{{}}',
            '{{"Level":"ERROR","http_status":404,"http":{{"status":503}},"took":-{n},"user":""}}\n']
 
-Entry = namedtuple("Entry", "time labels line")
+# `line` is what LogQL shows, and `raw` what SPL2 does. Unless the entry is pushed, they include its time and labels.
+Entry = namedtuple("Entry", "time labels line raw route")
 # `expected` gives the answer from the visible entries, where plain Python can.
 Question = namedtuple("Question", "text ask expected", defaults=[None])
 
@@ -45,6 +47,22 @@ def make_line(rng, app):
     return f"E0101 10:00:{n % 60:02}.{n:06} {n} sync.go:{n % 7}] {message} for pod-{trace[:n % 12]}x in {took}s"
 
 
+def not_pushed(rng, time_ns, labels, line):
+    """As a line of JSON or logfmt if it can be one, or in an envelope like those of Docker and Fluent Bit."""
+    stamp = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(time_ns // loki.NS)) + f".{time_ns % loki.NS:09}Z"
+    fields, has_labels = {"time": stamp, **dict(labels)}, rng.random() < 0.7
+    compact = {"separators": (",", ":"), "ensure_ascii": False}
+    if has_labels and re.fullmatch(r'{"(level|status)".*}', line) and not re.search('"app"|:0', line):
+        raw = json.dumps(fields, **compact)[:-1] + "," + line[1:]
+        return Entry(time_ns, labels, raw, raw, "ingest")
+    if has_labels and line.startswith("level="):
+        raw = " ".join([*(f"{name}={value}" for name, value in fields.items()), line])
+        return Entry(time_ns, labels, raw, raw, "ingest/raw")
+    line = line.rstrip("\n")
+    raw = json.dumps({**fields, "log": line + rng.choice(["", "\n"]), "stream": "stdout"}, **compact)
+    return Entry(time_ns, labels, line, raw, rng.choice(["ingest", "_bulk"]))
+
+
 def make_entries(rng, count, start=START, end=END):
     """No two have the same time, so that the newest few are always the same ones.
 
@@ -55,17 +73,30 @@ def make_entries(rng, count, start=START, end=END):
     for time_ns in rng.sample(times, count):
         app = rng.choice(["cart"] * 10 + ["search", "ledger", "edge", "agent"] * 3 + ["odd"])
         labels = (("app", app), ("host", "node-1"), ("pod", f"{app}-{rng.randrange(2)}"))
-        entries.append(Entry(time_ns, labels, make_line(rng, app)))
+        line, is_pushed = make_line(rng, app), rng.random() < 0.6
+        entries.append(Entry(time_ns, labels, line, line, "push") if is_pushed else
+                       not_pushed(rng, time_ns, labels, line))
     return entries
 
 
-def push(db, entries):
+def send(db, entries):
     for first in range(0, len(entries), 5000):
-        streams = {}
+        streams, bodies = {}, {}
         for entry in entries[first:first + 5000]:
-            streams.setdefault(entry.labels, []).append([str(entry.time), entry.line])
-        db.post("/loki/api/v1/push", {"streams": [{"stream": dict(labels), "values": values}
-                                                  for labels, values in streams.items()]})
+            if entry.route == "push":
+                streams.setdefault(entry.labels, []).append([str(entry.time), entry.line])
+            else:
+                bodies.setdefault(entry.route, []).append(entry.raw + "\n")
+        if streams:
+            db.post("/loki/api/v1/push", {"streams": [{"stream": dict(labels), "values": values}
+                                                      for labels, values in streams.items()]})
+        for route, lines in bodies.items():
+            if route == "_bulk":
+                body = "".join('{"create":{}}\n' + line for line in lines)
+                assert not db.post(f"/{INDEX}/_bulk", body, {"Content-Type": "application/x-ndjson"})["errors"]
+            else:
+                kind = "application/x-ndjson" if route == "ingest" else "text/plain"
+                db.post(f"/api/v1/{route}", "".join(lines), {"Content-Type": kind})
 
 
 def rounded(value):
@@ -132,7 +163,7 @@ class Questions:
         word = self.pick([self.pick([word for word in WORDS if word.isascii()]), self.rng.randbytes(2).hex()[:3]])
         question = spl2(f'"{word}" | stats count')
         return question._replace(expected=lambda visible: [json.dumps({"count": sum(
-            word.lower() in entry.line.lower() for entry in visible)})])
+            word.lower() in entry.raw.lower() for entry in visible)})])
 
     def counts(self):
         return spl2(self.search() + self.pick([
@@ -191,12 +222,14 @@ class Questions:
         return logql(f"sum {by} ({function}({self.log_query()}{errors} {window}))", step=self.pick([60, 300, 47]))
 
     def counted_lines(self):
-        """A replayed entry counts once."""
+        """A replayed entry counts once, if it was pushed."""
         piece = self.pick([self.pick(WORDS), ""])
         text = f'sum(count_over_time({{app=~".+", app!="odd", app!="ledger"}} |= {json.dumps(piece)} [30m]))'
 
         def expected(visible):
-            count = sum(piece in entry.line and entry.labels[0][1] not in ("odd", "ledger") for entry in set(visible))
+            once = [*{entry for entry in visible if entry.route == "push"},
+                    *(entry for entry in visible if entry.route != "push")]
+            count = sum(piece in entry.line and entry.labels[0][1] not in ("odd", "ledger") for entry in once)
             return [json.dumps([{}, (END + 5 * MINUTE) // loki.NS, str(float(count))])] if count else []
         return logql(text, "query", time=END + 5 * MINUTE, start=None, end=None)._replace(expected=expected)
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ordinary_questions import INDEX, Questions, make_entries, push
+from ordinary_questions import INDEX, Questions, make_entries, send
 from random_searches import END, MINUTE, START, loki, segment_count
 from testbed import await_true
 
@@ -16,7 +16,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "deletes"))
 from delete_support import await_receipt, call, delete, flush  # noqa: E402
 
 SEED = int(os.environ.get("SEARCH_SEED", 1))
-SETTINGS = {"storage.compaction_interval": "0", "storage.flush_idle_timeout": "1h", "query.result_cache_bytes": 0}
+SETTINGS = {"storage.compaction_interval": "0", "storage.flush_idle_timeout": "1h", "query.result_cache_bytes": 0,
+            "loki.labels": ["app", "host", "pod"]}
 ROLES = {"rows": {"where": "NOT pod=cart-1"}, "hidden": {"where": "NOT app=agent", "hide": ["user", "path"]}}
 
 
@@ -30,7 +31,7 @@ class History:
             self.callers[name] = loki.key_with(db, name)
 
     def add(self, entries):
-        push(self.db, entries)
+        send(self.db, entries)
         self.live += entries
 
     def ask_without_shortcuts(self):

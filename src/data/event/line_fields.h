@@ -1,5 +1,5 @@
 // Where the fields that LogQL's `json` and `logfmt` find in a line differ from the event's stored
-// fields. Elsewhere a query reads the columns, and not the line (docs/formats/segment.md).
+// fields. Elsewhere a query reads the columns, and not the line (docs/formats/line-notes.md).
 #pragma once
 
 #include <cstdint>
@@ -17,12 +17,17 @@ namespace lynxdb::event {
 // and is no list. Null: nothing is known.
 inline constexpr std::string_view kLineFields = "\x01\xffline";
 
+inline constexpr std::string_view kEnvelopeLine = "log";
+
 enum class LineSyntax : std::uint8_t { kJson = 'j', kLogfmt = 'l' };
 // Without a name, these are about the whole line.
 enum class LineNote : std::uint8_t {
   kAbsent = 'A',     // The line has no such field, whatever is stored.
   kDoubt = 'D',      // Only the line can tell.
   kPathDoubt = 'P',  // The same, but only for `json` with paths.
+  // Of kJson and no name: `_raw` is an envelope around the line (line_envelope.h).
+  kInEnvelope = 'E',
+  kInField = 'F',  // Instead, if the field kEnvelopeLine is exactly the line.
 };
 
 std::string line_note(LineSyntax syntax, LineNote kind, std::string_view label);
@@ -57,7 +62,7 @@ bool is_known_line(std::string_view notes, std::string_view request);
 ColumnPtr known_lines(const ColumnPtr& notes, std::string_view request);
 
 // kLineFields for `batch`, whose fields must not change afterwards. Rows keep the notes that they
-// have. Only events that cannot be envelopes get any. Null if there are none.
+// have. Null if there are none.
 ColumnPtr compare_lines_with_fields(const EventBatch& batch);
 
 }  // namespace lynxdb::event

@@ -253,10 +253,11 @@ Result<> SegmentWriter::Impl::write_row_group() {
   EventBatch batch = without_empty_columns(event::concat(pending));
   // A stop can leave columns empty without an error.
   if (base::must_stop()) return Error{ErrorCode::kCancelled, "the writing was stopped"};
-  code_labels(batch);
-  if (options.feature_level >= base::FeatureLevel::kLevel11)
+  // Like the summary, the notes are only for segments of events.
+  if (options.summary && options.feature_level >= base::FeatureLevel::kLevel11)
     if (ColumnPtr notes = event::compare_lines_with_fields(batch))
       batch.set(event::kLineFields, std::move(notes));
+  code_labels(batch);
   pending.clear();
   pending_names.clear();
   pending_rows = 0;

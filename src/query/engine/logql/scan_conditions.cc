@@ -71,8 +71,9 @@ void keep_texts(const event::Column& column, RowMask& mask, const auto& passes) 
 // --- Line filters
 
 // Of a function such as `contains`, or without one of a regular expression.
-std::optional<RowCondition> raw_condition(const std::string& function, const std::string& text) {
-  const spl2::Expr field{.kind = spl2::ExprKind::kField, .name = std::string(event::kRaw)};
+std::optional<RowCondition> text_condition(const std::string& function, const std::string& text,
+                                           std::string_view name = event::kRaw) {
+  const spl2::Expr field{.kind = spl2::ExprKind::kField, .name = std::string(name)};
   return row_condition(
       spl2::Expr{.kind = function.empty() ? spl2::ExprKind::kRegex : spl2::ExprKind::kCall,
                  .name = function,
@@ -110,20 +111,42 @@ std::vector<ScanFilter> prefilter_of(std::span<const logql::Stage> stages) {
   return scan_filters({{.command = query->main->commands.back()}}, 0);
 }
 
-// Keeps the rows whose marks pass.
-RowCondition marks_condition(const std::function<bool(const event::LineMarks&)>& passes) {
-  return tested_by({std::string(event::kLabelNames)}, [passes](const auto& batch, RowMask& mask) {
+// Keeps the rows whose list of marks or notes passes. Null counts as the empty one.
+RowCondition list_condition(std::string_view field,
+                            const std::function<bool(std::string_view)>& passes) {
+  return tested_by({std::string(field)}, [field, passes](const auto& batch, RowMask& mask) {
     RowMask failing = mask;
-    const event::ColumnPtr* const found = batch.find(event::kLabelNames);
-    const event::ColumnPtr names = found != nullptr ? *found : event::Column::nulls(batch.rows());
-    RowMask named = mask;
-    keep_present(*names, named);
-    if (passes(event::LineMarks(""))) failing = named;
-    keep_texts(*names, named,
-               [&](std::string_view list) { return passes(event::LineMarks(list)); });
-    failing.subtract(named);
+    const event::ColumnPtr* const found = batch.find(field);
+    const event::ColumnPtr lists = found != nullptr ? *found : event::Column::nulls(batch.rows());
+    RowMask listed = mask;
+    keep_present(*lists, listed);
+    if (passes("")) failing = listed;
+    keep_texts(*lists, listed, passes);
+    failing.subtract(listed);
     mask.subtract(failing);
   });
+}
+
+RowCondition marks_condition(const std::function<bool(const event::LineMarks&)>& passes) {
+  return list_condition(event::kLabelNames,
+                        [passes](std::string_view list) { return passes(event::LineMarks(list)); });
+}
+
+bool has_envelope_note(std::string_view notes, event::LineNote kind) {
+  return event::has_line_note(notes, event::line_note(event::LineSyntax::kJson, kind, ""));
+}
+
+// True for every envelope. Only a row without notes is searched, which reads much of `_raw`.
+RowCondition envelope_condition() {
+  const auto is_noted = [](std::string_view notes) {
+    return has_envelope_note(notes, event::LineNote::kInEnvelope) ||
+           has_envelope_note(notes, event::LineNote::kInField);
+  };
+  std::vector<RowCondition> unknown{
+      list_condition(event::kLineFields, [](std::string_view notes) { return notes.empty(); })};
+  if (auto has_log = text_condition("contains", R"("log")")) unknown.push_back(*std::move(has_log));
+  return joined(Join::kAny, {list_condition(event::kLineFields, is_noted),
+                             joined(Join::kAll, std::move(unknown))});
 }
 
 // `on_raw` for the rows whose line is their `_raw`, as far as it matters; all of `on_line` for
@@ -136,15 +159,37 @@ RowCondition on_raw_or_line(RowCondition on_raw, bool minds_space,
   const auto may_differ = [=](const auto& marks) {
     return marks.may_be_envelope || lost_space(marks);
   };
-  std::vector<RowCondition> reasons{marks_condition(lost_space)};
-  if (auto has_log = raw_condition("contains", R"("log")")) reasons.push_back(*std::move(has_log));
   RowCondition differs =
-      joined(Join::kAll, {marks_condition(may_differ), joined(Join::kAny, std::move(reasons))});
+      joined(Join::kAll, {marks_condition(may_differ),
+                          joined(Join::kAny, {marks_condition(lost_space), envelope_condition()})});
   differs.reads_whole_texts = true;
   on_line.insert(on_line.begin(), differs);
   return joined(Join::kAny,
                 {{.join = Join::kAll, .parts = std::move(on_line), .reads_whole_texts = true},
                  joined(Join::kAll, {std::move(on_raw), joined(Join::kNot, {differs})})});
+}
+
+// Of stages that are all line filters, for the rows whose line is `field`.
+std::optional<RowCondition> line_filters_on(std::string_view field,
+                                            std::span<const logql::Stage> stages,
+                                            bool& minds_space) {
+  std::vector<RowCondition> all;
+  for (const logql::Stage& stage : stages) {
+    const auto* const filter = std::get_if<logql::LineFilter>(&stage.node);
+    if (filter == nullptr || filter->kind == logql::LineFilter::Kind::kPattern) return std::nullopt;
+    const bool is_regex = filter->kind == logql::LineFilter::Kind::kRegex;
+    std::vector<RowCondition> terms;
+    for (const auto& [text, is_ip] : filter->terms) {
+      std::optional<RowCondition> term = text_condition(is_regex ? "" : "contains", text, field);
+      if (!term || is_ip || text.empty() || (is_regex && has_word_class(text))) return std::nullopt;
+      minds_space = minds_space || !ignores_lost_space(text, is_regex);
+      terms.push_back(*std::move(term));
+    }
+    all.push_back(joined(filter->is_negated ? Join::kNot : Join::kAny,
+                         {joined(Join::kAny, std::move(terms))}));
+  }
+  if (all.empty()) return std::nullopt;
+  return joined(Join::kAll, std::move(all));
 }
 
 // --- Label filters
@@ -284,8 +329,8 @@ std::optional<RowCondition> capture_condition(const logql::LabelFilter& filter,
     text = start.substr(start.rfind('>') + 1) + value;
     behind = rest.substr(0, rest.find('<'));
   }
-  const auto inside = raw_condition("contains", text + behind);
-  const auto at_end = raw_condition("endswith", text);
+  const auto inside = text_condition("contains", text + behind);
+  const auto at_end = text_condition("endswith", text);
   if (!stored || !inside || !at_end) return std::nullopt;
   const logql::Stage contains{.node = logql::LineFilter{.terms = {{text}}}};
   std::vector<RowCondition> on_line;
@@ -380,35 +425,27 @@ std::vector<ScanFilter> filters_implied_by_labels(const EntryReader& reader) {
 }
 
 void take_line_filters_apart(const EntryReader& reader, std::vector<ScanFilter>& filters) {
-  std::vector<RowCondition> on_raw;
   bool minds_space = false;
-  for (const logql::Stage& stage : reader.stages()) {
-    const auto* const filter = std::get_if<logql::LineFilter>(&stage.node);
-    if (filter == nullptr || filter->kind == logql::LineFilter::Kind::kPattern) return;
-    const bool is_regex = filter->kind == logql::LineFilter::Kind::kRegex;
-    std::vector<RowCondition> terms;
-    for (const auto& [text, is_ip] : filter->terms) {
-      std::optional<RowCondition> term = raw_condition(is_regex ? "" : "contains", text);
-      if (!term || is_ip || text.empty() || (is_regex && has_word_class(text))) return;
-      minds_space = minds_space || !ignores_lost_space(text, is_regex);
-      terms.push_back(*std::move(term));
-    }
-    on_raw.push_back(joined(filter->is_negated ? Join::kNot : Join::kAny,
-                            {joined(Join::kAny, std::move(terms))}));
-  }
-  if (on_raw.empty()) return;
+  const auto on_raw = line_filters_on(event::kRaw, reader.stages(), minds_space);
+  const auto on_field = line_filters_on(event::kEnvelopeLine, reader.stages(), minds_space);
+  if (!on_raw || !on_field) return;
   std::vector<RowCondition> on_line;
   for (const ScanFilter& part : prefilter_of(reader.stages())) {
     on_line.push_back(*part.condition);
     std::erase_if(filters, [&](const ScanFilter& earlier) { return earlier.text == part.text; });
   }
-  on_line.push_back(tested_by(reader.fields_read(), [reader](const auto& batch, RowMask& mask) {
-    BatchEntries entries(reader, batch);
-    mask.filter([&](std::size_t row) { return !interrupted() && entries.run(row) != nullptr; });
-  }));
-  set_condition(
-      on_raw_or_line(joined(Join::kAll, std::move(on_raw)), minds_space, std::move(on_line)),
-      filters.back());
+  const RowCondition built =
+      tested_by(reader.fields_read(), [reader](const auto& batch, RowMask& mask) {
+        BatchEntries entries(reader, batch);
+        mask.filter([&](std::size_t row) { return !interrupted() && entries.run(row) != nullptr; });
+      });
+  const RowCondition is_in_field = list_condition(event::kLineFields, [](std::string_view notes) {
+    return has_envelope_note(notes, event::LineNote::kInField);
+  });
+  on_line.push_back(
+      joined(Join::kAny, {joined(Join::kAll, {is_in_field, *on_field}),
+                          joined(Join::kAll, {joined(Join::kNot, {is_in_field}), built})}));
+  set_condition(on_raw_or_line(*on_raw, minds_space, std::move(on_line)), filters.back());
 }
 
 }  // namespace lynxdb::query

@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <map>
 #include <random>
+#include <set>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -31,7 +33,13 @@ struct Written {
 
 class AwkwardEvents {
  public:
-  explicit AwkwardEvents(unsigned seed) : random_(seed) {}
+  explicit AwkwardEvents(unsigned seed) : random_(seed), values_(seed) {}
+
+  // Events of one `form` have the same keys, and other values.
+  StoredEvent next_of(unsigned form) {
+    random_.seed(form);
+    return next();
+  }
 
   StoredEvent next() {
     StoredEvent event;
@@ -40,6 +48,7 @@ class AwkwardEvents {
       line = pick<std::string>({"", "plain text", "[a] n=5", "\"x\"", " " + line, line + " x",
                                 line.substr(0, line.size() / 2), "[" + line + "]",
                                 R"({"log":"a=x y\n","stream":"stdout"})"});
+    if (one_in(5)) line = envelope(line, event);
     event[std::string(event::kRaw)] = Value::string(line);
     // As by a pipeline or a mask.
     if (one_in(6)) event[pick<std::string>({"a", "n", "o.a", "o_a"})] = value().stored;
@@ -55,29 +64,47 @@ class AwkwardEvents {
     return choices[random_() % choices.size()];
   }
 
+  Written pick_value(const std::vector<Written>& choices) {
+    return choices[values_() % choices.size()];
+  }
+
   Written value() {
-    if (!one_in(4))
-      return pick<Written>({{R"("x")", Value::string("x")},
-                            {R"("x y")", Value::string("x y")},
-                            {"5", Value::integer(5)},
-                            {"500", Value::integer(500)},
-                            {"1.5", Value::floating(1.5)},
-                            {"5.0", Value::floating(5)},
-                            {"true", Value::boolean(true)}});
-    return pick<Written>({{"1.50", Value::floating(1.5)},
-                          {"5e2", Value::integer(500)},
-                          {"05", Value::integer(5)},
-                          {"5", Value::floating(5)},
-                          {R"("")", Value::string("")},
-                          {R"("2s")", Value::string("2s")},
-                          {R"("\u0078")", Value::string("x")},
-                          {R"("\q")", Value::string("\\q")},
-                          {R"("x\ufffdy")", Value::string("x\xef\xbf\xbd"
-                                                          "y")},
-                          {"\"x\xffy\"", Value::string("x\xffy")},
-                          {R"("p n=7 q")", Value::string("p n=7 q")},
-                          {"[1]", Value::string("[1]")},
-                          {"null", Value()}});
+    if (values_() % 4 != 0)
+      return pick_value({{R"("x")", Value::string("x")},
+                         {R"("x y")", Value::string("x y")},
+                         {"5", Value::integer(5)},
+                         {"500", Value::integer(500)},
+                         {"1.5", Value::floating(1.5)},
+                         {"5.0", Value::floating(5)},
+                         {"true", Value::boolean(true)}});
+    return pick_value({{"1.50", Value::floating(1.5)},
+                       {"5e2", Value::integer(500)},
+                       {"05", Value::integer(5)},
+                       {"5", Value::floating(5)},
+                       {R"("")", Value::string("")},
+                       {R"("2s")", Value::string("2s")},
+                       {R"("\u0078")", Value::string("x")},
+                       {R"("\q")", Value::string("\\q")},
+                       {R"("x\ufffdy")", Value::string("x\xef\xbf\xbd"
+                                                       "y")},
+                       {"\"x\xffy\"", Value::string("x\xffy")},
+                       {R"("p n=7 q")", Value::string("p n=7 q")},
+                       {"[1]", Value::string("[1]")},
+                       {R"([{"a":"é"}])", Value::string("[{}]")},
+                       {R"({"a":5})", Value::integer(5)},
+                       {R"("\ud83d\ude00")", Value::string("😀")},
+                       {"1234567890123456789", Value::integer(1'234'567'890'123'456'789)},
+                       {"-5", Value::integer(-5)},
+                       {"1.50", Value::floating(1.5, 2)},
+                       {"1.5", Value::floating(1.5, 2)},
+                       {"0.0000001", Value::floating(1e-7)},
+                       {"5.", Value::floating(5)},
+                       {"5.5", Value::integer(5)},
+                       {"é", Value::string("é")},
+                       {R"("5")", Value::integer(5)},
+                       {"x", Value::string("x")},
+                       {R"("x","n":"y")", Value::string(R"(x","n":"y)")},
+                       {"null", Value()}});
   }
 
   std::string key() {
@@ -109,9 +136,17 @@ class AwkwardEvents {
     return line;
   }
 
+  std::string envelope(const std::string& line, StoredEvent& event) {
+    std::string text = R"({"log":)";
+    event::append_json(event::ValueView::string(line + pick<std::string>({"", "\n"})), text);
+    if (!one_in(4)) event["log"] = Value::string(one_in(4) ? line + "\n" : line);
+    const std::string others = object("", event).substr(1);
+    return text + R"(,"stream":"stdout")" + (others == "}" ? "" : ",") + others;
+  }
+
   void add_names(StoredEvent& event) {
-    if (one_in(10)) return;
-    std::string names = "app\xff";
+    if (one_in(2)) return;
+    std::string names = one_in(10) ? "" : "app\xff";
     event["app"] = Value::string("x");
     if (one_in(6)) names += "a\xff";
     if (!one_in(6)) {
@@ -124,6 +159,7 @@ class AwkwardEvents {
   }
 
   std::mt19937 random_;
+  std::mt19937 values_;
 };
 
 event::EventBatch stored_batch(const std::vector<StoredEvent>& events) {
@@ -140,11 +176,14 @@ event::EventBatch stored_batch(const std::vector<StoredEvent>& events) {
   return batch;
 }
 
-// Small batches have columns of one type, and large ones mixed columns.
+// Small batches have columns of one type, and large ones mixed columns. In half of them the lines
+// resemble each other.
 event::EventBatch awkward_batch(unsigned seed) {
   AwkwardEvents random(seed);
-  std::vector<StoredEvent> events(seed % 10 == 0 ? 200 : 3);
-  for (StoredEvent& each : events) each = random.next();
+  std::vector<StoredEvent> events(seed % 10 < 2 ? 200 : 3);
+  for (std::size_t i = 0; i < events.size(); ++i)
+    events[i] = seed % 2 == 0 ? random.next()
+                              : random.next_of((100 * seed) + static_cast<unsigned>(i / 10));
   return stored_batch(events);
 }
 
@@ -208,8 +247,11 @@ const std::vector<std::string> kParsers = {"| json",
                                            R"(| logfmt a, n="o_a", app="n")"};
 
 TEST(StoredLine, GivesTheLabelsThatTheLineGives) {
-  const std::vector<std::vector<std::string>> wanted = {
-      {"a", "__error__", "__error_details__"}, {"n", "app"}, {"o_a", "o"}, {"a_extracted"}};
+  const std::vector<std::vector<std::string>> wanted = {{"a", "__error__", "__error_details__"},
+                                                        {"n", "app"},
+                                                        {"o_a", "o"},
+                                                        {"a_extracted"},
+                                                        {"log", "stream"}};
   std::vector<event::EventBatch> batches;
   for (unsigned seed = 0; seed < 100; ++seed) batches.push_back(awkward_batch(seed));
   std::size_t known = 0;
@@ -317,6 +359,71 @@ TEST(StoredLine, NotesSayWhereLineAndColumnsDiffer) {
   std::string words;  // More than logfmt reads without an error.
   while (words.size() < 30'000) words += "a ";
   EXPECT_EQ(notes(words, fields), "jA,lD,");
+}
+
+std::set<std::string> notes_at(const event::EventBatch& batch, std::size_t row) {
+  std::istringstream list(event::text((*batch.find(event::kLineFields))->view(row)));
+  std::set<std::string> notes;
+  for (std::string note; std::getline(list, note, ',');) notes.insert(note);
+  return notes;
+}
+
+TEST(StoredLine, ALineLikeTheOneBeforeGetsTheNotesThatItGetsAlone) {
+  std::size_t compared = 0;
+  for (unsigned seed = 0; seed < 20'000; ++seed) {
+    AwkwardEvents random(seed);
+    std::vector events{random.next_of(seed), random.next_of(seed)};
+    for (StoredEvent& each : events) each.erase(std::string(event::kAttachedNames));
+    const event::EventBatch both = stored_batch(events);
+    // These doubts last on purpose.
+    if (notes_at(both, 0).contains("lD") || notes_at(both, 0).contains("jP")) continue;
+    ++compared;
+    ASSERT_EQ(notes_at(both, 1), notes_at(stored_batch({events[1]}), 0)) << line_in(both, 0) << '\n'
+                                                                         << line_in(both, 1);
+  }
+  EXPECT_GT(compared, 10'000U);
+}
+
+TEST(StoredLine, NotesTellEnvelopesFromOtherEventsThatWereNotPushed) {
+  using Notes = std::set<std::string>;
+  const auto notes = [](const std::string& line, StoredEvent event) {
+    event["_raw"] = Value::string(line);
+    event["stream"] = Value::string("s");
+    return notes_at(stored_batch({event}), 0);
+  };
+  const Value five = Value::integer(5);
+  EXPECT_EQ(notes(R"({"n":5,"stream":"s"})", {{"n", five}}), Notes{"lA"});
+  EXPECT_EQ(notes(R"({"log":"n=5","stream":"s"})", {{"n", five}, {"log", Value::string("n=5")}}),
+            (Notes{"jAn", "jF", "lAlog", "lAstream"}));
+  EXPECT_EQ(notes(R"({"log":"{\"n\":5}\n","stream":"s"})", {{"n", five}}),
+            (Notes{"jDlog", "jE", "lA"}));
+  EXPECT_EQ(notes(R"({"log":"{\"n\":6}","stream":"s","n":5})", {{"n", five}}),
+            (Notes{"jDlog", "jDn", "jE", "lA"}));
+}
+
+// meets() for the first row. `asked` gets what was looked for in `_raw`.
+bool meets_and_records(const RowCondition& condition, const event::EventBatch& batch,
+                       std::vector<std::string>& asked) {
+  using enum RowCondition::Join;
+  const auto is_met = [&](const auto& part) { return meets_and_records(part, batch, asked); };
+  if (condition.join == kAll) return std::ranges::all_of(condition.parts, is_met);
+  if (condition.join != kNone)
+    return std::ranges::any_of(condition.parts, is_met) == (condition.join == kAny);
+  if (std::ranges::count(condition.fields, event::kRaw) > 0)
+    asked.push_back(condition.literals.empty() ? "the line" : condition.literals[0].at(0));
+  return meets(condition, batch, 0);
+}
+
+TEST(StoredLine, LineFiltersSearchRawOnlyForTheirOwnText) {
+  const auto condition = line_filter_condition(reader_of(R"(!= "took")"));
+  const auto asked_of_raw = [&](const std::string& raw) {
+    std::vector<std::string> asked;
+    const StoredEvent event{{"_raw", Value::string(raw)}, {"log", Value::string("x")}};
+    EXPECT_TRUE(meets_and_records(*condition, stored_batch({event}), asked));
+    return asked;
+  };
+  EXPECT_EQ(asked_of_raw(R"({"a":"x"})"), std::vector<std::string>{"took"});
+  EXPECT_EQ(asked_of_raw(R"({"log":"x","stream":"took"})"), std::vector<std::string>());
 }
 
 TEST(StoredLine, NoFieldOfAnEventCanPassForItsNotes) {

@@ -16,6 +16,7 @@
 #include "storage/segment/keys/text_keys.h"
 #include "storage/segment/segment_head.h"
 #include "storage/segment/segment_test_support.h"
+#include "storage/segment/summary/summary.h"
 
 namespace lynxdb::segment::keys {
 namespace {
@@ -35,8 +36,11 @@ event::EventBatch rows_with(const Texts& texts, std::string_view field = event::
   return batch;
 }
 
-std::string written_by(const auto& fill, const KeyIndexOptions& index = {.data_bytes_min = 0}) {
+// Only a writer with a summary makes line notes.
+std::string written_by(const auto& fill, const KeyIndexOptions& index = {.data_bytes_min = 0},
+                       bool has_summary = false) {
   WriterOptions options;
+  if (has_summary) options.summary = make_summary_writer();
   options.segment_id = "seventeen";
   options.key_index = make_key_index_writer(index);
   StringSink sink;
@@ -238,11 +242,12 @@ TEST(KeyIndex, KnowsTheRowGroupsWhoseLinesAreInDoubtAlsoAmongCopiedOnes) {
     batch.set(event::kAttachedNames, event::Column::strings({"app\xff"}, {}));
     return batch;
   };
-  ReaderPtr reader = open_bytes(written_by([&](SegmentWriter& writer) {
+  const auto fill = [&](SegmentWriter& writer) {
     for (const char* line : {R"({"a":"x"})", R"({"a":"y"})", R"({"a":"x","b":1})"})
       EXPECT_TRUE(writer.add(pushed(line)) && writer.cut());
     EXPECT_TRUE(writer.copy_row_group(without_notes, 0));
-  }));
+  };
+  ReaderPtr reader = open_bytes(written_by(fill, {.data_bytes_min = 0}, /*has_summary=*/true));
   for (int merges = 0; merges < 2; ++merges) {
     EXPECT_EQ(admitted(reader, line_has_doubt("jDa")), (Groups{1, 3}));
     EXPECT_EQ(admitted(reader, line_has_doubt("jDb")), (Groups{2, 3}));

@@ -95,6 +95,17 @@ class ColumnCoder {
   std::size_t value_bytes_max_ = kStreamValueBytesMax;
 };
 
+enum class LinePlace : std::uint8_t { kUnknown, kRaw, kField };
+
+// Where the notes say that the line is, which saves looking for an envelope.
+LinePlace place_of_line(std::string_view notes) {
+  const auto has = [notes](event::LineNote kind) {
+    return event::has_line_note(notes, event::line_note(event::LineSyntax::kJson, kind, ""));
+  };
+  if (has(event::LineNote::kInField)) return LinePlace::kField;
+  return notes.empty() || has(event::LineNote::kInEnvelope) ? LinePlace::kUnknown : LinePlace::kRaw;
+}
+
 // How LogQL restores a line from `_raw`, by a value of event::kAttachedNames.
 struct LineForm : event::LineMarks {
   explicit LineForm(std::string_view names) : LineMarks(names) {
@@ -111,9 +122,9 @@ struct LineForm : event::LineMarks {
     if (line_end.find_first_not_of("\r\n") != std::string_view::npos) line_end = {};
   }
 
-  std::size_t line_bytes(std::string_view line, event::Arena& arena) const {
+  std::size_t line_bytes(std::string_view line, bool is_bare, event::Arena& arena) const {
     if (!spacing.empty()) line = event::with_spacing(line, spacing, arena);
-    if (may_be_envelope && line.starts_with('{'))
+    if (may_be_envelope && !is_bare && line.starts_with('{'))
       if (const auto inner = event::line_in_envelope(line, arena)) return inner->size();
     return line.size() + line_end.size();
   }
@@ -137,7 +148,11 @@ class RowGroupCounter {
         raw_(column_in(batch, event::kRaw)),
         names_(column_in(batch, event::kAttachedNames), batch.rows()),
         forms_(names_.lists.begin(), names_.lists.end()),
-        sets_(batch.rows()) {}
+        log_(column_in(batch, event::kEnvelopeLine)),
+        notes_(column_in(batch, event::kLineFields), batch.rows()),
+        sets_(batch.rows()) {
+    for (const std::string_view list : notes_.lists) places_.push_back(place_of_line(list));
+  }
 
   Table run(std::uint32_t row_group) {
     Table table{.minutes = so_far_.minutes};
@@ -234,13 +249,12 @@ class RowGroupCounter {
   Label notes_label(const event::Column& column) const {
     constexpr std::size_t kNoteListsMax = 32;
     constexpr std::size_t kNoteBytesMax = 512;
-    event::NameLists notes(&column, batch_.rows());
-    Label label{std::string(event::kLineFields), {std::string()}, std::move(notes.list_of_row)};
-    std::vector<std::uint32_t> codes(notes.lists.size());
+    Label label{std::string(event::kLineFields), {std::string()}, notes_.list_of_row};
+    std::vector<std::uint32_t> codes(notes_.lists.size());
     for (std::size_t i = 0; i < codes.size() && label.values.size() <= kNoteListsMax; ++i) {
-      if (notes.lists[i].size() > kNoteBytesMax) continue;
+      if (notes_.lists[i].size() > kNoteBytesMax) continue;
       codes[i] = static_cast<std::uint32_t>(label.values.size());
-      label.values.push_back(pack_value(event::ValueView::string(notes.lists[i])));
+      label.values.push_back(pack_value(event::ValueView::string(notes_.lists[i])));
     }
     for (std::size_t row = 0; row < batch_.rows(); ++row)
       label.codes[row] = column.is_null(row) ? 0 : codes[label.codes[row]];
@@ -281,10 +295,15 @@ class RowGroupCounter {
     if (raw_ == nullptr) return 0;
     if (arena_.memory_bytes() > kArenaBytesMax) arena_ = event::Arena();
     prefetch_text(raw_->string_values(), row);
+    const LinePlace place = places_[notes_.list_of_row[row]];
+    if (place == LinePlace::kField && log_ != nullptr)
+      if (const event::ValueView log = log_->view(row); log.type() == event::Type::kString)
+        return log.as_string().size();
+    const bool is_bare = place == LinePlace::kRaw;
     const LineForm& form = forms_[names_.list_of_row[row]];
     const event::ValueView raw = raw_->view(row);
-    return raw.type() == event::Type::kString ? form.line_bytes(raw.as_string(), arena_)
-                                              : form.line_bytes(event::text(raw), arena_);
+    return raw.type() == event::Type::kString ? form.line_bytes(raw.as_string(), is_bare, arena_)
+                                              : form.line_bytes(event::text(raw), is_bare, arena_);
   }
 
   const event::EventBatch& batch_;
@@ -293,7 +312,10 @@ class RowGroupCounter {
   LabelHistory& history_;
   const event::Column* const raw_;
   const event::NameLists names_;
-  const std::vector<LineForm> forms_;        // For each of names_.
+  const std::vector<LineForm> forms_;  // For each of names_.
+  const event::Column* const log_;
+  const event::NameLists notes_;
+  std::vector<LinePlace> places_;            // For each of notes_.
   std::vector<const event::Field*> others_;  // Candidates of unknown meaning.
   Classes sets_;
   event::Arena arena_;

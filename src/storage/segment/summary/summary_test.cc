@@ -9,6 +9,7 @@
 #include <map>
 #include <random>
 
+#include "data/event/line_fields.h"
 #include "data/event/row_weights.h"
 #include "storage/segment/segment_head.h"
 #include "storage/segment/segment_reader.h"
@@ -60,11 +61,13 @@ struct SummarySegment {
   explicit SummarySegment(bool has_summary = true)
       : writer(sink, {.segment_id = "s",
                       .index = "main",
-                      .summary = has_summary ? make_summary_writer() : nullptr}) {}
+                      .summary = has_summary ? make_summary_writer() : nullptr}),
+        has_notes(has_summary) {}
 
   void add(const EventBatch& batch) {
     EXPECT_TRUE(writer.add(batch).has_value() && writer.cut().has_value());
     events.push_back(batch);
+    if (has_notes) events.back().set(event::kLineFields, event::compare_lines_with_fields(batch));
   }
   void copy(const SummarySegment& input, std::size_t row_group) {
     EXPECT_TRUE(writer.copy_row_group(input.reader, row_group).has_value());
@@ -87,6 +90,7 @@ struct SummarySegment {
 
   StringSink sink;
   SegmentWriter writer;
+  bool has_notes;
   std::vector<EventBatch> events;
   Reader reader;
 };
@@ -133,9 +137,26 @@ TEST(Summary, FindsTheLabelsAndCountsByMinute) {
   for (std::uint32_t i = 0; i < 3; ++i) segment.add(events_of(i));
   segment.finish();
   expect_exact(segment);
-  EXPECT_THAT(label_names(segment.table()), UnorderedElementsAre("level", "pod", "shelf"));
+  EXPECT_THAT(label_names(segment.table()),
+              UnorderedElementsAre("level", "pod", "shelf", event::kLineFields));
   EXPECT_EQ(segment.table().minutes, 1);
   EXPECT_LT(segment.reader->footer().summary.bytes.size, segment.sink.bytes().size() / 100);
+}
+
+TEST(Summary, CountsTheBytesOfTheLineInAnEnvelope) {
+  SummarySegment segment;
+  const std::array lines{R"({"log":"a b","stream":"s"})", R"({"log":"other","stream":"s"})",
+                         R"({"log":"a b"})"};
+  for (std::uint32_t i = 0; i < 3; ++i) {
+    EventBatch batch = events_of(i);
+    set_texts(batch, event::kRaw, [&](std::size_t row) { return lines[row % 3]; });
+    set_texts(batch, "log", [](auto) { return "a b"; });
+    segment.add(batch);
+  }
+  segment.finish();
+  std::uint64_t bytes = 0;
+  for (const Table table = segment.table(); const Cell& cell : table.cells) bytes += cell.bytes;
+  EXPECT_EQ(bytes, kGroupRows * (3 + 5 + 13));
 }
 
 TEST(Summary, ASmallSegmentHasNone) {
@@ -174,7 +195,8 @@ TEST(Summary, AMergeTakesAnyInputsAndKeepsOnlyLabelsThatAllHaveRecorded) {
   for (std::size_t i = 0; i < 12; ++i) merged.copy(inputs[i / 3], i % 3);
   merged.finish();
   expect_exact(merged);
-  EXPECT_THAT(label_names(merged.table()), UnorderedElementsAre("level", "pod", "team"));
+  EXPECT_THAT(label_names(merged.table()),
+              UnorderedElementsAre("level", "pod", "team", event::kLineFields));
 }
 
 TEST(Summary, NothingRemainsOfRowsThatAreNotCopied) {
