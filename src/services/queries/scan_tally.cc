@@ -32,12 +32,11 @@ void ScanTally::begin_pass(const std::shared_ptr<const spl2::Query>& query,
   if (std::exchange(query_, query) != query || has_several_searches(*query)) ranges_.clear();
   Range next{request.from_ns, request.to_ns};
   std::erase_if(ranges_, [&](const Range& range) {
-    const bool is_nested = (range.from_ns <= request.from_ns && request.to_ns <= range.to_ns) ||
-                           (request.from_ns <= range.from_ns && range.to_ns <= request.to_ns);
-    if (is_nested)
+    const bool overlaps = range.from_ns < request.to_ns && request.from_ns < range.to_ns;
+    if (overlaps)
       next = {std::min(next.from_ns, range.from_ns), std::max(next.to_ns, range.to_ns),
               next.rows_max + range.rows_max};
-    return is_nested;
+    return overlaps;
   });
   ranges_.push_back(next);
 }

@@ -18,7 +18,7 @@ class ScanTally {
   // Ends the previous pass. The searches of a query that has several do not repeat each other.
   void begin_pass(const std::shared_ptr<const spl2::Query>& query,
                   const query::ScanRequest& request, std::uint64_t rows_read) EXCLUDES(mutex_);
-  // Of the passes over one time range or parts of it, all but the largest are repeats.
+  // Of passes whose time ranges overlap, all but the largest are repeats.
   std::uint64_t repeated_rows(std::uint64_t rows_read) const EXCLUDES(mutex_);
 
  private:

@@ -36,6 +36,7 @@ TEST_F(ScanTallyTest, OnlyOtherTimesAddEvents) {
   EXPECT_EQ(pass(0, 100), 100U);
   EXPECT_EQ(pass(100, 150), 150U);
   EXPECT_EQ(pass(20, 30), 150U);
+  EXPECT_EQ(pass(-5, 30), 150U) << "context also looks beyond the range";
 }
 
 TEST_F(ScanTallyTest, EachQueryAndEachSubsearchCounts) {
