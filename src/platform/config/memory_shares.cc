@@ -76,8 +76,10 @@ void fit_to_memory(const Settings& settings, ServerConfig& config) {
        {"lookups.cache_size", &config.lookups.cache_bytes, share(32)}}};
   const auto fixed = std::span(sizes).first(3);
   const auto reloading = std::span(sizes).last(2);
+  // A cache that is not used gets no more than its share either, and nobody needs a warning of
+  // that.
   for (const SizeSetting& size : sizes)
-    if (settings.find(size.key) == nullptr && *size.bytes > size.share_bytes)
+    if ((settings.find(size.key) == nullptr || size.cost == 0) && *size.bytes > size.share_bytes)
       config.lowered_sizes[size.key] = *size.bytes = size.share_bytes;
 
   // The last eighth is for the program, its threads, small buffers and the allocator.

@@ -67,6 +67,14 @@ TEST(MemoryShares, ASettingThatDoesNotFitIsLoweredAndNamed) {
   EXPECT_EQ(fitted(16384, values).memory_warning, "");
 }
 
+TEST(MemoryShares, WithoutS3TheBlockCacheKeepsToItsShareAndTakesNothingFromOthers) {
+  Settings settings;
+  ASSERT_TRUE(settings.set_flag("storage.cache_max_bytes", "4gb").has_value());
+  ASSERT_TRUE(settings.set_flag("storage.flush_threshold", "180mb").has_value());
+  EXPECT_EQ(value_in_use("storage.cache_max_bytes", settings, machine_of(1024)), "128mb");
+  EXPECT_EQ(make_server_config(settings, machine_of(1024)).value().memory_warning, "");
+}
+
 TEST(MemoryShares, WhatOneSettingLeavesGoesToAnother) {
   const ServerConfig config = fitted(
       4096, {{"query.global_query_pool_bytes", "256mb"}, {"storage.cache_max_bytes", "1gb"}});
