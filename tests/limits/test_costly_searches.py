@@ -74,14 +74,14 @@ def test_an_event_rule_passes_over_only_that_event(db, flushes):
     rule = {"alert": "Paid", "expr": f'| where match(text, "{PATTERN}")', "repeat": "1s"}
     define(db, "alerts", "Paid", interval="1s", query_offset="0s", rules=[rule])
     await_true("the first tick", lambda: get(db, "alerts")["rules"][0]["last_evaluation"])
-    db.post("/api/v1/ingest", ORDINARY * 2 + [ODD] + ORDINARY * 2)
+    db.post("/api/v1/ingest", ORDINARY * 3 + [ODD] + ORDINARY * 2)
     if flushes:
         db.post("/api/v1/cluster/flush", {})
 
     def entries(event):
         return [entry for entry in get(db, "alerts/history?rule=Paid&limit=1000")["history"] if entry["event"] == event]
 
-    await_true("all matches", lambda: sum(int(entry["value"]) for entry in entries("matched")) == 8)
+    await_true("all matches", lambda: sum(int(entry["value"]) for entry in entries("matched")) == 10)
     [error] = await_true("the error", lambda: entries("error"))
     assert "one event was not examined" in error["detail"] and "too complex" in error["detail"]
     await_true("the recovery", lambda: entries("recovered"))

@@ -146,7 +146,9 @@ class RowFilter {
   Result<event::EventBatch> combinations(std::span<const std::string> fields, const RowMask& mask) {
     // Thinning does not judge each row by itself.
     const bool thins = scan_.request.thinning && filter_ == &*scan_.request.thinning;
-    if (thins || names_attached_values(fields) || !mask.any()) return event::EventBatch();
+    // A few rows are tested alone, so that a costly value elsewhere cannot fail them.
+    const bool are_few = mask.count() * kSparseRows <= std::max(mask.rows(), kSparseRows);
+    if (thins || are_few || names_attached_values(fields)) return event::EventBatch();
     return reader_.combinations(fields);
   }
 
