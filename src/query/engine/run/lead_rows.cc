@@ -101,7 +101,7 @@ Result<> add_lead(const Timeline& timeline, const Lead& lead, ValueView onset, R
 // Current onsets come before all leads, so that the leads of one cannot hide another.
 Result<> add_rows(const Timeline& timeline, std::span<const Incident> onsets,
                   const std::vector<Leads>& lists, std::uint64_t limit, ValueView first_end,
-                  RowSpool& out) {
+                  ValueView later_end, RowSpool& out) {
   const auto number = [&](std::size_t i) {
     return onsets.empty() ? ValueView() : ValueView::integer(static_cast<std::int64_t>(i + 1));
   };
@@ -109,7 +109,7 @@ Result<> add_rows(const Timeline& timeline, std::span<const Incident> onsets,
     for (; written < onsets.size() && (written == i || timeline.is_current(onsets[written].period));
          ++written)
       TRY(add_onset(timeline, onsets[written].symptoms.front(), number(written),
-                    written == 0 ? first_end : ValueView(), out));
+                    written == 0 ? first_end : later_end, out));
     for (std::size_t place = 0; place < lists[i].size() && (limit == 0 || place < limit); ++place)
       TRY(add_lead(timeline, lists[i][place], number(i), out));
   }
@@ -120,7 +120,7 @@ Result<> add_rows(const Timeline& timeline, std::span<const Incident> onsets,
 // False if the window does not show it.
 bool put_chosen_first(const Timeline& timeline, const Overview& overview,
                       std::vector<Incident>& incidents) {
-  if (overview.onsets.empty()) return false;
+  if (!overview.is_around_onset) return false;
   const Symptom& chosen = overview.onsets.front().symptoms.front();
   for (auto each = incidents.begin(); each != incidents.end(); ++each) {
     const auto same = std::ranges::find_if(each->symptoms, [&](const Symptom& symptom) {
@@ -272,8 +272,11 @@ Result<> add_findings(Timeline& timeline, const Overview& overview, std::int64_t
   else if (overview.onsets.empty() && incidents[0].symptoms.empty() && lists[0].empty())
     execution.hints.add("no rows: spotlight finds no clear change since that time");
   std::erase_if(incidents, [](const Incident& each) { return each.symptoms.empty(); });
+  // What lasts to the end of an earlier window is not known to go on.
+  const ValueView later_end =
+      overview.has_newest ? ValueView() : ValueView::timestamp(overview.window.to_ns);
   TRY(add_rows(timeline, incidents, lists, limit,
-               has_first ? end_after_window(overview) : ValueView(), out));
+               has_first ? end_after_window(overview) : later_end, later_end, out));
   return add_other_onsets(overview, has_first, incidents.size(), out);
 }
 

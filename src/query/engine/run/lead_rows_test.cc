@@ -20,11 +20,13 @@
 namespace lynxdb::query::leads {
 namespace {
 
+using ::testing::AnyOf;
 using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
+using ::testing::StartsWith;
 
 class Spotlight : public ::testing::Test {
  protected:
@@ -526,7 +528,7 @@ TEST_F(LongSpotlight, OnsetsAtOtherTimesAreListedWithoutLeads) {
 TEST_F(LongSpotlight, AGraverOnsetNearbyDoesNotHideTheOneThatWasChosen) {
   const std::vector<std::string> rows =
       leads("where _a < 600 OR _t < 100 | eval ms = if(_t >= 100, 900, 20) + _b / 20");
-  ASSERT_THAT(rows, Contains("latency bank 100"));
+  ASSERT_THAT(rows, Contains(StartsWith("latency bank 100 10")));
   EXPECT_EQ(rows.front(), "silence shop 100");
 }
 
@@ -536,7 +538,7 @@ TEST_F(LongSpotlight, WithoutAnOnsetInTheCountsTheNewestOrTheGivenTimeIsRead) {
               Contains("latency bank 142"));
   EXPECT_THAT(
       leads("eval ms = if(_t >= 48 AND _a < 600, 900, 20) + _b / 20", "1970-01-02T23:45:00Z"),
-      Contains("latency bank 48"));
+      Contains(AnyOf("latency bank 48 49", "latency bank 48 50")));
   EXPECT_LE(hours_compared(), 6);
 }
 

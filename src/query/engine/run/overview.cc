@@ -149,6 +149,7 @@ Result<Overview> read_overview(const Rereading& parts, std::int64_t events, std:
     }
     if (wanted <= least) break;
   }
+  overview.is_around_onset = !overview.onsets.empty();
   overview.has_newest = window.to_ns == extent.to_ns;
   return overview;
 }

@@ -15,6 +15,7 @@ struct Overview {
   std::vector<Incident> onsets{};  // In that timeline.
   // Around the first onset. Without one it is around `since_ns`, or else the newest time.
   Stretch window{};
+  bool is_around_onset = false;
   bool has_newest = true;  // Whether the window ends with the newest event.
   base::MemoryReservation memory{};
 };

@@ -57,8 +57,9 @@ export function Onset({ events, base }: OnsetProps) {
   const findings = findingsOf(result ? rowsOf(result) : []);
   const { onset, onsets, leads } = findings;
   const endsSilent = onsets.some(({ kind, until }) => kind === "silence" && Number.isNaN(until));
-  const leftOut = load.meta.value.hints?.filter((hint) => /left out|onsets are listed/.test(hint));
-  const isSampled = load.meta.value.hints?.some((hint) => hint.includes("sampled"));
+  const { hints } = load.meta.value;
+  const leftOut = hints?.filter((hint) => /left out|onsets are listed|too many events/.test(hint));
+  const isSampled = hints?.some((hint) => hint.includes("sampled"));
   return (
     <>
       <div class="toolbar">
