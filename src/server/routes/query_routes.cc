@@ -88,8 +88,11 @@ Result<Response> run_query(Api& api, queries::QueryContext& context, const Query
       std::min(request.limit.value_or(limits.rows_default), limits.rows_max);
   const RunningPtr running =
       TRY(context.start(queries::limited(context, query, request.offset, limit), bounds));
-  const queries::RowPage page = TRY(queries::read_page(
-      *running, request.offset, limit, request.value_bytes_max, context.answer_memory().get()));
+  const bool is_table = request.format == queries::ResultFormat::kCsv ||
+                        request.format == queries::ResultFormat::kTsv;
+  const queries::RowPage page =
+      TRY(queries::read_page(*running, request.offset, limit, request.value_bytes_max,
+                             context.answer_memory().get(), nullptr, is_table));
   context.finished(*running);
   std::vector<std::string> hints = queries::all_hints(*query, *running, page.hints);
   if (request.format == queries::ResultFormat::kJson) {

@@ -165,7 +165,7 @@ std::shared_ptr<const spl2::Query> limited(const QueryContext& context,
 
 Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, std::uint64_t limit,
                           std::size_t value_bytes_max, AnswerMemory* memory,
-                          const std::function<void(RowPage&)>& grew) {
+                          const std::function<void(RowPage&)>& grew, bool is_table) {
   RowPage page;
   std::uint64_t seen = 0;
   std::size_t bytes = 0;
@@ -177,8 +177,7 @@ Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, st
     if (page.rows < limit) batch = cut_values(*std::move(batch), value_bytes_max);
     if (add_to_page(*batch, seen, offset, limit, page)) {
       EventBatch& added = page.batches.back();
-      // A table prints its empty cells too.
-      if (!counts_all) added = without_empty_cells(std::move(added));
+      if (!counts_all && !is_table) added = without_empty_cells(std::move(added));
       const std::size_t added_bytes = added.memory_bytes();
       bytes += added_bytes;
       if (memory != nullptr) TRY(memory->add(added_bytes + (2 * added.text_bytes())));

@@ -54,9 +54,11 @@ std::shared_ptr<const spl2::Query> limited(const QueryContext& context,
 // Pulls rows [offset, offset + limit). Events are not read beyond what the page needs; results of
 // other types are counted to their end, which costs nothing more. `grew` is called whenever the
 // page has got another batch. `memory` is charged for the rows and for their printed forms.
+// `is_table`: events will be printed with their empty cells, which then count.
 Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, std::uint64_t limit,
                           std::size_t value_bytes_max = 0, AnswerMemory* memory = nullptr,
-                          const std::function<void(RowPage&)>& grew = nullptr);
+                          const std::function<void(RowPage&)>& grew = nullptr,
+                          bool is_table = false);
 
 // Gives the rows with their packed fields as columns, a piece at a time. Errors: those of `visit`.
 Result<> for_each_unpacked(std::span<const event::EventBatch> batches,

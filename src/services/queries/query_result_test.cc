@@ -31,7 +31,8 @@ class WidePageTest : public ::testing::Test {
     return batch;
   }
 
-  RowPage read(std::size_t batches, std::uint64_t offset, std::uint64_t limit) {
+  RowPage read(std::size_t batches, std::uint64_t offset, std::uint64_t limit,
+               bool is_table = false) {
     const auto open = [this, batches](const auto&, const auto&, auto&) -> Result<query::SourcePtr> {
       return query::SourcePtr(
           std::make_shared<query::testing::BatchSource>(std::vector(batches, events_)));
@@ -39,7 +40,8 @@ class WidePageTest : public ::testing::Test {
     const auto all =
         std::make_shared<const spl2::Query>(std::get<spl2::Query>(spl2::parse("*", {})));
     running_ = query::start(all, {}, open).value();
-    return read_page(*running_, offset, limit, 0, &memory_).value();
+    return read_page(*running_, offset, limit, 0, is_table ? nullptr : &memory_, nullptr, is_table)
+        .value();
   }
   std::string printed(const RowPage& page, ResultFormat format) const {
     return page_text(page, *running_, format, {}).value();
@@ -62,6 +64,13 @@ TEST_F(WidePageTest, EmptyCellsCountNeitherForTheSizeLimitNorForThePool) {
   EXPECT_LT(kept.bytes, 100 * rows);
   EXPECT_THAT(kept.json(1499, 2).value(),
               ::testing::HasSubstr(R"("events":[{"f499":"on-499"},{"f000":2.5}])"));
+}
+
+TEST_F(WidePageTest, EmptyCellsCountWhereTheyArePrinted) {
+  const std::size_t batches = (kAnswerBytesMax / events_.memory_bytes()) + 3;
+  const RowPage page = read(batches, 0, 50'000, /*is_table=*/true);
+  EXPECT_LT(page.rows, batches * kBatchEvents);
+  EXPECT_TRUE(page.has_more);
 }
 
 TEST_F(WidePageTest, PrintsWhatItsEventsWouldPrint) {

@@ -13,6 +13,8 @@ bool has_several_searches(const spl2::Query& query) {
   if (query::stored_scans(query) <= 1) return false;
   const auto pipeline = std::make_shared<spl2::Pipeline>(*query.main);
   std::erase_if(pipeline->commands, query::rereads);
+  // One scan reads all the indexes that it names.
+  if (std::ranges::none_of(pipeline->sources, &spl2::SourceName::cte)) pipeline->sources.clear();
   spl2::Query searches = query;
   searches.main = pipeline;
   return query::stored_scans(searches) > 1;

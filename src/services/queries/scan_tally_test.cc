@@ -29,7 +29,7 @@ class ScanTallyTest : public ::testing::Test {
 };
 
 TEST_F(ScanTallyTest, OnlyOtherTimesAddEvents) {
-  begin_query("| spotlight");
+  begin_query("FROM a, b | spotlight");
   EXPECT_EQ(pass(90, 100), 10U);
   EXPECT_EQ(pass(50, 60), 20U);
   EXPECT_EQ(pass(0, 100), 100U);
