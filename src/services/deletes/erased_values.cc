@@ -25,7 +25,7 @@ using Values = std::vector<ErasedValues::Value>;
 Error unusable_label(std::string_view action) {
   return {ErrorCode::kInvalidArgument,
           fmt::format("a label in the history of alerts is too complex to be {}", action),
-          "delete the records with very long or unusual labels from the index _alerts"};
+          "delete the records with very long or unusual labels from the index _alerts, with --now"};
 }
 
 // Searches segments for values, either among a delete's events or among the other earlier ones.
