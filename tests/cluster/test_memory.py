@@ -109,10 +109,11 @@ def survive_exports(db, limit, start_writers, events, large_events):
         # Most go to one node, as they would with a balancer that sticks to it.
         exports = [pool.submit(export, db.nodes[max(0, i - 17)]) for i in range(20)]
         queries = [pool.submit(check_heavy_queries, node, events, large_events) for node in db.nodes]
-        first = exports[0].result()
-        assert sorted(first) == list(range(events))
-        assert all(newer // 1000 >= older // 1000 for newer, older in zip(first, first[1:]))
-        assert all(each.result() == first for each in exports)
+        for each in exports:
+            # A thousand events share a time, and a flush may reorder those of different hosts.
+            numbers = each.result()
+            assert sorted(numbers) == list(range(events))
+            assert all(newer // 1000 >= older // 1000 for newer, older in zip(numbers, numbers[1:]))
         for each in queries:
             each.result()
     writers.stop()
