@@ -1,9 +1,11 @@
 #include "ingest/core/document_parser.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "data/event/attached_fields.h"
+#include "data/event/json_spacing.h"
 #include "data/event/kubernetes_names.h"
 #include "data/event/parse/field_edits.h"
 #include "data/event/parse/label_column.h"
@@ -153,6 +155,38 @@ void add_marks(std::span<const Document> documents, ParsedDocuments& parsed) {
   parsed.level_10.has_unknown_size = true;  // Release 0.11 counted other kinds of marks.
 }
 
+bool differs_only_by_spaces(std::string_view line, std::string_view raw) {
+  if (line.size() <= raw.size()) return false;
+  for (const char c : line) {
+    if (raw.starts_with(c))
+      raw.remove_prefix(1);
+    else if (!event::is_token_space(c))
+      return false;
+  }
+  return raw.empty();
+}
+
+// The parser makes `_raw` of an object compact, where a search for the line as it was logged would
+// miss it. Parsing it as text instead could route it otherwise than release 0.11 does.
+void restore_spaces(std::span<const Document> documents, ParsedDocuments& parsed) {
+  const event::ColumnPtr* const raw = parsed.batch.find(event::kRaw);
+  if (raw == nullptr || (*raw)->kind() != event::Kind::kString) return;
+  const std::span<const std::string_view> compact = (*raw)->string_values();
+  const auto arena = std::make_shared<event::Arena>();
+  std::vector<std::string_view> lines;
+  for (std::size_t row = 0; row < parsed.rows.size(); ++row) {
+    const std::string_view line = documents[parsed.rows[row]].line;
+    if (!differs_only_by_spaces(line, compact[row])) continue;
+    if (lines.empty()) lines.assign(compact.begin(), compact.end());
+    lines[row] = arena->copy(line);
+  }
+  if (lines.empty()) return;
+  std::vector<event::Column::Owner> owners = (*raw)->owners();
+  owners.emplace_back(arena);
+  parsed.batch.set(event::kRaw, event::Column::strings(std::move(lines), std::move(owners)));
+  parsed.level_10.has_unknown_size = true;
+}
+
 void displace_other_spellings(std::string_view name, std::size_t row,
                               const event::EventBatch& batch, event::FieldEdits& edits) {
   for (const auto& spellings : event::kKubernetesSpellings) {
@@ -212,6 +246,7 @@ ParsedDocuments parse_documents(std::span<const Document> documents, event::Pars
   set_missing_hosts(documents, parsed);
   if (records_names) add_marks(documents, parsed);
   add_overrides(documents, parsed);
+  restore_spaces(documents, parsed);
   return parsed;
 }
 

@@ -31,6 +31,7 @@ struct Document {
   std::string_view key{};            // In place of Origin::key, where senders share a batch.
   std::string_view marks{};          // For its kAttachedNames (event/stream_marks.h).
   std::string_view overrides{};      // See Record::overrides.
+  std::string_view line{};           // Its `event`, if that was sent as text, whose spaces count.
   KnownId known_id = KnownId::kSkip;
 };
 

@@ -325,6 +325,10 @@ bool Records::add(const Record& given) {
     append_record(record, false, others_);
     entries_.back().other_bytes = others_.size() - entries_.back().other_begin;
   }
+  // Marks have the spacing of a pushed line. An object on several lines is a document.
+  if (!record.is_object && record.marks.empty() && message.starts_with('{') &&
+      !message.contains('\n'))
+    entries_.back().line_bytes = message.size();
   if (!record.marks.empty()) add_marks(record.marks, record.line_marks);
   if (!record.overrides.empty()) {
     if (!overrides_.ends_with(record.overrides)) overrides_ += record.overrides;
@@ -385,6 +389,10 @@ std::vector<Document> Records::documents() const {
     document.json = take(entry.json_bytes);
     if (entry.other_bytes > 0)
       document.json = std::string_view(others_).substr(entry.other_begin, entry.other_bytes);
+    // append_record() ends with the message, as a string unless it is an object.
+    if (entry.line_bytes > 0 && !document.json.ends_with("\"}"))
+      document.line =
+          document.json.substr(document.json.size() - 1 - entry.line_bytes, entry.line_bytes);
     document.source = take(entry.source_bytes);
     document.index = take(entry.index_bytes);
     document.id = take(entry.id_bytes);

@@ -47,6 +47,8 @@ struct Record {
   // More members like `fields`, which copy values that those would lose. Release 0.11 lacked them,
   // so they are no part of Records::text() either.
   std::string_view copied_fields{};
+  // The sender gave the message as a JSON object, not as text, so `_raw` is its compact form.
+  bool is_object = false;
 };
 
 // The records of one request, copied.
@@ -102,6 +104,7 @@ class Records {
     std::size_t overrides_bytes = 0;
     std::size_t other_begin = 0;  // In others_, if the JSON in text_ is not the one to use.
     std::size_t other_bytes = 0;
+    std::size_t line_bytes = 0;  // Of Document::line.
     bool is_refused = false;
     bool is_too_long = false;
   };

@@ -48,6 +48,20 @@ TEST_F(RecordsTest, MessagesAreParsedAsLinesAre) {
   EXPECT_EQ(sink_.values("_raw").front(), "failed status=500");
 }
 
+TEST_F(RecordsTest, ALineOfJsonKeepsItsSpaces) {
+  const std::string spaced = R"({"status": 500, "b": [1, "x y"]})";
+  const std::string compact = R"({"status":500,"b":[1,"x y"]})";
+  const std::string broken = R"({"status": 500, )";
+  store({{.message = spaced, .fields = R"("a":1)"},
+         {.message = spaced, .copied_fields = R"("c":1)"},
+         {.message = compact},
+         {.message = spaced, .is_object = true},
+         {.message = "{\n \"status\": 500\n}"},
+         {.message = broken}});
+  expect("_raw", {spaced, spaced, compact, compact, R"({"status":500})", broken});
+  EXPECT_EQ(sink_.values("status").front(), "500");
+}
+
 TEST_F(RecordsTest, WhatIsBesideAMessageWinsOverIt) {
   const Record text{.message = "env=dev host=a", .fields = R"("env":"prod")", .host = "b"};
   const Record json{

@@ -117,7 +117,8 @@ class EventReader {
   void read_message(std::string_view event, ingest::Record& record) {
     const std::optional<DockerEvent> docker = docker_event(event);
     record.message = json_text(docker ? docker->line : event, arena_);
-    has_objects_ = has_objects_ || (!docker && event.starts_with('{'));
+    record.is_object = !docker && event.starts_with('{');
+    has_objects_ = has_objects_ || record.is_object;
     if (!docker) return;
     is_from_docker_ = true;
     append_member("stream", docker->stream, fields_);
