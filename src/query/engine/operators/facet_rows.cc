@@ -48,8 +48,8 @@ class FacetLister {
     if (command_.condition && all_.count > 0 && !has_both_sides())
       execution_.hints.add(
           all_.selected == 0
-              ? "spotlight: the condition is true for no event; text needs quotes, as in "
-                "level=\"ERROR\""
+              ? "spotlight: the condition is true for no event; in a comparison, text "
+                "needs quotes, as in level=\"ERROR\""
               : "spotlight: the condition is true for all events, so there are no others");
     else if (command_.condition && all_.count > 0 && !has_difference_)
       execution_.hints.add("spotlight: no other field distinguishes these events from the rest");
