@@ -191,6 +191,7 @@ def feed(alone, nodes, events):
 def tail_rows(node):
     """Events that are in no segment yet, as a query counted them."""
     stats = ask(node, "| stats count")[1]["meta"]["stats"]
+    assert sum(each["rows_read"] for each in stats["nodes"]) == stats["rows_read"], stats
     return sum(each["tail_rows"] for each in stats["nodes"])
 
 

@@ -62,7 +62,13 @@ void Picture::worked(const std::string& node, const event::NodeWork& work) {
 
 std::map<std::string, event::NodeWork> Picture::work() const {
   const base::MutexLock lock(mutex_);
-  return work_;
+  std::map<std::string, event::NodeWork> work = work_;
+  // This node's scans count straight into the total.
+  std::uint64_t rest = counters_.rows_read;
+  for (const auto& [name, each] : work) rest -= std::min(rest, each.rows_read);
+  if (const auto own = work.find(options_.own_name); own != work.end())
+    own->second.rows_read += rest;
+  return work;
 }
 
 void Picture::missed(const std::vector<cluster::HeldPart>& parts, const std::string& why) {
