@@ -11,6 +11,7 @@
 #include "query/engine/logql/translate.h"
 #include "query/engine/rows/row_spool.h"
 #include "query/execution/budget_error.h"
+#include "query/logql/labels/labels.h"
 
 namespace lynxdb::query {
 namespace {
