@@ -75,7 +75,8 @@ TEST_F(WidePageTest, EmptyCellsCountWhereTheyArePrinted) {
 
 TEST_F(WidePageTest, PrintsWhatItsEventsWouldPrint) {
   const RowPage page = read(2, 300, 1000);
-  const RowPage plain{.batches = {events_.slice(300, 700), events_.slice(0, 300)}};
+  RowPage plain;
+  plain.batches = {events_.slice(300, 700), events_.slice(0, 300)};
   for (const ResultFormat format : {ResultFormat::kNdjson, ResultFormat::kCsv, ResultFormat::kRaw})
     EXPECT_EQ(printed(page, format), printed(plain, format));
 }
