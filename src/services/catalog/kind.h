@@ -48,6 +48,12 @@ struct Effects {
   std::vector<std::string> warnings{};  // Shown even if the dry run did not have them.
 };
 
+// A definition whose secrets have been taken out of its text.
+struct Sealed {
+  std::string text{};     // Stored as the body, so it is all that any reader sees.
+  std::string secrets{};  // Stored as the record's attributes.
+};
+
 struct Kind {
   // Also the top-level key that names a definition, as in `index: web-*`.
   std::string_view name;
@@ -72,6 +78,9 @@ struct Kind {
   // and the rule in words, for a refusal.
   bool (*is_within)(const auth::Rights& rights, std::string_view text) = nullptr;
   std::string_view limits{};
+  // Optional: takes the secrets out of a checked text. `stored` are those that the definition has
+  // now, if any, which the text may keep.
+  Result<Sealed> (*seal)(std::string_view text, std::string_view stored) = nullptr;
 
   // All callers share one set of definitions, whatever their audience.
   bool is_global() const { return write >= auth::Permission::kMonitor; }

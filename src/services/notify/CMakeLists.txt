@@ -6,7 +6,7 @@ lynxdb_module(notify
           encoders/slack.cc encoders/teams.cc encoders/telegram.cc encoders/webhook.cc
   TESTS   dispatcher_test.cc encoders/encoders_test.cc expiring_alerts_test.cc mail_test.cc remote_write_test.cc
           smtp_test.cc verdict_test.cc
-  DEPS    base config curl client event output
+  DEPS    auth base config curl client event output
   LIBS    absl::strings simdjson::simdjson PkgConfig::SNAPPY protozero)
 # Remote write requires a version in User-Agent.
 target_compile_definitions(lynxdb_notify PRIVATE LYNXDB_RELEASE="${PROJECT_VERSION}")

@@ -8,6 +8,7 @@
 
 #include "platform/base/random_id.h"
 #include "platform/base/suggest.h"
+#include "services/auth/audience.h"
 #include "services/notify/heartbeat.h"
 #include "services/notify/normalize.h"
 #include "services/notify/receiver_queue.h"
@@ -52,6 +53,13 @@ void Dispatcher::configure(const config::AlertsConfig& config) {
     queue->stop();
     queue->fail_all("receiver " + name + " was removed from the configuration");
   }
+}
+
+Result<std::string> Dispatcher::resolve(std::string_view audience, const std::string& name) const {
+  if (!has_receiver(name))
+    return Error{ErrorCode::kNotFound, "there is no receiver '" + name + "'"};
+  if (auth::is_open_to_audience(teams_of(name), audience)) return name;
+  return Error{ErrorCode::kForbidden, "receiver '" + name + "' is restricted to other teams"};
 }
 
 Result<> Dispatcher::send(const std::string& receiver, Message message, Done done) {

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "platform/base/clock.h"
@@ -76,6 +77,11 @@ class Dispatcher {
   // At start and on every reload. A changed receiver keeps its queue and retries at once. The
   // messages of a removed one fail.
   void configure(const config::AlertsConfig& config) EXCLUDES(mutex_);
+
+  // The receiver that `audience` means by `name`, as the other functions take it. Ask again for
+  // each message: receivers come and go. Errors: kNotFound, kForbidden (it is other teams').
+  Result<std::string> resolve(std::string_view audience, const std::string& name) const
+      EXCLUDES(mutex_);
 
   // Queues a message. If its id is already queued for this receiver, nothing happens and `done` is
   // discarded. Errors, after which `done` is not called: kNotFound (no such receiver), kOverloaded
