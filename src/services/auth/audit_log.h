@@ -30,6 +30,7 @@ struct AuditRecord {
   // Fields and their texts; empty ones are left out.
   std::vector<std::pair<std::string_view, std::string>> fields;
   int status = 0;  // 0: none.
+  std::vector<std::pair<std::string_view, std::uint64_t>> numbers{};
 
   friend auto operator<=>(const AuditRecord&, const AuditRecord&) = default;
 };

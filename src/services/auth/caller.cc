@@ -51,8 +51,19 @@ AuditRecord Caller::record(std::string_view action) const {
                      {"roles", std::move(roles)},
                      {"client", request_.client},
                      {"user_agent", request_.user_agent.substr(0, kShownBytesMax)},
+                     {"claimed_user", request_.claimed_user.substr(0, kShownBytesMax)},
                      {"route", request_.route},
                      {"target", target_}}};
+}
+
+AuditRecord Caller::read_record(std::string_view action, bool has_size) const {
+  AuditRecord all = record(action);
+  all.fields.emplace_back("request_id", request_.id);
+  const base::MutexLock lock(mutex_);
+  all.fields.emplace_back("indexes", fmt::to_string(fmt::join(indexes_read_, ",")));
+  if (has_size && rows_) all.numbers.emplace_back("rows", *rows_);
+  if (has_size && bytes_) all.numbers.emplace_back("bytes", *bytes_);
+  return all;
 }
 
 Result<> Caller::refuse(Error why, bool is_enforced) const {
@@ -156,6 +167,11 @@ bool Caller::sees(std::string_view index) const {
   return rights_.uses_roles() ? rights_.reads(index) : covers(key()->indexes, index);
 }
 
+bool Caller::sees_whole(std::string_view index) const {
+  return !is_bound() || rights_.reads_whole(index) ||
+         (index == kAuditIndex && may(Permission::kAudit));
+}
+
 bool Caller::may_delete(std::string_view index) const {
   if (request_.only_observes) return true;
   return rights_.can(Ability::kDelete, index) && (!is_bound() || sees(index));
@@ -176,12 +192,33 @@ bool Caller::is_audited() const {
           request_.needs >= Permission::kCluster);
 }
 
-void Caller::audit(AuditRecord details, bool is_change) const {
-  AuditRecord all = record(to_string(request_.needs));
+void Caller::audit(AuditRecord details, bool is_change, bool is_complete) const {
+  AuditRecord all = read_record(to_string(request_.needs), is_complete);
   std::ranges::move(details.fields, std::back_inserter(all.fields));
   all.status = details.status;
   if (is_change && request_.needs != Permission::kQuery) return audit_->add_change(all);
   audit_->add(all);
+}
+
+void Caller::audit_result(std::string query_id) const {
+  AuditRecord all = read_record("result", true);
+  all.fields.emplace_back("query_id", std::move(query_id));
+  audit_->add(all);
+}
+
+void Caller::note_read(std::string_view index) const {
+  const base::MutexLock lock(mutex_);
+  indexes_read_.emplace(index);
+}
+
+void Caller::count_rows(std::uint64_t rows) const {
+  const base::MutexLock lock(mutex_);
+  rows_ = rows_.value_or(0) + rows;
+}
+
+void Caller::count_bytes(std::uint64_t bytes) const {
+  const base::MutexLock lock(mutex_);
+  bytes_ = bytes_.value_or(0) + bytes;
 }
 
 }  // namespace lynxdb::auth

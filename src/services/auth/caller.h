@@ -2,12 +2,17 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
 
 #include "consensus/metadata/api_key.h"
+#include "platform/base/mutex.h"
 #include "platform/base/result.h"
 #include "services/auth/audit_log.h"
 #include "services/auth/permission.h"
@@ -28,6 +33,8 @@ class Caller {
     std::string route;            // "POST /api/v1/query"
     RoleSetPtr roles{};           // Null: the key's roles grant nothing.
     std::string rule_audience{};  // Of a rule that reads with roles. It belongs to no other.
+    std::string id{};             // X-Request-ID
+    std::string claimed_user{};   // Whom the client says it asks for. Recorded, never trusted.
   };
 
   Caller(Request request, std::shared_ptr<AuditLog> audit)
@@ -69,13 +76,18 @@ class Caller {
   // Whether rows or fields are hidden in some index that it reads, and in none of this one. Stored
   // counts and sizes include what is hidden.
   bool is_filtered() const { return is_bound() && rights_.is_filtered(); }
-  bool sees_whole(std::string_view index) const {
-    return !is_bound() || rights_.reads_whole(index);
-  }
+  bool sees_whole(std::string_view index) const;
 
   // Whether audit() is wanted: of reads and changes that were let in.
   bool is_audited() const;
-  void audit(AuditRecord details, bool is_change) const;
+  // Has the indexes read so far, and with `is_complete` the size of the result.
+  void audit(AuditRecord details, bool is_change, bool is_complete = false) const;
+  // The second record of a stream or job, when it ends.
+  void audit_result(std::string query_id = "") const;
+  // For those two. Bytes are counted before any compression.
+  void note_read(std::string_view index) const EXCLUDES(mutex_);
+  void count_rows(std::uint64_t rows) const EXCLUDES(mutex_);
+  void count_bytes(std::uint64_t bytes) const EXCLUDES(mutex_);
   // What the request was about, where its address does not say. Before audit(), on its thread.
   void set_target(std::string target) { target_ = std::move(target); }
 
@@ -85,6 +97,7 @@ class Caller {
                        std::span<const std::string> patterns, std::string_view remedy) const;
   Result<> refuse_by_roles(std::string_view what, std::string_view index) const;
   AuditRecord record(std::string_view action) const;
+  AuditRecord read_record(std::string_view action, bool has_size) const EXCLUDES(mutex_);
 
   const Request request_;
   const std::shared_ptr<AuditLog> audit_;
@@ -93,6 +106,10 @@ class Caller {
   bool is_let_in_ = true;
   std::string target_;
   mutable std::atomic<bool> has_refusal_{false};  // One is recorded for each request.
+  mutable base::Mutex mutex_;
+  mutable std::set<std::string, std::less<>> indexes_read_ GUARDED_BY(mutex_);
+  mutable std::optional<std::uint64_t> rows_ GUARDED_BY(mutex_);
+  mutable std::optional<std::uint64_t> bytes_ GUARDED_BY(mutex_);
 };
 
 }  // namespace lynxdb::auth

@@ -27,7 +27,8 @@ enum class Permission : std::uint8_t {
   kDelete,
   kAudit,
   kRoles,
-  kBackup,
+  kBackup,  // Take snapshots and read them.
+  kRepair,  // Verify, repair or give up segments, and finish a restore.
   kSessions,
   kKeys,
 };

@@ -21,11 +21,21 @@ namespace lynxdb::auth {
 
 inline constexpr std::string_view kRoleKindName = "role";
 
-enum class Ability : std::uint8_t { kRead, kIngest, kEdit, kAlert, kDelete, kAdmin };
+// kAdmin includes those before it. The last two are parts of an unrestricted kAdmin.
+enum class Ability : std::uint8_t {
+  kRead,
+  kIngest,
+  kEdit,
+  kAlert,
+  kDelete,
+  kAdmin,
+  kAudit,
+  kBackup
+};
 
 // In the order of Ability.
-inline constexpr std::array<std::string_view, 6> kAbilityNames = {"read",  "ingest", "edit",
-                                                                  "alert", "delete", "admin"};
+inline constexpr std::array<std::string_view, 8> kAbilityNames = {
+    "read", "ingest", "edit", "alert", "delete", "admin", "audit", "backup"};
 
 struct Role {
   std::string name{};  // Empty for the grant that a key's scope and bindings amount to.

@@ -219,6 +219,10 @@ void QueryContext::finished(const query::RunningQuery& running) {
   for (std::string& text : running.estimates()) note_estimate(std::move(text));
 }
 
+void QueryContext::count_returned(std::uint64_t rows) const {
+  if (caller_ != nullptr) caller_->count_rows(rows);
+}
+
 void QueryContext::note_estimate(std::string text) {
   if (std::ranges::count(estimates_, text) == 0) estimates_.push_back(std::move(text));
 }

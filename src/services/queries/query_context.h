@@ -107,6 +107,9 @@ class QueryContext {
 
   // For meta: what the query did so far. Call when it is done.
   void finished(const query::RunningQuery& running);
+  // For the audit log: what goes to the client. Thread-safe.
+  void count_returned(std::uint64_t rows) const;
+  const auth::Caller* caller() const { return caller_.get(); }  // Null: keys are off.
   // Which figures of the finished queries are estimates, for answers that have no place for hints.
   const std::vector<std::string>& estimates() const { return estimates_; }
   void note_estimate(std::string text);

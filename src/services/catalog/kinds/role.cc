@@ -129,7 +129,7 @@ Result<> read_role_abilities(const Node& document, auth::Role& role) {
   }
   if (role.abilities.empty()) return document.error("'can' is missing", kChoices);
   if (role.can(auth::Ability::kAdmin))
-    for (std::size_t i = 0; i < auth::kAbilityNames.size(); ++i)
+    for (std::size_t i = 0; i < static_cast<std::size_t>(auth::Ability::kAdmin); ++i)
       role.abilities.insert(static_cast<auth::Ability>(i));
   return {};
 }
