@@ -172,6 +172,10 @@ bool Caller::sees_whole(std::string_view index) const {
          (index == kAuditIndex && may(Permission::kAudit));
 }
 
+bool Caller::only_audits() const {
+  return rights_.can(Ability::kAudit) && !may(Permission::kQuery);
+}
+
 bool Caller::may_delete(std::string_view index) const {
   if (request_.only_observes) return true;
   return rights_.can(Ability::kDelete, index) && (!is_bound() || sees(index));
@@ -200,9 +204,9 @@ void Caller::audit(AuditRecord details, bool is_change, bool is_complete) const 
   audit_->add(all);
 }
 
-void Caller::audit_result(std::string query_id) const {
+void Caller::audit_result(AuditRecord details) const {
   AuditRecord all = read_record("result", true);
-  all.fields.emplace_back("query_id", std::move(query_id));
+  std::ranges::move(details.fields, std::back_inserter(all.fields));
   audit_->add(all);
 }
 

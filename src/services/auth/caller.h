@@ -66,6 +66,8 @@ class Caller {
   // Errors of both: kForbidden.
   Result<> check_write(std::string_view index, std::string_view source) const;
   Result<> check_read(std::string_view index) const;
+  // Whether its queries may read the audit log and nothing else.
+  bool only_audits() const;
   bool may_delete(std::string_view index) const;
   // For patterns and lists of indexes, in which the audit log never is.
   bool sees(std::string_view index) const;
@@ -83,7 +85,7 @@ class Caller {
   // Has the indexes read so far, and with `is_complete` the size of the result.
   void audit(AuditRecord details, bool is_change, bool is_complete = false) const;
   // The second record of a stream or job, when it ends.
-  void audit_result(std::string query_id = "") const;
+  void audit_result(AuditRecord details) const;
   // For those two. Bytes are counted before any compression.
   void note_read(std::string_view index) const EXCLUDES(mutex_);
   void count_rows(std::uint64_t rows) const EXCLUDES(mutex_);

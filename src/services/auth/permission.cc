@@ -49,9 +49,9 @@ Rule rule_of(Permission permission) {
     case Permission::kAudit:
       return {"audit", "read the audit log"};
     case Permission::kBackup:
-      return {"backup", "back up stored data"};
+      return {"backup", "back up or verify stored data"};
     case Permission::kRepair:
-      return {"backup", "verify or repair stored data"};
+      return {"backup", "repair stored data"};
     case Permission::kSessions:
       return {"sessions", "see the rights and sessions of others, or end their sessions"};
     case Permission::kKeys:

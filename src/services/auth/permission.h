@@ -27,8 +27,8 @@ enum class Permission : std::uint8_t {
   kDelete,
   kAudit,
   kRoles,
-  kBackup,  // Take snapshots and read them.
-  kRepair,  // Verify, repair or give up segments, and finish a restore.
+  kBackup,  // Take snapshots, read them and verify segments.
+  kRepair,  // Repair or give up segments, and finish a restore.
   kSessions,
   kKeys,
 };
