@@ -6,8 +6,8 @@ import signal
 import sys
 from pathlib import Path
 
-from delete_support import (Deployment, assert_queries, assert_rows, await_blocker, await_receipt, call, delete,
-                            find_text, flush, leftovers, make_events, secret_of, send, without_secret)
+from delete_support import (Deployment, assert_queries, assert_rows, await_blocker, await_receipt, await_true, call,
+                            delete, find_text, flush, leftovers, make_events, secret_of, send, without_secret)
 
 if "LYNXDB_S3_TEST_ENDPOINT" not in os.environ:
     script = Path(__file__).resolve().parent.parent / "s3/radosgw.sh"
@@ -57,8 +57,10 @@ with Deployment(sys.argv[1], 3, SETTINGS, keys=True) as db:
     assert any(place.endswith("/cache") for place in before), before
 
     absent = db.metadata_leader()
-    call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
+    # Killed first: a node that runs for a moment longer may have purged its files already.
     absent.kill()
+    await_true("a new leader", lambda: db.metadata_leader() is not absent)
+    call(db.running()[0], "POST", f"deletes/{entry['id']}/erase")
     assert await_blocker(db, entry, f"{absent.name} is down")["status"] == "purging"
     absent.start()
     assert await_receipt(db, entry)["erased_events"] == len(events) - len(kept)
