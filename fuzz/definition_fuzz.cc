@@ -23,6 +23,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto checked = check_files(kinds, std::array{catalog::SourceFile{"f", text}});
   for (const catalog::Definition& definition : checked.definitions)
     LYNXDB_CHECK(read_definition(kinds, {definition.text}).value().name == definition.name);
+  for (const catalog::Definition& definition : checked.definitions)
+    if (definition.kind->seal != nullptr)
+      if (const auto sealed = definition.kind->seal(definition.text, ""))
+        (void)definition.kind->seal(sealed->text, sealed->secrets);
   catalog::query_definitions(checked.definitions, nullptr);
   std::vector<catalog::SourceFile> confs{
       {"macros.conf", text}, {"eventtypes.conf", text}, {"tags.conf", text}};

@@ -4,8 +4,10 @@
 #include <string>
 
 #include "platform/base/check.h"
+#include "platform/base/json.h"
 #include "platform/base/utf8.h"
 #include "services/alerting/receiver_report.h"
+#include "services/notify/body_template.h"
 #include "services/notify/encoders/encoder.h"
 #include "services/notify/expiring_alerts.h"
 #include "services/notify/normalize.h"
@@ -45,5 +47,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       {text, text, text, static_cast<notify::Kind>(data[0] / 8 % 6), {alert}, "http://" + text}, 1);
   for (const std::string& body : notify::encode({receiver, message, "", 1}))
     LYNXDB_CHECK(base::is_utf8(body));
+
+  const config::ReceiverConfig templated{.body = R"(["{{ .rule }}", {{ .alerts }}])"};
+  const std::string standard = notify::encode({templated, message, "", 1}).front();
+  const base::Json body(notify::render_body(templated, standard).value());
+  LYNXDB_CHECK(body.items().size() == 2 && body.items()[0].text() == message.rule);
+  (void)notify::render_body({.body = text}, standard);
   return 0;
 }

@@ -70,7 +70,7 @@ lynxdb_module(cli
           shell/function_help_test.cc terminal/json_rows_test.cc terminal/line_prefix_test.cc
   DEPS    base config client io event input s3 metadata storage backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog queries server node
           deletes
-          patterns pipelines progress retention
+          notify patterns pipelines progress retention
   LIBS    PkgConfig::EDIT absl::symbolize)
 add_dependencies(lynxdb_cli lynxdb_build_info)
 

@@ -12,6 +12,7 @@ std::string receiver_table_row(const std::string& receiver) {
   std::string row;
   event::JsonWriter out(row);
   out.begin_object();
+  if (const auto team = json_member(receiver, "team")) out.name("team").raw(*team);
   for (const char* name : {"name", "type", "state", "queued", "delivered", "failed"})
     out.name(name).raw(json_member(receiver, name).value_or("null"));
   out.member("last success", alert_time_text(receiver, "last_success")).end_object();
@@ -25,8 +26,7 @@ int list_receivers(const Session& session, AlertOperands /*operands*/) {
   if (!answer.data) return answer.exit_code;
   const std::vector<std::string> receivers = alert_items(*answer.data, "receivers");
   if (receivers.empty())
-    session.console.hint(
-        "there are no receivers; add alerts.receivers to the server's configuration");
+    session.console.hint("there are no receivers; define one with `lynxdb apply`");
   const int code = print_alert_items(session, receivers, receiver_table_row);
   warn_of_alert_problems(session, *answer.data);
   return code;
@@ -35,7 +35,8 @@ int list_receivers(const Session& session, AlertOperands /*operands*/) {
 int test_receiver(const Session& session, AlertOperands operands) {
   const std::string& name = operands[0];
   const CallOutcome answer =
-      ask_server(session, "POST", "/api/v1/receivers/" + base::percent_encode(name) + "/test");
+      ask_server(session, "POST",
+                 for_team(session, "/api/v1/receivers/" + base::percent_encode(name) + "/test"));
   if (!answer.data) return answer.exit_code;
   if (session.arguments.format)
     if (const int code = print_object(session, *answer.data); code != kExitOk) return code;
@@ -48,7 +49,7 @@ int test_receiver(const Session& session, AlertOperands operands) {
   session.console.error(
       (is_partial ? "the test message reached only part of " : "cannot deliver to ") + name + ": " +
           error,
-      "check alerts.receivers." + name + " in the server's configuration, then reload it");
+      "check its definition, or alerts.receivers." + name + " in the server's configuration");
   return kExitFailure;
 }
 

@@ -31,7 +31,7 @@ constexpr auto kAlertActions = std::to_array<AlertAction>({
     {"receivers", "", 0, 0, "", list_receivers},
     {"test", "RULES [LOG_FILE...]", 1, kAnyOperands,
      "--since --from --to --expect --sourcetype --encoding --tz --dialect ", test_alert_rules},
-    {"test-receiver", "NAME", 1, 1, "", test_receiver},
+    {"test-receiver", "NAME", 1, 1, "--team ", test_receiver},
 });
 
 void declare_alerts_flags(FlagSet& flags, Arguments& arguments) {

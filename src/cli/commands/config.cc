@@ -24,6 +24,7 @@
 #include "platform/base/suggest.h"
 #include "platform/config/server_config.h"
 #include "platform/config/setting_keys.h"
+#include "services/notify/body_template.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -140,10 +141,13 @@ Result<> check_files(const config::ServerConfig& config) {
       if (!path->empty() && ::access(path->c_str(), R_OK) != 0)
         return Error{ErrorCode::kInvalidArgument,
                      std::string(prefix) + ": cannot read " + *path + ": " + std::strerror(errno)};
-  for (const config::ReceiverConfig& receiver : config.alerts.receivers)
+  for (const config::ReceiverConfig& receiver : config.alerts.receivers) {
+    if (Result<> body = notify::check_body(receiver); !body)
+      return std::move(body).error().in("alerts.receivers." + receiver.name);
     if (!receiver.error.empty())
       return Error{ErrorCode::kInvalidArgument,
                    "alerts.receivers." + receiver.name + "." + receiver.error};
+  }
   return {};
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,7 +25,15 @@ enum class ReceiverType : std::uint8_t {
 // As written in `type`.
 std::string_view to_string(ReceiverType type);
 
-// alerts.receivers.NAME, with the contents of its *_file settings.
+// Limits the connections of a receiver to public addresses and these networks.
+struct AddressGuard {
+  std::vector<std::string> networks{};
+  bool uses_proxy = false;  // That of the environment. Its address is then the one that is checked.
+
+  bool operator==(const AddressGuard&) const = default;
+};
+
+// alerts.receivers.NAME, with the contents of its *_file settings, or a receiver's definition.
 struct ReceiverConfig {
   std::string name{};
   ReceiverType type{};
@@ -41,6 +50,10 @@ struct ReceiverConfig {
   std::vector<std::string> teams{};              // Whose rules may notify it. None: everyone's.
   std::map<std::string, std::string> headers{};  // Secret. By lower-case name.
   std::map<std::string, std::string> external_labels{};  // Alertmanager.
+  std::string body{};  // A webhook's template; empty: the standard body.
+  std::string content_type = "application/json";
+  std::optional<std::string> audience{};  // That owns the definition. None in the file.
+  std::optional<AddressGuard> guard{};
 
   bool operator==(const ReceiverConfig&) const = default;
 };

@@ -1,5 +1,8 @@
 #include "platform/config/receiver_settings.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -18,6 +21,7 @@ namespace {
 
 constexpr std::size_t kReceiversMax = 100;  // Each has a thread.
 constexpr std::size_t kReceiverNameMax = 64;
+constexpr const char* kMailboxExample = "expected a value such as ops@example.com";
 
 // In the order of ReceiverType.
 constexpr std::array<std::string_view, 9> kReceiverTypes = {
@@ -25,11 +29,12 @@ constexpr std::array<std::string_view, 9> kReceiverTypes = {
     "pagerduty", "discord",      "telegram", "prometheus"};
 static_assert(kReceiverTypes[static_cast<std::size_t>(ReceiverType::kPrometheus)] == "prometheus");
 
-constexpr std::array<std::string_view, 19> kReceiverSettings = {
-    "type",       "url",         "url_file",         "urls",      "token",
-    "token_file", "routing_key", "routing_key_file", "bot_token", "bot_token_file",
-    "username",   "password",    "password_file",    "ca_file",   "chat_id",
-    "from",       "to",          "require_tls",      "teams"};
+constexpr std::array<std::string_view, 21> kReceiverSettings = {
+    "type",        "url",         "url_file",         "urls",      "token",
+    "token_file",  "routing_key", "routing_key_file", "bot_token", "bot_token_file",
+    "username",    "password",    "password_file",    "ca_file",   "chat_id",
+    "from",        "to",          "require_tls",      "teams",     "body",
+    "content_type"};
 
 // These are maps, so their keys go on with a dot and a name.
 constexpr std::string_view kHeadersSetting = "headers.";
@@ -52,15 +57,22 @@ bool is_prometheus_label(const std::string& name) {
 // Reads one receiver, and notes which of its settings its type has used.
 class ReceiverReader {
  public:
-  ReceiverReader(const Settings& settings, const std::string& name)
-      : settings_(settings), prefix_(std::string(kReceiverPrefix) + name + ".") {
+  // `file` is the configuration, or null for a definition.
+  ReceiverReader(const std::string& name, const ReceiverValues& values, const Settings* file)
+      : values_(values),
+        file_(file),
+        prefix_(file == nullptr ? "" : std::string(kReceiverPrefix) + name + ".") {
     receiver_.name = name;
   }
 
   Result<ReceiverConfig> read() {
     TRY(read_type());
-    TRY(read_urls());
-    TRY(read_details());
+    if (file_ == nullptr && receiver_.type == ReceiverType::kEmail) {
+      TRY(read_defined_mail());
+    } else {
+      TRY(read_urls());
+      TRY(read_details());
+    }
     TRY(read_teams());
     TRY(read_maps());
     if (const std::string file = take("ca_file"); !file.empty()) receiver_.ca_file = located(file);
@@ -71,26 +83,28 @@ class ReceiverReader {
   }
 
  private:
-  const Settings::Value* find(std::string_view setting) const {
-    return settings_.find(prefix_ + std::string(setting));
+  const ReceiverSetting* find(std::string_view setting) const {
+    const auto found = values_.find(setting);
+    return found == values_.end() ? nullptr : &found->second;
   }
 
   std::string take(const std::string& setting) {
     used_.insert(setting);
-    return settings_.text(prefix_ + setting, "");
+    return find(setting) == nullptr ? "" : find(setting)->text;
   }
 
   // A missing setting is reported at another line of the same receiver.
   Error invalid(std::string_view setting, const std::string& why, std::string remedy = "") const {
-    const Settings::Value* value = find(setting);
-    if (value == nullptr) value = &settings_.all().lower_bound(prefix_)->second;
-    return Error{ErrorCode::kInvalidArgument, prefix_ + std::string(setting) + " " + why,
-                 std::move(remedy)}
-        .in(value->origin);
+    const ReceiverSetting* value = find(setting);
+    if (value == nullptr) value = &values_.begin()->second;
+    Error error{ErrorCode::kInvalidArgument, prefix_ + std::string(setting) + " " + why,
+                std::move(remedy)};
+    return file_ == nullptr ? std::move(error).at_line(value->line)
+                            : std::move(error).in(value->origin);
   }
 
   std::string located(const std::string& path) const {
-    return std::filesystem::path(settings_.config_path()).parent_path() / path;
+    return std::filesystem::path(file_->config_path()).parent_path() / path;
   }
 
   // `setting`, or the contents of `setting`_file.
@@ -100,7 +114,8 @@ class ReceiverReader {
     if (!text.empty() && !file.empty())
       return invalid(setting, "conflicts with " + setting + "_file", "keep one of them");
     if (text.empty() && file.empty() && is_required)
-      return invalid(setting, "is missing", "set " + setting + " or " + setting + "_file");
+      return invalid(setting, "is missing",
+                     "set " + setting + (file_ == nullptr ? "" : " or " + setting + "_file"));
     if (text.find_first_of("\r\n") != std::string::npos)
       return invalid(setting, "must be a single line");
     if (file.empty()) return text;
@@ -155,9 +170,26 @@ class ReceiverReader {
     return invalid("username", "conflicts with token", "keep one of them");
   }
 
+  Result<> read_body() {
+    receiver_.body = take("body");
+    const std::string type = take("content_type");
+    if (type.empty()) return {};
+    if (receiver_.body.empty()) return invalid("content_type", "needs a body", "set body");
+    constexpr auto kTypes =
+        std::to_array<std::string_view>({"application/json", "application/json-patch+json",
+                                         "application/x-www-form-urlencoded", "text/plain"});
+    if (std::ranges::count(kTypes, type) == 0)
+      return invalid("content_type", "is not supported",
+                     fmt::format("expected one of: {}", fmt::join(kTypes, " ")));
+    receiver_.content_type = type;
+    return {};
+  }
+
   Result<> read_details() {
     switch (receiver_.type) {
       case ReceiverType::kWebhook:
+        TRY(read_body());
+        return read_http_login();
       case ReceiverType::kAlertmanager:
       case ReceiverType::kPrometheus:
         return read_http_login();
@@ -178,9 +210,7 @@ class ReceiverReader {
   }
 
   Result<> read_maps() {
-    for (const auto& [key, value] : settings_.all()) {
-      if (!key.starts_with(prefix_)) continue;
-      const std::string setting = key.substr(prefix_.size());
+    for (const auto& [setting, value] : values_) {
       if (setting.starts_with(kHeadersSetting)) TRY(add_header(setting, value.text));
       if (setting.starts_with(kExternalLabelsSetting)) TRY(add_external_label(setting, value.text));
     }
@@ -191,7 +221,8 @@ class ReceiverReader {
     const std::string name = base::lower_case(setting.substr(kHeadersSetting.size()));
     if (receiver_.type == ReceiverType::kEmail)
       return invalid(setting, "does not apply to type email", "remove it");
-    if (!is_free_header(name))
+    // Host would choose another site at an allowed address.
+    if (!is_free_header(name) || (file_ == nullptr && name == "host"))
       return invalid(setting, "is not a header that can be set",
                      "use token or username to sign in; LynxDB sets the content headers");
     if (value.empty() || value.find_first_of("\r\n") != std::string::npos)
@@ -233,14 +264,26 @@ class ReceiverReader {
     return invalid("username", "is missing", "a password needs a username");
   }
 
-  Result<> read_mail() {
-    const std::string example = "expected a value such as ops@example.com";
-    receiver_.from = take("from");
-    if (!parse_mailbox(receiver_.from)) return invalid("from", "must be a mail address", example);
+  Result<> read_defined_mail() {
+    for (const char* setting : {"url", "from", "username", "password", "require_tls"})
+      if (find(setting) != nullptr)
+        return invalid(setting, "comes from the administrator's mail server", "set only `to`");
+    return read_recipients();
+  }
+
+  Result<> read_recipients() {
     receiver_.to = split_list(take("to"));
     const auto is_mailbox = [](const auto& text) { return parse_mailbox(text).has_value(); };
     if (receiver_.to.empty() || !std::ranges::all_of(receiver_.to, is_mailbox))
-      return invalid("to", "must be a mail address or a list of them", example);
+      return invalid("to", "must be a mail address or a list of them", kMailboxExample);
+    return {};
+  }
+
+  Result<> read_mail() {
+    receiver_.from = take("from");
+    if (!parse_mailbox(receiver_.from))
+      return invalid("from", "must be a mail address", kMailboxExample);
+    TRY(read_recipients());
     const std::string text = take("require_tls");
     const std::optional<bool> requires_tls = text.empty() ? true : parse_bool(text);
     if (!requires_tls) return invalid("require_tls", "must be true or false");
@@ -248,11 +291,38 @@ class ReceiverReader {
     return {};
   }
 
-  const Settings& settings_;
+  const ReceiverValues& values_;
+  const Settings* const file_;
   const std::string prefix_;
   ReceiverConfig receiver_;
   std::set<std::string, std::less<>> used_;
 };
+
+bool is_in_receiver_map(std::string_view setting) {
+  return setting.starts_with(kHeadersSetting) || setting.starts_with(kExternalLabelsSetting);
+}
+
+Result<> check_receiver_name(const std::string& name) {
+  const auto is_allowed = [](char c) { return base::is_alphanumeric(c) || c == '_' || c == '-'; };
+  if (name.empty() || name.size() > kReceiverNameMax || !std::ranges::all_of(name, is_allowed))
+    return Error{ErrorCode::kInvalidArgument, "invalid receiver name '" + name + "'",
+                 "use up to 64 letters, digits, - and _"};
+  return {};
+}
+
+// `key` is the setting as it was written.
+Result<> check_receiver_setting(std::string_view key, std::string_view setting) {
+  if (setting == "headers" || setting == "external_labels")
+    return Error{ErrorCode::kInvalidArgument, std::string(key) + " must be a map",
+                 "write it as {NAME: VALUE}"};
+  if (is_in_receiver_map(setting) ||
+      std::ranges::find(kReceiverSettings, setting) != kReceiverSettings.end())
+    return {};
+  const auto nearest = base::suggest(
+      setting, std::vector<std::string_view>(kReceiverSettings.begin(), kReceiverSettings.end()));
+  return Error{ErrorCode::kInvalidArgument, "unknown key '" + std::string(key) + "'",
+               nearest ? "did you mean " + *nearest + "?" : ""};
+}
 
 }  // namespace
 
@@ -262,28 +332,14 @@ std::string_view to_string(ReceiverType type) {
 
 Result<> check_receiver_key(std::string_view key) {
   const std::string_view rest = key.substr(kReceiverPrefix.size());
-  const std::string_view nested = rest.substr(rest.find('.') + 1);
-  const bool is_in_map =
-      nested.starts_with(kHeadersSetting) || nested.starts_with(kExternalLabelsSetting);
+  const bool is_in_map = is_in_receiver_map(rest.substr(rest.find('.') + 1));
   const std::size_t dot = is_in_map ? rest.find('.') : rest.rfind('.');
   const std::string name(rest.substr(0, dot));
   if (dot == std::string_view::npos)
     return Error{ErrorCode::kInvalidArgument, std::string(key) + " must be a map of settings",
                  "write, for example, " + name + ": {type: slack, url_file: slack.url}"};
-  const auto is_allowed = [](char c) { return base::is_alphanumeric(c) || c == '_' || c == '-'; };
-  if (name.empty() || name.size() > kReceiverNameMax || !std::ranges::all_of(name, is_allowed))
-    return Error{ErrorCode::kInvalidArgument, "invalid receiver name '" + name + "'",
-                 "use up to 64 letters, digits, - and _"};
-  const std::string_view setting = rest.substr(dot + 1);
-  if (setting == "headers" || setting == "external_labels")
-    return Error{ErrorCode::kInvalidArgument, std::string(key) + " must be a map",
-                 "write it as {NAME: VALUE}"};
-  if (is_in_map || std::ranges::find(kReceiverSettings, setting) != kReceiverSettings.end())
-    return {};
-  const auto nearest = base::suggest(
-      setting, std::vector<std::string_view>(kReceiverSettings.begin(), kReceiverSettings.end()));
-  return Error{ErrorCode::kInvalidArgument, "unknown key '" + std::string(key) + "'",
-               nearest ? "did you mean " + *nearest + "?" : ""};
+  TRY(check_receiver_name(name));
+  return check_receiver_setting(key, rest.substr(dot + 1));
 }
 
 bool receiver_key_needs_value(std::string_view key) {
@@ -291,21 +347,34 @@ bool receiver_key_needs_value(std::string_view key) {
 }
 
 Result<std::vector<ReceiverConfig>> read_receivers(const Settings& settings) {
-  std::set<std::string> names;
+  std::map<std::string, ReceiverValues> named;
   for (const auto& [key, value] : settings.all()) {
     if (!key.starts_with(kReceiverPrefix)) continue;
-    names.insert(key.substr(kReceiverPrefix.size(),
-                            key.find('.', kReceiverPrefix.size()) - kReceiverPrefix.size()));
-    if (names.size() > kReceiversMax)
+    const std::string rest = key.substr(kReceiverPrefix.size());
+    const std::size_t dot = rest.find('.');
+    named[rest.substr(0, dot)][rest.substr(dot + 1)] = {.text = value.text, .origin = value.origin};
+    if (named.size() > kReceiversMax)
       return Error{ErrorCode::kInvalidArgument, "alerts.receivers has more than 100 receivers",
                    "send alerts to an Alertmanager and route them there"}
           .in(value.origin);
   }
   std::vector<ReceiverConfig> receivers;
-  receivers.reserve(names.size());
-  for (const std::string& name : names)
-    receivers.push_back(TRY(ReceiverReader(settings, name).read()));
+  for (const auto& [name, values] : named)
+    receivers.push_back(TRY(ReceiverReader(name, values, &settings).read()));
   return receivers;
+}
+
+Result<ReceiverConfig> read_defined_receiver(const std::string& name,
+                                             const ReceiverValues& values) {
+  for (const auto& [setting, value] : values) {
+    Result<> checked = check_receiver_setting(setting, setting);
+    if (checked) checked = check_receiver_name(name);
+    if (checked && setting.ends_with("_file") && !is_in_receiver_map(setting))
+      checked = Error{ErrorCode::kInvalidArgument, "a definition cannot name a file of the server",
+                      "write secrets into the definition; they cannot be read back"};
+    if (!checked) return std::move(checked).error().at_line(value.line);
+  }
+  return ReceiverReader(name, values, nullptr).read();
 }
 
 Result<> check_alert_urls(const AlertsConfig& alerts, const Settings& settings) {

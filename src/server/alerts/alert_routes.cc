@@ -19,6 +19,7 @@ namespace lynxdb::server {
 Result<Response> AlertRoutes::list(const Request& request) {
   const auth::Access access(request.caller.get());
   const alerting::RuleList list = parts_.rule_lists.list(access.encode());
+  const config::AlertsConfig known = parts_.dispatcher.configuration();
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member(
@@ -28,9 +29,12 @@ Result<Response> AlertRoutes::list(const Request& request) {
       .strings(list.problems)
       .name("receivers")
       .begin_array();
-  for (const notify::ReceiverStatus& receiver : parts_.dispatcher.status())
-    if (may_notify(access, parts_.dispatcher.teams_of(receiver.name)))
-      out.begin_object().member("name", receiver.name).member("type", receiver.type).end_object();
+  for (const config::ReceiverConfig& receiver : known.receivers)
+    if (may_notify(access, receiver))
+      out.begin_object()
+          .member("name", own_receiver_name(receiver))
+          .member("type", to_string(receiver.type))
+          .end_object();
   out.end_array().name("rules").raw(list.rules).end_object();
   return data_response(text);
 }

@@ -13,6 +13,7 @@
 #include "services/auth/caller.h"
 #include "services/auth/person.h"
 #include "services/auth/token.h"
+#include "services/catalog/kinds/receiver_secrets.h"
 
 namespace lynxdb::server {
 namespace {
@@ -71,6 +72,9 @@ void add_question(const Request& request, auth::AuditRecord& record) {
     if (is_delete && std::ranges::count(kOfDeletes, name) == 0) return;
     if (name == "q" || name == "query")
       query = value;
+    else if (name == "rules" || name == "definitions")  // A file that is tested.
+      parameters +=
+          (parameters.empty() ? "" : " ") + name + "=" + catalog::without_receivers(value);
     else
       parameters.append(parameters.empty() ? "" : " ").append(name).append("=").append(value);
   };

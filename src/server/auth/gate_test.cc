@@ -56,7 +56,7 @@ class GateTest : public testing::KeysTest {
     if (is_ruler(route))
       return route.method == Method::kGet ? Who{"query", "admin", "full", "bound"}
                                           : Who{"admin", "full", "bound"};
-    if (has(route, "^/api/v1/receivers$")) return {"query", "admin", "full"};
+    if (has(route, "^/api/v1/receivers$")) return {"query", "admin", "full", "bound"};
     if (has(route, "^/api/v1/(receivers|silences)") && route.method != Method::kGet)
       return {"admin", "full", "bound"};
     if (has(route, "^/api/v1/(alerts|silences)")) return {"query", "admin", "full", "bound"};

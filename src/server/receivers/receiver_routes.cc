@@ -3,37 +3,60 @@
 #include <algorithm>
 #include <vector>
 
+#include "platform/base/suggest.h"
 #include "server/auth/gate.h"
+#include "server/auth/named_audience.h"
 #include "server/auth/upgraded_store.h"
 #include "server/http/exchange.h"
 #include "services/alerting/evaluator.h"
 #include "services/alerting/receivers.h"
-#include "services/auth/audience.h"
 #include "services/auth/caller.h"
+#include "services/notify/receiver_names.h"
 
 namespace lynxdb::server {
 namespace {
 
-void write_receiver(event::JsonWriter& out, const notify::ReceiverStatus& receiver) {
+void write_receiver_state(event::JsonWriter& out, const notify::ReceiverStatus& receiver) {
   const auto time = [](std::int64_t ns) {
     return ns == 0 ? event::ValueView() : event::ValueView::timestamp(ns);
   };
   const char* state = receiver.last_success_ns == 0 ? "unused" : "ok";
-  out.begin_object().member("name", receiver.name).member("type", receiver.type);
   out.member("state", receiver.error.empty() ? state : "failing").member("queued", receiver.queued);
   out.member("delivered", receiver.delivered).member("failed", receiver.failed);
   out.member("last_success", time(receiver.last_success_ns));
   out.member("last_failure", time(receiver.last_failure_ns));
   if (!receiver.error.empty()) out.member("error", receiver.error);
-  out.end_object();
 }
 
-Response receiver_list(const alerting::ReceiverOverview& all) {
+// The state of a shared receiver tells of other teams' messages, so only monitors see it.
+Response receiver_list(Api& api, const Request& request) {
+  api.receivers.sync();
+  const auth::Access access(request.caller.get());
+  const bool is_monitor =
+      request.caller == nullptr || request.caller->may(auth::Permission::kMonitor);
+  const alerting::ReceiverOverview all = api.receivers.overview();
+  config::AlertsConfig known = api.receivers.dispatcher().configuration();
+  std::ranges::sort(known.receivers, {}, &config::ReceiverConfig::name);
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().name("receivers").begin_array();
-  for (const notify::ReceiverStatus& receiver : all.receivers) write_receiver(out, receiver);
-  out.end_array().name("problems").strings(all.problems).end_object();
+  for (const config::ReceiverConfig& receiver : known.receivers) {
+    if (!is_monitor && !may_notify(access, receiver)) continue;
+    out.begin_object()
+        .member("name", own_receiver_name(receiver))
+        .member("type", to_string(receiver.type));
+    if (receiver.audience)
+      auth::write_owner(out.member("audience", *receiver.audience), *receiver.audience, {});
+    const auto state =
+        std::ranges::find(all.receivers, receiver.name, &notify::ReceiverStatus::name);
+    if (state != all.receivers.end() && (is_monitor || receiver.name.contains('/')))
+      write_receiver_state(out, *state);
+    out.end_object();
+  }
+  out.end_array()
+      .name("problems")
+      .strings(is_monitor ? all.problems : std::vector<std::string>())
+      .end_object();
   return data_response(text);
 }
 
@@ -50,9 +73,7 @@ Response test_response(const std::string& name, const std::string& node,
   return data_response(text);
 }
 
-// Blocks: the rule may have been stored through another node a moment ago.
 bool is_notified_by_own_rule(Api& api, const auth::Access& access, const std::string& name) {
-  if (api.catch_up) api.catch_up();
   bool is_notified = false;
   api.alerts.inspect(true, [&](const alerting::EvaluatorStatus& now) {
     is_notified = std::ranges::any_of(now.table.slots(), [&](const auto& entry) {
@@ -64,22 +85,43 @@ bool is_notified_by_own_rule(Api& api, const auth::Access& access, const std::st
   return is_notified;
 }
 
-Result<> check_receiver_test(Api& api, const Request& request, const std::string& name) {
+struct TestedReceiver {
+  std::string audience;
+  std::string receiver;  // As the dispatcher knows it.
+};
+
+Error unknown_receiver(const auth::Access& access, const config::AlertsConfig& known,
+                       const std::string& name) {
+  std::vector<std::string> names;
+  for (const config::ReceiverConfig& receiver : known.receivers)
+    if (may_notify(access, receiver)) names.push_back(own_receiver_name(receiver));
+  const auto nearest =
+      base::suggest(name, std::vector<std::string_view>(names.begin(), names.end()));
+  return {ErrorCode::kNotFound, "your rules can notify no receiver of that name",
+          nearest ? "did you mean " + *nearest + "?"
+                  : "see `lynxdb alerts receivers`; for a team's receiver, add --team"};
+}
+
+// Blocks: the receiver or its rule may have been stored through another node a moment ago.
+Result<TestedReceiver> receiver_to_test(Api& api, const Request& request, const std::string& name) {
+  if (api.catch_up) api.catch_up();
+  api.receivers.sync();
   const auth::Access access(request.caller.get());
-  if (access.may_change("", auth::Permission::kAlerts)) return {};
-  const notify::Dispatcher& dispatcher = api.receivers.dispatcher();
-  const std::vector<std::string> teams = dispatcher.teams_of(name);
-  const auto is_granted = [&](const std::string& audience) {
-    return auth::is_open_to_audience(teams, audience) &&
-           access.may_change(audience, auth::Permission::kAlerts);
+  const config::AlertsConfig known = api.receivers.dispatcher().configuration();
+  const auto has_it = [&](const std::string& audience) {
+    return notify::find_receiver(known.receivers, audience, name).has_value();
   };
-  if (!dispatcher.has_receiver(name) || std::ranges::none_of(access.audiences, is_granted))
-    return Error{ErrorCode::kNotFound, "your rules can notify no receiver of that name",
-                 "GET /api/v1/alerts lists those that they can"};
-  const std::string setting = dispatcher.receiver_tests();
-  if (!teams.empty() || setting == "any" || (setting == "auto" && is_upgraded_store(*api.sink)) ||
+  std::optional<std::string> audience = TRY(named_audience(request));
+  if (!audience) audience = TRY(access.place_for(auth::Permission::kAlerts, has_it));
+  TRY(require_change_in(request, access, *audience, auth::Permission::kAlerts));
+  const auto found = notify::find_receiver(known.receivers, *audience, name);
+  if (!found) return unknown_receiver(access, known, name);
+  const std::string& setting = known.receiver_tests;
+  if ((*found)->audience == *audience || !(*found)->teams.empty() ||
+      access.may_change("", auth::Permission::kAlerts) || setting == "any" ||
+      (setting == "auto" && is_upgraded_store(*api.sink)) ||
       is_notified_by_own_rule(api, access, name))
-    return {};
+    return TestedReceiver{*audience, (*found)->name};
   return request.caller->refuse_always(
       {ErrorCode::kForbidden,
        "the receiver '" + name + "' is not your team's, and none of your rules notifies it",
@@ -88,9 +130,13 @@ Result<> check_receiver_test(Api& api, const Request& request, const std::string
 
 }  // namespace
 
-bool may_notify(const auth::Access& access, std::span<const std::string> teams) {
+std::string own_receiver_name(const config::ReceiverConfig& receiver) {
+  return receiver.name.substr(receiver.name.find('/') + 1);
+}
+
+bool may_notify(const auth::Access& access, const config::ReceiverConfig& receiver) {
   return std::ranges::any_of(access.audiences, [&](const std::string& audience) {
-    return auth::is_open_to_audience(teams, audience);
+    return notify::find_receiver({&receiver, 1}, audience, own_receiver_name(receiver)).has_value();
   });
 }
 
@@ -101,9 +147,9 @@ std::optional<std::string> receiver_test_warning(Api& api) {
     return !key->is_revoked() && key->is_bound() &&
            auth::scope_allows(*key, auth::Permission::kAlerts);
   };
-  if (authority.mode() != auth::Mode::kEnforce || dispatcher.receiver_tests() != "auto" ||
-      dispatcher.status().empty() || !is_upgraded_store(*api.sink) ||
-      std::ranges::none_of(authority.keys().list(), is_concerned))
+  if (authority.mode() != auth::Mode::kEnforce ||
+      dispatcher.configuration().receiver_tests != "auto" || dispatcher.status().empty() ||
+      !is_upgraded_store(*api.sink) || std::ranges::none_of(authority.keys().list(), is_concerned))
     return std::nullopt;
   return "restricted keys can send test messages to every receiver that has no teams: set "
          "alerts.receiver_tests to own, or to any";
@@ -112,20 +158,22 @@ std::optional<std::string> receiver_test_warning(Api& api) {
 void add_receiver_routes(Router& router, Api& api, RouteQueue& work) {
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/receivers",
-              .needs = auth::Permission::kMonitor,
+              .needs = auth::Permission::kQuery,
               .handler =
-                  [&api](const ExchangePtr& exchange) {
-                    exchange->respond(receiver_list(api.receivers.overview()));
+                  [&api, &work](const ExchangePtr& exchange) {
+                    work.submit(exchange, [&api, exchange] {
+                      exchange->respond(receiver_list(api, exchange->request()));
+                    });
                   },
               .parameters = std::vector<std::string_view>()});
   const auto submit_test = [&api](const ExchangePtr& exchange) {
     const std::string name(exchange->request().path_parameters.get("name"));
-    if (const Result<> allowed = check_receiver_test(api, exchange->request(), name); !allowed)
-      return exchange->respond(error_response(allowed.error()));
+    const Result<TestedReceiver> tested = receiver_to_test(api, exchange->request(), name);
+    if (!tested) return exchange->respond(error_response(tested.error()));
     const auto respond = [&api, name, exchange](const Result<notify::Outcome>& outcome) {
       exchange->respond(test_response(name, api.node_name, outcome));
     };
-    if (!api.receivers.try_test(name, respond))
+    if (!api.receivers.try_test(tested->audience, tested->receiver, respond))
       exchange->respond(
           error_response(Error{ErrorCode::kOverloaded, "too many receiver tests are running"}));
   };
@@ -136,7 +184,7 @@ void add_receiver_routes(Router& router, Api& api, RouteQueue& work) {
                   [&work, submit_test](const ExchangePtr& exchange) {
                     work.submit(exchange, [submit_test, exchange] { submit_test(exchange); });
                   },
-              .parameters = std::vector<std::string_view>(),
+              .parameters = {{"team", "audience"}},
               .is_harmless = true});
 }
 

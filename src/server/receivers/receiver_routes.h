@@ -2,9 +2,9 @@
 #pragma once
 
 #include <optional>
-#include <span>
 #include <string>
 
+#include "platform/config/alerts_config.h"
 #include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
 #include "services/auth/access.h"
@@ -13,8 +13,10 @@ namespace lynxdb::server {
 
 void add_receiver_routes(Router& router, Api& api, RouteQueue& work);
 
-// Whether some rule of the caller's could notify a receiver that has these `teams`.
-bool may_notify(const auth::Access& access, std::span<const std::string> teams);
+// Whether some rule of the caller's could notify the receiver.
+bool may_notify(const auth::Access& access, const config::ReceiverConfig& receiver);
+// As those rules name it.
+std::string own_receiver_name(const config::ReceiverConfig& receiver);
 
 // While an upgraded store lets bound keys test every receiver, and the operator has not chosen
 // that.

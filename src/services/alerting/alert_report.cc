@@ -66,11 +66,9 @@ std::string rule_error(const EvaluatorStatus& status, const RuleSlot& slot) {
 
 std::string delivery_error(const EvaluatorStatus& status, const RuleSlot& slot) {
   for (const std::string& receiver : slot.rule->notify)
-    if (status.needs_receivers && !status.dispatcher.has_receiver(receiver))
-      return fmt::format("receiver '{}' is not configured; add it to alerts.receivers", receiver);
-  for (const std::string& receiver : slot.rule->notify)
-    if (!auth::is_open_to_audience(status.dispatcher.teams_of(receiver), slot.audience))
-      return fmt::format("receiver '{}' is restricted to other teams; notify another", receiver);
+    if (const auto found = status.dispatcher.resolve(slot.audience, receiver);
+        !found && (status.needs_receivers || found.error().code != ErrorCode::kNotFound))
+      return found.error().message + "; " + found.error().suggestion;
   if (!slot.state) return {};
   if (has_recent_drop(*slot.state, status.now_ns))
     return fmt::format(

@@ -33,28 +33,28 @@ Result<> add_samples(const alerts::Runner& runner, const alerts::Rule& rule,
 void Evaluator::offer_notices(const RuleSlotPtr& slot) {
   if (!slot->state) return;
   notify::Dispatcher& dispatcher = parts_.dispatcher;
-  // The receiver may have been restricted since the rule was stored.
-  const auto is_closed = [&](const std::string& receiver) {
-    return !auth::is_open_to_audience(dispatcher.teams_of(receiver), slot->audience);
-  };
   // Reminders must not announce what is not committed, but ending them is always safe.
   const bool is_committed = !slot->must_commit && slot->history.empty();
   if (slot->has_new_firing_set && (is_committed || slot->is_deleted)) {
     slot->has_new_firing_set = false;
-    std::vector<std::string> receivers = slot->state->receivers;
-    std::erase_if(receivers, is_closed);
+    std::vector<std::string> receivers;
+    for (const std::string& name : slot->state->receivers)
+      if (const auto receiver = dispatcher.resolve(slot->audience, name))
+        receivers.push_back(*receiver);
     dispatcher.set_firing(receivers, firing_set_of(*slot, dispatcher.external_url()));
   }
   if (parts_.clock.monotonic() < slot->offer_at) return;
   for (const alerts::Notice* notice : alerts::sendable(*slot->state)) {
-    if (slot->offered.contains(notice->id) &&
+    const Result<std::string> receiver = dispatcher.resolve(slot->audience, notice->receiver);
+    if (receiver && slot->offered.contains(notice->id) &&
         std::ranges::count(slot->state->outbox, notice->receiver, &alerts::Notice::receiver) > 1)
-      dispatcher.hurry(notice->receiver, notice->id);
+      dispatcher.hurry(*receiver, notice->id);
     if (!slot->sendable.contains(notice->id) || slot->offered.contains(notice->id)) continue;
-    if (is_closed(notice->receiver))
+    // The receiver may have been restricted since the rule was stored.
+    if (!receiver && receiver.error().code == ErrorCode::kForbidden)
       return finish_delivery(*slot, std::string(notice->id),
                              {.error = "it is restricted to other teams"});
-    if (dispatcher.has_receiver(notice->receiver)) {
+    if (receiver) {
       slot->offered.insert(notice->id);
       submit(
           workers_->deliveries, slot,
@@ -99,7 +99,8 @@ void Evaluator::deliver(const Job& job, const alerts::Notice& notice, notify::Me
     const base::MutexLock done_lock(mutex_);
     finish_delivery(*owner, id, outcome);
   };
-  if (parts_.dispatcher.send(notice.receiver, std::move(message), done)) return;
+  const Result<std::string> receiver = parts_.dispatcher.resolve(slot.audience, notice.receiver);
+  if (receiver && parts_.dispatcher.send(*receiver, std::move(message), done)) return;
   slot.offered.erase(notice.id);
   slot.offer_at = parts_.clock.monotonic() + kFullQueueDelay;
 }

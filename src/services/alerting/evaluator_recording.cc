@@ -12,7 +12,6 @@
 #include "services/alerting/evaluator.h"
 #include "services/alerts/logql_rule.h"
 #include "services/alerts/recording.h"
-#include "services/auth/audience.h"
 #include "services/auth/tenant.h"
 #include "services/notify/remote_write.h"
 #include "services/notify/verdict.h"
@@ -39,15 +38,12 @@ std::int64_t last_sample_life_ns(const alerts::Rule& rule) {
   return std::min(rule.interval_ns, 2 * alerts::kMinuteNs);
 }
 
-Result<> check_write_target(const notify::Dispatcher& dispatcher, const std::string& receiver,
-                            const std::string& audience) {
-  if (!dispatcher.takes_samples(receiver))
-    return Error{ErrorCode::kNotFound,
-                 fmt::format("there is no receiver '{}' of type prometheus", receiver),
-                 "add it to alerts.receivers, or name another in `write_to`"};
-  if (auth::is_open_to_audience(dispatcher.teams_of(receiver), audience)) return {};
-  return Error{ErrorCode::kForbidden,
-               fmt::format("receiver '{}' is restricted to other teams", receiver),
+Result<std::string> find_write_target(const notify::Dispatcher& dispatcher, const std::string& name,
+                                      const std::string& audience) {
+  const std::string receiver = TRY(dispatcher.resolve(audience, name));
+  if (dispatcher.takes_samples(receiver)) return receiver;
+  return Error{ErrorCode::kNotFound,
+               fmt::format("there is no receiver '{}' of type prometheus", name),
                "name another in `write_to`"};
 }
 
@@ -170,7 +166,7 @@ Result<> Evaluator::prepare_recording(const Job& job, Recording& attempt) {
     takes_turns = backlogged_.contains(auth::tenant_of({.rule_audience = slot.audience})) ||
                   queued_ticks(rule, *slot.state, view->taken_ns) > 1;
   }
-  TRY(check_write_target(parts_.dispatcher, rule.write_to, slot.audience));
+  TRY(find_write_target(parts_.dispatcher, rule.write_to, slot.audience));
   query::CpuShare cpu;
   alerts::Runner runner = TRY(runner_for(job, *view, kRecordingTimeout));
   if (takes_turns) runner.options.cpu = &cpu;
@@ -197,9 +193,10 @@ Result<> Evaluator::send_recording(const Job& job, Recording& attempt) {
       return {};
   }
   const std::string& receiver = job.rule->write_to;
-  TRY(check_write_target(parts_.dispatcher, receiver, job.slot->audience));
+  const std::string target =
+      TRY(find_write_target(parts_.dispatcher, receiver, job.slot->audience));
   const notify::Verdict verdict =
-      parts_.dispatcher.write(receiver, attempt.request.body, alerts::loki_tenant_of(*job.rule));
+      parts_.dispatcher.write(target, attempt.request.body, alerts::loki_tenant_of(*job.rule));
   attempt.is_written = verdict.action == WriteAction::kAccepted;
   if (attempt.is_written) return {};
   attempt.is_hopeless = verdict.action != WriteAction::kRetry;

@@ -22,9 +22,9 @@ class EvaluatorTest : public queries::testing::ServiceTest {
     Node(EvaluatorTest& test, const std::string& name)
         : entry(test.register_node(name)),
           messenger(test.network_.add(name)),
-          receivers(
-              {messenger, test.clock_, test.log_, name, [this] { return evaluator.may_send(); }},
-              {}),
+          receivers({messenger, test.clock_, test.log_, name,
+                     [this] { return evaluator.may_send(); }, *test.metadata_},
+                    {}),
           evaluator({*test.metadata_, test.queries_, receivers.dispatcher(), test.events_,
                      test.audit_, test.clock_, name, [this] { return has_quorum; }, test.log_}),
           lists(evaluator, messenger, {}) {}

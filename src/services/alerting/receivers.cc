@@ -3,12 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "services/catalog/kinds/allowlist.h"
+#include "services/catalog/kinds/receiver.h"
+
 namespace lynxdb::alerting {
 namespace {
 
-constexpr std::size_t kReceiverTestThreads = 2;
+constexpr std::size_t kReceiverTestThreads = 4;
 constexpr std::size_t kReceiverTestsWaitingMax = 2;
 constexpr std::chrono::milliseconds kReceiverReportInterval{3000};
+constexpr std::chrono::milliseconds kReceiverSyncInterval{250};
 
 bool can_evaluate_rules(const config::ClusterConfig& cluster) {
   return !cluster.enabled || std::ranges::count(cluster.roles, "query") > 0;
@@ -20,6 +24,7 @@ Receivers::Receivers(Parts parts, const config::ClusterConfig& cluster)
     : node_name_(std::move(parts.node_name)),
       can_evaluate_(can_evaluate_rules(cluster)),
       messenger_(parts.messenger),
+      metadata_(parts.metadata),
       dispatcher_({.clock = &parts.clock,
                    .log = std::move(parts.log),
                    .may_send = std::move(parts.may_send)}),
@@ -28,7 +33,31 @@ Receivers::Receivers(Parts parts, const config::ClusterConfig& cluster)
       [this](const GetReceivers&) { return ReceiverReply{report()}; });
 }
 
+void Receivers::reload(const config::ServerConfig& config) {
+  {
+    const base::MutexLock lock(sync_mutex_);
+    configured_ = config.alerts;
+    synced_revision_.reset();
+  }
+  sync();
+}
+
+void Receivers::sync() {
+  const base::MutexLock lock(sync_mutex_);
+  const metadata::Records records = metadata_.state()->records;
+  const std::uint64_t revision = std::max(records.revision(catalog::kReceiverKind.name),
+                                          records.revision(catalog::kAllowlistKind.name));
+  if (std::exchange(synced_revision_, revision) == revision) return;
+  config::AlertsConfig all = configured_;
+  all.receivers = catalog::all_receivers(records, configured_);
+  dispatcher_.configure(all);
+}
+
 void Receivers::start() {
+  syncer_.start([this] {
+    sync();
+    return kReceiverSyncInterval;
+  });
   if (!messenger_.is_in_cluster()) return;
   asker_.start([this] {
     ask_other_nodes();
@@ -36,16 +65,27 @@ void Receivers::start() {
   });
 }
 
-bool Receivers::try_test(std::string receiver, std::function<void(Result<notify::Outcome>)> done) {
-  return tests_.try_submit([this, receiver = std::move(receiver), done = std::move(done)] {
-    done(dispatcher_.test(receiver));
-  });
+bool Receivers::try_test(const std::string& audience, std::string receiver,
+                         std::function<void(Result<notify::Outcome>)> done) {
+  const auto test = [this, audience, receiver = std::move(receiver), done = std::move(done)] {
+    Result<notify::Outcome> outcome = dispatcher_.test(receiver);
+    {
+      const base::MutexLock ended(mutex_);
+      testing_.erase(audience);
+    }
+    done(std::move(outcome));
+  };
+  const base::MutexLock lock(mutex_);
+  if (testing_.contains(audience) || !tests_.try_submit(test)) return false;
+  if (!audience.empty()) testing_.insert(audience);
+  return true;
 }
 
 void Receivers::stop() {
   dispatcher_.stop();
   tests_.stop();
   asker_.stop();
+  syncer_.stop();
 }
 
 ReceiverReport Receivers::report() const {

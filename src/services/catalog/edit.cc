@@ -87,23 +87,34 @@ Result<> plan_put(const metadata::State& state, const Edit& request, const Defin
                   std::int64_t now_ns, Plan& plan) {
   const metadata::RecordPtr before =
       find_definition(state, put.kind->name, put.name, put.kind->audience_for(request.audience));
+  Result<Sealed> sealed = put.kind->seal == nullptr
+                              ? Sealed{put.text}
+                              : put.kind->seal(put.text, before ? before->attributes : "");
+  if (!sealed)
+    return std::move(sealed).error().in(fmt::format("{} '{}'", put.kind->name, put.name));
+  const bool has_same_text = before && before->body == sealed->text;
+  const bool has_new_secrets =
+      has_same_text && put.kind->seal != nullptr && before->attributes != sealed->secrets;
   const bool resumes = before && auth::decode_ownership(before->ownership).is_paused;
   // An export holds colleagues' searches, which applying it must not sign or make prunable.
   const bool takes_over =
       before && request.from_apply && !before->from_apply && put.kind->name != kSearchKind.name;
   const bool is_same =
-      before && before->body == put.text && !resumes && !request.undrops && !takes_over;
+      has_same_text && !has_new_secrets && !resumes && !request.undrops && !takes_over;
   const Change::Action action = is_same  ? Change::Action::kUnchanged
                                 : before ? Change::Action::kUpdate
                                          : Change::Action::kCreate;
-  Change& change = plan.changes.emplace_back(Change{action, put.kind, put.name, before, put.text});
+  Change& change =
+      plan.changes.emplace_back(Change{action, put.kind, put.name, before, sealed->text});
+  change.attributes = sealed->secrets;
+  if (has_new_secrets) change.reason = "its secrets change";
   const metadata::RecordPtr origin =
       request.renames ? TRY(find_renamed(state, request, put)) : before;
   if (!is_same) TRY(sign_change(request, origin.get(), now_ns, change));
   if (resumes) change.reason = "its paused rules run again, with you as their author";
   if (before && request.undrops) change.reason = "the dropped one takes its place";
   plan.warnings.insert(plan.warnings.end(), put.warnings.begin(), put.warnings.end());
-  if (before && before->body != put.text && before->from_apply != request.from_apply)
+  if (before && !has_same_text && before->from_apply != request.from_apply)
     plan.warnings.push_back(fmt::format(
         "{} '{}' {}", put.kind->name, put.name,
         request.from_apply ? "was last changed outside `lynxdb apply`; this replaces that change"

@@ -119,7 +119,7 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
                                                    queries.counters().started};
             }),
       receivers({messenger, parts.clock, parts.log, parts.node_name,
-                 [this] { return evaluator.may_send(); }},
+                 [this] { return evaluator.may_send(); }, parts.metadata},
                 config.cluster),
       evaluator({parts.metadata, queries, receivers.dispatcher(), parts.sink, authority.audit(),
                  parts.clock, parts.node_name, parts.catch_up, parts.log}),

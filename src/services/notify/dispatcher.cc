@@ -7,10 +7,9 @@
 #include <utility>
 
 #include "platform/base/random_id.h"
-#include "platform/base/suggest.h"
-#include "services/auth/audience.h"
 #include "services/notify/heartbeat.h"
 #include "services/notify/normalize.h"
+#include "services/notify/receiver_names.h"
 #include "services/notify/receiver_queue.h"
 #include "services/notify/text.h"
 
@@ -40,8 +39,10 @@ void Dispatcher::configure(const config::AlertsConfig& config) {
     for (const config::ReceiverConfig& receiver : config.receivers) {
       queues_.insert(removed.extract(receiver.name));
       std::shared_ptr<ReceiverQueue>& queue = queues_[receiver.name];
+      DispatcherOptions options = options_;
+      if (receiver.audience) options.queue_bytes_max /= 8;  // There can be many more of them.
       if (queue == nullptr)
-        queue = std::make_shared<ReceiverQueue>(options_, receiver, config.external_url);
+        queue = std::make_shared<ReceiverQueue>(options, receiver, config.external_url);
       queue->configure(receiver, config.external_url);
     }
     if (config.heartbeat_url != config_.heartbeat_url) old_heartbeat.swap(heartbeat_);
@@ -51,15 +52,13 @@ void Dispatcher::configure(const config::AlertsConfig& config) {
   }
   for (const auto& [name, queue] : removed) {
     queue->stop();
-    queue->fail_all("receiver " + name + " was removed from the configuration");
+    queue->fail_all("receiver " + name + " was removed");
   }
 }
 
 Result<std::string> Dispatcher::resolve(std::string_view audience, const std::string& name) const {
-  if (!has_receiver(name))
-    return Error{ErrorCode::kNotFound, "there is no receiver '" + name + "'"};
-  if (auth::is_open_to_audience(teams_of(name), audience)) return name;
-  return Error{ErrorCode::kForbidden, "receiver '" + name + "' is restricted to other teams"};
+  const base::MutexLock lock(mutex_);
+  return TRY(find_receiver(config_.receivers, audience, name))->name;
 }
 
 Result<> Dispatcher::send(const std::string& receiver, Message message, Done done) {
@@ -124,26 +123,15 @@ bool Dispatcher::takes_samples(const std::string& receiver) const {
   return found != config_.receivers.end() && found->type == config::ReceiverType::kPrometheus;
 }
 
-bool Dispatcher::has_receiver(const std::string& name) const {
-  const base::MutexLock lock(mutex_);
-  return queues_.contains(name);
-}
-
 bool Dispatcher::is_alertmanager(const std::string& receiver) const {
   const base::MutexLock lock(mutex_);
   const auto found = std::ranges::find(config_.receivers, receiver, &config::ReceiverConfig::name);
   return found != config_.receivers.end() && found->type == config::ReceiverType::kAlertmanager;
 }
 
-std::vector<std::string> Dispatcher::teams_of(const std::string& receiver) const {
+config::AlertsConfig Dispatcher::configuration() const {
   const base::MutexLock lock(mutex_);
-  const auto found = std::ranges::find(config_.receivers, receiver, &config::ReceiverConfig::name);
-  return found == config_.receivers.end() ? std::vector<std::string>() : found->teams;
-}
-
-std::string Dispatcher::receiver_tests() const {
-  const base::MutexLock lock(mutex_);
-  return config_.receiver_tests;
+  return config_;
 }
 
 std::vector<ReceiverStatus> Dispatcher::status() const {
@@ -167,6 +155,7 @@ std::string Dispatcher::fingerprint() const {
   const base::MutexLock lock(mutex_);
   std::string text;
   for (const config::ReceiverConfig& one : config_.receivers) {
+    if (one.audience) continue;
     const bool token_is_address = one.type == config::ReceiverType::kPagerDuty;
     absl::StrAppend(&text, one.name, "\n", std::string(to_string(one.type)), "\n",
                     absl::StrJoin(one.urls, " "), "\n", absl::StrJoin(one.to, " "), "\n",
@@ -193,12 +182,7 @@ Result<std::shared_ptr<ReceiverQueue>> Dispatcher::find(const std::string& recei
   const base::MutexLock lock(mutex_);
   if (is_stopped_) return Error{ErrorCode::kCancelled, "the server is shutting down"};
   if (const auto found = queues_.find(receiver); found != queues_.end()) return found->second;
-  std::vector<std::string_view> names;
-  for (const auto& [name, queue] : queues_) names.emplace_back(name);
-  const auto nearest = base::suggest(receiver, names);
-  return Error{ErrorCode::kNotFound, "unknown receiver '" + one_line(receiver, 100) + "'",
-               nearest ? "did you mean " + *nearest + "?"
-                       : "add it to alerts.receivers in the server's configuration"};
+  return Error{ErrorCode::kNotFound, "unknown receiver '" + one_line(receiver, 100) + "'"};
 }
 
 Dispatcher::Queues Dispatcher::all_queues() const {

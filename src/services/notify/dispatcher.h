@@ -74,7 +74,7 @@ class Dispatcher {
   Dispatcher(const Dispatcher&) = delete;
   Dispatcher& operator=(const Dispatcher&) = delete;
 
-  // At start and on every reload. A changed receiver keeps its queue and retries at once. The
+  // At start and after every change. A changed receiver keeps its queue and retries at once. The
   // messages of a removed one fail.
   void configure(const config::AlertsConfig& config) EXCLUDES(mutex_);
 
@@ -118,15 +118,12 @@ class Dispatcher {
                 const std::string& tenant = "") EXCLUDES(mutex_);
   bool takes_samples(const std::string& receiver) const EXCLUDES(mutex_);
 
-  bool has_receiver(const std::string& name) const EXCLUDES(mutex_);
-  // Those that the receiver is restricted to; none if it is open to all, or unknown.
-  std::vector<std::string> teams_of(const std::string& receiver) const EXCLUDES(mutex_);
-  std::string receiver_tests() const EXCLUDES(mutex_);          // alerts.receiver_tests
+  config::AlertsConfig configuration() const EXCLUDES(mutex_);  // With its secrets.
   std::vector<ReceiverStatus> status() const EXCLUDES(mutex_);  // By name.
   std::string heartbeat_error() const EXCLUDES(mutex_);         // Empty unless the last one failed.
   // http.external_url without a final slash, or empty. Links start with it.
   std::string external_url() const EXCLUDES(mutex_);
-  // Equal on nodes whose receivers have the same names, types and destinations.
+  // Equal on nodes whose files give receivers the same names, types and destinations.
   std::string fingerprint() const EXCLUDES(mutex_);
 
   // Like drop_all(), and returns once no `done` runs any more. Idempotent; the destructor calls it.

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <set>
 
+#include "services/notify/body_template.h"
 #include "services/notify/encoders/encoder.h"
 #include "services/notify/smtp.h"
+#include "services/notify/text.h"
 #include "services/notify/transport.h"
 
 namespace lynxdb::notify {
@@ -28,6 +30,13 @@ Verdict Sender::send(const config::ReceiverConfig& receiver, const std::string& 
                      const std::string& body, const std::string& tenant) {
   if (!receiver.error.empty()) return {Verdict::Action::kRetry, receiver.error};
   follow(receiver);
+  if (!receiver.body.empty()) {
+    const Result<std::string> own = render_body(receiver, body);
+    if (own) return send_to(receiver, receiver.urls.front(), message_id, *own, tenant);
+    // The message may only be too large for the template.
+    return {Verdict::Action::kShorten,
+            "the body's template failed: " + one_line(own.error().message, 200)};
+  }
   if (receiver.urls.size() == 1)
     return send_to(receiver, receiver.urls.front(), message_id, body, tenant);
   std::set<std::size_t> skipped;

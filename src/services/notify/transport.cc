@@ -14,6 +14,7 @@
 #include "platform/client/address.h"
 #include "platform/config/receiver_values.h"
 #include "platform/curl/handles.h"
+#include "services/notify/address_guard.h"
 #include "services/notify/smtp.h"
 
 namespace lynxdb::notify {
@@ -74,6 +75,12 @@ class CurlTransfer {
     reply_.status = easy_.status();
     reply_.has_timed_out = code == CURLE_OPERATION_TIMEDOUT;
     if (code != CURLE_OK) reply_.failure = failure_text(code);
+    if (code == CURLE_COULDNT_CONNECT && has_refused_address_ && !has_opened_socket_)
+      reply_.failure =
+          "the host's address is not public; ask an administrator to add it to the `networks` of "
+          "the host's allowlist";
+    if (code == CURLE_PEER_FAILED_VERIFICATION && transfer_.receiver.guard)
+      reply_.failure = "the server does not trust the certificate, or it is for another host";
     return reply_;
   }
 
@@ -100,6 +107,12 @@ class CurlTransfer {
     set(CURLOPT_PROTOCOLS_STR, is_mail() ? "smtp,smtps" : "http,https");
     set(CURLOPT_FORBID_REUSE, 1L);  // So that SMTP's QUIT is part of the transfer.
     if (is_mail() || client::is_loopback(transfer_.url)) set(CURLOPT_PROXY, "");
+    if (receiver.guard) {
+      // A proxy resolves the name itself, out of the guard's sight.
+      if (!receiver.guard->uses_proxy) set(CURLOPT_PROXY, "");
+      set(CURLOPT_OPENSOCKETFUNCTION, &open_guarded_socket);
+      set(CURLOPT_OPENSOCKETDATA, this);
+    }
     easy_.trust_authorities_of_environment();
     if (!receiver.ca_file.empty()) set(CURLOPT_CAINFO, receiver.ca_file.c_str());
     if (!receiver.username.empty()) {
@@ -123,7 +136,7 @@ class CurlTransfer {
       list_.add("X-Prometheus-Remote-Write-Version: 0.1.0");
       list_.add("User-Agent: lynxdb/" LYNXDB_RELEASE);
     } else if (!transfer_.body.empty()) {
-      list_.add("Content-Type: application/json");
+      list_.add("Content-Type: " + transfer_.receiver.content_type);
     }
     list_.add("Expect:");
     set(CURLOPT_HTTPHEADER, list_.get());
@@ -163,6 +176,22 @@ class CurlTransfer {
     set(CURLOPT_DEBUGFUNCTION, &take_command);
     set(CURLOPT_DEBUGDATA, this);
     set(CURLOPT_VERBOSE, 1L);
+  }
+
+  // Sees each address that libcurl is about to connect to, whatever the name resolved to before.
+  static curl_socket_t open_guarded_socket(void* self, curlsocktype /*purpose*/,
+                                           curl_sockaddr* peer) {
+    auto& transfer = *static_cast<CurlTransfer*>(self);
+    const void* const generic = &peer->addr;
+    const base::IpAddress address =
+        peer->family == AF_INET6
+            ? base::IpAddress::of_bytes(&static_cast<const sockaddr_in6*>(generic)->sin6_addr, 16)
+            : base::IpAddress::of_bytes(&static_cast<const sockaddr_in*>(generic)->sin_addr, 4);
+    const bool is_allowed = may_connect(*transfer.transfer_.receiver.guard, address);
+    transfer.has_opened_socket_ |= is_allowed;
+    transfer.has_refused_address_ |= !is_allowed;
+    return is_allowed ? ::socket(peer->family, peer->socktype | SOCK_CLOEXEC, peer->protocol)
+                      : CURL_SOCKET_BAD;
   }
 
   // An address that does not answer is given up after about seven seconds, for the next one.
@@ -221,6 +250,8 @@ class CurlTransfer {
   const base::Clock::Monotonic began_;
   SmtpDialogue dialogue_;
   bool is_overdue_ = false;
+  bool has_opened_socket_ = false;
+  bool has_refused_address_ = false;
   Reply reply_;
   CURLcode setup_ = CURLE_OK;
   curl::List list_;

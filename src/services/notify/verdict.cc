@@ -1,6 +1,7 @@
 #include "services/notify/verdict.h"
 
 #include <absl/strings/ascii.h>
+#include <absl/strings/escaping.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_replace.h>
 #include <absl/strings/str_split.h>
@@ -10,6 +11,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "platform/base/percent_encoding.h"
 #include "services/notify/text.h"
 
 namespace lynxdb::notify {
@@ -49,7 +51,8 @@ std::string excerpt(const config::ReceiverConfig& receiver, const std::string& b
       if (part.size() >= kSecretBytesMin) secrets.emplace_back(part, "***");
   };
   for (const auto& [name, value] : receiver.headers) add_parts(value);
-  for (const std::string& url : receiver.urls) add_parts(url);
+  for (const std::string& url : receiver.urls) add_parts(url + " " + base::percent_decode(url));
+  add_parts(absl::Base64Escape(receiver.username + ":" + receiver.password));
   for (const std::string* secret : {&receiver.token, &receiver.password}) {
     if (!secret->empty()) secrets.emplace_back(*secret, "***");
     add_parts(*secret);

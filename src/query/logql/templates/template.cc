@@ -11,6 +11,7 @@
 
 #include "query/logql/templates/format.h"
 #include "query/logql/templates/functions.h"
+#include "query/logql/templates/json_template.h"
 #include "query/logql/templates/tree.h"
 
 namespace lynxdb::logql::templates {
@@ -31,6 +32,11 @@ class Renderer {
         variables_(tree.slot_count),
         out_(out),
         start_(out.size()) {}
+
+  void read_from(const Map& object, const Printer& printer) {
+    object_ = &object;
+    printer_ = &printer;
+  }
 
   Result<Flow> run(const std::vector<Statement>& statements, const Value& dot) {
     for (const Statement& statement : statements)
@@ -55,7 +61,12 @@ class Renderer {
       case kContinue:
         return Flow::kContinue;
       case kPrint:
-        TRY(print(value));
+        if (printer_ == nullptr || statement.value.kind == Node::Kind::kString) {
+          TRY(print(value));
+        } else {
+          TRY((*printer_)(value, scratch_, out_));
+          TRY(Scratch::check_size(out_.size()));
+        }
         break;
       case kAssign:
         break;
@@ -112,6 +123,7 @@ class Renderer {
       case Node::Kind::kString:
         return std::string_view(node.text);
       case Node::Kind::kLabel:
+        if (object_ != nullptr) return object_->at(node.text);
         return label_value(input_.labels, node.text);
       case Node::Kind::kLabels:
         return all_labels();
@@ -130,6 +142,7 @@ class Renderer {
   }
 
   Value all_labels() {
+    if (object_ != nullptr) return object_;
     if (labels_ == nullptr) {
       labels_ = &scratch_.new_map();
       labels_->is_labels = true;
@@ -180,6 +193,8 @@ class Renderer {
   std::vector<Value> variables_;
   std::vector<Value> stack_;  // The arguments of the calls under way.
   Map* labels_ = nullptr;
+  const Map* object_ = nullptr;  // Takes the place of the labels.
+  const Printer* printer_ = nullptr;
   std::string& out_;
   std::size_t start_;
 };
@@ -234,6 +249,22 @@ class TreeTemplate final : public Template {
 };
 
 }  // namespace
+
+Result<std::string> render_over_json(const Tree& tree, std::string_view object,
+                                     const Printer& printer) {
+  const Labels none;
+  const TemplateInput input{none, object};
+  Scratch scratch(kWorkMax);
+  const Value text = object;
+  const Value root = TRY(from_json({{&text, 1}, input, scratch}));
+  if (!std::holds_alternative<const Map*>(root)) return render_error("the data is no JSON object");
+  std::string out;
+  Renderer renderer(tree, input, scratch, out);
+  renderer.read_from(*std::get<const Map*>(root), printer);
+  TRY(renderer.run(tree.statements, root));
+  return out;
+}
+
 }  // namespace lynxdb::logql::templates
 
 namespace lynxdb::logql {

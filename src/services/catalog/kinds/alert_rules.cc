@@ -228,7 +228,7 @@ Result<> read_recording_keys(const RuleKeys& keys, Rule& rule) {
   if (const Node* const node = keys["write_to"]) {
     const std::vector<std::string> names = TRY(read_rule_names(node));
     if (names.size() != 1 || names.front().find('/') != std::string::npos)
-      return node->error("invalid write_to", "name one of the server's alerts.receivers");
+      return node->error("invalid write_to", "name a receiver of type prometheus");
     rule.write_to = names.front();
   }
   TRY(read_recorded_labels(keys.group.find("labels"), rule.labels));

@@ -15,8 +15,10 @@
 #include "services/auth/audience.h"
 #include "services/auth/reads.h"
 #include "services/catalog/kinds/loki_groups.h"
+#include "services/catalog/kinds/receiver.h"
 #include "services/catalog/kinds/role.h"
 #include "services/catalog/kinds/rule_renames.h"
+#include "services/notify/receiver_names.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -101,20 +103,22 @@ std::vector<metadata::View> views_for_warnings(const Proposal& proposal) {
   return *std::move(stored);
 }
 
-Result<> check_receivers(const Proposal& proposal, const alerts::Rule& rule) {
-  for (const config::ReceiverConfig& receiver : proposal.config.alerts.receivers) {
-    const bool notifies = std::ranges::count(rule.notify, receiver.name) > 0;
-    const bool writes = rule.write_to == receiver.name;
-    if ((notifies || writes) && !auth::is_open_to_audience(receiver.teams, proposal.audience))
-      return Error{ErrorCode::kForbidden,
-                   fmt::format("rule {} may not {} the receiver '{}', which is restricted to "
-                               "other teams",
-                               state_name(rule), writes ? "write to" : "notify", receiver.name),
-                   "use another receiver, or have your team added to its `teams`"};
-    if (receiver.type == config::ReceiverType::kPrometheus ? notifies : writes)
+// Adds those that do not exist yet to `missing`.
+Result<> check_receivers(std::span<const config::ReceiverConfig> all, std::string_view audience,
+                         const alerts::Rule& rule, std::set<std::string>& missing) {
+  std::vector<std::string> names = rule.notify;
+  if (rule.is_recording()) names.push_back(rule.write_to);
+  for (const std::string& name : names) {
+    auto found = notify::find_receiver(all, audience, name);
+    if (!found && found.error().code != ErrorCode::kNotFound)
+      return std::move(found).error().in("rule " + state_name(rule));
+    if (!found) missing.insert(name);
+    if (found && ((*found)->type == config::ReceiverType::kPrometheus
+                      ? std::ranges::contains(rule.notify, name)
+                      : name == rule.write_to))
       return Error{ErrorCode::kInvalidArgument,
                    fmt::format("rule {} cannot use the receiver '{}', whose type is {}",
-                               state_name(rule), receiver.name, to_string(receiver.type)),
+                               state_name(rule), name, to_string((*found)->type)),
                    "`write_to` takes the type prometheus, and `notify` all others"};
   }
   return {};
@@ -142,7 +146,8 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
   TRY(check_expanded_rules(proposal));
   Effects effects;
   std::optional<Result<query::LogPosition>> log_end;
-  std::set<std::string> receivers;
+  const auto receivers = all_receivers(proposal.after, proposal.config.alerts);
+  std::set<std::string> missing;
   std::vector<metadata::RecordChange> new_states;
   forget_deleted_groups(proposal, effects);
   const auth::RoleSet roles = auth::is_role_audience(proposal.audience)
@@ -156,10 +161,8 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
     const std::vector<alerts::Rule> rules = TRY(read_rules(record->body, definitions));
     const std::set<std::string> renamed = follow_renames(proposal, *record, rules, effects);
     for (const alerts::Rule& rule : rules) {
-      TRY(check_receivers(proposal, rule));
+      TRY(check_receivers(receivers, proposal.audience, rule, missing));
       warn_about_view_buckets(stored_views, rule, effects);
-      receivers.insert(rule.notify.begin(), rule.notify.end());
-      if (rule.is_recording()) receivers.insert(rule.write_to);
       const std::string name = state_name(rule);
       if (!proposal.log_end || renamed.contains(rule.name) ||
           proposal.after.find(alerts::kStateKind, name, record->audience))
@@ -187,10 +190,9 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
     effects.warnings.push_back(
         "the new rules start at their first evaluation and can miss events until then: " +
         log_end->error().message);
-  for (const auto& configured : proposal.config.alerts.receivers) receivers.erase(configured.name);
-  for (const std::string& name : receivers)
+  for (const std::string& name : missing)
     effects.notes.push_back(fmt::format(
-        "receiver '{}' is not configured; its messages wait until alerts.receivers has it", name));
+        "receiver '{}' is not configured; its messages wait until it is defined", name));
   return effects;
 }
 

@@ -1,0 +1,172 @@
+#include "services/catalog/kinds/receiver.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "platform/config/receiver_settings.h"
+#include "platform/config/server_config.h"
+#include "platform/curl/url.h"
+#include "services/auth/access.h"
+#include "services/auth/audience.h"
+#include "services/auth/reads.h"
+#include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/allowlist.h"
+#include "services/catalog/kinds/receiver_secrets.h"
+#include "services/catalog/kinds/role.h"
+#include "services/notify/body_template.h"
+#include "services/notify/receiver_names.h"
+
+namespace lynxdb::catalog {
+namespace {
+
+// Each has a thread on every node.
+constexpr std::ptrdiff_t kReceiversPerTeamMax = 25;
+constexpr std::size_t kDefinedReceiversMax = 500;
+
+Result<config::ReceiverConfig> read_receiver(const Node& document) {
+  config::ReceiverValues values = {{"type", {.line = document.line}}};
+  for (const Node& node : document.children) {
+    // Secrets are found by their top-level keys.
+    if (node.key.contains('.'))
+      return node.error("a key cannot have a dot", "write NAME: {KEY: VALUE}");
+    if (node.type == Node::Type::kMap && !node.children.empty())
+      for (const Node& member : node.children)
+        values[node.key + "." + member.key] = {TRY(member.scalar()), member.line};
+    else if (node.key != kReceiverKind.name)
+      values[node.key] = {TRY(joined_text(node)), node.line};
+  }
+  config::ReceiverConfig receiver =
+      TRY(config::read_defined_receiver(document.find(kReceiverKind.name)->text, values));
+  for (const std::string& text : receiver.urls)
+    if (!curl::split_url(text) || url_origin(text).contains('@'))
+      return document.error("a URL must have a valid host, and no login",
+                            "sign in with username and password");
+  return receiver;
+}
+
+Result<> check_receiver(const Node& document, Warnings& /*warnings*/) {
+  Result<> checked = notify::check_body(TRY(read_receiver(document)));
+  return checked ? checked : std::move(checked).error().at_line(document.find("body")->line);
+}
+
+Result<> load_receiver(const metadata::Record& record, const std::vector<Allowlist>& lists,
+                       const config::AlertsConfig& configured, config::ReceiverConfig& receiver) {
+  const auto read = [&]() -> Result<config::ReceiverConfig> {
+    return read_receiver(TRY(parse_document(record.attributes)));
+  }();
+  if (read) receiver = *read;
+  receiver.name = notify::qualified_receiver_name(record.audience, record.name);
+  receiver.audience = record.audience;
+  return read ? apply_allowlists(lists, configured.receivers, receiver)
+              : without_line(read.error());
+}
+
+bool is_in_notify(const Node& node, const std::string& name, bool is_below = false) {
+  is_below |= node.key == "notify" || node.key == "write_to";
+  return (is_below && node.text == name) ||
+         std::ranges::any_of(
+             node.children, [&](const Node& child) { return is_in_notify(child, name, is_below); });
+}
+
+// Or a member with narrow roles could send a colleague's results to a place of their own.
+Result<> check_receiver_senders(const Proposal& proposal, const metadata::Record& receiver) {
+  if (proposal.editor == nullptr || !auth::is_role_audience(receiver.audience)) return {};
+  const auth::RoleSet roles = auth::read_roles(proposal.after, read_role);
+  const bool is_default = receiver.name == "alertmanager" || receiver.name == "prometheus";
+  for (const std::string_view kind : {kAlertsKind.name, std::string_view("savedsearch")})
+    for (const metadata::RecordPtr& sender : proposal.after.list(kind)) {
+      if (sender->audience != receiver.audience) continue;
+      const auto reads =
+          auth::rule_reads(sender->audience, auth::decode_ownership(sender->ownership), roles);
+      if (!reads || proposal.editor->sees_results(*reads)) continue;
+      const Result<Node> document = parse_document(sender->body);
+      if ((is_default && kind == kAlertsKind.name) ||
+          (document && is_in_notify(*document, receiver.name)))
+        return Error{
+            ErrorCode::kForbidden,
+            fmt::format("it would get results of {} '{}' that your roles hide", kind, sender->name),
+            "use another name, or ask that definition's author"};
+    }
+  return {};
+}
+
+Result<> check_receiver_change(const Proposal& proposal, const metadata::Record& record,
+                               const config::ReceiverConfig& receiver) {
+  const auto all = proposal.after.list(kReceiverKind.name);
+  const auto own = std::ranges::count(all, record.audience, &metadata::Record::audience);
+  if (all.size() > kDefinedReceiversMax || (!record.audience.empty() && own > kReceiversPerTeamMax))
+    return Error{ErrorCode::kConflict,
+                 fmt::format("a team can define {} receivers, and a server {}",
+                             kReceiversPerTeamMax, kDefinedReceiversMax),
+                 "delete one first"};
+  if (!record.audience.empty() && !receiver.teams.empty())
+    return Error{ErrorCode::kInvalidArgument, "a team's receiver is only for that team",
+                 "remove `teams`"};
+  return check_receiver_senders(proposal, record);
+}
+
+}  // namespace
+
+const Kind kReceiverKind = {.name = "receiver",
+                            .read = auth::Permission::kQuery,
+                            .write = auth::Permission::kAlerts,
+                            .check = check_receiver,
+                            .preview = preview_receivers,
+                            .seal = seal_receiver};
+
+std::vector<config::ReceiverConfig> all_receivers(const metadata::Records& records,
+                                                  const config::AlertsConfig& configured) {
+  std::vector<config::ReceiverConfig> all = configured.receivers;
+  for (config::ReceiverConfig& receiver : all)
+    if (const Result<> checked = notify::check_body(receiver); !checked)
+      receiver.error = checked.error().message;
+  const std::vector<Allowlist> lists = stored_allowlists(records);
+  for (const metadata::RecordPtr& record : records.list(kReceiverKind.name)) {
+    config::ReceiverConfig receiver;
+    if (const Result<> loaded = load_receiver(*record, lists, configured, receiver); !loaded)
+      receiver.error = loaded.error().message + "; " + loaded.error().suggestion;
+    if (!std::ranges::contains(all, receiver.name, &config::ReceiverConfig::name))
+      all.push_back(std::move(receiver));
+  }
+  return all;
+}
+
+Result<Effects> preview_receivers(const Proposal& proposal) {
+  if (proposal.state.feature_level < base::FeatureLevel::kLevel11)
+    return Error{ErrorCode::kConflict,
+                 "receivers and allowlists as definitions need feature level 11",
+                 "finish the upgrade of all nodes"};
+  Effects effects;
+  const config::AlertsConfig& configured = proposal.config.alerts;
+  const std::vector<Allowlist> lists = stored_allowlists(proposal.after);
+  const bool has_new_lists = proposal.after.revision(kAllowlistKind.name) !=
+                             proposal.state.records.revision(kAllowlistKind.name);
+  for (const metadata::RecordPtr& record : proposal.after.list(kReceiverKind.name)) {
+    const bool is_changed = record->revision > proposal.state.records.revision();
+    if (!is_changed && !has_new_lists) continue;
+    config::ReceiverConfig receiver;
+    Result<> checked = load_receiver(*record, lists, configured, receiver);
+    if (checked && is_changed) checked = check_receiver_change(proposal, *record, receiver);
+    if (!checked && is_changed)
+      return std::move(checked).error().in("receiver '" + record->name + "'");
+    if (!checked)
+      effects.warnings.push_back(
+          fmt::format("receiver '{}' cannot send: {}", receiver.name, checked.error().message));
+    else if (std::ranges::contains(configured.receivers, receiver.name,
+                                   &config::ReceiverConfig::name))
+      effects.warnings.push_back(fmt::format(
+          "receiver '{}' is unused until the one in the server's configuration is removed",
+          receiver.name));
+  }
+  return effects;
+}
+
+Result<std::string> joined_text(const Node& node) {
+  if (node.type != Node::Type::kList) return node.scalar();
+  std::string text;
+  for (const Node& item : node.children) text += (text.empty() ? "" : ",") + TRY(item.scalar());
+  return text;
+}
+
+}  // namespace lynxdb::catalog
