@@ -1924,7 +1924,9 @@ paths:
       tags: [Monitoring]
       operationId: listReceivers
       summary: List the receivers of alerts
-      description: Counts cover all nodes, since each one started. URLs and secrets are never shown.
+      description: >-
+        Counts cover all nodes, since each one started. URLs and secrets are never shown. A restricted caller gets the receivers that
+        their rules can notify, the state only of their team's own, and no problems. Receivers are changed as definitions of the kind `receiver`.
       responses:
         "200":
           description: The receivers, and what is wrong with them.
@@ -1943,10 +1945,12 @@ paths:
                         type: array
                         items:
                           type: object
-                          required: [name, type, state]
+                          required: [name, type]
                           properties:
                             name: {type: string}
                             type: {type: string}
+                            audience: {type: string, description: Who owns the definition. Absent for a receiver of the configuration file.}
+                            team: {type: string}
                             state: {type: string, enum: [unused, ok, failing]}
                             queued: {type: integer}
                             delivered: {type: integer}
@@ -1964,6 +1968,8 @@ paths:
       description: The node that answers makes one attempt.
       parameters:
         - {name: name, in: path, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/team"
+        - $ref: "#/components/parameters/audience"
       responses:
         "200":
           description: Whether the receiver accepted the message.

@@ -19,6 +19,8 @@ const received: Record<string, string>[] = [];
 const BURSTS = [300, 200, 120];
 const minutesAgo = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
 
+let url = "";
+
 async function start() {
   const webhook = createServer(async (request, response) => {
     const { alerts } = (await json(request)) as { alerts: { labels: Record<string, string> }[] };
@@ -26,7 +28,7 @@ async function start() {
     response.end();
   });
   await once(webhook.listen(0, "127.0.0.1").unref(), "listening");
-  const url = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
+  url = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
   const server = await startServer({ alerts: { receivers: { ops: { type: "webhook", url } } } });
   const failures = (minutes: number, count: number) =>
     Array.from({ length: count }, () => ({
@@ -225,6 +227,40 @@ rules:
         assert.ok((await rules()).every(({ group }: { group: string }) => group !== "shop"));
       },
       { address: "#page=alerts" },
+    );
+
+    self.visit(
+      "a receiver needs an allowed host, and keeps its secret without showing it",
+      async (me) => {
+        const hosts = [new URL(url).host];
+        await me.click("New receiver");
+        await field(me, "Name").fill("tickets");
+        await field(me, "Type").selectOption("webhook");
+        await field(me, "URL").fill(`${url}hidden-path`);
+        await me.click("Save receiver");
+        await comesToMatch(() => faults(me), /not allowed.*administrator/is);
+        await me.checkAccessibility("new receiver", POPUP);
+        const allowed = await fetch(`${self.server.url}/api/v1/definitions/allowlist/tickets`, {
+          method: "PUT",
+          body: JSON.stringify({ allowlist: "tickets", hosts }),
+        });
+        assert.equal(allowed.status, 200);
+        await me.click("Save receiver");
+
+        await me.click("Edit tickets");
+        await becomes(() => field(me, "URL").inputValue(), `${url}<secret>`);
+        await field(me, "Body template").fill('{"alerts": [{"labels": {"host": {{ .kind }}}}]}');
+        await me.click("Save receiver");
+        await me.click("Test tickets");
+        await eventually(async () => assert.ok(hostsNotified().includes("test")));
+        await comesToMatch(() => region(me, "Receivers").innerText(), /tickets.*OK/s);
+        await me.checkAccessibility("receivers", "main");
+
+        await me.click("Delete tickets");
+        await me.click("Delete receiver");
+        await me.page.getByRole("button", { name: "Test tickets" }).waitFor({ state: "detached" });
+      },
+      { address: "#page=alerts&view=receivers" },
     );
   },
   "#from=-1h",

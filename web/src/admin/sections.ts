@@ -1,5 +1,6 @@
 // The sections, in the order of the navigation.
 import type { ComponentType } from "preact";
+import { ALLOWLIST, Allowlists } from "./access/allowlists";
 import { AuditLog } from "./access/audit_log";
 import { Keys } from "./access/keys";
 import { ROLE, Roles } from "./access/roles";
@@ -97,6 +98,14 @@ export const GROUPS: Record<string, Section[]> = {
       needs: "roles",
       kinds: [ROLE],
       Body: Roles,
+    },
+    {
+      id: "allowlists",
+      title: "Allowlists",
+      about: "The hosts and mail domains to which teams' receivers may send.",
+      needs: "monitor",
+      kinds: [ALLOWLIST],
+      Body: Allowlists,
     },
     {
       id: "audit",

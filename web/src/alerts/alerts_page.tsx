@@ -12,6 +12,7 @@ import { describe, sentence } from "../ui/toast";
 import css from "./alerts.css" with { type: "text" };
 import { conditionForSearch } from "./condition";
 import { History } from "./history";
+import { Receivers } from "./receivers";
 import { EditRule, NewRule } from "./rule_editor";
 import { RuleList } from "./rule_list";
 import { RuleView } from "./rule_view";
@@ -43,6 +44,7 @@ function Lists({ rules, problems, can_edit }: Overview) {
     "": "Rules",
     history: "History",
     silences: `Silences${silenced ? ` (${silenced})` : ""}`,
+    receivers: "Receivers",
   };
   return (
     <>
@@ -82,6 +84,8 @@ function Lists({ rules, problems, can_edit }: Overview) {
         <History />
       ) : view.value === "silences" ? (
         <Silences />
+      ) : view.value === "receivers" ? (
+        <Receivers />
       ) : (
         <RuleList rules={rules} />
       )}

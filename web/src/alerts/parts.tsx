@@ -16,6 +16,8 @@ const STATES: Record<string, [name: string, mood: string]> = {
   silenced: ["Silenced", ""],
   recovered: ["Recovered", "good"],
   gap: ["Not checked", "wary"],
+  unused: ["Unused", ""],
+  failing: ["Failing", "broken"],
   delivered: ["Delivered", ""],
   delivery_failed: ["Not delivered", "broken"],
 };

@@ -72,7 +72,7 @@ function Receivers({ form: { notify }, change }: FieldsProps) {
             <input type="checkbox" checked={notify.includes(name)} onChange={() => toggle(name)} />
             {name}{" "}
             <span class="faint">
-              {known.find((each) => each.name === name)?.type ?? "not configured"}
+              {known.find((each) => each.name === name)?.type ?? "not among yours"}
             </span>
           </label>
         ))}
@@ -80,8 +80,7 @@ function Receivers({ form: { notify }, change }: FieldsProps) {
       {notify.length === 0 && (
         <small>
           Alerts will only appear on this page.
-          {known.length === 0 &&
-            " Add alerts.receivers to the server's configuration to send them."}
+          {known.length === 0 && " To send them, add one under Alerts, Receivers."}
         </small>
       )}
     </fieldset>

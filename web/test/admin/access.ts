@@ -124,6 +124,7 @@ export function accessTests(self: Suite) {
         Pipelines: "definitions/pipeline",
         Quotas: "usage",
         "Roles and teams": "definitions/role",
+        Allowlists: "definitions/allowlist",
         "Audit log": "auth/refused",
       };
       const locks = me.page.locator(".admin > nav a:has(svg)");
