@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "ingest/core/event_sink.h"
-#include "ingest/sink/index_limit.h"
+#include "ingest/core/index_limit.h"
 #include "platform/base/generated_id.h"
 #include "query/scan/store_source.h"
 #include "storage/store/store.h"

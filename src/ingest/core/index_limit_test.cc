@@ -1,5 +1,5 @@
 // A thousand indexes are taken, one more is not until one of them is empty again.
-#include "ingest/sink/index_limit.h"
+#include "ingest/core/index_limit.h"
 
 #include <gtest/gtest.h>
 

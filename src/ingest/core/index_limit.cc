@@ -1,9 +1,7 @@
-#include "ingest/sink/index_limit.h"
+#include "ingest/core/index_limit.h"
 
 #include <string_view>
 #include <utility>
-
-#include "storage/store/append_check.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -12,14 +10,13 @@ namespace {
 template <typename Visit>
 void visit_indexes(const event::EventBatch& batch, const Visit& visit) {
   const event::ColumnPtr* column = batch.find(event::kIndex);
-  if (column == nullptr) return visit(storage::kDefaultIndex);
+  if (column == nullptr) return visit("main");
   const bool has_codes = (*column)->kind() == event::Kind::kDictionary;
   const event::Column& names = has_codes ? *(*column)->dictionary() : **column;
   std::string_view last;
   for (std::size_t row = 0; row < names.size(); ++row) {
     const event::ValueView value = names.view(row);
-    const std::string_view name =
-        value.type() == event::Type::kString ? value.as_string() : storage::kDefaultIndex;
+    const std::string_view name = value.type() == event::Type::kString ? value.as_string() : "main";
     if (name != last) visit(name);
     last = name;
   }
