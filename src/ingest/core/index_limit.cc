@@ -38,18 +38,11 @@ bool is_servers_index(std::string_view name) { return name == "_alerts" || name 
 }  // namespace
 
 IndexLimit::Names IndexLimit::admit(const event::EventBatch& batch, const IndexOwner& owner) {
-  constexpr std::chrono::seconds kReadInterval{1};
   const base::MutexLock lock(mutex_);
   std::vector<std::string> fresh = unknown_of(batch, names_);
   if (fresh.empty()) return {};
   const base::Clock::Monotonic now = clock_.monotonic();
-  const bool fits = names_.size() + fresh.size() <= kIndexesMax;
-  // At first nothing is known; later retention may have emptied some.
-  if (!read_ || (!fits && now - *read_ >= kReadInterval)) {
-    read_ = now;
-    read_stored();
-    fresh = unknown_of(batch, names_);
-  }
+  if (read_stored(names_.size() + fresh.size() > kIndexesMax)) fresh = unknown_of(batch, names_);
   Names refused;
   std::optional<base::FairShare> share;  // Only needed at the limit.
   for (std::string& name : fresh) {
@@ -64,6 +57,21 @@ IndexLimit::Names IndexLimit::admit(const event::EventBatch& batch, const IndexO
     names_.insert(std::move(name));
   }
   return refused;
+}
+
+bool IndexLimit::reserve(const std::string& index, Use use) {
+  static const IndexOwner fallbacks{"(fallbacks)", [](std::string_view) { return false; }};
+  const base::MutexLock lock(mutex_);
+  if (!names_.contains(index)) read_stored(names_.size() >= kRoutedIndexesMax);
+  if (!names_.contains(index)) {
+    if (use == Use::kRouted ? names_.size() >= kRoutedIndexesMax
+                            : !share_of(fallbacks).admits(fallbacks.tenant))
+      return false;
+    if (use == Use::kFallback) tenants_[index] = fallbacks.tenant;
+    names_.insert(index);
+  }
+  unstored_[index] = clock_.monotonic() + std::chrono::minutes(1);
+  return true;
 }
 
 // An index of unknown origin counts for every unbound sender, until a bound one claims it.
@@ -89,7 +97,11 @@ Error IndexLimit::refusal(const std::string& index) {
           "use an existing index, and tell events apart by a field or a label"};
 }
 
-void IndexLimit::read_stored() {
+bool IndexLimit::read_stored(bool is_full) {
+  constexpr std::chrono::seconds kReadInterval{1};
+  // At first nothing is known; later retention may have emptied some.
+  if (read_ && (!is_full || clock_.monotonic() - *read_ < kReadInterval)) return false;
+  read_ = clock_.monotonic();
   names_.clear();
   for (std::string& name : stored_()) names_.insert(std::move(name));
   std::erase_if(unstored_, [names = &names_, due = *read_ - stored_within_](const auto& entry) {
@@ -98,6 +110,7 @@ void IndexLimit::read_stored() {
   for (const auto& [name, admitted] : unstored_) names_.insert(name);
   std::erase_if(tenants_,
                 [names = &names_](const auto& entry) { return !names->contains(entry.first); });
+  return true;
 }
 
 }  // namespace lynxdb::ingest

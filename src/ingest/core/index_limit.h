@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -27,6 +28,8 @@ namespace lynxdb::ingest {
 class IndexLimit {
  public:
   static constexpr std::size_t kIndexesMax = ingest::kIndexesMax;
+  // Names that come from the values of fields leave a tenth of the limit to all others.
+  static constexpr std::size_t kRoutedIndexesMax = kIndexesMax / 10 * 9;
 
   // `stored`: names of the indexes that hold events; asked for when the limit seems to be reached,
   // at most once a second. It may lack a new index for up to `stored_within`.
@@ -39,11 +42,17 @@ class IndexLimit {
   // Counts the indexes of `batch` as used, in their order, as long as there is room. The others are
   // returned: their events must not be stored. The server's own indexes always have room.
   Names admit(const event::EventBatch& batch, const IndexOwner& owner = {}) EXCLUDES(mutex_);
+  // For a route that names indexes from fields: whether an index has room. If so, admit() accepts
+  // it for the next minute. The fallbacks, where such a route leaves the events that it cannot
+  // place, have the share of a tenant.
+  enum class Use : std::uint8_t { kRouted, kFallback };
+  bool reserve(const std::string& index, Use use) EXCLUDES(mutex_);
   // Why an event of that index is not stored: kOutOfBudget.
   static Error refusal(const std::string& index);
 
  private:
-  void read_stored() REQUIRES(mutex_);
+  // Whether it was time to read them.
+  bool read_stored(bool is_full) REQUIRES(mutex_);
   base::FairShare share_of(const IndexOwner& owner) REQUIRES(mutex_);
 
   const std::function<std::vector<std::string>()> stored_;

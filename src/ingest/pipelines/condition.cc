@@ -18,21 +18,21 @@ bool searches_words(const spl2::SearchExpr& expr) {
 
 }  // namespace
 
-Result<std::vector<spl2::Command>> parse_commands(const std::string& text,
-                                                  const std::string& log_zone) {
+Result<spl2::Query> parse_commands(const std::string& text, const std::string& log_zone) {
   const std::size_t start = std::min(text.find_first_not_of(" \t\r\n|"), text.size());
   spl2::ParseOptions options;
   options.log_zone = log_zone;
   const auto parsed = query::parse_query("FROM main | " + text.substr(start), options);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return Error{ErrorCode::kInvalidArgument, errors->front().message, errors->front().suggestion};
-  return std::get<spl2::Query>(parsed).main->commands;
+  return std::get<spl2::Query>(parsed);
 }
 
 Result<Condition> Condition::compile(const std::string& search, std::int64_t now_ns) {
   Condition condition;
   if (search.empty()) return condition;
-  const std::vector<spl2::Command> commands = TRY(parse_commands("search " + search));
+  const std::vector<spl2::Command> commands =
+      TRY(parse_commands("search " + search)).main->commands;
   if (commands.empty()) return condition;
   const auto* const only = std::get_if<spl2::SearchCommand>(&commands.front().node);
   if (only == nullptr || commands.size() > 1)

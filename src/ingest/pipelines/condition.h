@@ -13,8 +13,7 @@
 namespace lynxdb::pipelines {
 
 // Errors: kInvalidArgument.
-Result<std::vector<spl2::Command>> parse_commands(const std::string& text,
-                                                  const std::string& log_zone = {});
+Result<spl2::Query> parse_commands(const std::string& text, const std::string& log_zone = {});
 
 // Immutable and thread-safe.
 class Condition {

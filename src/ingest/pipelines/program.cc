@@ -51,6 +51,16 @@ std::size_t raw_bytes_of(const event::EventBatch& batch) {
   return bytes;
 }
 
+event::ColumnPtr error_texts(const std::string& label, const StepOutcome& outcome) {
+  if (outcome.reasons.empty())
+    return event::Column::constant(event::Value::string(label + ": " + outcome.why),
+                                   outcome.failed.count());
+  event::ColumnBuilder texts;
+  for (const std::string_view why : outcome.reasons)
+    texts.append_string(fmt::format("{}: {}", label, why));
+  return texts.finish();
+}
+
 void hand_back(Work& work, ingest::IngestBatch& batch) {
   remove_leftovers(work.batch, work.live);
   if (*work.batch.find(event::kRaw) != *batch.batch.find(event::kRaw))
@@ -122,9 +132,7 @@ StepCounts Program::run_step(const CompiledStep& step, const RowMask& matched, W
   if (!outcome.failed.any()) return counts;
   const std::vector<std::uint32_t> failed = outcome.failed.selected();
   counts.errors = failed.size();
-  set_rows(work.batch, kErrorField, failed,
-           event::Column::constant(event::Value::string(step.label + ": " + outcome.why),
-                                   failed.size()));
+  set_rows(work.batch, kErrorField, failed, error_texts(step.label, outcome));
   work.failures.push_back({std::move(outcome.failed), step.spec});
   return counts;
 }

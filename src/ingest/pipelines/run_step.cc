@@ -164,7 +164,8 @@ Result<StepPtr> make_run_step(const std::string& commands, const Environment& en
   query::CompileContext context;
   context.now_ns = environment.now_ns;
   std::vector<query::TransformPtr> transforms;
-  for (const spl2::Command& command : TRY(parse_commands(commands, environment.zone_name))) {
+  const spl2::Query parsed = TRY(parse_commands(commands, environment.zone_name));
+  for (const spl2::Command& command : parsed.main->commands) {
     TRY(check_row_wise(command));
     const bool needs_table = spl2::looks_up_rows(command);
     if (needs_table && environment.only_checks) continue;

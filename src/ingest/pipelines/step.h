@@ -10,6 +10,7 @@
 
 #include "data/event/event_batch.h"
 #include "data/event/time/time_zone.h"
+#include "ingest/core/index_limit.h"
 #include "ingest/pipelines/spec.h"
 #include "platform/base/result.h"
 #include "query/engine/transforms/row_mask.h"
@@ -27,6 +28,7 @@ struct Environment {
   std::size_t fields_max = 10'000;         // That `parse` extracts from one value.
   std::shared_ptr<LookupScope> lookups{};  // Null: there are no tables.
   bool only_checks = false;                // Commands that need a table are parsed, and left out.
+  ingest::IndexLimit* indexes = nullptr;   // Outlives the steps. Null: there is no limit.
 };
 
 // A batch on its way through the pipelines.
@@ -49,6 +51,7 @@ struct StepOutcome {
   std::size_t changed = 0;  // Or dropped.
   RowMask failed{0, false};
   std::string why{};  // Of `failed`. It is stored, so it never quotes an event.
+  std::vector<std::string_view> reasons{};  // Instead of `why`: one for each failed row.
 };
 
 // Immutable and thread-safe.

@@ -43,6 +43,7 @@ class StoreSink final : public EventSink {
   void append_together(std::vector<std::function<void()>> tasks) override;
   std::chrono::seconds retry_after() const override { return store_.retry_after(); }
   UpgradeStatus upgrade_status() const override;
+  IndexLimit& index_limit() { return indexes_; }
 
  private:
   IndexLimit::Names admit(const IngestBatch& batch);

@@ -105,6 +105,7 @@ services::ServiceParts ClusterApi::service_parts(auth::RootKeyOptions root_key) 
           .retention = &node_.peers.retention(),
           .eraser = &eraser_,
           .problems = &node_.log.problems(),
+          .index_limit = &sink_.index_limit(),
           .catch_up = catch_up,
           .leads_metadata = [&metadata] { return metadata.leads(); },
           .transport = std::bind_front(send_to_nodes, node_),

@@ -68,7 +68,7 @@ Result<PipelineTest> read_pipeline_test(std::string_view body) {
 }
 
 Result<pipelines::ProgramPtr> compile_tested(const std::string& text,
-                                             const rollout::PipelineService& service) {
+                                             const pipelines::Environment& environment) {
   const catalog::SourceFile file{"definitions", text};
   const catalog::CheckedFiles checked = check_files(catalog::builtin_kinds(), {&file, 1});
   if (!checked.errors.empty()) return checked.errors.front();
@@ -79,7 +79,7 @@ Result<pipelines::ProgramPtr> compile_tested(const std::string& text,
   if (specs.empty())
     return Error{ErrorCode::kInvalidArgument, "definitions has no pipeline",
                  "send the pipeline's YAML as a string"};
-  return pipelines::Program::compile(std::move(specs), service.environment());
+  return pipelines::Program::compile(std::move(specs), environment);
 }
 
 Result<std::vector<event::EventBatch>> recent_events_to_test(const PipelineTest& test,
@@ -98,11 +98,21 @@ Result<std::vector<event::EventBatch>> recent_events_to_test(const PipelineTest&
   return batches;
 }
 
+std::vector<std::string> stored_index_names(const StoreMonitor& store) {
+  std::vector<std::string> names;
+  for (const IndexStatus& index : store.status().indexes) names.push_back(index.name);
+  return names;
+}
+
 Result<Response> test_pipelines(const Request& request, Api& api,
                                 const rollout::PipelineService& service,
                                 queries::QueryContext& context) {
   PipelineTest test = TRY(read_pipeline_test(request.body_view()));
-  const pipelines::ProgramPtr program = TRY(compile_tested(test.definitions, service));
+  // A limit of its own, so that the test reserves nothing.
+  ingest::IndexLimit indexes(std::bind_front(stored_index_names, std::cref(api.store)), api.clock);
+  pipelines::Environment environment = service.environment();
+  environment.indexes = &indexes;
+  const pipelines::ProgramPtr program = TRY(compile_tested(test.definitions, environment));
   const std::vector<event::EventBatch> batches =
       TRY(test.events ? pipelines::parse_as_ingest(*test.events, test.origin, api.ingest.limits())
                       : recent_events_to_test(test, context));

@@ -8,6 +8,7 @@
 
 #include "consensus/metadata/metadata_store.h"
 #include "ingest/core/event_sink.h"
+#include "ingest/core/index_limit.h"
 #include "platform/base/clock.h"
 #include "platform/base/log.h"
 #include "platform/base/problems.h"
@@ -53,6 +54,7 @@ struct ServiceParts {
   indexes::RetentionManager* retention = nullptr;  // Null: the configuration applies at once.
   deletes::Eraser* eraser = nullptr;               // Started with the services.
   base::Problems* problems = nullptr;
+  ingest::IndexLimit* index_limit = nullptr;  // That of the sink.
 
   // A single server leaves these out.
   std::function<bool()> catch_up{};  // Brings the metadata up to date, or fails within seconds.

@@ -78,6 +78,7 @@ pipelines::Environment PipelineService::environment() const {
   const base::MutexLock lock(settings_);
   pipelines::Environment environment = environment_;
   environment.now_ns = parts_.clock.wall_ns();
+  environment.indexes = parts_.indexes;
   // No team may change other teams' events by sharing a table.
   environment.lookups = std::make_shared<pipelines::LookupScope>(
       parts_.lookups.tables({.sees_all = true, .audiences = {""}, .takes_from_teams = false}));

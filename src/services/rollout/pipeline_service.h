@@ -39,6 +39,7 @@ class PipelineService {
     const base::Clock& clock;
     base::Log log;
     std::function<bool()> catch_up;  // Empty on a single server.
+    ingest::IndexLimit* indexes = nullptr;
   };
 
   struct Status {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "data/event/common_fields.h"
@@ -130,7 +131,19 @@ Result<> check_pipeline(const Node& root, Warnings& warnings) {
   return {};
 }
 
+bool needs_level_11(const StepSpec& step) {
+  if (step.kind != StepSpec::Kind::kRun)
+    return step.kind == StepSpec::Kind::kRoute && step.text.contains("{{");
+  const Result<spl2::Query> commands = pipelines::parse_commands(step.text);
+  return commands && commands->needs >= base::FeatureLevel::kLevel11;
+}
+
 Result<Effects> preview_pipelines(const Proposal& proposal) {
+  if (proposal.state.feature_level < base::FeatureLevel::kLevel11)
+    for (const pipelines::Spec& spec : TRY(stored_pipelines(proposal.after)))
+      if (std::ranges::any_of(spec.steps, needs_level_11))
+        return Error{ErrorCode::kConflict, "not all nodes can run pipeline '" + spec.name + "' yet",
+                     "finish the upgrade; `lynxdb status` shows what holds the feature level back"};
   if (proposal.after.list(kPipelineKind.name).size() <= pipelines::kPipelinesMax) return Effects{};
   return Error{ErrorCode::kConflict,
                fmt::format("there can be at most {} pipelines", pipelines::kPipelinesMax),
