@@ -24,7 +24,7 @@ lynxdb_module(expression NO_TSAN
           nodes/field_test.cc patterns/like_pattern_test.cc patterns/regex_direct_test.cc patterns/regex_test.cc
           nodes/level_test.cc nodes/computed_fields_test.cc level_9_rules_test.cc
   DEPS    base event patterns spl2 execution regex
-  LIBS    PkgConfig::UTF8PROC OpenSSL::Crypto pugixml::pugixml)
+  LIBS    PkgConfig::UTF8PROC OpenSSL::Crypto pugixml::pugixml absl::strings)
 target_compile_definitions(expression_test PRIVATE
   LYNXDB_FUNCTIONS_GUIDE="${LYNXDB_CHECKOUT}/docs/guide/functions.md")
 

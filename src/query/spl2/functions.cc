@@ -157,6 +157,10 @@ constexpr std::array kFunctions{
     Signature{"toseconds", 1, 1},
     Signature{"tobytes", 1, 1},
     Signature{"assert", 2, 2, kNone, 0, base::FeatureLevel::kLevel11},
+    Signature{"base64encode", 1, 1, kNone, 0, base::FeatureLevel::kLevel11},
+    Signature{"base64decode", 1, 1, kNone, 0, base::FeatureLevel::kLevel11},
+    Signature{"base64_encode", 1, 1, kNone, 0, base::FeatureLevel::kLevel11},
+    Signature{"base64_decode", 1, 1, kNone, 0, base::FeatureLevel::kLevel11},
 };
 
 constexpr std::array<std::string_view, 19> kAggregates{

@@ -1,4 +1,6 @@
-// tonumber, toseconds, tobytes, tostring, printf, urldecode, tobool, typeof and the type tests.
+// tonumber, toseconds, tobytes, tostring, printf, URLs, base64, tobool and the type tests.
+#include <absl/strings/escaping.h>
+
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -139,6 +141,24 @@ Result<ExpressionPtr> build_urlencode(FunctionArguments arguments, const Functio
   return make_call(std::move(arguments), {.row = row});
 }
 
+Result<ExpressionPtr> build_base64encode(FunctionArguments arguments, const FunctionContext&) {
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    append_made(absl::Base64Escape(event::text(values[0])), out);
+  };
+  return make_call(std::move(arguments), {.row = row});
+}
+
+Result<ExpressionPtr> build_base64decode(FunctionArguments arguments, const FunctionContext&) {
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    const std::string text = event::text(values[0]);
+    std::string bytes;
+    if (absl::Base64Unescape(text, &bytes) || absl::WebSafeBase64Unescape(text, &bytes))
+      return append_made(bytes, out);
+    out.append_null();
+  };
+  return make_call(std::move(arguments), {.row = row});
+}
+
 void tobool(Arguments arguments, ColumnBuilder& out) {
   const ValueView value = arguments[0];
   if (value.type() == Type::kBool) return out.append(value);
@@ -181,6 +201,10 @@ constexpr std::array kConversionFunctions = {
     Function{"printf", 1, kManyArguments, build_printf},
     Function{"urldecode", 1, 1, build_urldecode},
     Function{"urlencode", 1, 1, build_urlencode},
+    Function{"base64encode", 1, 1, build_base64encode},
+    Function{"base64decode", 1, 1, build_base64decode},
+    Function{"base64_encode", 1, 1, build_base64encode},
+    Function{"base64_decode", 1, 1, build_base64decode},
     Function{"tobool", 1, 1, build_tobool},
     Function{"typeof", 1, 1, build_typeof},
     Function{"isnum", 1, 1, build_type_test<Type::kInt, Type::kFloat>},
