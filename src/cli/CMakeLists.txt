@@ -74,8 +74,8 @@ lynxdb_module(cli
   LIBS    PkgConfig::EDIT absl::symbolize)
 add_dependencies(lynxdb_cli lynxdb_build_info)
 
-add_executable(lynxdb main.cc)
-target_link_libraries(lynxdb PRIVATE lynxdb_cli OpenSSL::Crypto)
+add_executable(lynxdb main.cc abseil_waits.cc)
+target_link_libraries(lynxdb PRIVATE lynxdb_cli OpenSSL::Crypto absl::synchronization absl::time)
 lynxdb_link_optimised_first(lynxdb)
 set_target_properties(lynxdb PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}")
 if(LYNXDB_STATIC_LIBS)

@@ -173,7 +173,7 @@ Result<> EtcdClient::run(Deadline deadline, const Function& function) {
 template <typename Function>
 grpc::Status EtcdClient::run_once(Call& call, Deadline deadline, const std::string& token,
                                   const Function& function) {
-  call.context.set_deadline(std::chrono::system_clock::now() + (deadline - base::steady_now()));
+  call.context.set_deadline(grpc_deadline(deadline));
   if (!token.empty()) call.context.AddMetadata("token", token);
   if (!enter(call)) return {grpc::StatusCode::UNAVAILABLE, stopping().message};
   const grpc::Status status = function(call.channel, call.context);

@@ -128,7 +128,7 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
     const std::chrono::nanoseconds for_last_bytes =
         std::min<std::chrono::nanoseconds>(grace, std::chrono::milliseconds(200));
     acceptor_.stop();
-    server_->Shutdown(std::chrono::system_clock::now() + for_last_bytes);
+    server_->Shutdown(gpr_time_from_nanos(for_last_bytes.count(), GPR_TIMESPAN));
     server_.reset();
   }
 

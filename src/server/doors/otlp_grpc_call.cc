@@ -101,11 +101,12 @@ class ExportCall final : public grpc::ServerGenericBidiReactor,
       return refuse_for_now();
     }
     StartRead(&message_);
-    timer_.Set(std::chrono::system_clock::now() + calls_.message_timeout, [call = weak_from_this()](
-                                                                              bool is_due) {
-      if (const auto self = call.lock(); self && is_due && !self->is_read_)
-        self->fail({grpc::StatusCode::DEADLINE_EXCEEDED, "the request arrived too slowly"});
-    });
+    const std::chrono::nanoseconds timeout = calls_.message_timeout;
+    timer_.Set(
+        gpr_time_from_nanos(timeout.count(), GPR_TIMESPAN), [call = weak_from_this()](bool is_due) {
+          if (const auto self = call.lock(); self && is_due && !self->is_read_)
+            self->fail({grpc::StatusCode::DEADLINE_EXCEEDED, "the request arrived too slowly"});
+        });
   }
 
   void OnReadDone(bool has_message) override {

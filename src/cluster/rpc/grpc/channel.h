@@ -24,6 +24,13 @@ inline constexpr int kConnectAttemptMs = 2000;
 // timeout, which gRPC sets as TCP_USER_TIMEOUT.
 inline constexpr int kTlsHandshakeMs = 10'000;
 
+// On the monotonic clock, unlike gRPC's std::chrono deadlines.
+inline gpr_timespec grpc_deadline(base::SteadyTime deadline) {
+  const std::chrono::nanoseconds left = deadline - base::steady_now();
+  return gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
+                      gpr_time_from_nanos(left.count(), GPR_TIMESPAN));
+}
+
 // Of every channel.
 inline grpc::ChannelArguments channel_arguments(int attempt_ms = kConnectAttemptMs) {
   grpc::ChannelArguments arguments;

@@ -13,10 +13,6 @@
 namespace lynxdb::cluster {
 namespace {
 
-std::chrono::system_clock::time_point grpc_deadline(base::SteadyTime deadline) {
-  return std::chrono::system_clock::now() + (deadline - base::steady_now());
-}
-
 Error call_error(const std::string& address, const grpc::Status& status) {
   if (status.error_code() == grpc::StatusCode::DEADLINE_EXCEEDED)
     return Error{ErrorCode::kTimeout, address + ": did not answer in time"};

@@ -166,7 +166,7 @@ class GrpcListener final : public PortListener {
       : service_(handler, tls), credentials_(server_credentials(tls)) {}
   ~GrpcListener() override {
     if (server_ == nullptr) return;
-    server_->Shutdown(std::chrono::system_clock::now() + std::chrono::milliseconds(200));
+    server_->Shutdown(gpr_time_from_millis(200, GPR_TIMESPAN));
     server_->Wait();
   }
   GrpcListener(const GrpcListener&) = delete;

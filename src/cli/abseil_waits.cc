@@ -1,0 +1,47 @@
+// Debian's Abseil waits until a time of the wall clock, and so does all of gRPC. If that clock is
+// set back, timers, deadlines and the shutdown stand still for as long. Abseil lets a program
+// replace the semaphore behind its waits; this one counts the time left on the monotonic clock.
+#include <absl/synchronization/internal/per_thread_sem.h>
+#include <absl/time/clock.h>
+#include <linux/futex.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+
+namespace {
+
+// Abseil gives each thread this storage, and sets its first word to zero.
+std::atomic<int>& posts_of(absl::base_internal::ThreadIdentity* thread) {
+  return *reinterpret_cast<std::atomic<int>*>(thread->waiter_state.data);
+}
+
+}  // namespace
+
+extern "C" void ABSL_INTERNAL_C_SYMBOL(AbslInternalPerThreadSemPost)(
+    absl::base_internal::ThreadIdentity* identity) {
+  if (posts_of(identity)++ == 0) ::syscall(SYS_futex, &posts_of(identity), FUTEX_WAKE_PRIVATE, 1);
+}
+
+extern "C" bool ABSL_INTERNAL_C_SYMBOL(AbslInternalPerThreadSemWait)(
+    absl::synchronization_internal::KernelTimeout t) {
+  std::atomic<int>& posts =
+      posts_of(absl::synchronization_internal::GetOrCreateCurrentThreadIdentity());
+  const auto began = std::chrono::steady_clock::now();
+  // absl::Now() follows a jump of the clock late, and the caller may have read either.
+  const absl::Duration limit =
+      t.has_timeout()
+          ? absl::TimeFromTimespec(t.MakeAbsTimespec()) -
+                std::max(absl::Now(), absl::FromChrono(std::chrono::system_clock::now()))
+          : absl::InfiniteDuration();
+  while (posts == 0) {
+    const absl::Duration left = limit - absl::FromChrono(std::chrono::steady_clock::now() - began);
+    if (left <= absl::ZeroDuration()) return false;
+    const timespec span = absl::ToTimespec(left);
+    ::syscall(SYS_futex, &posts, FUTEX_WAIT_PRIVATE, 0, t.has_timeout() ? &span : nullptr);
+  }
+  --posts;  // Only this thread takes from it.
+  return true;
+}
