@@ -6,7 +6,7 @@ lynxdb_module(ingest
           elasticsearch/bulk_answer.cc elasticsearch/bulk_request.cc body_lines.cc observer.cc exact_format.cc
           control.cc placement.cc tenant_field.cc line_budget.cc linger.cc bundle_parser.cc moved_boundaries.cc index_limit.cc
   TESTS   testing/memory_sink.cc body_lines_test.cc documents_test.cc exact_format_test.cc index_limit_test.cc line_budget_test.cc lines_test.cc linger_test.cc moved_boundaries_test.cc records_test.cc elasticsearch/bulk_test.cc
-  DEPS    base retention event input
+  DEPS    base metrics retention event input
   LIBS    simdjson::simdjson)
 
 lynxdb_compile_apart(elasticsearch/bulk_answer.cc)

@@ -10,6 +10,7 @@
 #include "ingest/core/expiry.h"
 #include "ingest/core/origin.h"
 #include "ingest/core/refusal.h"
+#include "platform/metrics/histogram.h"
 
 namespace lynxdb::ingest {
 
@@ -25,6 +26,9 @@ class Control {
   virtual std::optional<Refusal> admit(IngestBatch& batch, const Origin& origin) = 0;
   // For listeners that apply a key's quota by pausing its connections.
   virtual bool must_pause(std::string_view key) = 0;
+
+  // From the arrival of a request until its events are durable. Filled by the Ingester.
+  metrics::LatencyHistogram acknowledgements;
 };
 
 struct Prepared {

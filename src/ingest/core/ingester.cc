@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "ingest/core/control.h"
 #include "platform/base/pending_writes.h"
 
 namespace lynxdb::ingest {
@@ -13,6 +14,9 @@ namespace {
 constexpr std::size_t kWaitingMax = 256;
 // A group takes one place in the queue, however many requests it has.
 constexpr std::size_t kWaitingGroupsMax = 8;
+
+// When the task that this thread runs was submitted.
+thread_local std::optional<base::Clock::Monotonic> task_arrival;
 
 void leave_out_dropped(IngestBatch& batch) {
   if (batch.dropped.empty()) return;
@@ -78,6 +82,11 @@ std::optional<Refusal> Ingester::submit(std::string_view client, std::function<v
                              "more than " + std::to_string(rate) + " requests a second",
                              "send more events in each request"}};
   }
+  task = [task = std::move(task), now = clock_.monotonic()] {
+    task_arrival = now;
+    task();
+    task_arrival.reset();
+  };
   // A request that waits on purpose is no reason for queries to give way, so it has no ticket yet.
   if (sink_.gains_from_groups() && workers_.waiting() < kWaitingGroupsMax &&
       linger_.try_hold(arrival, task))
@@ -114,12 +123,14 @@ void Ingester::append(IngestBatch batch, IngestDone done) {
   auto listeners = std::move(batch.on_outcome);
   sink_.append(std::move(batch),
                [this, fresh, may_drop, rows, now_ns, listeners = std::move(listeners),
-                done = std::move(done),
+                done = std::move(done), arrived = task_arrival.value_or(clock_.monotonic()),
                 ticket = base::PendingWrites::of_process().begin()](Result<Ingested> stored) {
                  for (const auto& listener : listeners) listener(stored ? &*stored : nullptr);
                  if (!stored.has_value())
                    return run_soon([done, stored = std::move(stored)] { done(stored); });
                  count(*stored, rows, now_ns);
+                 if (control_ != nullptr)
+                   control_->acknowledgements.add(clock_.monotonic() - arrived);
                  if (may_drop) acknowledge_dropped(fresh, *stored);
                  done(std::move(stored));
                });

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <thread>
 
+#include "platform/base/cpu_quota.h"
 #include "platform/base/runtime.h"
 
 namespace lynxdb::base {
@@ -37,9 +38,9 @@ std::uint64_t limit_in(const std::string& path) {
   return next_limit(file);
 }
 
-std::uint64_t cores_of_quota(std::uint64_t quota, std::uint64_t period) {
+std::uint64_t millicores_of_quota(std::uint64_t quota, std::uint64_t period) {
   if (quota == kNoLimit || period == kNoLimit || period == 0) return kNoLimit;
-  return std::max<std::uint64_t>((quota + period - 1) / period, 1);
+  return std::max<std::uint64_t>((quota * 1000 + period - 1) / period, 1);
 }
 
 constexpr Controller kMemoryController{
@@ -48,13 +49,14 @@ constexpr Controller kMemoryController{
 
 constexpr Controller kCpuController{"cpu",
                                     [](const std::string& group) {
-                                      return cores_of_quota(limit_in(group + "/cpu.cfs_quota_us"),
-                                                            limit_in(group + "/cpu.cfs_period_us"));
+                                      return millicores_of_quota(
+                                          limit_in(group + "/cpu.cfs_quota_us"),
+                                          limit_in(group + "/cpu.cfs_period_us"));
                                     },
                                     [](const std::string& group) {
                                       std::ifstream file(group + "/cpu.max");
                                       const std::uint64_t quota = next_limit(file);
-                                      return cores_of_quota(quota, next_limit(file));
+                                      return millicores_of_quota(quota, next_limit(file));
                                     }};
 
 // A group is limited by those above it, too. In a container the path may be one that only the host
@@ -115,7 +117,13 @@ std::uint64_t memory_limit_bytes(const std::string& membership, const std::strin
 }
 
 std::uint64_t core_limit(const std::string& membership, const std::string& root) {
-  return lowest_limit(kCpuController, membership, root);
+  const std::uint64_t millicores = lowest_limit(kCpuController, membership, root);
+  return millicores == kNoLimit ? kNoLimit : (millicores + 999) / 1000;
+}
+
+double cpu_quota() {
+  const std::uint64_t millicores = lowest_limit(kCpuController, own_membership(), kGroupsRoot);
+  return static_cast<double>(std::min(allowed_cores() * 1000, millicores)) / 1000;
 }
 
 std::uint64_t usable_memory_bytes() {

@@ -1,4 +1,14 @@
 // GET /metrics: everything that is counted, for Prometheus.
+#include <fmt/format.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+
+#include "ingest/core/control.h"
+#include "platform/base/cpu_quota.h"
 #include "platform/base/shortcuts.h"
 #include "platform/metrics/metrics_text.h"
 #include "server/auth/gate.h"
@@ -16,6 +26,34 @@
 
 namespace lynxdb::server {
 namespace {
+
+const std::time_t kProcessStart = std::time(nullptr);
+
+// As Prometheus' client libraries report them, so without our prefix.
+std::string process_metrics() {
+  std::string text;
+  const auto add = [&text](std::string_view name, std::string_view help, auto value) {
+    text += fmt::format("# HELP process_{0} {1}\n# TYPE process_{0} {2}\nprocess_{0} {3}\n", name,
+                        help, name.ends_with("_total") ? "counter" : "gauge", value);
+  };
+  add("cpu_seconds_total", "User and system CPU time.",
+      static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
+  add("start_time_seconds", "When the process started, since 1970.", kProcessStart);
+  std::ifstream status("/proc/self/status");
+  for (std::string line; std::getline(status, line);) {
+    const auto number = [&line] { return std::stoull(line.substr(line.find(':') + 1)); };
+    if (line.starts_with("VmSize:")) add("virtual_memory_bytes", "Address space.", number() * 1024);
+    if (line.starts_with("VmRSS:")) add("resident_memory_bytes", "Memory in RAM.", number() * 1024);
+    if (line.starts_with("Threads:")) add("threads", "Threads.", number());
+  }
+  std::error_code error;
+  if (const std::filesystem::directory_iterator files("/proc/self/fd", error); !error)
+    add("open_fds", "Open file descriptors.", std::distance(files, {}));
+  add("max_fds", "The limit on file descriptors.", ::sysconf(_SC_OPEN_MAX));
+  if (rlimit limit{}; ::getrlimit(RLIMIT_AS, &limit) == 0)
+    add("virtual_memory_max_bytes", "The limit on address space.", limit.rlim_cur);
+  return text;
+}
 
 void write_http(metrics::MetricsText& out, const HttpCounters& http) {
   out.gauge("http_connections", "Open connections.", http.connections_active.load());
@@ -93,6 +131,8 @@ Response metrics_response(Api& api, bool shows_names) {
   out.counter("auth_refused_total", "Requests without a suitable key, including in observe mode.",
               api.gate.refused());
   write_ingest(out, api.ingest.counters());
+  out.histogram("ingest_ack_duration_seconds", "How long batches took to become durable.",
+                api.ingest.control()->acknowledgements);
   api.write_door_metrics(out);
   if (shows_names) {
     api.pipelines.write_metrics(out);
@@ -113,7 +153,9 @@ Response metrics_response(Api& api, bool shows_names) {
   write_store(out, store);
   api.memory->write_metrics(out, store);
   api.store.write_metrics(out);
+  out.gauge("cpu_limit_cores", "The cores that this process may use.", base::cpu_quota());
   Response page = metrics_page(out);
+  page.body += process_metrics();
   if (!shows_names)
     page.body += "# Usage, quota and pipeline series need a key: see auth.public_metric_names.\n";
   return page;
