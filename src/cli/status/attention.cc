@@ -84,6 +84,8 @@ std::vector<std::string> attention_items(const Json& status, std::int64_t now_ns
   add_texts(status["alerts"]["problems"], "", items);
   add_texts(status["receivers"]["problems"], "", items);
   add_texts(status["limits"]["warnings"], "", items);
+  for (const Json& sign : status["capacity"]["signs"].items())
+    items.push_back(printable(sign["message"]) + ": " + printable(sign["advice"]));
   add_resources(status, items);
   for (const char* part : {"connections", "memory"})
     if (const Json warning = status[part]["warning"]; warning.has_value())

@@ -20,6 +20,7 @@
 #include "server/routes/routes.h"
 #include "services/alerting/alert_report.h"
 #include "services/alerting/receivers.h"
+#include "services/metering/capacity.h"
 #include "services/rollout/pipeline_service.h"
 
 namespace lynxdb::server {
@@ -103,7 +104,8 @@ struct Sources {
 Result<Sources> source_counts(queries::QueryContext& context) {
   const auto running = TRY(context.start_text(
       "FROM * | stats count by _source | eventstats count AS sources | sort -count, _source | "
-      "head 1000 | sort _source", {}));
+      "head 1000 | sort _source",
+      {}));
   Sources sources;
   event::JsonWriter out(sources.largest);
   out.begin_array();
@@ -227,7 +229,11 @@ void status(Api& api, const ExchangePtr& exchange) {
   const Health health = health_of(api);
   out.member("health", to_string(health.state));
   if (health.state != HealthState::kHealthy) out.member("health_reason", health.reason);
-  write_problems(out, api.store.problems());
+  const std::vector<ClusterProblem> problems = api.store.problems();
+  write_problems(out, problems);
+  metering::write_capacity(
+      out, *api.metadata->state(),
+      std::ranges::contains(problems, "compaction_backlog", &ClusterProblem::cause));
   if (const auto days = api.certificate_days_left()) out.member("certificate_days_left", *days);
   api.backups->write_status(out);
   api.alerts.inspect(

@@ -1,8 +1,10 @@
 #include "services/host/services.h"
 
 #include <algorithm>
+#include <ctime>
 #include <utility>
 
+#include "platform/base/cpu_quota.h"
 #include "platform/base/machine_limits.h"
 #include "platform/config/memory_shares.h"
 #include "services/catalog/kinds/role.h"
@@ -119,6 +121,12 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
               return metering::RateHistory::Counts{ingester.counters().events,
                                                    queries.counters().started};
             }),
+      load(parts.metadata,
+           messenger.is_in_cluster() ? parts.node_name : metering::LoadWatch::kSingleServer,
+           [this] {
+             return metering::LoadWatch::Reading{static_cast<double>(std::clock()) / CLOCKS_PER_SEC,
+                                                 base::cpu_quota(), queries.waiting() > 0};
+           }),
       receivers({messenger, parts.clock, parts.log, parts.node_name,
                  [this] { return evaluator.may_send(); }, parts.metadata},
                 config.cluster),
@@ -175,6 +183,7 @@ void Services::start_duties() {
   run(views);
   run(deletes);
   run(segment_check);
+  run(load);
 }
 
 void Services::reload(const config::ServerConfig& config) {

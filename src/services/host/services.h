@@ -22,6 +22,7 @@
 #include "services/host/service_parts.h"
 #include "services/indexes/segment_check.h"
 #include "services/materializer/view_service.h"
+#include "services/metering/capacity.h"
 #include "services/metering/rate_history.h"
 #include "services/queries/key_slots.h"
 #include "services/queries/query_definitions.h"
@@ -70,6 +71,7 @@ class Services {
   materializer::ViewService views;
   tails::SharedViews tail_views;
   metering::RateHistory rates;
+  metering::LoadWatch load;
   alerting::Receivers receivers;
   alerting::Evaluator evaluator;
   alerting::RuleLists rule_lists;
