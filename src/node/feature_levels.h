@@ -13,7 +13,7 @@
 #include "node/cluster/cluster_reports.h"
 #include "platform/base/periodic_thread.h"
 #include "platform/base/runtime.h"
-#include "server/metrics/feature_level_status.h"
+#include "server/metrics/cluster_status.h"
 
 namespace lynxdb::node {
 

@@ -17,10 +17,14 @@ void add_texts(const Json& list, std::string_view prefix, AttentionItems& items)
   for (const Json& text : list.items()) items.push_back(std::string(prefix) + printable(text));
 }
 
+std::string with_advice(const Json& item) {
+  return joined({printable(item["message"]), printable(item["advice"])}, ": ");
+}
+
 void add_health(const Json& status, AttentionItems& items) {
   bool has_store_problem = false;
   for (const Json& problem : status["problems"].items()) {
-    items.push_back(joined({printable(problem["message"]), printable(problem["advice"])}, ": "));
+    items.push_back(with_advice(problem));
     has_store_problem |= printable(problem["cause"]) == "object_store";
   }
   // If there are problems, the reason is their summary.
@@ -84,8 +88,7 @@ std::vector<std::string> attention_items(const Json& status, std::int64_t now_ns
   add_texts(status["alerts"]["problems"], "", items);
   add_texts(status["receivers"]["problems"], "", items);
   add_texts(status["limits"]["warnings"], "", items);
-  for (const Json& sign : status["capacity"]["signs"].items())
-    items.push_back(printable(sign["message"]) + ": " + printable(sign["advice"]));
+  for (const Json& sign : status["capacity"]["signs"].items()) items.push_back(with_advice(sign));
   add_resources(status, items);
   for (const char* part : {"connections", "memory"})
     if (const Json warning = status[part]["warning"]; warning.has_value())

@@ -130,11 +130,8 @@ ScreenLines nodes_within(const Json& cluster, std::int64_t now_ns, TerminalSize 
   if (nodes.size() <= 1) return {};
   const std::size_t total = nodes.size();
   if (total + 1 > room.height) {
-    std::vector<Json> troubled_first;
-    for (const bool is_alive : {false, true})
-      for (const Json& node : nodes)
-        if ((printable(node["state"]) == "alive") == is_alive) troubled_first.push_back(node);
-    nodes = std::move(troubled_first);
+    std::ranges::stable_partition(
+        nodes, [](const Json& node) { return printable(node["state"]) != "alive"; });
     nodes.resize(room.height - 2);
   }
   ScreenLines lines = node_table(nodes, now_ns, room.width, false).lines;

@@ -38,7 +38,7 @@ std::uint64_t limit_in(const std::string& path) {
   return next_limit(file);
 }
 
-std::uint64_t millicores_of_quota(std::uint64_t quota, std::uint64_t period) {
+std::uint64_t millicores_of(std::uint64_t quota, std::uint64_t period) {
   if (quota == kNoLimit || period == kNoLimit || period == 0) return kNoLimit;
   return std::max<std::uint64_t>((quota * 1000 + period - 1) / period, 1);
 }
@@ -49,14 +49,13 @@ constexpr Controller kMemoryController{
 
 constexpr Controller kCpuController{"cpu",
                                     [](const std::string& group) {
-                                      return millicores_of_quota(
-                                          limit_in(group + "/cpu.cfs_quota_us"),
-                                          limit_in(group + "/cpu.cfs_period_us"));
+                                      return millicores_of(limit_in(group + "/cpu.cfs_quota_us"),
+                                                           limit_in(group + "/cpu.cfs_period_us"));
                                     },
                                     [](const std::string& group) {
                                       std::ifstream file(group + "/cpu.max");
                                       const std::uint64_t quota = next_limit(file);
-                                      return millicores_of_quota(quota, next_limit(file));
+                                      return millicores_of(quota, next_limit(file));
                                     }};
 
 // A group is limited by those above it, too. In a container the path may be one that only the host

@@ -43,12 +43,7 @@ void write_node(event::JsonWriter& out, const ClusterNodeStatus& node) {
 
 void write_offset(event::JsonWriter& out, std::string_view name,
                   const std::optional<std::uint64_t>& offset) {
-  out.name(name);
-  if (offset) {
-    out.number(*offset);
-  } else {
-    out.null();
-  }
+  offset ? out.member(name, *offset) : out.name(name).null();
 }
 
 }  // namespace
@@ -134,24 +129,22 @@ void write_json(event::JsonWriter& out, const std::vector<ClusterPartitionStatus
 void write_metrics(metrics::MetricsText& out, const ClusterStatus& status) {
   std::uint64_t alive = 0;
   std::uint64_t lag = 0;
+  double skew = 0;
   for (const ClusterNodeStatus& node : status.nodes) {
     alive += node.is_alive && !node.is_silent ? 1 : 0;
     if (node.load && node.name == status.node) lag = node.load->lag_events;
+    if (node.load) skew = std::max(skew, std::abs(node.load->clock_ahead_seconds));
   }
   out.family("cluster_certificate_days_left", "gauge",
              "Days until the certificate of this node's cluster port expires, if there is one.");
   for (const ClusterNodeStatus& node : status.nodes)
     if (node.certificate_days_left && node.name == status.node)
       out.sample(*node.certificate_days_left, {});
-  double skew = 0;
-  for (const ClusterNodeStatus& node : status.nodes)
-    if (node.load) skew = std::max(skew, std::abs(node.load->clock_ahead_seconds));
   std::uint64_t led = 0;
   std::uint64_t copies = 0;
   std::uint64_t uncommitted = 0;
   for (const ClusterPartitionStatus& partition : status.partitions) {
-    const auto& replicas = partition.replicas;
-    copies += std::find(replicas.begin(), replicas.end(), status.node) == replicas.end() ? 0 : 1;
+    copies += std::ranges::contains(partition.replicas, status.node) ? 1 : 0;
     if (partition.leader != status.node) continue;
     ++led;
     if (partition.log_end) uncommitted += *partition.log_end - *partition.high_watermark;

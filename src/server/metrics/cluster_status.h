@@ -10,9 +10,14 @@
 #include "data/event/json_writer.h"
 #include "platform/base/problems.h"
 #include "platform/metrics/metrics_text.h"
-#include "server/metrics/feature_level_status.h"
 
 namespace lynxdb::server {
+
+struct FeatureLevelStatus {
+  std::uint32_t level = 1;
+  std::uint32_t newest = 1;            // That this version knows.
+  std::vector<std::string> held_by{};  // Why it is not that one, a sentence for each cause.
+};
 
 // What a node says of itself.
 struct ClusterNodeLoad {

@@ -24,10 +24,9 @@ Result<Response> list_pipeline_steps(rollout::PipelineService& service) {
   out.begin_object().name("steps");
   pipelines::write_counts(status.program ? status.program->specs() : std::vector<pipelines::Spec>(),
                           status.counts, out);
-  out.name("problems").begin_array();
-  if (status.program != nullptr)
-    for (const std::string& problem : status.program->problems()) out.string(problem);
-  out.end_array().end_object();
+  out.name("problems")
+      .strings(status.program ? status.program->problems() : std::vector<std::string>());
+  out.end_object();
   std::string meta;
   event::JsonWriter meta_out(meta);
   meta_out.begin_object().name("silent_nodes").strings(status.silent_nodes).end_object();
@@ -98,18 +97,14 @@ Result<std::vector<event::EventBatch>> recent_events_to_test(const PipelineTest&
   return batches;
 }
 
-std::vector<std::string> stored_index_names(const StoreMonitor& store) {
-  std::vector<std::string> names;
-  for (const IndexStatus& index : store.status().indexes) names.push_back(index.name);
-  return names;
-}
-
 Result<Response> test_pipelines(const Request& request, Api& api,
                                 const rollout::PipelineService& service,
                                 queries::QueryContext& context) {
   PipelineTest test = TRY(read_pipeline_test(request.body_view()));
+  std::vector<std::string> stored;
+  for (const IndexStatus& index : api.store.status().indexes) stored.push_back(index.name);
   // A limit of its own, so that the test reserves nothing.
-  ingest::IndexLimit indexes(std::bind_front(stored_index_names, std::cref(api.store)), api.clock);
+  ingest::IndexLimit indexes([&stored] { return stored; }, api.clock);
   pipelines::Environment environment = service.environment();
   environment.indexes = &indexes;
   const pipelines::ProgramPtr program = TRY(compile_tested(test.definitions, environment));

@@ -83,6 +83,21 @@ TEST(Kinds, ReadStoredSettingsAndFailSafeOnThoseOfALaterVersion) {
   EXPECT_THAT(outcome_of(stored_pipelines(records)), ::testing::HasSubstr("pipeline 'p'"));
 }
 
+TEST(Kinds, APipelineWaitsUntilAllNodesCanRunIt) {
+  metadata::State state;
+  const config::ServerConfig config;
+  for (const auto& [step, is_new] :
+       {std::pair("route: {index: 'a-{{b}}'}", true),
+        std::pair("run: eval a=base64decode(b)", true), std::pair("route: {index: a}", false),
+        std::pair("run: eval a=urldecode(b)", false)}) {
+    const metadata::Records after = records_of({std::string("pipeline: p\nsteps:\n- ") + step});
+    state.feature_level = base::kFloorFeatureLevel;
+    EXPECT_EQ(kPipelineKind.preview({state, after, config}).has_value(), !is_new) << step;
+    state.feature_level = base::kNewestFeatureLevel;
+    EXPECT_TRUE(kPipelineKind.preview({state, after, config}).has_value()) << step;
+  }
+}
+
 TEST(Kinds, OnlyShorterRetentionIsDestructive) {
   metadata::State state;
   state.records = records_of({"index: web\nretention: 30d"});

@@ -8,7 +8,7 @@ lynxdb_module(host
 lynxdb_test(services_test
   SOURCES ../../ingest/core/testing/memory_sink.cc ../queries/testing/memory_events.cc services_test.cc
           ../alerting/evaluator_test.cc ../alerting/receiver_report_test.cc
-          ../metering/rate_history_test.cc ../metering/usage_service_test.cc
+          ../metering/capacity_test.cc ../metering/rate_history_test.cc ../metering/usage_service_test.cc
           ../queries/activities_test.cc ../queries/query_pool_test.cc ../queries/query_service_test.cc
           ../queries/query_result_test.cc ../queries/scan_tally_test.cc
           ../queries/restricted_view_test.cc ../queries/role_fields_test.cc ../queries/unsearched_indexes_test.cc

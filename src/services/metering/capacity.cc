@@ -67,8 +67,7 @@ void LoadWatch::sample(base::Clock::Monotonic now) {
   if (change < kLoadStepPercent || state->feature_level < base::FeatureLevel::kLevel11) return;
   const metadata::Record record{
       .kind = kLoadKind, .name = node_, .body = load.SerializeAsString(), .is_transient = true};
-  (void)change_records(metadata_,
-                       {{.record = record}});  // If it fails, the next sample repeats it.
+  (void)change_records(metadata_, {{.record = record}});  // Or the next sample will.
 }
 
 void write_capacity(event::JsonWriter& out, const metadata::State& state,

@@ -134,29 +134,20 @@ Result<ExpressionPtr> build_urldecode(FunctionArguments arguments, const Functio
   return make_call(std::move(arguments), {.row = row});
 }
 
-Result<ExpressionPtr> build_urlencode(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
-    append_made(base::percent_encode(event::text(values[0])), out);
-  };
-  return make_call(std::move(arguments), {.row = row});
+void urlencode(Arguments values, ColumnBuilder& out) {
+  append_made(base::percent_encode(event::text(values[0])), out);
 }
 
-Result<ExpressionPtr> build_base64encode(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
-    append_made(absl::Base64Escape(event::text(values[0])), out);
-  };
-  return make_call(std::move(arguments), {.row = row});
+void base64encode(Arguments values, ColumnBuilder& out) {
+  append_made(absl::Base64Escape(event::text(values[0])), out);
 }
 
-Result<ExpressionPtr> build_base64decode(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
-    const std::string text = event::text(values[0]);
-    std::string bytes;
-    if (absl::Base64Unescape(text, &bytes) || absl::WebSafeBase64Unescape(text, &bytes))
-      return append_made(bytes, out);
-    out.append_null();
-  };
-  return make_call(std::move(arguments), {.row = row});
+void base64decode(Arguments values, ColumnBuilder& out) {
+  const std::string text = event::text(values[0]);
+  std::string bytes;
+  if (absl::Base64Unescape(text, &bytes) || absl::WebSafeBase64Unescape(text, &bytes))
+    return append_made(bytes, out);
+  out.append_null();
 }
 
 void tobool(Arguments arguments, ColumnBuilder& out) {
@@ -170,8 +161,9 @@ void tobool(Arguments arguments, ColumnBuilder& out) {
   out.append_bool(*truth(number));
 }
 
-Result<ExpressionPtr> build_tobool(FunctionArguments arguments, const FunctionContext&) {
-  return make_call(std::move(arguments), {.row = tobool});
+template <auto Row>
+Result<ExpressionPtr> build_conversion(FunctionArguments arguments, const FunctionContext&) {
+  return make_call(std::move(arguments), {.row = Row});
 }
 
 Result<ExpressionPtr> build_typeof(FunctionArguments arguments, const FunctionContext&) {
@@ -200,12 +192,12 @@ constexpr std::array kConversionFunctions = {
     Function{"tostring", 1, 2, build_tostring},
     Function{"printf", 1, kManyArguments, build_printf},
     Function{"urldecode", 1, 1, build_urldecode},
-    Function{"urlencode", 1, 1, build_urlencode},
-    Function{"base64encode", 1, 1, build_base64encode},
-    Function{"base64decode", 1, 1, build_base64decode},
-    Function{"base64_encode", 1, 1, build_base64encode},
-    Function{"base64_decode", 1, 1, build_base64decode},
-    Function{"tobool", 1, 1, build_tobool},
+    Function{"urlencode", 1, 1, build_conversion<urlencode>},
+    Function{"base64encode", 1, 1, build_conversion<base64encode>},
+    Function{"base64decode", 1, 1, build_conversion<base64decode>},
+    Function{"base64_encode", 1, 1, build_conversion<base64encode>},
+    Function{"base64_decode", 1, 1, build_conversion<base64decode>},
+    Function{"tobool", 1, 1, build_conversion<tobool>},
     Function{"typeof", 1, 1, build_typeof},
     Function{"isnum", 1, 1, build_type_test<Type::kInt, Type::kFloat>},
     Function{"isint", 1, 1, build_type_test<Type::kInt>},

@@ -131,7 +131,7 @@ Result<> check_pipeline(const Node& root, Warnings& warnings) {
   return {};
 }
 
-bool needs_level_11(const StepSpec& step) {
+bool step_needs_level_11(const StepSpec& step) {
   if (step.kind != StepSpec::Kind::kRun)
     return step.kind == StepSpec::Kind::kRoute && step.text.contains("{{");
   const Result<spl2::Query> commands = pipelines::parse_commands(step.text);
@@ -141,7 +141,7 @@ bool needs_level_11(const StepSpec& step) {
 Result<Effects> preview_pipelines(const Proposal& proposal) {
   if (proposal.state.feature_level < base::FeatureLevel::kLevel11)
     for (const pipelines::Spec& spec : TRY(stored_pipelines(proposal.after)))
-      if (std::ranges::any_of(spec.steps, needs_level_11))
+      if (std::ranges::any_of(spec.steps, step_needs_level_11))
         return Error{ErrorCode::kConflict, "not all nodes can run pipeline '" + spec.name + "' yet",
                      "finish the upgrade; `lynxdb status` shows what holds the feature level back"};
   if (proposal.after.list(kPipelineKind.name).size() <= pipelines::kPipelinesMax) return Effects{};
