@@ -150,6 +150,7 @@ def test_a_secret_survives_an_export_and_a_restore_but_never_comes_back(deploy, 
     assert len(pay.ask("GET", "/definitions/receiver/r/versions")["versions"]) == 1
     pay.run("definitions", "undo", "receiver", "r", "--yes")
     assert pay.ask("GET", "/definitions/receiver/r")["text"] == text
+    pay.run("definitions", "adopt", "receiver", "r", "--yes")
 
     hook.status = 403
     assert pay.test("r").startswith("HTTP 403: /***")

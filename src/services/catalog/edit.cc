@@ -56,6 +56,7 @@ Result<Change> plan_handover(const metadata::State& state, const Edit& request,
                                                      target.kind->audience_for(request.audience));
   if (!before) return missing_definition(*target.kind, target.name);
   Change change{Change::Action::kUpdate, target.kind, target.name, before, before->body};
+  change.attributes = before->attributes;
   if (request.handover == Edit::Handover::kAdopt) {
     TRY(sign_change(request, before.get(), now_ns, change));
     change.reason = "you become its author";
@@ -66,7 +67,6 @@ Result<Change> plan_handover(const metadata::State& state, const Edit& request,
   if (shares) TRY(check_shareable(state, *target.kind, *before));
   if (std::exchange(owner.is_shared, shares) == shares) change.action = Change::Action::kUnchanged;
   change.ownership = encode_ownership(owner);
-  change.attributes = before->attributes;
   change.reason = shares ? "everyone can read it" : "it is no longer shared";
   return change;
 }

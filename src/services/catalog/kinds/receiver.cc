@@ -36,8 +36,9 @@ Result<config::ReceiverConfig> read_receiver(const Node& document) {
     else if (node.key != kReceiverKind.name)
       values[node.key] = {TRY(joined_text(node)), node.line};
   }
+  const Node* const name = document.find(kReceiverKind.name);
   config::ReceiverConfig receiver =
-      TRY(config::read_defined_receiver(document.find(kReceiverKind.name)->text, values));
+      TRY(config::read_defined_receiver(name == nullptr ? "" : name->text, values));
   for (const std::string& text : receiver.urls)
     if (!curl::split_url(text) || url_origin(text).contains('@'))
       return document.error("a URL must have a valid host, and no login",
