@@ -2756,6 +2756,55 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/auth/keys/{id}/rotate:
+    parameters:
+      - $ref: "#/components/parameters/path_id"
+    post:
+      tags: [Authentication]
+      operationId: rotateKey
+      summary: Give an API key a new secret
+      description: Requires a root key. The key keeps its id, its rights and its expiry.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                overlap:
+                  description: How long the old secret still works, up to `30d`. `"0"` ends it at once.
+                  type: string
+                  default: 24h
+              additionalProperties: false
+      responses:
+        "201":
+          description: The key, with its new `token`.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/Key"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/auth/keys/{id}/old-secrets:
+    parameters:
+      - $ref: "#/components/parameters/path_id"
+    delete:
+      tags: [Authentication]
+      operationId: endKeyOverlap
+      summary: End the old secrets of a rotated key
+      description: Requires a root key. The answer is 409 if the request itself uses one of them.
+      responses:
+        "204":
+          description: Only the newest secret works now.
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/auth/rotate-root:
     post:
       tags: [Authentication]
@@ -2954,6 +3003,81 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/auth/tokens:
+    get:
+      tags: [Authentication]
+      operationId: listTokens
+      summary: List the caller's personal tokens
+      description: Requires a session, or a person named by a proxy.
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/offset"
+      responses:
+        "200":
+          description: The active tokens, with the rights that they have now.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    required: [tokens]
+                    properties:
+                      tokens: {type: array, items: {$ref: "#/components/schemas/Key"}}
+            application/x-ndjson: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [Authentication]
+      operationId: createToken
+      summary: Create a personal token
+      description: >-
+        Requires a session, or a person named by a proxy. Without `roles` or `scope`, the token has
+        all of the caller's rights. Asking for more than those gets 403.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [description]
+              properties:
+                description: {type: string}
+                expires_in: {description: At most `30d`., type: string, default: 7d}
+                expires_at: {type: string}
+                roles: {type: array, items: {type: string}}
+                scope: {type: string, enum: [ingest, query, alerts, admin, full]}
+                indexes: {type: array, items: {type: string}}
+                sources: {type: array, items: {type: string}}
+      responses:
+        "201":
+          description: The token. Its `name` is that of its owner.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/Key"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/auth/tokens/{id}:
+    parameters:
+      - $ref: "#/components/parameters/path_id"
+    delete:
+      tags: [Authentication]
+      operationId: revokeToken
+      summary: Revoke one of the caller's personal tokens
+      description: Requires a session, or a person named by a proxy.
+      responses:
+        "204":
+          description: Revoked.
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/auth/sessions:
     get:
       tags: [Authentication]
@@ -2965,7 +3089,7 @@ paths:
         - $ref: "#/components/parameters/offset"
       responses:
         "200":
-          description: The active sessions.
+          description: The active personal tokens, whose ids begin with `tok_`, and then the active sessions.
           content:
             application/json:
               schema:
@@ -2986,7 +3110,7 @@ paths:
     delete:
       tags: [Authentication]
       operationId: endSession
-      summary: End a session
+      summary: End a personal token, or a session and all tokens of its person
       description: Requires the `admin` scope on an unrestricted key.
       responses:
         "204":
@@ -5808,7 +5932,7 @@ components:
       additionalProperties: false
 
     Key:
-      description: An API key or a session.
+      description: An API key, a session or a personal token.
       type: object
       required: [id, name, scope]
       properties:
@@ -5830,8 +5954,16 @@ components:
         expires_at: {type: [string, "null"], format: date-time}
         last_used_at: {type: [string, "null"], format: date-time}
         revoked_at: {type: [string, "null"], format: date-time}
+        old_secrets:
+          description: The earlier secrets of a rotated key that still work.
+          type: array
+          items:
+            type: object
+            properties:
+              prefix: {type: string}
+              expires_at: {type: string, format: date-time}
         token:
-          description: The secret. Returned only on creation.
+          description: The secret. Returned only on creation and rotation.
           type: string
 
   pathItems:

@@ -5,6 +5,7 @@
 
 #include "platform/base/check.h"
 #include "services/auth/key_json.h"
+#include "services/auth/person.h"
 #include "services/auth/token.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -13,7 +14,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   LYNXDB_CHECK(auth::read_authorization(text).token.size() <= size);
   const std::string masked = auth::redacted(std::string(text));
   LYNXDB_CHECK(masked.size() == size && !auth::holds_token(masked));
-  const auto key = auth::read_key_request(text, 1'768'473'000'000'000'000);
+  constexpr std::int64_t kNowNs = 1'768'473'000'000'000'000;
+  (void)auth::read_rotation_request(text, kNowNs);
+  // No request adds a group to those of the owner.
+  const auto token = auth::read_token_request(text, {.name = "ana"}, kNowNs);
+  LYNXDB_CHECK(!token || (token->name == "ana" && !auth::has_left_group(*token, {})));
+  const auto key = auth::read_key_request(text, kNowNs);
   if (!key) return 0;
   std::string bytes;
   metadata::put_api_key(*key, bytes);

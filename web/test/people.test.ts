@@ -6,6 +6,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, it } from "node:test";
 import { promisify } from "node:util";
+import { Admin } from "./support/admin";
 import { Visitor } from "./support/browser";
 import { becomes, comesToMatch, eventually } from "./support/eventually";
 import { startProvider } from "./support/provider";
@@ -77,6 +78,17 @@ const alertOf = (me: Visitor) => () => me.page.getByRole("alert").innerText();
 const personOf = (me: Visitor) => () => me.page.locator("header .person").innerText();
 const call = (path: string, body?: object) => (nodes[0] as Server).call(path, body);
 
+const statusWith = async (token: string) =>
+  (await fetch(`${front}/logs/api/v1/indexes`, { headers: { "X-LynxDB-Token": token } })).status;
+
+/** The command line behind the load balancer, with a home of its own. */
+function terminal() {
+  const env = { HOME: mkdtempSync(join(folder, "home-")), LYNXDB_SERVER: `${front}/logs` };
+  return (...words: string[]) => promisify(execFile)(BINARY, words, { env });
+}
+
+const codeOf = (me: Visitor) => me.page.getByLabel("Paste this code").inputValue();
+
 async function start() {
   const listen = `127.0.0.1:${await freePort()}`;
   front = `http://${listen}`;
@@ -137,6 +149,43 @@ suite("people", start, (self) => {
     await me.leave();
   });
 
+  it("sign in from a terminal, and make tokens that end when an administrator signs them out", async () => {
+    const lynxdb = terminal();
+    const login = lynxdb("login", "--sso");
+    let said = "";
+    login.child.stderr?.on("data", (text) => {
+      said += text;
+    });
+    await comesToMatch(async () => said, /#page=login\n/);
+    const me = await Visitor.arrive(self.browser, said.match(/http\S+#page=login/)?.[0] ?? "");
+    await logIn(me, "ana");
+    const code = await codeOf(me);
+    await me.checkAccessibility("terminal login");
+    assert.ok(!(await me.page.evaluate(() => JSON.stringify(localStorage))).includes(code));
+    login.child.stdin?.end(`${code}\n`);
+    assert.match((await login).stderr, /as ana@example.com until/);
+    assert.equal((await lynxdb("query", "FROM main | stats count")).stdout, '{"count":3}\n');
+    const forScript = (await lynxdb("keys", "create-token", "script")).stdout.trim();
+    await lynxdb("logout");
+    assert.deepEqual([await statusWith(code), await statusWith(forScript)], [401, 200]);
+
+    const admin = new Admin(me);
+    await me.page.goto(`${front}/logs/ui/#page=admin&view=keys`);
+    await me.click("Sign in with Harbour ID");
+    await me.click("New token");
+    await admin.fill({ Description: "logcli" });
+    await admin.answer("Create token");
+    const forLogcli = await me.page.locator(".secret pre").innerText();
+    await admin.lists("Your tokens", /script \S+ query.*logcli \S+ query/);
+    await me.checkAccessibility("tokens", ".admin-body");
+    await me.click("Revoke script");
+    await admin.answer("Revoke");
+    assert.deepEqual([await statusWith(forScript), await statusWith(forLogcli)], [401, 200]);
+    await me.leave();
+    await lynxdb("keys", "sign-out", "ana@example.com", "--token", self.server.key);
+    assert.equal(await statusWith(forLogcli), 401);
+  });
+
   it("are told when no group lets them in, or the sign-in is not theirs", async () => {
     // At a node's own address, which is not the one that the provider knows.
     const me = await Visitor.arrive(self.browser, `${nodes[1]?.url}/ui/`);
@@ -152,6 +201,9 @@ suite("people", start, (self) => {
     const me = await Visitor.arrive(self.browser, `${front}/known/ui/`);
     await me.finds(3);
     await becomes(personOf(me), "cy");
+    await me.page.goto(`${front}/known/ui/#page=login`);
+    await me.click("Show a code for my terminal");
+    assert.equal(await statusWith(await codeOf(me)), 200);
     await me.leave();
     const headers = { "Remote-User": "bo", "Remote-Groups": "ops", "X-Forwarded-For": PROXY };
     const statusAt = async (url = "") => (await fetch(`${url}/api/v1/status`, { headers })).status;

@@ -65,7 +65,8 @@ std::string words_after(const Command& command) {
     return "init validate get path reload add-profile list-profiles remove-profile " +
            setting_names();
   if (command.name == "keys")
-    return "create list explain revoke rotate-root refused status sessions sign-out";
+    return "create list explain revoke rotate end-overlap rotate-root refused status sessions "
+           "sign-out tokens create-token revoke-token";
   return "";
 }
 

@@ -1,4 +1,4 @@
-// lynxdb keys: makes, lists and revokes the API keys of a server.
+// lynxdb keys: makes, lists, rotates and revokes the API keys and personal tokens of a server.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -32,6 +32,7 @@ struct KeysFlags {
   std::optional<std::string> name;
   bool root = false;
   std::optional<std::string> reassign;
+  std::optional<std::string> overlap;
   bool all = false;
 };
 
@@ -47,24 +48,27 @@ void declare_keys_flags(FlagSet& flags, Arguments& arguments) {
              "create: restrict the key to these indexes; * is a wildcard");
   flags.list("--source", "NAME", own.sources, "create: restrict the key to these sources");
   flags.value("--expires", "WHEN", own.expires,
-              "create: 12h, 90d, 3mon, 1y or a date (default: never)");
+              "create: 12h, 90d, 3mon, 1y or a date (default: never; for a token, 7d)");
   flags.value("--description", "TEXT", own.description, "create: a note on the key's purpose");
   flags.value("--name", "NAME", own.name, "create: alternative to the NAME argument");
   flags.toggle("--root", own.root, "create: allow the key to manage other keys");
   flags.value("--reassign", "KEY", own.reassign,
               "revoke: give its alert rules to this key instead of pausing them");
   flags.toggle("--dry-run", arguments.dry_run, "revoke: only list its alert rules");
+  flags.value("--overlap", "DURATION", own.overlap,
+              "rotate: how long the old secret still works, or 0 (default 24h)");
   flags.toggle("--all", own.all, "list: include revoked keys");
   flags.value("--since,-s", "DURATION", arguments.since,
               "refused: how far back to look (default 24h)");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
-std::string request_body(const Arguments& arguments, const std::string& name) {
+std::string request_body(const Arguments& arguments, std::string_view label,
+                         const std::string& name) {
   std::string body;
   event::JsonWriter out(body);
   const auto& own = arguments.own<KeysFlags>();
-  out.begin_object().member("name", name).member("root", own.root);
+  out.begin_object().member(label, name).member("root", own.root);
   if (own.scope) out.member("scope", *own.scope);
   if (own.description) out.member("description", *own.description);
   if (own.expires && own.expires != "never")
@@ -87,6 +91,12 @@ std::string request_body(const Arguments& arguments, const std::string& name) {
 }
 
 // The token alone, for `KEY=$(lynxdb keys create ...)`; all of the key with --format.
+int print_secret(const Session& session, const std::string& key) {
+  if (session.arguments.format) return print_object(session, key);
+  return print_data(session.console, json_string_member(key, "token") + "\n") ? kExitOk
+                                                                              : kExitFailure;
+}
+
 int print_new_key(const Session& session, const std::string& key) {
   const std::optional<std::string> roles = json_member(key, "roles");
   session.console.note("created " + json_string_member(key, "id") + " with the " +
@@ -96,9 +106,7 @@ int print_new_key(const Session& session, const std::string& key) {
   if (own.expires && own.expires->ends_with('M'))
     session.console.hint("M means minutes, so the key expires at " +
                          json_string_member(key, "expires_at") + "; months are written as 3mon");
-  if (session.arguments.format) return print_object(session, key);
-  return print_data(session.console, json_string_member(key, "token") + "\n") ? kExitOk
-                                                                              : kExitFailure;
+  return print_secret(session, key);
 }
 
 int create(const Session& session, const std::string& name) {
@@ -107,8 +115,8 @@ int create(const Session& session, const std::string& name) {
     return wrong_arguments(session, kKeysCommand,
                            "keys create needs --role, or --scope: ingest for a shipper, query for "
                            "a reader, or full");
-  const CallOutcome made =
-      ask_server(session, "POST", "/api/v1/auth/keys", request_body(session.arguments, name));
+  const CallOutcome made = ask_server(session, "POST", "/api/v1/auth/keys",
+                                      request_body(session.arguments, "name", name));
   return made.data ? print_new_key(session, *made.data) : made.exit_code;
 }
 
@@ -121,10 +129,10 @@ std::string short_row(const std::string& key) {
   std::string row;
   event::JsonWriter out(row);
   out.begin_object();
-  for (const char* name : {"id", "name", "scope", "roles", "groups", "state", "indexes", "sources",
-                           "expires_at", "last_used_at"}) {
+  for (const char* name : {"id", "name", "description", "scope", "roles", "groups", "state",
+                           "indexes", "sources", "expires_at", "last_used_at", "old_secrets"}) {
     const std::string value = json_member(key, name).value_or("null");
-    if (value == "null" || value == "[]") continue;
+    if (value == "null" || value == "[]" || value == R"("")") continue;
     out.name(name).raw(name == std::string_view("scope") && json_member(key, "root") == "true"
                            ? "\"root\""
                            : value);
@@ -133,15 +141,21 @@ std::string short_row(const std::string& key) {
   return row;
 }
 
-int list(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome keys =
-      get_from_server(session, session.arguments.own<KeysFlags>().all ? "/api/v1/auth/keys?all=true"
-                                                                      : "/api/v1/auth/keys");
-  if (!keys.data) return keys.exit_code;
-  std::vector<std::string> rows = listed(keys, "keys");
+int print_listed(const Session& session, const std::string& member, std::string_view if_none,
+                 std::string_view query = "") {
+  const CallOutcome outcome =
+      get_from_server(session, "/api/v1/auth/" + member + std::string(query));
+  if (!outcome.data) return outcome.exit_code;
+  std::vector<std::string> rows = listed(outcome, member);
+  if (rows.empty()) session.console.hint(if_none);
   if (session.streams.output_is_terminal && !session.arguments.format)
     std::ranges::transform(rows, rows.begin(), short_row);
   return print_rows(session, rows);
+}
+
+int list(const Session& session, const std::string& /*operand*/) {
+  return print_listed(session, "keys", "there is no key",
+                      session.arguments.own<KeysFlags>().all ? "?all=true" : "");
 }
 
 // Without a name, the caller's own rights.
@@ -160,18 +174,29 @@ int explain_key(const Session& session, const std::string& name) {
   return print_rows(session, rows);
 }
 
-// By id, name, or the key itself, of which only the id is sent. Nullopt after an error.
-std::optional<std::string> find_active_key(const Session& session, std::vector<std::string> keys,
-                                           const std::string& which) {
+// Its current secret, or an old one that still works.
+bool has_secret(const std::string& key, std::string_view token) {
+  return key.contains(R"("prefix":")" + std::string(auth::token_prefix(token)) + '"');
+}
+
+// By id, name, or the key itself, of which only the id is sent.
+CallOutcome find_active_key(const Session& session, const std::string& which) {
+  CallOutcome all = get_from_server(session, "/api/v1/auth/keys");
+  if (!all.data) return all;
+  std::vector<std::string> keys = listed(all, "keys");
   std::erase_if(keys, [&](const std::string& key) {
     return json_string_member(key, "id") != which && json_string_member(key, "name") != which &&
-           json_string_member(key, "prefix") != auth::token_prefix(which);
+           !has_secret(key, which);
   });
-  if (keys.size() == 1) return keys.front();
+  if (keys.size() == 1) return {.data = keys.front()};
   session.console.error(
       (keys.empty() ? "no active key matches '" : "several keys match '") + which + "'",
       "lynxdb keys list --all shows their ids");
-  return std::nullopt;
+  return {.data = std::nullopt, .exit_code = kExitFailure};
+}
+
+std::string path_of_key(const std::string& key) {
+  return "/api/v1/auth/keys/" + base::percent_encode(json_string_member(key, "id"));
 }
 
 // Gives the number of groups.
@@ -194,17 +219,13 @@ Result<std::size_t> preview_key_rules(const Session& session, const std::string&
 int revoke(const Session& session, const std::string& which) {
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<KeysFlags>();
-  const CallOutcome keys = get_from_server(session, "/api/v1/auth/keys");
-  if (!keys.data) return keys.exit_code;
-  const std::optional<std::string> key = find_active_key(session, listed(keys, "keys"), which);
-  if (!key) return kExitFailure;
-  std::optional<std::string> successor;
-  if (own.reassign) {
-    successor = find_active_key(session, listed(keys, "keys"), *own.reassign);
-    if (!successor) return kExitFailure;
-  }
+  const auto [key, meta, exit_code] = find_active_key(session, which);
+  if (!key) return exit_code;
+  const std::optional<std::string> successor =
+      own.reassign ? find_active_key(session, *own.reassign).data : std::nullopt;
+  if (own.reassign && !successor) return kExitFailure;
   const std::string id = json_string_member(*key, "id");
-  std::string path = "/api/v1/auth/keys/" + base::percent_encode(id);
+  std::string path = path_of_key(*key);
   // A failed preview must not keep a leaked key alive.
   const Result<std::size_t> groups = preview_key_rules(session, path);
   if (!groups && arguments.dry_run) return report_failure(session.console, groups.error());
@@ -226,16 +247,35 @@ int revoke(const Session& session, const std::string& which) {
 }
 
 int sessions(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome open = get_from_server(session, "/api/v1/auth/sessions");
-  if (!open.data) return open.exit_code;
-  std::vector<std::string> rows = listed(open, "sessions");
-  if (rows.empty()) session.console.hint("nobody is signed in");
-  if (session.streams.output_is_terminal && !session.arguments.format)
-    std::ranges::transform(rows, rows.begin(), short_row);
-  return print_rows(session, rows);
+  return print_listed(session, "sessions", "nobody is signed in");
 }
 
-// One session by its id, or all of a person.
+int list_own_tokens(const Session& session, const std::string& /*operand*/) {
+  return print_listed(session, "tokens", "you have no token: lynxdb keys create-token makes one");
+}
+
+int create_own_token(const Session& session, const std::string& description) {
+  const auto& own = session.arguments.own<KeysFlags>();
+  if (own.expires == "never") return wrong_arguments(session, kKeysCommand, "a token must expire");
+  const CallOutcome made = ask_server(session, "POST", "/api/v1/auth/tokens",
+                                      request_body(session.arguments, "description", description));
+  if (!made.data) return made.exit_code;
+  session.console.note("created " + json_string_member(*made.data, "id") + ", which expires at " +
+                       json_string_member(*made.data, "expires_at") +
+                       "; the token is shown only once");
+  return print_secret(session, *made.data);
+}
+
+int revoke_own_token(const Session& session, const std::string& id) {
+  if (auth::holds_token(id))
+    return wrong_arguments(session, kKeysCommand, "keys revoke-token takes an id, not a token");
+  const CallOutcome revoked =
+      ask_server(session, "DELETE", "/api/v1/auth/tokens/" + base::percent_encode(id));
+  if (revoked.data) session.console.note("revoked " + id);
+  return revoked.exit_code;
+}
+
+// One session or token by its id, or all of a person.
 int sign_out(const Session& session, const std::string& whom) {
   const CallOutcome open = get_from_server(session, "/api/v1/auth/sessions");
   if (!open.data) return open.exit_code;
@@ -254,12 +294,15 @@ int sign_out(const Session& session, const std::string& whom) {
   return kExitFailure;
 }
 
-Result<> replace_saved_key(const Session& session, const std::string& token) {
+// If it is a secret of `only_key`, where that is given.
+Result<> replace_saved_key(const Session& session, const std::string& made,
+                           const std::string& only_key = "") {
   const std::string old = TRY(server_target(session)).token;
+  if (!only_key.empty() && !has_secret(only_key, old)) return {};
   SavedLogins logins = TRY(SavedLogins::load());
   if (std::ranges::count(logins.all, old, &Login::token) == 0) return {};
   for (Login& login : logins.all)
-    if (login.token == old) login.token = token;
+    if (login.token == old) login.token = json_string_member(made, "token");
   return logins.save();
 }
 
@@ -267,13 +310,39 @@ int rotate_root(const Session& session, const std::string& /*operand*/) {
   const CallOutcome made = ask_server(session, "POST", "/api/v1/auth/rotate-root");
   if (!made.data) return made.exit_code;
   const int printed = print_new_key(session, *made.data);
-  if (const Result<> saved = replace_saved_key(session, json_string_member(*made.data, "token"));
-      !saved)
+  if (const Result<> saved = replace_saved_key(session, *made.data); !saved)
     return report_failure(session.console, saved.error());
   const std::string old = json_string_member(made.meta, "not_revoked");
   if (old.empty()) return printed;
   session.console.error("the old key may still be valid", "run lynxdb keys revoke " + old);
   return kExitFailure;
+}
+
+int rotate_secret(const Session& session, const std::string& which) {
+  const auto [key, meta, exit_code] = find_active_key(session, which);
+  if (!key) return exit_code;
+  const std::optional<std::string>& overlap = session.arguments.own<KeysFlags>().overlap;
+  std::string body;
+  if (overlap) event::JsonWriter(body).begin_object().member("overlap", *overlap).end_object();
+  const CallOutcome made = ask_server(session, "POST", path_of_key(*key) + "/rotate", body);
+  if (!made.data) return made.exit_code;
+  session.console.note("the new secret is shown only once");
+  const std::vector<std::string> old_secrets = listed(made, "old_secrets");
+  for (const std::string& old : old_secrets)
+    session.console.note("the old secret " + json_string_member(old, "prefix") + " works until " +
+                         json_string_member(old, "expires_at") + ", or lynxdb keys end-overlap");
+  const int printed = print_secret(session, *made.data);
+  if (const Result<> saved = replace_saved_key(session, *made.data, *key); !saved)
+    return report_failure(session.console, saved.error());
+  return overlap == "0" && !old_secrets.empty() ? kExitFailure : printed;
+}
+
+int end_overlap(const Session& session, const std::string& which) {
+  const auto [key, meta, exit_code] = find_active_key(session, which);
+  if (!key) return exit_code;
+  const CallOutcome ended = ask_server(session, "DELETE", path_of_key(*key) + "/old-secrets");
+  if (ended.data) session.console.note("only the newest secret works now");
+  return ended.exit_code;
 }
 
 int refused(const Session& session, const std::string& /*operand*/) {
@@ -317,20 +386,28 @@ constexpr auto kActions = std::to_array<Action>({
     {"list", "list-keys", "", list},
     {"explain", "explain", "the name of a key or person", explain_key},
     {"revoke", "revoke-key", "the id or name of a key", revoke},
+    {"rotate", "rotate", "the id or name of a key", rotate_secret},
+    {"end-overlap", "end-overlap", "the id or name of a key", end_overlap},
     {"rotate-root", "rotate-root", "", rotate_root},
     {"mode", "mode", "enforce, observe or off", set_key_mode},
     {"refused", "refused", "", refused},
     {"status", "status", "", status},
     {"sessions", "sessions", "", sessions},
     {"sign-out", "sign-out", "the name of a person or the id of a session", sign_out},
+    {"tokens", "tokens", "", list_own_tokens},
+    {"create-token", "create-token", "a description", create_own_token},
+    {"revoke-token", "revoke-token", "the id of a token", revoke_own_token},
 });
 
 int run_keys_command(const Session& session) {
   std::vector<std::string> words = session.arguments.positionals;
   if (words.empty()) return wrong_arguments(session, kKeysCommand, "keys needs an action");
   const auto& own = session.arguments.own<KeysFlags>();
-  if ((session.arguments.dry_run || own.reassign) && !words.front().starts_with("revoke"))
+  if ((session.arguments.dry_run || own.reassign) && words.front() != "revoke" &&
+      words.front() != "revoke-key")
     return wrong_arguments(session, kKeysCommand, "--dry-run and --reassign apply only to revoke");
+  if (own.overlap && words.front() != "rotate")
+    return wrong_arguments(session, kKeysCommand, "--overlap applies only to rotate");
   if (own.name) words.push_back(*own.name);
   if (words.size() == 1 && words.front() == "explain") return explain_key(session, "");
   std::vector<std::string_view> names;
@@ -351,14 +428,16 @@ int run_keys_command(const Session& session) {
 
 }  // namespace
 
-const Command kKeysCommand = {.name = "keys",
-                              .alias = "auth",
-                              .arguments =
-                                  "create NAME|list|explain [NAME]|revoke "
-                                  "KEY|rotate-root|mode MODE|refused|status|sessions|sign-out WHO",
-                              .summary = "manage API keys and sign-in sessions",
-                              .declare_flags = declare_keys_flags,
-                              .run = run_keys_command,
-                              .reads_settings = true};
+const Command kKeysCommand = {
+    .name = "keys",
+    .alias = "auth",
+    .arguments =
+        "create NAME|list|explain [NAME]|revoke "
+        "KEY|rotate KEY|end-overlap KEY|rotate-root|mode MODE|refused|status|sessions|sign-out "
+        "WHO|tokens|create-token TEXT|revoke-token ID",
+    .summary = "manage API keys, sessions and personal tokens",
+    .declare_flags = declare_keys_flags,
+    .run = run_keys_command,
+    .reads_settings = true};
 
 }  // namespace lynxdb::cli

@@ -1,4 +1,4 @@
-// lynxdb login, logout: a key is checked and kept for later commands, or forgotten.
+// lynxdb login, logout: a key or a session is checked and kept for later commands, or forgotten.
 #include <termios.h>
 #include <unistd.h>
 
@@ -13,9 +13,14 @@
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
 #include "platform/client/certificate.h"
+#include "services/auth/person.h"
 
 namespace lynxdb::cli {
 namespace {
+
+struct LoginFlags {
+  bool sso = false;
+};
 
 struct LogoutFlags {
   bool all = false;
@@ -45,17 +50,6 @@ std::string read_word(std::string_view prompt, bool is_secret) {
   return line.substr(line.find_last_of(" \t") + 1);
 }
 
-Result<std::string> given_key(const Session& session) {
-  const char* variable = std::getenv("LYNXDB_TOKEN");
-  std::string token = session.arguments.token.value_or("");
-  if (token.empty() && (variable == nullptr || session.streams.input == InputKind::kData))
-    token = read_word("API key: ", true);
-  if (token.empty() && variable != nullptr) token = variable;
-  if (!token.empty()) return token;
-  return Error{ErrorCode::kInvalidArgument, "no key was given",
-               "type it when asked, or run lynxdb login < FILE"};
-}
-
 // "" where the system's authorities vouch for the server.
 Result<std::string> accepted_pin(const Session& session, const std::string& server) {
   const std::optional<client::Certificate> certificate = TRY(client::untrusted_certificate(server));
@@ -70,8 +64,9 @@ Result<std::string> accepted_pin(const Session& session, const std::string& serv
                "if that is the SHA-256 of the server's certificate, add --yes"};
 }
 
-// Notes the certificates in `logins`, and asks whose key it is.
-Result<client::Response> try_key(const Session& session, SavedLogins& logins) {
+// Notes the certificates in `logins` first.
+Result<client::Response> get_trusting(const Session& session, SavedLogins& logins,
+                                      const std::string& path) {
   client::HttpClient::Options options = TRY(client_options(session));
   for (const std::string& server : options.servers) {
     const Login* known = logins.of_server(server);
@@ -82,7 +77,37 @@ Result<client::Response> try_key(const Session& session, SavedLogins& logins) {
   }
   if (!options.tls_skip_verify) options.tls_pins = logins.of_servers(options.servers).pin;
   return client::HttpClient(std::move(options))
-      .send({.path = "/api/v1/auth/status", .total_max = std::chrono::seconds(30)});
+      .send({.path = path, .total_max = std::chrono::seconds(30)});
+}
+
+// The session travels from the browser to the terminal by hand. No link can deliver it, so a forged
+// one gains nothing. Gives whether there is a link.
+Result<bool> offer_sign_in(const Session& session, SavedLogins& logins, const std::string& server) {
+  const client::Response ways = TRY(get_trusting(session, logins, "/api/v1/auth/sign-in"));
+  std::string page = json_string_member(json_member(ways.body, "data").value_or("{}"), "page");
+  if (page.empty() && !session.arguments.own<LoginFlags>().sso) return false;
+  if (page.empty()) page = server + "/ui/";
+  session.console.print("To sign in to " + server +
+                        ", open this page in any browser and paste its code:\n  " + page +
+                        "#page=login");
+  return true;
+}
+
+Result<std::string> given_key(const Session& session, SavedLogins& logins,
+                              const std::string& server) {
+  const bool sso = session.arguments.own<LoginFlags>().sso;
+  const char* variable = sso ? nullptr : std::getenv("LYNXDB_TOKEN");
+  const bool is_piped = session.streams.input == InputKind::kData;
+  std::string token = session.arguments.token.value_or("");
+  if (token.empty() && (variable == nullptr || is_piped)) {
+    const bool has_link =
+        (sso || ::isatty(STDIN_FILENO) == 1) && TRY(offer_sign_in(session, logins, server));
+    token = read_word(has_link ? "Code or API key: " : "API key: ", true);
+  }
+  if (token.empty() && variable != nullptr) token = variable;
+  if (!token.empty()) return token;
+  return Error{ErrorCode::kInvalidArgument, "no key was given",
+               "type it when asked, or run lynxdb login < FILE"};
 }
 
 // A saved profile has a key of its own, so that two of them may name one server.
@@ -96,9 +121,9 @@ Result<int> log_in(Session session) {
   if (const auto* token = session.settings.find("profiles." + target.profile + ".token"))
     return Error{ErrorCode::kInvalidArgument, "the key of this profile is set in " + token->origin,
                  "change or remove it there"};
-  session.arguments.token = TRY(given_key(session));
   SavedLogins logins = TRY(SavedLogins::load());
-  const client::Response response = TRY(try_key(session, logins));
+  session.arguments.token = TRY(given_key(session, logins, target.servers.front()));
+  const client::Response response = TRY(get_trusting(session, logins, "/api/v1/auth/status"));
   if (!response.ok())
     return int{report_refusal(session.console, client::read_server_error(response))};
   const std::string key =
@@ -108,33 +133,59 @@ Result<int> log_in(Session session) {
                           "the server answers only because auth.mode is observe");
     return int{kExitAccess};
   }
-  for (Login& login : logins.all)
-    if (holds_key_for(login, target, logins)) login.token = *session.arguments.token;
+  const metadata::ApiKey known{.id = json_string_member(key, "id"),
+                               .name = json_string_member(key, "name")};
+  for (Login& login : logins.all) {
+    if (!holds_key_for(login, target, logins)) continue;
+    login.token = *session.arguments.token;
+    login.is_session = auth::is_session(known);
+  }
   TRY(logins.save());
-  session.console.note("logged in to " + target.servers.front() + " with the key '" +
-                       json_string_member(key, "name") + "' (scope " +
-                       json_string_member(key, "scope") + ")");
+  session.console.note("logged in to " + target.servers.front() +
+                       (auth::is_person(known) ? " as " + known.name + " until " +
+                                                     json_string_member(key, "expires_at")
+                                               : " with the key '" + known.name + "' (scope " +
+                                                     json_string_member(key, "scope") + ")"));
   return int{kExitOk};
+}
+
+// Whether the session is over.
+bool end_saved_session(Session session, const Login& login) {
+  session.arguments.server = login.url;
+  session.arguments.profile.reset();
+  session.arguments.token = login.token;
+  Result<client::HttpClient::Options> options = client_options(session);
+  if (!options) return false;
+  const auto answer = client::HttpClient(*std::move(options))
+                          .send({.method = "DELETE",
+                                 .path = "/api/v1/auth/session",
+                                 .total_max = std::chrono::seconds(30)});
+  return answer && (answer->ok() || answer->status == 401);
 }
 
 Result<int> log_out(Session session) {
   const ServerTarget target = TRY(server_target(session));
   SavedLogins logins = TRY(SavedLogins::load());
   bool had_key = false;
+  bool stays_valid = false;
   for (Login& login : logins.all) {
     const bool is_meant =
         login.profile == target.profile &&
         (!login.profile.empty() || std::ranges::count(target.servers, login.url) > 0);
     if (!is_meant && !session.arguments.own<LogoutFlags>().all) continue;
     had_key = had_key || !login.token.empty();
+    if (!login.token.empty() && !(login.is_session && end_saved_session(session, login)))
+      stays_valid = true;
     login.token = login.pin = "";
+    login.is_session = false;
   }
   std::erase_if(logins.all, [](const Login& login) {
     return login.profile.empty() && login.token.empty() && login.pin.empty();
   });
   TRY(logins.save());
-  session.console.note(had_key ? "logged out; a key stays valid until it is revoked"
-                               : "no key was saved");
+  session.console.note(stays_valid ? "logged out; a key stays valid until it expires or is revoked"
+                       : had_key   ? "logged out, and the session has ended"
+                                   : "no key was saved");
   return int{kExitOk};
 }
 
@@ -150,6 +201,8 @@ int run_with_logins(const Session& session) {
 
 void declare_login_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--yes,-y", arguments.yes, "trust a self-signed certificate without asking");
+  flags.toggle("--sso", arguments.declare<LoginFlags>().sso,
+               "print the link for signing in, also without a terminal or behind a proxy");
 }
 
 void declare_logout_flags(FlagSet& flags, Arguments& arguments) {
@@ -162,14 +215,14 @@ void declare_logout_flags(FlagSet& flags, Arguments& arguments) {
 const Command kLoginCommand = {"login",
                                "",
                                "",
-                               "verify an API key and save it for later commands",
+                               "sign in, or save an API key, for later commands",
                                declare_login_flags,
                                run_with_logins<kLoginCommand, log_in>,
                                true};
 const Command kLogoutCommand = {"logout",
                                 "",
                                 "",
-                                "remove a saved API key",
+                                "sign out, or remove a saved API key",
                                 declare_logout_flags,
                                 run_with_logins<kLogoutCommand, log_out>,
                                 true};

@@ -22,7 +22,8 @@ Result<SavedLogins> SavedLogins::load() {
   for (std::size_t number = 1; std::getline(file, line); ++number) {
     if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
     logins.all.push_back({json_string_member(line, "profile"), json_string_member(line, "url"),
-                          json_string_member(line, "token"), json_string_member(line, "pin")});
+                          json_string_member(line, "token"), json_string_member(line, "pin"),
+                          json_member(line, "session") == "true"});
     if (logins.all.back().url.empty())
       return Error{ErrorCode::kInvalidArgument,
                    logins_path() + ":" + std::to_string(number) + " is damaged",
@@ -38,7 +39,9 @@ Result<> SavedLogins::save() const {
   for (const Login& login : all) {
     event::JsonWriter out(text);
     out.begin_object().member("profile", login.profile).member("url", login.url);
-    out.member("token", login.token).member("pin", login.pin).end_object();
+    out.member("token", login.token).member("pin", login.pin);
+    if (login.is_session) out.member("session", true);
+    out.end_object();
     text += '\n';
   }
   return write_private_file(logins_path(), text);

@@ -14,7 +14,8 @@ struct Login {
   std::string profile{};  // "": it is the login for that server.
   std::string url{};      // Of a profile: perhaps several.
   std::string token{};
-  std::string pin{};  // client::Certificate::pin
+  std::string pin{};        // client::Certificate::pin
+  bool is_session = false;  // Of a sign-in, which `logout` ends.
 };
 
 struct SavedLogins {

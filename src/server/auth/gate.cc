@@ -195,11 +195,12 @@ std::optional<ApiError> Gate::check_key(const metadata::ApiKey* key) {
                     .message = "this node does not know the key, and cannot ask its cluster"};
   if (key == nullptr) return invalid_key("the API key is unknown");
   const std::int64_t now_ns = authority_.clock().wall_ns();
-  if (auth::is_session(*key) && (key->is_revoked() || key->has_expired(now_ns)))
+  if (auth::is_person(*key) && (key->is_revoked() || key->has_expired(now_ns)))
     return ApiError{.status = 401,
                     .code = "INVALID_TOKEN",
-                    .message = "the session has ended",
-                    .suggestion = "sign in again"};
+                    .message = auth::is_session(*key) ? "the session has ended"
+                                                      : "the token has expired or was revoked",
+                    .suggestion = "sign in again, in a terminal with lynxdb login"};
   if (key->is_revoked()) return invalid_key("the API key was revoked");
   if (key->has_expired(now_ns)) return invalid_key("the API key has expired");
   authority_.keys().note_use(*key, now_ns);
@@ -221,7 +222,29 @@ Gate::Claim Gate::claim_of(const Request& head) {
     }
   if (sent.token.empty()) return {.is_ambient = sent.is_basic, .refusal = missing_key(head)};
   const metadata::ApiKeyPtr key = authority_.keys().find(sent.token);
-  return {.key = key, .is_ambient = sent.is_basic, .refusal = check_key(key.get())};
+  Claim claim{.key = key, .is_ambient = sent.is_basic, .refusal = check_key(key.get())};
+  if (claim.refusal || !auth::is_personal_token(*key)) return claim;
+  const Result<metadata::ApiKeyPtr> current = rights_of_token(*key);
+  if (!current) claim.refusal = api_error(current.error());
+  claim.key = current ? *current : key;
+  return claim;
+}
+
+Result<metadata::ApiKeyPtr> Gate::rights_of_token(const metadata::ApiKey& token) const {
+  return std::make_shared<const metadata::ApiKey>(
+      TRY(auth::rights_of_token(token, people_->setup()->rules, *authority_.roles())));
+}
+
+// What fails here is tried again with the person's next request.
+void Gate::follow_proxy_groups(const Request& head) {
+  const auto sign_in = people_->setup();
+  const std::string person(sign_in->named_by_proxy(head));
+  if (person.empty()) return;
+  const Result<std::vector<std::string>> groups = sign_in->groups_by_proxy(head);
+  if (groups && !authority_.keys().outdated(person, *groups).empty())
+    authority_.submit([&authority = authority_, person, now = *groups] {
+      (void)authority.follow_groups(person, now);
+    });
 }
 
 std::optional<Response> Gate::admit(Request& head, const Route& route) {
@@ -255,6 +278,7 @@ std::optional<Response> Gate::admit(Request& head, const Route& route) {
 
 std::optional<Response> Gate::check_caller(Request& head, const Route& route, auth::Mode mode) {
   const Claim claim = claim_of(head);
+  if (claim.is_ambient) follow_proxy_groups(head);
   head.caller = std::make_shared<auth::Caller>(
       auth::Caller::Request{.key = claim.key,
                             .needs = route.needs,

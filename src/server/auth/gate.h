@@ -42,6 +42,9 @@ class Gate {
   // Once no more requests come. Idempotent.
   void stop();
 
+  // auth::rights_of_token(), under this node's settings and roles.
+  Result<metadata::ApiKeyPtr> rights_of_token(const metadata::ApiKey& token) const;
+
   auth::Authority& authority() { return authority_; }
   People& people() { return *people_; }
   // How strangers can get in (exposure.h), and whether sign-in admits nobody.
@@ -71,6 +74,7 @@ class Gate {
   std::optional<Response> check_caller(Request& head, const Route& route, auth::Mode mode);
   // Who the request says it is from, and whether that holds.
   Claim claim_of(const Request& head);
+  void follow_proxy_groups(const Request& head);
   auth::RoleSetPtr roles_for(const metadata::ApiKey* key) const;
   std::optional<ApiError> check_key(const metadata::ApiKey* key);
 

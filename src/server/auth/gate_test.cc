@@ -51,7 +51,7 @@ class GateTest : public testing::KeysTest {
         route.method == Method::kOptions || (is_door(route) && has(route, "/health")) ||
         (has(route, "/auth/session$") && route.method == Method::kPost))
       return {"none", "wrong", "revoked", "expired", "ingest", "query", "admin", "full", "bound"};
-    if (has(route, "^/api/v1/auth/(keys|rotate-root|mode)")) return {};
+    if (has(route, "^/api/v1/auth/(keys|rotate-root|mode|tokens)")) return {};
     if (has(route, "^/api/v1/(snapshots|segments|restore)/")) return {"admin", "full"};
     if (is_ruler(route))
       return route.method == Method::kGet ? Who{"query", "admin", "full", "bound"}

@@ -48,12 +48,15 @@ std::string_view SignInSetup::named_by_proxy(const Request& head) const {
   return is_trusted ? head.headers.get(config.proxy.user_header) : "";
 }
 
-Result<metadata::ApiKeyPtr> SignInSetup::key_by_proxy(const Request& head,
-                                                      const auth::RoleSet& roles) const {
+Result<std::vector<std::string>> SignInSetup::groups_by_proxy(const Request& head) const {
   TRY(check_sent_once(head.headers, config.proxy.user_header));
   TRY(check_sent_once(head.headers, config.proxy.groups_header));
-  const std::vector<std::string> groups =
-      config::split_list(head.headers.get(config.proxy.groups_header));
+  return config::split_list(head.headers.get(config.proxy.groups_header));
+}
+
+Result<metadata::ApiKeyPtr> SignInSetup::key_by_proxy(const Request& head,
+                                                      const auth::RoleSet& roles) const {
+  const std::vector<std::string> groups = TRY(groups_by_proxy(head));
   metadata::ApiKey key =
       TRY(auth::rights_of(named_by_proxy(head), groups, rules, /*omits_groups=*/false, &roles));
   key.id = std::string(auth::kProxyMark) + key.name;

@@ -28,7 +28,8 @@ struct SignInSetup {
 
   // Whom a proxy has named, if the request's peer is a trusted one; else "".
   std::string_view named_by_proxy(const Request& head) const;
-  // The key of that person. Errors: kForbidden.
+  // The groups and the key of that person. Errors of both: kForbidden.
+  Result<std::vector<std::string>> groups_by_proxy(const Request& head) const;
   Result<metadata::ApiKeyPtr> key_by_proxy(const Request& head, const auth::RoleSet& roles) const;
 };
 

@@ -23,17 +23,16 @@ namespace lynxdb::server {
 namespace {
 
 Response issued_response(Api& api, const auth::IssuedKey& issued, std::string_view meta = {}) {
+  const auto secrets = auth::secrets_of(api.metadata->state()->records, issued.key.id);
   Response response =
-      data_response(auth::key_json(issued.key, api.clock.wall_ns(), issued.token), meta);
+      data_response(auth::key_json(issued.key, api.clock.wall_ns(), issued.token, secrets), meta);
   response.status = 201;
   return response;
 }
 
 Result<Response> create_key(Api& api, const Request& request) {
   auto wanted = auth::read_key_request(request.body_view(), api.clock.wall_ns());
-  if (!wanted && wanted.error().code == ErrorCode::kParse)
-    return error_response(ApiError{.code = "INVALID_JSON", .message = wanted.error().message});
-  if (!wanted) return wanted.error();
+  if (!wanted) return request_failure(wanted.error());
   if (!wanted->is_root && !wanted->uses_roles() &&
       !base::Json(request.body_view())["scope"].is_string())
     return Error{ErrorCode::kInvalidArgument, "a key needs a scope or a role",
@@ -148,6 +147,25 @@ Result<Response> rotate_root(Api& api, const Request& request) {
   return issued_response(api, issued, is_revoked ? "" : R"({"not_revoked":")" + old.id + "\"}");
 }
 
+Result<Response> rotate_key(Api& api, const Request& request) {
+  const metadata::ApiKeyPtr key = TRY(key_with_id(api, request.path_parameters.get("id")));
+  const auto ends_ns = auth::read_rotation_request(request.body_view(), api.clock.wall_ns());
+  if (!ends_ns) return request_failure(ends_ns.error());
+  const auth::IssuedKey issued = TRY(api.gate.authority().keys().rotate(*key, *ends_ns));
+  request.caller->set_target("rotated " + auth::describe(*key));
+  return issued_response(api, issued);
+}
+
+Result<Response> end_key_overlap(Api& api, const Request& request) {
+  const metadata::ApiKeyPtr key = TRY(key_with_id(api, request.path_parameters.get("id")));
+  if (key->id == request.caller->key()->id && request.caller->key()->expires_ns != 0)
+    return Error{ErrorCode::kConflict, "this request uses the old secret that it would end",
+                 "log in with the new secret first, or rotate the key again if that is lost"};
+  TRY(api.gate.authority().keys().end_old_secrets(*key));
+  request.caller->set_target("ended the old secrets of " + auth::describe(*key));
+  return Response{.status = 204};
+}
+
 Result<Response> change_key_mode(Api& api, const Request& request) {
   const base::Json body(request.body_view());
   const std::optional<auth::Mode> mode = metadata::key_mode_named(body["mode"].text());
@@ -162,21 +180,6 @@ Result<Response> change_key_mode(Api& api, const Request& request) {
   return data_response(R"({"mode":")" + name + "\"}");
 }
 
-template <Result<Response> (*Change)(Api&, const Request&)>
-void change_keys(Api& api, const ExchangePtr& exchange) {
-  const bool is_taken = api.gate.authority().submit([&api, exchange] {
-    // Nobody would ever see the new key of a client that has left.
-    Result<Response> response = exchange->cancelled()
-                                    ? Error{ErrorCode::kCancelled, "the client disconnected"}
-                                    : Change(api, exchange->request());
-    if (response && exchange->request().method != Method::kGet) api.barrier.await_nodes();
-    exchange->respond(response ? *std::move(response) : error_response(response.error()));
-  });
-  if (!is_taken)
-    exchange->respond(
-        error_response(Error{ErrorCode::kUnavailable, "too many key changes are pending"}));
-}
-
 void list_keys(Api& api, const ExchangePtr& exchange) {
   const auto page = read_list_page(exchange->request());
   if (!page) return exchange->respond(error_response(page.error()));
@@ -184,7 +187,8 @@ void list_keys(Api& api, const ExchangePtr& exchange) {
   std::vector<std::string> items;
   for (const metadata::ApiKeyPtr& key : api.gate.authority().keys().list())
     if (with_revoked || !key->is_revoked())
-      items.push_back(auth::key_json(*key, api.clock.wall_ns()));
+      items.push_back(auth::key_json(*key, api.clock.wall_ns(), "",
+                                     auth::secrets_of(api.metadata->state()->records, key->id)));
   exchange->respond(list_response(*page, "keys", items, "", ""));
 }
 
@@ -258,6 +262,20 @@ Response keys_are_off() {
                               "start it with --auth, or set auth.enabled"});
 }
 
+void run_key_change(Api& api, const ExchangePtr& exchange, KeyChange change) {
+  const bool is_taken = api.gate.authority().submit([&api, exchange, change] {
+    // Nobody would ever see the new key of a client that has left.
+    Result<Response> response = exchange->cancelled()
+                                    ? Error{ErrorCode::kCancelled, "the client disconnected"}
+                                    : change(api, exchange->request());
+    if (response && exchange->request().method != Method::kGet) api.barrier.await_nodes();
+    exchange->respond(response ? *std::move(response) : error_response(response.error()));
+  });
+  if (!is_taken)
+    exchange->respond(
+        error_response(Error{ErrorCode::kUnavailable, "too many key changes are pending"}));
+}
+
 void add_auth_routes(Router& router, Api& api) {
   using enum auth::Permission;
   const auto add = [&](Method method, const std::string& path, auth::Permission needs,
@@ -280,6 +298,8 @@ void add_auth_routes(Router& router, Api& api) {
   add(Method::kGet, "/keys", kKeys, list_keys, {"all", "limit", "offset"});
   add(Method::kDelete, "/keys/{id}", kKeys, change_keys<revoke_key>, {"reassign"});
   add(Method::kGet, "/keys/{id}/rules", kKeys, change_keys<list_key_rules>);
+  add(Method::kPost, "/keys/{id}/rotate", kKeys, change_keys<rotate_key>);
+  add(Method::kDelete, "/keys/{id}/old-secrets", kKeys, change_keys<end_key_overlap>);
   add(Method::kPost, "/rotate-root", kKeys, change_keys<rotate_root>);
   add(Method::kPut, "/mode", kKeys, change_keys<change_key_mode>);
   add(Method::kGet, "/refused", kAudit, list_refusals, {"from", "to", "limit", "offset"});

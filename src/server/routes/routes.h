@@ -168,6 +168,13 @@ Response request_failure(const Error& error);
 
 // The answer of a route about keys while the server uses none.
 Response keys_are_off();
+// Runs a change of keys where it may block, and answers once every node knows of it.
+using KeyChange = Result<Response> (*)(Api&, const Request&);
+void run_key_change(Api& api, const ExchangePtr& exchange, KeyChange change);
+template <KeyChange Change>
+void change_keys(Api& api, const ExchangePtr& exchange) {
+  run_key_change(api, exchange, Change);
+}
 
 // What is stored, without the events of the audit log.
 StoreStatus store_status(const Api& api);

@@ -1,7 +1,9 @@
-// /auth/sign-in and /auth/session(s): people sign in with a provider, and their sessions end.
+// /auth/sign-in, /auth/session(s) and /auth/tokens: people sign in, make tokens, and sign out.
 #include <algorithm>
 #include <array>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
@@ -117,6 +119,9 @@ Response finish_sign_in(Api& api, const SignInSetup& setup, const Request& reque
   const Result<signin::Identity> person = setup.provider->finish(*arrival);
   if (!person) return refuse_sign_in(api, request, "", sign_in_failure(person.error()));
   if (api.catch_up) api.catch_up();  // The session keeps only the groups that roles list now.
+  if (const Result<> followed = api.gate.authority().follow_groups(person->name, person->groups);
+      !followed)
+    return refuse_sign_in(api, request, person->name, sign_in_failure(followed.error()));
   const Result<metadata::ApiKey> rights =
       auth::rights_of(person->name, person->groups, setup.rules, person->omits_groups,
                       api.gate.authority().roles().get());
@@ -152,44 +157,96 @@ void with_provider(Api& api, const ExchangePtr& exchange) {
         Error{ErrorCode::kOverloaded, "too many sign-ins are waiting for the provider"}));
 }
 
-Result<> sign_out(Api& api, const Request& request) {
+Result<Response> sign_out(Api& api, const Request& request) {
   const metadata::ApiKey* key = request.caller->key();
   if (key == nullptr || !auth::is_session(*key))
     return Error{ErrorCode::kNotFound, "the request belongs to no session"};
   TRY(api.gate.authority().keys().end_session(key->id));
   audit_session(api, "sign-out", request, *key);
-  return {};
+  return Response{.status = 204};
 }
 
-Result<> end_session(Api& api, const Request& request) {
-  const std::string_view id = request.path_parameters.get("id");
-  const auto ended = api.gate.authority().keys().end_session(id);
-  if (ended) request.caller->set_target("ended " + auth::describe(**ended));
-  return ended ? Result<>() : ended.error();
+// A session takes its person's tokens along: whoever had it may have made them.
+Result<Response> end_session(Api& api, const Request& request) {
+  auth::Keyring& keys = api.gate.authority().keys();
+  const metadata::ApiKeyPtr ended = TRY(keys.end_session(request.path_parameters.get("id")));
+  std::string target = "ended " + auth::describe(*ended);
+  request.caller->set_target(target);
+  if (!auth::is_session(*ended)) return Response{.status = 204};
+  for (const metadata::ApiKeyPtr& token : keys.tokens(ended->name)) {
+    TRY(keys.end(*token));
+    request.caller->set_target(target += ", " + token->id);
+  }
+  return Response{.status = 204};
 }
 
-template <Result<> (*End)(Api&, const Request&)>
-void change_sessions(Api& api, const ExchangePtr& exchange) {
-  const bool is_taken = api.gate.authority().submit([&api, exchange] {
-    const Result<> done = End(api, exchange->request());
-    if (done) api.barrier.await_nodes();
-    Response nothing;
-    nothing.status = 204;
-    exchange->respond(done ? std::move(nothing) : error_response(done.error()));
-  });
-  if (!is_taken)
-    exchange->respond(
-        error_response(Error{ErrorCode::kUnavailable, "too many key changes are pending"}));
+// A token whose owner has lost its rights is shown without any.
+std::vector<std::string> token_items(Api& api, std::string_view person) {
+  std::vector<std::string> items;
+  for (const metadata::ApiKeyPtr& token : api.gate.authority().keys().tokens(person)) {
+    metadata::ApiKey idle = *token;
+    idle.scope = metadata::KeyScope::kNone;
+    idle.roles.clear();
+    const Result<metadata::ApiKeyPtr> current = api.gate.rights_of_token(*token);
+    items.push_back(auth::key_json(current ? **current : idle, api.clock.wall_ns()));
+  }
+  return items;
 }
 
+// Tokens come first, so that a client can end the entries in this order.
 void list_sessions(Api& api, const ExchangePtr& exchange) {
   const auto page = read_list_page(exchange->request());
   if (!page) return exchange->respond(error_response(page.error()));
   const std::int64_t now_ns = api.clock.wall_ns();
-  std::vector<std::string> items;
+  std::vector<std::string> items = token_items(api, "");
   for (const metadata::ApiKeyPtr& session : api.gate.authority().keys().sessions())
     if (!session->has_expired(now_ns)) items.push_back(auth::key_json(*session, now_ns));
   exchange->respond(list_response(*page, "sessions", items, "", ""));
+}
+
+// A token that could make tokens would never run out.
+Result<const metadata::ApiKey*> token_owner(const Request& request) {
+  const metadata::ApiKey* key = request.caller->key();
+  if (key != nullptr && auth::is_person(*key) && !auth::is_personal_token(*key)) return key;
+  return request.caller->refuse_always({ErrorCode::kForbidden,
+                                        "only a signed-in person can manage personal tokens",
+                                        "sign in to the web UI, or run lynxdb login --sso"});
+}
+
+void audit_token(const Request& request, const char* change, const metadata::ApiKey& token) {
+  request.caller->audit_change("token", {.fields = {{"change", change},
+                                                    {"target", auth::describe(token)},
+                                                    {"request_id", request.id}}});
+}
+
+Result<Response> create_token(Api& api, const Request& request) {
+  const metadata::ApiKey& owner = *TRY(token_owner(request));
+  const auto wanted = auth::read_token_request(request.body_view(), owner, api.clock.wall_ns());
+  if (!wanted) return request_failure(wanted.error());
+  if (const auto rights = api.gate.rights_of_token(*wanted); !rights)
+    return request.caller->refuse_always(rights.error());
+  const auth::IssuedKey issued = TRY(api.gate.authority().keys().create_token(*wanted, owner));
+  const metadata::ApiKey token = *TRY(api.gate.rights_of_token(issued.key));
+  audit_token(request, "create", token);
+  Response response = data_response(auth::key_json(token, api.clock.wall_ns(), issued.token));
+  response.status = 201;
+  return never_cached(std::move(response));
+}
+
+Result<Response> list_tokens(Api& api, const Request& request) {
+  const std::vector<std::string> items = token_items(api, TRY(token_owner(request))->name);
+  return list_response(TRY(read_list_page(request)), "tokens", items, "", "");
+}
+
+Result<Response> revoke_token(Api& api, const Request& request) {
+  auth::Keyring& keys = api.gate.authority().keys();
+  const std::string_view id = request.path_parameters.get("id");
+  if (std::ranges::count(keys.tokens(TRY(token_owner(request))->name), id, &metadata::ApiKey::id) ==
+      0)
+    return Error{ErrorCode::kNotFound, "you have no token with that id",
+                 "lynxdb keys tokens shows the ids"};
+  audit_token(request, "revoke", *TRY(keys.end_session(id)));
+  return Response{.status = 204};
 }
 
 }  // namespace
@@ -214,9 +271,12 @@ void add_sign_in_routes(Router& router, Api& api) {
   add(Method::kGet, "/sign-in", kNone, show_ways_in);
   add(Method::kPost, "/sign-in", kNone, with_provider<begin_sign_in>);
   add(Method::kPost, "/session", kNone, with_provider<finish_sign_in>);
-  add(Method::kDelete, "/session", kAnyKey, change_sessions<sign_out>);
+  add(Method::kDelete, "/session", kAnyKey, change_keys<sign_out>);
   add(Method::kGet, "/sessions", kSessions, list_sessions, {"limit", "offset"});
-  add(Method::kDelete, "/sessions/{id}", kSessions, change_sessions<end_session>);
+  add(Method::kDelete, "/sessions/{id}", kSessions, change_keys<end_session>);
+  add(Method::kPost, "/tokens", kAnyKey, change_keys<create_token>);
+  add(Method::kGet, "/tokens", kAnyKey, change_keys<list_tokens>, {"limit", "offset"});
+  add(Method::kDelete, "/tokens/{id}", kAnyKey, change_keys<revoke_token>);
 }
 
 }  // namespace lynxdb::server

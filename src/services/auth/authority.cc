@@ -90,6 +90,17 @@ Result<> Authority::check_defined(const std::vector<std::string>& names) const {
   return {};
 }
 
+Result<> Authority::follow_groups(std::string_view person, std::span<const std::string> groups) {
+  for (const metadata::ApiKeyPtr& key : keys_.outdated(person, groups)) {
+    TRY(keys_.end(*key));
+    audit_->add_change({.fields = {{"action", "sign-out"},
+                                   {"person", key->name},
+                                   {"target", describe(*key)},
+                                   {"reason", "the person has left a group"}}});
+  }
+  return {};
+}
+
 void Authority::maintain() {
   const base::MutexLock lock(maintaining_);
   if (has_caught_up_ && mode() == Mode::kOff) return;

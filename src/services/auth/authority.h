@@ -7,7 +7,9 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -69,6 +71,8 @@ class Authority {
   RoleSetPtr roles() const { return roles_.current(); }
   // That the roles of a new key are defined. May wait for the metadata. Errors: kInvalidArgument.
   Result<> check_defined(const std::vector<std::string>& names) const;
+  // Ends and audits Keyring::outdated(). Blocks. Errors: kUnavailable.
+  Result<> follow_groups(std::string_view person, std::span<const std::string> groups);
   const std::shared_ptr<AuditLog>& audit() const { return audit_; }
   const base::Clock& clock() const { return options_.clock; }
 

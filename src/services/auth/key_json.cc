@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <vector>
 
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
 #include "data/event/time/time_expression.h"
 #include "platform/base/json.h"
+#include "services/auth/keyring.h"
 #include "services/auth/permission.h"
+#include "services/auth/person.h"
 
 namespace lynxdb::auth {
 namespace {
@@ -30,7 +33,7 @@ Result<std::vector<std::string>> key_patterns(const event::JsonMember& member) {
 }
 
 Result<std::int64_t> key_end(const event::JsonMember& member, std::int64_t now_ns) {
-  const bool is_duration = member.name == "expires_in";
+  const bool is_duration = member.name != "expires_at";
   const auto end =
       event::try_time_expression((is_duration ? "+" : "") + TRY(key_text(member)), now_ns);
   if (!end)
@@ -61,6 +64,11 @@ Result<> read_key_member(const event::JsonMember& member, std::int64_t now_ns,
   return {};
 }
 
+event::ValueView to_the_second(std::int64_t ns) {
+  constexpr std::int64_t kSecondNs = 1'000'000'000;
+  return ns == 0 ? event::ValueView() : event::ValueView::timestamp(ns - ns % kSecondNs);
+}
+
 }  // namespace
 
 Result<metadata::ApiKey> read_key_request(std::string_view body, std::int64_t now_ns) {
@@ -82,11 +90,36 @@ Result<metadata::ApiKey> read_key_request(std::string_view body, std::int64_t no
   return key;
 }
 
-std::string key_json(const metadata::ApiKey& key, std::int64_t now_ns, std::string_view token) {
-  constexpr std::int64_t kSecondNs = 1'000'000'000;
+Result<metadata::ApiKey> read_token_request(std::string_view body, const metadata::ApiKey& owner,
+                                            std::int64_t now_ns) {
+  metadata::ApiKey token = TRY(read_key_request(body, now_ns));
+  if (!token.name.empty() || token.is_root || token.description.contains('\n'))
+    return Error{ErrorCode::kInvalidArgument,
+                 "a token has its owner's name and a description of one line, and is no root key"};
+  if (token.uses_roles() && token.roles.empty())
+    return Error{ErrorCode::kInvalidArgument, "roles must not be empty"};
+  if (!base::Json(body)["scope"].is_string()) token.scope = metadata::KeyScope::kNone;
+  if (token.is_bound() && token.scope == metadata::KeyScope::kNone)
+    return Error{ErrorCode::kInvalidArgument, "indexes and sources need a scope"};
+  token.name = owner.name;
+  token.description += owner.description;
+  return token;
+}
+
+Result<std::int64_t> read_rotation_request(std::string_view body, std::int64_t now_ns) {
+  const auto members =
+      TRY(event::read_json_object(body.empty() ? "{}" : body, event::RepeatedMember::kRefused));
+  TRY(event::check_known(members, std::to_array<std::string_view>({"overlap"})));
+  if (members.empty()) return now_ns + std::chrono::nanoseconds(kOverlap).count();
+  return members.front().json == R"("0")" ? now_ns : key_end(members.front(), now_ns);
+}
+
+std::string key_json(const metadata::ApiKey& key, std::int64_t now_ns, std::string_view token,
+                     std::span<const KeySecret> secrets) {
   std::string text;
   event::JsonWriter out(text);
-  out.begin_object().member("id", key.id).member("name", key.name).member("prefix", key.prefix);
+  out.begin_object().member("id", key.id).member("name", key.name);
+  out.member("prefix", secrets.empty() ? key.prefix : secrets.back().prefix);
   out.member("scope", to_string(key.scope)).member("root", key.is_root);
   out.member("state", key.is_revoked()          ? "revoked"
                       : key.has_expired(now_ns) ? "expired"
@@ -103,9 +136,18 @@ std::string key_json(const metadata::ApiKey& key, std::int64_t now_ns, std::stri
                                  {"expires_at", key.expires_ns},
                                  {"last_used_at", key.last_used_ns},
                                  {"revoked_at", key.revoked_ns}})
-    out.member(name,
-               ns == 0 ? event::ValueView() : event::ValueView::timestamp(ns - ns % kSecondNs));
-  out.member("description", key.description);
+    out.member(name, to_the_second(ns));
+  out.member("description", shown_description(key));
+  if (!secrets.empty() && !key.is_revoked()) {
+    out.name("old_secrets").begin_array();
+    for (const auto& [hash, prefix, ends_ns] : secrets)
+      if (ends_ns > now_ns)
+        out.begin_object()
+            .member("prefix", prefix)
+            .member("expires_at", to_the_second(ends_ns))
+            .end_object();
+    out.end_array();
+  }
   if (!token.empty()) out.member("token", token);
   out.end_object();
   return text;

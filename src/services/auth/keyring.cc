@@ -12,6 +12,7 @@
 #include "platform/base/random_id.h"
 #include "services/auth/permission.h"
 #include "services/auth/person.h"
+#include "services/auth/rotation.h"
 #include "services/auth/token.h"
 
 namespace lynxdb::auth {
@@ -55,7 +56,6 @@ Result<> check_bounds(const ApiKey& key) {
 
 Result<> check_wanted(const ApiKey& key, std::int64_t now_ns) {
   TRY(check_text("the name", key.name));
-  if (!key.description.empty()) TRY(check_text("the description", key.description));
   if (key.has_expired(now_ns)) return invalid("the key's expiry date is in the past");
   // It could give itself a key without these limits, and the last one must not run out.
   if (key.is_root &&
@@ -76,14 +76,22 @@ Result<> check_key_roles(const ApiKey& key) {
   return {};
 }
 
-std::vector<ApiKeyPtr> oldest_first(const metadata::State& state,
-                                    bool (*is_wanted)(const ApiKey&)) {
+std::vector<ApiKeyPtr> oldest_first(const metadata::State& state, const auto& is_wanted) {
   std::vector<ApiKeyPtr> keys;
   for (const auto& [hash, key] : state.keys)
     if (is_wanted(*key)) keys.push_back(key);
   std::ranges::sort(keys, {},
                     [](const ApiKeyPtr& key) { return std::tie(key->created_ns, key->id); });
   return keys;
+}
+
+bool is_open_for_person(const ApiKey& key) { return is_person(key) && !key.is_revoked(); }
+
+// Nodes of the release before would accept a replaced secret, and take a token for a key.
+Result<> check_level_for(std::string_view what, const metadata::State& state) {
+  if (state.feature_level >= base::FeatureLevel::kLevel11) return {};
+  return Error{ErrorCode::kConflict, fmt::format("{} needs feature level 11", what),
+               "finish the upgrade of all nodes"};
 }
 
 bool is_full(const metadata::State& state) {
@@ -105,13 +113,11 @@ std::string describe(const ApiKey& key) {
 }
 
 ApiKeyPtr Keyring::find(std::string_view token) const {
-  const metadata::StatePtr state = metadata_.state();
-  const auto found = state->keys.find(token_hash(token));
-  return found == state->keys.end() ? nullptr : found->second;
+  return key_opened_by(*metadata_.state(), token);
 }
 
 std::vector<ApiKeyPtr> Keyring::list() const {
-  return oldest_first(*metadata_.state(), [](const ApiKey& key) { return !is_session(key); });
+  return oldest_first(*metadata_.state(), [](const ApiKey& key) { return !is_person(key); });
 }
 
 IssuedKey Keyring::issue(ApiKey key, std::string_view id_mark) const {
@@ -134,6 +140,9 @@ Result<> Keyring::propose(const metadata::Command& command) {
 }
 
 Result<> Keyring::store(const metadata::CreateKey& command) {
+  // The first key must be the root key, or there would never be one.
+  if (is_person(command.key) && metadata_.state()->keys.empty())
+    return Error{ErrorCode::kUnavailable, "the server has not created its first key yet"};
   if (is_full(*metadata_.state()))
     if (const std::vector<ApiKeyPtr> open = sessions(); !open.empty()) TRY(end(*open.front()));
   return propose(command);
@@ -141,6 +150,7 @@ Result<> Keyring::store(const metadata::CreateKey& command) {
 
 Result<IssuedKey> Keyring::create(ApiKey wanted) {
   TRY(check_key_roles(wanted));
+  if (!wanted.description.empty()) TRY(check_text("the description", wanted.description));
   TRY(check_wanted(wanted, clock_.wall_ns()));
   IssuedKey issued = issue(std::move(wanted));
   TRY(store({.key = issued.key}));
@@ -157,6 +167,29 @@ Result<ApiKeyPtr> Keyring::revoke(std::string_view id) {
                "lynxdb keys list shows the ids"};
 }
 
+Result<IssuedKey> Keyring::rotate(const ApiKey& key, std::int64_t ends_ns) {
+  const std::int64_t now_ns = clock_.wall_ns();
+  TRY(check_level_for("rotating a key", *metadata_.state()));
+  if (key.is_revoked() || key.has_expired(now_ns))
+    return invalid("a key that is revoked or has expired cannot be rotated", "create a new one");
+  if (std::chrono::nanoseconds(ends_ns - now_ns) > kOverlapMax)
+    return invalid(fmt::format("the overlap can be at most {} days", kOverlapMax.count()));
+  // One change that succeeded after its 503 would leave nobody with the root key.
+  const bool takes_two_steps = key.is_root && ends_ns <= now_ns;
+  if (takes_two_steps) ends_ns = now_ns + std::chrono::nanoseconds(kOverlap).count();
+  IssuedKey issued{key, make_token()};
+  TRY(propose(metadata::ChangeRecords{
+      rotation_changes(*metadata_.state(), key, issued.token, ends_ns, now_ns)}));
+  if (takes_two_steps) (void)end_old_secrets(key);  // The answer lists an old secret that is left.
+  return issued;
+}
+
+Result<> Keyring::end_old_secrets(const ApiKey& key) {
+  if (secrets_of(metadata_.state()->records, key.id).empty()) return {};
+  return propose(
+      metadata::ChangeRecords{rotation_changes(*metadata_.state(), key, "", 0, clock_.wall_ns())});
+}
+
 std::vector<ApiKeyPtr> Keyring::sessions() const {
   return oldest_first(*metadata_.state(),
                       [](const ApiKey& key) { return is_session(key) && !key.is_revoked(); });
@@ -168,18 +201,22 @@ Result<> Keyring::end(const ApiKey& session) {
   return propose(metadata::RevokeKey{.hash = session.hash, .time_ns = 1});
 }
 
-Result<> Keyring::end_surplus_sessions(std::string_view newcomer) {
-  // More than one, so that they go faster than they come; few, as somebody is waiting.
-  std::size_t expired_to_end = 2;
-  std::vector<ApiKeyPtr> staying;
-  for (const ApiKeyPtr& session : sessions()) {
-    if (!session->has_expired(clock_.wall_ns())) {
-      staying.push_back(session);
-    } else if (expired_to_end > 0) {
-      --expired_to_end;
-      TRY(end(*session));
-    }
+// More than one, so that they go faster than they come; few, as somebody is waiting.
+Result<> Keyring::end_some_expired() {
+  std::size_t left = 2;
+  for (const ApiKeyPtr& key : oldest_first(*metadata_.state(), is_open_for_person)) {
+    if (!key->has_expired(clock_.wall_ns())) continue;
+    TRY(end(*key));
+    if (--left == 0) break;
   }
+  return {};
+}
+
+Result<> Keyring::end_surplus_sessions(std::string_view newcomer) {
+  TRY(end_some_expired());
+  std::vector<ApiKeyPtr> staying = sessions();
+  std::erase_if(staying,
+                [this](const ApiKeyPtr& key) { return key->has_expired(clock_.wall_ns()); });
   std::size_t of_all = staying.size();
   auto own = static_cast<std::size_t>(std::ranges::count(staying, newcomer, &ApiKey::name));
   for (const ApiKeyPtr& session : staying) {
@@ -196,9 +233,6 @@ Result<> Keyring::end_surplus_sessions(std::string_view newcomer) {
 }
 
 Result<IssuedKey> Keyring::open_session(ApiKey rights, std::chrono::nanoseconds duration) {
-  // The first key must be the root key, or there would never be one.
-  if (metadata_.state()->keys.empty())
-    return Error{ErrorCode::kUnavailable, "the server has not created its first key yet"};
   rights.expires_ns = clock_.wall_ns() + duration.count();
   TRY(check_wanted(rights, clock_.wall_ns()));
   TRY(end_surplus_sessions(rights.name));
@@ -208,13 +242,52 @@ Result<IssuedKey> Keyring::open_session(ApiKey rights, std::chrono::nanoseconds 
 }
 
 Result<ApiKeyPtr> Keyring::end_session(std::string_view id) {
-  for (const ApiKeyPtr& session : sessions()) {
+  for (const ApiKeyPtr& session : oldest_first(*metadata_.state(), is_open_for_person)) {
     if (session->id != id) continue;
     TRY(end(*session));
     return session;
   }
   return Error{ErrorCode::kNotFound, fmt::format("no session has the id '{}'", id),
                "lynxdb keys sessions shows the ids"};
+}
+
+std::vector<ApiKeyPtr> Keyring::tokens(std::string_view person) const {
+  return oldest_first(*metadata_.state(), [&, now_ns = clock_.wall_ns()](const ApiKey& key) {
+    return is_personal_token(key) && !key.is_revoked() && !key.has_expired(now_ns) &&
+           (person.empty() || key.name == person);
+  });
+}
+
+Result<IssuedKey> Keyring::create_token(ApiKey token, const ApiKey& maker) {
+  TRY(check_level_for("a personal token", *metadata_.state()));
+  const std::int64_t now_ns = clock_.wall_ns();
+  if (token.expires_ns == 0)
+    token.expires_ns = now_ns + std::chrono::nanoseconds(kTokenLifetime).count();
+  if (std::chrono::nanoseconds(token.expires_ns - now_ns) > kTokenLifetimeMax)
+    return invalid(fmt::format("a token can last at most {} days", kTokenLifetimeMax.count()),
+                   "for a client that runs longer, ask for an API key");
+  TRY(check_text("the description", shown_description(token)));
+  if (!token.roles.empty()) TRY(check_key_roles(token));
+  TRY(check_wanted(token, now_ns));
+  if (tokens(token.name).size() >= kTokensOfPersonMax || tokens().size() >= kTokensMax)
+    return Error{ErrorCode::kConflict,
+                 fmt::format("a person can have {} tokens, and all people together {}",
+                             kTokensOfPersonMax, kTokensMax),
+                 "revoke one first; lynxdb keys tokens lists yours"};
+  TRY(end_some_expired());
+  IssuedKey issued = issue(std::move(token), kTokenMark);
+  TRY(store({.key = issued.key}));
+  if (!is_session(maker) || std::ranges::count(sessions(), maker.id, &ApiKey::id) > 0)
+    return issued;
+  TRY(end(issued.key));  // Whoever ended the session meanwhile may not have seen this token.
+  return Error{ErrorCode::kForbidden, "the session has ended", "sign in again"};
+}
+
+std::vector<ApiKeyPtr> Keyring::outdated(std::string_view person,
+                                         std::span<const std::string> groups) const {
+  return oldest_first(*metadata_.state(), [&](const ApiKey& key) {
+    return key.name == person && is_open_for_person(key) && has_left_group(key, groups);
+  });
 }
 
 IssuedKey Keyring::draft_root() const { return issue({.name = "root", .is_root = true}); }

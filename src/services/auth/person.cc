@@ -1,15 +1,19 @@
 #include "services/auth/person.h"
 
+#include <absl/strings/str_split.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "platform/base/wildcard.h"
+#include "services/auth/access.h"
 #include "services/auth/permission.h"
 #include "services/auth/token.h"
 
@@ -18,6 +22,7 @@ namespace {
 
 constexpr std::size_t kPersonNameBytesMax = 256;
 constexpr std::size_t kGroupsShownMax = 10;
+constexpr std::string_view kUserPrefix = "user:";
 
 bool is_fit_as_name(std::string_view text) {
   return !text.empty() && text.size() <= kPersonNameBytesMax && base::is_utf8(text) &&
@@ -33,18 +38,20 @@ bool matches_user(std::string_view pattern, std::string_view name) {
   return base::matches_wildcards(pattern, name);
 }
 
+bool is_in_group(std::string_view pattern, std::span<const std::string> groups) {
+  return std::ranges::any_of(
+      groups, [&](const std::string& group) { return base::matches_wildcards(pattern, group); });
+}
+
 bool fits(const config::GroupRule& rule, std::string_view name,
           std::span<const std::string> groups) {
   if (rule.is_person) return matches_user(rule.pattern, std::string(name));
-  return rule.pattern == "*" || std::ranges::any_of(groups, [&](const std::string& group) {
-           return base::matches_wildcards(rule.pattern, group);
-         });
+  return rule.pattern == "*" || is_in_group(rule.pattern, groups);
 }
 
 // Sessions keep these entries instead of role names, so that a change to a role applies at once.
 std::vector<std::string> matching_role_groups(const RoleSet& roles, std::string_view name,
                                               std::span<const std::string> groups) {
-  constexpr std::string_view kUserPrefix = "user:";
   std::set<std::string> matching;
   for (const auto& [role_name, stored] : roles) {
     if (stored.role == nullptr) continue;
@@ -56,6 +63,26 @@ std::vector<std::string> matching_role_groups(const RoleSet& roles, std::string_
     }
   }
   return {matching.begin(), matching.end()};
+}
+
+// A membership can stand in for the groups that matched it: what matches the pattern, taken as a
+// name, also matches them. Entries for a user or for everyone need no group.
+std::string membership_lines(std::span<const std::string> groups,
+                             std::span<const config::GroupRule> rules,
+                             std::span<const std::string> role_groups) {
+  std::set<std::string> patterns(role_groups.begin(), role_groups.end());
+  for (const config::GroupRule& rule : rules)
+    if (!rule.is_person && is_in_group(rule.pattern, groups)) patterns.insert(rule.pattern);
+  std::string lines;
+  for (const std::string& pattern : patterns)
+    if (pattern != "*" && !pattern.starts_with(kUserPrefix) && !pattern.contains('\n'))
+      lines += '\n' + pattern;
+  return lines;
+}
+
+std::vector<std::string> memberships_of(const metadata::ApiKey& key) {
+  return absl::StrSplit(key.description.substr(shown_description(key).size()), '\n',
+                        absl::SkipEmpty());
 }
 
 // The alerts scope lies between query and admin.
@@ -89,7 +116,43 @@ Error not_let_in(std::string_view name, std::span<const std::string> groups,
       "ask whoever runs this server to add you or one of your groups to auth.groups or to a role"};
 }
 
+Error beyond_owner(const metadata::ApiKey& token, std::string_view what) {
+  return {ErrorCode::kForbidden, fmt::format("a token of '{}' cannot have {}", token.name, what),
+          "a token has all of its owner's rights, some of their roles, or a lower scope; "
+          "see `lynxdb keys explain`"};
+}
+
+// Other bindings would be those of another unnamed team.
+bool includes_scope_of(const metadata::ApiKey& owner, const Rights& owned,
+                       const metadata::ApiKey& token) {
+  const bool is_admin = owned.has_unrestricted(Permission::kCluster);
+  if (!is_admin && owner.is_bound() && (token.indexes != owner.indexes || !token.sources.empty()))
+    return false;
+  for (auto each = Permission::kIngest; each < Permission::kKeys;
+       each = static_cast<Permission>(std::to_underlying(each) + 1))
+    if (scope_allows(token, each) &&
+        !(is_admin ? owned.has_unrestricted(each) : scope_allows(owner, each)))
+      return false;
+  return true;
+}
+
+// Fewer roles without a team make another unnamed team, whose things the owner may not touch.
+bool includes_teams(const Access& owner, const Access& token) {
+  for (const std::string& audience : token.audiences) {
+    if (!owner.sees(audience)) return false;
+    for (const Permission each : {Permission::kEdit, Permission::kTables, Permission::kAlerts})
+      if (token.may_change(audience, each) && !owner.may_change(audience, each)) return false;
+  }
+  return true;
+}
+
 }  // namespace
+
+bool has_left_group(const metadata::ApiKey& key, std::span<const std::string> groups) {
+  return std::ranges::any_of(memberships_of(key), [&](const std::string& pattern) {
+    return !is_in_group(pattern, groups);
+  });
+}
 
 Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::string> groups,
                                    std::span<const config::GroupRule> rules, bool omits_groups,
@@ -117,9 +180,36 @@ Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::s
     return omits_groups ? too_many_groups(name) : not_let_in(name, groups, rules);
   if (has_all) indexes.clear();
   return metadata::ApiKey{.name = std::string(name),
+                          .description = membership_lines(groups, rules, role_groups),
                           .scope = best.value_or(metadata::KeyScope::kNone),
                           .indexes = {indexes.begin(), indexes.end()},
                           .groups = std::move(role_groups)};
+}
+
+Result<metadata::ApiKey> rights_of_token(metadata::ApiKey token,
+                                         std::span<const config::GroupRule> rules,
+                                         const RoleSet& roles) {
+  const auto owner = std::make_shared<const metadata::ApiKey>(
+      TRY(rights_of(token.name, memberships_of(token), rules, /*omits_groups=*/false, &roles)));
+  if (token.roles.empty()) {
+    if (token.indexes.empty()) token.indexes = owner->indexes;
+    if (token.scope == metadata::KeyScope::kNone) {
+      token.scope = owner->scope;
+      token.groups = owner->groups;
+    } else if (!includes_scope_of(*owner, Rights(owner, &roles), token)) {
+      return beyond_owner(token, fmt::format("the scope {}{}", to_string(token.scope),
+                                             token.is_bound() ? " with these bindings" : ""));
+    }
+    return token;
+  }
+  const Rights owned(owner, &roles);
+  for (const std::string& name : token.roles)
+    if (std::ranges::count(owned.grants(), name, &Role::name) == 0)
+      return beyond_owner(token, "the role '" + name + "'");
+  if (!includes_teams(Access(owned),
+                      Access(Rights(std::make_shared<const metadata::ApiKey>(token), &roles))))
+    return beyond_owner(token, "just these roles, whose holders form another team");
+  return token;
 }
 
 }  // namespace lynxdb::auth

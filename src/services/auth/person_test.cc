@@ -8,6 +8,7 @@
 #include "platform/config/values.h"
 #include "services/auth/keyring.h"
 #include "services/auth/permission.h"
+#include "services/auth/testing.h"
 
 namespace lynxdb::auth {
 namespace {
@@ -59,23 +60,8 @@ TEST(Person, WithTooManyGroupsIsToldSoUnlessAnotherRuleFits) {
   EXPECT_THAT(rights_of("bo", {}, rules, true).error().message, HasSubstr("too many groups"));
 }
 
-class SessionTest : public ::testing::Test, public metadata::MetadataStore {
+class SessionTest : public KeyringTest {
  protected:
-  SessionTest() {
-    LYNXDB_CHECK(propose(metadata::CreateCluster{"c", 1}).has_value());
-    LYNXDB_CHECK(propose(metadata::RaiseFeatureLevel{base::kFloorFeatureLevel}).has_value());
-  }
-
-  Result<metadata::StatePtr> propose(const metadata::Command& command) override {
-    state_ = std::make_shared<metadata::State>(TRY(metadata::apply_command(*state_, command)));
-    return state_;
-  }
-  Result<> health() const override { return {}; }
-  metadata::StatePtr state() const override { return state_; }
-  metadata::StatePtr wait_beyond(metadata::Version, std::chrono::milliseconds) const override {
-    return state_;
-  }
-
   void fill(std::size_t keys, const std::string& id_mark) {
     while (state_->keys.size() < keys) {
       const std::string name = std::to_string(state_->keys.size());
@@ -86,10 +72,6 @@ class SessionTest : public ::testing::Test, public metadata::MetadataStore {
     clock_.advance(1s);
     return keys_.open_session({.name = name}, 1h).value().token;
   }
-
-  metadata::StatePtr state_ = std::make_shared<metadata::State>();
-  base::ManualClock clock_{1'000'000'000};
-  Keyring keys_{*this, clock_};
 };
 
 TEST_F(SessionTest, IsNeverTheFirstKey) { EXPECT_FALSE(keys_.open_session({.name = "ana"}, 1h)); }

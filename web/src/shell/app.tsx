@@ -61,7 +61,7 @@ export const App = () =>
     <main class="sign-in">
       <p role="status">Signing in…</p>
     </main>
-  ) : refusal.value ? (
+  ) : refusal.value || page.value === "login" ? (
     <SignIn />
   ) : (
     <SignedIn />

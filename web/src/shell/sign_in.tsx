@@ -3,10 +3,12 @@ import { apiKey, refusal } from "../api/http";
 import { loadWaysIn, type WaysIn } from "../api/people";
 import { useLoad } from "../state/load";
 import { whyKeyEnded } from "../state/person";
+import { place } from "../state/place";
 import { signIn } from "../state/session";
 import { Logo } from "../ui/logo";
 import { sentence } from "../ui/toast";
 import { ProviderButton } from "./provider_button";
+import { TerminalLogin } from "./terminal_login";
 
 function trouble() {
   const error = refusal.value;
@@ -66,6 +68,12 @@ export function SignIn() {
   const { data, error } = useLoad(loadWaysIn, []);
   // A key may still work if the other ways could not be loaded.
   const ways: WaysIn | undefined = error.value ? { proxy: false } : data.value;
+  if (ways && place.value.page === "login")
+    return (
+      <main class="sign-in">
+        <TerminalLogin ways={ways} trouble={refusal.value ? trouble() : ""} />
+      </main>
+    );
   // Refused for the page's address or origin, which no key would change.
   if (ways && refusal.value?.status === 403 && !apiKey.value && !ways.proxy && !ways.provider)
     return (

@@ -11,6 +11,9 @@ import { recall, stored } from "./stored";
 
 export const providerSignOut = stored("provider-sign-out", "");
 
+/** For `lynxdb login`. It is only shown: the browser neither keeps nor uses it. */
+export const terminalCode = signal("");
+
 export function signIn(key: string, remember: boolean, name?: "session") {
   batch(() => {
     takeKey(key, remember || !key, name);
@@ -22,9 +25,12 @@ export function signIn(key: string, remember: boolean, name?: "session") {
 async function arrive(attempt: string, answer: string) {
   try {
     const { data, meta } = await openSession(attempt, answer);
-    expectNewKey();
-    providerSignOut.value = meta.sign_out_url ?? "";
-    signIn(data.token, true, "session");
+    if (location.hash.startsWith("#page=login")) terminalCode.value = data.token;
+    else {
+      expectNewKey();
+      providerSignOut.value = meta.sign_out_url ?? "";
+      signIn(data.token, true, "session");
+    }
   } catch (error) {
     refusal.value = asApiError(error);
   }

@@ -19,6 +19,23 @@ export function accessTests(self: Suite) {
       await admin.fill({ Name: "beat", Indexes: "web-*, edge" });
       await admin.answer("Create key");
       await admin.lists("API keys", /beat \S+ active ingest web-\* edge/);
+      const old = await me.page.locator(".secret pre").innerText();
+      await me.click("Done");
+      await me.click("Rotate beat");
+      await admin.answer("Rotate");
+      const secrets = [old, await me.page.locator(".secret pre").innerText()];
+      const statusOf = async (key: string) =>
+        (
+          await fetch(`${self.server.url}/api/v1/auth/status`, {
+            headers: { "X-LynxDB-Token": key, Connection: "close" },
+          })
+        ).status;
+      await admin.lists("API keys", /old secret/);
+      assert.deepEqual(await Promise.all(secrets.map(statusOf)), [200, 200]);
+      await me.click("End overlap beat");
+      await admin.answer("End now");
+      assert.deepEqual(await Promise.all(secrets.map(statusOf)), [401, 200]);
+      await me.click("Done");
       await me.click("New key");
       await admin.fill({ Name: "ana" });
       await admin.field("Access").selectOption("roles");

@@ -3,6 +3,7 @@ import { rounded } from "../../format/number";
 import { sentence } from "../../ui/toast";
 import {
   endSessionOf,
+  isToken,
   type Key,
   loadGrants,
   loadRefusedClients,
@@ -25,9 +26,23 @@ const EndSessionDialog = ({ id, name }: Key) => (
     {({ grants }) => (
       <>
         <Grants title="Rights of this session" grants={grants} />
-        <p>They can sign in again unless you also remove them at your identity provider.</p>
+        <p>
+          Their personal tokens end too. They can sign in again unless you also remove them at your
+          identity provider.
+        </p>
       </>
     )}
+  </Preview>
+);
+
+const EndTokenDialog = ({ id, name, description }: Key) => (
+  <Preview
+    title={`Revoke the token ${description} of ${name}?`}
+    verb="Revoke"
+    get={loadSessions}
+    commit={() => endSessionOf(id).then(() => `Revoked ${description}.`)}
+  >
+    {() => <p>Its clients are refused at once. Their sessions and other tokens go on.</p>}
   </Preview>
 );
 
@@ -41,7 +56,14 @@ export function Sessions() {
         rows={load.data.value?.sessions}
         keyOf={({ id }) => id}
         columns={[
-          { name: "Person", cell: ({ name }) => <b>{name}</b> },
+          {
+            name: "Person",
+            cell: (key) => (
+              <Noted note={isToken(key) && `token ${key.description}`}>
+                <b>{key.name}</b>
+              </Noted>
+            ),
+          },
           { name: "Access", cell: accessOf },
           { name: "Since", cell: ({ created_at }) => <When time={created_at} /> },
           { name: "Until", cell: ({ expires_at }) => <When time={expires_at} /> },
@@ -54,10 +76,18 @@ export function Sessions() {
               onClick={() => openDialog(<GrantsDialog of={session} />)}
             />
             <Action
-              verb="Sign out"
-              of={session.name}
+              verb={isToken(session) ? "Revoke" : "Sign out"}
+              of={isToken(session) ? `${session.description} of ${session.name}` : session.name}
               isDangerous
-              onClick={() => openDialog(<EndSessionDialog {...session} />)}
+              onClick={() =>
+                openDialog(
+                  isToken(session) ? (
+                    <EndTokenDialog {...session} />
+                  ) : (
+                    <EndSessionDialog {...session} />
+                  ),
+                )
+              }
             />
           </>
         )}

@@ -14,14 +14,14 @@ import { closeDialog, refresh } from "../state";
 import { accessOf } from "./grants";
 import { ROLE } from "./roles";
 
-const ACCESS = [
+export const SCOPES = [
   ["ingest", "ingest: send events"],
   ["query", "query: search, and edit dashboards"],
   ["alerts", "alerts: query, and change alert rules"],
   ["admin", "admin: everything except keys"],
-  ["root", "root: everything"],
-  ["roles", "Choose roles…"],
 ] as const;
+
+const ACCESS = [...SCOPES, ["root", "root: everything"], ["roles", "Choose roles…"]] as const;
 
 const LIFETIMES = [
   ["", "Never"],

@@ -2,14 +2,17 @@
 import { useState } from "preact/hooks";
 import type { Column } from "../../cluster/plain_table";
 import { Button } from "../../editing/controls";
-import { type Key, loadKeys, type NewKey } from "../api/access";
+import { isToken, type Key, loadKeys, type NewKey } from "../api/access";
 import { Action, Noted, State, When } from "../parts/cells";
 import { Listing } from "../parts/listing";
-import { LoadState, Notes, Snippet } from "../parts/notes";
+import { LoadState, Notes } from "../parts/notes";
 import { caller, may, openDialog, useCurrent, whyNot } from "../state";
 import { RefusedClients, Sessions } from "./clients";
 import { accessOf, Grants, GrantsDialog, Reach } from "./grants";
 import { NewKeyDialog, RevokeDialog } from "./key_dialogs";
+import { NewSecret } from "./new_secret";
+import { EndOverlapDialog, OldSecrets, RotateDialog } from "./rotation";
+import { Tokens } from "./tokens";
 
 const MOODS = { active: "good", expired: "wary", revoked: "" } as const;
 
@@ -24,7 +27,15 @@ const COLUMNS: Column<Key>[] = [
       </Noted>
     ),
   },
-  { name: "Key", cell: ({ prefix }) => <code>{prefix}…</code> },
+  {
+    name: "Key",
+    cell: (key) => (
+      <>
+        <code>{key.prefix}…</code>
+        <OldSecrets {...key} />
+      </>
+    ),
+  },
   { name: "State", cell: ({ state }) => <State mood={MOODS[state]}>{state}</State> },
   { name: "Access", cell: accessOf },
   {
@@ -38,19 +49,17 @@ const COLUMNS: Column<Key>[] = [
 function KeyList() {
   const load = useCurrent(loadKeys);
   const [showsRevoked, setShowsRevoked] = useState(false);
-  // Not in a dialog, which a stray click would close.
   const [created, setCreated] = useState<NewKey | null>(null);
   const keys = load.data.value?.keys;
   return (
     <>
       {created && (
-        <div class="admin-card secret" role="alert">
-          <div class="admin-heading">
-            <h2>Copy the key {created.name} now. It cannot be shown again.</h2>
-            <Button onClick={() => setCreated(null)}>Done</Button>
-          </div>
-          <Snippet label="the new key" text={created.token} />
-        </div>
+        <NewSecret
+          noun="key"
+          name={created.name}
+          token={created.token}
+          onDone={() => setCreated(null)}
+        />
       )}
       <LoadState load={load} />
       <Listing
@@ -84,6 +93,23 @@ function KeyList() {
                 of={key.name}
                 onClick={() => openDialog(<GrantsDialog of={key} />)}
               />
+              {key.state === "active" && (
+                <Action
+                  verb="Rotate"
+                  of={key.name}
+                  onClick={() =>
+                    openDialog(<RotateDialog of={key} isOwn={isOwn(key)} onRotated={setCreated} />)
+                  }
+                />
+              )}
+              {!!key.old_secrets?.length && (
+                <Action
+                  verb="End overlap"
+                  of={key.name}
+                  isDangerous
+                  onClick={() => openDialog(<EndOverlapDialog {...key} />)}
+                />
+              )}
               {!isOwn(key) && (
                 <Action
                   verb="Revoke"
@@ -96,16 +122,13 @@ function KeyList() {
           )
         }
       />
-      <p class="admin-footnote">
-        "Last used" is updated hourly. To replace your own key, run{" "}
-        <code>lynxdb keys rotate-root</code>.
-      </p>
+      <p class="admin-footnote">"Last used" is updated hourly. </p>
     </>
   );
 }
 
 export function Keys() {
-  const { mode, grants = [] } = caller.data.value ?? {};
+  const { mode, key, person, grants = [] } = caller.data.value ?? {};
   return (
     <>
       <Notes
@@ -116,6 +139,7 @@ export function Keys() {
       />
       <Notes mood={mode === "off" ? "wary" : ""} texts={[whyNot("keys")]} />
       {may("keys") ? <KeyList /> : <Grants title="Your access" grants={grants} />}
+      {person && key && !isToken(key) && <Tokens />}
       {may("audit") && (
         <>
           <Sessions />

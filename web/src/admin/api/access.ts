@@ -1,7 +1,7 @@
 // Keys, sessions, and what they may do.
 import { request } from "../../api/http";
 
-/** An API key or a session. */
+/** An API key, a session or a personal token. */
 export interface Key {
   id: string;
   name: string;
@@ -17,6 +17,8 @@ export interface Key {
   created_at: string | null;
   expires_at: string | null;
   last_used_at: string | null;
+  /** Those of a rotated key that still work. */
+  old_secrets?: { prefix: string; expires_at: string }[];
 }
 
 export type NewKey = Key & { token: string };
@@ -35,6 +37,8 @@ export interface Grant {
 export interface Caller {
   mode: "off" | "observe" | "enforce";
   key: Pick<Key, "id" | "root"> | null;
+  /** Missing for an API key. */
+  person?: string;
   grants: Grant[];
 }
 
@@ -67,6 +71,22 @@ export const loadRulesOfKey = (id: string, signal: AbortSignal) =>
 
 export const revokeKey = (id: string, reassign?: string) =>
   request(`auth/keys/${id}`, { method: "DELETE", parameters: { reassign } });
+
+export const rotateKey = (id: string, overlap: string) =>
+  request<NewKey>(`auth/keys/${id}/rotate`, { body: { overlap } });
+
+export const endOverlap = (id: string) =>
+  request(`auth/keys/${id}/old-secrets`, { method: "DELETE" });
+
+export const isToken = ({ id }: Pick<Key, "id">) => id.startsWith("tok_");
+
+export const loadTokens = (signal: AbortSignal) =>
+  request<{ tokens: Key[] }>("auth/tokens", { signal });
+
+export const createToken = (body: Partial<Key> & { expires_in: string }) =>
+  request<NewKey>("auth/tokens", { body });
+
+export const revokeToken = (id: string) => request(`auth/tokens/${id}`, { method: "DELETE" });
 
 export const loadSessions = (signal: AbortSignal) =>
   request<{ sessions: Key[] }>("auth/sessions", { signal });
