@@ -67,6 +67,7 @@ nav:
           - guide/shippers/splunk.md
           - guide/shippers/datadog.md
           - guide/shippers/firehose.md
+          - guide/shippers/queues-and-platforms.md
       - guide/load-files.md
       - guide/follow.md
       - guide/buckets.md

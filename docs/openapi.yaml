@@ -5602,6 +5602,19 @@ components:
           properties:
             limit_bytes: {type: integer, description: What this server may use.}
             warning: {type: string, description: Present if settings were lowered to fit.}
+        capacity:
+          type: object
+          description: Advice from the load of all nodes over the last 15 minutes. It does not affect `health`.
+          properties:
+            needs_node: {type: boolean, description: Another node or more cores would help.}
+            signs:
+              type: array
+              items:
+                type: object
+                properties:
+                  cause: {type: string, enum: [cpu, queued_queries, compaction_backlog]}
+                  message: {type: string}
+                  advice: {type: string}
         problems: {$ref: "#/components/schemas/Problems"}
         certificate_days_left: {type: number}
         feature_level: {type: integer}

@@ -174,3 +174,15 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: "a disk sync on {{ $labels.instance }} takes {{ $value | humanizeDuration }}"
+      - alert: LynxdbQueriesQueue
+        expr: avg_over_time((lynxdb_queries_waiting > bool 0)[15m:30s]) > 0.5
+        for: 15m
+        labels: {severity: warn}
+        annotations:
+          summary: "queries on {{ $labels.instance }} are queued most of the time: lynxdb status says whether to add a node"
+      - alert: LynxdbCompactionIsBehind
+        expr: max(lynxdb_compaction_backlog_seconds) > 900
+        for: 15m
+        labels: {severity: warn}
+        annotations:
+          summary: "segments have been due for a merge for {{ $value | humanizeDuration }}: lynxdb status says whether to add a node"

@@ -346,3 +346,24 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: "the clock jumped and will be trusted after storage.deletion_grace: correct it before events expire; see lynxdb status"
+  - interval: 1m
+    input_series:
+      - {series: 'lynxdb_queries_waiting{instance="burst:3100"}', values: 50x5 0x55}
+      - {series: 'lynxdb_queries_waiting{instance="a:3100"}', values: 1x60}
+      - {series: 'lynxdb_compaction_backlog_seconds{instance="a:3100"}', values: 0+60x60}
+    alert_rule_test:
+      - alertname: LynxdbQueriesQueue
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {instance: "a:3100", severity: warn}
+            exp_annotations:
+              summary: "queries on a:3100 are queued most of the time: lynxdb status says whether to add a node"
+      - alertname: LynxdbCompactionIsBehind
+        eval_time: 20m
+        exp_alerts: []
+      - alertname: LynxdbCompactionIsBehind
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warn}
+            exp_annotations:
+              summary: "segments have been due for a merge for 40m 0s: lynxdb status says whether to add a node"

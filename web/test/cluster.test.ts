@@ -32,6 +32,23 @@ suite(
         await me.leave();
       }));
 
+    self.visit("says why it needs another node", async (me) => {
+      const sign = { cause: "cpu", message: "the nodes are <b>busy</b>", advice: "add a node" };
+      const status = await self.server.call("status");
+      assert.deepEqual(status.capacity, { signs: [], needs_node: false });
+      await me.page.route("**/v1/status", (route) =>
+        route.fulfill({
+          json: { data: { ...status, capacity: { needs_node: true, signs: [sign] } } },
+        }),
+      );
+      await me.page.reload();
+      await me.page.getByRole("link", { name: "4 nodes healthy" }).click();
+      await comesToMatch(
+        () => me.page.getByRole("region", { name: "Capacity" }).innerText(),
+        /needs another node\.\s+The nodes are <b>busy<\/b>\. Add a node\./,
+      );
+    });
+
     self.visit(
       "shows that all is well, and what a drain would move before it begins",
       async (me) => {

@@ -39,6 +39,7 @@ export interface ServerStatus {
   events: { total: number };
   uploads: { pending: number; pending_bytes: number };
   queries: { jobs: { queued: number } };
+  capacity?: { needs_node: boolean; signs: { cause: string; message: string; advice: string }[] };
   auth: { mode: string };
   alerts?: { firing: number };
   /** A single server has none. */

@@ -92,6 +92,25 @@ function waitingTile({ nodes, partitions }: ClusterStatus, server: ServerStatus)
   );
 }
 
+function Capacity({ capacity, cluster }: ServerStatus) {
+  if (!capacity?.signs.length) return null;
+  const need = cluster ? "The cluster needs another node." : "The server needs more cores.";
+  return (
+    <section class="problems" aria-label="Capacity">
+      {capacity.needs_node && (
+        <p>
+          <b>{need}</b>
+        </p>
+      )}
+      {capacity.signs.map(({ cause, message, advice }) => (
+        <p key={cause}>
+          {sentence(message)} {sentence(advice)}
+        </p>
+      ))}
+    </section>
+  );
+}
+
 export function Overview({ cluster, server }: { cluster: ClusterStatus; server: ServerStatus }) {
   return (
     <>
@@ -110,6 +129,7 @@ export function Overview({ cluster, server }: { cluster: ClusterStatus; server: 
           {cluster.effect && <p>{sentence(cluster.effect)}</p>}
         </section>
       )}
+      <Capacity {...server} />
     </>
   );
 }

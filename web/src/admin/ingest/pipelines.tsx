@@ -21,6 +21,7 @@ steps:
   # - run: rex "took (?<ms>\\d+)ms"
   # - drop: uri="/health"
   # - route: {when: level=debug, index: debug}
+  # - route: {when: namespace=*, index: "app-{{namespace}}"}
 `,
   Aside: LiveTest,
 };
