@@ -6,15 +6,17 @@
 #include <vector>
 
 #include "data/event/json_object.h"
+#include "data/input/exact_format.h"
 #include "ingest/core/document_parser.h"
 #include "ingest/core/elasticsearch/bulk_answer.h"
 #include "ingest/core/elasticsearch/bulk_request.h"
-#include "ingest/core/exact_format.h"
 #include "platform/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb::ingest;
   namespace event = lynxdb::event;
+  using lynxdb::input::read_exact_lines;
+  using lynxdb::input::write_exact_lines;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   (void)event::read_json_object(text, event::RepeatedMember::kRefused);
   const event::ParsedChunk exact = read_exact_lines(text, {});

@@ -8,7 +8,7 @@
 #include <random>
 
 #include "data/event/label_fields.h"
-#include "ingest/core/exact_format.h"
+#include "data/input/exact_format.h"
 #include "ingest/pipelines/program.h"
 #include "query/files/line_source.h"
 #include "stored_labels_testing.h"
@@ -245,8 +245,8 @@ TEST(StoredLabels, SurviveAnExactExport) {
       pushed({stream_json(R"({"source":"s","nodename":"n"})", "{\"a\":  1}\n", R"({"m":"x"})")});
   batch.set(event::kId, event::Column::constant(event::Value::string("id"), 1));
   std::string lines;
-  ASSERT_TRUE(ingest::write_exact_lines(batch, lines).has_value());
-  EXPECT_THAT(seen(ingest::read_exact_lines(lines, {}).batch),
+  ASSERT_TRUE(input::write_exact_lines(batch, lines).has_value());
+  EXPECT_THAT(seen(input::read_exact_lines(lines, {}).batch),
               ElementsAre("~detected_level=unknown ~m=x nodename=n service_name=unknown_service "
                           "source=s | {\"a\":  1}\n"));
 }

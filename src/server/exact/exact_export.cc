@@ -1,7 +1,7 @@
 #include "server/exact/exact_export.h"
 
 #include "data/event/attached_fields.h"
-#include "ingest/core/exact_format.h"
+#include "data/input/exact_format.h"
 
 namespace lynxdb::server {
 
@@ -17,7 +17,7 @@ Result<std::uint64_t> write_exact_events(query::RunningQuery& running, output::O
   std::uint64_t events = 0;
   while (const std::optional<event::EventBatch> batch = TRY(running.next())) {
     std::string lines;
-    TRY(ingest::write_exact_lines(*batch, lines));
+    TRY(input::write_exact_lines(*batch, lines));
     out.append(lines);
     TRY(out.flush());
     events += batch->rows();

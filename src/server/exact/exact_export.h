@@ -1,4 +1,4 @@
-// The query side of an exact export (ingest/core/exact_format.h).
+// The query side of an exact export (data/input/exact_format.h).
 #pragma once
 
 #include <cstdint>

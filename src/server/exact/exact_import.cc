@@ -12,11 +12,12 @@
 #include <variant>
 
 #include "data/event/time/timestamp.h"
+#include "data/input/exact_format.h"
 #include "ingest/core/control.h"
-#include "ingest/core/exact_format.h"
 #include "ingest/core/expiry.h"
 #include "ingest/core/line_report.h"
 #include "ingest/core/observer.h"
+#include "ingest/core/parts.h"
 #include "server/ingest/ingest_request.h"
 #include "server/query/internal_query.h"
 
@@ -99,8 +100,9 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
     const auto body = unpacked(*exchange_, limits_.body_bytes_max, ingester_.counters());
     if (const auto* refusal = std::get_if<ApiError>(&body))
       return exchange_->respond(error_response(*refusal));
-    event::ParsedChunk chunk =
-        ingest::read_exact_lines(std::get<ingest::Body>(body).view(), limits_);
+    event::ParsedChunk chunk = input::read_exact_lines(
+        std::get<ingest::Body>(body).view(),
+        {limits_.line_bytes_max, limits_.fields_max, ingest::kBatchCellsMax});
     if (!chunk.rest.empty())
       return exchange_->respond(
           error_response(ApiError{.status = 413,

@@ -1,5 +1,5 @@
 // Every value survives an exact export, and an invalid line costs only itself.
-#include "ingest/core/exact_format.h"
+#include "data/input/exact_format.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <random>
 #include <vector>
 
-namespace lynxdb::ingest {
+namespace lynxdb::input {
 namespace {
 
 std::string exact_line_with(const std::string& members) {
@@ -61,4 +61,4 @@ TEST(ExactFormat, RefusesInvalidLinesOneByOne) {
 }
 
 }  // namespace
-}  // namespace lynxdb::ingest
+}  // namespace lynxdb::input

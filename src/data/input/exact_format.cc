@@ -1,4 +1,4 @@
-#include "ingest/core/exact_format.h"
+#include "data/input/exact_format.h"
 
 #include <fmt/format.h>
 
@@ -16,13 +16,12 @@
 #include "data/event/parse/json_reader.h"
 #include "data/event/stream_marks.h"
 #include "data/event/time/timestamp.h"
-#include "ingest/core/parts.h"
 #include "platform/base/ascii.h"
 #include "platform/base/hex.h"
 #include "platform/base/index_name.h"
 #include "platform/base/utf8.h"
 
-namespace lynxdb::ingest {
+namespace lynxdb::input {
 namespace {
 
 using event::Type;
@@ -253,10 +252,12 @@ class ExactLineReader {
 
 class ExactColumns {
  public:
+  explicit ExactColumns(std::size_t cells_max) : cells_max_(cells_max) {}
+
   // False, and nothing is added, if the batch is full.
   bool add(const ExactEvent& event) {
     const std::size_t width = columns_.size() + event.size();
-    if (rows_ > 0 && (width > kExactColumnsMax || width * rows_ > kBatchCellsMax)) return false;
+    if (rows_ > 0 && (width > kExactColumnsMax || width * rows_ > cells_max_)) return false;
     for (const auto& [name, value] : event) {
       event::ColumnBuilder& column = columns_[name];
       column.append_nulls(rows_ - column.size());
@@ -278,6 +279,7 @@ class ExactColumns {
   }
 
  private:
+  std::size_t cells_max_;
   std::map<std::string_view, event::ColumnBuilder> columns_;
   std::size_t rows_ = 0;
 };
@@ -330,11 +332,11 @@ Result<> write_exact_lines(const event::EventBatch& batch, std::string& out) {
   return {};
 }
 
-event::ParsedChunk read_exact_lines(std::string_view lines, const IngestLimits& limits) {
+event::ParsedChunk read_exact_lines(std::string_view lines, const ExactLimits& limits) {
   if (lines.starts_with(base::kByteOrderMark)) lines.remove_prefix(base::kByteOrderMark.size());
   event::ParsedChunk chunk;
   event::Arena arena;
-  ExactColumns columns;
+  ExactColumns columns(limits.cells_max);
   const auto refuse = [&chunk](std::string code, std::string message) {
     const std::uint64_t number = chunk.counts.events + chunk.counts.errors++;
     if (chunk.errors.size() < kExactErrorsMax)
@@ -361,4 +363,4 @@ event::ParsedChunk read_exact_lines(std::string_view lines, const IngestLimits& 
   return chunk;
 }
 
-}  // namespace lynxdb::ingest
+}  // namespace lynxdb::input
