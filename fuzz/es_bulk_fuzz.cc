@@ -23,6 +23,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::string exported;
   LYNXDB_CHECK(write_exact_lines(exact.batch, exported).has_value());
   LYNXDB_CHECK(read_exact_lines(exported, {}).batch.rows() == exact.batch.rows());
+  if (const auto line = lynxdb::input::to_export_line(text))
+    LYNXDB_CHECK(lynxdb::input::to_export_line(line->text)->text == line->text);
   const auto items = read_bulk(text, "default");
   if (!items.has_value()) return 0;
   event::ParserOptions options;

@@ -39,6 +39,7 @@ lynxdb_module(cli
           demo/history.cc demo/memory_server.cc demo/picture.cc demo/question.cc demo/sender.cc
           diff/compared_rows.cc diff/written_range.cc
           doctor/bundle.cc doctor/local_node.cc doctor/report.cc doctor/server_repair.cc
+          commands/export.cc export/export_folder.cc export/export_source.cc
           follow/delivery.cc follow/follow_bucket.cc follow/follow_files.cc follow/follow_run.cc follow/long_lines.cc
           import/converted_stream.cc import/document_lines.cc import/transformed_lines.cc
           ingest/batch_pipeline.cc ingest/batch_sender.cc ingest/ingest_journal.cc ingest/line_batches.cc
@@ -63,6 +64,7 @@ lynxdb_module(cli
   TESTS   arguments/flags_test.cc
           demo/picture_test.cc
           diff/compared_rows_test.cc
+          export/export_folder_test.cc
           import/log_store_test.cc resume/resumable_reader_test.cc
           crash_report_test.cc doctor/doctor_test.cc
           ingest/ingest_journal_test.cc ingest/line_batches_test.cc
@@ -71,7 +73,9 @@ lynxdb_module(cli
   DEPS    base config client io event input s3 metadata storage backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog queries server node
           deletes
           notify patterns pipelines progress retention
-  LIBS    PkgConfig::EDIT absl::symbolize)
+  LIBS    PkgConfig::EDIT PkgConfig::ZSTD absl::symbolize)
+lynxdb_proto(cli export/export_state.proto)
+target_link_libraries(lynxdb_cli PUBLIC lynxdb_export_state_proto)
 add_dependencies(lynxdb_cli lynxdb_build_info)
 
 add_executable(lynxdb main.cc abseil_waits.cc)

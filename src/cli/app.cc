@@ -15,6 +15,7 @@
 #include "cli/exit_code.h"
 #include "cli/query/pipe_input.h"
 #include "platform/base/suggest.h"
+#include "platform/s3/bucket_reader.h"
 #include "query/output/writer.h"
 
 namespace lynxdb::cli {
@@ -105,6 +106,18 @@ bool reads_as_query(std::span<const std::string> arguments, std::size_t position
          command_position(arguments.subspan(position + 1)).has_value();
 }
 
+// `lynxdb export app.log` and `... | lynxdb export` search the input, which export never reads.
+bool searches_for_word(const StandardStreams& streams, std::span<const std::string> arguments,
+                       std::size_t position) {
+  if (has_server_flag(arguments) || has_index_flag(arguments) ||
+      std::ranges::contains(arguments, "--follow"))
+    return false;
+  const auto behind = arguments.subspan(position + 1);
+  const std::optional<std::size_t> next = command_position(behind);
+  if (!next) return has_input(streams, arguments) && !has_flag(arguments, "--help", "-h");
+  return names_file(behind[*next]) || s3::is_bucket_url(behind[*next]);
+}
+
 std::vector<std::string_view> all_command_names() {
   std::vector<std::string_view> names;
   for (const Command* command : commands()) names.push_back(command->name);
@@ -155,9 +168,7 @@ Error unknown_command(std::string_view word) {
                  "see lynxdb help for those that are"};
   Error error{ErrorCode::kInvalidArgument, "unknown command '" + std::string(word) + "'"};
   const std::vector<std::string_view> names = all_command_names();
-  if (word == "export")
-    error.suggestion = "to write results to a file: lynxdb query 'QUERY' -o FILE.csv";
-  else if (const auto nearest = base::suggest(word, names))
+  if (const auto nearest = base::suggest(word, names))
     error.suggestion = "did you mean " + *nearest + "?";
   else
     error.suggestion = "see lynxdb help; to search files, use lynxdb 'QUERY' FILE";
@@ -170,6 +181,12 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   const std::string word = arguments[*position];
   Request request;
   request.command = find_command(word);
+  if (request.command == &kExportCommand && searches_for_word(streams, arguments, *position)) {
+    request.hint = "'export' is treated as a query; the command is lynxdb export [SEARCH] -o DIR";
+    request.command = &kQueryCommand;
+    request.arguments = std::move(arguments);
+    return request;
+  }
   if (request.command != nullptr) {
     request.word = word;
     arguments.erase(arguments.begin() + static_cast<std::ptrdiff_t>(*position));
@@ -178,7 +195,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   }
   const auto unbuilt = unbuilt_commands();
   const bool is_unbuilt = std::ranges::find(unbuilt, word) != unbuilt.end();
-  const auto nearest = word == "export" ? std::nullopt : base::suggest(word, kNamesForTypos);
+  const auto nearest = base::suggest(word, kNamesForTypos);
   // `lynxdb ingst app.log` is no search for "ingst".
   const bool is_query = has_input(streams, arguments) ||
                         (!nearest && has_file_behind(arguments, *position)) ||

@@ -30,6 +30,7 @@ extern const Command kApplyCommand;
 extern const Command kDefinitionsCommand;
 extern const Command kIngestCommand;
 extern const Command kImportCommand;
+extern const Command kExportCommand;
 extern const Command kExplainCommand;
 extern const Command kShellCommand;
 extern const Command kMcpCommand;

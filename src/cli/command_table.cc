@@ -12,9 +12,9 @@
 namespace lynxdb::cli {
 namespace {
 
-constexpr std::array kSearchGroup = {&kQueryCommand,  &kShellCommand, &kTailCommand,
-                                     &kWatchCommand,  &kDiffCommand,  &kCountCommand,
-                                     &kSampleCommand, &kLastCommand,  &kMcpCommand};
+constexpr std::array kSearchGroup = {
+    &kQueryCommand, &kShellCommand,  &kTailCommand, &kWatchCommand,  &kDiffCommand,
+    &kCountCommand, &kSampleCommand, &kLastCommand, &kExportCommand, &kMcpCommand};
 constexpr std::array kExploreGroup = {&kFieldsCommand,  &kFormatsCommand,  &kIndexesCommand,
                                       &kExplainCommand, &kExamplesCommand, &kDashboardsCommand};
 constexpr std::array kSavedGroup = {&kSaveCommand, &kSavedCommand, &kRunCommand, &kJobsCommand};

@@ -223,9 +223,9 @@ def test_help_explains_the_language_too(shell):
     assert "spotlight" in shell.piped("--help").stdout and "| spotlight" in shell.piped("examples").stdout
 
 
-def test_export_is_no_command_but_a_word_to_search_for(shell):
+def test_export_without_a_destination_is_a_word_to_search_for(shell):
     done = shell.piped("export")
-    assert done.returncode == 2 and "query 'QUERY' -o" in done.stderr
+    assert done.returncode == 2 and "-o DIR" in done.stderr
     (shell.home / "app.log").write_text("export done\nother\n")
     search = ["-F", "raw", "export"]
     for done in shell.piped(*search, "app.log"), shell.piped(*search, stdin="export done\n"):

@@ -47,6 +47,8 @@ Result<> require_local_path(std::string_view taker, std::string_view path) {
   return Error{ErrorCode::kInvalidArgument,
                std::string(taker) + ": " + scheme + ":// URLs are not supported here",
                scheme == "file" ? "use the path without file://"
+               : taker == "--output" && scheme == "s3"
+                   ? "to write events to a bucket: lynxdb export 'SEARCH' -o s3://BUCKET/PREFIX"
                : taker == "--data-dir"
                    ? "use a local path; to keep events in a bucket, set storage.s3_bucket"
                    : "use a local path, and copy the data with a tool such as "

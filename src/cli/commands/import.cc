@@ -17,10 +17,10 @@
 #include "cli/query/pipe_input.h"
 #include "cli/remote/server_failure.h"
 #include "cli/terminal/result_output.h"
+#include "data/input/exact_format.h"
 #include "platform/base/clock.h"
 #include "platform/base/suggest.h"
 #include "platform/base/text.h"
-#include "platform/base/utf8.h"
 #include "platform/config/values.h"
 #include "query/files/members.h"
 #include "query/files/shaped_stream.h"
@@ -42,7 +42,7 @@ void declare_import_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--tz", "ZONE", arguments.zone,
               "with --transform: zone for zoneless timestamps (default: ingest.default_timezone)");
   flags.toggle("--exact", own.exact,
-               "require the output of query --exact, which is otherwise detected");
+               "require the output of export or query --exact, which is otherwise detected");
   flags.toggle("--dry-run", arguments.dry_run, "preview and count the events without sending them");
   declare_history_flags(flags, arguments);
 }
@@ -58,11 +58,6 @@ bool has_extension(std::string_view name, std::initializer_list<std::string_view
 bool is_json(std::string_view start) {
   start = base::trim_start(start, base::kBlanksAndNewlines);
   return start.starts_with('{') || start.starts_with('[');
-}
-
-bool is_exact_export(std::string_view start) {
-  if (start.starts_with(base::kByteOrderMark)) start.remove_prefix(base::kByteOrderMark.size());
-  return base::trim_start(start, base::kBlanksAndNewlines).starts_with(R"({"lynxdb_export":)");
 }
 
 // Of a file whose format nobody named: by its name, else by how it begins.
@@ -137,7 +132,7 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
       .encoding = TRY(input_encoding(session.arguments))};
   query::Beginning beginning = TRY(query::read_beginning(*input, options));
   const auto& own = session.arguments.own<ImportFlags>();
-  if (own.exact || is_exact_export(beginning.text)) {
+  if (own.exact || input::is_exact_export(beginning.text)) {
     const Arguments& arguments = session.arguments;
     if (own.transform || own.delimiter || !arguments.time_fields.empty() ||
         (format != "auto" && format != "ndjson"))

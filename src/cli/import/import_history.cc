@@ -5,16 +5,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <thread>
 #include <utility>
 
 #include "cli/import/import_plan.h"
 #include "cli/import/import_target.h"
 #include "cli/import/store_answers.h"
 #include "cli/remote/server_failure.h"
+#include "cli/resume/long_run.h"
 #include "cli/resume/resume_job.h"
-#include "cli/terminal/progress_line.h"
-#include "platform/base/random_id.h"
 #include "platform/retention/period.h"
 #include "progress.pb.h"
 #include "query/output/number_text.h"
@@ -24,7 +22,6 @@ namespace {
 
 using answers::iso_time;
 using progress::ImportCursor;
-using ImportClock = std::chrono::steady_clock;
 
 constexpr std::uint64_t kImportBatchBytes = 1'000'000;  // Within nginx's default limit.
 
@@ -50,11 +47,7 @@ class HistoryImport {
         plan_(std::move(plan)),
         store_(*plan_.from.store),
         target_({plan_.server, plan_.index, plan_.sourcetype,
-                 [this](const std::string& text) { note("warning: " + text); }}) {
-    if (session.streams.error_is_terminal && !session.arguments.quiet)
-      progress_.show([this](std::string_view time) { return status_ + " | " + std::string(time); });
-  }
-  ~HistoryImport() { progress_.stop(); }
+                 [this](const std::string& text) { note("warning: " + text); }}) {}
 
   Result<> run() {
     retention_ = TRY(target_.retention());
@@ -73,63 +66,26 @@ class HistoryImport {
   }
 
  private:
-  void note(const std::string& text) {
-    progress_.clear();
-    session_.console.note(text);
-  }
+  void note(const std::string& text) { run_.console().note(text); }
 
   void show(std::string_view verb, std::uint64_t events, std::int64_t reached_ns) {
     const auto [from_ns, to_ns] = range_of(cursor_);
-    status_ = fmt::format("{} {} up to {} ({}%)", verb, output::counted(events, "event"),
+    run_.show(fmt::format("{} {} up to {} ({}%)", verb, output::counted(events, "event"),
                           iso_time(reached_ns - reached_ns % 1'000'000'000),
-                          (reached_ns - from_ns) / ((to_ns - from_ns) / 100));
-    progress_.draw();
-    if (session_.streams.error_is_terminal ||
-        ImportClock::now() < noted_ + std::chrono::seconds(10))
-      return;
-    noted_ = ImportClock::now();
-    note(status_);
-  }
-
-  // Waits for the next attempt, unless that is pointless or --timeout has passed.
-  Result<> await_retry(Error error, std::optional<std::chrono::milliseconds> asked = {}) {
-    if (error.code != ErrorCode::kUnavailable && error.code != ErrorCode::kTimeout &&
-        error.code != ErrorCode::kIo)
-      return error;
-    if (!failing_since_) {
-      failing_since_ = ImportClock::now();
-      backoff_.reset();
-      note("warning: " + error.message + "; retrying");
-    }
-    const std::chrono::milliseconds pause = backoff_.next(asked);
-    if (ImportClock::now() + pause > *failing_since_ + plan_.retry_max) {
-      error.suggestion += error.suggestion.empty() ? "" : "; ";
-      error.suggestion += "run the same command again to resume";
-      return error;
-    }
-    std::this_thread::sleep_for(pause);
-    return {};
+                          (reached_ns - from_ns) / ((to_ns - from_ns) / 100)));
   }
 
   Result<> await_server(const FollowDelivery::Failure& failure) {
-    return await_retry({answers::code_of(failure.status), "cannot send events: " + failure.reason},
-                       failure.retry_after);
-  }
-
-  auto retrying(std::string_view place, const auto& attempt) -> decltype(attempt()) {
-    const auto outer = std::exchange(failing_since_, std::nullopt);
-    auto result = attempt();
-    for (; !result.has_value(); result = attempt())
-      TRY(await_retry(std::move(result).error().in(place)));
-    failing_since_ = outer;
-    return result;
+    return run_.await_retry(
+        {answers::code_of(failure.status), "cannot send events: " + failure.reason},
+        failure.retry_after);
   }
 
   Result<std::uint64_t> theirs(Period period) {
-    return retrying(plan_.from.product, [&] { return store_.count(period); });
+    return run_.retrying(plan_.from.product, [&] { return store_.count(period); });
   }
   Result<std::uint64_t> ours(Period period) {
-    return retrying("LynxDB", [&] { return target_.count_imported(period); });
+    return run_.retrying("LynxDB", [&] { return target_.count_imported(period); });
   }
 
   Result<Unconfirmed> reconcile(const std::string& before, const std::string& after) {
@@ -198,7 +154,7 @@ class HistoryImport {
       if (has_spooled(cursor_)) {
         TRY(send_batch(reader, *spool));
       } else {
-        TRY(retrying(plan_.from.product, [&] { return download(*spool); }));
+        TRY(run_.retrying(plan_.from.product, [&] { return download(*spool); }));
         if (has_spooled(cursor_)) {
           TRY(spool->sync());
           TRY(reader.advance(cursor_.SerializeAsString()));
@@ -244,7 +200,7 @@ class HistoryImport {
     cursor_.set_sent_bytes(cursor_.sent_bytes() + end);
     cursor_.set_slice_events(cursor_.slice_events() + events);
     cursor_.set_events(cursor_.events() + events);
-    failing_since_.reset();
+    run_.forget_failures();
     return reader.send({.source = plan_.from.url, .labels = plan_.labels, .text = std::move(text)},
                        cursor_.SerializeAsString());
   }
@@ -280,8 +236,7 @@ class HistoryImport {
       show("compared", events += here, window.to_ns);
       if (here == there) continue;
       different.push_back(window);
-      progress_.clear();
-      session_.console.error(fmt::format(
+      run_.console().error(fmt::format(
           "{} to {}: {} has {}, LynxDB has {}{}", iso_time(window.from_ns), iso_time(window.to_ns),
           plan_.from.product, there, here,
           check_retention(window.from_ns).has_value() ? "" : " (past the index's retention)"));
@@ -305,11 +260,7 @@ class HistoryImport {
   ImportTarget target_;
   std::chrono::seconds retention_{};
   ImportCursor cursor_;
-  client::Backoff backoff_{base::random_number()};
-  std::optional<ImportClock::time_point> failing_since_;
-  ProgressLine progress_;
-  std::string status_;
-  ImportClock::time_point noted_ = ImportClock::now();
+  LongRun run_{session_, plan_.retry_max};
 };
 
 }  // namespace

@@ -20,6 +20,8 @@ inline constexpr std::int64_t kDayInNs = 24 * kHourInNs;
 struct Period {
   std::int64_t from_ns = 0;
   std::int64_t to_ns = 0;
+
+  bool contains(std::int64_t time_ns) const { return from_ns <= time_ns && time_ns < to_ns; }
 };
 
 // Belongs to one thread, and holds one response. kUnavailable, kTimeout and kIo are worth a retry,

@@ -13,12 +13,16 @@
 #include "data/event/attached_fields.h"
 #include "data/event/json_spacing.h"
 #include "data/event/json_writer.h"
+#include "data/event/label_fields.h"
 #include "data/event/parse/json_reader.h"
 #include "data/event/stream_marks.h"
+#include "data/event/time/time_format.h"
 #include "data/event/time/timestamp.h"
 #include "platform/base/ascii.h"
+#include "platform/base/hash.h"
 #include "platform/base/hex.h"
 #include "platform/base/index_name.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::input {
@@ -29,6 +33,7 @@ using event::Value;
 using event::ValueView;
 
 constexpr std::int64_t kExactVersion = 1;
+constexpr std::int64_t kExportVersion = 2;
 constexpr std::size_t kExactNameBytesMax = 2048;
 constexpr std::size_t kExactLabelBytesMax = 4096;
 constexpr std::size_t kExactColumnsMax = 8192;
@@ -39,6 +44,10 @@ constexpr std::size_t kExactBuiltInsMax = 16;
 // field begins with it, so releases that know no marks skip them.
 constexpr char kExactMarkBegin = '\x01';
 constexpr std::array kExactRequired = {event::kTime, event::kRaw, event::kId, event::kIndex};
+// The fields that are members of their own in version 2.
+constexpr std::array kExportColumns = {event::kTime,   event::kId,   event::kIndex,
+                                       event::kSource, event::kHost, event::kSourcetype,
+                                       event::kRaw};
 
 bool is_internal_column(std::string_view name) {
   return name.starts_with('\x01') || name == event::kAttachedValues;
@@ -75,6 +84,16 @@ void write_exact_value(ValueView value, event::JsonWriter& out) {
   }
 }
 
+// Whether plain JSON gives back the same value.
+bool needs_no_tag(const Value& value) {
+  if (value.type() == Type::kList) return std::ranges::all_of(value.as_list(), needs_no_tag);
+  if (value.type() == Type::kString) return base::is_utf8(value.as_string());
+  if (value.type() != Type::kFloat) return value.type() != Type::kTimestamp;
+  const std::string text = event::text(value);
+  ValueView read;
+  return event::JsonReader(text).read_plain(read) && read.to_value() == value;
+}
+
 Error not_exportable(std::string_view name) {
   return {ErrorCode::kInvalidArgument,
           fmt::format("an exact export needs whole events, but '{}' is missing or invalid", name),
@@ -98,6 +117,10 @@ Value tagged_exact_value(std::string_view tag, std::string_view text, std::uint8
   return bytes ? Value::string(*std::move(bytes)) : Value();
 }
 
+std::string invalid_field(std::string_view name) {
+  return fmt::format("invalid or repeated field '{}'", name.substr(0, kExactNameBytesMax));
+}
+
 // Names are borrowed from the line or the arena.
 using ExactEvent = std::map<std::string_view, Value>;
 
@@ -112,17 +135,21 @@ class ExactLineReader {
                          read_object([this](std::string_view name) { return read_member(name); });
     in_.skip_spaces();
     if (!problem_.empty()) return Error{ErrorCode::kParse, problem_};
-    if (!is_read || !in_.at_end() || !has_version_)
+    if (!is_read || !in_.at_end() || version_ == 0)
       return Error{ErrorCode::kParse,
-                   fmt::format("invalid exact export at byte {}; write the file with lynxdb query "
-                               "--exact",
+                   fmt::format("invalid exact export at byte {}; write the file with lynxdb export "
+                               "or lynxdb query --exact",
                                in_.position() - line_.data() + 1)};
+    event_.merge(plain_);
+    for (const auto& [name, value] : event_)
+      if (!is_valid_exact_field(name, value)) return Error{ErrorCode::kParse, invalid_field(name)};
     for (const std::string_view name : kExactRequired)
       if (!event_.contains(name))
         return Error{ErrorCode::kParse, fmt::format("the event has no {}", name)};
     add_attached_names();
     return std::move(event_);
   }
+  const std::vector<std::string_view>& attached() const { return attached_; }
 
  private:
   template <typename ReadItem>
@@ -160,27 +187,50 @@ class ExactLineReader {
     return value.type() == Type::kInt;
   }
 
-  bool read_member(std::string_view name) {
-    if (name == "event")
-      return read_object([this](std::string_view field) { return read_field(field); });
-    if (name == "attached")
-      return read_items('[', ']', [this] {
-        return attached_.size() < 2 * fields_max_ && read_text(attached_.emplace_back());
-      });
-    std::int64_t version = 0;
-    if (name != "lynxdb_export" || !read_integer(version)) return false;
-    has_version_ = version == kExactVersion;
-    if (!has_version_)
-      problem_ = fmt::format("unsupported export version {}; upgrade the server", version);
-    return has_version_;
+  // An object that is written as a string.
+  template <typename ReadMember>
+  bool read_quoted_object(const ReadMember& read_one) {
+    std::string_view text;
+    if (!read_text(text)) return false;
+    const event::JsonReader outer = std::exchange(in_, event::JsonReader(text));
+    const bool is_read = read_object(read_one) && in_.at_end();
+    in_ = outer;
+    return is_read;
   }
 
-  bool read_field(std::string_view name) {
-    Value value = read_value();
-    if (value.is_null() || !is_valid_exact_field(name, value) ||
-        !event_.emplace(name, std::move(value)).second)
-      problem_ = fmt::format("invalid or repeated field '{}'", name.substr(0, kExactNameBytesMax));
-    else if (event_.size() > fields_max_)
+  bool read_member(std::string_view name) {
+    if (name != "lynxdb_export")
+      return version_ == kExportVersion ? read_column(name) : read_tagged_member(name);
+    if (!read_integer(version_)) return false;
+    if (version_ != kExactVersion && version_ != kExportVersion)
+      problem_ = fmt::format("unsupported export version {}; upgrade LynxDB", version_);
+    return problem_.empty();
+  }
+
+  bool read_tagged_member(std::string_view name) {
+    if (name == "event")
+      return read_object([this](auto field) { return add_field(field, read_value(), event_); });
+    return name == "attached" && read_items('[', ']', [this] {
+             return attached_.size() < 2 * fields_max_ && read_text(attached_.emplace_back());
+           });
+  }
+
+  bool read_column(std::string_view name) {
+    if (name == "exact")
+      return read_quoted_object([this](auto member) { return read_tagged_member(member); });
+    if (name == "fields")
+      return read_quoted_object(
+          [this](auto field) { return add_field(field, read_value(), plain_); });
+    std::string_view text;
+    if (!std::ranges::contains(kExportColumns, name) || !read_text(text)) return false;
+    if (name == event::kTime) return add_field(name, tagged_exact_value("time", text, 0), plain_);
+    return text.empty() || add_field(name, Value::string(std::string(text)), plain_);
+  }
+
+  bool add_field(std::string_view name, Value value, ExactEvent& fields) {
+    if (value.is_null() || !fields.emplace(name, std::move(value)).second)
+      problem_ = invalid_field(name);
+    else if (fields.size() > fields_max_)
       problem_ = "the event has too many fields; raise ingest.max_fields_per_event";
     return problem_.empty();
   }
@@ -244,8 +294,9 @@ class ExactLineReader {
   event::JsonReader in_;
   std::size_t fields_max_;
   event::Arena& arena_;
-  bool has_version_ = false;
+  std::int64_t version_ = 0;
   ExactEvent event_;
+  ExactEvent plain_;  // Of version 2: these count unless `event_` has the field.
   std::vector<std::string_view> attached_;
   std::string problem_;
 };
@@ -306,6 +357,11 @@ void write_attached_names(std::string_view list, const event::EventBatch& batch,
 
 }  // namespace
 
+bool is_exact_export(std::string_view start) {
+  if (start.starts_with(base::kByteOrderMark)) start.remove_prefix(base::kByteOrderMark.size());
+  return base::trim_start(start, base::kBlanksAndNewlines).starts_with(R"({"lynxdb_export":)");
+}
+
 Result<> write_exact_lines(const event::EventBatch& batch, std::string& out) {
   if (batch.rows() == 0) return {};
   for (const std::string_view name : kExactRequired)
@@ -330,6 +386,41 @@ Result<> write_exact_lines(const event::EventBatch& batch, std::string& out) {
     out += '\n';
   }
   return {};
+}
+
+Result<ExportLine> to_export_line(std::string_view line) {
+  event::Arena arena;
+  ExactLineReader reader(line, SIZE_MAX / 2, arena);
+  ExactEvent event = TRY(reader.read());
+  ExportLine out{.time_ns = event.at(event::kTime).as_int()};
+  event.erase(event::kAttachedNames);
+  // With nine decimals, times sort as text, and readers that guess types guess alike in each file.
+  event[event::kTime] = Value::string(event::format_time(out.time_ns, "%Y-%m-%dT%H:%M:%S.%9NZ"));
+
+  std::string fields;
+  std::string exact;
+  event::JsonWriter plain(fields);
+  event::JsonWriter tagged(exact);
+  plain.begin_object();
+  tagged.begin_object().name("event").begin_object();
+  for (const auto& [name, value] : event) {
+    const bool is_column = std::ranges::contains(kExportColumns, name);
+    if (!is_column) plain.name(name).value(value);
+    if (!needs_no_tag(value) || (is_column && value.as_string().empty()))
+      write_exact_value(value, tagged.name(name));
+  }
+  plain.end_object();
+  tagged.end_object().name("attached").strings(reader.attached()).end_object();
+
+  event::JsonWriter json(out.text);
+  json.begin_object().member("lynxdb_export", kExportVersion);
+  for (const std::string_view name : kExportColumns) {
+    if (name == event::kSourcetype) out.identity = base::xxh3(out.text);
+    json.member(name, event[name].as_string());  // Empty if missing: nulls give a column no type.
+  }
+  json.member("fields", fields).member("exact", exact).end_object();
+  out.text += '\n';
+  return out;
 }
 
 event::ParsedChunk read_exact_lines(std::string_view lines, const ExactLimits& limits) {
@@ -360,6 +451,26 @@ event::ParsedChunk read_exact_lines(std::string_view lines, const ExactLimits& l
   }
   chunk.rest = lines;
   chunk.batch = columns.finish();
+  return chunk;
+}
+
+event::ParsedChunk parse_exact_lines(std::string_view lines, const event::ParserOptions& options) {
+  ExactLimits limits{options.longest_line_bytes(), options.fields_max};
+  if (options.cells_max > 0) limits.cells_max = options.cells_max;
+  event::ParsedChunk chunk = read_exact_lines(lines, limits);
+  event::EventBatch& batch = chunk.batch;
+  if (options.source)
+    batch.set(event::kSource,
+              event::Column::constant(Value::string(*options.source), batch.rows()));
+  if (const event::ColumnPtr* found = batch.find(event::kAttachedNames)) {
+    const event::ColumnPtr names = *found;
+    batch.remove(event::kAttachedNames);
+    if (options.attached == event::AttachedColumn::kValues)
+      batch.set(event::kAttachedValues,
+                event::attached_values(event::AttachedFields(*names), batch));
+    if (std::ranges::contains(options.projection.fields, event::kLabelNames))
+      batch.set(event::kLabelNames, names);
+  }
   return chunk;
 }
 

@@ -44,6 +44,8 @@ TEST(ExactFormat, KeepsValuesAndTheirTypes) {
     const event::EventBatch read = read_exact_lines(line, {}).batch;
     ASSERT_EQ(read.rows(), 1U) << line;
     EXPECT_EQ((*read.find("v"))->value(0), value) << line;
+    const std::string exported = to_export_line(line)->text;
+    EXPECT_EQ((*read_exact_lines(exported, {}).batch.find("v"))->value(0), value) << exported;
   }
 }
 
@@ -58,6 +60,36 @@ TEST(ExactFormat, RefusesInvalidLinesOneByOne) {
     ASSERT_EQ(chunk.errors.size(), 1U) << members;
     EXPECT_EQ(chunk.errors[0].line, 1U);
   }
+}
+
+TEST(ExactFormat, GivesEveryExportedLineTheSameMembers) {
+  const auto line = to_export_line(
+      exact_line_with(R"("host":"","a":[1,"x"],"b":{"float":"2.5"},"c":{"hex":"ff"})"));
+  ASSERT_TRUE(line.has_value());
+  EXPECT_EQ(line->text, R"({"lynxdb_export":2,"_time":"2026-01-15T10:00:00.000000000Z","_id":"i",)"
+                        R"("_index":"main","_source":"","host":"","_sourcetype":"","_raw":"r",)"
+                        R"("fields":"{\"a\":[1,\"x\"],\"b\":2.5,\"c\":\")"
+                        "\xef\xbf\xbd"
+                        R"(\"}","exact":"{\"event\":{\"c\":{\"hex\":\"ff\"},\"host\":\"\"},)"
+                        R"(\"attached\":[]}"})"
+                        "\n");
+  const event::EventBatch read = read_exact_lines(line->text, {}).batch;
+  EXPECT_EQ(read.find("_source"), nullptr);
+  EXPECT_EQ((*read.find("host"))->value(0), event::Value::string(""));
+  EXPECT_EQ(line->time_ns, 1'768'471'200'000'000'000);
+  EXPECT_EQ(line->identity, to_export_line(exact_line_with(R"("other":1)"))->identity);
+  EXPECT_NE(line->identity, to_export_line(exact_line_with(R"("host":"a")"))->identity);
+}
+
+TEST(ExactFormat, RefusesInvalidExportedLines) {
+  const std::string start =
+      R"({"lynxdb_export":2,"_time":"2026-01-15T10:00:00Z","_id":"i","_index":"main","_raw":"r",)";
+  EXPECT_TRUE(to_export_line(start + R"("fields":"{}"})").has_value());
+  for (const char* rest :
+       {R"("fields":{}})", R"("fields":"{}x"})", R"("fields":"{\"_id\":\"j\"}"})",
+        R"("fields":"{\"a\":null}"})", R"("exact":"{\"exact\":\"{}\"}"})", R"("host":7})",
+        R"("other":"x"})", R"("event":{}})"})
+    EXPECT_FALSE(to_export_line(start + rest).has_value()) << rest;
 }
 
 }  // namespace

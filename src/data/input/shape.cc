@@ -9,6 +9,7 @@
 #include "data/input/container_pieces.h"
 #include "data/input/event_text.h"
 #include "data/input/event_xml.h"
+#include "data/input/exact_format.h"
 #include "data/input/flow_log.h"
 #include "data/input/journal_export.h"
 #include "data/input/json_documents.h"
@@ -236,6 +237,7 @@ Result<Shape> look_at(const Beginning& beginning) {
     return shape;
   }
 
+  if (is_exact_export(text)) return shape;
   shape.has_pieces = ContainerPieces::begins(text);
   if (shape.has_pieces) return shape;
 

@@ -17,6 +17,11 @@ namespace {
 
 constexpr std::size_t kUnpackedBytesMax = std::size_t{128} << 20U;
 
+Result<std::string> common_endpoint(const Environment& environment) {
+  const FoundProfile profile = TRY(read_profile(io::posix(), environment));
+  return environment("AWS_ENDPOINT_URL").value_or(profile.value("endpoint_url"));
+}
+
 // `endpoint` serves every service, STS included, unless it is empty.
 std::vector<std::unique_ptr<CredentialSource>> reader_sources(const Environment& environment,
                                                               const std::string& endpoint,
@@ -181,17 +186,13 @@ class SignedBucketReader final : public BucketReader {
 
 }  // namespace
 
-Result<std::unique_ptr<BucketReader>> BucketReader::open(std::string_view url,
-                                                         const Environment& environment) {
+Result<S3Options> options_of_url(std::string_view url, const Environment& environment) {
   const std::string_view path = is_bucket_url(url) ? url.substr(url.find('/') + 2) : "";
   S3Options options{.bucket = std::string(path.substr(0, path.find('/')))};
   if (!Address::of(options, "us-east-1"))
     return Error{ErrorCode::kInvalidArgument, "the s3:// URL has an invalid bucket name",
                  "write s3://BUCKET/PREFIX"};
-  const FoundProfile profile = TRY(read_profile(io::posix(), environment));
-  const std::string common =
-      environment("AWS_ENDPOINT_URL").value_or(profile.value("endpoint_url"));
-  options.endpoint = environment("AWS_ENDPOINT_URL_S3").value_or(common);
+  options.endpoint = environment("AWS_ENDPOINT_URL_S3").value_or(TRY(common_endpoint(environment)));
   options.region = TRY(default_region(io::posix(), environment));
   if (const auto ours = environment("LYNXDB_STORAGE_S3_ENDPOINT");
       ours && options.endpoint.empty()) {
@@ -203,8 +204,16 @@ Result<std::unique_ptr<BucketReader>> BucketReader::open(std::string_view url,
       return std::move(parsed).error().in("the S3 endpoint");
     options.force_path_style = environment("LYNXDB_STORAGE_S3_FORCE_PATH_STYLE") != "false";
   }
+  options.prefix = path.substr(std::min(path.size(), options.bucket.size() + 1));
+  return options;
+}
+
+Result<std::unique_ptr<BucketReader>> BucketReader::open(std::string_view url,
+                                                         const Environment& environment) {
+  S3Options options = TRY(options_of_url(url, environment));
+  std::string prefix = std::exchange(options.prefix, "");
   Address address = TRY(Address::of(options, options.region));
-  std::string prefix(path.substr(std::min(path.size(), options.bucket.size() + 1)));
+  const std::string common = TRY(common_endpoint(environment));
   return std::unique_ptr<BucketReader>(std::make_unique<SignedBucketReader>(
       std::move(options), std::move(address), std::move(prefix), environment, common));
 }

@@ -10,10 +10,15 @@
 
 #include "platform/base/result.h"
 #include "platform/s3/environment.h"
+#include "platform/s3/options.h"
 
 namespace lynxdb::s3 {
 
 inline bool is_bucket_url(std::string_view text) { return text.starts_with("s3://"); }
+
+// Of s3://bucket[/prefix], with the endpoint and region of the environment and AWS's profiles.
+// Errors: kInvalidArgument, kIo.
+Result<S3Options> options_of_url(std::string_view url, const Environment& environment);
 
 struct BucketObject {
   std::string key;  // Complete, with the prefix.

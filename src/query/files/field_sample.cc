@@ -4,6 +4,8 @@
 #include <unordered_set>
 #include <utility>
 
+#include "data/input/exact_format.h"
+
 namespace lynxdb::query {
 
 void FieldSample::take(std::size_t input, std::uint64_t sequence, std::string_view lines,
@@ -49,6 +51,10 @@ std::vector<event::EventBatch> FieldSample::parse(event::ParserOptions options) 
   const base::MutexLock lock(mutex_);
   for (const FirstLines& kept : inputs_) {
     if (kept.lines == nullptr) continue;
+    if (input::holds_export(*kept.lines, options)) {
+      batches.push_back(input::parse_exact_lines(*kept.lines, options).batch);
+      continue;
+    }
     event::EventParser parser(options);
     batches.push_back(
         parser.parse(*kept.lines, kept.lines, {.is_rest = true, .traits = kept.traits.get()})

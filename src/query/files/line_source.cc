@@ -11,6 +11,7 @@
 #include "data/event/attached_fields.h"
 #include "data/event/label_fields.h"
 #include "data/event/parse/label_column.h"
+#include "data/input/exact_format.h"
 #include "query/files/byte_stream.h"
 #include "query/files/chunk_buffer.h"
 #include "query/files/event_cuts.h"
@@ -103,6 +104,7 @@ class LineSource : public Source {
     std::shared_ptr<InputFile> file{};
     FileRange range{};
     TextChunk chunk{};
+    bool is_export = false;
     bool is_rest = false;  // Its lines are what an earlier batch left.
     std::shared_ptr<const event::InputTraits> traits{};
     std::optional<std::int64_t> time_before_ns{};
@@ -162,7 +164,8 @@ class LineSource : public Source {
   std::uint64_t sequence_ GUARDED_BY(mutex_) = 0;
   std::unique_ptr<Members> members_ GUARDED_BY(mutex_);
   std::size_t members_opened_ GUARDED_BY(mutex_) = 0;
-  Member member_ GUARDED_BY(mutex_);  // The large one being read.
+  Member member_ GUARDED_BY(mutex_);           // The large one being read.
+  bool is_export_ GUARDED_BY(mutex_) = false;  // Of `member_`.
   std::size_t chunk_bytes_ GUARDED_BY(mutex_);
   std::shared_ptr<InputFile> file_ GUARDED_BY(mutex_);  // The plain file being cut, else null.
   std::uint64_t offset_ GUARDED_BY(mutex_) = 0;         // Where its next range begins.
@@ -289,13 +292,16 @@ Result<std::optional<LineSource::Task>> LineSource::open_next_member() {
   if (member_.file != nullptr && member_.is_stored && member_.compression == Compression::kNone &&
       TRY(shape_of(member_.start, false, options)).is_plain()) {
     file_ = member_.file;
+    is_export_ = input::holds_export(member_.start, parser_options_);
     TRY(cuts_.begin(*file_, cancellation_));
     return cut_range();
   }
   stream_ = std::make_unique<LineStream>(
       TRY(open_lines_of(member_.take_bytes(), std::move(options))), parser_options_.line_bytes_max,
       parser_options_.longest_line_bytes(), pool_);
-  cuts_.begin(TRY(stream_->look(EventCuts::kSampleBytes)), member_.written_ns, member_.name);
+  const std::string_view start = TRY(stream_->look(EventCuts::kSampleBytes));
+  is_export_ = input::holds_export(start, parser_options_);
+  cuts_.begin(start, member_.written_ns, member_.name);
   stream_->set_event_starts(cuts_.traits()->starts);
   if (cuts_.needs_dates()) TRY(find_dates());
   return read_stream();
@@ -382,6 +388,7 @@ Result<std::optional<LineSource::Task>> LineSource::cut_task() {
     note_progress();
     task->member = members_opened_ - 1;
     task->source = task->whole ? std::move(task->whole->source) : member_.source;
+    task->is_export = is_export_;
     task->sequence = sequence_++ << kPartBits;
     ++tokens_;
     return task;
@@ -414,6 +421,7 @@ void LineSource::give_back(std::unique_ptr<Tools> tools) {
 Result<> LineSource::prepare_whole(Task& task, Tools& tools) const {
   Member member = *std::exchange(task.whole, std::nullopt);
   task.chunk = TRY(lines_of_text(std::move(member.start), shape_options(member.name)));
+  task.is_export = input::holds_export(task.chunk.lines, parser_options_);
   EventCuts& cuts = tools.cuts ? *tools.cuts : tools.cuts.emplace(parser_options_);
   cuts.begin_whole(task.chunk.lines, member.written_ns, member.name);
   task.traits = cuts.traits();
@@ -441,8 +449,10 @@ Result<event::EventBatch> LineSource::parse(Task task, event::EventParser& parse
     // Whoever reads the input has seen to what only its beginning may hold.
     const event::ChunkPlace place{
         .is_rest = true, .traits = task.traits.get(), .time_before_ns = task.time_before_ns};
-    event::ParsedChunk parsed = parser.parse(task.chunk.lines, task.chunk.owner, place);
-    if (may_need_utf8 && searches_ascii_ && parsed.batch.rows() > 0) {
+    event::ParsedChunk parsed = task.is_export
+                                    ? input::parse_exact_lines(task.chunk.lines, parser_options_)
+                                    : parser.parse(task.chunk.lines, task.chunk.owner, place);
+    if (may_need_utf8 && searches_ascii_ && !task.is_export && parsed.batch.rows() > 0) {
       // In other encodings ASCII is the same: only what was found needs to be read right.
       const char* const before = task.chunk.lines.data();
       task.chunk = in_utf8(std::move(task.chunk), &met_invalid);

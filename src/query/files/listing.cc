@@ -17,6 +17,7 @@
 #include <tuple>
 #include <utility>
 
+#include "data/input/exact_format.h"
 #include "platform/base/ascii.h"
 #include "platform/base/utf8.h"
 #include "platform/s3/bucket_reader.h"
@@ -161,6 +162,10 @@ Result<std::vector<PathStatus>> FileSearch::entries_of(const std::string& folder
     entries.push_back(status_of(folder + entry->d_name, ::dirfd(open.get()), folder.size()));
   }
   if (errno != 0) listing_.skipped.add_unreadable(folder, std::strerror(errno));
+  // The hidden folders of an export hold its lock and its unfinished files.
+  if (std::ranges::contains(entries, folder + std::string(input::kExportManifest),
+                            &PathStatus::path))
+    std::erase_if(entries, [&](const auto& entry) { return entry.path[folder.size()] == '.'; });
   std::ranges::sort(entries, {}, &PathStatus::path);
   return entries;
 }
