@@ -160,6 +160,20 @@ suite(
       );
 
     visit(
+      "the export command has the index, the filters and the range",
+      async (me) => {
+        await me.finds(countOf(({ status }) => status >= 500));
+        await me.click("Download");
+        await me.click("Copy command to export all matches");
+        await comesToMatch(
+          me.clipboard,
+          /^lynxdb export --from=\S+Z --to=\S+Z .* -- 'FROM shop \| search status>=500 NOT "it'\\''s"'$/,
+        );
+      },
+      { query: `status>=500 NOT "it's" | sort -ms` },
+    );
+
+    visit(
       "a rule keeps the filters behind a sort",
       async (me) => {
         await me.finds(countOf(({ status, ms }) => status === 503 && ms > 300));

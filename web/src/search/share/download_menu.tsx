@@ -1,11 +1,13 @@
 import { useState } from "preact/hooks";
 import { asApiError } from "../../api/http";
 import { compact, counted } from "../../format/number";
+import { copy } from "../../ui/clipboard";
 import { Icon } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { say, sayFailure, sentence } from "../../ui/toast";
 import { main } from "../loads";
-import { queryOf } from "../question";
+import { hidesEvents, isLogql, queryOf } from "../question";
+import { exportCommand } from "./export_command";
 import { type Offer, offers } from "./shown";
 
 export function DownloadMenu() {
@@ -64,6 +66,17 @@ export function DownloadMenu() {
               {isPartial && " (partial)"}
             </button>
           ))}
+          {!isLogql.value && !hidesEvents.value && (
+            <button
+              type="button"
+              onClick={() => {
+                close();
+                copy(exportCommand(), "Command");
+              }}
+            >
+              Copy command to export all matches
+            </button>
+          )}
         </div>
       )}
     </Menu>
