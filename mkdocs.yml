@@ -116,6 +116,7 @@ nav:
   - Operate:
       - guide/monitoring.md
       - guide/backup.md
+      - guide/export.md
       - guide/upgrade.md
       - guide/cluster-resize.md
       - Set the retention: guide/retention.md
