@@ -84,6 +84,7 @@ nav:
       - guide/long-ranges.md
       - guide/jobs.md
       - guide/saved-searches.md
+      - guide/schedules.md
       - guide/lookups.md
       - guide/macros.md
       - guide/mcp.md

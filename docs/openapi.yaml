@@ -801,7 +801,7 @@ paths:
     get:
       tags: [Alerts]
       operationId: listSilences
-      summary: List current silences
+      summary: List current and planned silences
       responses:
         "200":
           description: The silences, by their end.
@@ -1242,7 +1242,7 @@ paths:
       tags: [Saved searches]
       operationId: replaceSavedSearch
       summary: Replace a saved search
-      description: An omitted name is kept; other omitted fields are cleared. Requires the `query` scope.
+      description: An omitted `name`, `schedule`, `tz` or `notify` is kept; other omitted fields are cleared. Requires the `query` scope.
       parameters:
         - $ref: "#/components/parameters/team"
       requestBody:
@@ -1267,6 +1267,22 @@ paths:
         "204":
           description: Deleted.
         "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/queries/{id}/trigger:
+    parameters:
+      - $ref: "#/components/parameters/path_id"
+    post:
+      tags: [Saved searches]
+      operationId: triggerSavedSearch
+      summary: Start a run of a scheduled search now
+      description: It runs with its author's rights, writes and sends its report. Requires the `alerts` scope.
+      parameters:
+        - $ref: "#/components/parameters/team"
+      responses:
+        "202": {$ref: "#/components/responses/SavedSearch"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/queries/{id}/share:
@@ -2734,7 +2750,7 @@ paths:
       description: Requires a root key.
       responses:
         "200":
-          description: The groups that the key saved last.
+          description: The groups of rules and the scheduled searches that the key saved last.
           content:
             application/json:
               schema:
@@ -2750,6 +2766,7 @@ paths:
                           type: object
                           properties:
                             group: {type: string}
+                            kind: {type: string, enum: [alerts, savedsearch]}
                             audience: {type: string}
                             team: {type: string}
                             text: {type: string}
@@ -5303,6 +5320,8 @@ components:
         rule: {type: string, description: "A rule's name, in which `*` stands for any text."}
         group: {type: string}
         labels: {$ref: "#/components/schemas/AlertLabels"}
+        from: {type: string, description: "When it begins, as a time expression up to 365d ahead. The default is now."}
+        tz: {type: string, description: "The time zone of `from`."}
         for: {type: string, description: A duration of up to 365d.}
         comment: {type: string}
         audience: {type: string}
@@ -5348,6 +5367,11 @@ components:
         view:
           description: Up to 4 KB of client state. The web UI stores its columns here.
           type: string
+        schedule:
+          description: A cron expression. An empty one removes the schedule. A search that has one needs the `alerts` scope.
+          type: string
+        tz: {type: string, description: The time zone of the schedule and its runs.}
+        notify: {type: array, items: {type: string}, description: The receivers of each scheduled result.}
 
     SavedSearch:
       type: object
@@ -5366,6 +5390,19 @@ components:
         dialect: {type: string, enum: [lynxdb, splunk, logql]}
         created_at: {type: string, format: date-time}
         updated_at: {type: string, format: date-time}
+        schedule: {type: string}
+        tz: {type: string}
+        notify: {type: array, items: {type: string}}
+        runs:
+          description: Of a scheduled search. Like `notify`, it is not shown to other teams.
+          type: object
+          properties:
+            next: {type: [string, "null"], format: date-time, description: Null while the search is stopped.}
+            running: {type: [string, "null"], format: date-time}
+            last: {type: [string, "null"], format: date-time}
+            failed: {type: boolean, description: Whether the last run failed.}
+            rows: {type: integer, description: "Of the last run, unless the search was saved since or reads more than the caller."}
+            problem: {type: string}
         bound_to:
           description: The index and source restrictions of the key that saved it.
           type: object

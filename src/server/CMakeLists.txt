@@ -46,7 +46,7 @@ lynxdb_module(server
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           connection_limit_test.cc loki/loki_test.cc http/websocket_messages_test.cc loki/tail_messages_test.cc
   DEPS    base retention indexes config io event input ingest protocols metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
-          deletes pipelines usage metrics messages queries tables tails rollout metering shippers alerting host
+          deletes pipelines usage metrics messages queries tables tails rollout metering shippers alerting schedules host
           patterns logql_labels logql_syntax logql_stages logql_series scan views materializer
   LIBS    lynxdb_openapi lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB PkgConfig::DEFLATE PkgConfig::ZSTD simdjson::simdjson protozero)
 

@@ -180,6 +180,7 @@ class RunningServer final : public Server {
             .tails = tails_,
             .job_streams = job_streams_,
             .searches = services_.searches,
+            .scheduler = services_.scheduler,
             .search_work = workers_.searches,
             .barrier = services_.barrier,
             .store = parts.monitor,

@@ -52,6 +52,7 @@ RULES = [
     (f"GET {V1}/receivers", "read"),
     (f"(GET|POST) {V1}/deletes(/{{id}}(/undo|/erase)?)?", "delete"),
     (f"POST {V1}/(silences|receivers/{{name}}/test)|DELETE {V1}/silences/{{id}}", "alert"),
+    (f"POST {V1}/queries/{{id}}/trigger", "alert"),
     (f"(PUT|DELETE) {V1}/((dashboards|lookups|definitions/{{kind}})/{{name}}|queries/{{id}})|POST {V1}/queries",
      "edit"),
     (f"(POST|DELETE) {V1}/(definitions/{{kind}}/{{name}}/(adopt|share|undo|versions)|queries/{{id}}/share)", "edit"),

@@ -112,6 +112,47 @@ suite(
       { query: '"out of memory" earliest=-15m | head 5' },
     );
 
+    self.visit("a silence is planned for later", async (me) => {
+      await me.page.goto(`${self.server.url}/ui/#page=alerts`);
+      await follow(me, "OutOfMemory");
+      await me.click("Silence rule");
+      const day = new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 10);
+      await field(me, "Begins").fill(`${day} 22:00Z`);
+      await me.page.getByRole("dialog").getByRole("button", { name: "Silence" }).click();
+      await region(me, "Silences")
+        .getByText(/^From /)
+        .waitFor();
+      const [{ starts_at }] = (await self.server.call("silences")).silences;
+      assert.equal(Date.parse(starts_at), Date.parse(`${day}T22:00Z`));
+      await me.click("End silence");
+      await becomes(() => self.server.call("silences"), { silences: [] });
+    });
+
+    self.visit("a saved search gets a schedule, runs and loses it", async (me) => {
+      const { id } = await self.server.call("queries", { name: "Daily", q: "| stats count" });
+      const stored = () => self.server.call(`queries/${id}`);
+      const dialog = me.page.getByRole("dialog", { name: "Schedule Daily" });
+      await me.click("Saved");
+      await me.click("Schedule Daily");
+      await field(me, "Times").fill("0 25 29 2 *");
+      await field(me, "Time zone").fill("Asia/Tokyo");
+      await dialog.getByLabel("ops").check();
+      await me.click("Save schedule");
+      await comesToMatch(() => faults(me), /'25' as its hour/);
+      await field(me, "Times").fill("0 8 29 2 *");
+      await me.checkAccessibility("schedule", "dialog");
+      await me.click("Save schedule");
+      await me.button(/^Daily.*0 8 29 2/).waitFor();
+      assert.match((await stored()).runs.next, /-02-28T23:00:00/);
+      await me.click("Schedule Daily");
+      await comesToMatch(() => dialog.innerText(), /Next run.*Last run: Never/s);
+      await me.click("Run now");
+      await becomes(async () => (await stored()).runs.rows, 1);
+      await me.click("Schedule Daily");
+      await me.click("Remove schedule");
+      await becomes(async () => (await stored()).schedule, undefined);
+    });
+
     self.visit(
       "the preview counts the times that a threshold was crossed",
       async (me) => {

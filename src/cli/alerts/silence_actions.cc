@@ -32,6 +32,7 @@ Result<std::string> silence_request(const Arguments& arguments, AlertOperands op
   event::JsonWriter out(body);
   const auto& own = arguments.own<AlertsFlags>();
   out.begin_object().member("rule", operands[0]).member("for", own.silence_for.value_or("1h"));
+  if (arguments.from) out.member("from", *arguments.from).member("tz", arguments.zone.value_or(""));
   if (own.group) out.member("group", *own.group);
   if (own.description) out.member("comment", *own.description);
   out.name("labels").begin_object();
@@ -47,8 +48,9 @@ std::string silence_table_row(const std::string& silence) {
   const std::string group = json_string_member(silence, "group");
   out.begin_object().member("id", json_string_member(silence, "id"));
   out.member("rule", group + (group.empty() ? "" : "/") + json_string_member(silence, "rule"));
-  out.member("labels", alert_labels_text(silence))
-      .member("until", alert_time_text(silence, "ends_at"));
+  out.member("labels", alert_labels_text(silence));
+  out.member("from", alert_time_text(silence, "starts_at"));
+  out.member("until", alert_time_text(silence, "ends_at"));
   out.name("muting").raw(json_member(silence, "matches").value_or("0"));
   out.member("by", json_string_member(silence, "created_by"));
   out.member("comment", json_string_member(silence, "comment")).end_object();
@@ -85,10 +87,12 @@ int add_silence(const Session& session, AlertOperands operands) {
   if (!answer.data) return answer.exit_code;
   const std::string& silence = *answer.data;
   const std::string matches = json_member(silence, "matches").value_or("0");
-  session.console.note(fmt::format("{} {} until {}; it matches {} current alert{}",
-                                   is_dry_run ? "would silence" : "silenced",
-                                   silence_subject(silence), alert_time_text(silence, "ends_at"),
-                                   matches, matches == "1" ? "" : "s"));
+  const std::string from =
+      session.arguments.from ? " from " + alert_time_text(silence, "starts_at") : "";
+  session.console.note(
+      fmt::format("{} {}{} until {}; it matches {} current alert{}",
+                  is_dry_run ? "would silence" : "silenced", silence_subject(silence), from,
+                  alert_time_text(silence, "ends_at"), matches, matches == "1" ? "" : "s"));
   if (session.arguments.format) return print_alert_items(session, {silence}, silence_table_row);
   if (is_dry_run) return kExitOk;
   return print_data(session.console, json_string_member(silence, "id") + "\n") ? kExitOk

@@ -25,7 +25,7 @@ constexpr auto kAlertActions = std::to_array<AlertAction>({
     {"list", "[RULE]", 0, 1, "--group ", list_alert_rules},
     {"history", "[RULE]", 0, 1, "--group --since --from --to --limit --team ", show_alert_history},
     {"silence", "RULE [LABEL=VALUE...]", 1, kAnyOperands,
-     "--group --for --comment --dry-run --team ", add_silence},
+     "--group --from --tz --for --comment --dry-run --team ", add_silence},
     {"silences", "", 0, 0, "", list_silences},
     {"unsilence", "ID", 1, 1, "", remove_silence},
     {"receivers", "", 0, 0, "", list_receivers},
@@ -39,7 +39,8 @@ void declare_alerts_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--group", "NAME", own.group, "list, history, silence: only this group of rules");
   declare_team_flag(flags, arguments);
   flags.value("--since,-s", "DURATION", arguments.since, "history, test: how far back to look");
-  flags.value("--from", "TIME", arguments.from, "history, test: start of the time range");
+  flags.value("--from", "TIME", arguments.from,
+              "history, test: start of the time range; silence: when it begins");
   flags.value("--to", "TIME", arguments.to, "history, test: end of the time range");
   flags.value("--limit", "N", own.history_limit, "history: number of entries (default 100)");
   flags.value("--for", "DURATION", own.silence_for, "silence: how long (default 1h)");

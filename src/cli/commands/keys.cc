@@ -210,8 +210,10 @@ Result<std::size_t> preview_key_rules(const Session& session, const std::string&
       json_member(json_member(response.body, "data").value_or("{}"), "groups").value_or("[]"));
   for (const std::string& group : groups) {
     const std::string team = json_string_member(group, "team");
-    session.console.print("it wrote the rule group '" + json_string_member(group, "group") +
-                          (team.empty() ? "'" : "' of the team " + team));
+    const bool is_search = json_string_member(group, "kind") == "savedsearch";
+    session.console.print(
+        (is_search ? "it wrote the scheduled search '" : "it wrote the rule group '") +
+        json_string_member(group, "group") + (team.empty() ? "'" : "' of the team " + team));
   }
   return groups.size();
 }

@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <optional>
 #include <span>
 
 #include "cli/command.h"
@@ -19,7 +20,27 @@ using Operands = std::span<const std::string>;
 
 struct SavedFlags {
   bool force = false;
+  std::optional<std::string> schedule;
+  std::vector<std::string> notify;
 };
+
+void declare_schedule_flags(FlagSet& flags, SavedFlags& own) {
+  flags.value("--schedule", "CRON", own.schedule, "run it at these times, such as '0 8 * * MON'");
+  flags.list("--notify", "RECEIVER", own.notify, "send each scheduled result to this receiver");
+}
+
+void write_schedule(const Arguments& arguments, const std::optional<std::string>& cron,
+                    event::JsonWriter& out) {
+  const auto& own = arguments.own<SavedFlags>();
+  if (cron) out.member("schedule", *cron);
+  if (arguments.zone) out.member("tz", *arguments.zone);
+  if (!own.notify.empty()) out.name("notify").strings(own.notify);
+}
+
+std::string next_run_suffix(const std::string& search) {
+  const std::string next = json_string_member(json_member(search, "runs").value_or("{}"), "next");
+  return next.empty() ? "" : "; it runs next at " + next;
+}
 
 void declare_save_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--since,-s", "TIME", arguments.since,
@@ -27,6 +48,8 @@ void declare_save_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "only events before this time");
   declare_dialect_flag(flags, arguments);
+  declare_schedule_flags(flags, arguments.declare<SavedFlags>());
+  flags.value("--tz", "ZONE", arguments.zone, "time zone of the schedule (default UTC)");
   declare_team_flag(flags, arguments);
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
@@ -38,8 +61,9 @@ void declare_run_saved_flags(FlagSet& flags, Arguments& arguments) {
 
 void declare_saved_flags(FlagSet& flags, Arguments& arguments) {
   declare_run_saved_flags(flags, arguments);
-  flags.toggle("--force", arguments.declare<SavedFlags>().force,
-               "delete: do not ask for confirmation");
+  auto& own = arguments.declare<SavedFlags>();
+  declare_schedule_flags(flags, own);
+  flags.toggle("--force", own.force, "delete: do not ask for confirmation");
 }
 
 std::string search_path(const Session& session, const std::string& name,
@@ -54,8 +78,11 @@ std::string short_search(const std::string& search) {
   out.begin_object();
   for (const char* name : {"name", "q", "from", "to"})
     out.member(name, json_string_member(search, name));
-  for (const char* name : {"team", "author", "shared"})
+  for (const char* name : {"team", "author", "shared", "schedule"})
     if (const auto value = json_member(search, name)) out.name(name).raw(*value);
+  const std::string runs = json_member(search, "runs").value_or("{}");
+  for (const char* name : {"next", "last", "problem"})
+    if (const auto value = json_member(runs, name)) out.name(name).raw(*value);
   out.end_object();
   return row;
 }
@@ -84,11 +111,13 @@ int create(const Session& session, const Command& command, Operands words) {
   event::JsonWriter out(body);
   out.begin_object().member("name", words[0]).member("q", words[1]);
   if (arguments.dialect) out.member("dialect", *arguments.dialect);
+  write_schedule(arguments, arguments.own<SavedFlags>().schedule, out);
   out.member("from", from).member("to", arguments.to.value_or("")).end_object();
   const CallOutcome made =
       ask_server(session, "POST", for_team(session, "/api/v1/queries"), body, words[1]);
   if (!made.data) return made.exit_code;
-  session.console.note("saved '" + words[0] + "'" + team_suffix(*made.data));
+  session.console.note("saved '" + words[0] + "'" + team_suffix(*made.data) +
+                       next_run_suffix(*made.data));
   return arguments.format ? print_object(session, *made.data) : kExitOk;
 }
 
@@ -114,6 +143,30 @@ int share(const Session& session, Operands words, bool is_shared) {
   return changed.exit_code;
 }
 
+// An empty `cron` removes the schedule.
+int set_schedule(const Session& session, const std::string& name, const std::string& cron) {
+  const CallOutcome found = get_from_server(session, search_path(session, name));
+  if (!found.data) return found.exit_code;
+  std::string body;
+  event::JsonWriter out(body);
+  out.begin_object();
+  for (const char* kept : {"q", "from", "to", "view", "dialect"})
+    if (const auto value = json_member(*found.data, kept)) out.name(kept).raw(*value);
+  write_schedule(session.arguments, cron, out);
+  out.end_object();
+  const CallOutcome saved = ask_server(session, "PUT", search_path(session, name), body);
+  if (!saved.data) return saved.exit_code;
+  session.console.note((cron.empty() ? "unscheduled '" : "scheduled '") + name + "'" +
+                       next_run_suffix(*saved.data));
+  return session.arguments.format ? print_object(session, *saved.data) : kExitOk;
+}
+
+int trigger(const Session& session, const std::string& name) {
+  const CallOutcome begun = ask_server(session, "POST", search_path(session, name, "/trigger"));
+  if (begun.data) session.console.note("started '" + name + "'; lynxdb saved shows how it ends");
+  return begun.exit_code;
+}
+
 int run_saved(const Session& given, const Command& command, Operands words) {
   if (words.size() != 1) return wrong_arguments(given, command, "give one name");
   const CallOutcome found = get_from_server(given, search_path(given, words[0]));
@@ -126,6 +179,8 @@ int run_saved(const Session& given, const Command& command, Operands words) {
     arguments.server.reset();
     arguments.profile.reset();
   }
+  if (std::string zone = json_string_member(*found.data, "tz"); !zone.empty() && !arguments.zone)
+    arguments.zone = std::move(zone);
   if (!arguments.since && !arguments.from && !arguments.to) {
     for (const auto& [name, time] : {std::pair("from", &arguments.from), {"to", &arguments.to}})
       if (std::string text = json_string_member(*found.data, name); !text.empty())
@@ -154,8 +209,12 @@ int saved(const Session& session) {
   if (words[0] == "run") return run_saved(session, kSavedCommand, words.subspan(1));
   if (words[0] == "share" || words[0] == "unshare")
     return share(session, words.subspan(1), words[0] == "share");
+  if (words[0] == "schedule" && words.size() == 3) return set_schedule(session, words[1], words[2]);
+  if (words[0] == "unschedule" && words.size() == 2) return set_schedule(session, words[1], "");
+  if (words[0] == "trigger" && words.size() == 2) return trigger(session, words[1]);
   return wrong_arguments(session, kSavedCommand,
-                         "saved can list, create, delete, run, share and unshare");
+                         "saved can list, create, delete, run, share, unshare, schedule NAME CRON, "
+                         "unschedule NAME and trigger NAME");
 }
 
 int save(const Session& session) {
@@ -168,13 +227,14 @@ int run_saved_command(const Session& session) {
 
 }  // namespace
 
-const Command kSavedCommand = {"saved",
-                               "",
-                               "[create NAME QUERY|delete NAME|run NAME|share NAME|unshare NAME]",
-                               "list and manage saved searches",
-                               declare_saved_flags,
-                               saved,
-                               true};
+const Command kSavedCommand = {
+    "saved",
+    "",
+    "[create NAME QUERY|schedule NAME CRON|{delete,run,share,unshare,unschedule,trigger} NAME]",
+    "list and manage saved searches",
+    declare_saved_flags,
+    saved,
+    true};
 const Command kSaveCommand = {
     "save", "", "NAME QUERY", "save a search on a server", declare_save_flags, save, true};
 const Command kRunCommand = {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "data/event/json_object.h"
+#include "data/event/time/time_expression.h"
 #include "platform/base/random_id.h"
 #include "platform/base/suggest.h"
 #include "platform/base/units.h"
@@ -35,8 +36,8 @@ Result<std::string> silence_text(const event::JsonMember& member) {
 }
 
 Result<Silence> read_silence(std::string_view body, std::int64_t now_ns) {
-  constexpr auto kMembers =
-      std::to_array<std::string_view>({"rule", "group", "labels", "for", "comment", "audience"});
+  constexpr auto kMembers = std::to_array<std::string_view>(
+      {"rule", "group", "labels", "from", "tz", "for", "comment", "audience"});
   const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
   TRY(event::check_known(members, kMembers));
   Silence silence{.id = "sil_" + base::random_id().substr(0, 12), .starts_ns = now_ns};
@@ -58,7 +59,15 @@ Result<Silence> read_silence(std::string_view body, std::int64_t now_ns) {
   silence.group = texts["group"];
   silence.comment = texts["comment"];
   silence.audience = texts["audience"];
-  silence.ends_ns = now_ns + duration_ns;
+  const std::int64_t from_ns =
+      texts["from"].empty() ? now_ns
+                            : TRY(event::parse_time_expression(texts["from"], now_ns, texts["tz"]));
+  if (from_ns - now_ns > kSilenceMaxNs || from_ns + duration_ns <= now_ns)
+    return Error{ErrorCode::kInvalidArgument,
+                 "a silence must begin within 365d, and end in the future",
+                 "check `from`; +2h means in two hours"};
+  silence.starts_ns = std::max(from_ns, now_ns);
+  silence.ends_ns = from_ns + duration_ns;
   if (encode_silence(silence).size() > kSilenceBytesMax)
     return Error{ErrorCode::kInvalidArgument, "the silence exceeds 4 KB", "shorten its comment"};
   return silence;
@@ -174,8 +183,13 @@ Result<Response> AlertRoutes::list_silences(const Request& request) {
 Result<Response> AlertRoutes::add_silence(const Request& request) {
   constexpr std::int64_t kMillisecondNs = 1'000'000;
   using Action = metadata::RecordChange::Action;
-  Silence silence = TRY(
-      read_silence(request.body_view(), parts_.clock.wall_ns() / kMillisecondNs * kMillisecondNs));
+  const std::int64_t now_ns = parts_.clock.wall_ns() / kMillisecondNs * kMillisecondNs;
+  Silence silence = TRY(read_silence(request.body_view(), now_ns));
+  // An older node would mute the alerts at once.
+  if (silence.starts_ns > now_ns &&
+      parts_.metadata.state()->feature_level < base::FeatureLevel::kLevel11)
+    return Error{ErrorCode::kConflict, "planned silences need feature level 11",
+                 "finish the upgrade first"};
   const auth::Access access(request.caller.get());
   if (silence.audience.empty()) silence.audience = TRY(named_audience(request)).value_or("");
   if (!silence.audience.empty() && !access.sees(silence.audience))

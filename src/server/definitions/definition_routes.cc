@@ -338,13 +338,22 @@ Result<Response> DefinitionRoutes::commit(const Request& request, catalog::Edit 
   return response;
 }
 
+void set_search_editor(const Request& request, catalog::Edit& edit) {
+  if (request.caller != nullptr && request.caller->key() != nullptr)
+    edit.editor_key = request.caller->presented_key();
+  edit.check_write = std::bind_front(tables::require_write_permission, request.caller.get());
+  edit.check_scheduled_write = [&request] {
+    return check_may_remove(request, auth::Permission::kTables, "scheduling a search that writes");
+  };
+}
+
 Result<catalog::Plan> DefinitionRoutes::change(const Request& request, catalog::Edit edit) {
   const auth::Access editor(request.caller.get());
   edit.editor = &editor;
   edit.rights = rights_of_caller(request);
   if (!edit.dry_run) edit.log_end = parts_.log_end;
   edit.unflushed = parts_.unflushed;
-  edit.check_write = std::bind_front(tables::require_write_permission, request.caller.get());
+  set_search_editor(request, edit);
   Result<> allowed;
   if (!edit.dry_run && !request.is_trusted)
     edit.precondition = [&, of_client = edit.precondition](const catalog::Plan& planned) {

@@ -23,6 +23,8 @@ class RouteQueue;  // server/routes/route_queue.h
 // request must outlive the result.
 std::function<bool(const catalog::Plan&)> definition_conditions(const Request& request);
 Response stale_plan_response();
+// Sets what `edit` needs to store the caller's searches. The request must outlive it.
+void set_search_editor(const Request& request, catalog::Edit& edit);
 
 // Thread-safe. The handlers block while they wait for the metadata.
 class DefinitionRoutes {

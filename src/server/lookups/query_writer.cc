@@ -53,31 +53,6 @@ struct WriteConsent {
   }
 };
 
-// A table can be replaced after the writer's check, and `map` can choose one while it runs.
-class VettedTables final : public lookups::Tables {
- public:
-  using Check = std::function<Result<>(const std::string& name, const lookups::Table& table)>;
-
-  VettedTables(std::shared_ptr<lookups::Tables> tables, Check check)
-      : tables_(std::move(tables)), check_(std::move(check)) {}
-
-  Result<lookups::TablePtr> open(const std::string& name, query::Execution& execution) override {
-    lookups::TablePtr table = TRY(tables_->open(name, execution));
-    if (table != nullptr) TRY(check_(name, *table));
-    return table;
-  }
-  Result<lookups::TablePtr> open_version(const std::string& version) override {
-    return tables_->open_version(version);
-  }
-  std::vector<std::string> names() override { return tables_->names(); }
-  std::string how_to_add() const override { return tables_->how_to_add(); }
-  Result<std::string> geoip_file() const override { return tables_->geoip_file(); }
-
- private:
-  const std::shared_ptr<lookups::Tables> tables_;
-  const Check check_;
-};
-
 // The stored things that shape a query.
 struct StoredInputs {
   auth::Trust texts = auth::Trust::kTrusted;
@@ -147,7 +122,7 @@ class ConsentingWriter final : public lookups::Writer, public queries::TableGuar
       const auto verdict = TRY(steering->opened(name, table, store->state()->records));
       return consent.check(verdict, what);
     };
-    return std::make_shared<VettedTables>(std::move(stored), vet);
+    return tables::vetted_tables(std::move(stored), vet);
   }
 
   Result<> write_table(const spl2::OutputLookupCommand& command, const lookups::WrittenRows& rows,

@@ -62,7 +62,7 @@ Result<Response> list_key_rules(Api& api, const Request& request) {
   std::vector<std::string> items;
   for (const metadata::RecordPtr& group : rules_of_key(api, key)) {
     event::JsonWriter out(items.emplace_back());
-    out.begin_object().member("group", group->name);
+    out.begin_object().member("group", group->name).member("kind", group->kind);
     if (!group->audience.empty()) out.member("audience", group->audience);
     auth::write_owner(out, group->audience, {});
     out.member("text", group->body).end_object();
@@ -84,7 +84,7 @@ Result<> hand_over_rules(Api& api, const Request& request, const metadata::ApiKe
     request.caller->audit_change(
         "definition",
         {.fields = {{"change", successor == nullptr ? "pause" : "reassign to " + successor->id},
-                    {"target", "alerts '" + group->name + "'"},
+                    {"target", group->kind + " '" + group->name + "'"},
                     {"audience", group->audience},
                     {"request_id", request.id}}});
   return {};

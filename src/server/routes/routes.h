@@ -40,6 +40,9 @@ class UsageService;
 namespace lynxdb::rollout {
 class PipelineService;
 }  // namespace lynxdb::rollout
+namespace lynxdb::schedules {
+class Scheduler;
+}  // namespace lynxdb::schedules
 namespace lynxdb::tables {
 class LookupStore;
 }  // namespace lynxdb::tables
@@ -79,6 +82,7 @@ struct Api {
   EventStreams& tails;
   EventStreams& job_streams;
   catalog::SearchShelf& searches;
+  schedules::Scheduler& scheduler;
   RouteQueue& search_work;  // Waits for the metadata.
   const messages::ChangeBarrier& barrier;
   StoreMonitor& store;

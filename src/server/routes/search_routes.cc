@@ -10,11 +10,13 @@
 #include "query/engine/parse_query.h"
 #include "query/spl2/traits.h"
 #include "server/auth/named_audience.h"
+#include "server/definitions/definition_routes.h"
 #include "server/query/query_request.h"
 #include "server/routes/list_response.h"
 #include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
 #include "server/searches/search_json.h"
+#include "services/alerting/receivers.h"
 #include "services/auth/caller.h"
 #include "services/catalog/search_shelf.h"
 #include "services/catalog/sharing.h"
@@ -80,14 +82,21 @@ Result<metadata::SavedSearch> search_to_change(Api& api, const Request& request)
   return search;
 }
 
-Response search_response(const Request& request, const metadata::SavedSearch& search) {
-  return data_response(search_json(search, auth::Access(request.caller.get())));
+catalog::Schedule stored_schedule(Api& api, const metadata::SavedSearch& search) {
+  const metadata::RecordPtr record =
+      api.metadata->state()->records.find(metadata::kSavedSearchKind, search.name, search.audience);
+  return catalog::schedule_of(record == nullptr ? "" : record->body);
+}
+
+Response search_response(Api& api, const Request& request, const metadata::SavedSearch& search) {
+  return data_response(search_json(search, auth::Access(request.caller.get()), api.scheduler));
 }
 
 Result<Response> store_search(Api& api, const Request& request, metadata::SavedSearch before,
                               int status) {
   const bool is_new = before.id.empty();
   const std::string replaced_query = before.query;
+  const catalog::Schedule earlier = stored_schedule(api, before);
   const metadata::SavedSearch search =
       TRY(read_search_request(request.body_view(), std::move(before), api.clock.wall_ns()));
   note_audited_search(request, search);
@@ -103,9 +112,14 @@ Result<Response> store_search(Api& api, const Request& request, metadata::SavedS
   if (const spl2::Command* write = spl2::first_write(std::get<spl2::Query>(parsed)))
     TRY(tables::require_write_permission(request.caller.get(), *write));
   const auth::Access author(request.caller.get());
-  const metadata::SavedSearch saved = TRY(api.searches.save(search, author));
+  const catalog::Schedule schedule = TRY(read_schedule_request(request.body_view(), earlier));
+  catalog::Edit base;
+  set_search_editor(request, base);
+  api.receivers.sync();
+  const metadata::SavedSearch saved = TRY(api.searches.save(
+      search, author, schedule, base, api.receivers.dispatcher().configuration()));
   audit_search_change(request, is_new ? "create" : "update", saved, replaced_query);
-  Response response = search_response(request, saved);
+  Response response = search_response(api, request, saved);
   response.status = status;
   return response;
 }
@@ -115,7 +129,7 @@ Result<Response> list_searches(Api& api, const Request& request) {
   const auth::Access access(request.caller.get());
   std::vector<std::string> items;
   for (const auto& search : TRY(api.searches.list(access)))
-    items.push_back(search_json(search, access));
+    items.push_back(search_json(search, access, api.scheduler));
   return list_response(page, "queries", items, "", "");
 }
 
@@ -133,7 +147,7 @@ Result<Response> create_search(Api& api, const Request& request) {
 }
 
 Result<Response> show_search(Api& api, const Request& request) {
-  return search_response(request, TRY(addressed_search(api, request)));
+  return search_response(api, request, TRY(addressed_search(api, request)));
 }
 
 Result<Response> replace_search(Api& api, const Request& request) {
@@ -146,7 +160,7 @@ Result<Response> share_search(Api& api, const Request& request) {
   const metadata::SavedSearch after = TRY(api.searches.share(search, shares));
   if (after.ownership != search.ownership)
     audit_search_change(request, shares ? "share" : "unshare", after);
-  return search_response(request, after);
+  return search_response(api, request, after);
 }
 
 Result<Response> delete_search(Api& api, const Request& request) {
@@ -154,6 +168,19 @@ Result<Response> delete_search(Api& api, const Request& request) {
   TRY(api.searches.remove(search));
   audit_search_change(request, "delete", search);
   return Response{.status = 204};
+}
+
+Result<Response> trigger_search(Api& api, const Request& request) {
+  if (request.caller != nullptr) TRY(request.caller->require(auth::Permission::kAlerts));
+  const metadata::SavedSearch search = TRY(addressed_search(api, request));
+  TRY(require_change_in(request, auth::Access(request.caller.get()), search.audience,
+                        auth::Permission::kAlerts));
+  api.receivers.sync();
+  TRY(api.scheduler.trigger(search));
+  audit_search_change(request, "trigger", search);
+  Response response = search_response(api, request, search);
+  response.status = 202;
+  return response;
 }
 
 template <Result<Response> (*Make)(Api&, const Request&)>
@@ -172,6 +199,7 @@ Result<> run_search(Api& api, const ExchangePtr& exchange) {
   request.text = search.query;
   request.saved_search_id = search.id;
   if (!request.dialect) request.dialect = TRY(read_dialect(search.dialect));
+  if (request.zone.empty()) request.zone = stored_schedule(api, search).zone;
   if (request.from.empty() && request.to.empty()) {
     request.from = search.from;
     request.to = search.to;
@@ -211,6 +239,7 @@ void add_search_routes(Router& router, Api& api) {
   add(Method::kDelete, "/{id}", answer_with<delete_search>, {"team"});
   add(Method::kPost, "/{id}/share", answer_with<share_search>, {"team"});
   add(Method::kDelete, "/{id}/share", answer_with<share_search>, {"team"});
+  add(Method::kPost, "/{id}/trigger", answer_with<trigger_search>, {"team"});
   add(Method::kPost, "/{id}/run", run_search, {"team"});
 }
 

@@ -14,6 +14,7 @@
 #include "services/auth/caller.h"
 #include "services/auth/key_json.h"
 #include "services/auth/person.h"
+#include "services/catalog/rule_authors.h"
 #include "services/messages/change_barrier.h"
 
 namespace lynxdb::server {
@@ -119,8 +120,10 @@ Response finish_sign_in(Api& api, const SignInSetup& setup, const Request& reque
   const Result<signin::Identity> person = setup.provider->finish(*arrival);
   if (!person) return refuse_sign_in(api, request, "", sign_in_failure(person.error()));
   if (api.catch_up) api.catch_up();  // The session keeps only the groups that roles list now.
-  if (const Result<> followed = api.gate.authority().follow_groups(person->name, person->groups);
-      !followed)
+  Result<> followed = api.gate.authority().follow_groups(person->name, person->groups);
+  if (followed)
+    followed = catalog::pause_outdated_schedules(*api.metadata, person->name, person->groups);
+  if (!followed)
     return refuse_sign_in(api, request, person->name, sign_in_failure(followed.error()));
   const Result<metadata::ApiKey> rights =
       auth::rights_of(person->name, person->groups, setup.rules, person->omits_groups,

@@ -7,6 +7,7 @@
 
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
+#include "platform/base/json.h"
 #include "server/query/query_request.h"
 #include "services/catalog/kinds/search.h"
 
@@ -32,8 +33,8 @@ Result<SavedSearch> read_search_request(std::string_view body, SavedSearch searc
                                         std::int64_t now_ns) {
   // Those after `dialect` are ignored, so that a search can be sent back as it came.
   constexpr auto kTaken = std::to_array<std::string_view>(
-      {"name", "q", "from", "to", "view", "dialect", "id", "created_at", "updated_at", "bound_to",
-       "team", "author", "shared", "trusted"});
+      {"name", "q", "from", "to", "view", "schedule", "tz", "notify", "dialect", "runs", "id",
+       "created_at", "updated_at", "bound_to", "team", "author", "shared", "trusted"});
   const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
   TRY(event::check_known(members, kTaken));
   for (const catalog::SearchMember& wanted : catalog::kSearchMembers) {
@@ -54,13 +55,36 @@ Result<SavedSearch> read_search_request(std::string_view body, SavedSearch searc
   return search;
 }
 
-std::string search_json(const SavedSearch& search, const auth::Access& viewer) {
+Result<catalog::Schedule> read_schedule_request(std::string_view body, catalog::Schedule schedule) {
+  constexpr std::size_t kTextBytesMax = 256;
+  bool is_removed = false;
+  for (const auto& member : TRY(event::read_json_object(body, event::RepeatedMember::kRefused))) {
+    if (member.name == "tz") schedule.zone = TRY(search_text(member, kTextBytesMax));
+    if (member.name == "schedule") {
+      const bool had_one = !schedule.cron.empty();
+      schedule.cron = TRY(search_text(member, kTextBytesMax));
+      is_removed = had_one && schedule.cron.empty();
+    }
+    if (member.name != "notify") continue;
+    const base::Json names(member.json);
+    schedule.notify = names.texts();
+    if (!names.is_array() || names.items().size() != schedule.notify.size())
+      return Error{ErrorCode::kInvalidArgument, "notify must be an array of receivers' names"};
+  }
+  if (is_removed) schedule = {};
+  TRY(catalog::check_schedule(schedule));
+  return schedule;
+}
+
+std::string search_json(const SavedSearch& search, const auth::Access& viewer,
+                        const schedules::Scheduler& scheduler) {
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("id", search.id);
   for (const catalog::SearchMember& member : catalog::kSearchMembers)
     out.member(member.api_name, search.*member.text);
   if (!search.dialect.empty()) out.member("dialect", search.dialect);
+  scheduler.describe(search, viewer, out);
   out.member("created_at", event::ValueView::timestamp(search.created_ns));
   out.member("updated_at", event::ValueView::timestamp(search.updated_ns));
   if (!search.audience.empty()) out.name("bound_to").raw(search.audience);

@@ -139,7 +139,8 @@ bool Evaluator::update_role() {
   const std::string chosen = chosen_node(*state);
   const bool has_rules =
       state->records.revision(alerts::kStateKind) != 0 || !state->records.list("alerts").empty();
-  const bool is_chosen = has_rules && chosen == parts_.node_name;
+  const bool has_work = has_rules || (parts_.has_schedules && parts_.has_schedules());
+  const bool is_chosen = has_work && chosen == parts_.node_name;
   if (is_chosen && parts_.clock.monotonic() - quorum_seen_ > kQuorumCheckInterval &&
       (!parts_.catch_up || parts_.catch_up())) {
     quorum_seen_ = parts_.clock.monotonic();

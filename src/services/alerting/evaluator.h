@@ -57,6 +57,7 @@ class Evaluator {
     std::string node_name;
     std::function<bool()> catch_up;  // Empty on a single server.
     base::Log log;
+    std::function<bool()> has_schedules{};  // The same node runs them, even without rules.
   };
 
   explicit Evaluator(Parts parts);
@@ -69,6 +70,7 @@ class Evaluator {
   std::chrono::milliseconds step() EXCLUDES(mutex_);
   // Whether the work that step() queued is done.
   bool is_idle() const EXCLUDES(mutex_);
+  bool is_active() const { return is_active_; }
 
   // Calls `read` with the lock held, after loading the newest stored states.
   // With `may_block` it also loads changed rules, and in a cluster returns only once the alerts
@@ -169,7 +171,7 @@ class Evaluator {
   std::string commit_error_ GUARDED_BY(mutex_);
   // Restricted tenants with more rules than their threads can run. Theirs take turns with queries.
   std::set<std::string> backlogged_ GUARDED_BY(mutex_);
-  bool is_active_ GUARDED_BY(mutex_) = false;
+  std::atomic<bool> is_active_{false};         // Changed only under the mutex.
   bool is_paused_ GUARDED_BY(mutex_) = false;  // After a restore.
   bool is_query_node_ GUARDED_BY(mutex_) = true;
   bool is_stopped_ GUARDED_BY(mutex_) = false;

@@ -66,7 +66,8 @@ Result<> read_new_matches(const alerts::Runner& runner, const alerts::Rule& rule
   return {};
 }
 
-// A key that can only read, with one role for each of the grants.
+}  // namespace
+
 Result<auth::Caller::Request> rule_request(const std::string& audience, const std::string& reads) {
   auth::Caller::Request request;
   request.needs = auth::Permission::kQuery;
@@ -91,8 +92,6 @@ Result<auth::Caller::Request> rule_request(const std::string& audience, const st
   request.key = std::make_shared<const metadata::ApiKey>(std::move(key));
   return request;
 }
-
-}  // namespace
 
 RuleReader::RuleReader(queries::QueryService& queries, std::shared_ptr<auth::AuditLog> audit,
                        const base::Clock& clock)

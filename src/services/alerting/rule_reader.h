@@ -13,6 +13,7 @@
 
 #include "services/alerts/queries.h"
 #include "services/auth/audit_log.h"
+#include "services/auth/caller.h"
 #include "services/queries/query_service.h"
 
 namespace lynxdb::alerting {
@@ -38,6 +39,9 @@ struct TickResult {
   // regular expression. Each evaluation halves that range, until it can pass over that one event.
   query::LogPosition costly_before{};
 };
+
+// A key that can only read: `reads` (auth/reads.h) if the audience has roles, or else its bindings.
+Result<auth::Caller::Request> rule_request(const std::string& audience, const std::string& reads);
 
 // Thread-safe. Its queries take no slot of the query pool, so dashboards cannot starve them.
 class RuleReader {

@@ -384,7 +384,8 @@ std::vector<alerts::Silence> RuleTable::silences_of(const RuleSlot& slot,
                                                     std::int64_t now_ns) const {
   std::vector<alerts::Silence> active;
   for (const alerts::Silence& silence : silences_)
-    if (now_ns < silence.ends_ns && silence.covers(slot.audience, *slot.rule))
+    if (silence.starts_ns <= now_ns && now_ns < silence.ends_ns &&
+        silence.covers(slot.audience, *slot.rule))
       active.push_back(silence);
   return active;
 }

@@ -105,8 +105,10 @@ Access::Access(const Caller* caller) {
   }
   join_audiences();
   if (caller->rule_audience().empty()) return;
+  join(caller->rule_audience(), {});
+  const auto own = std::ranges::find(audiences, caller->rule_audience()) - audiences.begin();
+  through_ = {through_[static_cast<std::size_t>(own)]};
   audiences = {caller->rule_audience()};
-  through_.assign(1, {});
 }
 
 Access::Access(Rights rights) : rights_(std::move(rights)) { join_audiences(); }

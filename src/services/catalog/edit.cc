@@ -10,11 +10,13 @@
 
 #include "platform/base/hash.h"
 #include "platform/base/stop_scope.h"
+#include "platform/config/server_config.h"
 #include "services/auth/access.h"
 #include "services/catalog/kinds/index.h"
 #include "services/catalog/kinds/search.h"
 #include "services/catalog/role_changes.h"
 #include "services/catalog/search_queries.h"
+#include "services/catalog/search_schedule.h"
 #include "services/catalog/search_table.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
@@ -34,7 +36,9 @@ Result<> sign_change(const Edit& request, const metadata::Record* before, std::i
     owner.roles = auth::decode_ownership(request.restored_ownership).roles;
   change.ownership = encode_ownership(
       editor.sign(change.kind->audience_for(request.audience), std::move(owner), now_ns));
-  if (change.kind->name == kSearchKind.name) change.attributes = TRY(stamp_search(before, now_ns));
+  if (change.kind->name != kSearchKind.name) return {};
+  change.attributes = TRY(stamp_search(before, now_ns));
+  if (!schedule_of(change.text).cron.empty()) append_person(request.editor_key, change.attributes);
   return {};
 }
 
@@ -230,7 +234,7 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
     records.insert(records.end(), effects.records.begin(), effects.records.end());
     if (effects.is_destructive) plan.is_destructive = true;
   }
-  TRY(check_search_queries(state, request, records, plan));
+  TRY(check_search_queries(state, request, records, config.alerts, plan));
   if (is_abandoned()) return abandoned_request();
   return records;
 }

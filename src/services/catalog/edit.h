@@ -67,6 +67,7 @@ struct Edit {
   // Asked while the change is checked. Once its commit has begun, it runs to its end.
   std::function<bool()> is_abandoned{};
   const auth::Access* editor = nullptr;  // Becomes the author. Null: keys are off.
+  metadata::ApiKeyPtr editor_key{};      // See append_person().
   Handover handover = Handover::kNone;
   // Of an undo: the ownership of the restored version. Its rules get their roles back, unless the
   // editor is a member and so gives them its own.
@@ -77,6 +78,8 @@ struct Edit {
   bool renames = false;
   // Whether the editor may save a search that has this writing command. Empty: it may.
   std::function<Result<>(const spl2::Command&)> check_write{};
+  // Whether the editor may schedule a search that writes. Empty: it may.
+  std::function<Result<>()> check_scheduled_write{};
 };
 
 // Blocks, and plans again after a concurrent change. `catch_up` brings the store's state up to

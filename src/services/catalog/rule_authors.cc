@@ -7,21 +7,24 @@
 #include <utility>
 
 #include "services/auth/access.h"
+#include "services/auth/person.h"
 #include "services/catalog/kinds/alerts.h"
+#include "services/catalog/search_schedule.h"
 
 namespace lynxdb::catalog {
 namespace {
 
 // In as many commands as the groups need. `revise` must be idempotent.
-Result<> revise_rule_owners(metadata::MetadataStore& store, std::string_view author_id,
-                            const std::function<void(auth::Ownership&)>& revise) {
+Result<> revise_rule_owners(
+    metadata::MetadataStore& store, std::string_view author_id,
+    const std::function<void(const metadata::Record&, auth::Ownership&)>& revise) {
   constexpr int kRoundsMax = 64;
   for (int round = 0; round < kRoundsMax; ++round) {
     std::vector<metadata::RecordChange> changes;
     std::size_t bytes = 0;
     for (const metadata::RecordPtr& group : rule_groups_by(store.state()->records, author_id)) {
       auth::Ownership owner = auth::decode_ownership(group->ownership);
-      revise(owner);
+      revise(*group, owner);
       metadata::Record next = *group;
       next.ownership = encode_ownership(owner);
       if (next.ownership == group->ownership) continue;
@@ -42,16 +45,30 @@ Result<> revise_rule_owners(metadata::MetadataStore& store, std::string_view aut
 
 std::vector<metadata::RecordPtr> rule_groups_by(const metadata::Records& records,
                                                 std::string_view author_id) {
+  const auto is_theirs = [&](const metadata::Record& record) {
+    return !author_id.empty() && auth::decode_ownership(record.ownership).author_id == author_id;
+  };
   std::vector<metadata::RecordPtr> groups;
   for (const metadata::RecordPtr& group : records.list(kAlertsKind.name))
-    if (!author_id.empty() && auth::decode_ownership(group->ownership).author_id == author_id)
-      groups.push_back(group);
+    if (is_theirs(*group)) groups.push_back(group);
+  for (const metadata::RecordPtr& search : records.list(metadata::kSavedSearchKind))
+    if (is_theirs(*search) && !schedule_of(search->body).cron.empty()) groups.push_back(search);
   return groups;
 }
 
 Result<> pause_rules(metadata::MetadataStore& store, std::string_view author_id) {
   return revise_rule_owners(store, author_id,
-                            [](auth::Ownership& owner) { owner.is_paused = true; });
+                            [](const auto&, auth::Ownership& owner) { owner.is_paused = true; });
+}
+
+Result<> pause_outdated_schedules(metadata::MetadataStore& store, const std::string& person,
+                                  std::span<const std::string> groups) {
+  return revise_rule_owners(store, "person:" + person,
+                            [&](const auto& record, auth::Ownership& owner) {
+                              const metadata::ApiKeyPtr saved_as = person_of(record);
+                              if (saved_as != nullptr && auth::has_left_group(*saved_as, groups))
+                                owner.is_paused = true;
+                            });
 }
 
 Result<> reassign_rules(metadata::MetadataStore& store, std::string_view author_id,
@@ -60,10 +77,11 @@ Result<> reassign_rules(metadata::MetadataStore& store, std::string_view author_
   for (const metadata::RecordPtr& group : rule_groups_by(store.state()->records, author_id))
     if (!access.may_change(group->audience, kAlertsKind.write))
       return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("the key '{}' may not change the rule group '{}'", successor.name(),
+                   fmt::format("the key '{}' may not change the {} '{}'", successor.name(),
+                               group->kind == kAlertsKind.name ? "rule group" : "scheduled search",
                                group->name),
                    "name a key that may change the alert rules of the same team or bindings"};
-  return revise_rule_owners(store, author_id, [&successor](auth::Ownership& owner) {
+  return revise_rule_owners(store, author_id, [&successor](const auto&, auth::Ownership& owner) {
     owner.author_id = successor.identity();
     owner.author = successor.name();
     owner.is_paused = false;

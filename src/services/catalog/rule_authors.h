@@ -1,6 +1,7 @@
-// What becomes of alert rules when their author's key is revoked.
+// What becomes of alert rules and scheduled searches when their author's key is revoked.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,12 +11,16 @@
 
 namespace lynxdb::catalog {
 
-// The groups that this key or person (Rights::identity()) saved last.
+// The groups of rules and the scheduled searches that this key or person (Rights::identity()) saved
+// last.
 std::vector<metadata::RecordPtr> rule_groups_by(const metadata::Records& records,
                                                 std::string_view author_id);
 
-// Both block, and can be repeated after a failure. Errors: kUnavailable, kConflict.
+// These block, and can be repeated after a failure. Errors: kUnavailable, kConflict.
 Result<> pause_rules(metadata::MetadataStore& store, std::string_view author_id);
+// The searches that the person saved while in a group that is not among `groups`.
+Result<> pause_outdated_schedules(metadata::MetadataStore& store, const std::string& person,
+                                  std::span<const std::string> groups);
 // The rules keep the roles that they read with. Also kInvalidArgument, before anything changes, if
 // `successor` may not change them all.
 Result<> reassign_rules(metadata::MetadataStore& store, std::string_view author_id,

@@ -81,18 +81,26 @@ Result<metadata::SavedSearch> SearchShelf::find(const auth::Visibility& visibili
 }
 
 Result<metadata::SavedSearch> SearchShelf::save(const metadata::SavedSearch& search,
-                                                const auth::Access& author) {
-  const std::string text = search_document(search);
-  const Change change = TRY(commit(search, [&](const metadata::Record* before, Edit& request) {
-    request.editor = &author;
-    request.puts = {{&kSearchKind, search.name, text}};
-    if (before == nullptr) return;
-    request.renames = before->name != search.name;
-    if (request.renames) request.deletes = {{&kSearchKind, before->name}};
-    // The text stays as it was written, with its comments.
-    if (const auto old = read_search(*before); old && search_document(*old) == text)
-      request.handover = Edit::Handover::kAdopt;
-  }));
+                                                const auth::Access& author,
+                                                const Schedule& schedule, const Edit& base,
+                                                const config::AlertsConfig& alerts) {
+  const std::string text = search_document(search) + schedule_lines(schedule);
+  const Change change = TRY(commit(
+      search,
+      [&](const metadata::Record* before, Edit& request) {
+        request = base;
+        request.audience = search.audience;
+        request.editor = &author;
+        request.puts = {{&kSearchKind, search.name, text}};
+        if (before == nullptr) return;
+        request.renames = before->name != search.name;
+        if (request.renames) request.deletes = {{&kSearchKind, before->name}};
+        // The text stays as it was written, with its comments.
+        if (const auto old = read_search(*before);
+            old && search_document(*old) + schedule_lines(schedule_of(before->body)) == text)
+          request.handover = Edit::Handover::kAdopt;
+      },
+      alerts));
   return saved_search_of(change, search.audience);
 }
 
@@ -113,9 +121,11 @@ Result<> SearchShelf::remove(const metadata::SavedSearch& search) {
   return {};
 }
 
-Result<Change> SearchShelf::commit(
-    const metadata::SavedSearch& search,
-    const std::function<void(const metadata::Record*, Edit&)>& fill) {
+Result<Change> SearchShelf::commit(const metadata::SavedSearch& search,
+                                   const std::function<void(const metadata::Record*, Edit&)>& fill,
+                                   const config::AlertsConfig& alerts) {
+  config::ServerConfig config;
+  config.alerts = alerts;
   constexpr int kAttemptsMax = 16;
   const auto catch_up = [this] {
     if (catch_up_) catch_up_();  // If it fails, so does the commit.
@@ -135,8 +145,7 @@ Result<Change> SearchShelf::commit(
         return change.before != nullptr && *change.before == *before;
       });
     };
-    Result<Plan> plan =
-        edit(metadata_, catch_up, request, config::ServerConfig(), clock_.wall_ns());
+    Result<Plan> plan = edit(metadata_, catch_up, request, config, clock_.wall_ns());
     if (!plan && plan.error().code == ErrorCode::kNotFound) continue;
     if (!plan && plan.error().code == ErrorCode::kUnavailable)
       return std::move(plan).error().in("saved searches cannot be changed now");

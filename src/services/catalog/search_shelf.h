@@ -12,8 +12,10 @@
 #include "consensus/metadata/metadata_store.h"
 #include "platform/base/clock.h"
 #include "platform/base/result.h"
+#include "platform/config/alerts_config.h"
 #include "services/auth/access.h"
 #include "services/catalog/edit.h"
+#include "services/catalog/search_schedule.h"
 
 namespace lynxdb::catalog {
 
@@ -42,9 +44,11 @@ class SearchShelf {
                                      std::string_view id_or_name) const;
 
   // A search without an id is new, and gets one. Errors of all: kConflict (the name is taken,
-  // there is no room), kUnavailable.
+  // there is no room), kUnavailable. `base` has the key and checks of the editor.
   Result<metadata::SavedSearch> save(const metadata::SavedSearch& search,
-                                     const auth::Access& author);
+                                     const auth::Access& author, const Schedule& schedule = {},
+                                     const Edit& base = {},
+                                     const config::AlertsConfig& alerts = {});
   // Its author stays. Errors: also those of check_sharing().
   Result<metadata::SavedSearch> share(const metadata::SavedSearch& search, bool is_shared);
   Result<> remove(const metadata::SavedSearch& search);
@@ -53,7 +57,8 @@ class SearchShelf {
   std::vector<metadata::RecordPtr> readable(const auth::Visibility& visibility) const;
   // `fill` completes the edit from the search's present record, which is null for a new one.
   Result<Change> commit(const metadata::SavedSearch& search,
-                        const std::function<void(const metadata::Record*, Edit&)>& fill);
+                        const std::function<void(const metadata::Record*, Edit&)>& fill,
+                        const config::AlertsConfig& alerts = {});
 
   metadata::MetadataStore& metadata_;
   const base::Clock& clock_;

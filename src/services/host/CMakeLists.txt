@@ -2,7 +2,7 @@
 lynxdb_module(host
   SOURCES backup_source.cc limits.cc quotations.cc services.cc
   DEPS    base retention config io event metadata backup ingest auth messages deletes catalog indexes queries tables tails
-          materializer rollout metering shippers alerting)
+          materializer rollout metering shippers alerting schedules)
 
 # One program for the services that share a fixture, since each would link most of the product.
 lynxdb_test(services_test
@@ -13,6 +13,7 @@ lynxdb_test(services_test
           ../queries/query_result_test.cc ../queries/scan_tally_test.cc
           ../queries/restricted_view_test.cc ../queries/role_fields_test.cc ../queries/unsearched_indexes_test.cc
           ../rollout/pipeline_service_test.cc
+          ../schedules/scheduler_test.cc
           ../shippers/cluster_reports_test.cc ../shippers/registry_test.cc
           ../tables/lookup_store_test.cc ../tables/steering_test.cc ../tails/tail_session_test.cc
   LIBS    lynxdb_host)

@@ -131,8 +131,14 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
                  [this] { return evaluator.may_send(); }, parts.metadata},
                 config.cluster),
       evaluator({parts.metadata, queries, receivers.dispatcher(), parts.sink, authority.audit(),
-                 parts.clock, parts.node_name, parts.catch_up, parts.log}),
+                 parts.clock, parts.node_name, parts.catch_up, parts.log,
+                 [this] { return scheduler.has_work(); }}),
       rule_lists(evaluator, messenger, parts.catch_up),
+      scheduler({{parts.metadata, authority, queries, activities, lookups, ingester},
+                 receivers.dispatcher(),
+                 parts.clock,
+                 [this] { return evaluator.is_active(); },
+                 parts.problems}),
       deletes(
           {.metadata = parts.metadata,
            .messenger = messenger,
@@ -140,7 +146,10 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
            .now = [this] { return parts.now(); },
            .flush = parts.flush,
            .withdraw_results = std::bind_front(&queries::Activities::withdraw_results, &activities),
-           .check_alerts = [this] { return evaluator.check_redacted(); },
+           .check_alerts = [this]() -> Result<> {
+             TRY(scheduler.forget_results());
+             return evaluator.check_redacted();
+           },
            .audit_erasure = [this](const metadata::Delete& entry) { audit(erasure_record(entry)); },
            .catch_up = parts.catch_up,
            .eraser = parts.eraser,
@@ -180,6 +189,7 @@ void Services::start(const config::ServerConfig& config) {
 
 void Services::start_duties() {
   run(evaluator);
+  run(scheduler);
   run(views);
   run(deletes);
   run(segment_check);

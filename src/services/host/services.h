@@ -27,6 +27,7 @@
 #include "services/queries/key_slots.h"
 #include "services/queries/query_definitions.h"
 #include "services/queries/query_service.h"
+#include "services/schedules/scheduler.h"
 #include "services/shippers/registry.h"
 #include "services/tables/lookup_store.h"
 #include "services/tails/shared_views.h"
@@ -75,6 +76,7 @@ class Services {
   alerting::Receivers receivers;
   alerting::Evaluator evaluator;
   alerting::RuleLists rule_lists;
+  schedules::Scheduler scheduler;
   deletes::DeleteService deletes;
   indexes::SegmentCheck segment_check;
 

@@ -3,6 +3,7 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
+#include <absl/strings/str_split.h>
 
 #include <algorithm>
 #include <array>
@@ -67,12 +68,28 @@ std::string title_of(const Message& message) {
 }
 
 Tone tone_of(const Message& message) {
-  if (message.kind == Kind::kResolved || message.kind == Kind::kTest) return Tone::kGood;
+  if (message.kind == Kind::kResolved || message.kind == Kind::kTest || message.report)
+    return Tone::kGood;
   const bool is_mild = std::ranges::all_of(message.alerts, [](const Alert& alert) {
     const std::string_view severity = value_of(alert.labels, "severity");
     return severity == "warning" || severity == "info";
   });
   return is_mild || message.kind == Kind::kLate ? Tone::kWarning : Tone::kBad;
+}
+
+Digest::Entry report_entry(const Report& report, std::size_t line_bytes) {
+  Digest::Entry entry{report.summary, "for " + report.time, ""};
+  std::size_t lines = 0;
+  for (const absl::string_view line : absl::StrSplit(report.table, '\n', absl::SkipEmpty())) {
+    const std::string text = one_line({line.data(), line.size()}, line_bytes);
+    if (entry.samples.size() + text.size() > 3 * line_bytes) break;
+    absl::StrAppend(&entry.samples, lines++ == 0 ? "" : "\n", text);
+  }
+  if (const std::size_t shown = std::max<std::size_t>(lines, 2) - 2; shown < report.rows)
+    absl::StrAppend(&entry.details, "; the table shows ", shown, " of them");
+  if (!report.notes.empty())
+    entry.details += "\n" + readable(absl::StrJoin(report.notes, "\n"), line_bytes);
+  return entry;
 }
 
 }  // namespace
@@ -89,7 +106,9 @@ std::string headline_of(const Message& message, const Alert& alert, std::size_t 
 }
 
 Digest make_digest(const Message& message, const DigestLimits& limits) {
-  Digest digest{title_of(message), tone_of(message), {}, "", message.link};
+  Digest digest{title_of(message), tone_of(message),         {}, "",
+                message.link,      message.report != nullptr};
+  if (message.report) digest.entries.push_back(report_entry(*message.report, limits.line_bytes));
   const std::size_t shown = std::min(message.alerts.size(), limits.alerts);
   for (std::size_t i = 0; i < shown; ++i) {
     const Alert& alert = message.alerts[i];

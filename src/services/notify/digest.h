@@ -23,8 +23,9 @@ struct Digest {
   std::string title;  // "[FIRING:3] ManyErrors"; one line of at most 120 bytes.
   Tone tone = Tone::kBad;
   std::vector<Entry> entries;
-  std::string footer;  // How many alerts are left out, and the message's id.
-  std::string link;    // May be empty.
+  std::string footer;      // How many alerts are left out, and the message's id.
+  std::string link;        // May be empty.
+  bool has_table = false;  // The samples need a font of fixed width.
 };
 
 struct DigestLimits {

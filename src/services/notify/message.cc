@@ -86,8 +86,8 @@ std::string first_rule_name(const Message& message, const Alert& alert) {
 }  // namespace
 
 std::string_view to_string(Kind kind) {
-  constexpr std::array<std::string_view, 6> kNames = {"firing", "resolved", "event",
-                                                      "late",   "broken",   "test"};
+  constexpr std::array<std::string_view, 7> kNames = {"firing", "resolved", "event", "late",
+                                                      "broken", "test",     "report"};
   return kNames.at(static_cast<std::size_t>(kind));
 }
 
@@ -112,6 +112,8 @@ Message normalized(Message message, std::int64_t now_ns) {
 std::size_t size_bytes(const Message& message) {
   constexpr std::size_t kNodeBytes = 96;
   std::size_t bytes = sizeof(Message) + message.link.size();
+  if (const auto& report = message.report)
+    bytes += report->table.size() + report->csv.size() + report->json.size();
   for (const Alert& alert : message.alerts) {
     bytes += sizeof(Alert) + alert.link.size();
     for (const Labels* labels : {&alert.labels, &alert.annotations})

@@ -2,8 +2,10 @@
 // escape, repair and shorten it.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,9 +22,10 @@ enum class Kind : std::uint8_t {
   kLate,      // Late events or a catch-up revealed a past firing period. No recovery follows.
   kBroken,    // The rule keeps failing; the annotation `summary` says why.
   kTest,      // Sent by `lynxdb alerts test-receiver`.
+  kReport,    // The result of a scheduled search. It has no alerts.
 };
 
-// "firing", "resolved", "event", "late", "broken" or "test".
+// "firing", "resolved", "event", "late", "broken", "test" or "report".
 std::string_view to_string(Kind kind);
 
 struct Alert {
@@ -41,6 +44,18 @@ struct Alert {
   std::string tenant{};         // Of its rule, for X-Scope-OrgID. Labels can come from log lines.
 };
 
+// Its maker bounds its size.
+struct Report {
+  std::string summary{};  // "27 rows"; says if the result was cut.
+  std::string time{};     // That the search ran for.
+  std::vector<std::string> notes{};
+  std::uint64_t rows = 0;
+  std::string table{};  // A header of two lines, and a line for each of the first rows.
+  std::string csv{};    // These two have all rows.
+  std::string json{};
+  std::atomic<bool> is_withdrawn{false};  // Its queued messages are dropped.
+};
+
 struct Message {
   std::string id{};  // The same whenever this message is repeated, on any node.
   std::string rule{};
@@ -51,6 +66,7 @@ struct Message {
   std::int64_t created_ns = 0;  // Retries end a day after this; 0: a day after it is queued.
   // For an Alertmanager, which knows an alert only by its labels. They replace the alerts' own.
   Labels owner_labels{};
+  std::shared_ptr<const Report> report{};  // Of kReport, whose `rule` is the search's name.
 };
 
 }  // namespace lynxdb::notify

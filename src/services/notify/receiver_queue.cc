@@ -311,6 +311,14 @@ void ReceiverQueue::attempt(const Work& work) {
     entry.outcome.error = "a receiver of type prometheus takes no alerts; notify another";
     return finish(work.entry);
   }
+  if (entry.message.report && entry.message.report->is_withdrawn && !entry.mail.is_reported) {
+    entry.done = {};
+    return finish(work.entry);
+  }
+  if (entry.message.report && !takes_reports(target->receiver.type)) {
+    entry.outcome.error = "this type of receiver takes no reports; notify another";
+    return finish(work.entry);
+  }
   if (entry.target != target) entry.next_body = 0;
   // Bodies may hold the current time, so they are encoded again after waiting.
   if (entry.target != target || entry.failures > 0 || is_mail)

@@ -103,7 +103,7 @@ Result<> LookupStore::describe(const lookups::TableObjectBuilder& built, std::st
     table.updated_by = author.caller->key()->name;
   const auth::Access access(author.caller.get());
   table.ownership = encode_ownership(
-      access.sign("", {.reads = is_result ? access.reads() : ""}, table.updated_ns));
+      access.sign("", {.reads = is_result ? author.reading().reads() : ""}, table.updated_ns));
   std::uint64_t total_bytes = table.size_bytes;
   for (const auto& other : metadata::lookup_tables(parts_.metadata.state()->records))
     if (other.audience == table.audience && other.name != table.name)
@@ -123,8 +123,10 @@ Result<bool> LookupStore::publish(metadata::LookupTable& table, std::string_view
   table.object_key = fmt::format("segments/{}/_lookups/{}.lxt", parts_.metadata.state()->cluster_id,
                                  base::random_id());
   TRY(parts_.objects->put(table.object_key, object));
-  auto changed = metadata::change_records(
-      parts_.metadata, {{.record = metadata::record_of(table), .expected = expected}});
+  std::vector<metadata::RecordChange> changes = {
+      {.record = metadata::record_of(table), .expected = expected}};
+  if (author.commit_with) changes.push_back(*author.commit_with);
+  auto changed = metadata::change_records(parts_.metadata, std::move(changes));
   const auto stored = metadata::find_lookup_table(changed ? (*changed)->records : current(),
                                                   table.name, table.audience);
   const std::uint64_t revision = stored ? stored->revision : 0;

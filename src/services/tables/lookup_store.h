@@ -31,6 +31,10 @@ struct Author {
   std::shared_ptr<const auth::Caller> caller{};  // Null: keys are off.
   std::string client{};
   std::string request_id{};
+  std::shared_ptr<const auth::Caller> reader{};  // Of a query that reads less than `caller` may.
+  std::optional<metadata::RecordChange> commit_with{};  // A table changes only along with this.
+
+  auth::Access reading() const { return auth::Access((reader ? reader : caller).get()); }
 };
 
 // Thread-safe. A table belongs to an audience of the key that wrote it, and everyone reads those

@@ -92,7 +92,7 @@ class QueryWriter final : public lookups::Writer {
         }));
     const auto own = metadata::find_lookup_table(records, name, audience);
     if (own && own->is_shared) return shared_table_error(name);
-    if (own) TRY(LookupStore::check_readable(*own, access_));
+    if (own) TRY(LookupStore::check_readable(*own, author_.reading()));
     return audience;
   }
 

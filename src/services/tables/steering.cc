@@ -92,7 +92,34 @@ std::optional<metadata::LookupTable> certain_table(const metadata::Records& reco
   return table;
 }
 
+class VettedTables final : public lookups::Tables {
+ public:
+  VettedTables(std::shared_ptr<lookups::Tables> tables, TableCheck check)
+      : tables_(std::move(tables)), check_(std::move(check)) {}
+
+  Result<lookups::TablePtr> open(const std::string& name, query::Execution& execution) override {
+    lookups::TablePtr table = TRY(tables_->open(name, execution));
+    if (table != nullptr) TRY(check_(name, *table));
+    return table;
+  }
+  Result<lookups::TablePtr> open_version(const std::string& version) override {
+    return tables_->open_version(version);
+  }
+  std::vector<std::string> names() override { return tables_->names(); }
+  std::string how_to_add() const override { return tables_->how_to_add(); }
+  Result<std::string> geoip_file() const override { return tables_->geoip_file(); }
+
+ private:
+  const std::shared_ptr<lookups::Tables> tables_;
+  const TableCheck check_;
+};
+
 }  // namespace
+
+std::shared_ptr<lookups::Tables> vetted_tables(std::shared_ptr<lookups::Tables> tables,
+                                               TableCheck check) {
+  return std::make_shared<VettedTables>(std::move(tables), std::move(check));
+}
 
 SteeringTables find_steering_tables(const spl2::Query& query,
                                     const std::function<bool(const std::string&)>& is_stored) {

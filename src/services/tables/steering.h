@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -25,6 +26,12 @@ struct SteeringTables {
 // value, or the keys of a lookup in an index or CTE. `is_stored`: the name cannot mean an index.
 SteeringTables find_steering_tables(const spl2::Query& query,
                                     const std::function<bool(const std::string&)>& is_stored);
+
+// A table can be replaced after the writer's check, and `map` can choose one while it runs. So
+// `check` must pass each table that the query opens.
+using TableCheck = std::function<Result<>(const std::string& name, const lookups::Table& table)>;
+std::shared_ptr<lookups::Tables> vetted_tables(std::shared_ptr<lookups::Tables> tables,
+                                               TableCheck check);
 
 // How far one caller can trust the steering tables of one query. An immutable value.
 class TableVetting {

@@ -6,7 +6,7 @@ import { Link, pageAt } from "../editing/link";
 import { counted, rounded } from "../format/number";
 import { sentence } from "../ui/toast";
 import { Rows, State, scheduleOf, stateName, When } from "./parts";
-import { canEdit, keyOf, placeOf, silencesOf } from "./state";
+import { canEdit, isPlanned, keyOf, placeOf, silencesOf } from "./state";
 import { TEMPLATES } from "./templates";
 
 const STATES = ["firing", "error", "pending", "ok"];
@@ -26,7 +26,7 @@ function Remark({ rule }: { rule: Rule }) {
 }
 
 function Row({ rule }: { rule: Rule }) {
-  const muting = silencesOf(rule);
+  const muting = silencesOf(rule).filter((silence) => !isPlanned(silence));
   const isMuted =
     muting.some(({ labels }) => Object.keys(labels).length === 0) ||
     (rule.alerts.length > 0 && rule.alerts.every(({ silenced }) => silenced));

@@ -1,14 +1,16 @@
 // Silences mute notifications. Their rules keep being checked.
 import { addSilence, endSilence, type Labels, type Rule, type Silence } from "../api/alerts";
+import { now } from "../api/http";
 import { Button, Fault, Field, useAction } from "../editing/controls";
 import { counted } from "../format/number";
-import { spanName } from "../format/time";
+import { iso, parseTime, spanName, zoneName } from "../format/time";
 import { useLoad } from "../state/load";
+import { utc } from "../state/settings";
 import { binder, ending, useDraft } from "../state/use_draft";
 import { Dialog } from "../ui/dialog";
 import { describe, say, sayFailure } from "../ui/toast";
 import { LabelList, ownLabels, Rows, When } from "./parts";
-import { canEdit, keyOf, reload } from "./state";
+import { canEdit, isPlanned, keyOf, reload } from "./state";
 
 const DURATIONS = ["30m", "2h", "8h", "1d", "7d", "30d"].map(
   (span) => [span, spanName(span).replace(/^\D/, "1 $&")] as const,
@@ -18,10 +20,12 @@ export function SilenceDialog(props: { rule: Rule; labels: Labels; onClose: () =
   const { rule, onClose } = props;
   const draft = useDraft(`silence ${keyOf(rule)} ${JSON.stringify(props.labels)}`, {
     dropped: [] as string[],
+    start: "",
     duration: "2h",
     comment: "",
   });
-  const { dropped, duration, comment } = draft.value;
+  const { dropped, start, duration, comment } = draft.value;
+  const startMs = start ? parseTime(start, now(), utc.value) : null;
   const bind = binder(draft);
   const finish = ending(draft, onClose);
   // The rule's own labels are the same for all of its alerts.
@@ -32,9 +36,9 @@ export function SilenceDialog(props: { rule: Rule; labels: Labels; onClose: () =
   const preview = useLoad<Silence>(({ signal }) => addSilence(silence, true, signal), [labels]);
   const { error, submit } = useAction();
   const save = async () => {
-    await addSilence(silence);
+    await addSilence({ ...silence, from: startMs === null ? undefined : iso(startMs) });
     await reload();
-    say(`Silenced ${name}.`);
+    say(start ? `Planned a silence of ${name}.` : `Silenced ${name}.`);
     finish();
   };
   const toggle = (label: string) =>
@@ -65,9 +69,17 @@ export function SilenceDialog(props: { rule: Rule; labels: Labels; onClose: () =
           </fieldset>
         )}
         <Field label="Duration" isFirst options={DURATIONS} {...bind("duration")} />
+        <Field
+          label="Begins"
+          placeholder="Now"
+          hint={`To plan it, give a time such as 22:00 or 2027-03-01 22:00 (${zoneName(utc.value)}).`}
+          fault={start && startMs === null ? "Write a time such as 2027-03-01 22:00." : ""}
+          {...bind("start")}
+        />
         <Field label="Comment" placeholder="Why it is silenced" {...bind("comment")} />
         <p class="soft" role="status">
           {matches !== undefined &&
+            !start &&
             `This mutes ${counted(matches, "active alert")}, and any that match later. `}
           The rule is still checked and keeps its history.
         </p>
@@ -97,7 +109,15 @@ export const SilenceList = ({ silences }: { silences: Silence[] }) => (
         <td class="tight" data-label="Until">
           <When time={silence.ends_at} />
         </td>
-        <td class="tight">{counted(silence.matches, "alert")}</td>
+        <td class="tight">
+          {isPlanned(silence) ? (
+            <>
+              From <When time={silence.starts_at} />
+            </>
+          ) : (
+            counted(silence.matches, "alert")
+          )}
+        </td>
         <td class="whole soft">
           {silence.comment}{" "}
           {silence.created_by && <span class="faint">({silence.created_by})</span>}

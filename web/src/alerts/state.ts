@@ -1,5 +1,6 @@
 // What the server says about rules and silences, kept current while the page is open.
 import { loadAlerts, loadSilences, type Overview, type Rule, type Silence } from "../api/alerts";
+import { now } from "../api/http";
 import { pageAt } from "../editing/link";
 import { Load, poll } from "../state/load";
 
@@ -36,6 +37,9 @@ export const keyOf = ({ group, name, audience }: RuleAddress) =>
 
 export const placeOf = (rule: RuleAddress, view = "") =>
   pageAt("alerts", { name: keyOf(rule), view });
+
+/** The margin covers the error of the page's clock. */
+export const isPlanned = ({ starts_at }: Silence) => Date.parse(starts_at) > now() + 5000;
 
 export function silencesOf(rule: Rule): Silence[] {
   const matches = (pattern: string) => {

@@ -142,12 +142,15 @@ export interface NewSilence {
   group?: string;
   audience?: string;
   labels: Labels;
+  /** When it begins. Without it, at once. */
+  from?: string;
   for: string;
   comment: string;
 }
 
-export interface Silence extends Omit<NewSilence, "for"> {
+export interface Silence extends Omit<NewSilence, "for" | "from"> {
   id: string;
+  starts_at: string;
   ends_at: string;
   created_by: string;
   /** How many alerts it mutes now. */

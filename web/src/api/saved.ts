@@ -7,11 +7,23 @@ export interface SearchToSave {
   to?: string;
   view?: string;
   dialect?: string;
+  /** These three stay as they are if they are left out. */
+  schedule?: string;
+  tz?: string;
+  notify?: string[];
 }
 export interface SavedSearch extends SearchToSave {
   id: string;
   /** Its audience, if it belongs to a team or to restricted keys. */
   bound_to?: object;
+  runs?: {
+    next: string | null;
+    running: string | null;
+    last: string | null;
+    failed?: boolean;
+    rows?: number;
+    problem?: string;
+  };
 }
 
 export const loadSavedSearches = (signal?: AbortSignal) =>

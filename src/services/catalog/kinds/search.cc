@@ -11,6 +11,7 @@
 #include "platform/base/random_id.h"
 #include "platform/base/utf8.h"
 #include "services/catalog/kinds/macros.h"
+#include "services/catalog/search_schedule.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -29,7 +30,8 @@ Result<> check_search_name(std::string_view name) {
 
 Result<metadata::SavedSearch> read_search_members(const Node& document,
                                                   metadata::SavedSearch search) {
-  TRY(document.allow_keys({"savedsearch", "query", "from", "to", "display", "dialect"}));
+  TRY(document.allow_keys(
+      {"savedsearch", "query", "from", "to", "display", "dialect", "schedule", "tz", "notify"}));
   for (const SearchMember& member : kSearchMembers) {
     std::string& text = search.*member.text;
     text.clear();
@@ -50,6 +52,11 @@ Result<> check_search_document(const Node& document, Warnings& /*warnings*/) {
   const metadata::SavedSearch search = TRY(read_search_members(document, {}));
   if (search.query.find_first_not_of(" \t\r\n") == std::string::npos)
     return document.error("'query' is missing", "add `query: TEXT`");
+  if (const Result<> valid = check_schedule(TRY(read_schedule(document))); !valid) {
+    const Node* const node = document.find("schedule");
+    return (node != nullptr ? *node : document)
+        .error(valid.error().message, valid.error().suggestion);
+  }
   const Result<> checked = check_search(search, base::real_clock().wall_ns());
   return checked ? checked : document.error(checked.error().message);
 }

@@ -1,4 +1,4 @@
-// A plain-text mail (RFC 5322). The body is Base64, and so is any header text that is not plainly
+// A mail (RFC 5322). Each part of the body is Base64, and so is any header text that is not plainly
 // safe (RFC 2047), so log text can neither add a header nor end the message.
 #include <absl/strings/escaping.h>
 #include <absl/strings/str_cat.h>
@@ -61,13 +61,36 @@ std::string mail_date(std::int64_t ns) {
   return {text.data(), std::strftime(text.data(), text.size(), "%a, %d %b %Y %T +0000", &parts)};
 }
 
-std::string base64_lines(const std::string& text) {
+// Its headers and its body.
+std::string mime_part(const char* type, const std::string& text) {
   constexpr std::size_t kLineLength = 76;
-  const std::string encoded = absl::Base64Escape(absl::StrReplaceAll(text, {{"\n", "\r\n"}}));
-  std::string lines;
+  const std::string encoded = absl::Base64Escape(text);
+  std::string lines = absl::StrCat("Content-Type: ", type,
+                                   "; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\n\r\n");
   for (std::size_t at = 0; at < encoded.size(); at += kLineLength)
     absl::StrAppend(&lines, encoded.substr(at, kLineLength), "\r\n");
   return lines;
+}
+
+// Base64 has no hyphens, so the subtype can serve as the boundary.
+std::string multipart(const std::string& subtype, const std::vector<std::string>& parts) {
+  std::string text =
+      absl::StrCat("Content-Type: multipart/", subtype, "; boundary=", subtype, "\r\n\r\n");
+  for (const std::string& part : parts) absl::StrAppend(&text, "--", subtype, "\r\n", part);
+  return absl::StrCat(text, "--", subtype, "--\r\n");
+}
+
+// Most mail programs align the table only in HTML.
+std::string report_body(const Message& message, const std::string& text) {
+  const std::string html =
+      absl::StrReplaceAll(text, {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}});
+  std::string body = multipart("alternative", {mime_part("text/plain", text),
+                                               mime_part("text/html", "<pre>" + html + "</pre>")});
+  if (message.report->rows == 0) return body;
+  std::string name = message.rule.substr(0, 50) + "-" + message.report->time.substr(0, 10);
+  std::ranges::replace_if(name, [](char c) { return !base::is_alphanumeric(c); }, '-');
+  return multipart("mixed", {body, "Content-Disposition: attachment; filename=" + name +
+                                       ".csv\r\n" + mime_part("text/csv", message.report->csv)});
 }
 
 }  // namespace
@@ -91,11 +114,11 @@ Bodies encode_email(const Envelope& envelope) {
                                     sender.substr(sender.find('@') + 1), ">"));
   header("Auto-Submitted", "auto-generated");
   header("MIME-Version", "1.0");
-  header("Content-Type", "text/plain; charset=utf-8");
-  header("Content-Transfer-Encoding", "base64");
   const std::string link = digest.link.empty() ? "" : "Open the search: " + digest.link + "\n\n";
-  return {mail + "\r\n" +
-          base64_lines(absl::StrCat(entries_text(digest), "\n\n", link, digest.footer, "\n"))};
+  const std::string text = absl::StrReplaceAll(
+      absl::StrCat(entries_text(digest), "\n\n", link, digest.footer, "\n"), {{"\n", "\r\n"}});
+  return {mail + (envelope.message.report ? report_body(envelope.message, text)
+                                          : mime_part("text/plain", text))};
 }
 
 }  // namespace lynxdb::notify

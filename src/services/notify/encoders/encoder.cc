@@ -35,6 +35,11 @@ Bodies encode(const Envelope& envelope) {
   return {};
 }
 
+bool takes_reports(ReceiverType type) {
+  return type != ReceiverType::kAlertmanager && type != ReceiverType::kPagerDuty &&
+         type != ReceiverType::kPrometheus;
+}
+
 std::string endpoint(const config::ReceiverConfig& receiver, std::string url) {
   // Without `wait`, Discord reports success for messages that it then drops.
   if (receiver.type == ReceiverType::kDiscord)

@@ -24,6 +24,8 @@ using Bodies = std::vector<std::string>;
 
 Bodies encode(const Envelope& envelope);
 
+bool takes_reports(config::ReceiverType type);
+
 // Where to send them, given one of the receiver's URLs.
 std::string endpoint(const config::ReceiverConfig& receiver, std::string url);
 // Where an Alertmanager shows its configuration, given one of its URLs.

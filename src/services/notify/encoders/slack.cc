@@ -25,6 +25,14 @@ void write_slack_block(event::JsonWriter& out, std::string_view type, const std:
   out.end_object();
 }
 
+// A rich text's `text` elements have no markup either.
+void write_slack_table(event::JsonWriter& out, const std::string& text) {
+  out.begin_object().member("type", "rich_text").name("elements").begin_array();
+  out.begin_object().member("type", "rich_text_preformatted").name("elements").begin_array();
+  out.begin_object().member("type", "text").member("text", text).end_object();
+  out.end_array().end_object().end_array().end_object();
+}
+
 void write_slack_context(event::JsonWriter& out, const Digest& digest) {
   out.begin_object().member("type", "context").name("elements").begin_array();
   const std::string link = "<" + slack_escaped(digest.link) + "|Open the search>";
@@ -46,7 +54,9 @@ std::string slack_body(const Digest& digest) {
   write_slack_block(out, "header", digest.title);
   for (const Digest::Entry& entry : digest.entries) {
     write_slack_block(out, "section", entry.headline + "\n" + entry.details);
-    if (!entry.samples.empty()) write_slack_block(out, "section", entry.samples);
+    if (entry.samples.empty()) continue;
+    digest.has_table ? write_slack_table(out, entry.samples)
+                     : write_slack_block(out, "section", entry.samples);
   }
   write_slack_context(out, digest);
   out.end_array().end_object();

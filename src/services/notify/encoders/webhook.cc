@@ -37,7 +37,12 @@ Bodies encode_webhook(const Envelope& envelope) {
   out.begin_object().member("version", "4").member("id", message.id);
   out.member("kind", to_string(message.kind)).member("rule", message.rule);
   const bool is_resolved = std::ranges::all_of(message.alerts, &Alert::is_resolved);
-  out.member("status", is_resolved ? "resolved" : "firing");
+  out.member("status", message.report ? "report" : is_resolved ? "resolved" : "firing");
+  if (const auto& report = message.report) {
+    out.name("report").begin_object().member("time", report->time).member("link", message.link);
+    out.member("summary", report->summary).name("notes").strings(report->notes);
+    out.member("table", report->table).name("result").raw(report->json).end_object();
+  }
   out.member("receiver", envelope.receiver.name).member("externalURL", envelope.external_url);
   out.member("groupKey", message.group + "/" + message.rule).member("truncatedAlerts", 0);
   write_labels(out, "groupLabels", {{"alertname", message.rule}});

@@ -2,40 +2,19 @@
 
 import { useState } from "preact/hooks";
 import { asApiError } from "../../api/http";
-import { loadSavedSearches, noteOpened, type SavedSearch, saveSearch } from "../../api/saved";
+import { loadSavedSearches, noteOpened, type SavedSearch } from "../../api/saved";
 import { harmlessScope, typedQuery } from "../../spl/index_scope";
-import { formatAddress, parseAddress } from "../../state/address";
+import { parseAddress } from "../../state/address";
 import { useLoad } from "../../state/load";
-import { place } from "../../state/place";
 import { canEdit, NEEDS_EDIT } from "../../state/session";
 import { Failure } from "../../ui/failure";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
+import { onDemand } from "../../ui/on_demand";
 import { describe, say } from "../../ui/toast";
-import { ask, queryOf } from "../question";
+import { ask } from "../question";
 
-function searchToSave(name: string) {
-  const { q, dialect, from, to, tab, columns, by, chart, previous, of, order } = place.peek();
-  const view = formatAddress({
-    ...parseAddress(""),
-    in: place.peek().in,
-    tab,
-    columns,
-    by,
-    chart,
-    previous,
-    of,
-    order,
-  }).slice(1);
-  return {
-    name,
-    q: queryOf(q.trim()).q,
-    ...(from !== "all" && { from }),
-    to,
-    view,
-    ...(dialect && { dialect }),
-  };
-}
+const Schedule = onDemand(async () => (await import("./schedule_dialog")).ScheduleDialog);
 
 function open(search: SavedSearch) {
   const { q, from, to, view, dialect = "" } = search;
@@ -53,6 +32,7 @@ function SavedSearches({ close }: { close: () => void }) {
   const [name, setName] = useState("");
   const [fault, setFault] = useState("");
   const [doomed, setDoomed] = useState("");
+  const [scheduled, setScheduled] = useState<SavedSearch>();
   const load = useLoad<{ queries: SavedSearch[] }>(
     ({ signal }) => loadSavedSearches(signal),
     [changes],
@@ -63,13 +43,12 @@ function SavedSearches({ close }: { close: () => void }) {
   const relist = (error?: unknown) => {
     setFault(error ? describe(asApiError(error)) : "");
     setDoomed("");
+    setScheduled(undefined);
     setChanges((count) => count + 1);
   };
   const remove = async (seen: SavedSearch) => (await import("./saved_changes")).deleteSearch(seen);
   const save = async () => {
-    const search = searchToSave(name.trim());
-    if (namesake) await (await import("./saved_changes")).replaceSearch(namesake, search);
-    else await saveSearch(search);
+    await (await import("./saved_changes")).saveShown(name.trim(), namesake);
     noteOpened();
     say(`Saved as ${name.trim()}.`);
     close();
@@ -117,7 +96,17 @@ function SavedSearches({ close }: { close: () => void }) {
           >
             <span class="clip">{search.name}</span>
             <span class="clip mono faint">{search.q}</span>
+            {search.schedule && (
+              <span class={`clip ${search.runs?.problem ? "error" : "faint"}`}>
+                {search.runs?.problem ?? `Runs at ${search.schedule}`}
+              </span>
+            )}
           </button>
+          <IconButton
+            icon="history"
+            label={`Schedule ${search.name}`}
+            onClick={() => setScheduled(search)}
+          />
           {doomed === search.id ? (
             <button type="button" class="error" onClick={() => remove(search).then(relist, relist)}>
               Delete for everyone
@@ -133,6 +122,7 @@ function SavedSearches({ close }: { close: () => void }) {
           )}
         </div>
       ))}
+      {scheduled && <Schedule search={scheduled} onClose={() => relist()} />}
     </div>
   );
 }
