@@ -1509,6 +1509,9 @@ paths:
               properties:
                 retention: {type: [string, "null"]}
                 max_size: {type: [string, integer, "null"]}
+                immutable:
+                  type: [boolean, string, "null"]
+                  description: Nobody can delete events before their retention ends. While there are any, turning it off or shortening the retention gets 409.
                 ingest_rate: {type: [string, integer, "null"], description: Bytes per second.}
                 daily_bytes: {type: [string, integer, "null"]}
                 over_limit: {type: [string, "null"], description: '`refuse` or `drop`.'}
@@ -1523,7 +1526,7 @@ paths:
       tags: [Fields]
       operationId: dropIndex
       summary: Drop an index
-      description: Requires the `admin` scope on an unrestricted key. Its events are hidden now and deleted after the grace period.
+      description: Requires the `admin` scope on an unrestricted key. Its events are hidden now and deleted after the grace period. An immutable index gets 409.
       parameters:
         - $ref: "#/components/parameters/dry_run"
         - $ref: "#/components/parameters/skip_grace"
@@ -4596,6 +4599,7 @@ components:
                 properties:
                   dry_run: {type: boolean}
                   destructive: {type: boolean}
+                  irreversible: {type: boolean, description: 'Present if it makes events immutable, or keeps them so for longer.'}
                   effective_at: {type: string, format: date-time}
                   deletions: {type: array, items: {$ref: "#/components/schemas/Deletion"}}
                   restored: {type: array, items: {$ref: "#/components/schemas/Deletion"}}
@@ -5460,6 +5464,7 @@ components:
         event_count: {type: integer}
         storage_bytes: {type: integer}
         retention: {type: string}
+        immutable: {type: boolean}
         max_size_bytes: {type: integer}
         days_that_fit: {type: number}
         first_event: {type: [string, "null"], format: date-time}

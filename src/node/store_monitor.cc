@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "consensus/metadata/deletes.h"
+#include "consensus/metadata/immutable.h"
 #include "node/feature_levels.h"
 #include "platform/base/clock.h"
 #include "platform/base/thread_shortage.h"
@@ -171,6 +172,7 @@ server::StoreStatus StoreMonitor::status(const storage::ReadView& view,
   for (auto& [name, index] : indexes) {
     index.retention = retention::period_text(policy->configured.period_of(name));
     index.max_size_bytes = policy->configured.bytes_of(name);
+    index.is_immutable = is_immutable(view.state().records, name);
     status.indexes.push_back(std::move(index));
   }
   if (sources_.disk) {

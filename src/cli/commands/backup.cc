@@ -135,13 +135,15 @@ Result<> delete_backups(const Session& session, backup::Repository& repository,
   return {};
 }
 
-Result<int> preview_pruning(const Session& session, const std::string& path, std::size_t keep) {
+Result<int> preview_pruning(const Session& session, RetryingClient& api,
+                            const std::string& snapshot, const std::string& path,
+                            std::size_t keep) {
   const BackupLocation location = TRY(open_backup_location(session, path));
-  const CallOutcome status = get_from_server(session, "/api/v1/cluster/status");
-  if (!status.data) return status.exit_code;
-  const backup::BackupInfo next{.id = {},
-                                .cluster_id = json_string_member(*status.data, "cluster_id"),
-                                .created_ns = INT64_MAX};
+  // A backup key learns the cluster's id only from a snapshot.
+  const backup::Manifest manifest = TRY(backup::decode_manifest(TRY(api.call("PUT", snapshot))));
+  TRY(api.call("DELETE", snapshot));
+  const backup::BackupInfo next{
+      .id = {}, .cluster_id = manifest.state.cluster_id, .created_ns = INT64_MAX};
   const auto backups = TRY(location.repository.list());
   const auto ids = backup::backups_to_prune(backups, next, keep);
   std::vector<std::string> rows;
@@ -154,11 +156,11 @@ Result<int> preview_pruning(const Session& session, const std::string& path, std
 Result<int> create_backup(const Session& session, const std::string& path) {
   const std::size_t keep =
       TRY(number_flag(session.arguments.own<BackupFlags>().keep, "--keep", 0, 1, UINT32_MAX));
-  if (session.arguments.dry_run) return preview_pruning(session, path, keep);
   RetryingClient api(TRY(client_options(session)));
-  TRY(api.call("GET", "/status"));  // Fails on a wrong address or key before anything is created.
-  BackupLocation location = TRY(open_backup_location(session, path, true));
   const std::string snapshot = "/snapshots/" + base::random_id();
+  if (session.arguments.dry_run) return preview_pruning(session, api, snapshot, path, keep);
+  TRY(api.call("DELETE", snapshot));  // Fails on a wrong address or key before anything is created.
+  BackupLocation location = TRY(open_backup_location(session, path, true));
   backup::Progress progress;
   TransferDisplay display(session, "copied", progress);
   SourceDamage damage(api);

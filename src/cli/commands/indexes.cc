@@ -19,6 +19,8 @@ struct IndexesFlags {
   std::optional<std::string> ingest_rate;
   std::optional<std::string> daily_bytes;
   std::optional<std::string> over_limit;
+  bool immutable = false;
+  bool is_mutable = false;
   bool now = false;
 };
 
@@ -28,6 +30,8 @@ void declare_indexes_flags(FlagSet& flags, Arguments& arguments) {
               "set: how long to keep events (30d, 6mon, 1y), 0 for forever, or default");
   flags.value("--max-size", "SIZE", own.max_size,
               "set: delete the oldest events beyond this size, 0 for unlimited, or default");
+  flags.toggle("--immutable", own.immutable, "set: keep events until the retention ends");
+  flags.toggle("--mutable", own.is_mutable, "set: undo --immutable, once the index is empty");
   flags.value("--group-by", "FIELDS", own.index_group_by,
               "set: store events together by these fields (a,b), or auto, none or default");
   flags.value("--ingest-rate", "SIZE", own.ingest_rate,
@@ -119,7 +123,7 @@ int change_indexes(const Session& session, const IndexCall& call) {
     const auto lists = [&](std::string_view name) {
       return !index_answer_list(*preview.data, name).empty();
     };
-    if (lists("deletions") ||
+    if (lists("deletions") || json_member(*preview.data, "irreversible") == "true" ||
         (lists("warnings") && json_member(*preview.data, "destructive") == "true")) {
       print_index_warnings(session, *preview.data);
       session.console.prompt(index_outcome_text(*preview.data, is_immediate));
@@ -138,7 +142,7 @@ int change_indexes(const Session& session, const IndexCall& call) {
 }
 
 constexpr std::string_view kDefaultIndexSettings =
-    R"({"retention":"default","max_size":"default","group_by":"default",)"
+    R"({"retention":"default","max_size":"default","group_by":"default","immutable":"default",)"
     R"("ingest_rate":"default","daily_bytes":"default","over_limit":"default"})";
 
 std::string index_settings_json(const Arguments& arguments) {
@@ -149,6 +153,7 @@ std::string index_settings_json(const Arguments& arguments) {
   out.begin_object();
   if (own.retention) out.member("retention", *own.retention);
   if (own.max_size) out.member("max_size", *own.max_size);
+  if (own.immutable || own.is_mutable) out.member("immutable", own.immutable);
   if (own.ingest_rate) out.member("ingest_rate", *own.ingest_rate);
   if (own.daily_bytes) out.member("daily_bytes", *own.daily_bytes);
   if (own.over_limit) out.member("over_limit", *own.over_limit);
@@ -172,9 +177,10 @@ int run_indexes_command(const Session& session) {
   };
   const std::string verb = words.empty() ? "list" : words[0];
   if ((verb == "set") != (index_settings_json(arguments) != "{}"))
-    return wrong(verb == "set"
-                     ? "set needs --retention, --max-size, --group-by or a quota"
-                     : "--retention, --max-size, --group-by and quotas only work with set");
+    return wrong(verb == "set" ? "set needs --retention, --max-size, --immutable or another setting"
+                               : "--retention and the other settings only work with set");
+  if (const auto& own = arguments.own<IndexesFlags>(); own.immutable && own.is_mutable)
+    return wrong("give either --immutable or --mutable");
   if (verb == "list" || verb == "pending") {
     if (words.size() > 1) return wrong(verb + " takes no arguments");
     return verb == "list" ? list_indexes(session) : list_pending_deletions(session);

@@ -4,6 +4,7 @@
 
 #include "consensus/metadata/apply_cluster.h"
 #include "consensus/metadata/command.h"
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/replication_policy.h"
 #include "consensus/metadata/search_changes.h"
@@ -189,6 +190,7 @@ Result<> check_remainder(const State& state, const SegmentEntry& before, const S
 Result<> change(State& state, const EraseRows& command) {
   TRY(change(state, ChangeRecords{command.changes}));
   const SegmentEntry before = TRY(remove_segments(state, {command.segment})).front();
+  TRY(check_mutable(state.records, before.index));
   if (before.object_key != command.object_key) return conflict("the segment has been rewritten");
   for (const SegmentPart& part : before.parts)
     state.partitions[part.partition].retired_rows += part.rows;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "consensus/metadata/arrival.h"
+#include "consensus/metadata/immutable.h"
 #include "platform/base/units.h"
 
 namespace lynxdb::metadata {
@@ -66,7 +67,7 @@ class EvictionQueue {
 class ExpiryPlanner {
  public:
   void limit_index(const std::string& name, const IndexSegments& index, std::int64_t border_ns,
-                   std::uint64_t bytes_max) {
+                   std::uint64_t bytes_max, bool is_in_total) {
     std::vector<SegmentPtr> aged;
     for (const auto& [key, segment] : index.by_end) {
       if (segment->time_max_ns >= border_ns) break;
@@ -77,7 +78,7 @@ class ExpiryPlanner {
     const auto is_over = [&] { return bytes_max > 0 && rest.bytes() > bytes_max; };
     while (rest.count() > 1 && is_over()) expire(rest.pop(), kByIndexSize);
     if (is_over()) warn("the max_size of the index " + name, bytes_max);
-    if (name != "_audit") enqueue(std::move(rest));
+    if (is_in_total) enqueue(std::move(rest));
   }
 
   void limit_total(std::uint64_t bytes_max) {
@@ -130,12 +131,12 @@ std::int64_t expiry_border_ns(std::chrono::seconds period, std::int64_t now_ns) 
   return now_ns - std::chrono::nanoseconds(period).count();
 }
 
-ExpiryPlan plan_expiry(const Segments& segments, const retention::Rules& rules,
-                       std::int64_t now_ns) {
+ExpiryPlan plan_expiry(const Segments& segments, const retention::Rules& rules, std::int64_t now_ns,
+                       const Records& records) {
   ExpiryPlanner planner;
   for (const auto& [name, index] : segments.indexes())
     planner.limit_index(name, index, expiry_border_ns(rules.period_of(name), now_ns),
-                        rules.bytes_of(name));
+                        rules.bytes_of(name), name != "_audit" && !is_immutable(records, name));
   planner.limit_total(rules.total_bytes);
   return std::move(planner).finish();
 }
@@ -149,15 +150,15 @@ void Loss::add(const SegmentEntry& segment) {
 
 std::vector<Loss> forecast_losses(const Segments& segments, std::span<const SegmentEntry> unflushed,
                                   const retention::Rules& before, const retention::Rules& after,
-                                  std::int64_t at_ns) {
+                                  std::int64_t at_ns, const Records& records) {
   std::map<IndexAndReason, Loss> losses;
   const auto loss_of = [&](const std::string& index, std::string_view reason) -> Loss& {
     return losses.try_emplace({index, reason}, Loss{index, reason, at_ns}).first->second;
   };
   std::unordered_set<const SegmentEntry*> gone;
-  for (const ExpiredSegments& group : plan_expiry(segments, before, at_ns).expired)
+  for (const ExpiredSegments& group : plan_expiry(segments, before, at_ns, records).expired)
     for (const SegmentPtr& segment : group.segments) gone.insert(segment.get());
-  for (const ExpiredSegments& group : plan_expiry(segments, after, at_ns).expired)
+  for (const ExpiredSegments& group : plan_expiry(segments, after, at_ns, records).expired)
     for (const SegmentPtr& segment : group.segments)
       if (group.reason != kByAge && gone.insert(segment.get()).second)
         loss_of(segment->index, group.reason).add(*segment);

@@ -35,10 +35,11 @@ struct ExpiryPlan {
   std::vector<std::string> warnings;
 };
 
-// Size limits evict in the order of arrival (arrival.h).
+// Size limits evict in the order of arrival (arrival.h). The total size leaves out `_audit` and the
+// indexes that are immutable in `records`.
 // Takes time proportional to the number of indexes and of expired segments.
-ExpiryPlan plan_expiry(const Segments& segments, const retention::Rules& rules,
-                       std::int64_t now_ns);
+ExpiryPlan plan_expiry(const Segments& segments, const retention::Rules& rules, std::int64_t now_ns,
+                       const Records& records = {});
 
 // Events of one index that are deleted at `at_ns`.
 struct Loss {
@@ -58,7 +59,7 @@ struct Loss {
 // are in no segment yet, by their index, number and times.
 std::vector<Loss> forecast_losses(const Segments& segments, std::span<const SegmentEntry> unflushed,
                                   const retention::Rules& before, const retention::Rules& after,
-                                  std::int64_t at_ns);
+                                  std::int64_t at_ns, const Records& records = {});
 
 // "up to 12 events of the index web"
 std::string loss_text(const Loss& loss);

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/segment_codec.h"
 #include "platform/base/bytes.h"
 
@@ -85,6 +86,10 @@ Result<server::ClusterPlan> decide_salvage(metadata::MetadataStore& metadata,
       if (decides) changes.push_back(delete_salvage(record));
       continue;
     }
+    if (decision == SalvageDecision::kDiscard &&
+        !state.records.list(metadata::kImmutableKind).empty())
+      return Error{ErrorCode::kConflict, "salvaged events may belong to an immutable index",
+                   "run `lynxdb cluster salvage restore`"};
     if (decides && record.decision != decision) {
       record.decision = decision;
       changes.push_back(put_salvage(record));

@@ -17,7 +17,7 @@ Rules configured_rules(const Wanted& wanted) {
     const Rules own = with_overrides(rules, wanted.definitions);
     all = longest(all.value_or(own), own);
   }
-  return all.value_or(Rules{});
+  return with_minimums(all.value_or(Rules{}), wanted.minimums);
 }
 
 void remove_needless_holds(History& history) {
@@ -55,6 +55,14 @@ std::chrono::seconds stored_period(const History& history) {
 }
 
 }  // namespace
+
+Rules with_minimums(Rules rules, const ByIndex<std::chrono::seconds>& minimums) {
+  if (minimums.empty()) return rules;
+  rules.by_index = longest(rules, {.all = std::chrono::seconds(1), .by_index = minimums}).by_index;
+  for (const auto& [pattern, period] : minimums)
+    rules.bytes_by_index = replace_matching(rules, pattern, {}).bytes_by_index;
+  return longest(rules, rules);
+}
 
 Rules with_stored(Rules configured, bool has_period, const History& history) {
   if (!has_period) configured.all = stored_period(history);

@@ -39,10 +39,14 @@ struct History {
 
 // What operators currently ask for.
 struct Wanted {
-  RulesByNode nodes{};     // Each node's configuration.
-  Rules definitions{};     // Only per-index entries.
-  bool is_paused = false;  // Until a restore is finished.
+  RulesByNode nodes{};                       // Each node's configuration.
+  Rules definitions{};                       // Only per-index entries.
+  bool is_paused = false;                    // Until a restore is finished.
+  ByIndex<std::chrono::seconds> minimums{};  // The periods of immutable indexes.
 };
+
+// `rules`, with at least these periods and without a size limit for the indexes that they match.
+Rules with_minimums(Rules rules, const ByIndex<std::chrono::seconds>& minimums);
 
 // A node's configured rules, completed so that what they leave out deletes nothing. Unless
 // `has_period`, the stored default period applies. A stored entry for an index stays while it keeps

@@ -51,6 +51,8 @@ class Events {
   }
   // Tells the client that the answer is not exact.
   virtual void warn(const std::string& /*text*/) {}
+  // Tells the audit log how many hits an answer has.
+  virtual void count_hits(std::uint64_t /*hits*/) {}
 };
 
 // Null where the batch has no such column.

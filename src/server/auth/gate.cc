@@ -101,6 +101,16 @@ bool is_dry_run_of(const Route& route, const Request& head) {
          head.query.get("dry_run") == "true";
 }
 
+// The routes that search. All that they read passes restricted_view().
+bool is_open_to_auditors(const Route& route) {
+  constexpr std::string_view kPrefixes[] = {
+      "/api/v1/query",     "/api/v1/tail",    "/api/v1/events/", "/api/v1/fields",
+      "/api/v1/histogram", "/api/v1/indexes", "/api/v1/sources", "/api/v1/language"};
+  return route.needs == auth::Permission::kQuery &&
+         std::ranges::any_of(kPrefixes,
+                             [&](auto prefix) { return route.pattern.starts_with(prefix); });
+}
+
 bool admits_nobody(const SignInSetup& setup, const auth::RoleSet& roles) {
   const bool has_sign_in = setup.provider != nullptr || !setup.config.proxy.user_header.empty();
   return has_sign_in && setup.rules.empty() && std::ranges::none_of(roles, [](const auto& entry) {
@@ -286,11 +296,14 @@ std::optional<Response> Gate::check_caller(Request& head, const Route& route, au
                             .client = head.client,
                             .user_agent = std::string(head.headers.get("User-Agent")),
                             .route = head.method_text + " " + route.pattern,
-                            .roles = roles_for(claim.key.get())},
+                            .roles = roles_for(claim.key.get()),
+                            .id = head.id,
+                            .claimed_user = std::string(head.headers.get("X-Grafana-User"))},
       authority_.audit());
   // First, so that another page does not even learn whether a key is valid.
   Result<> allowed = check_site(head.headers, claim.is_ambient, cors_origins_);
-  if (allowed && !claim.refusal) allowed = head.caller->rights().check(route.needs);
+  const bool audits = head.caller->only_audits() && is_open_to_auditors(route);
+  if (allowed && !claim.refusal && !audits) allowed = head.caller->rights().check(route.needs);
   const std::optional<ApiError> refusal = allowed ? claim.refusal : api_error(allowed.error());
   if (!refusal) return std::nullopt;
   ++refused_;
@@ -322,9 +335,18 @@ void Gate::audit(const Request& request, const Response& response) {
   if (!request.caller->is_audited()) return;
   auth::AuditRecord details{.fields = {}, .status = response.status};
   add_question(request, details);
-  details.fields.emplace_back("request_id", request.id);
+  const bool is_complete = response.stream == nullptr && response.status != 202;
+  if (is_complete) request.caller->count_bytes(response.body.size());
   request.caller->audit(std::move(details),
-                        request.method != Method::kGet && request.method != Method::kHead);
+                        request.method != Method::kGet && request.method != Method::kHead,
+                        is_complete);
+}
+
+void Gate::audit_result(const Request& request, const std::string& query_id) {
+  if (request.caller == nullptr || !request.caller->is_audited()) return;
+  auth::AuditRecord details{.fields = {{"query_id", query_id}}};
+  add_question(request, details);
+  request.caller->audit_result(std::move(details));
 }
 
 }  // namespace lynxdb::server

@@ -36,6 +36,8 @@ class Gate {
   std::function<bool()> watch(const Request& request);
   // Once a request that has a caller is answered.
   static void audit(const Request& request, const Response& response);
+  // When its stream or job has ended. Does nothing without a caller.
+  static void audit_result(const Request& request, const std::string& query_id = "");
 
   // For routes that are open to all, but not to other pages. Errors: kForbidden.
   Result<> check_own_site(const Request& request) const;

@@ -137,14 +137,15 @@ Result<Response> BackupApi::drop(const Request& request, const LiveStore& store)
 void BackupApi::add_routes(Router& router) {
   const auto add = [&](Method method, const std::string& path, Action action,
                        std::vector<std::string_view> parameters) {
+    const bool only_reads = path.starts_with("/snapshots/") || action == &BackupApi::verify;
     router.add({.method = method,
                 .pattern = "/api/v1" + path,
-                .needs = auth::Permission::kBackup,
+                .needs = only_reads ? auth::Permission::kBackup : auth::Permission::kRepair,
                 .handler = [this, action](const ExchangePtr& e) { submit(action, e); },
                 .body_bytes_max = action == &BackupApi::put_part ? backup::kChunkBytes : 0,
                 .cancellable = action == &BackupApi::verify,
                 .parameters = std::move(parameters),
-                .is_harmless = path.starts_with("/snapshots/") || action == &BackupApi::verify});
+                .is_harmless = only_reads});
   };
   add(Method::kPut, "/snapshots/{id}", &BackupApi::create_snapshot, {});
   add(Method::kPost, "/snapshots/{id}/renew", &BackupApi::renew_snapshot, {});

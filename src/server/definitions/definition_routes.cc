@@ -353,6 +353,7 @@ Result<catalog::Plan> DefinitionRoutes::change(const Request& request, catalog::
   edit.rights = rights_of_caller(request);
   if (!edit.dry_run) edit.log_end = parts_.log_end;
   edit.unflushed = parts_.unflushed;
+  edit.flush = parts_.flush;
   set_search_editor(request, edit);
   Result<> allowed;
   if (!edit.dry_run && !request.is_trusted)

@@ -37,6 +37,7 @@ class DefinitionRoutes {
     base::Log log;
     catalog::ReadLogEnd log_end{};
     catalog::ReadUnflushed unflushed{};
+    catalog::FlushEvents flush{};
   };
 
   DefinitionRoutes(Parts parts, const config::ServerConfig& config);

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "consensus/metadata/immutable.h"
 #include "data/event/json_writer.h"
 #include "platform/base/thread.h"
 #include "server/deletes/delete_json.h"
@@ -120,6 +121,8 @@ Response DeleteApi::create(queries::QueryContext& context, const Request& reques
     return error_response(Error{ErrorCode::kConflict, "this server has no segments to erase from"});
   const Result<metadata::StatePtr> state = service_.check_allowed();
   if (!state) return error_response(state.error());
+  if (const Result<> allowed = check_mutable((*state)->records, wanted->index); !allowed)
+    return error_response(allowed.error());
   const auto fixed = fix_delete_filter(context, *wanted, **state);
   if (const auto* refusal = std::get_if<ApiError>(&fixed)) return error_response(*refusal);
   const auto& filter = std::get<metadata::DeleteFilter>(fixed);

@@ -5,7 +5,9 @@
 #include <string_view>
 #include <utility>
 
+#include "consensus/metadata/immutable.h"
 #include "server/deletes/delete_views.h"
+#include "services/auth/audit_log.h"
 
 namespace lynxdb::server {
 namespace {
@@ -102,6 +104,8 @@ std::string delete_json(const metadata::State& state, const metadata::Delete& en
   if (is_done && !entry.is_undone && detail == DeleteDetail::kFull) {
     out.name("may_remain_in").begin_object();
     for (const auto& [place, description] : kPlacesBeyondErasure) out.member(place, description);
+    for (const std::string_view index : {auth::kAuditIndex, auth::kAlertsIndex})
+      if (is_immutable(state.records, index)) out.member(index, "its records, which are immutable");
     if (!metadata::view_records(state.records).empty())
       out.member("views",
                  "views that group by a list: buckets with expired events still count a deleted "

@@ -226,6 +226,7 @@ Result<std::string> preview_delete(queries::QueryContext& context,
   const auto samples = TRY(start_over_matches(context, filter, "head 5", {filter.index}));
   out.name("samples").begin_array();
   while (const std::optional<event::EventBatch> batch = TRY(samples->next())) {
+    context.count_returned(batch->rows());
     for (std::size_t row = 0; row < batch->rows(); ++row) {
       const event::EventBatch sample =
           queries::cut_values(batch->slice(row, 1), kDeleteSampleValueBytes);

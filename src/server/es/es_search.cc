@@ -57,6 +57,7 @@ class ContextEvents final : public elastic::Events {
   }
 
   void warn(const std::string& text) override { context_.note_estimate(text); }
+  void count_hits(std::uint64_t hits) override { context_.count_returned(hits); }
 
  private:
   static queries::TimeBounds bounds_of(const elastic::TimeRange& range) {

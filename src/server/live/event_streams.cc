@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "data/event/json_writer.h"
+#include "server/auth/gate.h"
 #include "server/http/websocket_messages.h"
+#include "services/auth/caller.h"
 #include "services/auth/tenant.h"
 #include "services/auth/token.h"
 
@@ -52,6 +54,7 @@ void EventStream::open() {
 Result<> EventStream::write(std::string events) {
   TRY(cancellation_.check());
   open();
+  if (request().caller != nullptr) request().caller->count_bytes(events.size());
   return body_->write(std::move(events));
 }
 
@@ -125,6 +128,7 @@ void EventStream::finish() {
     append_event("error", auth::redacted(std::move(data)), "", event);
     (void)body_->write(std::move(event));  // Else there is nobody to tell.
   }
+  if (is_open_) Gate::audit_result(request());
   is_finished_ = true;
   body_->finish();
 }

@@ -95,6 +95,7 @@ Result<std::string> log_lines_json(const LokiQuery& query, const logql::LogQuery
   std::string result;
   event::JsonWriter out(result);
   lines.streams().write(out);
+  query.context.count_returned(lines.streams().entries());
   return query.result_json("streams", result, categorizes_labels(query.request));
 }
 
@@ -140,6 +141,7 @@ Result<std::string> metric_json(const LokiQuery& query, const logql::Expr& expr,
     }
     write_loki_point(loki_cell(batch, event::kTime, row).as_int(),
                      loki_text(batch, query::kLogqlValue, row), out);
+    query.context.count_returned(1);
     TRY(check_loki_size(result.size()));
     TRY(query.context.answer_memory()->resize(2 * result.size()));
     return true;

@@ -21,6 +21,7 @@ struct IndexStatus {
   std::optional<std::int64_t> last_ns;
   std::string retention;  // When it has its own.
   std::uint64_t max_size_bytes = 0;
+  bool is_immutable = false;
 };
 
 // Segments that are complete here and not yet in the object store.

@@ -94,6 +94,7 @@ Result<std::vector<event::EventBatch>> recent_events_to_test(const PipelineTest&
   while (const std::optional<event::EventBatch> batch = TRY(running->next()))
     batches.push_back(event::compact(*batch));
   context.finished(*running);
+  for (const event::EventBatch& batch : batches) context.count_returned(batch.rows());
   return batches;
 }
 

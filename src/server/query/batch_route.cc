@@ -9,9 +9,11 @@
 
 #include "query/engine/parse_query.h"
 #include "query/spl2/traits.h"
+#include "server/auth/gate.h"
 #include "server/http/body_stream.h"
 #include "server/http/compression.h"
 #include "server/query/batch_request.h"
+#include "services/auth/caller.h"
 #include "services/dashboards/panel_result.h"
 
 namespace lynxdb::server {
@@ -90,6 +92,7 @@ class BatchRun {
   // False if the client is gone.
   bool send(std::string line) EXCLUDES(mutex_) {
     line += '\n';
+    if (context_.caller() != nullptr) context_.caller()->count_bytes(line.size());
     const base::MutexLock lock(mutex_);
     return stream_->write(gzip_ != nullptr ? gzip_->add(line) : std::move(line)).has_value();
   }
@@ -134,6 +137,7 @@ class BatchRun {
     const auto running = TRY(context_.start(queries::limited(context_, query, 0, limit), bounds));
     const queries::RowPage page = TRY(queries::read_page(
         *running, 0, limit, each.request.value_bytes_max, context_.answer_memory().get()));
+    context_.count_returned(page.rows);
     {
       const base::MutexLock lock(mutex_);
       context_.finished(*running);
@@ -170,6 +174,7 @@ Result<> run_batch(HttpQueries& service, queries::QueryContext& context, const B
   prepare_context(context, shared);
   TRY(context.view());
   BatchRun(service, context, batch, bounds).answer(exchange);
+  Gate::audit_result(exchange.request(), context.id());
   return {};
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "data/event/json_writer.h"
+#include "server/auth/gate.h"
 #include "server/lookups/query_writer.h"
 
 namespace lynxdb::server {
@@ -117,7 +118,8 @@ void HttpQueries::submit_job(const ExchangePtr& exchange, queries::Activity::Abo
     if (const ExchangePtr waiting = weak.lock())
       waiting->respond(error_response(refusal_error(refusal)));
   };
-  const auto run = [this, work = std::move(work)](queries::QueryContext& context) {
+  const auto run = [this, request = exchange->request(),
+                    work = std::move(work)](queries::QueryContext& context) {
     context.set_cache_use(query::CacheUse::kAtOnce);  // It is slow, so a second run gains most.
     if (const Result<> done = work(context); !done) {
       count_failure(done.error());
@@ -126,6 +128,7 @@ void HttpQueries::submit_job(const ExchangePtr& exchange, queries::Activity::Abo
         error.suggestion = "narrow the time range, or raise query.max_query_runtime";
       context.activity().fail({error.code, error.message, error.suggestion});
     }
+    Gate::audit_result(request, context.id());
     activities_.drop_expired();
   };
   if (const auto job = service_.admit({activity, exchange->request().caller, {}, refuse, run}))

@@ -55,6 +55,7 @@ Result<Response> show_event(queries::QueryContext& context, const Request& reque
   event = queries::cut_values(std::move(event), bytes_max);
   std::string json = TRY(queries::rows_json({&event, 1}));
   json.pop_back();
+  context.count_returned(1);
   return data_response(json, context.meta_json({}));
 }
 

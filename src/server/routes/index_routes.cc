@@ -74,7 +74,8 @@ Result<Response> change_index(Api& api, IndexVerb verb, const Request& request) 
     return Error{ErrorCode::kNotFound, "this server does not manage indexes"};
   const std::vector<metadata::SegmentEntry> unflushed = unflushed_entries(api.store.status());
   indexes::ChangeRequest change{.pattern = std::string(request.path_parameters.get("name")),
-                                .unflushed = unflushed};
+                                .unflushed = unflushed,
+                                .flush = api.flush};
   // An empty name must not come to mean all indexes.
   if (request.path_parameters.find("name") != nullptr)
     TRY(retention::check_index_pattern(change.pattern));
@@ -89,6 +90,7 @@ Result<Response> change_index(Api& api, IndexVerb verb, const Request& request) 
   event::JsonWriter out(text);
   out.begin_object().member("dry_run", change.is_dry_run);
   out.member("destructive", outcome.is_destructive);
+  if (outcome.is_irreversible) out.member("irreversible", true);
   out.member("effective_at", indexes::time_text(outcome.effective_ns));
   write_losses(out, "deletions", outcome.deletions);
   write_losses(out, "restored", outcome.restored);
@@ -160,8 +162,9 @@ void write_retention(event::JsonWriter& out, const Api& api, const StoreStatus& 
   if (!losses.empty()) write_losses(out, "pending", losses);
   write_lowerings(out, snapshot.history, losses);
   std::vector<std::string> warnings = api.retention->warnings();
-  for (std::string& warning :
-       plan_expiry(snapshot.visible->segments, policy->enforced, snapshot.trusted_ns).warnings)
+  for (std::string& warning : plan_expiry(snapshot.visible->segments, policy->enforced,
+                                          snapshot.trusted_ns, snapshot.state->records)
+                                  .warnings)
     warnings.push_back(std::move(warning));
   if (!warnings.empty()) out.name("warnings").strings(warnings);
   if (!snapshot.history.holds.empty())

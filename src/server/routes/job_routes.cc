@@ -6,6 +6,7 @@
 
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
+#include "platform/base/json.h"
 #include "server/auth/gate.h"
 #include "server/live/event_streams.h"
 #include "server/routes/list_response.h"
@@ -25,6 +26,13 @@ std::map<std::string, std::string> members_of(const std::string& activity) {
   if (auto read = event::read_json_object(activity, event::RepeatedMember::kLastWins))
     for (event::JsonMember& member : *read) members[member.name] = std::move(member.json);
   return members;
+}
+
+void count_job_rows(const Request& request, std::string_view job) {
+  if (request.caller == nullptr) return;
+  const base::Json json(job);
+  const base::Json shown = json[json["results"].has_value() ? "results" : "partial_results"];
+  request.caller->count_rows(shown["events"].items().size() + shown["rows"].items().size());
 }
 
 Result<std::string> wanted_status(const Request& request) {
@@ -118,6 +126,7 @@ Response answer_inquiry(Api& api, JobRoute route, const Request& request) {
   }
   const auto found = find_activity(api, route, request);
   const auto* json = std::get_if<std::string>(&found);
+  if (json != nullptr) count_job_rows(request, *json);
   return json != nullptr ? data_response(*json) : error_response(std::get<ApiError>(found));
 }
 
@@ -134,6 +143,8 @@ Result<> follow_job(Api& api, EventStream& stream) {
     }
     auto job = members_of(std::get<std::string>(found));
     TRY(stream.send("progress", job["progress"]));
+    if (job["status"] == "\"complete\"" || job["partial_results"] != shown)
+      count_job_rows(stream.request(), std::get<std::string>(found));
     if (job["status"] == "\"complete\"")
       return stream.send("complete", job.contains("results") ? job["results"] : "{}");
     if (job["status"] == "\"failed\"") return stream.send("failed", job["error"]);

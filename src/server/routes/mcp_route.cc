@@ -38,6 +38,7 @@ class McpBackend final : public mcp::Backend {
     const queries::RowPage page = TRY(queries::read_page(*running, 0, limit, search.value_bytes_max,
                                                          context_.answer_memory().get()));
     context_.finished(*running);
+    context_.count_returned(page.rows);
     mcp::Rows rows{{}, page.has_more, page.total, queries::all_hints(*parsed, *running)};
     TRY(queries::for_each_unpacked(page.batches, [&](const event::EventBatch& batch) {
       rows.batches.push_back(batch);

@@ -4,12 +4,14 @@
 #include <variant>
 
 #include "data/event/json_writer.h"
+#include "data/input/exact_format.h"
 #include "query/engine/parse_query.h"
 #include "query/output/formula_guard.h"
 #include "query/output/local_times.h"
 #include "query/output/output_buffer.h"
 #include "query/output/writer.h"
 #include "query/spl2/traits.h"
+#include "server/auth/gate.h"
 #include "server/exact/exact_export.h"
 #include "server/http/body_stream.h"
 #include "server/http/compression.h"
@@ -94,6 +96,7 @@ Result<Response> run_query(Api& api, queries::QueryContext& context, const Query
       TRY(queries::read_page(*running, request.offset, limit, request.value_bytes_max,
                              context.answer_memory().get(), nullptr, is_table));
   context.finished(*running);
+  context.count_returned(page.rows);
   std::vector<std::string> hints = queries::all_hints(*query, *running, page.hints);
   if (request.format == queries::ResultFormat::kJson) {
     std::string data = TRY(queries::page_json(
@@ -140,6 +143,7 @@ Result<> run_query_job(Api& api, queries::QueryContext& context, const QueryRequ
                                context.answer_memory().get(), grew));
     const bool is_full = type == query::ResultType::kEvents && page.has_more && page.rows == limit;
     rows_shown = page.rows;
+    if (!is_partial) context.count_returned(page.rows);
     if (is_partial && type == query::ResultType::kEvents) {
       page.total.reset();
       page.has_more = true;
@@ -186,10 +190,12 @@ void query(Api& api, const ExchangePtr& exchange) {
 // Hands rows to a client, packed when it asked for that.
 class StreamSink final : public output::ByteSink {
  public:
-  StreamSink(BodyStream& stream, bool packs) : stream_(stream) {
+  StreamSink(BodyStream& stream, bool packs, const auth::Caller* caller)
+      : stream_(stream), caller_(caller) {
     if (packs) gzip_ = std::make_unique<GzipStream>();
   }
   Result<> write(std::string_view bytes) override {
+    if (caller_ != nullptr) caller_->count_bytes(bytes.size());
     return stream_.write(gzip_ == nullptr ? std::string(bytes) : gzip_->add(bytes));
   }
   Result<> commit() override {
@@ -200,19 +206,26 @@ class StreamSink final : public output::ByteSink {
 
  private:
   BodyStream& stream_;
+  const auth::Caller* const caller_;
   std::unique_ptr<GzipStream> gzip_;
 };
 
-Result<std::uint64_t> write_rows(query::RunningQuery& running, const QueryRequest& request,
-                                 output::OutputBuffer& out) {
+Result<std::uint64_t> write_rows(const queries::QueryContext& context, query::RunningQuery& running,
+                                 const QueryRequest& request, output::OutputBuffer& out) {
   std::optional<event::TimeZone> zone;
-  if (request.has_local_times) zone = TRY(event::TimeZone::named(request.zone));
+  if (request.has_local_times && !request.exact) zone = TRY(event::TimeZone::named(request.zone));
   const std::unique_ptr<output::Writer> writer = output::make_ndjson_writer(out);
   std::uint64_t rows = 0;
   while (const std::optional<event::EventBatch> batch = TRY(running.next())) {
     rows += batch->rows();
-    const event::EventBatch cut = queries::cut_values(*batch, request.value_bytes_max);
-    TRY(writer->write(zone ? output::with_local_times(cut, *zone) : cut));
+    context.count_returned(batch->rows());
+    if (std::string lines; request.exact) {
+      TRY(input::write_exact_lines(*batch, lines));
+      out.append(lines);
+    } else {
+      const event::EventBatch cut = queries::cut_values(*batch, request.value_bytes_max);
+      TRY(writer->write(zone ? output::with_local_times(cut, *zone) : cut));
+    }
     TRY(out.flush());  // The next batch may be long in coming.
   }
   return rows;
@@ -255,10 +268,10 @@ void feed(Api& api, queries::QueryContext& context, const ExchangePtr& exchange,
   response.stream = stream;
   exchange->respond(std::move(response));
   context.activity().on_cancel([stream] { stream->close(); });  // Its client may not be reading.
-  StreamSink sink(*stream, packs);
+  StreamSink sink(*stream, packs, context.caller());
+  context.count_returned(0);
   output::OutputBuffer out(sink);
-  const Result<std::uint64_t> rows =
-      request.exact ? write_exact_events(running, out) : write_rows(running, request, out);
+  const Result<std::uint64_t> rows = write_rows(context, running, request, out);
   context.finished(running);
   if (context.cancelled()) {
     api.query.count_failure(Error{ErrorCode::kCancelled, "the client disconnected"});
@@ -321,6 +334,7 @@ void stream(Api& api, const ExchangePtr& exchange) {
             context.start(*shown, *bounds, request.exact ? with_attached_names(context) : nullptr);
         if (!running.has_value()) return exchange->respond(api.query.failure(running.error()));
         feed(api, context, exchange, query, **running, request);
+        Gate::audit_result(exchange->request(), context.id());
       },
       request->text);
 }

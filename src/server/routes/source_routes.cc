@@ -95,6 +95,7 @@ std::string index_json(const IndexStatus& index, const std::string& retention, b
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("name", index.name);
+  if (index.is_immutable) out.member("immutable", true);
   if (!with_figures) {
     out.member("retention", retention).end_object();
     return text;

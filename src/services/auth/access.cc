@@ -75,7 +75,8 @@ bool Visibility::sees_results(std::string_view reads) const {
 std::optional<std::size_t> Visibility::rank(std::string_view audience, bool is_shared) const {
   const auto own = std::ranges::find(audiences, audience);
   if (own != audiences.end()) return static_cast<std::size_t>(own - audiences.begin());
-  if (!is_shared || (!audience.empty() && !takes_from_teams)) return std::nullopt;
+  if (!is_shared || audiences.empty() || (!audience.empty() && !takes_from_teams))
+    return std::nullopt;
   return audiences.size() + (audience.empty() ? 0 : 1);
 }
 
@@ -103,6 +104,7 @@ Access::Access(const Caller* caller) {
     join("", {});
     return;
   }
+  if (caller->only_audits()) return;
   join_audiences();
   if (caller->rule_audience().empty()) return;
   join(caller->rule_audience(), {});

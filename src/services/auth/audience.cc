@@ -39,7 +39,7 @@ Viewer viewer_of(const Caller* caller) {
   if (caller == nullptr) return {.sees_all = true};
   const metadata::ApiKey* key = caller->key();
   if (key == nullptr) return {};
-  return {.sees_all = caller->rights().check(Permission::kAudit).has_value(), .key_id = key->id};
+  return {.sees_all = caller->rights().check(Permission::kSessions).has_value(), .key_id = key->id};
 }
 
 }  // namespace lynxdb::auth

@@ -140,7 +140,7 @@ Result<> Caller::check_read(std::string_view index) const {
   if (index == kAuditIndex) {
     if (key() == nullptr)
       return refuse({ErrorCode::kForbidden, "the audit log cannot be read without a key",
-                     "use a key with the scope admin"},
+                     "use a key with the scope admin, or a role with `can: [audit]`"},
                     true);
     const Result<> allowed = rights_.check(Permission::kAudit);
     return allowed ? allowed : refuse(allowed.error(), true);

@@ -43,8 +43,12 @@ std::optional<Ability> ability_for(Permission permission) {
   }
 }
 
-bool is_monitoring(Permission permission) {
-  return permission == Permission::kMonitor || permission == Permission::kMetrics;
+// For the others: what an unrestricted role needs, unless it has kAdmin.
+Ability server_ability_for(Permission permission) {
+  if (permission == Permission::kAudit) return Ability::kAudit;
+  if (permission == Permission::kBackup) return Ability::kBackup;
+  const bool monitors = permission == Permission::kMonitor || permission == Permission::kMetrics;
+  return monitors ? Ability::kRead : Ability::kAdmin;
 }
 
 // The grant of a scope is left out: scope_allows() draws finer lines than abilities do.
@@ -52,7 +56,7 @@ bool role_allows(const Role& role, Permission permission) {
   if (role.name.empty() || permission == Permission::kKeys) return false;
   if (const std::optional<Ability> ability = ability_for(permission)) return role.can(*ability);
   return role.is_unrestricted() &&
-         role.can(is_monitoring(permission) ? Ability::kRead : Ability::kAdmin);
+         (role.can(server_ability_for(permission)) || role.can(Ability::kAdmin));
 }
 
 std::string role_remedy(Permission permission) {
@@ -60,7 +64,7 @@ std::string role_remedy(Permission permission) {
     return fmt::format("it needs a role with `can: [{}]`",
                        kAbilityNames[static_cast<std::size_t>(*ability)]);
   return fmt::format("it needs a role with `can: [{}]` and no indexes, where or hide",
-                     is_monitoring(permission) ? "read" : "admin");
+                     kAbilityNames[static_cast<std::size_t>(server_ability_for(permission))]);
 }
 
 // The team's prefix keeps a delegate from taking over a name that other keys or stored definitions

@@ -227,7 +227,7 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
     const Proposal proposal{
         state, after, config, now_ns, request.log_end, request.audience, request.editor, undropped};
     const Effects effects = TRY(kind->name == kIndexKind.name && request.unflushed
-                                    ? Result<Effects>(preview_index(proposal, request.unflushed()))
+                                    ? preview_index(proposal, request.unflushed(), request.flush)
                                     : kind->preview(proposal));
     plan.notes.insert(plan.notes.end(), effects.notes.begin(), effects.notes.end());
     plan.warnings.insert(plan.warnings.end(), effects.warnings.begin(), effects.warnings.end());

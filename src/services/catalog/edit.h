@@ -9,6 +9,7 @@
 
 #include "consensus/metadata/metadata_store.h"
 #include "services/catalog/definition.h"
+#include "services/catalog/kinds/index.h"
 
 namespace lynxdb::spl2 {
 struct Command;
@@ -62,6 +63,7 @@ struct Edit {
   std::function<bool(const Plan&)> precondition{};
   ReadLogEnd log_end{};  // For Proposal.
   ReadUnflushed unflushed{};
+  FlushEvents flush{};
   // For Kind::is_open_to(), which must hold before and after each change.
   const auth::Rights* rights = nullptr;
   // Asked while the change is checked. Once its commit has begun, it runs to its end.

@@ -118,7 +118,7 @@ TEST(Kinds, AnIndexPreviewCountsUnflushedEventsByAgeButNotBySize) {
   const auto last_note = [&](const std::string& limit) {
     const metadata::Records after = records_of({"index: web\n" + limit});
     const std::int64_t now_ns = std::chrono::nanoseconds(std::chrono::days(40)).count();
-    return preview_index({state, after, config, now_ns}, {&unflushed, 1}).notes.back();
+    return preview_index({state, after, config, now_ns}, {&unflushed, 1})->notes.back();
   };
   EXPECT_EQ(last_note("retention: 7d"),
             "12 events of the index web will then be deleted (retention)");

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/safety_records.h"
 #include "consensus/metadata/views.h"
 #include "platform/base/random_id.h"
@@ -90,11 +91,19 @@ Result<metadata::Delete> DeleteService::add(Request request) {
           : parts_.now().latest_ns() + std::chrono::nanoseconds(metadata::kDeleteUndoTime).count();
   entry.is_immediate = request.is_immediate;
   entry.is_uncounted = !request.matched_events;
-  auto stored = change_records(parts_.metadata, {put_delete(entry)});
-  if (stored) return entry;
-  Error error = std::move(stored).error();
-  error.suggestion = "check with `lynxdb deletes` whether " + entry.id + " was recorded";
-  return error;
+  while (true) {
+    const metadata::Records records = parts_.metadata.state()->records;
+    TRY(check_mutable(records, entry.filter.index));
+    const metadata::RecordChange guard = put_immutable_guard(records);
+    auto stored = change_records(parts_.metadata, {put_delete(entry), guard});
+    if (stored) return entry;
+    const bool was_overtaken =
+        stored.error().code == ErrorCode::kConflict && catch_up() &&
+        put_immutable_guard(parts_.metadata.state()->records).expected != guard.expected;
+    if (was_overtaken) continue;
+    stored.error().suggestion = "check with `lynxdb deletes` whether " + entry.id + " was recorded";
+    return std::move(stored).error();
+  }
 }
 
 Result<> DeleteService::set_matched_events(const std::string& id, std::uint64_t count) {

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/local_metadata.h"
 #include "consensus/metadata/testing.h"
 #include "platform/io/fault_file.h"
@@ -124,6 +125,13 @@ TEST_F(DeleteServiceTest, LimitsThePendingDeletes) {
   for (std::size_t i = 0; i < metadata::kPendingDeletesMax; ++i)
     ASSERT_TRUE(a_.check_allowed() && add());
   EXPECT_EQ(a_.check_allowed().error().code, ErrorCode::kConflict);
+}
+
+TEST_F(DeleteServiceTest, RefusesAnImmutableIndex) {
+  const metadata::Record mark{.kind = std::string(metadata::kImmutableKind), .name = "w*"};
+  ASSERT_TRUE(change_records(*metadata_, {{.record = mark}}));
+  EXPECT_EQ(add().error().message, "the index 'web' is immutable");
+  EXPECT_TRUE(a_.list().value().empty());
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "consensus/metadata/immutable.h"
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
 #include "services/auth/audit_log.h"
@@ -136,6 +137,7 @@ Result<ErasedValues> erased_labels(const EraserParts& parts, const metadata::Del
 Result<bool> has_own_records_with(const EraserParts& parts, const ErasedValues& values) {
   const metadata::StatePtr state = parts.metadata.state();
   for (const std::string_view index : kOwnIndexes) {
+    if (is_immutable(state->records, index)) continue;
     RecordSelector records(*state, index);
     const std::vector<bool> is_affected =
         TRY(parts.store.erasure().find_affected(records.segments(*state), records.match(values)));
@@ -152,7 +154,9 @@ Result<> redact_own_records(const EraserParts& parts, const ErasedValues& values
   for (const std::string_view index : kOwnIndexes) {
     for (metadata::SegmentId next;;) {
       const metadata::StatePtr state = parts.metadata.state();
-      if (!state->segments.indexes().contains(std::string(index))) break;
+      if (!state->segments.indexes().contains(std::string(index)) ||
+          is_immutable(state->records, index))
+        break;
       RecordSelector records(*state, index);
       const std::vector<metadata::SegmentPtr> segments = records.segments(*state, next);
       const storage::MatchRows match = records.match(values);

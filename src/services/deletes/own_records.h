@@ -1,5 +1,5 @@
 // Redacts erased values in the indexes that the server writes itself, `_audit` and `_alerts`. Their
-// records stay, and so does who did what and when.
+// records stay, and so does who did what and when. An immutable index is left as it is.
 #pragma once
 
 #include "services/deletes/erased_values.h"

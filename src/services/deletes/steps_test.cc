@@ -8,6 +8,7 @@
 #include <functional>
 #include <utility>
 
+#include "consensus/metadata/immutable.h"
 #include "platform/base/sanitized_testing.h"
 #include "platform/base/stop_scope.h"
 #include "query/scan/stored_testing.h"
@@ -455,6 +456,20 @@ TEST(DeleteSteps, RedactTheServersOwnRecordsAndKeepThem) {
                            R"({\"id\":\"[deleted]\"})", R"({\"id\":\"bob\"})"})
     EXPECT_THAT(node.files_with(kept), ::testing::Contains(HasSubstr("segments/"))) << kept;
   EXPECT_THAT(node.ids(), ElementsAre("_alerts", "_alerts", "_audit", "_audit", "bob"));
+}
+
+TEST(DeleteSteps, LeaveAnImmutableAuditLogAsItIs) {
+  ErasingNode node;
+  node.commit({.record = {.kind = std::string(metadata::kImmutableKind), .name = "_audit"}});
+  const std::string line = R"({"key":"root","query":"search hunter2"})";
+  event::EventBatch batch = storage::testing::events({"record"}, testing::kNow, "_audit");
+  batch.set(event::kRaw, event::Column::constant(event::Value::string(line), 1));
+  node.store->append_and_wait(storage::testing::request(batch)).value();
+  node.flush({"ann hunter2", "bob"});
+  node.request_delete(node.filter_for());
+  ASSERT_TRUE(node.run_until(Phase::kDone));
+  EXPECT_THAT(node.files_with(line), ::testing::Contains(HasSubstr("segments/")));
+  EXPECT_THAT(node.files_with("ann "), IsEmpty());
 }
 
 struct NodeWithAlert : ErasingNode {

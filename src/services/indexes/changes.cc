@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "consensus/metadata/immutable.h"
 #include "data/event/value.h"
 #include "services/auth/audit_log.h"
 #include "services/catalog/kinds/index.h"
@@ -43,10 +44,11 @@ Outcome compare_rules(const Snapshot& snapshot, Unflushed unflushed, const reten
                       const retention::Rules& after, std::int64_t at_ns) {
   if (covers(after, before)) return {.effective_ns = snapshot.now_ns};
   const metadata::Segments& segments = snapshot.visible->segments;
-  return {.deletions = forecast_losses(segments, unflushed, before, after, at_ns),
+  return {.deletions =
+              forecast_losses(segments, unflushed, before, after, at_ns, snapshot.state->records),
           .is_destructive = true,
           .effective_ns = at_ns,
-          .warnings = plan_expiry(segments, after, at_ns).warnings};
+          .warnings = plan_expiry(segments, after, at_ns, snapshot.state->records).warnings};
 }
 
 // Whether the index has since received events that are as old as the dropped ones.
@@ -86,7 +88,8 @@ Result<metadata::RecordChange> edit_definition(const metadata::Records& records,
   catalog::Node before;
   if (stored != nullptr) before = TRY(catalog::parse_document(stored->body));
   std::string lines;
-  for (const char* key : {"retention", "max_size", "ingest_rate", "daily_bytes", "over_limit"}) {
+  for (const char* key :
+       {"retention", "max_size", "immutable", "ingest_rate", "daily_bytes", "over_limit"}) {
     const catalog::Node* value = settings.find(key) ? settings.find(key) : before.find(key);
     if (value != nullptr && value->type != catalog::Node::Type::kNull && value->text != "default")
       lines += yaml_line(key, TRY(value->scalar()));
@@ -127,16 +130,18 @@ void finalize_drops(Snapshot& snapshot, std::string_view pattern, Outcome& outco
   }
 }
 
-void accept_clock(Snapshot& snapshot, Unflushed unflushed, Outcome& outcome) {
+Result<> accept_clock(Snapshot& snapshot, Unflushed unflushed, Outcome& outcome) {
   outcome.is_destructive = true;
   outcome.warnings.push_back("this accepts the clock's time, " + time_text(snapshot.now_ns) +
                              ", in place of " + time_text(snapshot.time.trusted_ns) +
                              "; deletes that are due by then can no longer be undone");
   for (metadata::Loss& loss : held_losses(snapshot, unflushed)) {
+    TRY(metadata::check_mutable(snapshot.state->records, loss.index));
     loss.at_ns = snapshot.now_ns;
     outcome.deletions.push_back(std::move(loss));
   }
   snapshot.set_time({.trusted_ns = snapshot.now_ns});
+  return {};
 }
 
 bool is_droppable(std::string_view pattern, std::string_view index) {
@@ -166,7 +171,11 @@ Result<Outcome> add_drops(Snapshot& snapshot, const ChangeRequest& request) {
     const metadata::Loss none{events.index, metadata::kByDrop, outcome.effective_ns};
     losses.try_emplace(events.index, none).first->second.add(events);
   }
-  for (auto& [name, loss] : losses) outcome.deletions.push_back(std::move(loss));
+  for (auto& [name, loss] : losses) {
+    TRY(metadata::check_mutable(snapshot.state->records, name));
+    outcome.deletions.push_back(std::move(loss));
+  }
+  snapshot.definitions.push_back(metadata::put_immutable_guard(snapshot.state->records));
   if (outcome.deletions.empty())
     return Error{ErrorCode::kNotFound, "no index matches '" + request.pattern + "'",
                  "list them with `lynxdb indexes`"};
@@ -191,15 +200,21 @@ Result<Outcome> set_limits(RetentionManager& manager, const ChangeRequest& reque
                            std::string_view settings) {
   TRY(retention::check_index_pattern(request.pattern));
   const catalog::Node given = TRY(catalog::parse_document(settings));
-  TRY(given.allow_keys(
-      {"retention", "max_size", "group_by", "ingest_rate", "daily_bytes", "over_limit"}));
+  TRY(given.allow_keys({"retention", "max_size", "immutable", "group_by", "ingest_rate",
+                        "daily_bytes", "over_limit"}));
   if (given.children.empty()) return given.error("give `retention`, `max_size` or `group_by`");
   return run_edit(manager, request, [&](Snapshot& snapshot) -> Result<Outcome> {
     const metadata::Records& records = snapshot.state->records;
     const retention::Policy before = snapshot.policy();
     std::vector<std::string> warnings;
     snapshot.definitions.push_back(TRY(edit_definition(records, request.pattern, given, warnings)));
-    snapshot.wanted.definitions = catalog::index_rules(TRY(records.with(snapshot.definitions)));
+    const metadata::Records changed = TRY(records.with(snapshot.definitions));
+    const catalog::Effects promise =
+        TRY(catalog::plan_immutability(*snapshot.state, changed, request.flush));
+    std::ranges::copy(promise.records, std::back_inserter(snapshot.definitions));
+    std::ranges::copy(promise.notes, std::back_inserter(warnings));
+    snapshot.wanted.definitions = catalog::index_rules(changed);
+    snapshot.wanted.minimums = catalog::immutable_periods(changed);
     snapshot.advance();
     if (request.skips_grace)
       snapshot.history = retention::skip_grace(std::move(snapshot.history), request.pattern);
@@ -215,6 +230,7 @@ Result<Outcome> set_limits(RetentionManager& manager, const ChangeRequest& reque
                             before.configured, after.configured, snapshot.grace_end_ns),
                         std::back_inserter(warnings));
     outcome.warnings.insert(outcome.warnings.begin(), warnings.begin(), warnings.end());
+    outcome.is_irreversible = promise.is_destructive;
     return outcome;
   });
 }
@@ -273,8 +289,8 @@ Result<Outcome> undrop(RetentionManager& manager, const ChangeRequest& request) 
                    "its grace period may be over; see `lynxdb indexes pending`"};
     // The restored segments count towards size limits again.
     const retention::Rules rules = snapshot.policy().enforced;
-    outcome.deletions =
-        forecast_losses(restored, {}, {rules.all, rules.by_index}, rules, snapshot.now_ns);
+    outcome.deletions = forecast_losses(restored, {}, {rules.all, rules.by_index}, rules,
+                                        snapshot.now_ns, snapshot.state->records);
     outcome.is_destructive = !outcome.deletions.empty() || !outcome.warnings.empty();
     return outcome;
   });
@@ -290,7 +306,7 @@ Result<Outcome> skip_grace(RetentionManager& manager, const ChangeRequest& reque
     Outcome outcome = compare_rules(snapshot, request.unflushed, before,
                                     policy_of(history, snapshot.wanted).enforced, snapshot.now_ns);
     if (request.pattern.empty() && snapshot.time.has_jump())
-      accept_clock(snapshot, request.unflushed, outcome);
+      TRY(accept_clock(snapshot, request.unflushed, outcome));
     snapshot.history = std::move(history);
     finalize_drops(snapshot, request.pattern, outcome);
     if (std::string text = disagreement_text(snapshot.wanted); !text.empty())

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "services/catalog/kinds/index.h"
 #include "services/indexes/retention_manager.h"
 
 namespace lynxdb::indexes {
@@ -14,6 +15,7 @@ struct ChangeRequest {
   bool is_dry_run = false;
   bool skips_grace = false;
   Unflushed unflushed{};  // Only counted.
+  catalog::FlushEvents flush{};
 };
 
 struct Outcome {
@@ -22,9 +24,10 @@ struct Outcome {
   bool is_destructive = false;  // Even if no event that is stored now is affected.
   std::int64_t effective_ns = 0;
   std::vector<std::string> warnings{};
+  bool is_irreversible = false;  // It makes events immutable, or keeps them so for longer.
 };
 
-// `settings` is YAML or JSON with `retention`, `max_size` or both. A missing one stays as it is,
+// `settings` is YAML or JSON with the keys of an index definition. A missing one stays as it is,
 // and null or "default" removes it.
 Result<Outcome> set_limits(RetentionManager& manager, const ChangeRequest& request,
                            std::string_view settings);

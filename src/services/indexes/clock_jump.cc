@@ -96,8 +96,8 @@ Losses held_losses(const Snapshot& snapshot, Unflushed unflushed) {
   };
   lengthen(held.all);
   for (auto& [index, period] : held.by_index) lengthen(period);
-  Losses losses =
-      forecast_losses(snapshot.visible->segments, unflushed, held, by_clock, snapshot.now_ns);
+  Losses losses = forecast_losses(snapshot.visible->segments, unflushed, held, by_clock,
+                                  snapshot.now_ns, snapshot.state->records);
   for (metadata::Loss& loss : losses) loss.at_ns = jump_accepted_at_ns(snapshot);
   return losses;
 }

@@ -92,8 +92,10 @@ metadata::StatePtr RetentionManager::refresh() {
                                  records.revision(metadata::kDropsKind),
                                  state->nodes.size(),
                                  state->next_node_id.value()};
-  if (derived_.key.empty() || derived_.key.front() != key.front())
+  if (derived_.key.empty() || derived_.key.front() != key.front()) {
     derived_.wanted.definitions = catalog::index_rules(records);
+    derived_.wanted.minimums = catalog::immutable_periods(records);
+  }
   if (!derived_version_ || key != derived_.key) derive(*state);
   derived_.key = std::move(key);
   derived_version_ = state->version;

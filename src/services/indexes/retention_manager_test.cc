@@ -2,12 +2,14 @@
 // limits delete those that arrived first.
 #include "services/indexes/retention_manager.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <random>
 #include <set>
 
 #include "consensus/metadata/deletes.h"
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/snapshot_pins.h"
 #include "services/indexes/changes.h"
 
@@ -386,6 +388,156 @@ TEST_F(RetentionManagerTest, AStoreWithoutRecordedRulesKeepsEverythingUntilTheyA
   clock_.advance(25h);
   manager_->record();
   EXPECT_EQ(rules_text(manager_->policy()->enforced), "0");
+}
+
+class ImmutableIndexTest : public RetentionManagerTest {
+ protected:
+  ImmutableIndexTest() {
+    EXPECT_TRUE(metadata_.propose(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel}));
+    restart("7d", true);
+  }
+
+  // "ok", or why not.
+  std::string set(const std::string& pattern, std::string_view settings) {
+    return said(set_limits(*manager_, {.pattern = pattern, .skips_grace = true, .flush = flush_},
+                           settings));
+  }
+  std::string lock(const std::string& pattern) {
+    return set(pattern, "{retention: 30d, immutable: true}");
+  }
+  static std::string said(const Result<Outcome>& outcome) {
+    return outcome ? "ok" : outcome.error().message;
+  }
+  static auto has(const char* text) { return ::testing::HasSubstr(text); }
+  std::set<std::string> expired_indexes() {
+    const metadata::StatePtr state = metadata_.state();
+    std::set<std::string> names;
+    for (const auto& group : plan_expiry(state->segments, manager_->policy()->enforced,
+                                         clock_.wall_ns(), state->records)
+                                 .expired)
+      names.insert(group.segments.front()->index);
+    return names;
+  }
+  metadata::ChangeRecords new_delete(const std::string& index) const {
+    return {
+        {metadata::put_delete({.id = "del_1", .filter = {.index = index, .text = "| search *"}}),
+         put_immutable_guard(metadata_.state()->records)}};
+  }
+
+  catalog::FlushEvents flush_;
+};
+
+TEST_F(RetentionManagerTest, NothingIsImmutableWhileOlderNodesMayRun) {
+  restart("7d", true);
+  const auto outcome =
+      set_limits(*manager_, {.pattern = "pay"}, "{retention: 30d, immutable: true}");
+  EXPECT_THAT(outcome.error().message, ::testing::HasSubstr("feature level 11"));
+}
+
+TEST_F(ImmutableIndexTest, RefusesEveryChangeThatKeepsLess) {
+  EXPECT_THAT(set("pay-*", "immutable: true"), has("retention of its own"));
+  ASSERT_EQ(lock("pay-*"), "ok");
+  ASSERT_EQ(set("pay-eu", "retention: 90d"), "ok");
+  flush_event("pay-eu");
+  flush_event("pay-us");
+  const std::pair<const char*, const char*> changes[] = {
+      {"pay-*", "retention: 29d"},
+      {"pay-*", "immutable: false"},
+      {"pay-*", "{immutable: default, retention: default}"},
+      {"pay-*", "max_size: 1gb"},
+      {"pay-eu", "retention: 89d"},
+      {"pay-eu", "retention: default"},
+      {"pay-u*", "retention: 1d"},
+      {"pay-us", "max_size: 1gb"},
+      {"pay-us", "immutable: false"},
+      {"pay-new", "retention: 1d"}};
+  for (const auto& [pattern, settings] : changes)
+    EXPECT_THAT(set(pattern, settings), has("is immutable")) << pattern << " " << settings;
+  for (const char* pattern : {"pay-us", "pay-*", "*"})
+    EXPECT_THAT(said(drop(*manager_, {.pattern = pattern})), has("is immutable")) << pattern;
+  EXPECT_EQ(visible(), (Ids{1, 2}));
+  EXPECT_EQ(set("pay-*", "retention: 60d"), "ok");
+  EXPECT_EQ(set("pay-us", "daily_bytes: 1gb"), "ok");
+}
+
+TEST_F(ImmutableIndexTest, OutlastsOtherLimitsAndExpiresOnTime) {
+  ASSERT_EQ(lock("pay-*"), "ok");
+  for (int i = 0; i < 3; ++i)
+    for (const char* index : {"pay-eu", "web"}) flush_event(index, kStartNs, 100);
+  ASSERT_EQ(set("p*", "{retention: 1s, max_size: 1}"), "ok");
+  restart("1h, of pay-eu 1h, size 1, size of pay-eu 1");
+  ASSERT_TRUE(skip_grace(*manager_, {}));
+  EXPECT_EQ(expired_indexes(), std::set<std::string>{"web"});
+  enforced_after(719h);
+  EXPECT_EQ(expired_indexes(), std::set<std::string>{"web"});
+  enforced_after(2h);
+  EXPECT_EQ(expired_indexes(), (std::set<std::string>{"pay-eu", "web"}));
+  ASSERT_TRUE(
+      metadata_.propose(metadata::DropSegments{{SegmentId(1), SegmentId(3), SegmentId(5)}}));
+  EXPECT_EQ(set("pay-*", "immutable: false"), "ok");
+  EXPECT_FALSE(is_immutable(metadata_.state()->records, "pay-eu"));
+}
+
+TEST_F(ImmutableIndexTest, CountsEventsThatAreNotFlushedYet) {
+  ASSERT_EQ(lock("pay"), "ok");
+  flush_ = [](auto) -> Result<metadata::StatePtr> {
+    return Error{ErrorCode::kUnavailable, "no quorum"};
+  };
+  EXPECT_EQ(set("pay", "immutable: false"), "no quorum");
+  EXPECT_EQ(set("pay", "retention: 31d"), "ok");
+  flush_ = [this](auto) -> Result<metadata::StatePtr> {
+    flush_event("pay");
+    return metadata_.state();
+  };
+  EXPECT_THAT(set("pay", "immutable: false"), has("has events"));
+}
+
+TEST_F(ImmutableIndexTest, NeverShortensTheAuditLog) {
+  EXPECT_THAT(set("_audit", "retention: 30d"), has("audit log"));
+  EXPECT_THAT(lock("_a*"), has("audit log"));
+  ASSERT_EQ(set("_audit", "{retention: 1s, immutable: true}"), "ok");
+  EXPECT_EQ(enforced_after(48h), "7d");
+  ASSERT_EQ(lock("_audit"), "ok");
+  EXPECT_EQ(enforced_after(1s), "7d, of _audit 30d");
+}
+
+TEST_F(ImmutableIndexTest, WaitsForPendingDropsAndDeletes) {
+  flush_event("pay");
+  ASSERT_TRUE(drop(*manager_, {.pattern = "pay"}));
+  EXPECT_THAT(lock("p*"), has("being dropped"));
+  ASSERT_TRUE(undrop(*manager_, {.pattern = "pay"}));
+  ASSERT_TRUE(metadata_.propose(new_delete("web")));
+  for (const char* pattern : {"web", "*", "_audit"})
+    EXPECT_THAT(lock(pattern), has("del_1")) << pattern;
+  EXPECT_EQ(lock("p*"), "ok");
+}
+
+TEST_F(ImmutableIndexTest, LosesToADeleteThatCommitsFirst) {
+  metadata_.overtaking = new_delete("pay");
+  EXPECT_THAT(lock("pay"), has("del_1"));
+  EXPECT_FALSE(is_immutable(metadata_.state()->records, "pay"));
+}
+
+TEST_F(ImmutableIndexTest, WinsOverADeleteOrDropThatDidNotSeeIt) {
+  flush_event("web");
+  const metadata::ChangeRecords late = new_delete("pay");
+  ASSERT_EQ(lock("pay"), "ok");
+  EXPECT_EQ(metadata_.propose(late).error().code, ErrorCode::kConflict);
+  metadata_.overtaking = metadata::ChangeRecords{
+      {{.record = {.kind = std::string(metadata::kImmutableKind), .name = "web"}},
+       put_immutable_guard(metadata_.state()->records)}};
+  EXPECT_THAT(said(drop(*manager_, {.pattern = "web"})), has("is immutable"));
+  const auto erased = metadata_.propose(metadata::EraseRows{SegmentId(1), "0"});
+  EXPECT_THAT(erased.error().message, has("is immutable"));
+}
+
+TEST_F(ImmutableIndexTest, NoKeyAcceptsAClockThatWouldExpireIt) {
+  ASSERT_EQ(lock("pay"), "ok");
+  flush_event("pay");
+  shift_clock(1000h);
+  manager_->record();
+  EXPECT_THAT(said(skip_grace(*manager_, {})), has("is immutable"));
+  EXPECT_EQ(expiry_time().count(), 0);
 }
 
 }  // namespace

@@ -55,8 +55,8 @@ Losses pending_losses(const Snapshot& snapshot, Unflushed unflushed) {
   retention::Rules after = snapshot.history.latest;
   for (const retention::Hold& hold : std::views::reverse(snapshot.history.holds)) {
     retention::Rules before = longest(after, hold.rules);
-    for (metadata::Loss& loss :
-         forecast_losses(snapshot.visible->segments, unflushed, before, after, hold.until_ns))
+    for (metadata::Loss& loss : forecast_losses(snapshot.visible->segments, unflushed, before,
+                                                after, hold.until_ns, snapshot.state->records))
       losses.push_back(std::move(loss));
     after = std::move(before);
   }

@@ -16,7 +16,8 @@ std::vector<metadata::ExpiredSegments> segments_going_soon(const metadata::State
                                                            const retention::Rules& rules,
                                                            std::int64_t now_ns) {
   constexpr std::int64_t kNoticeNs = 86'400'000'000'000;
-  auto groups = metadata::plan_expiry(state.segments, rules, now_ns + kNoticeNs).expired;
+  auto groups =
+      metadata::plan_expiry(state.segments, rules, now_ns + kNoticeNs, state.records).expired;
   if (const auto drops = metadata::index_drops(state))
     for (std::size_t i = 0; i < drops->size(); ++i)
       groups.push_back({metadata::kByDrop, metadata::dropped_segments(state, *drops, i)});

@@ -26,7 +26,7 @@ bool is_view_name(const QueryView& events, std::string_view name) {
 // A pattern is tested as if it were a name: a grant that matches `app-*` matches all that it does.
 bool may_read_view(const auth::Caller* caller, const metadata::View& view,
                    const views::Layout& layout) {
-  return caller == nullptr || (view.is_shared && !view.retired) ||
+  return caller == nullptr || (view.is_shared && !view.retired && !caller->only_audits()) ||
          std::ranges::all_of(layout.inputs, [&](const spl2::SourceName& input) {
            return caller->sees(input.name) && caller->sees_whole(input.name);
          });

@@ -59,6 +59,8 @@ std::vector<query::ScanGrant> scan_grants(const auth::Rights& rights,
       require("_index=~" + exact_names_regex(role->indexes));
     grants.push_back({std::move(search), role->hide});
   }
+  if (std::ranges::count(indexes, auth::kAuditIndex, &spl2::SourceName::name) > 0)
+    grants.push_back({"_index=~" + exact_names_regex({{std::string(auth::kAuditIndex)}}), {}});
   return grants;
 }
 
@@ -90,14 +92,18 @@ class VisibleFieldsSource final : public query::Source {
 
 class RestrictedView final : public QueryView {
  public:
-  RestrictedView(std::shared_ptr<QueryView> view, const auth::Caller& caller)
-      : view_(std::move(view)), caller_(caller) {}
+  RestrictedView(std::shared_ptr<QueryView> view, const auth::Caller& caller, bool is_audited)
+      : view_(std::move(view)), caller_(caller), is_audited_(is_audited) {}
 
   Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
                                 const query::ScanRequest& request,
                                 query::Execution& execution) override {
-    if (TRY(find_materialized(*this, names))) return view_->open(names, request, execution);
+    if (const auto found = TRY(find_materialized(*this, names))) {
+      note_reads(found->layout->inputs);
+      return view_->open(names, request, execution);
+    }
     const std::vector<spl2::SourceName> allowed = TRY(allowed_of(names));
+    note_reads(allowed);
     const auto open = [&](const query::ScanRequest& scan) {
       return view_->open(allowed, scan, execution);
     };
@@ -141,6 +147,11 @@ class RestrictedView final : public QueryView {
   const metadata::State* state() const override { return view_->state(); }
 
  private:
+  void note_reads(const std::vector<spl2::SourceName>& indexes) const {
+    if (is_audited_)
+      for (const spl2::SourceName& index : indexes) caller_.note_read(index.name);
+  }
+
   Result<std::vector<spl2::SourceName>> allowed_of(
       const std::vector<spl2::SourceName>& names) const {
     std::vector<spl2::SourceName> allowed;
@@ -153,7 +164,7 @@ class RestrictedView final : public QueryView {
       // Also a plain name: the hint about one without events would name the indexes of others.
       const query::WildcardPattern glob = query::field_glob(name.name);
       for (const std::string& index : view_->indexes())
-        if ((name.glob ? glob.matches(index) : index == name.name) && caller_.sees(index))
+        if (name.glob ? glob.matches(index) && caller_.sees(index) : index == name.name)
           // As a pattern, which never means a materialised view of the same name.
           allowed.push_back({.name = index, .glob = is_view_name(*this, index), .span = name.span});
     }
@@ -162,14 +173,15 @@ class RestrictedView final : public QueryView {
 
   const std::shared_ptr<QueryView> view_;
   const auth::Caller& caller_;
+  const bool is_audited_;
   const event::ScanCounters no_counters_;
 };
 
 }  // namespace
 
 std::shared_ptr<QueryView> restricted_view(std::shared_ptr<QueryView> view,
-                                           const auth::Caller& caller) {
-  return std::make_shared<RestrictedView>(std::move(view), caller);
+                                           const auth::Caller& caller, bool is_audited) {
+  return std::make_shared<RestrictedView>(std::move(view), caller, is_audited);
 }
 
 std::string visibility_of(const auth::Caller* caller) {

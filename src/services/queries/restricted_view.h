@@ -12,9 +12,9 @@ namespace lynxdb::queries {
 
 // An index that is named and not the caller's is kForbidden; patterns find only those that are.
 // Events of other sources, and the rows and values that its roles hide, are not there. `caller`
-// must outlive the view.
+// must outlive the view. With `is_audited`, the indexes that are opened go into its audit record.
 std::shared_ptr<QueryView> restricted_view(std::shared_ptr<QueryView> view,
-                                           const auth::Caller& caller);
+                                           const auth::Caller& caller, bool is_audited = true);
 
 // A text that is equal only for callers who see the same events and fields. Null sees everything.
 std::string visibility_of(const auth::Caller* caller);

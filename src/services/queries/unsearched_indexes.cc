@@ -59,7 +59,7 @@ struct IndexProbe {
     const auto deadline = std::chrono::steady_clock::now() + limits.time;
     const std::shared_ptr<QueryView> whole = TRY(service.open_view({.deadline = deadline}));
     const auth::Caller* const caller = TRY(context.view())->caller();
-    const auto visible = caller == nullptr ? whole : restricted_view(whole, *caller);
+    const auto visible = caller == nullptr ? whole : restricted_view(whole, *caller, false);
     // Observe mode hides nothing, but would audit a refusal of indexes that the query never named.
     QueryView& view = caller != nullptr && caller->only_observes() ? *whole : *visible;
     query::CpuShare cpu;

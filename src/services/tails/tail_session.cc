@@ -190,6 +190,7 @@ class TailSession : TailParts {
     };
     while (wants_more()) {
       std::vector<TailEvent> events;
+      const std::uint64_t rows_sent = cursor_.rows;
       for (std::size_t bytes = 0; wants_more() && bytes < kPieceBytes;) {
         // A client gets an event whole or not at all, so one id can stand for many rows.
         const std::string_view rest = lines;
@@ -201,6 +202,7 @@ class TailSession : TailParts {
                           id_prefix + std::to_string(cursor_.rows)});
         bytes += events.back().data.size() + events.back().id.size();
       }
+      if (caller != nullptr) caller->count_rows(cursor_.rows - rows_sent);
       const base::Clock::Monotonic began = clock.monotonic();
       activity.add_bytes(TRY(stream.send(events)));
       waited_ += clock.monotonic() - began;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "consensus/metadata/expiry_plan.h"
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/views.h"
 #include "platform/base/rare_path.h"
 
@@ -86,17 +87,21 @@ Result<> Expiry::drop_expired() {
              is_awaited(views, with_summarized_offsets(*segment, state->segments));
     });
     if (!TRY(record_view_gaps(metadata_, state->segments, due, options_.log, views))) return {};
+    // The next round plans again if an index has just become immutable.
+    if (metadata_.state()->records.revision(metadata::kImmutableKind) !=
+        state->records.revision(metadata::kImmutableKind))
+      return {};
     return delete_segments(due, reason);
   };
   for (std::size_t i = 0; i < drops.size(); ++i)
-    if (drops[i].is_final)
+    if (drops[i].is_final && !is_immutable(state->records, drops[i].index))
       TRY(delete_counted(metadata::dropped_segments(*state, drops, i), metadata::kByDrop));
 
   const retention::Now now = options_.now();
   if (!now.is_known || (options_.may_expire && !options_.may_expire())) return {};
   // Hidden segments must not push live ones over a size limit.
-  const metadata::ExpiryPlan plan =
-      metadata::plan_expiry(visible_.of(state)->segments, policy()->enforced, now.earliest_ns());
+  const metadata::ExpiryPlan plan = metadata::plan_expiry(
+      visible_.of(state)->segments, policy()->enforced, now.earliest_ns(), state->records);
   for (const metadata::ExpiredSegments& group : plan.expired)
     TRY(delete_counted(group.segments, group.reason));
   return {};

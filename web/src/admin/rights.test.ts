@@ -36,6 +36,10 @@ test("an ability has the reach of its own role", () => {
   assert.equal(allowed(holding({ can: ["admin"], indexes: ["web"], team: "t" })), "delete roles");
 });
 
+test("an auditor gets only the audit log", () => {
+  assert.equal(allowed(holding({ can: ["audit"] }), false), "audit");
+});
+
 test("without a key, the mode decides", () => {
   const modes = ["off", "observe", "enforce"] as const;
   assert.deepEqual(

@@ -165,6 +165,7 @@ Result<std::string> HitList::find(Selection selection, Events& events) const {
     return held_bytes > kAnswerBytesMax ? write_held() : Result<>();
   }));
   TRY(write_held());
+  events.count_hits(seen - std::min<std::uint64_t>(seen, skipped_));
   out.end_array();
   return text;
 }

@@ -17,6 +17,7 @@
 #include "platform/base/utf8.h"
 #include "query/engine/restricted_scan.h"
 #include "services/auth/access.h"
+#include "services/auth/audit_log.h"
 #include "services/auth/rights.h"
 #include "services/catalog/role_changes.h"
 
@@ -120,7 +121,8 @@ Result<std::vector<std::string>> read_role_list(const Node& document, std::strin
 }
 
 Result<> read_role_abilities(const Node& document, auth::Role& role) {
-  constexpr const char* kChoices = "list some of read, ingest, edit, alert, delete and admin";
+  constexpr const char* kChoices =
+      "list some of read, ingest, edit, alert, delete, admin, audit and backup";
   for (const std::string& name : TRY(read_role_list(document, "can"))) {
     const auto* const found = std::ranges::find(auth::kAbilityNames, name);
     if (found == auth::kAbilityNames.end())
@@ -171,6 +173,10 @@ Result<> read_role_limits(const Node& document, auth::Role& role) {
   return {};
 }
 
+bool audits_or_backs_up(const auth::Role& role) {
+  return role.can(auth::Ability::kAudit) || role.can(auth::Ability::kBackup);
+}
+
 Result<auth::Role> read_role_document(const Node& document) {
   TRY(document.allow_keys(
       {"role", "team", "groups", "can", "indexes", "where", "hide", "description"}));
@@ -182,6 +188,9 @@ Result<auth::Role> read_role_document(const Node& document) {
   TRY(read_role_abilities(document, role));
   TRY(read_role_indexes(document, role));
   TRY(read_role_limits(document, role));
+  if (audits_or_backs_up(role) && !role.is_unrestricted())
+    return document.find("can")->error("audit and backup concern the whole server",
+                                       "give them in a role without `indexes`, `where` or `hide`");
   const bool reads = role.can(auth::Ability::kRead);
   if (role.is_filtered() && !reads)
     return document.error("`where` and `hide` limit reading, and this role cannot read",
@@ -196,6 +205,10 @@ Result<auth::Role> read_role_document(const Node& document) {
 
 Result<> check_role_definition(const Node& document, Warnings& warnings) {
   const auth::Role role = TRY(read_role_document(document));
+  if (std::ranges::count(role.indexes, auth::kAuditIndex) > 0)
+    warnings.push_back(
+        {"listing _audit gives no access to it; that needs a role with `can: [audit]`",
+         document.find("indexes")->line});
   if (role.is_filtered() && role.can(auth::Ability::kIngest))
     warnings.push_back(
         {"`where` and `hide` limit reading only; this role can send any event", document.line});
@@ -242,6 +255,12 @@ Result<> check_no_new_members(const Proposal& proposal) {
 Result<Effects> preview_roles(const Proposal& proposal) {
   if (proposal.editor != nullptr && !proposal.editor->manages_all_roles())
     TRY(check_no_new_members(proposal));
+  // An older node could not read the role, which would then grant nothing there.
+  if (proposal.state.feature_level < base::FeatureLevel::kLevel11)
+    for (const auto& [name, stored] : auth::read_roles(proposal.after, read_role))
+      if (stored.role != nullptr && audits_or_backs_up(*stored.role))
+        return Error{ErrorCode::kConflict, "the abilities audit and backup need feature level 11",
+                     "upgrade all nodes first"};
   Effects effects;
   effects.notes = deleted_role_notes(proposal);
   return effects;

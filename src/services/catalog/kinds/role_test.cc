@@ -79,6 +79,8 @@ TEST_F(RoleTest, MistakesAreRefusedWithTheirLine) {
       {"can: [read]\nwhere: NOT a=b\u200C", "line 3: invalid where: it has a non-joiner"},
       {"can: [read]\nhide: [card,\u00A0pin]", "begins or ends with a no-break space"},
       {"can: [read]\nhide: [\u2018card\u2019]", "begins or ends with a typographic quote"},
+      {"can: [audit]\nindexes: [web]", "line 2: audit and backup concern the whole server"},
+      {"can: [read, backup]\nhide: [card]", "line 2: audit and backup concern"},
       {"can: [ingest]\nwhere: a=1", "this role cannot read"},
       {"can: [read, delete]\nhide: [card]", "line 2: delete and admin need"},
       {"can: [admin]\nwhere: a=1", "line 2: delete and admin need"}};
@@ -149,6 +151,33 @@ TEST_F(RoleTest, NobodyGrantsMoreThanTheyHave) {
     EXPECT_FALSE(kRoleKind.is_open_to(&lead, text)) << text;
     EXPECT_TRUE(kRoleKind.is_open_to(&boss, text)) << text;
   }
+}
+
+TEST_F(RoleTest, AuditAndBackupAllowOnlyThat) {
+  using enum auth::Permission;
+  const auto roles = role_set_of({"role: audit\ncan: [audit]", "role: backup\ncan: [backup]"});
+  for (auto number = static_cast<int>(kIngest); number <= static_cast<int>(kKeys); ++number) {
+    const auto permission = static_cast<auth::Permission>(number);
+    for (const auto& [name, own] : {std::pair("audit", kAudit), std::pair("backup", kBackup)})
+      EXPECT_EQ(auth::Rights(key_with({name}), roles.get()).check(permission).has_value(),
+                permission == own)
+          << name << " " << auth::activity_of(permission);
+  }
+  EXPECT_TRUE(holding({"boss"}).check(kBackup) && holding({"boss"}).check(kRepair));
+  EXPECT_FALSE(holding({"lead"}).check(kBackup) || holding({"lead"}).check(kAudit));
+}
+
+TEST_F(RoleTest, AuditNeedsAllNodesUpgraded) {
+  const metadata::RecordChange put{
+      .record = {.kind = "role", .name = "a", .body = "role: a\ncan: [audit]"}};
+  const metadata::Records after = metadata::Records().with({&put, 1}).value();
+  const config::ServerConfig config;
+  metadata::State state;
+  state.feature_level = base::kFloorFeatureLevel;
+  EXPECT_THAT(kRoleKind.preview({state, after, config}).error().message,
+              ::testing::HasSubstr("feature level 11"));
+  state.feature_level = base::kNewestFeatureLevel;
+  EXPECT_TRUE(kRoleKind.preview({state, after, config}));
 }
 
 }  // namespace

@@ -54,8 +54,7 @@ Result<> check_view(const Node& document, Warnings& warnings) {
 bool has_outlived_events(const Proposal& proposal, const metadata::ViewVersion& version,
                          const views::Layout& layout) {
   if (version.parts.empty()) return false;
-  const auto rules =
-      with_overrides(configured_rules(proposal), index_rules(proposal.state.records));
+  const auto rules = proposed_rules(proposal, proposal.state.records);
   const metadata::StatePtr visible = metadata::VisibleStates().filter(proposal.state);
   std::int64_t oldest_ns = INT64_MAX;
   for (const auto& [name, index] : (visible ? *visible : proposal.state).segments.indexes()) {

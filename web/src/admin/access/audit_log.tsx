@@ -14,6 +14,7 @@ import { Button, Field } from "../../editing/controls";
 import { diffTexts } from "../../editing/diff";
 import { DiffView } from "../../editing/diff_view";
 import { Link, searchFor } from "../../editing/link";
+import { bytes, counted } from "../../format/number";
 import { useLoad } from "../../state/load";
 import { zone } from "../../state/settings";
 import { Action, Facts, Noted, State, When } from "../parts/cells";
@@ -30,9 +31,24 @@ const LIMIT = 500;
 const first = (row: Row, ...names: string[]) =>
   names.map((name) => textOf(cell(row, name))).find(Boolean) ?? "";
 
+const resultOf = (row: Row) =>
+  [
+    counted(Number(first(row, "rows")), "row"),
+    first(row, "bytes") && bytes(Number(first(row, "bytes"))),
+    first(row, "indexes") && `from ${first(row, "indexes").replaceAll(",", ", ")}`,
+  ]
+    .filter(Boolean)
+    .join(", ");
+
 function Outcome({ row }: { row: Row }) {
   const status = Number(first(row, "status"));
   if (status >= 400) return <State mood="bad">{`failed (${status})`}</State>;
+  if (first(row, "rows") && first(row, "request_id"))
+    return (
+      <Noted note={resultOf(row)}>
+        <State mood="good">done</State>
+      </Noted>
+    );
   if (first(row, "action") !== "refused") return <State mood="good">done</State>;
   return first(row, "mode") === "observe" ? (
     <State mood="wary">observed</State>
@@ -48,6 +64,7 @@ const COLUMNS: Column<Row>[] = [
     cell: (row) => (
       <Noted note={first(row, "client")}>
         <b>{first(row, "person", "key") || (first(row, "client") ? "No key" : "The server")}</b>
+        {first(row, "claimed_user") && ` (says it is for ${first(row, "claimed_user")})`}
       </Noted>
     ),
   },

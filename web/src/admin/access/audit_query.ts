@@ -4,7 +4,7 @@ import { quotePieces } from "../../spl/quote";
 export const TOPICS: Record<string, string> = {
   // Lists, previews and tests are recorded under the same actions as the changes themselves.
   Changes: [
-    'action IN (query, audit, refused, "sign-in", "sign-out")',
+    'action IN (query, result, audit, refused, "sign-in", "sign-out")',
     'route="GET *"',
     'route="*/test"',
     'route="*/verify"',
@@ -15,6 +15,7 @@ export const TOPICS: Record<string, string> = {
   Deletes:
     '(action IN (erase, delete, drop, undrop) OR route="* /api/v1/deletes*") NOT route="GET *"',
   Searches: "action=query query=*",
+  Results: "action IN (query, result) rows=*",
   Refusals: "action=refused",
   "Sign-ins": 'action IN ("sign-in", "sign-out")',
   Everything: "*",

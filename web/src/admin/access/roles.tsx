@@ -24,6 +24,8 @@ export const ROLE: Kind = {
         ["edit", "Change dashboards, saved searches and lookups"],
         ["alert", "Change alert rules, silences and macros"],
         ["delete", "Delete events"],
+        ["audit", "Read the audit log"],
+        ["backup", "Take backups, which hold all events"],
         ["admin", "All of these, and manage roles"],
       ],
     },

@@ -6,6 +6,7 @@ import type { Row } from "../../api/values";
 export interface StoredIndex extends Index {
   storage_bytes?: number;
   retention: string;
+  immutable?: boolean;
   max_size_bytes?: number;
   days_that_fit?: number;
 }

@@ -36,6 +36,16 @@ export const INDEX: Kind = {
       hint: "After compression, such as 200gb. The earliest arrivals make room. 0 means no limit.",
       shown: (size) => (size === "0" ? "no limit" : size),
     },
+    {
+      key: "immutable",
+      label: "Protection",
+      options: [
+        ["", "Events can be deleted"],
+        ["true", "Immutable until they expire"],
+      ],
+      hint: "Nobody can undo this, or shorten the period above, while the index has events.",
+      shown: (value) => (/^(true|yes|on)$/i.test(value) ? "immutable" : ""),
+    },
   ],
 };
 
@@ -67,7 +77,11 @@ const columnsFor = (totalBytes: number): Column<StoredIndex>[] => [
         </>
       ),
   },
-  { name: "Retention", cell: ({ retention }) => keptFor(retention) },
+  {
+    name: "Retention",
+    cell: ({ retention, immutable }) =>
+      immutable ? <Noted note="immutable">{keptFor(retention)}</Noted> : keptFor(retention),
+  },
   {
     name: "Size limit",
     cell: ({ max_size_bytes: limit, days_that_fit: days }) =>
@@ -81,15 +95,17 @@ const columnsFor = (totalBytes: number): Column<StoredIndex>[] => [
   { name: "Newest", cell: ({ last_event }) => <When time={last_event} /> },
 ];
 
-const indexActions = ({ name }: StoredIndex) => (
+const indexActions = ({ name, immutable }: StoredIndex) => (
   <>
     <Action verb="Set limits" of={`of ${name}`} onClick={() => go(editorAt(INDEX.id, name))} />
-    <Action
-      verb="Drop"
-      of={name}
-      isDangerous
-      onClick={() => openDialog(<IndexDialog verb="drop" name={name} />)}
-    />
+    {!immutable && (
+      <Action
+        verb="Drop"
+        of={name}
+        isDangerous
+        onClick={() => openDialog(<IndexDialog verb="drop" name={name} />)}
+      />
+    )}
   </>
 );
 
