@@ -100,7 +100,7 @@ def test_a_teams_alert_reaches_its_own_receiver_after_a_failover(deploy, hook):
     Path(db.directory, "tickets.yaml").write_text(
         f"receiver: tickets\ntype: webhook\nurl: http://{hook.host}/{SECRET}\ntoken: {SECRET}\nbody: |\n"
         '  {"title": "{{ .rule }}", "lines": "{{ range .alerts }}{{ range .samples }}{{ . }}{{ end }}{{ end }}"}\n')
-    refusal = pay.run("apply", "tickets.yaml", code=1)
+    refusal = pay.run("apply", "tickets.yaml", code=7)
     assert f"the host {hook.host} is not allowed" in refusal and "ask an administrator" in refusal
     pay.put("allowlist", "own", 403, hosts=[hook.host])
     root.put("allowlist", "tickets", hosts=[hook.host])

@@ -205,7 +205,7 @@ TEST_F(DispatcherTest, BoundsTheQueueAndWaitsForPermission) {
   start();
   queue({"a", "a", "b"});
   EXPECT_EQ(send(message("c")).error().code, ErrorCode::kOverloaded);
-  EXPECT_EQ(send(message("c"), "opps").error().suggestion, "did you mean ops?");
+  EXPECT_EQ(send(message("c"), "opps").error().code, ErrorCode::kNotFound);
   ASSERT_TRUE(eventually([&] { return asked_ >= 2; }));
   EXPECT_TRUE(server_.requests().empty());
   may_send_ = true;

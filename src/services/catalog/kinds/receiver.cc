@@ -30,6 +30,11 @@ Result<config::ReceiverConfig> read_receiver(const Node& document) {
     // Secrets are found by their top-level keys.
     if (node.key.contains('.'))
       return node.error("a key cannot have a dot", "write NAME: {KEY: VALUE}");
+    if (node.key == "urls" &&
+        (node.text.contains(',') || std::ranges::any_of(node.children, [](const Node& url) {
+           return url.text.contains(',');
+         })))
+      return node.error("one of the urls has a comma", "write a list, as in urls: [URL, URL]");
     if (node.type == Node::Type::kMap && !node.children.empty())
       for (const Node& member : node.children)
         values[node.key + "." + member.key] = {TRY(member.scalar()), member.line};

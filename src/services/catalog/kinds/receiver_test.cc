@@ -64,7 +64,6 @@ TEST_F(DefinedReceivers, ShowNoSecretAndKeepThemWhenTheShownTextIsStoredAgain) {
         "#'\n"
         "content_type: text/plain\nbody: \" a\\n\\tb\\n\\n\"",
         "type: alertmanager\nurls: ['https://a.example.com', 'https://b.example.com/HIDDEN']",
-        "type: alertmanager\nurls: https://a.example.com,https://b.example.com/HIDDEN",
         "type: pagerduty\nurl: https://a.example.com\nrouting_key: HIDDEN",
         "type: telegram\nurl: https://a.example.com\nchat_id: -1\nbot_token: HIDDEN"}) {
     const std::string text = "receiver: r\n" + settings;
@@ -169,6 +168,7 @@ TEST_F(DefinedReceivers, RefuseMistakesWithTheirLineAndWithoutTheSecret) {
            {hook + "token: " + std::string(17'000, 'x'), "larger than 16 KB"},
            {webhook_at("https://u:HIDDEN@a.example.com"), "no login"},
            {"receiver: r\ntype: email\nto: a@b\nurl: smtp://HIDDEN", "line 4: url comes from"},
+           {"receiver: r\nurls: https://a,https://b/HIDDEN", "line 2: one of the urls has a comma"},
            {"allowlist: a", "needs `hosts`"},
            {"allowlist: a\nhosts: ['*example.com']", "line 2: invalid hosts"},
            {"allowlist: a\nhosts: [10.0.0.0/8]", "line 2: invalid hosts"},
