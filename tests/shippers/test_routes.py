@@ -1,11 +1,12 @@
 """A route that names indexes from a field stores every event once, within the limit on indexes."""
 
 import json
+import subprocess
 import time
 from collections import Counter
 from pathlib import Path
 
-from control_support import call, define, lynxdb, undefine
+from control_support import call, define, undefine
 from payloads import ndjson
 from testbed import OUTAGE
 
@@ -64,7 +65,8 @@ def test_too_many_values_lose_nothing_and_leave_room_for_others(server):
 def test_the_dry_run_shows_the_index_and_the_reason(server):
     Path(server.directory, "p.yaml").write_text('pipeline: p\nsteps:\n  - route: {index: "app-{{ns}}"}\n')
     Path(server.directory, "p.log").write_text("ns=shop n=1\nother=1 n=2\n")
-    shown = lynxdb(server, "pipelines", "test", "p.yaml", "p.log")
+    shown = subprocess.run([server.binary, "pipelines", "test", "p.yaml", "p.log"], cwd=server.directory, check=True,
+                           env=server.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True).stdout
     assert '+   _index = "app-shop"' in shown and "missing or empty" in shown
     error = call(server, "PUT", "/definitions/pipeline/p", {"pipeline": "p", "steps": [{"route": {"index": "{{ns}}"}}]},
                  status=400)
