@@ -36,7 +36,9 @@ def test_query_and_import_give_back_the_same_events(server, deploy, tmp_path):
                          ("host=h3 | stats count, max(_time) by _source", 1), ("| stats count", 1)]:
         expected, *others = [sorted(lynxdb(db, "query", query, *flags).stdout.splitlines())
                              for db, *flags in [[server], [server, "--file", folder], [target]]]
-        assert len(expected) == count and others == [expected] * 2, query
+        assert [len(rows) for rows in (expected, *others)] == [count] * 3, query
+        for row, from_file, imported in zip(expected, *others):
+            assert row == from_file == imported, (row, from_file, imported)
     before, after = [sorted(lynxdb(db, "query", "--exact", "*").stdout.splitlines()) for db in (server, target)]
     assert before == after
 

@@ -24,7 +24,7 @@ def test_duckdb_has_the_same_counts(s3, cluster, start_writers, tmp_path):
         return json.loads(subprocess.check_output([DUCKDB, "-json", "-c", text], cwd=tmp_path, timeout=120))
 
     files = "'*/*.ndjson.zst'"
-    types = {row["column_name"]: row["column_type"] for row in select(f"DESCRIBE FROM {files}")}
+    types = {row["column_name"]: row["column_type"] for row in select(f"SELECT * FROM (DESCRIBE FROM {files})")}
     assert types == {name: "VARCHAR" if kind is str else "BIGINT" for name, kind in COLUMNS.items()}
     rows = select(f"SELECT _time::TIMESTAMP::DATE AS day, (fields->>'n')::INT AS n, * FROM {files}")
     assert Counter((row["day"], row["n"]) for row in rows) == sent

@@ -12,6 +12,7 @@
 #include "data/event/time/time_format.h"
 #include "platform/base/bytes.h"
 #include "platform/base/check.h"
+#include "platform/base/text_search.h"
 #include "platform/client/row_stream.h"
 #include "query/files/byte_stream.h"
 
@@ -48,11 +49,13 @@ std::string with_zstd(std::string_view text) {
   const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
                                                                      ZSTD_freeCCtx);
   ZSTD_CCtx_setParameter(context.get(), ZSTD_c_checksumFlag, 1);
-  std::string packed(ZSTD_compressBound(text.size()), '\0');
-  const std::size_t size =
-      ZSTD_compress2(context.get(), packed.data(), packed.size(), text.data(), text.size());
-  LYNXDB_CHECK(ZSTD_isError(size) == 0);
-  return packed.substr(0, size);
+  std::string packed;
+  packed.resize_and_overwrite(ZSTD_compressBound(text.size()), [&](char* out, std::size_t room) {
+    const std::size_t size = ZSTD_compress2(context.get(), out, room, text.data(), text.size());
+    LYNXDB_CHECK(ZSTD_isError(size) == 0);
+    return size;
+  });
+  return packed;
 }
 
 void include_time(std::int64_t time_ns, export_state::File& file) {
@@ -167,7 +170,7 @@ Result<> ExportFolder::store(std::string_view lines, export_state::File file) {
   is_current_ = true;
   file.set_size_bytes(packed.size());
   (*day_.mutable_files())[next] = std::move(file);
-  added_events_ += static_cast<std::uint64_t>(std::ranges::count(lines, '\n'));
+  added_events_ += base::count_byte(lines, '\n');
   return {};
 }
 

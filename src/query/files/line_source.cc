@@ -463,7 +463,7 @@ Result<event::EventBatch> LineSource::parse(Task task, event::EventParser& parse
     events_ += parsed.counts.events;
     complain(parsed);
     batch = std::move(parsed.batch);
-    set_file_source(batch, task.source);
+    if (!task.is_export) set_file_source(batch, task.source);
     rest = parsed.rest;
   }
   if (met_invalid) execution_.hints.add(input::invalid_bytes_hint({}));
