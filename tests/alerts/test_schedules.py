@@ -179,7 +179,7 @@ def test_a_schedule_needs_rights_and_stops_without_them(deploy, mailbox):
             (shop, {"schedule": "0 24 * * *"}, 400, "hour"), (shop, {"schedule": ""}, 400, "need a schedule")]:
         answer = client.call("POST", "queries", {**report, **change})
         assert answer[0] == status and word in json.dumps(answer[1]), (change, answer)
-    assert "line 3" in shop.apply("savedsearch: s\nquery: x\nschedule: daily\n", code=2)
+    assert "yaml:3" in shop.apply("savedsearch: s\nquery: x\nschedule: daily\n", code=2)
 
     # A client that knows nothing of schedules keeps them, and needs the right to.
     assert shop.call("POST", "queries", report)[0] == 201
@@ -229,7 +229,7 @@ def test_a_planned_silence_mutes_only_its_period(binary, enter):
     db = Deployment(binary, 1, keys=True)
     give_clocks(db, db.nodes)
     root = Client(enter(db))
-    root.apply("alerts: g\nrules:\n- alert: Always\n  expr: '| stats count'\n  window: 1m\n  interval: 1s\n")
+    root.apply("alerts: g\ninterval: 1s\nrules:\n- alert: Always\n  expr: '| stats count'\n  window: 1m\n")
     root.command("alerts", "silence", "Always", "--from", "+2h", "--for", "1h")
     assert "end in the future" in root.command("alerts", "silence", "Always", "--from", "-2h", code=1)
     for ahead_h, is_silenced in [(0, False), (2.5, True), (3.5, False)]:

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -106,9 +107,8 @@ std::chrono::milliseconds Scheduler::step() {
   follow(*state);
   has_work_ = !searches_.empty() || !state->records.list(kProgressKind).empty();
   const auto is_active = [&] { return parts_.is_in_charge() && !backup::is_expiry_paused(*state); };
-  const auto& searches = searches_;
-  std::erase_if(attempts_,
-                [&](const auto& entry) { return !is_active() || !searches.contains(entry.first); });
+  for (auto at = attempts_.begin(); at != attempts_.end();)
+    at = is_active() && searches_.contains(at->first) ? std::next(at) : attempts_.erase(at);
   std::vector<std::string> problems;
   for (const auto& [id, search] : searches_) {
     if (!is_active()) break;

@@ -5,6 +5,7 @@
 #include <simdjson.h>
 
 #include <array>
+#include <memory>
 
 #include "platform/base/random.h"
 #include "services/notify/encoders/encoder.h"
@@ -131,6 +132,28 @@ TEST_F(EncodersTest, SayHowManyAlertsAreLeftOutAndShowFiringOnesFirst) {
   EXPECT_THAT(shown, testing::StartsWith("[FIRING:1, RESOLVED:24] Errors\nErrors: host=last\n"));
   EXPECT_THAT(shown, testing::HasSubstr("value 73.5, since 2023-11-14T22:13:20Z"));
   EXPECT_THAT(shown, testing::HasSubstr("15 more alerts not shown"));
+}
+
+TEST_F(EncodersTest, AReportShowsTheWholeRowsThatFitAndSaysHowMany) {
+  const auto report = std::make_shared<Report>();
+  report->summary = "500 rows";
+  report->rows = 500;
+  report->table = "host\n----\n";
+  for (int row = 0; row < 100; ++row)
+    report->table += "<!channel> ``` " + std::string(84, 'x') + "\n";
+  report->json = R"({"rows":[[1]]})";
+  const Message message{.id = "r1", .rule = "a\"\r\nb", .kind = Kind::kReport, .report = report};
+  check_discord(message);
+  const simdjson::dom::element slack = json(Type::kSlack, message);
+  const std::string table = text(slack, "/blocks/2/elements/0/elements/0/text");
+  const auto shown = std::ranges::count(table, '\n') - 1;
+  EXPECT_EQ(table, report->table.substr(0, 9 + (100 * static_cast<std::size_t>(shown))));
+  EXPECT_THAT(text(slack, "/blocks/1/text/text"),
+              testing::EndsWith("shows " + std::to_string(shown) + " of them"));
+  EXPECT_LE(text(json(Type::kTelegram, message), "/text").size(), 4096U);
+  EXPECT_EQ(json(Type::kWebhook, message).at_pointer("/report/result/rows/0/0").get_int64().value(),
+            1);
+  EXPECT_THAT(bodies(Type::kEmail, message).at(0), testing::HasSubstr("filename=a---b-.csv\r\n"));
 }
 
 TEST_F(EncodersTest, LinkToTheSearchOfALoneAlert) {
