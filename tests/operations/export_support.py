@@ -73,20 +73,21 @@ def exported(folder):
 
 
 @contextmanager
-def proxy(node, change):
-    """Gives its URL. `change(request, answer)` returns the answer to a streamed query."""
+def proxy(db, change):
+    """A load balancer, which gives its URL. `change(request, answer)` returns the answer to a streamed query."""
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self):
             body = self.rfile.read(int(self.headers.get("Content-Length", 0))) or None
             names = [name for name in ("Authorization", "Content-Type") if name in self.headers]
             try:
+                node = db.running()[0]
                 status, answer = node.request(self.command, self.path, body, {n: self.headers[n] for n in names})
                 answer = change(json.loads(body), answer) if body and status == 200 else answer
                 self.send_response(status)
                 self.end_headers()
                 self.wfile.write(answer)
             except OSError:
-                pass  # The test has killed the node or the exporter.
+                pass  # The test has killed that node or the exporter.
 
         do_POST = do_GET
 
@@ -118,20 +119,21 @@ def export_through_kills(cluster, s3, start_writers, folder):
     running, killed, reads = [], [], []
 
     def kill_in_the_middle(request, answer):
-        reads.extend([request] * request["exact"])
-        if not request["exact"] or len(reads) not in (2, 3):
+        if not request["exact"] or b'{"__meta"' not in answer:
+            return answer
+        reads.append(request)
+        if len(reads) not in (2, 3):
             return answer
         killed.append(await_true("the exporter", lambda: running)[0] if len(reads) == 2 else victim)
         killed[-1].kill()
         return answer[:len(answer) // 2]
 
-    with proxy(victim, kill_in_the_middle) as first:
-        arguments = ["--index", "*", "--to", TODAY - DAY, "-o", f"s3://{bucket}/logs"]
-        with exporter(cluster, *arguments, "--server", first, **variables) as process:
+    with proxy(cluster, kill_in_the_middle) as address:
+        arguments = ["--index", "*", "--to", TODAY - DAY, "-o", f"s3://{bucket}/logs", "--server", address]
+        with exporter(cluster, *arguments, **variables) as process:
             running.append(process)
             assert process.wait(200) == -9
-        servers = ",".join([first, *map(url, cluster.nodes)])
-        said = lynxdb(cluster, "export", *arguments, "--server", servers, **variables).stderr
+        said = lynxdb(cluster, "export", *arguments, **variables).stderr
     assert len(killed) == 2 and "Exported 9,000 events" in said and "has all 12,000 " in said, said
     writers.stop()
     check_exact(writers, cluster.running())

@@ -84,7 +84,7 @@ def test_slow_queries_are_divided_and_wrong_answers_are_asked_for_again(server, 
             return answer[:answer.find(b"\n") + 1] * request["exact"] + b'{"__error":{"code":"QUERY_TIMEOUT"}}\n'
         return faults.pop()(answer) if faults and request["exact"] else answer
 
-    with proxy(server.nodes[0], change) as address:
+    with proxy(server, change) as address:
         said = lynxdb(server, "export", "--from", TODAY - 4 * DAY, "--to", TODAY, "-o", tmp_path, "--server", address)
     assert exported(tmp_path) == sent and not faults and "counts" in said.stderr and "but sent" in said.stderr
 
@@ -98,7 +98,7 @@ def test_a_count_that_never_agrees_fails_and_a_later_run_keeps_its_start(server,
         starts.extend([request["from"]] * (not request["exact"] and "to" not in request))
         return answer.split(b"\n", 1)[1] if request["exact"] else answer
 
-    with proxy(server.nodes[0], lose_an_event) as address:
+    with proxy(server, lose_an_event) as address:
         for _ in range(2):
             failed = lynxdb(server, "export", "--since", "1h", "-o", tmp_path, "--server", address, "--timeout", "1ms",
                             code=3)
