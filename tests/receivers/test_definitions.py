@@ -85,8 +85,13 @@ class User:
 
 
 def member(db, role, team, **limits):
-    User(db).put("role", role, team=team, can=["read", "alert"], indexes=[team], **limits)
+    User(db).put("role", role, team=team, can=["read", "edit", "alert"], indexes=[team], **limits)
     return User(db, db.create_key(name=role, roles=[role]))
+
+
+def mail_server(smtp):
+    return {"type": "email", "url": f"smtp://127.0.0.1:{smtp.port}", "require_tls": False, "teams": ["admins"],
+            "from": "lynxdb@example.com", "to": "root@example.com"}
 
 
 def add_rule(user, index, notify):
@@ -172,9 +177,7 @@ def test_a_secret_survives_an_export_and_a_restore_but_never_comes_back(deploy, 
 
 
 def test_each_send_is_checked_and_mail_uses_the_administrators_server(deploy, hook, smtp):
-    mail = {"type": "email", "url": f"smtp://127.0.0.1:{smtp.port}", "require_tls": False, "teams": ["admins"],
-            "from": "lynxdb@example.com", "to": "root@example.com"}
-    db = deploy(1, keys=True, settings={"alerts.receivers": {"smtp": mail}})
+    db = deploy(1, keys=True, settings={"alerts.receivers": {"smtp": mail_server(smtp)}})
     root, pay = User(db), member(db, "pay", "pay")
     root.put("allowlist", "a", hosts=["localhost"])
     pay.put("receiver", "r", type="webhook", url=f"http://localhost:{hook.server_port}/r")
@@ -196,6 +199,22 @@ def test_each_send_is_checked_and_mail_uses_the_administrators_server(deploy, ho
     junior = member(db, "junior", "pay", hide=["card"])
     assert "your roles hide" in junior.put("receiver", "mail", 403, type="email", to="bo@example.com")["message"]
     junior.put("receiver", "own", type="email", to="bo@example.com")
+
+
+def test_a_teams_report_reaches_its_own_receivers(deploy, hook, smtp):
+    db = deploy(1, keys=True, settings={"alerts.receivers": {"smtp": mail_server(smtp)}})
+    pay = member(db, "pay", "pay")
+    User(db).put("allowlist", "a", hosts=[hook.host], mail_domains=["example.com"], mail_server="smtp")
+    pay.put("receiver", "mail", type="email", to="ann@example.com")
+    pay.put("receiver", "hook", type="webhook", url=f"http://{hook.host}", body='{"result": {{ .report.result }}}')
+    await_true("both receivers", lambda: len(pay.ask("GET", "/receivers")["receivers"]) == 2)
+    db.post("/api/v1/ingest/raw?index=pay", "one\ntwo\nthree")
+    pay.put("savedsearch", "weekly", query="FROM pay | stats count", schedule="0 0 29 2 *", notify=["mail", "hook"],
+            to="+1h", **{"from": "-1h"})
+    pay.run("saved", "trigger", "weekly")
+    await_true("both reports", lambda: hook.posts and smtp.handler)
+    assert json.loads(hook.posts[0][2])["result"]["rows"] == [[3]]
+    assert smtp.handler[0].rcpt_tos == ["ann@example.com"] and b"text/csv" in smtp.handler[0].content
 
 
 def test_definitions_wait_for_the_feature_level_but_the_file_has_templates(deploy, hook):
