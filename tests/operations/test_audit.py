@@ -79,7 +79,6 @@ def assert_nothing_removes(node, tokens):
         ("PUT", "indexes/pay-eu?now=true", {"retention": "1s"}),
         ("PUT", "indexes/pay-eu?now=true", {"max_size": "1"}),
         ("PUT", "definitions/index/pay-*", {"index": "pay-*", "retention": "400d"}),
-        ("POST", "definitions/index/pay-*/undo"),
         ("DELETE", "definitions/index/pay-*"),
     ]
     for removal in removals:
@@ -95,7 +94,8 @@ def test_no_key_removes_an_immutable_event_but_time_does(cluster):
     victim = cluster.metadata_leader()
     first, second = (node for node in cluster.nodes if node is not victim)
     tokens = [key_that_can(cluster, *can) for can in (["admin"], ["read", "delete"], ["backup"], ["audit"])]
-    data(victim, "PUT", "indexes/pay-*", {"retention": "1d"})
+    for period in ("2d", "3d"):
+        data(victim, "PUT", "definitions/index/pay-*", {"index": "pay-*", "retention": period})
     command = "indexes", "set", "pay-*", "--retention", "400d", "--immutable"
     assert "cannot be undone" in lynxdb(cluster, *command, code=1)
     lynxdb(cluster, *command, "--yes")
@@ -104,6 +104,7 @@ def test_no_key_removes_an_immutable_event_but_time_does(cluster):
     status, body = ask(second, "DELETE", "definitions/index/pay-*")  # The events are in no segment yet.
     assert status == 409 and b"has events" in body, body
     assert_nothing_removes(first, tokens)
+    assert b"is immutable" in ask(first, "POST", "definitions/index/pay-*/undo")[1]
 
     victim.kill()
     send(first, "pay-eu", 20, age=DAY)
@@ -125,7 +126,7 @@ def test_no_key_removes_an_immutable_event_but_time_does(cluster):
     assert [count(node, "pay-eu") for node in cluster.nodes] == [50] * 3
     assert stored_indexes(victim)["pay-eu"]["immutable"] is True
 
-    data(first, "PUT", "indexes/brief", {"retention": "3s", "immutable": True})
+    data(first, "PUT", "indexes/brief?now=true", {"retention": "3s", "immutable": True})
     send(first, "brief", 5)
     data(first, "POST", "cluster/flush")
     expiry = "FROM _audit | search action=delete target=brief reason=retention | stats sum(events) AS n"
@@ -140,7 +141,6 @@ def test_auditors_and_backup_keys_do_only_that_and_a_restore_stays_immutable(ser
     send(node, "pay-eu", 7)
     send(node, "web", 3)
     for name in ("pay-*", "_audit"):
-        data(node, "PUT", f"indexes/{name}", {"retention": "1y", "immutable": name == "_audit"})
         data(node, "PUT", f"indexes/{name}", {"retention": "400d", "immutable": True})
     data(node, "PUT", "definitions/view/mv_web", {"view": "mv_web", "query": "FROM web | stats count", "shared": True})
     data(node, "PUT", "lookups/people?shared=true", "name\nann\n", headers={"Content-Type": "text/csv"})
@@ -151,8 +151,8 @@ def test_auditors_and_backup_keys_do_only_that_and_a_restore_stays_immutable(ser
         return [json.loads(line) for line in body.splitlines()] if status == 200 else status
 
     created = "FROM _audit | search action=keys target=created* | stats count"
-    await_true("the auditor's answer", lambda: rows(auditor, created) == [{"count": 2}])
-    assert "2" in lynxdb(server, "query", created, token=auditor)
+    await_true("the auditor's answer", lambda: rows(auditor, created) == [{"count": 3}])
+    assert '{"count":3}' in lynxdb(server, "query", created, "-F", "ndjson", token=auditor)
     assert rows(auditor, "FROM * | stats count") == [{"count": 0}]
     assert rows(key_that_can(server, "read"), "| inputlookup people") == [{"name": "ann"}]
     for text in ("FROM web", "FROM mv_web", "FROM _alerts", "FROM _usage", "| inputlookup people",
@@ -198,8 +198,8 @@ def test_records_give_the_indexes_and_the_size_of_each_result(server):
         send(node, index, events)
     both, expected = "web-a,web-b", {}
 
-    def read(name, indexes, rows, *words, **headers):
-        status, body = ask(node, *words, headers={"X-Request-ID": name, "X-Grafana-User": "ann", **headers})
+    def read(name, indexes, rows, *words):
+        status, body = ask(node, *words, headers={"X-Request-ID": name, "X-Grafana-User": "ann"})
         assert status == 200, (name, body)
         expected[name] = {"indexes": indexes, "rows": rows, "bytes": len(body)}
         return body
@@ -213,9 +213,9 @@ def test_records_give_the_indexes_and_the_size_of_each_result(server):
          {"queries": [{"id": "a", "q": "FROM web-a"}, {"id": "b", "q": "FROM web-b | stats count"}]})
     read("event", event["_index"], 1, "GET", f"events/{event['_id']}?index={event['_index']}")
     read("tail", "web-a", 4, "GET", "tail?" + urlencode({"q": "FROM web-a | head 4", "from": "-1h"}))
-    read("elastic", both, 6, "POST", "/web-*/_search", {"size": 6})
-    read("loki", "web-b", 3, "GET", "/loki/api/v1/query_range?" + urlencode({"query": '{host=~".+"}'}),
-         **{"X-Scope-OrgID": "web-b"})
+    every = "main,other,web-a,web-b"  # These two APIs select events of any index by their fields.
+    read("elastic", every, 6, "POST", "/web-*/_search", {"size": 6})
+    read("loki", every, 4, "GET", "/loki/api/v1/query_range?" + urlencode({"query": '{host="h1"}'}))
     call = {"name": "query", "arguments": {"query": "FROM web-b"}}
     read("mcp", "web-b", 3, "POST", "/mcp", {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call})
 

@@ -168,7 +168,13 @@ Result<RunResult> execute(const RunParts& parts, const SearchRun& run,
   TRY(query::yield_to_own_range(*query, run.tick_ns, bounds.from_ns, bounds.to_ns));
   const auto writer = std::make_shared<OnceWriter>(parts, run, author, *query);
   context.allow_writes(*query, writer);
-  const auto running = TRY(context.start(limited(context, query, 0, kReportRowsMax), bounds));
+  queries::QueryView* const view = TRY(context.view());
+  const auto open = [&](const auto& names, auto&... scan) {
+    for (const spl2::SourceName& name : names)
+      if (author.caller != nullptr) author.caller->note_read(name.name);
+    return view->open(names, scan...);
+  };
+  const auto running = TRY(context.start(limited(context, query, 0, kReportRowsMax), bounds, open));
   queries::RowPage page = TRY(
       queries::read_page(*running, 0, kReportRowsMax, 0, context.answer_memory().get(), {}, true));
   context.finished(*running);

@@ -85,9 +85,8 @@ Result<> read_index(const Node& document, retention::Rules& rules) {
   TRY(at_line_of(*index, retention::check_index_pattern(name)));
   const bool is_only_minimum = is_immutable && size == nullptr && group_by == nullptr && !has_quota;
   if (retention::matches(name, "_audit") && (name != "_audit" || !is_only_minimum))
-    return index->error(
-        "the audit log's limits cannot be changed through the API",
-        "set indexes._audit.retention in the configuration file, or make _audit immutable");
+    return index->error("the audit log's limits cannot be changed through the API",
+                        "make it immutable, or set indexes._audit.retention in the config file");
   if (period != nullptr)
     rules.by_index[name] = TRY(at_line_of(*period, retention::parse_period(period->text)));
   if (size != nullptr)
@@ -182,10 +181,8 @@ Result<> check_may_become_immutable(const metadata::State& state, const std::str
   }
   for (const metadata::IndexDrop& drop : TRY(metadata::index_drops(state)))
     if (retention::matches(pattern, drop.index))
-      return Error{
-          ErrorCode::kConflict,
-          fmt::format("'{}' cannot become immutable while it is being dropped", drop.index),
-          "run `lynxdb indexes undrop`, or wait until its events are deleted"};
+      return Error{ErrorCode::kConflict, fmt::format("the index '{}' is being dropped", drop.index),
+                   "run `lynxdb indexes undrop`, or wait until its events are deleted"};
   return {};
 }
 
@@ -305,9 +302,7 @@ Result<Effects> plan_immutability(const metadata::State& state, const metadata::
     if (promises_less(was, now, pattern))
       effects.notes.push_back(fmt::format(
           "nobody can delete the events of '{}' {}, and this cannot be undone while it has any",
-          pattern,
-          period.count() == 0 ? "ever"
-                              : "until they are " + retention::period_text(period) + " old"));
+          pattern, period.count() == 0 ? "ever" : "for " + retention::period_text(period)));
   effects.is_destructive = !effects.notes.empty();
   return effects;
 }

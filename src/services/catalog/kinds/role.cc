@@ -121,8 +121,7 @@ Result<std::vector<std::string>> read_role_list(const Node& document, std::strin
 }
 
 Result<> read_role_abilities(const Node& document, auth::Role& role) {
-  constexpr const char* kChoices =
-      "list some of read, ingest, edit, alert, delete, admin, audit and backup";
+  constexpr const char* kChoices = "use read, ingest, edit, alert, delete, admin, audit or backup";
   for (const std::string& name : TRY(read_role_list(document, "can"))) {
     const auto* const found = std::ranges::find(auth::kAbilityNames, name);
     if (found == auth::kAbilityNames.end())
@@ -206,9 +205,8 @@ Result<auth::Role> read_role_document(const Node& document) {
 Result<> check_role_definition(const Node& document, Warnings& warnings) {
   const auth::Role role = TRY(read_role_document(document));
   if (std::ranges::count(role.indexes, auth::kAuditIndex) > 0)
-    warnings.push_back(
-        {"listing _audit gives no access to it; that needs a role with `can: [audit]`",
-         document.find("indexes")->line});
+    warnings.push_back({"listing _audit grants nothing; use a role with `can: [audit]`",
+                        document.find("indexes")->line});
   if (role.is_filtered() && role.can(auth::Ability::kIngest))
     warnings.push_back(
         {"`where` and `hide` limit reading only; this role can send any event", document.line});
