@@ -1,10 +1,11 @@
 """Personal tokens and rotated keys hold on every node. web/test/people.test.ts signs in with a real provider."""
 
 import json
+import os
 import subprocess
 import time
 
-from testbed import await_true, server_environment
+from testbed import await_true, free_ports, server_environment
 
 PROXY = {"auth.enabled": True, "auth.proxy.user_header": "Remote-User", "auth.proxy.groups_header": "Remote-Groups",
          "auth.proxy.networks": ["127.0.0.0/8"]}
@@ -55,7 +56,7 @@ def test_a_rotated_key_stays_the_same_key(deploy, tmp_path):
     for token, batch in (new, "a"), (old, "b"), (new, "b"), (new, "c"), (old, "c"):
         send(token, batch)
     assert db.query("FROM web | stats count by batch | sort batch") == [{"batch": batch, "count": 1} for batch in "abc"]
-    listed = json.loads(lynxdb("keys", "list").splitlines()[-1])
+    listed = json.loads(db.request("GET", "/api/v1/auth/keys")[1])["data"]["keys"][-1]
     assert [secret["prefix"] for secret in listed["old_secrets"]] == [old[:10]] and listed["prefix"] == new[:10]
     for member in "id", "name", "scope", "indexes", "created_at", "expires_at":
         assert listed[member] == before[member]
@@ -117,3 +118,17 @@ def test_a_restore_keeps_tokens_and_rotations(deploy, tmp_path):
     lynxdb("restore", tmp_path / "backup", "--config", f"{node.directory}/config.yaml", "--with-keys")
     db.start()
     assert [statuses(db, each) for each in (token, new, old)] == [{200}, {200}, {401}]
+
+
+def test_a_terminal_gets_the_link_and_still_takes_a_key(deploy, tmp_path):
+    """Printing the link needs no provider, so none runs."""
+    oidc = {"issuer": "http://127.0.0.1:%d" % free_ports(1)[0], "client_id": "logs",
+            "redirect_url": "https://logs.example.com/ui/"}
+    db = deploy(1, keys=True, settings={"auth.enabled": True, **{f"auth.oidc.{name}": oidc[name] for name in oidc}})
+    keyboard, terminal_input = os.openpty()
+    os.write(keyboard, db.headers["Authorization"].encode() + b"\n")
+    done = subprocess.run([db.binary, "login", "--server", "http://%s:%d" % db.address()], env={"HOME": str(tmp_path)},
+                          stdin=terminal_input, capture_output=True, text=True, timeout=120)
+    os.close(keyboard)
+    os.close(terminal_input)
+    assert "https://logs.example.com/ui/#page=login\n" in done.stderr and "with the key 'root'" in done.stderr

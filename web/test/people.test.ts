@@ -84,7 +84,7 @@ const statusWith = async (token: string) =>
 /** The command line behind the load balancer, with a home of its own. */
 function terminal() {
   const env = { HOME: mkdtempSync(join(folder, "home-")), LYNXDB_SERVER: `${front}/logs` };
-  return (...words: string[]) => promisify(execFile)(BINARY, words, { env });
+  return (...words: string[]) => promisify(execFile)(BINARY, words, { env, timeout: 120_000 });
 }
 
 const codeOf = (me: Visitor) => me.page.getByLabel("Paste this code").inputValue();
@@ -164,7 +164,7 @@ suite("people", start, (self) => {
     assert.ok(!(await me.page.evaluate(() => JSON.stringify(localStorage))).includes(code));
     login.child.stdin?.end(`${code}\n`);
     assert.match((await login).stderr, /as ana@example.com until/);
-    assert.equal((await lynxdb("query", "FROM main | stats count")).stdout, '{"count":3}\n');
+    assert.equal(JSON.parse((await lynxdb("keys", "status")).stdout).person, "ana@example.com");
     const forScript = (await lynxdb("keys", "create-token", "script")).stdout.trim();
     await lynxdb("logout");
     assert.deepEqual([await statusWith(code), await statusWith(forScript)], [401, 200]);
