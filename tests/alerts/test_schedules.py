@@ -236,3 +236,32 @@ def test_a_planned_silence_mutes_only_its_period(binary, enter):
         set_clock(db.nodes[0], int(ahead_h * 3600))
         alerts = await_true("the alert", lambda: root.call("GET", "alerts")[1]["rules"][0]["alerts"])
         assert alerts[0]["silenced"] == is_silenced, ahead_h
+
+
+def test_a_restored_schedule_waits_for_the_end_of_the_restore(deploy, mailbox):
+    db = deploy(1, settings=mailbox.settings, keys=True)
+    root, shop = set_up_shop(db)
+    shop.command("save", "sales", "FROM shop | stats count", "--schedule", NEVER, "--notify", "inbox")
+    before = shop.run_now("sales")
+    root.command("backup", "create", "./backups")
+    (node,) = db.nodes
+    node.stop()
+    node.wipe()
+    subprocess.run([db.binary, "restore", f"{db.directory}/backups", "--config", f"{node.directory}/config.yaml",
+                    "--with-keys"], check=True, capture_output=True, env=db.environment, timeout=120)
+    db.start()
+    assert shop.runs("sales") == before
+    shop.command("saved", "trigger", "sales")
+    time.sleep(2)  # Long enough for a run that must not happen.
+    assert shop.runs("sales")["running"] and len(mailbox.mails) == 1
+    root.command("restore", "--finish")
+    await_true("the second report", lambda: len(mailbox.mails) == 2)
+    assert rows_in(mailbox.mails[1]) == [{"count": str(len(EVENTS))}]
+
+
+def test_what_an_older_node_would_misread_waits_for_the_upgrade(deploy):
+    db = deploy(1, settings={"cluster.feature_level_max": 10})
+    search = {"name": "s", "q": "* | collect index=copy", "schedule": NEVER}
+    for path, body in [("queries", search), ("silences", {"rule": "*", "from": "+1h", "for": "1h"})]:
+        status, answer = db.request("POST", "/api/v1/" + path, body)
+        assert status == 409 and b"feature level 11" in answer, answer
