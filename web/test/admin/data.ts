@@ -69,6 +69,23 @@ export function dataTests(self: Suite) {
 
   section(
     self,
+    "indexes",
+    "an index is made immutable after a warning, and stays so",
+    () => self.server.ingest([{ n: 1 }], { "X-Index": "vault" }),
+    async (admin, me) => {
+      await me.click("Set limits of vault");
+      await admin.fill({ Retention: "400d" });
+      await admin.field("Protection").selectOption("true");
+      await me.press("Enter");
+      await admin.isTold(/nobody can delete the events of 'vault'/i);
+      await admin.answer("Save");
+      await admin.lists("Stored indexes", /vault .*400d immutable/);
+      assert.equal(await me.button("Drop vault").count(), 0);
+    },
+  );
+
+  section(
+    self,
     "deletes",
     "a delete is previewed, undone, repeated and erased",
     async () => {
