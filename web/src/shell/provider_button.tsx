@@ -3,9 +3,15 @@ import { apiKey, asApiError, refusal } from "../api/http";
 import { beginSignIn, type WaysIn } from "../api/people";
 import { depart, departFrom, isSentToDepart } from "../state/journey";
 import { firstPlace, isFirstVisit, place } from "../state/place";
-import { providerSignOut, signOutOfProvider } from "../state/session";
+import { providerSignOut } from "../state/session";
 
 let departsAtOnce = isSentToDepart;
+
+function signOutOfProvider() {
+  const url = providerSignOut.value;
+  providerSignOut.value = "";
+  if (/^https?:/.test(url)) location.assign(url);
+}
 
 export function ProviderButton({ provider, page = "" }: WaysIn) {
   const onClick = async () => {

@@ -38,12 +38,6 @@ async function arrive(attempt: string, answer: string) {
 }
 if (arrival) arrive(arrival.attempt, arrival.answer);
 
-export function signOutOfProvider() {
-  const url = providerSignOut.value;
-  providerSignOut.value = "";
-  if (/^https?:/.test(url)) location.assign(url);
-}
-
 export function signOut() {
   // If the server cannot be told, the key is forgotten all the same, and nobody else has it.
   const session = recall("session", "");
