@@ -62,7 +62,7 @@ Result<Silence> read_silence(std::string_view body, std::int64_t now_ns) {
   const std::int64_t from_ns =
       texts["from"].empty() ? now_ns
                             : TRY(event::parse_time_expression(texts["from"], now_ns, texts["tz"]));
-  if (from_ns - now_ns > kSilenceMaxNs || from_ns + duration_ns <= now_ns)
+  if (from_ns > now_ns + kSilenceMaxNs || from_ns + duration_ns <= now_ns)
     return Error{ErrorCode::kInvalidArgument,
                  "a silence must begin within 365d, and end in the future",
                  "check `from`; +2h means in two hours"};

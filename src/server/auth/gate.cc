@@ -14,6 +14,7 @@
 #include "services/auth/person.h"
 #include "services/auth/token.h"
 #include "services/catalog/kinds/receiver_secrets.h"
+#include "services/catalog/rule_authors.h"
 
 namespace lynxdb::server {
 namespace {
@@ -251,9 +252,11 @@ void Gate::follow_proxy_groups(const Request& head) {
   const std::string person(sign_in->named_by_proxy(head));
   if (person.empty()) return;
   const Result<std::vector<std::string>> groups = sign_in->groups_by_proxy(head);
-  if (groups && !authority_.keys().outdated(person, *groups).empty())
+  if (!groups) return;
+  if (!authority_.keys().outdated(person, *groups).empty() ||
+      catalog::has_outdated_schedules(authority_.store().state()->records, person, *groups))
     authority_.submit([&authority = authority_, person, now = *groups] {
-      (void)authority.follow_groups(person, now);
+      (void)catalog::follow_groups(authority, person, now);
     });
 }
 

@@ -57,7 +57,7 @@ class GateTest : public testing::KeysTest {
       return route.method == Method::kGet ? Who{"query", "admin", "full", "bound"}
                                           : Who{"admin", "full", "bound"};
     if (has(route, "^/api/v1/receivers$")) return {"query", "admin", "full", "bound"};
-    if (has(route, "^/api/v1/(receivers|silences)") && route.method != Method::kGet)
+    if (has(route, "^/api/v1/(receivers|silences)|/trigger$") && route.method != Method::kGet)
       return {"admin", "full", "bound"};
     if (has(route, "^/api/v1/(alerts|silences)")) return {"query", "admin", "full", "bound"};
     if (is_door(route)) return {"ingest", "admin", "full", "bound"};

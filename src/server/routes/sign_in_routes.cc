@@ -120,9 +120,8 @@ Response finish_sign_in(Api& api, const SignInSetup& setup, const Request& reque
   const Result<signin::Identity> person = setup.provider->finish(*arrival);
   if (!person) return refuse_sign_in(api, request, "", sign_in_failure(person.error()));
   if (api.catch_up) api.catch_up();  // The session keeps only the groups that roles list now.
-  Result<> followed = api.gate.authority().follow_groups(person->name, person->groups);
-  if (followed)
-    followed = catalog::pause_outdated_schedules(*api.metadata, person->name, person->groups);
+  const Result<> followed =
+      catalog::follow_groups(api.gate.authority(), person->name, person->groups);
   if (!followed)
     return refuse_sign_in(api, request, person->name, sign_in_failure(followed.error()));
   const Result<metadata::ApiKey> rights =

@@ -74,6 +74,7 @@ class Authority {
   // Ends and audits Keyring::outdated(). Blocks. Errors: kUnavailable.
   Result<> follow_groups(std::string_view person, std::span<const std::string> groups);
   const std::shared_ptr<AuditLog>& audit() const { return audit_; }
+  metadata::MetadataStore& store() const { return options_.metadata; }
   const base::Clock& clock() const { return options_.clock; }
 
   // Runs a change of keys on a thread that may block. False when too many wait; those that wait at

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <utility>
@@ -41,6 +42,15 @@ Result<> revise_rule_owners(
   return Error{ErrorCode::kConflict, "the rules keep being changed", "repeat the request"};
 }
 
+bool is_outdated_schedule(const metadata::Record& search, const std::string& person,
+                          std::span<const std::string> groups) {
+  const metadata::ApiKeyPtr saved_as = person_of(search);
+  if (saved_as == nullptr || saved_as->name != person) return false;
+  const auth::Ownership owner = auth::decode_ownership(search.ownership);
+  return !owner.is_paused && owner.author_id == "person:" + person &&
+         auth::has_left_group(*saved_as, groups);
+}
+
 }  // namespace
 
 std::vector<metadata::RecordPtr> rule_groups_by(const metadata::Records& records,
@@ -61,13 +71,19 @@ Result<> pause_rules(metadata::MetadataStore& store, std::string_view author_id)
                             [](const auto&, auth::Ownership& owner) { owner.is_paused = true; });
 }
 
-Result<> pause_outdated_schedules(metadata::MetadataStore& store, const std::string& person,
-                                  std::span<const std::string> groups) {
-  return revise_rule_owners(store, "person:" + person,
+bool has_outdated_schedules(const metadata::Records& records, const std::string& person,
+                            std::span<const std::string> groups) {
+  return std::ranges::any_of(records.list(metadata::kSavedSearchKind), [&](const auto& search) {
+    return is_outdated_schedule(*search, person, groups);
+  });
+}
+
+Result<> follow_groups(auth::Authority& authority, const std::string& person,
+                       std::span<const std::string> groups) {
+  TRY(authority.follow_groups(person, groups));
+  return revise_rule_owners(authority.store(), "person:" + person,
                             [&](const auto& record, auth::Ownership& owner) {
-                              const metadata::ApiKeyPtr saved_as = person_of(record);
-                              if (saved_as != nullptr && auth::has_left_group(*saved_as, groups))
-                                owner.is_paused = true;
+                              owner.is_paused |= is_outdated_schedule(record, person, groups);
                             });
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "consensus/metadata/metadata_store.h"
+#include "services/auth/authority.h"
 #include "services/auth/rights.h"
 
 namespace lynxdb::catalog {
@@ -15,12 +16,15 @@ namespace lynxdb::catalog {
 // last.
 std::vector<metadata::RecordPtr> rule_groups_by(const metadata::Records& records,
                                                 std::string_view author_id);
+// Whether the person saved a search that still runs while in a group that is not among `groups`.
+bool has_outdated_schedules(const metadata::Records& records, const std::string& person,
+                            std::span<const std::string> groups);
 
 // These block, and can be repeated after a failure. Errors: kUnavailable, kConflict.
 Result<> pause_rules(metadata::MetadataStore& store, std::string_view author_id);
-// The searches that the person saved while in a group that is not among `groups`.
-Result<> pause_outdated_schedules(metadata::MetadataStore& store, const std::string& person,
-                                  std::span<const std::string> groups);
+// Authority::follow_groups(), and pauses the person's outdated schedules.
+Result<> follow_groups(auth::Authority& authority, const std::string& person,
+                       std::span<const std::string> groups);
 // The rules keep the roles that they read with. Also kInvalidArgument, before anything changes, if
 // `successor` may not change them all.
 Result<> reassign_rules(metadata::MetadataStore& store, std::string_view author_id,

@@ -87,6 +87,19 @@ TEST_F(DispatcherTest, RetriesInOrderWithTheSameIdAndHonoursRetryAfter) {
   EXPECT_EQ(status().error, "");
 }
 
+TEST_F(DispatcherTest, AWithdrawnReportIsNeitherSentNorCounted) {
+  start();
+  const auto report = std::make_shared<Report>();
+  report->is_withdrawn = true;
+  ASSERT_TRUE(send({.id = "a", .kind = Kind::kReport, .report = report}));
+  queue({"b"});
+  EXPECT_THAT(outcomes(1), ElementsAre("b: delivered"));
+  ASSERT_TRUE(eventually([&] { return status().queued == 0; }));
+  EXPECT_THAT(sent_ids(), ElementsAre("b"));
+  EXPECT_EQ(status().delivered, 1U);
+  EXPECT_EQ(status().failed, 0U);
+}
+
 TEST_F(DispatcherTest, RetriesAfterATimeout) {
   options_.timeout = 200ms;
   server_.answer({ScriptedServer::kHang});

@@ -312,8 +312,8 @@ void ReceiverQueue::attempt(const Work& work) {
     return finish(work.entry);
   }
   if (entry.message.report && entry.message.report->is_withdrawn && !entry.mail.is_reported) {
-    entry.done = {};
-    return finish(work.entry);
+    const base::MutexLock lock(mutex_);
+    return remove(work.entry);
   }
   if (entry.message.report && !takes_reports(target->receiver.type)) {
     entry.outcome.error = "this type of receiver takes no reports; notify another";
@@ -426,10 +426,13 @@ void ReceiverQueue::finish(const EntryPtr& entry) {
                                                entry->message.id + ": " + outcome.error);
   if (outcome.is_delivered && needs_expiry(target_->receiver, entry->message.kind))
     for (const Alert& alert : entry->message.alerts) expiring_.add(alert);
+  remove(entry);
+}
+
+void ReceiverQueue::remove(const EntryPtr& entry) {
   partial_.erase(entry->message.id);
   hurried_.erase(entry->message.id);
-  bytes_ -= entry->bytes;
-  std::erase(entries_, entry);
+  if (std::erase(entries_, entry) > 0) bytes_ -= entry->bytes;
 }
 
 void ReceiverQueue::resend(const Target& target) {

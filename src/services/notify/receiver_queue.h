@@ -98,6 +98,7 @@ class ReceiverQueue {
   bool settle_mail(const Work& work, const Verdict& verdict) REQUIRES(mutex_);
   void report_early(const EntryPtr& entry) EXCLUDES(mutex_);
   void finish(const EntryPtr& entry) EXCLUDES(mutex_);
+  void remove(const EntryPtr& entry) REQUIRES(mutex_);
   void resend(const Target& target) EXCLUDES(mutex_);
   Bodies bodies_of(Message& message, const Target& target, Sender& sender) const;
   void retry_now() REQUIRES(mutex_);

@@ -227,11 +227,16 @@ TEST_F(SchedulerTest, ItStopsWhenItsAuthorLeavesAGroup) {
                             .name = "ann",
                             .description = "\nops",
                             .scope = metadata::KeyScope::kAdmin}));
-  ASSERT_TRUE(
-      catalog::pause_outdated_schedules(*metadata_, "ann", std::vector<std::string>{"ops"}));
+  const std::vector<std::string> dev = {"dev"};
+  const auto is_outdated = [&](const std::string& person) {
+    return catalog::has_outdated_schedules(metadata_->state()->records, person, dev);
+  };
+  ASSERT_TRUE(catalog::follow_groups(authority_, "ann", std::vector<std::string>{"ops"}));
   pass(hours(1));
-  ASSERT_TRUE(
-      catalog::pause_outdated_schedules(*metadata_, "ann", std::vector<std::string>{"dev"}));
+  EXPECT_FALSE(is_outdated("bob"));
+  EXPECT_TRUE(is_outdated("ann"));
+  ASSERT_TRUE(catalog::follow_groups(authority_, "ann", dev));
+  EXPECT_FALSE(is_outdated("ann"));
   pass(hours(1));
   EXPECT_THAT(runs("problem"), HasSubstr("has left a group"));
   EXPECT_THAT(events_.values("at"), ElementsAre("15 11:00"));

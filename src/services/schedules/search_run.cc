@@ -95,8 +95,9 @@ class OnceWriter final : public lookups::Writer, public queries::TableGuard {
     }
     next.value.mutable_running()->set_writes(writes_);
     TRY(write(next));
-    return progress().record.revision == next.record.revision ? next.commit(parts_.metadata)
-                                                              : Result<>();
+    // If the record has changed in any other way, the conflict makes the run try again.
+    if (progress().value.running().writes() >= writes_) return {};
+    return next.commit(parts_.metadata);
   }
 
   const RunParts& parts_;
