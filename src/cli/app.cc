@@ -5,6 +5,7 @@
 #include <array>
 #include <climits>
 #include <csignal>
+#include <filesystem>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -109,11 +110,16 @@ bool reads_as_query(std::span<const std::string> arguments, std::size_t position
 // `lynxdb export app.log` and `... | lynxdb export` search the input, which export never reads.
 bool searches_for_word(const StandardStreams& streams, std::span<const std::string> arguments,
                        std::size_t position) {
-  if (has_server_flag(arguments) || has_index_flag(arguments) ||
-      std::ranges::contains(arguments, "--follow"))
-    return false;
+  if (has_server_flag(arguments) || has_index_flag(arguments)) return false;
   const auto behind = arguments.subspan(position + 1);
   const std::optional<std::size_t> next = command_position(behind);
+  // Under ssh or CI, the command has a pipe for input. Its search may also name a folder.
+  const auto is_output = [](const std::string& flag) {
+    return flag.starts_with("-o") || flag.starts_with("--output");
+  };
+  std::error_code missing;
+  if (std::ranges::any_of(arguments, is_output))
+    return next && std::filesystem::is_regular_file(behind[*next], missing);
   if (!next) return has_input(streams, arguments) && !has_flag(arguments, "--help", "-h");
   return names_file(behind[*next]) || s3::is_bucket_url(behind[*next]);
 }

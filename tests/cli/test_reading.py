@@ -230,6 +230,10 @@ def test_export_without_a_destination_is_a_word_to_search_for(shell):
     search = ["-F", "raw", "export"]
     for done in shell.piped(*search, "app.log"), shell.piped(*search, stdin="export done\n"):
         assert done.stdout == "export done\n" and "import" not in done.stderr
+    # With one it is the command, which refuses -F, also if it has input or its search names a folder.
+    (shell.home / "errors").mkdir()
+    for done in shell.piped(*search, "errors", "-o", "errors"), shell.piped(*search, "-o", "out", stdin="export\n"):
+        assert done.returncode == 2 and "NDJSON" in done.stderr
 
 
 def test_the_demo_waits_for_a_named_server_and_does_not_replace_it(server, shell):

@@ -89,6 +89,14 @@ def test_slow_queries_are_divided_and_wrong_answers_are_asked_for_again(server, 
     assert exported(tmp_path) == sent and not faults and "counts" in said.stderr and "but sent" in said.stderr
 
 
+def test_an_outage_that_looks_like_timeouts_is_waited_out(server, tmp_path):
+    sent = send(server, "main", range(5), 2)
+    faults = [b'{"__error":{"code":"QUERY_TIMEOUT"}}\n'] * 32  # Enough to divide all time into nanoseconds.
+    with proxy(server, lambda _, answer: faults.pop() if faults else answer) as address:
+        assert "retrying" in lynxdb(server, "export", "-o", tmp_path, "--server", address).stderr
+    assert exported(tmp_path) == sent
+
+
 def test_a_count_that_never_agrees_fails_and_a_later_run_keeps_its_start(server, tmp_path):
     start = int(time.time()) - 3600
     server.post("/api/v1/ingest", [{"n": n, "time": start + 600} for n in range(5)])
@@ -118,6 +126,7 @@ def test_what_cannot_be_exported_is_refused(server, tmp_path):
             (["| eval _time=_time-3*86400", "--since", "4d"], 2, "changes _time"),
             (["--dialect", "logql"], 2, "SPL2"), (["-F", "csv"], 2, "NDJSON"), (["--every", "1s"], 2, "--follow")]):
         assert words in lynxdb(server, "export", *arguments, "-o", tmp_path / str(number), code=code).stderr
+    assert "no events match" in lynxdb(server, "export", "n=99", "-o", tmp_path / "all").stderr
     lynxdb(server, "export", "-o", tmp_path / "all")
     assert "another search" in lynxdb(server, "export", "n=1", "-o", tmp_path / "all", code=1).stderr
     assert "empty folder" in lynxdb(server, "export", "-o", tmp_path, code=1).stderr

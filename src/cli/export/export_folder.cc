@@ -69,7 +69,8 @@ std::string period_key(Period period) { return fmt::format("{}-{}", period.from_
 
 Result<export_state::Manifest> ExportFolder::load_manifest(export_state::Manifest wanted) {
   wanted.set_version(kExportFolderVersion);
-  if (TRY(store_.list("", "", 1)).objects.empty()) return wanted;
+  const auto first = TRY(store_.list("", "", 1)).objects;
+  if (first.empty()) return wanted;
   auto stored = TRY(load_export_state<export_state::Manifest>(store_, input::kExportManifest));
   if (stored.version() == 0)
     return Error{ErrorCode::kConflict, "the destination has files, but no intact _export.zst",
@@ -79,6 +80,8 @@ Result<export_state::Manifest> ExportFolder::load_manifest(export_state::Manifes
   if (stored.search() == wanted.search() && stored.dialect() == wanted.dialect() &&
       stored.zone() == wanted.zone())
     return stored;
+  // Days sort before the manifest, so this search found nothing, and may have had a typo.
+  if (first.front().key == input::kExportManifest && stored.unfinished().empty()) return wanted;
   return Error{ErrorCode::kConflict,
                "the destination holds the export of another search: " + stored.search(),
                fmt::format("name another folder, or repeat that search with --dialect {} --tz {}",

@@ -27,7 +27,7 @@ class ExportFolder {
   explicit ExportFolder(io::ObjectStore& store, std::size_t file_bytes = 128U << 20U)
       : store_(store), file_bytes_(file_bytes) {}
 
-  // The stored manifest, or `wanted` if the folder is empty. Further errors: kConflict if it holds
+  // The stored manifest, or `wanted` if the folder is unused. Further errors: kConflict if it holds
   // anything but an export of the same search, and kTooNew.
   Result<export_state::Manifest> load_manifest(export_state::Manifest wanted);
   Result<> save_manifest(const export_state::Manifest& manifest);

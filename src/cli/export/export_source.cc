@@ -22,14 +22,15 @@
 namespace lynxdb::cli {
 namespace {
 
-Error export_error_of(const client::ServerError& error) {
+// `too_much` is the code for a query that was too slow or too large.
+Error export_error_of(const client::ServerError& error, ErrorCode too_much) {
   const client::Refusal refusal = client::refusal_of(error);
   ErrorCode code = error.status == 0 ? ErrorCode::kUnavailable : answers::code_of(error.status);
   if (refusal == client::Refusal::kAccess) code = ErrorCode::kForbidden;
   if (refusal == client::Refusal::kQuery) code = ErrorCode::kParse;
   if (refusal == client::Refusal::kTimeout || error.status == 504 ||
       error.code == "QUERY_MEMORY_EXCEEDED")
-    code = ErrorCode::kOutOfBudget;
+    code = too_much;
   return {code, error.message, code == ErrorCode::kUnavailable ? "" : error.suggestion};
 }
 
@@ -111,12 +112,14 @@ Result<> ExportSource::read(Period period, const OnExactLine& on_line, std::stri
   TRY(std::move(taken));
   if (response && response->ok() && rows.end() && !rows.failure()) return {};
   client_.pass_on();
+  // If even the shortest period times out, the server is down, as behind a balancer's 504.
+  const ErrorCode too_much =
+      period.to_ns - period.from_ns > 1 ? ErrorCode::kOutOfBudget : ErrorCode::kUnavailable;
   if (!response)
-    return Error{response.error().code == ErrorCode::kTimeout ? ErrorCode::kOutOfBudget
-                                                              : ErrorCode::kUnavailable,
+    return Error{response.error().code == ErrorCode::kTimeout ? too_much : ErrorCode::kUnavailable,
                  response.error().message};
-  if (!response->ok()) return export_error_of(client::read_server_error(*response));
-  if (rows.failure()) return export_error_of(*rows.failure());
+  if (!response->ok()) return export_error_of(client::read_server_error(*response), too_much);
+  if (rows.failure()) return export_error_of(*rows.failure(), too_much);
   return Error{ErrorCode::kUnavailable, "the server's response was cut off"};
 }
 

@@ -46,7 +46,8 @@ std::string no_such_index(const std::string& name) {
   if (const auto nearest = base::suggest(name, kKnown))
     return "no index '" + name + "'; did you mean '" + *nearest + "'?";
   return "no index '" + name +
-         "': files and standard input are the index main (to filter by label: source=" + name + ")";
+         "': files and standard input are the index main (to filter by label: source=" + name +
+         "; in an export: _index=" + name + ")";
 }
 
 // True when the input is read. Other names are reported: they give no rows.
