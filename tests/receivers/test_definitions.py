@@ -142,7 +142,10 @@ def test_a_secret_survives_an_export_and_a_restore_but_never_comes_back(deploy, 
     root.put("allowlist", "tickets", hosts=[hook.host, "localhost"])
     secrets = {"type": "webhook", "url": f"http://{hook.host}/{SECRET}", "headers": {"X-Key": SECRET}}
     pay.put("receiver", "r", **secrets, token=SECRET + "-old")
-    assert pay.put("receiver", "r", **secrets, token=SECRET)["changes"][0]["reason"] == "its secrets change"
+    for _ in range(2):  # The answer must not confirm a guess.
+        assert pay.put("receiver", "r", **secrets, token=SECRET)["changes"][0]["reason"] == "its secrets are replaced"
+    own = [root.put("receiver", "own", **secrets)["changes"][0]["action"] for _ in range(2)]
+    assert own == ["create", "unchanged"]
     pay.run("definitions", "export", "out")
     exported = Path(db.directory, "out/receiver/r.yaml")
     text = exported.read_text()
@@ -163,7 +166,7 @@ def test_a_secret_survives_an_export_and_a_restore_but_never_comes_back(deploy, 
     for path in "/definitions?all=true", "/receivers", "/alerts", "/status":
         root.ask("GET", path)
     await_true("the audit records", lambda: all(
-        word in json.dumps(db.query("FROM _audit")) for word in ("its secrets change", "rules=")))
+        word in json.dumps(db.query("FROM _audit")) for word in ("its secrets are replaced", "rules=")))
     assert SECRET not in json.dumps(db.query("FROM _audit")) + db.nodes[0].log_text()
 
     root.run("backup", "create", "spare")
@@ -198,6 +201,7 @@ def test_each_send_is_checked_and_mail_uses_the_administrators_server(deploy, ho
     add_rule(pay, "pay", ["mail"])
     junior = member(db, "junior", "pay", hide=["card"])
     assert "your roles hide" in junior.put("receiver", "mail", 403, type="email", to="bo@example.com")["message"]
+    assert "your roles hide" in junior.ask("DELETE", "/definitions/receiver/mail", status=403)["message"]
     junior.put("receiver", "own", type="email", to="bo@example.com")
 
 

@@ -12,6 +12,7 @@
 #include "platform/base/stop_scope.h"
 #include "platform/config/server_config.h"
 #include "services/auth/access.h"
+#include "services/auth/rights.h"
 #include "services/catalog/kinds/index.h"
 #include "services/catalog/kinds/search.h"
 #include "services/catalog/role_changes.h"
@@ -97,8 +98,11 @@ Result<> plan_put(const metadata::State& state, const Edit& request, const Defin
   if (!sealed)
     return std::move(sealed).error().in(fmt::format("{} '{}'", put.kind->name, put.name));
   const bool has_same_text = before && before->body == sealed->text;
+  // "Unchanged" confirms a guess, so it is only for those who could read the secret in a backup.
   const bool has_new_secrets =
-      has_same_text && put.kind->seal != nullptr && before->attributes != sealed->secrets;
+      has_same_text && sealed->writes_secrets &&
+      ((request.rights != nullptr && !request.rights->check(auth::Permission::kBackup)) ||
+       before->attributes != sealed->secrets);
   const bool resumes = before && auth::decode_ownership(before->ownership).is_paused;
   // An export holds colleagues' searches, which applying it must not sign or make prunable.
   const bool takes_over =
@@ -111,7 +115,7 @@ Result<> plan_put(const metadata::State& state, const Edit& request, const Defin
   Change& change =
       plan.changes.emplace_back(Change{action, put.kind, put.name, before, sealed->text});
   change.attributes = sealed->secrets;
-  if (has_new_secrets) change.reason = "its secrets change";
+  if (has_new_secrets) change.reason = "its secrets are replaced";
   const metadata::RecordPtr origin =
       request.renames ? TRY(find_renamed(state, request, put)) : before;
   if (!is_same) TRY(sign_change(request, origin.get(), now_ns, change));

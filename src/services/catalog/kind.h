@@ -50,8 +50,9 @@ struct Effects {
 
 // A definition whose secrets have been taken out of its text.
 struct Sealed {
-  std::string text{};     // Stored as the body, so it is all that any reader sees.
-  std::string secrets{};  // Stored as the record's attributes.
+  std::string text{};           // Stored as the body, so it is all that any reader sees.
+  std::string secrets{};        // Stored as the record's attributes.
+  bool writes_secrets = false;  // The text had a secret, and not only placeholders.
 };
 
 struct Kind {

@@ -77,13 +77,12 @@ Error not_on_allowlist(const std::string& what, const std::string& key) {
           "ask an administrator to add it to the `" + key + "` of an allowlist"};
 }
 
-Result<> allow_url(std::span<const Allowlist> lists, const curl::Url& url,
-                   config::AddressGuard& guard) {
-  const std::string with_port = url.host + ":" +
-                                (!url.port.empty() ? url.port
-                                 : url.tls         ? "443"
-                                                   : "80");
+Result<config::AddressGuard> allow_url(std::span<const Allowlist> lists, const curl::Url& url) {
+  const std::string with_port =
+      url.port.empty() ? url.host + (url.tls ? ":443" : ":80") : url.authority();
   const std::string bare(base::trim(url.host, "[]"));
+  const std::optional<base::IpAddress> address = base::parse_ip_address(bare);
+  config::AddressGuard guard;
   bool is_listed = false;
   for (const Allowlist& list : lists) {
     if (!has_allowed_name(list.hosts, url.host) && !has_allowed_name(list.hosts, with_port))
@@ -92,15 +91,15 @@ Result<> allow_url(std::span<const Allowlist> lists, const curl::Url& url,
     guard.networks.insert(guard.networks.end(), list.guard.networks.begin(),
                           list.guard.networks.end());
     guard.uses_proxy |= list.guard.uses_proxy;
-    // An address that is listed as a host needs no network. A name here matches no address.
-    if (std::ranges::contains(list.hosts, url.host) || std::ranges::contains(list.hosts, with_port))
+    // An address that is listed as a host needs no network.
+    if (address && (std::ranges::contains(list.hosts, url.host) ||
+                    std::ranges::contains(list.hosts, with_port)))
       guard.networks.push_back(bare);
   }
   if (!is_listed) return not_on_allowlist("the host " + url.authority(), "hosts");
-  const std::optional<base::IpAddress> address = base::parse_ip_address(bare);
   if (address && !notify::may_connect(guard, *address))
     return not_on_allowlist("the address " + bare, "networks");
-  return {};
+  return guard;
 }
 
 // One mail goes through one server: that of the first list with all of the recipients' domains.
@@ -150,10 +149,22 @@ Result<> apply_allowlists(std::vector<Allowlist> lists,
   });
   if (receiver.type == config::ReceiverType::kEmail)
     return allow_mail(std::move(lists), configured, receiver);
-  receiver.guard.emplace();
-  for (const std::string& url : receiver.urls)
-    TRY(allow_url(lists, *curl::split_url(url), *receiver.guard));
-  return {};
+  // The URLs share one guard, and a name must not resolve to what only another URL may reach.
+  bool has_name = false;
+  bool are_alike = true;
+  for (const std::string& text : receiver.urls) {
+    const curl::Url url = *curl::split_url(text);
+    const config::AddressGuard own = TRY(allow_url(lists, url));
+    has_name |= !base::parse_ip_address(base::trim(url.host, "[]"));
+    if (!receiver.guard) receiver.guard = own;
+    if (own == *receiver.guard) continue;
+    are_alike = false;
+    receiver.guard->networks.insert(receiver.guard->networks.end(), own.networks.begin(),
+                                    own.networks.end());
+  }
+  if (are_alike || !has_name) return {};
+  return Error{ErrorCode::kForbidden, "the urls are allowed to reach different networks",
+               "use only addresses, or only names from the same allowlists"};
 }
 
 }  // namespace lynxdb::catalog

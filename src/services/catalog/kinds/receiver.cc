@@ -23,18 +23,19 @@ namespace {
 // Each has a thread on every node.
 constexpr std::ptrdiff_t kReceiversPerTeamMax = 25;
 constexpr std::size_t kDefinedReceiversMax = 500;
+constexpr std::size_t kReceiverUrlsMax = 10;  // A test waits for each in turn.
 
 Result<config::ReceiverConfig> read_receiver(const Node& document) {
   config::ReceiverValues values = {{"type", {.line = document.line}}};
+  const auto has_comma = [](const Node& node) { return node.text.contains(','); };
   for (const Node& node : document.children) {
     // Secrets are found by their top-level keys.
     if (node.key.contains('.'))
       return node.error("a key cannot have a dot", "write NAME: {KEY: VALUE}");
-    if (node.key == "urls" &&
-        (node.text.contains(',') || std::ranges::any_of(node.children, [](const Node& url) {
-           return url.text.contains(',');
-         })))
+    if (node.key == "urls" && (has_comma(node) || std::ranges::any_of(node.children, has_comma)))
       return node.error("one of the urls has a comma", "write a list, as in urls: [URL, URL]");
+    if (node.key == "urls" && node.children.size() > kReceiverUrlsMax)
+      return node.error("there are more than 10 urls", "list the members of one cluster");
     if (node.type == Node::Type::kMap && !node.children.empty())
       for (const Node& member : node.children)
         values[node.key + "." + member.key] = {TRY(member.scalar()), member.line};
@@ -75,13 +76,14 @@ bool is_in_notify(const Node& node, const std::string& name, bool is_below = fal
              node.children, [&](const Node& child) { return is_in_notify(child, name, is_below); });
 }
 
-// Or a member with narrow roles could send a colleague's results to a place of their own.
+// Or a member with narrow roles could send a colleague's results to a place of their own. Senders
+// count as they are before the change, which makes its editor the author of those that it replaces.
 Result<> check_receiver_senders(const Proposal& proposal, const metadata::Record& receiver) {
   if (proposal.editor == nullptr || !auth::is_role_audience(receiver.audience)) return {};
   const auth::RoleSet roles = auth::read_roles(proposal.after, read_role);
   const bool is_default = receiver.name == "alertmanager" || receiver.name == "prometheus";
   for (const std::string_view kind : {kAlertsKind.name, std::string_view("savedsearch")})
-    for (const metadata::RecordPtr& sender : proposal.after.list(kind)) {
+    for (const metadata::RecordPtr& sender : proposal.state.records.list(kind)) {
       if (sender->audience != receiver.audience) continue;
       const auto reads =
           auth::rule_reads(sender->audience, auth::decode_ownership(sender->ownership), roles);
@@ -89,10 +91,10 @@ Result<> check_receiver_senders(const Proposal& proposal, const metadata::Record
       const Result<Node> document = parse_document(sender->body);
       if ((is_default && kind == kAlertsKind.name) ||
           (document && is_in_notify(*document, receiver.name)))
-        return Error{
-            ErrorCode::kForbidden,
-            fmt::format("it would get results of {} '{}' that your roles hide", kind, sender->name),
-            "use another name, or ask that definition's author"};
+        return Error{ErrorCode::kForbidden,
+                     fmt::format("receiver '{}' gets results of {} '{}' that your roles hide",
+                                 receiver.name, kind, sender->name),
+                     "use another name, or ask that definition's author"};
     }
   return {};
 }
@@ -109,7 +111,7 @@ Result<> check_receiver_change(const Proposal& proposal, const metadata::Record&
   if (!record.audience.empty() && !receiver.teams.empty())
     return Error{ErrorCode::kInvalidArgument, "a team's receiver is only for that team",
                  "remove `teams`"};
-  return check_receiver_senders(proposal, record);
+  return {};
 }
 
 }  // namespace
@@ -143,6 +145,10 @@ Result<Effects> preview_receivers(const Proposal& proposal) {
     return Error{ErrorCode::kConflict,
                  "receivers and allowlists as definitions need feature level 11",
                  "finish the upgrade of all nodes"};
+  // Messages would wait for whoever defines a deleted one again.
+  for (const metadata::RecordPtr& record : proposal.state.records.list(kReceiverKind.name))
+    if (!proposal.after.find(kReceiverKind.name, record->name, record->audience))
+      TRY(check_receiver_senders(proposal, *record));
   Effects effects;
   const config::AlertsConfig& configured = proposal.config.alerts;
   const std::vector<Allowlist> lists = stored_allowlists(proposal.after);
@@ -151,6 +157,7 @@ Result<Effects> preview_receivers(const Proposal& proposal) {
   for (const metadata::RecordPtr& record : proposal.after.list(kReceiverKind.name)) {
     const bool is_changed = record->revision > proposal.state.records.revision();
     if (!is_changed && !has_new_lists) continue;
+    if (is_changed) TRY(check_receiver_senders(proposal, *record));
     config::ReceiverConfig receiver;
     Result<> checked = load_receiver(*record, lists, configured, receiver);
     if (checked && is_changed) checked = check_receiver_change(proposal, *record, receiver);

@@ -51,6 +51,12 @@ Node without_secret(Node node, bool is_url) {
   return node;
 }
 
+Node without_secrets(Node document) {
+  for (Node& node : document.children)
+    if (is_secret_setting(node.key)) node = without_secret(node, node.key.starts_with("url"));
+  return document;
+}
+
 // True if `node` had a placeholder.
 Result<bool> restore_secret(Node& node, const Node* stored, bool is_url) {
   bool has_restored = false;
@@ -72,22 +78,23 @@ Result<bool> restore_secret(Node& node, const Node* stored, bool is_url) {
 }  // namespace
 
 Result<Sealed> seal_receiver(std::string_view text, std::string_view stored) {
-  Node whole = TRY(parse_document(text));
+  const Node written = TRY(parse_document(text));
   const Node before = TRY(parse_document(stored));
-  Node shown = whole;
+  Node whole = written;
   bool keeps_secret = false;
-  for (std::size_t at = 0; at < whole.children.size(); ++at) {
-    Node& node = whole.children[at];
-    if (!is_secret_setting(node.key)) continue;
-    keeps_secret |= TRY(restore_secret(node, before.find(node.key), node.key.starts_with("url")));
-    shown.children[at] = without_secret(node, node.key.starts_with("url"));
-  }
+  for (Node& node : whole.children)
+    if (is_secret_setting(node.key))
+      keeps_secret |= TRY(restore_secret(node, before.find(node.key), node.key.starts_with("url")));
+  // Only what is shown is compared, or the answer would confirm a guess of the URL's path.
+  const Node shown_before = without_secrets(before);
   for (const char* key : {"type", "url", "urls"})
-    if (keeps_secret && receiver_yaml(whole.find(key)) != receiver_yaml(before.find(key)))
+    if (keeps_secret && receiver_yaml(written.find(key)) != receiver_yaml(shown_before.find(key)))
       return Error{ErrorCode::kInvalidArgument,
-                   std::string(key) + " changes, so the stored secrets cannot be kept",
+                   std::string(key) + " is replaced, so the stored secrets cannot be kept",
                    "replace each <secret> with its value"};
-  Sealed sealed{receiver_yaml(&shown) + "\n", receiver_yaml(&whole) + "\n"};
+  const Node shown = without_secrets(whole);
+  Sealed sealed{receiver_yaml(&shown) + "\n", receiver_yaml(&whole) + "\n",
+                receiver_yaml(&shown) != receiver_yaml(&written)};
   if (sealed.secrets.size() <= kReceiverBytesMax) return sealed;
   return Error{ErrorCode::kInvalidArgument, "it is larger than 16 KB", "shorten it"};
 }

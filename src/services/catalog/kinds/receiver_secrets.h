@@ -9,7 +9,7 @@
 namespace lynxdb::catalog {
 
 // Kind::seal. Both texts are written anew, because a comment may hold a secret too. A placeholder
-// is refused unless the type and the whole URL stay the same.
+// is refused unless the type and the URL are written as they are shown.
 Result<Sealed> seal_receiver(std::string_view text, std::string_view stored);
 
 // A file of definitions without its receivers, for the audit log.

@@ -86,12 +86,13 @@ TEST_F(DefinedReceivers, ASecretStaysWithItsDestination) {
   for (const std::string& text :
        {webhook_at("https://b.example.com/<secret>"), webhook_at("http://a.example.com/<secret>"),
         webhook_at("https://b.example.com/one") + "token: <secret>",
+        webhook_at("https://a.example.com/one") + "token: <secret>",
         webhook_at("https://a.example.com/two") + "headers: {A: <secret>}",
         kept + "headers: {B: <secret>}", kept + "username: u\npassword: <secret>",
         std::string("receiver: r\ntype: prometheus\nurl: https://a.example.com/<secret>")})
     EXPECT_THAT(refusal(text), ::testing::HasSubstr("<secret>")) << text;
   EXPECT_EQ(put(pay_, kept + "token: second\nheaders: {A: <secret>}").value().reason,
-            "its secrets change");
+            "its secrets are replaced");
   const config::ReceiverConfig receiver = named(pay_, "r").value();
   EXPECT_EQ(receiver.urls.at(0) + " " + receiver.token + " " + receiver.headers.at("a"),
             "https://a.example.com/one second b");
@@ -113,6 +114,21 @@ TEST_F(DefinedReceivers, ReachOnlyListedHosts) {
         << url;
   put("", "allowlist: all\nhosts: a.test").value();
   EXPECT_THAT(named(pay_, "r")->error, ::testing::HasSubstr("10.0.0.1:80 is not allowed"));
+}
+
+TEST_F(DefinedReceivers, AUrlDoesNotGetTheNetworksOrTheProxyOfAnother) {
+  put("", "allowlist: inner\nhosts: [a.test, b.test, 10.0.0.2]\nnetworks: 10.1.0.0/16").value();
+  put("", "allowlist: far\nhosts: c.test\nuse_proxy: true").value();
+  const std::string cluster = "receiver: r\ntype: alertmanager\nurls: ";
+  for (const char* urls :
+       {"['http://a.test', 'http://a.example.com']", "['http://a.example.com', 'http://10.0.0.1']",
+        "['http://c.test', 'http://a.example.com']"})
+    EXPECT_THAT(refusal(cluster + urls), ::testing::HasSubstr("different networks")) << urls;
+  EXPECT_EQ(refusal(cluster + "['http://a.test', 'http://b.test']"), "");
+  EXPECT_EQ(refusal(cluster + "['http://10.0.0.1', 'http://10.0.0.2']"), "");
+  EXPECT_THAT(named(pay_, "r")->guard->networks, ::testing::IsSupersetOf({"10.0.0.1", "10.0.0.2"}));
+  EXPECT_EQ(refusal(cluster + "['http://c.test']"), "");
+  EXPECT_TRUE(named(pay_, "r")->guard->uses_proxy);
 }
 
 TEST_F(DefinedReceivers, MailGoesThroughTheAdministratorsServerToListedDomains) {
@@ -169,6 +185,7 @@ TEST_F(DefinedReceivers, RefuseMistakesWithTheirLineAndWithoutTheSecret) {
            {webhook_at("https://u:HIDDEN@a.example.com"), "no login"},
            {"receiver: r\ntype: email\nto: a@b\nurl: smtp://HIDDEN", "line 4: url comes from"},
            {"receiver: r\nurls: https://a,https://b/HIDDEN", "line 2: one of the urls has a comma"},
+           {"receiver: r\nurls: [a, b, c, d, e, f, g, h, i, j, k]", "more than 10 urls"},
            {"allowlist: a", "needs `hosts`"},
            {"allowlist: a\nhosts: ['*example.com']", "line 2: invalid hosts"},
            {"allowlist: a\nhosts: [10.0.0.0/8]", "line 2: invalid hosts"},
