@@ -106,7 +106,7 @@ bool is_dry_run_of(const Route& route, const Request& head) {
 bool is_open_to_auditors(const Route& route) {
   constexpr std::string_view kPrefixes[] = {
       "/api/v1/query",     "/api/v1/tail",    "/api/v1/events/", "/api/v1/fields",
-      "/api/v1/histogram", "/api/v1/indexes", "/api/v1/sources", "/api/v1/language"};
+      "/api/v1/histogram", "/api/v1/indexes", "/api/v1/sources"};
   return route.needs == auth::Permission::kQuery &&
          std::ranges::any_of(kPrefixes,
                              [&](auto prefix) { return route.pattern.starts_with(prefix); });

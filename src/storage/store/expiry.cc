@@ -110,7 +110,10 @@ Result<> Expiry::drop_expired() {
 Result<> Expiry::delete_segments(std::span<const metadata::SegmentPtr> segments,
                                  std::string_view reason) {
   constexpr std::size_t kSegmentsPerCommand = 10'000;
-  while (!segments.empty() && !stopping_) {
+  const auto marks = [this] {
+    return metadata_.state()->records.revision(metadata::kImmutableKind);
+  };
+  for (const auto seen = marks(); !segments.empty() && !stopping_ && marks() == seen;) {
     const auto some = segments.first(std::min(segments.size(), kSegmentsPerCommand));
     segments = segments.subspan(some.size());
     metadata::DropSegments command;

@@ -19,6 +19,7 @@
 #include "platform/retention/lowerings.h"
 #include "platform/retention/period.h"
 #include "services/catalog/kinds/quota.h"
+#include "services/catalog/kinds/view.h"
 #include "services/catalog/switches.h"
 
 namespace lynxdb::catalog {
@@ -76,8 +77,8 @@ Result<> read_index(const Node& document, retention::Rules& rules) {
   if (is_immutable && period == nullptr)
     return document.error("an immutable index needs a retention of its own",
                           "add `retention` or --retention, such as 400d");
-  if (index == nullptr || (period == nullptr && !document.find("immutable") && size == nullptr &&
-                           group_by == nullptr && !has_quota))
+  if (index == nullptr || (period == nullptr && document.find("immutable") == nullptr &&
+                           size == nullptr && group_by == nullptr && !has_quota))
     return document.error(
         "an index definition needs a name, and `retention`, `max_size`, `group_by` or a quota");
   if (group_by != nullptr) TRY(read_group_by(*group_by));
@@ -134,7 +135,8 @@ using ImmutablePeriods = retention::ByIndex<std::chrono::seconds>;
 retention::ByIndex<bool> immutable_switches(const metadata::Records& records) {
   retention::ByIndex<bool> switches;
   for (const metadata::RecordPtr& record : records.list(kIndexKind.name))
-    if (const auto document = parse_document(record->body); document && document->find("immutable"))
+    if (const auto document = parse_document(record->body);
+        document && document->find("immutable") != nullptr)
       switches[record->name] = config::parse_bool(document->find("immutable")->text) != false;
   return switches;
 }
@@ -166,7 +168,8 @@ Result<> check_no_lower_limits(const metadata::Records& records, const retention
   return {};
 }
 
-Result<> check_may_become_immutable(const metadata::State& state, const std::string& pattern) {
+Result<> check_may_become_immutable(const metadata::State& state, const metadata::Records& after,
+                                    const std::string& pattern) {
   if (state.feature_level < base::FeatureLevel::kLevel11)
     return Error{ErrorCode::kConflict, "immutable indexes need feature level 11",
                  "upgrade all nodes first"};
@@ -183,6 +186,10 @@ Result<> check_may_become_immutable(const metadata::State& state, const std::str
     if (retention::matches(pattern, drop.index))
       return Error{ErrorCode::kConflict, fmt::format("the index '{}' is being dropped", drop.index),
                    "run `lynxdb indexes undrop`, or wait until its events are deleted"};
+  for (const metadata::RecordPtr& view : after.list(kViewKind.name))
+    if (!view->name.starts_with("mv_") && retention::matches(pattern, view->name))
+      return Error{ErrorCode::kConflict, fmt::format("view '{}' would hide the index", view->name),
+                   "give the view another name, which starts with mv_"};
   return {};
 }
 
@@ -294,7 +301,7 @@ Result<Effects> plan_immutability(const metadata::State& state, const metadata::
     if (!is_on) continue;
     TRY(check_no_lower_limits(after, rules, switches, pattern));
     if (state.records.find(metadata::kImmutableKind, pattern) != nullptr) continue;
-    TRY(check_may_become_immutable(state, pattern));
+    TRY(check_may_become_immutable(state, after, pattern));
     effects.records.push_back(
         {.record = {.kind = std::string(metadata::kImmutableKind), .name = pattern}});
   }

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "consensus/metadata/expiry_plan.h"
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/views.h"
 #include "platform/base/units.h"
@@ -233,9 +234,10 @@ Result<> put_view_state(const Proposal& proposal, const ViewDefinition& definiti
                       .current = {.queries = chain.queries, .started_ns = proposal.now_ns}};
   if (const auto record = proposal.state.records.find(metadata::kViewStateKind, view.name))
     view = TRY(metadata::decode_view(*record));
-  else if (proposal.state.segments.indexes().contains(view.name))
+  else if (proposal.state.segments.indexes().contains(view.name) ||
+           (!view.name.starts_with("mv_") && is_immutable(proposal.state.records, view.name)))
     return Error{ErrorCode::kConflict, fmt::format("'{}' is the name of an index", view.name),
-                 "choose another name for the view"};
+                 "give the view another name, which starts with mv_"};
   const bool is_revived = TRY(revive_view(proposal, chain, definition.groups_max, view, retired));
   if (!is_revived && view.revision == 0 && find_dropped_view(proposal.state.records, view.name))
     effects.notes.push_back(

@@ -9,6 +9,7 @@
 #include "platform/io/fault_file.h"
 #include "services/catalog/edit.h"
 #include "services/catalog/kinds/dashboard.h"
+#include "services/catalog/kinds/index.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -49,6 +50,16 @@ TEST_F(ViewKind, TakesOtherSpellingsOfBooleansAsDashboardsDo) {
 
 TEST_F(ViewKind, TakesComputedFieldsAndToseconds) {
   EXPECT_EQ(refusal({.puts = {view("mv_a", "_error=true | stats avg(toseconds(took))")}}), "");
+}
+
+TEST_F(ViewKind, NeverHidesAnImmutableIndex) {
+  const Definition all{&kIndexKind, "*", "index: '*'\nretention: 0\nimmutable: true"};
+  EXPECT_EQ(refusal({.puts = {all, view("pay")}}), "view 'pay' would hide the index");
+  ASSERT_EQ(refusal({.puts = {view("pay"), view("mv_a")}}), "");
+  EXPECT_EQ(refusal({.puts = {all}}), "view 'pay' would hide the index");
+  ASSERT_EQ(refusal({.puts = {all}, .deletes = {view("pay")}}), "");
+  EXPECT_EQ(refusal({.puts = {view("pay")}}), "'pay' is the name of an index");
+  EXPECT_EQ(refusal({.puts = {view("mv_b")}}), "");
 }
 
 TEST_F(ViewKind, AllowsAHundredViews) {
