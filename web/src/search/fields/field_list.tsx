@@ -2,12 +2,14 @@
 
 import { useCallback, useMemo, useState } from "preact/hooks";
 import { counted, percent, rounded } from "../../format/number";
+import { onDemand } from "../../ui/on_demand";
 import { VirtualList } from "../../ui/virtual_list";
 import { isLogql } from "../question";
 import { FIELD_SAMPLE, fields, rankedFields } from "./field_data";
-import { FieldValues } from "./field_values";
-import { LabelValues } from "./label_values";
 import "./fields.css";
+
+const FieldValues = onDemand(async () => (await import("./field_values")).FieldValues);
+const LabelValues = onDemand(async () => (await import("./label_values")).LabelValues);
 
 export function FieldList() {
   const [wanted, setWanted] = useState("");
