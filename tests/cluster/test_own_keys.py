@@ -105,7 +105,7 @@ def test_a_token_has_no_more_than_its_owner(deploy, tmp_path):
     await_true("the audit records", lambda: db.count("FROM _audit | search action=token change=create") == 3)
 
 
-def test_a_restore_keeps_tokens_and_rotations(deploy, tmp_path):
+def test_a_restore_keeps_rotations_and_revives_no_token(deploy, tmp_path):
     db = deploy(1, settings={**PROXY, "auth.groups": ["shop=query"]}, keys=True)
     lynxdb = terminal(db, tmp_path)
     token = db.post("/api/v1/auth/tokens", {"description": "test"}, person("ana", "shop"))["data"]["token"]
@@ -117,7 +117,7 @@ def test_a_restore_keeps_tokens_and_rotations(deploy, tmp_path):
     node.wipe()
     lynxdb("restore", tmp_path / "backup", "--config", f"{node.directory}/config.yaml", "--with-keys")
     db.start()
-    assert [statuses(db, each) for each in (token, new, old)] == [{200}, {200}, {401}]
+    assert [statuses(db, each) for each in (token, new, old)] == [{401}, {200}, {401}]
 
 
 def test_a_terminal_gets_the_link_and_still_takes_a_key(deploy, tmp_path):

@@ -26,7 +26,7 @@ Result<backup::Manifest> begin_snapshot(const ServiceParts& parts, const std::st
   const auto pinned = TRY(backup::pin_snapshot(parts.metadata, id, parts.now().trusted_ns));
   backup::Manifest manifest{created_ns, *pinned};
   for (const auto& [hash, key] : pinned->keys)
-    if (auth::is_session(*key)) manifest.state.keys.erase(hash);
+    if (auth::is_person(*key)) manifest.state.keys.erase(hash);
   return manifest;
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "services/auth/access.h"
+#include "services/auth/person.h"
 #include "services/auth/reads.h"
 #include "services/catalog/kinds/search.h"
 
@@ -35,6 +36,9 @@ Result<RunRights> rights_of(const ScheduledSearch& search, const metadata::State
     if (owner.is_paused || rights.author == nullptr || rights.author->is_revoked())
       return stopped("no longer has a valid key");
     if (rights.author->has_expired(now_ns)) return stopped("has a key that has expired");
+    if (auth::is_personal_token(*rights.author) && !rights.author->roles.empty() &&
+        !auth::rights_of_token(*rights.author, {}, roles))
+      return stopped("has lost a role of the token that saved it");
     if (!auth::Access(auth::Rights(rights.author, &roles))
              .may_change(search.audience, auth::Permission::kAlerts))
       return stopped("has lost the ability `alert` in this team");

@@ -242,6 +242,15 @@ TEST_F(SchedulerTest, ItStopsWhenItsAuthorLeavesAGroup) {
   EXPECT_THAT(events_.values("at"), ElementsAre("15 11:00"));
 }
 
+TEST_F(SchedulerTest, ItStopsWhenItsAuthorLacksARoleOfTheTokenThatSavedIt) {
+  save(note_tick_, {"@hourly"},
+       std::make_shared<const metadata::ApiKey>(metadata::ApiKey{
+           .id = "tok_1", .name = "ann", .scope = metadata::KeyScope::kAdmin, .roles = {"ops"}}));
+  pass(hours(1));
+  EXPECT_THAT(runs("problem"), HasSubstr("has lost a role of the token"));
+  EXPECT_TRUE(events_.values("at").empty());
+}
+
 TEST_F(SchedulerTest, RemovingTheScheduleRemovesItsProgress) {
   save(note_tick_, {"@hourly"});
   pass(hours(1));
