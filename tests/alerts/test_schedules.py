@@ -225,6 +225,16 @@ def test_a_large_result_is_cut_and_a_failure_shows_in_status(deploy, mailbox):
     assert len(mailbox.mails) == 1
 
 
+def test_without_keys_a_macro_cannot_make_a_report_write(deploy, mailbox):
+    anyone = Client(deploy(1, settings=mailbox.settings), "none")
+    anyone.apply("macro: tail\ndefinition: head 1\n")
+    anyone.command("save", "report", "| makeresults | `tail`", "--schedule", NEVER, "--notify", "relay")
+    assert not anyone.run_now("report")["failed"]
+    anyone.apply("macro: tail\ndefinition: outputlookup owners\n")
+    assert "cannot use macros" in anyone.run_now("report")["problem"]
+    assert "owners" not in anyone.command("lookups")
+
+
 def test_a_planned_silence_mutes_only_its_period(binary, enter):
     db = Deployment(binary, 1, keys=True)
     give_clocks(db, db.nodes)

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "platform/base/units.h"
 #include "services/alerting/redaction_record.h"
 #include "services/auth/audience.h"
 #include "services/auth/tenant.h"
@@ -147,8 +148,10 @@ void Scheduler::advance(const ScheduledSearch& search) {
     attempt = std::make_shared<Attempt>(basis, parts_.clock.monotonic());
   const std::string before = progress.value.SerializeAsString();
   // By then the store has forgotten its batch ids.
-  const bool is_overdue = now_ns - progress.value.running().started_ns() > kLateMaxNs;
-  if (is_overdue) progress.fail("it did not finish within 24 hours");
+  const std::int64_t limit_ns =
+      std::clamp(parts_.run.ingester.limits().dedup_window.count(), kLateMaxNs / 24, kLateMaxNs);
+  const bool is_overdue = now_ns - progress.value.running().started_ns() > limit_ns;
+  if (is_overdue) progress.fail("it did not finish within " + base::duration_text(limit_ns));
   if (is_overdue || settle(run, *attempt, progress))
     progress.finish();
   else if (attempt->launch_at && parts_.clock.monotonic() >= *attempt->launch_at)

@@ -139,6 +139,15 @@ Result<std::shared_ptr<const spl2::Query>> parse_as_author(const queries::QueryS
   auto& tree = std::get<spl2::Query>(parsed);
   if (service.vet(author, search.query, options, tree) == auth::Trust::kOther)
     return untrusted_input("a saved search, macro, event type or tag");
+  // Without keys only a local caller may schedule a write, but anyone may change a macro.
+  if (author == nullptr && spl2::first_write(tree) != nullptr) {
+    options.definitions = nullptr;
+    options.saved_search = nullptr;
+    if (!std::holds_alternative<spl2::Query>(query::parse_query(search.query, options)))
+      return Error{ErrorCode::kForbidden,
+                   "without keys, a search that writes cannot use macros or other searches",
+                   "put their text into its query, or turn keys on"};
+  }
   return std::make_shared<const spl2::Query>(std::move(tree));
 }
 
