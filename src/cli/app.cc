@@ -306,10 +306,7 @@ int run(std::vector<std::string> arguments) {
   ::signal(SIGXFSZ, SIG_IGN);  // A file-size limit is an error of the write, as a full disk is.
 
   const Result<Request> request = understand(session.streams, std::move(arguments));
-  if (!request.has_value()) {
-    session.console.error(request.error());
-    return kExitUsage;
-  }
+  if (!request.has_value()) return usage_error(session, request.error());
   if (request->command == nullptr) {
     if (!request->arguments.empty()) {
       // Flags without a command: they must still be right.
@@ -317,19 +314,14 @@ int run(std::vector<std::string> arguments) {
       FlagSet flags;
       declare_global_flags(flags, unused);
       const auto parsed = flags.parse(request->arguments);
-      if (!parsed.has_value() || !parsed->empty()) {
-        session.console.error(parsed.has_value() ? unknown_command(parsed->front())
-                                                 : parsed.error());
-        return kExitUsage;
-      }
+      if (!parsed.has_value() || !parsed->empty())
+        return usage_error(session,
+                           parsed.has_value() ? unknown_command(parsed->front()) : parsed.error());
     }
     return print_data(session.console, kWelcome) ? kExitOk : kExitFailure;
   }
   const Result<> prepared = prepare(session, *request);
-  if (!prepared.has_value()) {
-    session.console.error(prepared.error());
-    return kExitUsage;
-  }
+  if (!prepared.has_value()) return usage_error(session, prepared.error());
   if (session.arguments.help && request->command != &kHelpCommand) {
     const std::string help = command_help(*request->command);
     return print_data(session.console, help) ? kExitOk : kExitFailure;

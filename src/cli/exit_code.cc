@@ -1,5 +1,7 @@
 #include "cli/exit_code.h"
 
+#include "cli/session.h"
+
 namespace lynxdb::cli {
 
 ExitCode exit_code_of(base::ErrorCode code) {
@@ -24,6 +26,24 @@ ExitCode exit_code_of(base::ErrorCode code) {
     case base::ErrorCode::kTooNew:
       break;
   }
+  return kExitFailure;
+}
+
+int usage_error(const Session& session, const base::Error& error) {
+  return usage_error(session, error.message, error.suggestion);
+}
+
+int usage_error(const Session& session, std::string_view message, std::string_view hint) {
+  session.console.error(message, hint);
+  return kExitUsage;
+}
+
+int command_error(const Session& session, const base::Error& error) {
+  return command_error(session, error.message, error.suggestion);
+}
+
+int command_error(const Session& session, std::string_view message, std::string_view hint) {
+  session.console.error(message, hint);
   return kExitFailure;
 }
 

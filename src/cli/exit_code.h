@@ -1,6 +1,8 @@
 // Exit codes: part of what scripts rely on (docs/guide/cli.md).
 #pragma once
 
+#include <string_view>
+
 #include "platform/base/error.h"
 
 namespace lynxdb::cli {
@@ -20,5 +22,14 @@ enum ExitCode : int {
 
 // Of a failure while a query runs.
 ExitCode exit_code_of(base::ErrorCode code);
+
+struct Session;
+
+// These report what is wrong with the arguments, and return kExitUsage.
+int usage_error(const Session& session, const base::Error& error);
+int usage_error(const Session& session, std::string_view message, std::string_view hint = "");
+// These report any other failure, and return kExitFailure.
+int command_error(const Session& session, const base::Error& error);
+int command_error(const Session& session, std::string_view message, std::string_view hint = "");
 
 }  // namespace lynxdb::cli

@@ -21,11 +21,6 @@ namespace {
 
 using node::RebuildSource;
 
-int failed(const Session& session, const Error& error) {
-  session.console.error(error.message, error.suggestion);
-  return kExitFailure;
-}
-
 void warn_of_rebuild(const Session& session, const std::string& text) {
   session.console.print("warning: " + text);
 }
@@ -209,37 +204,37 @@ Result<std::unique_ptr<io::ObjectStore>> configured_objects(const config::Server
 
 int rebuild_cluster(const Session& session, const std::string& cluster_id) {
   const auto config = config::make_server_config(session.settings, config::this_machine());
-  if (!config) return failed(session, config.error());
+  if (!config) return command_error(session, config.error());
   const auto objects = configured_objects(*config);
-  if (!objects) return failed(session, objects.error());
+  if (!objects) return command_error(session, objects.error());
   auto sources = node::rebuild_sources(**objects);
-  if (!sources) return failed(session, sources.error());
+  if (!sources) return command_error(session, sources.error());
   if (session.arguments.dry_run && cluster_id.empty()) {
     for (const RebuildSource& source : *sources) list_missing(session, source);
     return show(session, *sources);
   }
   const auto source = choose(*std::move(sources), cluster_id);
-  if (!source) return failed(session, source.error());
+  if (!source) return command_error(session, source.error());
   list_missing(session, *source);
   if (!source->missing.empty() && !source->lease_holders.empty())
     warn_of_rebuild(session, "the cluster may still be running (nodes: " + holders_of(*source) +
                                  "), so this list may be out of date");
   auto done = check(*source, session.arguments.own<ClusterFlags>().accept_loss);
   if (done) done = take_over(session, *config, **objects, *source);
-  return done ? show(session, {*source}) : failed(session, done.error());
+  return done ? show(session, {*source}) : command_error(session, done.error());
 }
 
 int reclaim_cluster(const Session& session, const std::string& cluster_id) {
   const auto config = config::make_server_config(session.settings, config::this_machine());
-  if (!config) return failed(session, config.error());
+  if (!config) return command_error(session, config.error());
   const auto objects = configured_objects(*config);
-  if (!objects) return failed(session, objects.error());
+  if (!objects) return command_error(session, objects.error());
   const Arguments& flags = session.arguments;
   const auto& own = flags.own<ClusterFlags>();
   const auto fenced = node::reclaim_cluster(
       **objects, cluster_id,
       {.dry_run = flags.dry_run, .force = own.force, .accept_loss = own.accept_loss});
-  if (!fenced) return failed(session, fenced.error());
+  if (!fenced) return command_error(session, fenced.error());
   warn_of_rebuild(
       session,
       fmt::format("events that only cluster {} received {} deleted after storage.deletion_grace; "
@@ -253,18 +248,18 @@ int reclaim_cluster(const Session& session, const std::string& cluster_id) {
 
 int claim_cluster(const Session& session, const std::string& token) {
   const auto config = config::make_server_config(session.settings, config::this_machine());
-  if (!config) return failed(session, config.error());
+  if (!config) return command_error(session, config.error());
   const auto objects = configured_objects(*config);
-  if (!objects) return failed(session, objects.error());
+  if (!objects) return command_error(session, objects.error());
   const Arguments& flags = session.arguments;
   const auto cluster_id = storage::claim_history(**objects, token, flags.dry_run || !flags.yes);
-  if (!cluster_id) return failed(session, cluster_id.error());
+  if (!cluster_id) return command_error(session, cluster_id.error());
   warn_of_rebuild(session,
                   "the owner deletes the events and definitions that only another copy has; run "
                   "`lynxdb verify` afterwards, because that copy may have deleted segments");
   if (!flags.dry_run && !flags.yes)
-    return failed(session, Error{ErrorCode::kConflict, "nothing was changed",
-                                 "add --yes to make this copy the owner"});
+    return command_error(session, Error{ErrorCode::kConflict, "nothing was changed",
+                                        "add --yes to make this copy the owner"});
   std::string row;
   event::JsonWriter out(row);
   out.begin_object().member("cluster_id", *cluster_id).member("owner", token).end_object();

@@ -17,11 +17,6 @@ constexpr std::string_view kAfterRecovery =
     "start this node, then the others under their old names: lost ones with an empty data_dir, "
     "surviving ones as they are. The cluster is unavailable until they are back";
 
-int recovery_failed(const Session& session, const Error& error) {
-  session.console.error(error.message, error.suggestion);
-  return kExitFailure;
-}
-
 int print_recovery_preview(const Session& session, const node::RecoveryFindings& found) {
   const node::RecoveryPreview preview = node::preview_recovery(found);
   const metadata::State& state = found.metadata.state;
@@ -46,9 +41,9 @@ int print_recovery_preview(const Session& session, const node::RecoveryFindings&
 
 int recover_cluster(const Session& session, const std::string& /*operand*/) {
   const auto config = config::make_server_config(session.settings, config::this_machine());
-  if (!config) return recovery_failed(session, config.error());
+  if (!config) return command_error(session, config.error());
   auto recovery = node::SurvivorRecovery::inspect(*config);
-  if (!recovery) return recovery_failed(session, recovery.error());
+  if (!recovery) return command_error(session, recovery.error());
   const node::RecoveryFindings& found = recovery->findings();
   if (const int printed = print_recovery_preview(session, found); printed != kExitOk)
     return printed;
@@ -61,16 +56,16 @@ int recover_cluster(const Session& session, const std::string& /*operand*/) {
   const auto& own = flags.own<ClusterFlags>();
   const auto safe =
       node::check_recovery(found, {.force = own.force, .accept_loss = own.accept_loss});
-  if (!safe) return recovery_failed(session, safe.error());
+  if (!safe) return command_error(session, safe.error());
   if (flags.dry_run) return kExitOk;
   if (!flags.yes)
-    return recovery_failed(session, Error{ErrorCode::kConflict, "nothing was changed",
-                                          "add --yes to continue the cluster from this node"});
+    return command_error(session, Error{ErrorCode::kConflict, "nothing was changed",
+                                        "add --yes to continue the cluster from this node"});
   if (const auto alone = own.force ? Result<>() : recovery->check_no_copy_runs(); !alone)
-    return recovery_failed(session, alone.error());
+    return command_error(session, alone.error());
   if (const auto done = recovery->carry_out(); !done)
-    return recovery_failed(session, Error{done.error().code, done.error().message,
-                                          "remove the cause, and run the command again"});
+    return command_error(session, Error{done.error().code, done.error().message,
+                                        "remove the cause, and run the command again"});
   session.console.note(found.engine == node::RecoveredEngine::kSingleServer
                            ? "the server now continues from the object store; start it"
                            : "the cluster now continues from this node; " +

@@ -41,15 +41,11 @@ int run_apply_command(const Session& session) {
   const std::optional<DefinitionFiles> loaded = load_definitions(session.console, paths, dialect);
   if (!loaded) return kExitUsage;
   const auto& own = session.arguments.own<ApplyFlags>();
-  if (loaded->invalid_stanzas > 0 && own.prune) {
-    session.console.error("--prune would delete the definitions of the invalid stanzas",
-                          "correct them, or apply without --prune");
-    return kExitUsage;
-  }
-  if (loaded->definitions.empty() && !own.prune) {
-    session.console.error("no definitions found", "put them in .yaml, .yml or .json files");
-    return kExitUsage;
-  }
+  if (loaded->invalid_stanzas > 0 && own.prune)
+    return usage_error(session, "--prune would delete the definitions of the invalid stanzas",
+                       "correct them, or apply without --prune");
+  if (loaded->definitions.empty() && !own.prune)
+    return usage_error(session, "no definitions found", "put them in .yaml, .yml or .json files");
   return preview_and_commit(session, "PUT",
                             fmt::format("/api/v1/definitions?prune={}{}", own.prune,
                                         dialect.empty() ? "" : "&dialect=" + dialect),

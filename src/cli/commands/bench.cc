@@ -164,17 +164,14 @@ int run_bench_command(const Session& session) {
   const Result<std::uint64_t> events =
       number_flag(session.arguments.own<BenchFlags>().events, "--events", 100'000, 1, 100'000'000);
   const Result<query::QueryOptions> options = query_options(session);
-  if (!events.has_value() || !options.has_value()) {
-    session.console.error(events.has_value() ? options.error() : events.error());
-    return kExitUsage;
-  }
+  if (!events.has_value() || !options.has_value())
+    return usage_error(session, events.has_value() ? options.error() : events.error());
   session.console.note(fmt::format("{} events, {} threads", *events, options->threads));
   const Result<event::EventBatch> batch = measure_all(*events, *options);
   const Result<> printed =
       batch.has_value() ? print(session, *batch, *options) : Result<>(batch.error());
   if (printed.has_value()) return kExitOk;
-  session.console.error(printed.error());
-  return kExitFailure;
+  return command_error(session, printed.error());
 }
 
 }  // namespace

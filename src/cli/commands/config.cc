@@ -116,8 +116,7 @@ int init(const Session& session) {
   const fs::path path =
       session.arguments.own<ConfigFlags>().system ? "/etc/lynxdb/config.yaml" : user_config_path();
   const auto fail = [&](const std::string& why, const std::string& hint = "") {
-    session.console.error(why, hint);
-    return kExitFailure;
+    return command_error(session, why, hint);
   };
   if (path.empty()) return fail("there is no home directory to write to", "set HOME");
   std::error_code failed;
@@ -162,11 +161,9 @@ int validate(const Session& session, const config::Settings& settings) {
 }
 
 int show_path(const Session& session, const config::Settings& settings) {
-  if (settings.config_path().empty()) {
-    session.console.error("there is no configuration file",
-                          "lynxdb config init writes " + user_config_path());
-    return kExitFailure;
-  }
+  if (settings.config_path().empty())
+    return command_error(session, "there is no configuration file",
+                         "lynxdb config init writes " + user_config_path());
   return print_data(session.console, settings.config_path() + "\n") ? kExitOk : kExitFailure;
 }
 
@@ -201,11 +198,9 @@ int reload(const Session& session, const config::Settings& settings) {
     session.console.error(pid.error());
     return pid.error().code == ErrorCode::kUnavailable ? kExitUnreachable : kExitFailure;
   }
-  if (::kill(*pid, SIGHUP) != 0) {
-    session.console.error("cannot signal process " + std::to_string(*pid) + ": " +
-                          std::strerror(errno));
-    return kExitFailure;
-  }
+  if (::kill(*pid, SIGHUP) != 0)
+    return command_error(
+        session, "cannot signal process " + std::to_string(*pid) + ": " + std::strerror(errno));
   session.console.note("process " + std::to_string(*pid) +
                        " is reloading its configuration; see its log for the changes");
   return kExitOk;

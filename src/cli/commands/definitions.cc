@@ -139,10 +139,7 @@ int export_definitions(const Session& session, const std::string& directory) {
   const std::vector<std::string> definitions = listed_definitions(*outcome.data);
   const Result<> written =
       write_definitions(definitions, directory, session.arguments.own<DefinitionsFlags>().force);
-  if (!written) {
-    session.console.error(written.error());
-    return kExitFailure;
-  }
+  if (!written) return command_error(session, written.error());
   session.console.note("exported " + count_definitions(definitions.size()) + " to " + directory);
   warn_of_other_teams(session, definitions);
   return kExitOk;

@@ -266,8 +266,7 @@ int Demo::check_count(std::uint64_t before) {
                         output::with_thousands_separators(sender_.acknowledged()) +
                         " acknowledged");
   if (found == sender_.acknowledged()) return kExitOk;
-  session_.console.error("the cluster does not hold what it acknowledged");
-  return kExitFailure;
+  return command_error(session_, "the cluster does not hold what it acknowledged");
 }
 
 int Demo::run() {

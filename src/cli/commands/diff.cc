@@ -160,10 +160,7 @@ int run_diff_command(const Session& given) {
       code != kExitOk)
     return code;
   const auto compared = compare_rows(rows, question.columns);
-  if (!compared.has_value()) {
-    session.console.error(compared.error());
-    return kExitFailure;
-  }
+  if (!compared.has_value()) return command_error(session, compared.error());
   const int code = print_rows(session, *compared);
   if (compared->empty()) session.console.hint("no events match in either range");
   if (!session.arguments.no_stats)

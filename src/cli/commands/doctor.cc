@@ -473,10 +473,9 @@ int save_bundle(const Session& session, const doctor::Report& report) {
   const std::string path = words.empty()
                                ? "lynxdb-support-" + std::to_string(std::time(nullptr)) + ".tar.gz"
                                : words.front();
-  if (const auto written = doctor::write_bundle(session, report, path); !written) {
-    session.console.error(written.error().message, "name a new file in a writable directory");
-    return kExitFailure;
-  }
+  if (const auto written = doctor::write_bundle(session, report, path); !written)
+    return command_error(session, written.error().message,
+                         "name a new file in a writable directory");
   session.console.note("wrote " + path);
   return kExitOk;
 }

@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include "cli/command.h"
+#include "cli/exit_code.h"
 #include "cli/query/explain_query.h"
 #include "cli/query/index_flag.h"
 #include "cli/query/pipe_input.h"

@@ -68,8 +68,8 @@ int run_health_command(const Session& session) {
     return kExitOk;
   }
   const bool is_starting = *status == "\"starting\"";
-  session.console.error((is_starting ? "the server is starting" : "the server is unhealthy") + why);
-  return kExitFailure;
+  return command_error(session,
+                       (is_starting ? "the server is starting" : "the server is unhealthy") + why);
 }
 
 }  // namespace

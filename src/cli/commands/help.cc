@@ -32,9 +32,8 @@ int no_such_topic(const Session& session, const std::string& word) {
   auto nearest = base::suggest(word, names);
   if (!nearest) nearest = base::suggest(word, spl2::command_names());
   if (!nearest) nearest = base::suggest(word, spl2::function_names());
-  session.console.error("no command '" + word + "'",
-                        nearest ? "did you mean " + *nearest + "?" : "see lynxdb help");
-  return kExitUsage;
+  return usage_error(session, "no command '" + word + "'",
+                     nearest ? "did you mean " + *nearest + "?" : "see lynxdb help");
 }
 
 int run_help_command(const Session& session) {

@@ -33,10 +33,8 @@ void declare_ingest_flags(FlagSet& flags, Arguments& arguments) {
 int run_ingest_command(const Session& session) {
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<IngestFlags>();
-  if (const auto encoding = input_encoding(arguments); !encoding) {
-    session.console.error(encoding.error());
-    return kExitUsage;
-  }
+  if (const auto encoding = input_encoding(arguments); !encoding)
+    return usage_error(session, encoding.error());
   if (own.follow && arguments.positionals.empty())
     return wrong_arguments(session, kIngestCommand, "--follow needs files, globs or a bucket");
   const std::vector<std::string>& places = arguments.positionals;

@@ -23,10 +23,7 @@ int run_last_command(const Session& given) {
   if (!given.arguments.positionals.empty())
     return wrong_arguments(given, kLastCommand, "last takes no arguments");
   Result<LastQuery> last = remembered_query();
-  if (!last.has_value()) {
-    given.console.error(last.error());
-    return kExitFailure;
-  }
+  if (!last.has_value()) return command_error(given, last.error());
   Session session = given;
   Arguments& arguments = session.arguments;
   // The query is that of a server or of files, whatever standard input is now.

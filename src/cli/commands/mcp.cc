@@ -140,15 +140,11 @@ class McpBridge {
 int run_mcp(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kMcpCommand, "mcp takes no arguments");
-  if (!session.arguments.own<McpFlags>().stdio) {
-    session.console.error("mcp needs --stdio", "for HTTP, connect the assistant to SERVER/mcp");
-    return kExitUsage;
-  }
+  if (!session.arguments.own<McpFlags>().stdio)
+    return usage_error(session, "mcp needs --stdio",
+                       "for HTTP, connect the assistant to SERVER/mcp");
   Result<client::HttpClient::Options> options = client_options(session);
-  if (!options) {
-    session.console.error(options.error());
-    return kExitUsage;
-  }
+  if (!options) return usage_error(session, options.error());
   McpBridge bridge(session.console, *std::move(options));
   while (const std::optional<std::string> line = read_mcp_line())
     if (line->find_first_not_of(" \t\r") != std::string::npos) bridge.receive(*line);

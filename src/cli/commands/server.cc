@@ -243,21 +243,12 @@ int run_server_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kServerCommand, "server takes no arguments");
   Result<config::Settings> settings = with_flags(session.settings, session.arguments);
-  if (!settings) {
-    session.console.error(settings.error());
-    return kExitUsage;
-  }
+  if (!settings) return usage_error(session, settings.error());
   const auto config = config::make_server_config(*settings, config::this_machine());
-  if (!config) {
-    session.console.error(config.error());
-    return kExitUsage;
-  }
+  if (!config) return usage_error(session, config.error());
   const auto& own = session.arguments.own<ServerFlags>();
   const Result<std::string> initial_key = initial_root_key(*settings);
-  if (!initial_key) {
-    session.console.error(initial_key.error());
-    return kExitUsage;
-  }
+  if (!initial_key) return usage_error(session, initial_key.error());
   const Signals signals;
   save_crashes_in(config->data_dir);
   raise_file_limit();

@@ -124,11 +124,6 @@ std::shared_ptr<const spl2::Query> parse_or_report(const Session& session, const
   return nullptr;
 }
 
-int usage_error(const Session& session, const Error& error) {
-  session.console.error(error);
-  return kExitUsage;
-}
-
 int report_query_error(const Console& console, const Error& error, const std::string& text) {
   if (error.span)
     console.print(spl2::render_error(text, {*error.span, error.message, error.suggestion}));

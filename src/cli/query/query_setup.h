@@ -30,9 +30,6 @@ bool asks_for_table(const spl2::Query& query);
 std::shared_ptr<const spl2::Query> parse_or_report(const Session& session, const std::string& text,
                                                    bool only_shown = false);
 
-// Reports what is wrong with the flags. Gives the exit code.
-int usage_error(const Session& session, const Error& error);
-
 // Shows where the error is in the query, when it is about its text. Gives the exit code.
 int report_query_error(const Console& console, const Error& error, const std::string& text);
 

@@ -90,10 +90,7 @@ std::string json_outline(std::string_view json) {
 
 int print_object(const Session& session, const std::string& json) {
   const Result<output::WriterOptions> options = writer_options(session);
-  if (!options.has_value()) {
-    session.console.error(options.error());
-    return kExitUsage;
-  }
+  if (!options.has_value()) return usage_error(session, options.error());
   const bool for_people = options->terminal && options->format == output::OutputFormat::kAuto;
   const bool as_json = options->format == output::OutputFormat::kAuto ||
                        options->format == output::OutputFormat::kJson ||
