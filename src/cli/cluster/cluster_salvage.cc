@@ -19,7 +19,7 @@ constexpr std::chrono::milliseconds kSalvagePoll{250};
 constexpr std::int64_t kSalvageWaitNs = 30'000'000'000;
 
 std::vector<std::string> salvage_rows(const std::string& data) {
-  return json_elements(json_member(data, "salvage").value_or("[]"));
+  return json_items(data, "salvage");
 }
 
 int await_salvage(const Session& session, const std::string& action) {

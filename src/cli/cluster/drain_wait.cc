@@ -35,7 +35,7 @@ Result<std::uint64_t> replicas_left(const Session& session, const std::string& n
 }  // namespace
 
 std::optional<std::uint64_t> replicas_on_node(const std::string& status, const std::string& node) {
-  for (const std::string& each : json_elements(json_member(status, "nodes").value_or("[]")))
+  for (const std::string& each : json_items(status, "nodes"))
     if (json_string_member(each, "node_id") == node)
       return partition_count(each, "partitions_led") + partition_count(each, "partitions_followed");
   return std::nullopt;

@@ -85,7 +85,7 @@ class SourceDamage {
     if (!response) return;
     const std::string page = json_member(*response, "data").value_or("{}");
     const base::MutexLock lock(mutex_);
-    for (const std::string& problem : json_elements(json_member(page, "problems").value_or("[]")))
+    for (const std::string& problem : json_items(page, "problems"))
       reported_.insert(json_string_member(problem, "object"));
   }
 

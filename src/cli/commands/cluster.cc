@@ -66,9 +66,7 @@ int show_nodes(const Session& session, const std::string& /*operand*/) {
 }
 
 bool lacks_copies(const std::string& partition) {
-  const auto count = [&](std::string_view name) {
-    return json_elements(json_member(partition, name).value_or("[]")).size();
-  };
+  const auto count = [&](std::string_view name) { return json_items(partition, name).size(); };
   return count("isr") < count("replicas");
 }
 
@@ -90,7 +88,7 @@ int change(const Session& session, std::string_view method, std::string path,
   const CallOutcome outcome = ask_server(session, method, path, body);
   if (!outcome.data) return outcome.exit_code;
   session.console.note(json_string_member(*outcome.data, "note"));
-  const auto moves = json_elements(json_member(*outcome.data, "moves").value_or("[]"));
+  const auto moves = json_items(*outcome.data, "moves");
   return moves.empty() ? kExitOk : print_rows(session, moves);
 }
 

@@ -42,7 +42,7 @@ std::string count_definitions(std::size_t count) {
 }
 
 std::vector<std::string> listed_definitions(const std::string& data) {
-  return json_elements(json_member(data, "definitions").value_or("[]"));
+  return json_items(data, "definitions");
 }
 
 int list_definitions(const Session& session, std::span<const std::string> kinds) {
@@ -172,7 +172,7 @@ int list_definition_versions(const Session& session, std::span<const std::string
   const CallOutcome outcome =
       get_from_server(session, for_team(session, definition_path(operands, "versions")));
   if (!outcome.data) return outcome.exit_code;
-  const auto rows = json_elements(json_member(*outcome.data, "versions").value_or("[]"));
+  const auto rows = json_items(*outcome.data, "versions");
   if (rows.empty()) session.console.hint("no earlier version is kept");
   return print_rows(session, rows);
 }

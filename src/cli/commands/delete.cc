@@ -85,8 +85,7 @@ int run_delete(const Session& given) {
 int list_deletes(const Session& session) {
   const CallOutcome outcome = get_from_server(session, kDeletesRoute);
   if (!outcome.data) return outcome.exit_code;
-  std::vector<std::string> rows =
-      json_elements(json_member(*outcome.data, "deletes").value_or("[]"));
+  std::vector<std::string> rows = json_items(*outcome.data, "deletes");
   if (rows.empty()) session.console.hint("no events have been deleted");
   if (session.arguments.format) return print_rows(session, rows);
   for (std::string& row : rows) {

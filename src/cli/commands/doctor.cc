@@ -146,7 +146,7 @@ Check check_cluster_tls(const std::string& tls) {
 
 void check_redundancy(const std::string& cluster, std::vector<Check>& checks) {
   const auto survived = json_member(cluster, "failures_survived");
-  if (!survived || json_elements(json_member(cluster, "nodes").value_or("[]")).size() < 2) return;
+  if (!survived || json_items(cluster, "nodes").size() < 2) return;
   if (doctor::has_stopped_partitions(cluster))
     checks.push_back(
         {"failures", Verdict::kFailed, "writes have already stopped, in some or all partitions"});
@@ -179,7 +179,7 @@ void check_cluster(client::HttpClient& client, std::vector<Check>& checks,
       client.send({.path = "/api/v1/cluster/salvage", .total_max = std::chrono::seconds(5)});
   if (kept.has_value() && kept->ok())
     answers.salvage = json_member(kept->body, "data").value_or("");
-  for (const std::string& problem : json_elements(json_member(*data, "problems").value_or("[]"))) {
+  for (const std::string& problem : json_items(*data, "problems")) {
     const std::string advice = json_string_member(problem, "advice");
     const std::string cause = json_string_member(problem, "cause");
     checks.push_back(
@@ -204,7 +204,7 @@ Check check_keys(client::HttpClient& client) {
   const auto auth = data ? json_member(*data, "auth") : std::nullopt;
   if (!auth) return {"keys", Verdict::kSkipped, "the server does not report them"};
   std::string warnings;
-  for (const std::string& warning : json_elements(json_member(*auth, "warnings").value_or("[]")))
+  for (const std::string& warning : json_items(*auth, "warnings"))
     warnings += (warnings.empty() ? "" : "; ") + base::Json(warning).text();
   if (!warnings.empty()) return {"keys", Verdict::kWarning, warnings};
   return {"keys", Verdict::kOk,
@@ -233,7 +233,7 @@ std::vector<std::string> doctor_list(client::HttpClient& client, const std::stri
                                      std::string_view name) {
   const auto answer = client.send({.path = path, .total_max = std::chrono::seconds(5)});
   const auto data = answer ? json_member(answer->body, "data") : std::nullopt;
-  return json_elements(json_member(data.value_or("{}"), name).value_or("[]"));
+  return json_items(data.value_or("{}"), name);
 }
 
 void check_ingest_warnings(client::HttpClient& client, std::vector<Check>& checks) {
@@ -271,7 +271,7 @@ Check check_segments(client::HttpClient& client, doctor::ServerAnswers& answers)
     return {"segments", answer->status >= 500 ? Verdict::kWarning : Verdict::kSkipped,
             "not checked: " + client::read_server_error(*answer).message};
   answers.segments = *data;
-  const std::size_t problems = json_elements(json_member(*data, "problems").value_or("[]")).size();
+  const std::size_t problems = json_items(*data, "problems").size();
   if (problems == 0) return {"segments", Verdict::kOk, "none are missing"};
   return {"segments", Verdict::kFailed,
           (json_member(*data, "remaining_segments") == "0" ? "" : "at least ") +

@@ -46,19 +46,15 @@ void declare_indexes_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
-std::vector<std::string> index_answer_list(std::string_view object, std::string_view name) {
-  return json_elements(json_member(object, name).value_or("[]"));
-}
-
 void print_index_warnings(const Session& session, std::string_view object) {
-  for (const std::string& warning : index_answer_list(object, "warnings"))
+  for (const std::string& warning : json_items(object, "warnings"))
     session.console.hint(base::Json(warning).text());
 }
 
 int list_indexes(const Session& session) {
   const CallOutcome outcome = get_from_server(session, "/api/v1/indexes");
   if (!outcome.data) return outcome.exit_code;
-  const auto rows = index_answer_list(*outcome.data, "indexes");
+  const auto rows = json_items(*outcome.data, "indexes");
   if (rows.empty()) session.console.hint("the server holds no events yet");
   return print_rows(session, rows);
 }
@@ -67,7 +63,7 @@ int list_pending_deletions(const Session& session) {
   const CallOutcome outcome = get_from_server(session, "/api/v1/status");
   if (!outcome.data) return outcome.exit_code;
   const std::string status = json_member(*outcome.data, "retention").value_or("{}");
-  const auto rows = index_answer_list(status, "pending");
+  const auto rows = json_items(status, "pending");
   print_index_warnings(session, status);
   if (rows.empty()) session.console.hint("no stored events are waiting for a grace period to end");
   return print_rows(session, rows);
@@ -83,7 +79,7 @@ std::string index_events_text(const std::string& row) {
 
 std::string index_outcome_text(const std::string& outcome, bool is_immediate) {
   std::string text;
-  const auto restored = index_answer_list(outcome, "restored");
+  const auto restored = json_items(outcome, "restored");
   if (!restored.empty())
     text += json_member(outcome, "dry_run") == "true" ? "To be restored:\n" : "Restored:\n";
   for (const std::string& row : restored) text += index_events_text(row) + "\n";
@@ -91,7 +87,7 @@ std::string index_outcome_text(const std::string& outcome, bool is_immediate) {
     return text.empty() ? "No events are deleted by this.\n" : text;
   const std::string when =
       is_immediate ? "now, without undo" : "at " + json_string_member(outcome, "effective_at");
-  const auto deletions = index_answer_list(outcome, "deletions");
+  const auto deletions = json_items(outcome, "deletions");
   if (deletions.empty() && !restored.empty()) return text;
   if (deletions.empty())
     return "The lower limit takes effect " + when + ". So far it adds no pending deletions.\n";
@@ -121,7 +117,7 @@ int change_indexes(const Session& session, const IndexCall& call) {
     const CallOutcome preview = ask(true);
     if (!preview.data) return preview.exit_code;
     const auto lists = [&](std::string_view name) {
-      return !index_answer_list(*preview.data, name).empty();
+      return !json_items(*preview.data, name).empty();
     };
     if (lists("deletions") || json_member(*preview.data, "irreversible") == "true" ||
         (lists("warnings") && json_member(*preview.data, "destructive") == "true")) {

@@ -54,7 +54,7 @@ int list_lookups(const Session& session) {
   const CallOutcome outcome = get_from_server(
       session, fmt::format("/api/v1/lookups?all={}", session.arguments.own<LookupsFlags>().all));
   if (!outcome.data) return outcome.exit_code;
-  const auto rows = json_elements(json_member(*outcome.data, "lookups").value_or("[]"));
+  const auto rows = json_items(*outcome.data, "lookups");
   if (rows.empty())
     session.console.hint("no lookup tables yet; add one with lynxdb lookups put FILE");
   return print_rows(session, rows);

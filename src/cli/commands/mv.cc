@@ -54,7 +54,7 @@ std::string mv_list_row(const std::string& view) {
 int mv_list(const Session& session) {
   const CallOutcome outcome = get_from_server(session, kViewsPath);
   if (!outcome.data) return outcome.exit_code;
-  auto rows = json_elements(json_member(*outcome.data, "views").value_or("[]"));
+  auto rows = json_items(*outcome.data, "views");
   if (rows.empty()) session.console.hint("no views yet; add one with lynxdb mv create NAME QUERY");
   std::ranges::transform(rows, rows.begin(), mv_list_row);
   return print_rows(session, rows);
@@ -106,7 +106,7 @@ int mv_switch(const Session& session) {
 int mv_pending(const Session& session) {
   const CallOutcome outcome = get_from_server(session, fmt::format("{}?pending=true", kViewsPath));
   if (!outcome.data) return outcome.exit_code;
-  const auto rows = json_elements(json_member(*outcome.data, "views").value_or("[]"));
+  const auto rows = json_items(*outcome.data, "views");
   if (rows.empty()) session.console.hint("no history of a dropped or shrunk view is kept");
   return print_rows(session, rows);
 }

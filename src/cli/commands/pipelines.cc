@@ -29,12 +29,11 @@ struct PipelinesFlags {
 int list_pipelines(const Session& session) {
   const CallOutcome answer = get_from_server(session, "/api/v1/pipelines");
   if (!answer.data) return answer.exit_code;
-  const auto steps = json_elements(json_member(*answer.data, "steps").value_or("[]"));
+  const auto steps = json_items(*answer.data, "steps");
   const int code = print_rows(session, steps);
   if (steps.empty())
     session.console.hint("no pipelines are defined; add one with lynxdb apply FILE");
-  for (const std::string& problem :
-       json_elements(json_member(*answer.data, "problems").value_or("[]")))
+  for (const std::string& problem : json_items(*answer.data, "problems"))
     session.console.print("warning: " + base::Json(problem).text());
   if (const auto nodes = json_member(answer.meta, "silent_nodes").value_or("[]"); nodes != "[]")
     session.console.print("warning: the counts are incomplete; no report from the nodes " + nodes);

@@ -90,7 +90,7 @@ std::string short_search(const std::string& search) {
 int list(const Session& session) {
   const CallOutcome found = get_from_server(session, "/api/v1/queries");
   if (!found.data) return found.exit_code;
-  std::vector<std::string> rows = json_elements(json_member(*found.data, "queries").value_or("[]"));
+  std::vector<std::string> rows = json_items(*found.data, "queries");
   if (rows.empty()) session.console.hint("no saved searches: lynxdb save NAME QUERY");
   if (session.streams.output_is_terminal && !session.arguments.format)
     std::ranges::transform(rows, rows.begin(), short_search);

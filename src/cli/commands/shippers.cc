@@ -116,7 +116,7 @@ int run_shippers(const Session& session) {
                                                         ? "/api/v1/shippers?refused=true"
                                                         : "/api/v1/shippers");
   if (!list.data) return list.exit_code;
-  const auto shippers = json_elements(json_member(*list.data, "shippers").value_or("[]"));
+  const auto shippers = json_items(*list.data, "shippers");
   report_list_gaps(session, list.meta, shippers.empty());
   const std::string format = arguments.format.value_or("auto");
   if (format == "table" || (format == "auto" && session.streams.output_is_terminal))

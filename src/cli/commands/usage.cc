@@ -101,9 +101,7 @@ int run_usage(const Session& session) {
   if (!path) return usage_error(session, path.error());
   const CallOutcome answer = get_from_server(session, *path);
   if (!answer.data) return answer.exit_code;
-  const auto list = [&](std::string_view name) {
-    return json_elements(json_member(*answer.data, name).value_or("[]"));
-  };
+  const auto list = [&](std::string_view name) { return json_items(*answer.data, name); };
   const std::vector<std::string> rows = list(own.quotas ? "quotas" : "usage");
   const std::string format = arguments.format.value_or("auto");
   const bool is_table =

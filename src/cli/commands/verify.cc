@@ -62,8 +62,7 @@ Result<std::vector<DamagedSegment>> find_damage(const Session& session, Retrying
   do {
     const auto page = json_member(TRY(api.call("POST", path + std::to_string(after))), "data");
     if (!page) return Error{ErrorCode::kIo, "the server's response cannot be read"};
-    for (std::string& json : json_elements(json_member(*page, "problems").value_or("[]")))
-      damaged.push_back({std::move(json)});
+    for (std::string& json : json_items(*page, "problems")) damaged.push_back({std::move(json)});
     progress.objects_done += verify_number(*page, "segments");
     progress.bytes_done += verify_number(*page, "bytes");
     progress.objects_total = progress.objects_done + verify_number(*page, "remaining_segments");

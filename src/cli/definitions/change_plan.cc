@@ -44,16 +44,12 @@ std::string definition_diff(std::span<const std::string> before,
   return text;
 }
 
-std::vector<std::string> apply_plan_items(const std::string& plan, std::string_view name) {
-  return json_elements(json_member(plan, name).value_or("[]"));
-}
-
 std::string describe_apply_plan(const std::string& plan) {
   std::string text;
   if (const std::string team = json_string_member(plan, "team"); !team.empty())
     text = "team " + team + "\n";
   std::map<std::string, int> counts;
-  for (const std::string& change : apply_plan_items(plan, "changes")) {
+  for (const std::string& change : json_items(plan, "changes")) {
     const auto member = std::bind_front(json_string_member, std::string_view(change));
     ++counts[member("action")];
     if (member("action") == "unchanged") continue;
@@ -69,7 +65,7 @@ std::string describe_apply_plan(const std::string& plan) {
       text += diff.empty() ? "  only line endings differ\n" : diff;
   }
   for (const std::string label : {"warning", "note"})
-    for (const std::string& quoted : apply_plan_items(plan, label + "s"))
+    for (const std::string& quoted : json_items(plan, label + "s"))
       text += label + ": " + base::Json(quoted).text() + "\n";
   text += fmt::format("{} to create, {} to update, {} to delete, {} unchanged\n", counts["create"],
                       counts["update"], counts["delete"], counts["unchanged"]);
@@ -104,8 +100,8 @@ int preview_and_commit(const Session& session, std::string_view method, const st
     outcome =
         ask_server(session, method, target + "plan=" + json_string_member(plan, "plan"), body);
     if (!outcome.data) return outcome.exit_code;
-    const std::vector<std::string> shown = apply_plan_items(plan, "warnings");
-    for (const std::string& quoted : apply_plan_items(*outcome.data, "warnings"))
+    const std::vector<std::string> shown = json_items(plan, "warnings");
+    for (const std::string& quoted : json_items(*outcome.data, "warnings"))
       if (std::ranges::count(shown, quoted) == 0)
         session.console.print("warning: " + base::Json(quoted).text());
   }

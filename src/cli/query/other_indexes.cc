@@ -59,7 +59,7 @@ std::string other_indexes_hint(client::HttpClient& client) {
   if (!response.has_value() || !response->ok()) return "";
   const std::string data = json_member(response->body, "data").value_or("{}");
   std::vector<std::string> names;
-  for (const std::string& index : json_elements(json_member(data, "indexes").value_or("[]"))) {
+  for (const std::string& index : json_items(data, "indexes")) {
     std::string name = json_string_member(index, "name");
     // A key that is bound to sources gets no counts.
     if (name != "main" && json_member(index, "event_count") != "0")

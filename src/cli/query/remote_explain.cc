@@ -43,7 +43,7 @@ int explain_here(const Session& session, const std::string& text) {
 
 // The errors of a query that is not valid, each where it stands.
 int report_errors(const Session& session, const std::string& text, const std::string& plan) {
-  for (const std::string& error : json_elements(json_member(plan, "errors").value_or("[]"))) {
+  for (const std::string& error : json_items(plan, "errors")) {
     client::ServerError shown = client::read_error_object(error, 400);
     shown.code = "INVALID_QUERY";
     report_refusal(session.console, shown, text);

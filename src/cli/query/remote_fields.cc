@@ -54,7 +54,7 @@ int print_values(const Session& session, Parameters all) {
       session,
       client::with_parameters("/api/v1/fields/" + base::percent_encode(name) + "/values", all));
   if (!outcome.data) return outcome.exit_code;
-  const auto rows = json_elements(json_member(*outcome.data, "values").value_or("[]"));
+  const auto rows = json_items(*outcome.data, "values");
   if (rows.empty())
     session.console.hint("no event has a field '" + name + "'; lynxdb fields " + name +
                          " shows fields with such a name");

@@ -38,6 +38,8 @@ std::optional<std::string> json_member(std::string_view object, std::string_view
 std::string json_string_member(std::string_view object, std::string_view name);
 // The JSON text of each element; empty when `json` is no array.
 std::vector<std::string> json_elements(std::string_view json);
+// The same for the array below `name`.
+std::vector<std::string> json_items(std::string_view object, std::string_view name);
 
 // JSON as indented `name: value` lines, for people.
 std::string json_outline(std::string_view json);

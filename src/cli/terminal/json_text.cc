@@ -78,6 +78,10 @@ std::vector<std::string> json_elements(std::string_view json) {
   return elements;
 }
 
+std::vector<std::string> json_items(std::string_view object, std::string_view name) {
+  return json_elements(json_member(object, name).value_or("[]"));
+}
+
 std::string json_outline(std::string_view json) {
   const Json root(json);
   std::string out;
