@@ -115,19 +115,18 @@ std::string initial_file() {
 int init(const Session& session) {
   const fs::path path =
       session.arguments.own<ConfigFlags>().system ? "/etc/lynxdb/config.yaml" : user_config_path();
-  const auto fail = [&](const std::string& why, const std::string& hint = "") {
-    return command_error(session, why, hint);
-  };
-  if (path.empty()) return fail("there is no home directory to write to", "set HOME");
+  if (path.empty())
+    return command_error(session, "there is no home directory to write to", "set HOME");
   std::error_code failed;
   if (fs::exists(path, failed))
-    return fail(path.string() + " already exists",
-                "lynxdb config shows the effective configuration");
+    return command_error(session, path.string() + " already exists",
+                         "lynxdb config shows the effective configuration");
   fs::create_directories(path.parent_path(), failed);
   std::ofstream file(path);
   file << initial_file();
   file.close();
-  if (!file) return fail("cannot write " + path.string() + ": " + std::strerror(errno));
+  if (!file)
+    return command_error(session, "cannot write " + path.string() + ": " + std::strerror(errno));
   return print_data(session.console, path.string() + "\n") ? kExitOk : kExitFailure;
 }
 

@@ -132,4 +132,20 @@ int report_query_error(const Console& console, const Error& error, const std::st
   return exit_code_of(error.code);
 }
 
+int report_early_end(const Session& session, bool interrupted) {
+  const std::string limit = session.arguments.timeout.value_or("its time limit");
+  session.console.error(interrupted ? "interrupted" : "query timed out after " + limit);
+  return interrupted ? kExitInterrupted : kExitTimeout;
+}
+
+QueryWatch::Options watch_options(const Session& session,
+                                  std::optional<std::chrono::milliseconds> timeout,
+                                  ProgressLine& progress) {
+  const auto before_exit = [&](bool interrupted) {
+    progress.stop();
+    report_early_end(session, interrupted);
+  };
+  return {.timeout = timeout, .on_tick = [&] { progress.draw(); }, .before_exit = before_exit};
+}
+
 }  // namespace lynxdb::cli

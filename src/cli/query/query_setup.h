@@ -4,7 +4,9 @@
 #include <memory>
 #include <string>
 
+#include "cli/query/query_watch.h"
 #include "cli/session.h"
+#include "cli/terminal/progress_line.h"
 #include "platform/base/result.h"
 #include "query/engine/run/query_options.h"
 #include "query/spl2/parser.h"
@@ -32,5 +34,13 @@ std::shared_ptr<const spl2::Query> parse_or_report(const Session& session, const
 
 // Shows where the error is in the query, when it is about its text. Gives the exit code.
 int report_query_error(const Console& console, const Error& error, const std::string& text);
+
+// Says that a query was interrupted, or else that it timed out. Gives the exit code.
+int report_early_end(const Session& session, bool interrupted);
+
+// For the watch of a query that draws `progress`.
+QueryWatch::Options watch_options(const Session& session,
+                                  std::optional<std::chrono::milliseconds> timeout,
+                                  ProgressLine& progress);
 
 }  // namespace lynxdb::cli

@@ -130,15 +130,10 @@ class RemoteQuery {
   Result<> take_row(std::string_view line);
   Result<> show_rows();
   Result<> finish_output();
-  QueryWatch::Options watch_options();
-  int failure(const Error& error, const QueryWatch& watch) const;
   void report(const client::StreamEnd& end);
   void report_hints(const client::StreamEnd& end);
   std::string other_indexes();
   void report_statistics(const client::StreamEnd& end) const;
-  std::string timeout_text() const {
-    return "query timed out after " + session_.arguments.timeout.value_or("its time limit");
-  }
 
   const Session& session_;
   const Console& console_;
@@ -179,7 +174,8 @@ int RemoteQuery::run(const std::string& body, const RunOptions& options) {
     return kExitFailure;
   }
   sink_ = *std::move(sink);
-  std::optional<QueryWatch> watch(std::in_place, watch_options());
+  std::optional<QueryWatch> watch(std::in_place,
+                                  watch_options(session_, options_.timeout, progress_));
   watch->attach([this] { client_.cancel(); });
   if (session_.streams.error_is_terminal && !session_.arguments.quiet)
     progress_.show([this](std::string_view time) {
@@ -193,7 +189,9 @@ int RemoteQuery::run(const std::string& body, const RunOptions& options) {
   progress_.stop();
   watch->detach();
   if (!end.has_value() && sink_->reader_gone()) return kExitOk;
-  if (!end.has_value()) return failure(end.error(), *watch);
+  if (!end.has_value() && (watch->interrupted() || watch->timed_out()))
+    return report_early_end(session_, watch->interrupted());
+  if (!end.has_value()) return report_failure(console_, end.error());
   if (refusal_ && refusal_->code == "CONFIRM_WRITE") {
     watch.reset();
     if (confirms_write()) return run(body, options);
@@ -210,17 +208,6 @@ int RemoteQuery::run(const std::string& body, const RunOptions& options) {
   watch.reset();
   report(*end);
   return received_.load() == 0 && session_.arguments.fail_on_empty ? kExitEmpty : kExitOk;
-}
-
-QueryWatch::Options RemoteQuery::watch_options() {
-  QueryWatch::Options options;
-  options.timeout = options_.timeout;
-  options.on_tick = [this] { progress_.draw(); };
-  options.before_exit = [this](bool interrupted) {
-    progress_.stop();
-    console_.error(interrupted ? "interrupted" : timeout_text());
-  };
-  return options;
 }
 
 Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
@@ -283,18 +270,6 @@ Result<> RemoteQuery::finish_output() {
   if (writer_ != nullptr) TRY(writer_->finish());
   TRY(buffer_->flush());
   return sink_->commit();
-}
-
-int RemoteQuery::failure(const Error& error, const QueryWatch& watch) const {
-  if (watch.interrupted()) {
-    console_.error("interrupted");
-    return kExitInterrupted;
-  }
-  if (watch.timed_out()) {
-    console_.error(timeout_text());
-    return kExitTimeout;
-  }
-  return report_failure(console_, error);
 }
 
 void RemoteQuery::report(const client::StreamEnd& end) {

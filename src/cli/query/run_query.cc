@@ -50,14 +50,11 @@ class QueryRun {
   int run(const std::shared_ptr<const spl2::Query>& query);
 
  private:
-  QueryWatch::Options watch_options();
   Result<> start(std::shared_ptr<const spl2::Query> query, const PipeInput& input);
   Result<> pump(const ShownQuery& query);
   Result<> write_rows(output::Writer& writer, output::OutputBuffer& buffer);
   bool reader_gone() const { return sink_ != nullptr && sink_->reader_gone(); }
 
-  int failure(const Error& error, const QueryWatch& watch) const;
-  std::string timeout_text() const;
   std::string progress_text(std::string_view time) const;
   void report(const spl2::Query& query, const PipeInput& input) const;
   void report_hints(const spl2::Query& query, const PipeInput& input) const;
@@ -79,7 +76,8 @@ class QueryRun {
 
 int QueryRun::run(const std::shared_ptr<const spl2::Query>& query) {
   // Finding the files may take long, too.
-  std::optional<QueryWatch> watch(std::in_place, watch_options());
+  std::optional<QueryWatch> watch(std::in_place,
+                                  watch_options(session_, options_.timeout, progress_));
   const Result<PipeInput> input = resolve_input(session_, options_.now_ns);
   if (!input.has_value()) return input_error(session_, input.error());
   Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_, progress_);
@@ -96,21 +94,13 @@ int QueryRun::run(const std::shared_ptr<const spl2::Query>& query) {
   }
   // Nobody reads the rest: as good as done, and no reason to disturb whoever closed the pipe.
   if (!done.has_value() && reader_gone()) return kExitOk;
-  if (!done.has_value()) return failure(done.error(), *watch);
+  if (!done.has_value() &&
+      (watch->interrupted() || watch->timed_out() || done.error().code == ErrorCode::kTimeout))
+    return report_early_end(session_, watch->interrupted());
+  if (!done.has_value()) return report_query_error(console_, done.error(), text_);
   watch.reset();
   report(*query, *input);
   return results_ == 0 && session_.arguments.fail_on_empty ? kExitEmpty : kExitOk;
-}
-
-QueryWatch::Options QueryRun::watch_options() {
-  QueryWatch::Options options;
-  options.timeout = options_.timeout;
-  options.on_tick = [this] { progress_.draw(); };
-  options.before_exit = [this](bool interrupted) {
-    progress_.stop();
-    console_.error(interrupted ? "interrupted" : timeout_text());
-  };
-  return options;
 }
 
 Result<> QueryRun::start(std::shared_ptr<const spl2::Query> query, const PipeInput& input) {
@@ -155,10 +145,6 @@ Result<> QueryRun::write_rows(output::Writer& writer, output::OutputBuffer& buff
   return {};
 }
 
-std::string QueryRun::timeout_text() const {
-  return "query timed out after " + session_.arguments.timeout.value_or("its time limit");
-}
-
 std::string QueryRun::progress_text(std::string_view time) const {
   const query::Source::Progress progress = running_->progress();
   std::string text = "scanned " + output::counted(progress.events, "event");
@@ -166,18 +152,6 @@ std::string QueryRun::progress_text(std::string_view time) const {
     text += fmt::format(" | {:.0f}%", 100.0 * static_cast<double>(progress.bytes) /
                                           static_cast<double>(progress.bytes_total));
   return text + " | " + std::string(time);
-}
-
-int QueryRun::failure(const Error& error, const QueryWatch& watch) const {
-  if (watch.interrupted()) {
-    console_.error("interrupted");
-    return kExitInterrupted;
-  }
-  if (watch.timed_out() || error.code == ErrorCode::kTimeout) {
-    console_.error(timeout_text());
-    return kExitTimeout;
-  }
-  return report_query_error(console_, error, text_);
 }
 
 void QueryRun::report(const spl2::Query& query, const PipeInput& input) const {
