@@ -49,10 +49,6 @@ std::string field_pair(const std::string& name, const std::string& value) {
   return pair;
 }
 
-bool is_one_of(std::span<const std::string_view> names, std::string_view name) {
-  return std::ranges::count(names, name) > 0;
-}
-
 bool has_word(const std::string& text, const std::string& word) {
   for (std::size_t at = 0; (at = text.find(word, at)) != std::string::npos; ++at) {
     const std::size_t end = at + word.size();
@@ -62,9 +58,10 @@ bool has_word(const std::string& text, const std::string& word) {
 }
 
 bool is_in_columns(const std::string& name, const std::string& value, const EventHead& head) {
-  return (is_one_of(kLevelNames, name) && base::equal_ignoring_case(value, head.level)) ||
-         (is_one_of(event::kServiceFields, name) && value == head.service) ||
-         (is_one_of(event::kMessageFields, name) && value == head.whole_message);
+  return (std::ranges::contains(kLevelNames, name) &&
+          base::equal_ignoring_case(value, head.level)) ||
+         (std::ranges::contains(event::kServiceFields, name) && value == head.service) ||
+         (std::ranges::contains(event::kMessageFields, name) && value == head.whole_message);
 }
 
 // Not so `severity=high` beside `level=info`.
@@ -77,10 +74,10 @@ bool spells_level(const std::string& value, const std::string& level) {
 // It says where the event is stored, or what a column says in other words.
 bool is_routine(const std::string& name, const std::string& value, const EventHead& head) {
   constexpr std::int64_t kShownNs = 1'000'000;
-  const auto ns =
-      is_one_of(kTimeNames, name) ? event::parse_timestamp(value, head.when) : std::nullopt;
-  return is_one_of(kStorageFields, name) ||
-         (is_one_of(kLevelNames, name) && spells_level(value, head.level)) ||
+  const auto ns = std::ranges::contains(kTimeNames, name) ? event::parse_timestamp(value, head.when)
+                                                          : std::nullopt;
+  return std::ranges::contains(kStorageFields, name) ||
+         (std::ranges::contains(kLevelNames, name) && spells_level(value, head.level)) ||
          (ns && std::abs(*ns - head.when.receipt_ns) < kShownNs);
 }
 
@@ -216,7 +213,7 @@ class EventLineWriter final : public output::Writer {
         continue;
       // The JSON around an inner message, whose members are fields as well.
       if (!is_named && !head.message.empty() && value.starts_with('{') &&
-          is_one_of(event::kMessageFields, name) &&
+          std::ranges::contains(event::kMessageFields, name) &&
           value.find(head.whole_message) != std::string::npos)
         is_cut = true;
       else if (is_named || options_.shows_all || head.is_only_fields ||

@@ -33,14 +33,11 @@ constexpr std::array<std::string_view, 20> kPageWords = {
 constexpr std::array<std::string_view, 7> kEventNames = {"level",   "severity", "lvl",     "msg",
                                                          "message", "event",    "trace_id"};
 
-bool is_one_of(std::string_view name, const auto& names) {
-  return std::ranges::find(names, name) != names.end();
-}
-
 bool may_name_time(std::string_view name) {
   constexpr std::array<std::string_view, 7> kParts = {"time",    "Time",    "date", "Date",
                                                       "created", "Created", "when"};
-  return is_one_of(name, kTimeNames) || std::ranges::any_of(kParts, [&](std::string_view part) {
+  return std::ranges::contains(kTimeNames, name) ||
+         std::ranges::any_of(kParts, [&](std::string_view part) {
            return name.find(part) != std::string_view::npos;
          });
 }
@@ -155,7 +152,7 @@ Form Search::promised_by(std::string_view name) const {
 Form Search::form_of_list(std::string_view name, Form promised) const {
   if (promised == Form::kHits) return name == "hits" ? Form::kHits : Form::kEvents;
   if (promised == Form::kStreams) return name == "result" ? Form::kStreams : Form::kEvents;
-  if (is_one_of(name, kOtlpNames)) return Form::kOtlp;
+  if (std::ranges::contains(kOtlpNames, name)) return Form::kOtlp;
   if (name != "streams") return Form::kEvents;
   JsonReader ahead = reader_;
   ahead.take('[');
@@ -194,9 +191,9 @@ JsonRecords Search::look_in_object(Form promised) {
                 .begin = records,
                 .open_objects = promised == Form::kEvents ? 1U : 2U,
                 .form = form};
-      if (is_one_of(name.raw, kWrapperNames) && ahead.peek() == '{')
+      if (std::ranges::contains(kWrapperNames, name.raw) && ahead.peek() == '{')
         return records_at(records, labels_.size());
-      if (is_one_of(name.raw, kGeneralNames))
+      if (std::ranges::contains(kGeneralNames, name.raw))
         look_at_list();
       else
         ++others_;
@@ -208,8 +205,8 @@ JsonRecords Search::look_in_object(Form promised) {
     if (first != 'n' && !list_)
       labels_.push_back({'"' + std::string(name.raw) + '"', std::string(member->value)});
     if (first == '[') continue;
-    is_event_ = is_event_ || is_one_of(name.raw, kEventNames) ||
-                (is_one_of(name.raw, kTimeNames) && is_json_time(member->value));
+    is_event_ = is_event_ || std::ranges::contains(kEventNames, name.raw) ||
+                (std::ranges::contains(kTimeNames, name.raw) && is_json_time(member->value));
     if (!is_page_word(name.raw)) ++others_;
   }
   return decide(true);
@@ -218,8 +215,8 @@ JsonRecords Search::look_in_object(Form promised) {
 }  // namespace
 
 bool is_list_name(std::string_view name) {
-  return is_one_of(name, kWrapperNames) || is_one_of(name, kOtlpNames) ||
-         is_one_of(name, kGeneralNames);
+  return std::ranges::contains(kWrapperNames, name) || std::ranges::contains(kOtlpNames, name) ||
+         std::ranges::contains(kGeneralNames, name);
 }
 
 bool is_page_word(std::string_view name) {

@@ -8,11 +8,6 @@
 namespace lynxdb::s3 {
 namespace {
 
-template <std::size_t N>
-bool is_one_of(std::string_view code, const std::array<std::string_view, N>& codes) {
-  return std::find(codes.begin(), codes.end(), code) != codes.end();
-}
-
 // Statuses below 500 that pass, too.
 constexpr std::array<std::string_view, 8> kBusy = {
     "SlowDown",         "RequestTimeout",         "OperationAborted", "Throttling",
@@ -27,7 +22,7 @@ std::string suggestion_for(const ServiceError& error, int status) {
   if (code == "SignatureDoesNotMatch") {
     return "the secret key does not match the access key, or a proxy changed the request";
   }
-  if (is_one_of(code, kStaleCredentials)) {
+  if (std::ranges::contains(kStaleCredentials, code)) {
     return "the service does not know these credentials: check the access key, and that it "
            "belongs to this endpoint";
   }
@@ -85,18 +80,18 @@ ErrorCode code_for(int status, std::string_view code) {
 Advice advice_for(int status, std::string_view code) {
   if (status < 300) return Advice::kAccept;
   if (code == "RequestTimeTooSkewed") return Advice::kAdjustClock;
-  if (is_one_of(code, kStaleCredentials)) return Advice::kRenewCredentials;
+  if (std::ranges::contains(kStaleCredentials, code)) return Advice::kRenewCredentials;
   if (code == "NotImplemented" || status == 501) return Advice::kAccept;
   // To HEAD there are no words; it may be any of the above.
   if (code.empty() && (status == 400 || status == 403)) return Advice::kRenewCredentials;
   if (status >= 500 || status == 429 || status == 408) return Advice::kRepeat;
-  return is_one_of(code, kBusy) ? Advice::kRepeat : Advice::kAccept;
+  return std::ranges::contains(kBusy, code) ? Advice::kRepeat : Advice::kAccept;
 }
 
 bool is_about_settings(const HttpResponse& response, const ServiceError& error) {
   const bool is_refused = response.status == 403 && error.code != "SignatureDoesNotMatch" &&
                           error.code != "RequestTimeTooSkewed" &&
-                          !is_one_of(error.code, kStaleCredentials);
+                          !std::ranges::contains(kStaleCredentials, error.code);
   return is_refused || error.code == "NoSuchBucket" || is_elsewhere(response, error);
 }
 

@@ -38,10 +38,6 @@ constexpr auto kIdleParameters = std::to_array<std::string_view>({"allow_no_indi
                                                                   "search_type",
                                                                   "timeout"});
 
-bool is_idle(std::string_view parameter) {
-  return std::ranges::find(kIdleParameters, parameter) != kIdleParameters.end();
-}
-
 bool is_blank(std::string_view text) {
   return text.find_first_not_of(" \t\r\n") == std::string_view::npos;
 }
@@ -96,7 +92,7 @@ Result<Question> read_question(const SearchRequest& request) {
       question.has_typed_keys = value != "false";
     else if (name == "rest_total_hits_as_int")
       question.has_plain_total = value != "false";
-    else if (!is_idle(name))
+    else if (!std::ranges::contains(kIdleParameters, name))
       return invalid(fmt::format("the parameter [{}] is not supported", name),
                      name == "scroll" ? "get further hits with search_after" : "");
   }
@@ -136,7 +132,7 @@ Result<SearchRequest> with_header(std::string_view line, SearchRequest request) 
   if (is_blank(line)) return request;
   const Json header = TRY(Json::parse(line));
   for (const Json& member : TRY(header.members())) {
-    if (member.name != "index" && !is_idle(member.name))
+    if (member.name != "index" && !std::ranges::contains(kIdleParameters, member.name))
       return invalid(fmt::format("[{}] in the header of a search is not supported", member.name));
     if (member.name != "index" || member.kind == Json::Kind::kNull) continue;
     std::string names;

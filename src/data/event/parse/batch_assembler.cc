@@ -56,9 +56,7 @@ bool is_below(std::string_view name, std::string_view parent) {
   return name.size() > parent.size() && name.starts_with(parent) && name[parent.size()] == '.';
 }
 
-bool is_built_in(std::string_view name) {
-  return std::find(kBuiltIn.begin(), kBuiltIn.end(), name) != kBuiltIn.end();
-}
+bool is_built_in(std::string_view name) { return std::ranges::contains(kBuiltIn, name); }
 
 // The names that an assembler starts with, for all options that their roles depend on.
 struct InitialNames {

@@ -87,9 +87,7 @@ class SideBySide {
     }
   };
 
-  bool is_key(std::string_view name) const {
-    return std::ranges::find(pairing_.keys, name) != pairing_.keys.end();
-  }
+  bool is_key(std::string_view name) const { return std::ranges::contains(pairing_.keys, name); }
 
   Result<std::uint32_t> read(const OpenPipeline& open, const TimeShift& shift,
                              std::vector<EventBatch>& batches) {

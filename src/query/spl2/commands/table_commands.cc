@@ -15,10 +15,6 @@
 namespace lynxdb::spl2 {
 namespace {
 
-bool has_name(const Names& names, const std::string& name) {
-  return std::ranges::find(names, name) != names.end();
-}
-
 struct Totals {
   bool of_rows = true;
   bool of_columns = false;
@@ -107,7 +103,7 @@ void add_chart_totals(Rewriter& out, const Totals& totals, std::vector<Command>&
 void add_column_totals(Rewriter& out, const Totals& totals, Names columns) {
   EventstatsCommand sums{{out.aggregate("count", nullptr, "_rows")}, {}};
   for (const std::string& name : columns)
-    if (has_name(totals.fields, name))
+    if (std::ranges::contains(totals.fields, name))
       sums.aggregates.push_back(out.aggregate("sum", out.field(name), "_sum_" + name));
   out.add("eventstats", std::move(sums));
   out.add("streamstats",
@@ -118,12 +114,12 @@ void add_column_totals(Rewriter& out, const Totals& totals, Names columns) {
   out.add("unroll", UnrollCommand{"_copy"});
   const ExprPtr is_copy = out.binary(out.field("_copy"), Op::kEq, out.value(1));
   for (const std::string& name : columns) {
-    const ExprPtr total = name == totals.label_field      ? out.value(totals.label)
-                          : has_name(totals.fields, name) ? out.field("_sum_" + name)
-                                                          : out.value({});
+    const ExprPtr total = name == totals.label_field                   ? out.value(totals.label)
+                          : std::ranges::contains(totals.fields, name) ? out.field("_sum_" + name)
+                                                                       : out.value({});
     out.eval(name, out.call("if", {is_copy, total, out.field(name)}));
   }
-  if (!totals.label_field.empty() && !has_name(columns, totals.label_field)) {
+  if (!totals.label_field.empty() && !std::ranges::contains(columns, totals.label_field)) {
     out.eval(totals.label_field, out.call("case", {is_copy, out.value(totals.label)}));
     columns.push_back(totals.label_field);
   }
@@ -154,7 +150,7 @@ bool parse_totals_command(Context& context, std::string_view word, std::vector<C
   if (totals.of_rows) {
     add_row_totals(out, totals);
     totals.fields.push_back(totals.name);
-    if (!has_name(columns, totals.name)) columns.push_back(totals.name);
+    if (!std::ranges::contains(columns, totals.name)) columns.push_back(totals.name);
   }
   if (totals.of_columns && !columns.empty()) add_column_totals(out, totals, std::move(columns));
   return true;

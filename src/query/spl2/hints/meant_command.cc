@@ -18,17 +18,12 @@
 namespace lynxdb::spl2 {
 namespace {
 
-template <std::size_t kCount>
-bool is_one_of(const std::array<std::string_view, kCount>& names, std::string_view name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
 // Many short words are near to a short command, and many commands take any words: `short circuit`
 // is no `sort circuit`. Then only letters that changed places count.
 bool is_typing_mistake(std::string_view word, std::string_view command) {
   constexpr std::array<std::string_view, 3> kOwnArguments = {"stats", "eval", "rename"};
   constexpr std::size_t kLongName = 8;
-  return command.size() >= kLongName || is_one_of(kOwnArguments, command) ||
+  return command.size() >= kLongName || std::ranges::contains(kOwnArguments, command) ||
          std::is_permutation(word.begin(), word.end(), command.begin(), command.end());
 }
 
@@ -37,13 +32,13 @@ std::string meant_by(std::string_view word) {
   // Commands that are words at the start of a query, though nobody looks for them.
   constexpr std::array<std::string_view, 7> kNeedPipe = {
       "chart", "regex", "unroll", "mvexpand", "patterns", "facets", "spotlight"};
-  if (is_one_of(kNeedPipe, word)) return std::string(word);
+  if (std::ranges::contains(kNeedPipe, word)) return std::string(word);
   // They hold pipelines, which are not to be read twice; `from` is no command here.
   constexpr std::array<std::string_view, 4> kLeftOut = {"append", "join", "multisearch", "from"};
   static const std::vector<std::string_view> kNames = [&] {
     std::vector<std::string_view> names = command_names();
     std::erase_if(names, [&](std::string_view name) {
-      return is_one_of(kLeftOut, name) || !is_leading_command(name);
+      return std::ranges::contains(kLeftOut, name) || !is_leading_command(name);
     });
     return names;
   }();
@@ -81,7 +76,7 @@ bool hint_at_missing_pipe(Context& context, const SearchExpr& search) {
   if (terms.kind != SearchKind::kAnd) return false;
   const auto term = std::ranges::find_if(terms.args, [&](const SearchPtr& each) {
     return each->kind == SearchKind::kText && !each->values.front().quoted &&
-           is_one_of(kNoWords, each->values.front().text);
+           std::ranges::contains(kNoWords, each->values.front().text);
   });
   if (term == terms.args.end()) return false;
   const Span span = (*term)->span;
