@@ -14,6 +14,7 @@
 #include "data/event/json_spacing.h"
 #include "data/event/json_writer.h"
 #include "data/event/label_fields.h"
+#include "data/event/parse/json_containers.h"
 #include "data/event/parse/json_reader.h"
 #include "data/event/stream_marks.h"
 #include "data/event/time/time_format.h"
@@ -152,22 +153,9 @@ class ExactLineReader {
   const std::vector<std::string_view>& attached() const { return attached_; }
 
  private:
-  template <typename ReadItem>
-  bool read_items(char open, char close, const ReadItem& read_item) {
-    if (!in_.take(open)) return false;
-    in_.skip_spaces();
-    if (in_.take(close)) return true;
-    do {
-      in_.skip_spaces();
-      if (!read_item()) return false;
-      in_.skip_spaces();
-    } while (in_.take(','));
-    return in_.take(close);
-  }
-
   template <typename ReadMember>
   bool read_object(const ReadMember& read_one) {
-    return read_items('{', '}', [&] {
+    return event::read_json_items(in_, '{', '}', [&] {
       event::JsonString name;
       return in_.read_name(name) && read_one(event::unescaped(name, arena_));
     });
@@ -210,7 +198,7 @@ class ExactLineReader {
   bool read_tagged_member(std::string_view name) {
     if (name == "event")
       return read_object([this](auto field) { return add_field(field, read_value(), event_); });
-    return name == "attached" && read_items('[', ']', [this] {
+    return name == "attached" && event::read_json_elements(in_, [this] {
              return attached_.size() < 2 * fields_max_ && read_text(attached_.emplace_back());
            });
   }
@@ -241,7 +229,7 @@ class ExactLineReader {
     // What fits into a line of the default size. Each element takes 70 bytes here.
     constexpr std::size_t kElementsMax = std::size_t{1} << 19U;
     std::vector<Value> list;
-    const bool is_read = read_items('[', ']', [&] {
+    const bool is_read = event::read_json_elements(in_, [&] {
       return list.size() < kElementsMax && !list.emplace_back(read_scalar()).is_null();
     });
     return is_read ? Value::list(std::move(list)) : Value();

@@ -18,29 +18,11 @@ constexpr unsigned char kWrittenFloat = 7;
 
 Error corrupt_state() { return Error{ErrorCode::kCorruption, "damaged aggregate state"}; }
 
-void put_varint(std::uint64_t v, std::string& out) {
-  while (v >= 0x80) {
-    out.push_back(static_cast<char>((v & 0x7fU) | 0x80U));
-    v >>= 7U;
-  }
-  out.push_back(static_cast<char>(v));
-}
-
-void put_fixed(std::uint64_t v, std::string& out) {
-  char bytes[8];
-  for (char& byte : bytes) {
-    byte = static_cast<char>(v & 0xffU);
-    v >>= 8U;
-  }
-  out.append(bytes, sizeof bytes);
-}
+void put_fixed(std::uint64_t v, std::string& out) { base::put_fixed(v, out); }
 
 void put_float(double v, std::string& out) { put_fixed(std::bit_cast<std::uint64_t>(v), out); }
 
-void put_bytes(std::string_view v, std::string& out) {
-  put_varint(v.size(), out);
-  out.append(v);
-}
+void put_bytes(std::string_view v, std::string& out) { base::put_string(v, out); }
 
 void put_scalar(ValueView v, std::string& out) {
   if (v.type() == Type::kFloat && v.fraction_digits() != 0) {
@@ -85,8 +67,7 @@ Result<std::uint64_t> get_varint(std::string_view& bytes) {
 Result<std::uint64_t> get_fixed(std::string_view& bytes) {
   if (bytes.size() < 8) return corrupt_state();
   std::uint64_t value = 0;
-  for (unsigned i = 0; i < 8; ++i)
-    value |= static_cast<std::uint64_t>(static_cast<unsigned char>(bytes[i])) << (8 * i);
+  std::memcpy(&value, bytes.data(), sizeof value);
   bytes.remove_prefix(8);
   return value;
 }

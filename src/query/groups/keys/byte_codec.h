@@ -15,11 +15,12 @@
 #include <string_view>
 
 #include "data/event/value.h"
+#include "platform/base/bytes.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::query {
 
-void put_varint(std::uint64_t v, std::string& out);
+using base::put_varint;
 void put_fixed(std::uint64_t v, std::string& out);
 void put_float(double v, std::string& out);
 void put_bytes(std::string_view v, std::string& out);
