@@ -11,6 +11,7 @@
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
+#include "platform/base/utf8_decoding.h"
 
 namespace lynxdb::input {
 namespace {
@@ -46,16 +47,11 @@ bool is_default_label(std::string_view charset) {
   return std::ranges::count(kLabels, bare_name(charset)) > 0;
 }
 
-// Bytes of the character beyond ASCII at `at`, 0 when it is none.
-std::size_t utf8_character(std::string_view text, std::size_t at) {
-  for (const std::size_t bytes : {2U, 3U, 4U})
-    if (text.size() - at >= bytes && base::is_utf8(text.substr(at, bytes))) return bytes;
-  return 0;
-}
-
 bool has_utf8_character(std::string_view line) {
   for (std::size_t i = 0; i < line.size(); ++i)
-    if (static_cast<unsigned char>(line[i]) >= 0xc2 && utf8_character(line, i) > 0) return true;
+    if (static_cast<unsigned char>(line[i]) >= 0xc2 &&
+        base::first_character(line.substr(i)).bytes > 0)
+      return true;
   return false;
 }
 

@@ -14,6 +14,7 @@
 
 #include "platform/base/duration_units.h"
 #include "platform/base/utf8.h"
+#include "platform/base/utf8_decoding.h"
 #include "query/logql/syntax/names.h"
 #include "query/logql/syntax/quantities.h"
 
@@ -203,13 +204,6 @@ struct ExprPrinter {
   }
 };
 
-// The length of the UTF-8 character that starts `text`, or zero.
-std::size_t leading_character_length(std::string_view text) {
-  for (std::size_t length = 1; length <= 4; ++length)
-    if (base::is_utf8(text.substr(0, length))) return length;
-  return 0;
-}
-
 }  // namespace
 
 std::string to_text(const Expr& expr) { return std::visit(ExprPrinter{}, expr.node); }
@@ -236,7 +230,7 @@ std::string quoted(std::string_view text) {
   std::string literal = "\"";
   while (!text.empty()) {
     const auto byte = static_cast<unsigned char>(text[0]);
-    const std::size_t length = leading_character_length(text);
+    const std::size_t length = base::first_character(text).bytes;
     const std::size_t escape = std::string_view("\"\\\n\r\t").find(text[0]);
     if (escape != std::string_view::npos)
       literal += {'\\', "\"\\nrt"[escape]};
