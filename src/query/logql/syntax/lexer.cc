@@ -4,14 +4,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <optional>
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/go_escapes.h"
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
-#include "platform/base/utf8_encoding.h"
 #include "query/logql/syntax/printer.h"
 
 namespace lynxdb::logql::syntax {
@@ -108,38 +106,6 @@ Error stray_text_error(std::string_view rest, std::uint32_t offset) {
                advice_on_character(character));
 }
 
-std::optional<std::uint32_t> take_code(std::string_view& text, std::size_t digits, int radix) {
-  if (text.size() < digits) return std::nullopt;
-  std::uint32_t code = 0;
-  if (std::from_chars(text.data(), text.data() + digits, code, radix).ptr != text.data() + digits)
-    return std::nullopt;
-  text.remove_prefix(digits);
-  return code;
-}
-
-// `text` starts after the backslash. False if the escape is invalid.
-bool take_escape(std::string_view& text, char quote, std::string& out) {
-  if (text.empty()) return false;
-  const char kind = text[0];
-  if (!base::is_digit(kind)) text.remove_prefix(1);
-  if (kind == 'u' || kind == 'U') {
-    const auto code = take_code(text, kind == 'u' ? 4 : 8, 16);
-    if (!code || *code > 0x10ffff || (*code >= 0xd800 && *code <= 0xdfff)) return false;
-    base::append_utf8(*code, out);
-  } else if (kind == 'x' || base::is_digit(kind)) {
-    const auto code = kind == 'x' ? take_code(text, 2, 16) : take_code(text, 3, 8);
-    if (!code || *code > 0xff) return false;
-    out += static_cast<char>(*code);
-  } else if (kind == quote) {
-    out += quote;
-  } else {
-    const std::size_t index = std::string_view("abfnrtv\\").find(kind);
-    if (index == std::string_view::npos) return false;
-    out += "\a\b\f\n\r\t\v\\"[index];
-  }
-  return true;
-}
-
 }  // namespace
 
 std::size_t string_literal_length(std::string_view text) {
@@ -157,7 +123,7 @@ Result<std::string> unquote(std::string_view literal) {
     value += rest.substr(0, at);
     rest.remove_prefix(at + 1);
     const char kind = rest.empty() || rest[0] <= ' ' || rest[0] > '~' ? '?' : rest[0];
-    if (!take_escape(rest, literal[0], value)) {
+    if (!base::take_go_escape(rest, literal[0], value)) {
       return Error{ErrorCode::kParse, fmt::format("invalid escape \\{} in a string", kind),
                    "double the backslash, or write the string in backticks"};
     }
