@@ -6,7 +6,6 @@
 // nodes agree and it survives restarts. Rebuilt, restored and older clusters have no mark.
 #pragma once
 
-#include <chrono>
 #include <optional>
 #include <string>
 #include <vector>

@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <utility>
 
 #include "platform/base/thread.h"
 

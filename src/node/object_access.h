@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "consensus/metadata/state.h"
 #include "node/object_store_check.h"
 #include "platform/base/result.h"
 #include "platform/config/server_config.h"

@@ -1,7 +1,6 @@
 #include "node/setup_checks.h"
 
 #include <ctime>
-#include <utility>
 
 #include "cluster/rpc/cluster_tls.h"
 #include "node/storage_options.h"

@@ -10,7 +10,6 @@
 #include "cli/query/remote_range.h"
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
-#include "platform/base/clock.h"
 #include "platform/base/percent_encoding.h"
 #include "services/catalog/kinds/dashboard.h"
 #include "services/dashboards/builtins.h"

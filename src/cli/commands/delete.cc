@@ -1,5 +1,4 @@
 // lynxdb delete and lynxdb deletes: erase the events that match a filter, and follow or undo that.
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -8,7 +7,6 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "cli/status/readable.h"
-#include "cli/terminal/result_output.h"
 #include "data/event/json_writer.h"
 #include "platform/base/percent_encoding.h"
 

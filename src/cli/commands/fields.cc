@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "cli/command.h"
-#include "cli/exit_code.h"
 #include "cli/query/field_name_match.h"
 #include "cli/query/field_rows.h"
 #include "cli/query/pipe_input.h"

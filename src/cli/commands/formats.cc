@@ -1,7 +1,6 @@
 // lynxdb formats: what files are taken for, each with its first event.
 #include <map>
 #include <memory>
-#include <span>
 #include <string>
 #include <string_view>
 

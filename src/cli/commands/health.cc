@@ -8,7 +8,6 @@
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
-#include "platform/base/units.h"
 #include "platform/config/setting_keys.h"
 #include "platform/config/values.h"
 

@@ -1,5 +1,4 @@
 // lynxdb last: the last query once more.
-#include <utility>
 
 #include "cli/command.h"
 #include "cli/exit_code.h"

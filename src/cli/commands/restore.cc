@@ -14,7 +14,6 @@
 #include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/live_objects.h"
 #include "node/restore_target.h"
-#include "query/output/number_text.h"
 #include "server/backup/fault_json.h"
 #include "services/auth/role.h"
 

@@ -1,6 +1,5 @@
 #include "cli/definitions/definition_files.h"
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <filesystem>

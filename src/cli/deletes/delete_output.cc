@@ -8,7 +8,6 @@
 
 #include "cli/exit_code.h"
 #include "cli/status/readable.h"
-#include "cli/terminal/result_output.h"
 #include "data/event/json_object.h"
 #include "platform/base/clock.h"
 

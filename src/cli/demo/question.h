@@ -1,7 +1,6 @@
 // Questions that a demo asks its servers.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <string>
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
-#include <utility>
 
 #include "cli/exit_code.h"
 #include "cli/follow/follow_bucket.h"

@@ -7,7 +7,6 @@
 #include "cli/terminal/event_lines.h"
 #include "cli/terminal/lead_lines.h"
 #include "platform/base/case_fold.h"
-#include "platform/base/text.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -7,7 +7,6 @@
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
-#include "cli/terminal/result_output.h"
 #include "platform/client/address.h"
 
 namespace lynxdb::cli {

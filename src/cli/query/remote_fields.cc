@@ -1,12 +1,10 @@
 #include "cli/query/remote_fields.h"
 
-#include <algorithm>
 #include <array>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "cli/exit_code.h"
 #include "cli/query/field_name_match.h"
 #include "cli/query/field_rows.h"
 #include "cli/query/remote_range.h"
@@ -14,7 +12,6 @@
 #include "cli/remote/server_failure.h"
 #include "platform/base/json.h"
 #include "platform/base/percent_encoding.h"
-#include "platform/base/suggest.h"
 #include "platform/client/address.h"
 #include "query/spl2/syntax/time_bound.h"
 

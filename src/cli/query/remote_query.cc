@@ -21,7 +21,6 @@
 #include "cli/terminal/progress_line.h"
 #include "cli/terminal/result_output.h"
 #include "data/event/value.h"
-#include "platform/base/clock.h"
 #include "platform/client/row_stream.h"
 #include "query/engine/commands/view_commands.h"
 #include "query/engine/explain.h"

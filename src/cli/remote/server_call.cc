@@ -1,8 +1,6 @@
 #include "cli/remote/server_call.h"
 
-#include <algorithm>
 #include <chrono>
-#include <utility>
 
 #include "cli/exit_code.h"
 #include "cli/remote/server_failure.h"
@@ -10,7 +8,6 @@
 #include "cli/terminal/json_rows.h"
 #include "cli/terminal/result_output.h"
 #include "platform/base/percent_encoding.h"
-#include "platform/base/units.h"
 
 namespace lynxdb::cli {
 namespace {

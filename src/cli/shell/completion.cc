@@ -1,7 +1,6 @@
 #include "cli/shell/completion.h"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 
 #include "platform/base/text.h"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <memory>
 #include <set>
-#include <utility>
 
 #include "cli/exit_code.h"
 #include "cli/query/pipe_input.h"

@@ -4,7 +4,6 @@
 #include <array>
 #include <cctype>
 #include <cstdlib>
-#include <span>
 #include <utility>
 
 #include "cli/terminal/line_prefix.h"

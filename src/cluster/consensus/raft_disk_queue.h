@@ -5,7 +5,6 @@
 // final: nothing queued after it runs. The owner bounds the queue by checking is_full().
 #pragma once
 
-#include <cstddef>
 #include <deque>
 #include <functional>
 #include <memory>

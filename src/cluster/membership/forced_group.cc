@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "cluster/membership/forming.h"
 #include "consensus/metadata/state_delta.h"

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "cluster/membership/raft_metadata.h"
-#include "cluster/membership/waiting.h"
 #include "platform/base/runtime.h"
 
 namespace lynxdb::cluster {

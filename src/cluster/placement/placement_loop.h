@@ -6,7 +6,6 @@
 #include <functional>
 #include <map>
 #include <set>
-#include <string_view>
 
 #include "cluster/liveness/cluster_metadata.h"
 #include "cluster/placement/placement.h"

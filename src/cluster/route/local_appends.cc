@@ -1,6 +1,5 @@
 #include "cluster/route/local_appends.h"
 
-#include <algorithm>
 #include <limits>
 #include <utility>
 

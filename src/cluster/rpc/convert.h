@@ -2,7 +2,6 @@
 #pragma once
 
 #include <algorithm>
-#include <string>
 
 #include "cluster.pb.h"
 #include "cluster/rpc/messages.h"

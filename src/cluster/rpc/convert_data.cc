@@ -1,7 +1,6 @@
 #include "cluster/rpc/convert_data.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "cluster/rpc/convert.h"
 #include "data/event/batch_codec.h"

@@ -1,8 +1,6 @@
 #include "cluster/rpc/peer_links.h"
 
-#include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "cluster/rpc/convert.h"
 #include "consensus/raft/message_codec.h"

@@ -5,7 +5,6 @@
 // have deadlines and say whether they were certainly not taken (is_not_leader).
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <map>
 #include <memory>

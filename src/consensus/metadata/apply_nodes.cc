@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <utility>
 
 #include "consensus/metadata/apply_cluster.h"
 #include "consensus/metadata/copies.h"

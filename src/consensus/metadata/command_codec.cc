@@ -1,4 +1,3 @@
-#include <utility>
 
 #include "consensus/metadata/cluster_codec.h"
 #include "consensus/metadata/command.h"

@@ -5,7 +5,6 @@
 #include <atomic>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "consensus/metadata/metadata_store.h"
 #include "platform/base/mutex.h"

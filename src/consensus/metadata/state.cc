@@ -1,8 +1,6 @@
 #include "consensus/metadata/state.h"
 
 #include <algorithm>
-#include <limits>
-#include <utility>
 
 #include "consensus/metadata/cluster_codec.h"
 #include "consensus/metadata/copies.h"

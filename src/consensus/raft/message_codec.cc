@@ -1,7 +1,5 @@
 #include "consensus/raft/message_codec.h"
 
-#include <utility>
-
 #include "consensus/raft/entry_codec.h"
 #include "platform/base/check.h"
 

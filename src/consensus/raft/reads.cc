@@ -1,7 +1,6 @@
 // Reads that see all that was committed before them, without a log entry of their own
 // (dissertation, section 6.4), by asking a majority or by the leader's lease (6.4.1).
 #include <array>
-#include <utility>
 
 #include "consensus/raft/raft.h"
 #include "platform/base/check.h"

@@ -26,7 +26,6 @@
 // log below goes; now and then, Replication::checkpoints().
 #pragma once
 
-#include <optional>
 #include <variant>
 #include <vector>
 

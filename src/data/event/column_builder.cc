@@ -3,7 +3,6 @@
 #include <cstring>
 
 #include "data/event/column.h"
-#include "platform/base/check.h"
 
 namespace lynxdb::event {
 

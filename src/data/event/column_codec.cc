@@ -11,7 +11,6 @@
 #include "data/event/packed_integers.h"
 #include "data/event/raw_ranges.h"
 #include "data/event/value_codec.h"
-#include "platform/base/check.h"
 
 namespace lynxdb::event {
 namespace {

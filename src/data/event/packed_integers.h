@@ -5,7 +5,6 @@
 // Never 0 bytes: every value that a reader makes room for costs the writer at least one.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>

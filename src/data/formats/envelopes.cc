@@ -1,5 +1,4 @@
 // What carries a log line: syslog, container runtimes and their tools, and shippers' documents.
-#include <algorithm>
 
 #include "data/event/parse/cri_line.h"
 #include "data/event/parse/json_reader.h"

@@ -2,8 +2,6 @@
 // choice.
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "data/event/parse/key_value.h"
 #include "data/formats/readers.h"
 #include "platform/base/text.h"

@@ -1,5 +1,4 @@
 // CEF and LEEF: a header between bars, then pairs.
-#include <algorithm>
 #include <map>
 
 #include "data/event/parse/key_value.h"

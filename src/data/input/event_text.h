@@ -1,7 +1,6 @@
 // Windows events as text, from Event Viewer, `wevtutil qe /f:text` or PowerShell's Format-List.
 #pragma once
 
-#include <cstddef>
 #include <string>
 #include <string_view>
 

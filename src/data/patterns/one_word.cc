@@ -2,7 +2,6 @@
 #include <compare>
 #include <tuple>
 #include <unordered_map>
-#include <utility>
 
 #include "data/patterns/characters.h"
 #include "data/patterns/merge_steps.h"

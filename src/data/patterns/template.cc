@@ -1,7 +1,5 @@
 #include "data/patterns/template.h"
 
-#include <vector>
-
 #include "data/patterns/parts.h"
 #include "data/patterns/times.h"
 #include "data/patterns/words.h"

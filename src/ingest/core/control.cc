@@ -1,7 +1,5 @@
 #include "ingest/core/control.h"
 
-#include <utility>
-
 #include "ingest/core/observer.h"
 
 namespace lynxdb::ingest {

@@ -6,7 +6,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "ingest/follow/state.h"
 #include "platform/base/result.h"

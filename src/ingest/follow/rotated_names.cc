@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <vector>
 
 #include "ingest/follow/file_names.h"
 #include "ingest/follow/path_words.h"

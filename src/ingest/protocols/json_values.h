@@ -1,7 +1,6 @@
 // JSON as shippers send it: values one behind the other, whose labels and times may be of any type.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <chrono>
-#include <cstddef>
 
 #include "cluster/liveness/cluster_metadata.h"
 #include "cluster/placement/placement.h"

@@ -2,8 +2,6 @@
 // leaders, queries and status are those of all nodes.
 #pragma once
 
-#include <memory>
-
 #include "ingest/sink/store_sink.h"
 #include "node/cluster/certificate_watch.h"
 #include "node/cluster/cluster_admin.h"

@@ -9,9 +9,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <set>
-#include <string>
 
 #include "cluster/route/cluster_reader.h"
 #include "ingest/sink/store_sink.h"

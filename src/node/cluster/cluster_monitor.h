@@ -1,7 +1,6 @@
 // What a node of a cluster says about itself: its store, and how it stands with the others.
 #pragma once
 
-#include <memory>
 #include <set>
 #include <string>
 #include <utility>

@@ -7,7 +7,6 @@
 #include "cluster/boot_time.h"
 #include "cluster/rpc/share_stream.h"
 #include "node/cluster/cluster_settings.h"
-#include "node/node_context.h"
 #include "node/storage_options.h"
 #include "node/store_retention.h"
 

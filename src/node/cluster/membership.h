@@ -6,7 +6,6 @@
 #include <functional>
 #include <memory>
 #include <set>
-#include <string>
 #include <utility>
 
 #include "cluster/liveness/node_session.h"

@@ -1,7 +1,5 @@
 #include "node/cluster/node_log.h"
 
-#include <string>
-
 #include "platform/base/rare_path.h"
 #include "platform/base/runtime.h"
 

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "consensus/metadata/command.h"
 #include "node/cluster/cluster_reports.h"

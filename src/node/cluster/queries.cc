@@ -1,6 +1,5 @@
 #include "node/cluster/queries.h"
 
-#include <algorithm>
 #include <string>
 
 #include "platform/base/machine_limits.h"

@@ -5,8 +5,6 @@
 
 #include <atomic>
 
-#include <string>
-
 #include "node/cluster/copies.h"
 #include "node/cluster/leader_elections.h"
 #include "node/cluster/salvage.h"

@@ -2,7 +2,6 @@
 // A handshake also makes the other node look for new certificates.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>

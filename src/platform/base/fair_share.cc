@@ -1,7 +1,6 @@
 #include "platform/base/fair_share.h"
 
 #include <algorithm>
-#include <cstdint>
 
 #include "platform/base/check.h"
 

@@ -1,8 +1,6 @@
 #include "platform/client/server_error.h"
 
 #include <algorithm>
-#include <array>
-#include <utility>
 
 #include "platform/base/json.h"
 

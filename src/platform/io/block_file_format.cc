@@ -1,6 +1,5 @@
 #include "platform/io/block_file_format.h"
 
-#include <algorithm>
 #include <span>
 
 #include "platform/base/bytes.h"

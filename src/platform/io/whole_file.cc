@@ -1,6 +1,5 @@
 #include "platform/io/whole_file.h"
 
-#include <memory>
 #include <span>
 
 namespace lynxdb::io {

@@ -4,8 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "platform/s3/digest.h"
 #include "platform/s3/service_errors.h"
 

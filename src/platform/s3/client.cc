@@ -5,7 +5,6 @@
 #include <utility>
 
 #include <absl/cleanup/cleanup.h>
-#include <fmt/format.h>
 
 #include "platform/base/hex.h"
 #include "platform/base/stop_scope.h"

@@ -1,6 +1,5 @@
 #include "query/engine/filtered_scan.h"
 
-#include <algorithm>
 #include <atomic>
 #include <memory>
 #include <utility>

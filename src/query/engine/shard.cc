@@ -1,6 +1,5 @@
 #include "query/engine/shard.h"
 
-#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>

@@ -11,7 +11,6 @@
 #include "query/execution/expression_memory.h"
 #include "query/expression/functions/function.h"
 #include "query/expression/nodes/columns.h"
-#include "query/expression/nodes/field.h"
 #include "query/expression/nodes/nodes.h"
 #include "query/spl2/expressions/call_rewrites.h"
 #include "query/spl2/parser.h"

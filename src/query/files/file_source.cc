@@ -1,7 +1,6 @@
 #include "query/files/file_source.h"
 
 #include <algorithm>
-#include <cstring>
 #include <optional>
 #include <string_view>
 #include <utility>

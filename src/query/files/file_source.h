@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 
 #include "platform/base/result.h"
 #include "query/files/chunk_buffer.h"

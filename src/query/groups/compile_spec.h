@@ -2,7 +2,6 @@
 // eventstats and streamstats.
 #pragma once
 
-#include <memory>
 #include <span>
 #include <string_view>
 

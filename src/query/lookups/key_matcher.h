@@ -10,7 +10,6 @@
 #include <cstdint>
 #include <set>
 #include <span>
-#include <string>
 #include <vector>
 
 #include "data/event/column.h"

@@ -2,7 +2,6 @@
 // writes new ones, and takes effect when the caller commits the changed list.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>

@@ -1,8 +1,6 @@
 // /api/v1/alerts and /api/v1/silences. Rules are changed through /api/v1/definitions.
 #pragma once
 
-#include <string>
-
 #include "server/http/router.h"
 #include "server/query/http_queries.h"
 #include "services/alerting/evaluator.h"

@@ -1,7 +1,6 @@
 // What all doors over HTTP share: keys, limits, compression, labels and the way to the store.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <string_view>
 

@@ -2,7 +2,6 @@
 // limits and deadline of any other, and all its queries see the same events.
 #pragma once
 
-#include "server/http/exchange.h"
 #include "server/query/http_queries.h"
 
 namespace lynxdb::server {

@@ -7,7 +7,6 @@
 #include <list>
 #include <memory>
 #include <set>
-#include <string>
 #include <thread>
 
 #include "server/http/body_memory.h"

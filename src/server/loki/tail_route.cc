@@ -1,7 +1,6 @@
 #include "server/loki/tail_route.h"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 #include <variant>
 

@@ -1,5 +1,4 @@
 // The endpoints index/volume and index/volume_range: bytes of log lines by label.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

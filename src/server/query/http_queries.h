@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "query/spl2/parser.h"
 #include "server/http/errors.h"
 #include "server/http/exchange.h"
 #include "services/queries/query_service.h"

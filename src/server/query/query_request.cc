@@ -8,7 +8,6 @@
 #include "data/event/time/time_zone.h"
 #include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
-#include "platform/base/units.h"
 #include "server/query/json_values.h"
 
 namespace lynxdb::server {

@@ -1,5 +1,4 @@
 // GET /query/explain: what a query will do, and with analyze=true what running it did.
-#include <set>
 
 #include "data/event/json_writer.h"
 #include "query/engine/explain.h"
@@ -7,7 +6,6 @@
 #include "query/engine/run/pipeline_builder.h"
 #include "query/execution/spill.h"
 #include "query/spl2/expansion/expansion.h"
-#include "query/spl2/parser.h"
 #include "server/query/explain_reads.h"
 #include "server/query/internal_query.h"
 #include "server/query/query_request.h"

@@ -1,5 +1,4 @@
 // GET /histogram: events per interval.
-#include <algorithm>
 #include <array>
 #include <map>
 #include <numeric>

@@ -4,7 +4,6 @@
 #include <functional>
 #include <vector>
 
-#include "consensus/metadata/state.h"
 #include "data/event/json_writer.h"
 #include "platform/base/thread_pool.h"
 #include "server/routes/routes.h"

@@ -1,9 +1,7 @@
 // One sender over TCP: moves bytes between its channel and its session.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <span>

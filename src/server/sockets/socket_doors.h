@@ -2,8 +2,6 @@
 #pragma once
 
 #include <memory>
-#include <string>
-#include <vector>
 
 #include "ingest/core/ingester.h"
 #include "platform/base/log.h"

@@ -1,6 +1,5 @@
 #include "server/views/view_changes.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "server/definitions/definition_routes.h"

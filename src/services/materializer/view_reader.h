@@ -1,7 +1,6 @@
 // Makes `FROM name` read a materialised view. restricted_view() decides who may.
 #pragma once
 
-#include <functional>
 #include <memory>
 
 #include "platform/retention/now.h"

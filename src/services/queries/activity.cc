@@ -11,7 +11,6 @@
 #include "platform/base/random_id.h"
 #include "platform/base/wildcard.h"
 #include "services/auth/caller.h"
-#include "services/auth/permission.h"
 #include "services/auth/tenant.h"
 #include "services/auth/token.h"
 

@@ -1,7 +1,6 @@
 #include "services/queries/query_result.h"
 
 #include <algorithm>
-#include <cstring>
 #include <ranges>
 
 #include "data/event/json_writer.h"

@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <span>
-#include <utility>
 
 #include "consensus/metadata/live_objects.h"
 #include "platform/base/bytes.h"

@@ -1,7 +1,6 @@
 #include "storage/backup/restore.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <set>
 #include <utility>

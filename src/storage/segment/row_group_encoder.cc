@@ -2,9 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
-#include <cstdint>
 #include <span>
-#include <string_view>
 #include <utility>
 
 #include "platform/base/thread.h"

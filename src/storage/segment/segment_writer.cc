@@ -1,7 +1,5 @@
 #include "storage/segment/segment_writer.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <limits>
 #include <map>

@@ -1,5 +1,4 @@
 // Which appends are new, and which are retries of what is in the log, or on its way there.
-#include <algorithm>
 #include <unordered_set>
 #include <utility>
 

@@ -2,7 +2,6 @@
 // metadata and reading.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <optional>
 

@@ -1,10 +1,7 @@
-#include <algorithm>
 #include <map>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 
-#include "platform/base/check.h"
 #include "storage/store/append_check.h"
 #include "storage/store/flush.h"
 #include "storage/store/time_bucket.h"

@@ -4,7 +4,6 @@
 #include <bit>
 #include <span>
 #include <tuple>
-#include <utility>
 
 #include "platform/base/hash.h"
 

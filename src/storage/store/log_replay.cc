@@ -1,6 +1,5 @@
 #include "storage/store/log_replay.h"
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 

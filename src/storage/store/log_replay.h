@@ -1,10 +1,7 @@
 // What the log says of the partitions, read at the start.
 #pragma once
 
-#include <map>
-#include <optional>
 #include <set>
-#include <string>
 #include <vector>
 
 #include "consensus/metadata/state.h"

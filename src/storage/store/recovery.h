@@ -3,7 +3,6 @@
 #pragma once
 
 #include <memory>
-#include <vector>
 
 #include "consensus/metadata/metadata_store.h"
 #include "platform/base/result.h"

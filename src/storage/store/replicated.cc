@@ -3,8 +3,6 @@
 #include <iterator>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "data/event/batch_codec.h"
 #include "platform/io/record_log_format.h"
 #include "storage/store/log_replay.h"

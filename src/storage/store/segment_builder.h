@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "consensus/metadata/metadata_store.h"
-#include "consensus/metadata/state.h"
 #include "platform/base/result.h"
 #include "platform/io/file.h"
 #include "platform/io/object_store.h"

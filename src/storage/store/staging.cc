@@ -1,7 +1,6 @@
 #include "storage/store/staging.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <set>
 #include <span>

@@ -6,10 +6,7 @@
 //   staging/flush-N     the flush that it belongs to; written last, so that what it names is whole
 #pragma once
 
-#include <atomic>
-#include <chrono>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <vector>

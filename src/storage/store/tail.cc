@@ -5,8 +5,6 @@
 #include <ranges>
 #include <utility>
 
-#include "platform/base/check.h"
-
 namespace lynxdb::storage {
 namespace {
 

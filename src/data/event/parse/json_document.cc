@@ -1,7 +1,5 @@
 #include "data/event/parse/json_document.h"
 
-#include <algorithm>
-
 #include "data/event/parse/terminal_text.h"
 
 namespace lynxdb::event {

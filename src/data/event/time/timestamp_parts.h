@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string_view>
 
 #include "data/event/time/civil.h"
 #include "data/event/time/time_scan.h"

@@ -1,9 +1,7 @@
 #include "ingest/protocols/otlp/record_writer.h"
 
-#include <algorithm>
 #include <array>
 #include <limits>
-#include <utility>
 
 #include "data/input/json_members.h"
 #include "ingest/protocols/json_values.h"

@@ -1,7 +1,6 @@
 #include "query/engine/logql/row_classes.h"
 
 #include <cstddef>
-#include <string_view>
 #include <unordered_map>
 
 namespace lynxdb::query {

@@ -4,7 +4,6 @@
 #include <array>
 #include <cmath>
 #include <set>
-#include <tuple>
 #include <utility>
 
 #include "query/engine/rows/row_spool.h"

@@ -6,7 +6,6 @@
 #include "query/engine/rows/row_spool.h"
 #include "query/execution/execution.h"
 #include "query/execution/expression_memory.h"
-#include "query/expression/nodes/field.h"
 
 namespace lynxdb::query {
 namespace {

@@ -1,7 +1,6 @@
 // Looks up left rows in a join's right side and gives the joined rows.
 #pragma once
 
-#include <string>
 #include <vector>
 
 #include "data/event/event_batch.h"

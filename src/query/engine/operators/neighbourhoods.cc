@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <utility>
 
 #include "query/engine/rows/row_spool.h"
 #include "query/expression/nodes/field.h"

@@ -3,8 +3,6 @@
 
 #include <array>
 #include <memory>
-#include <string>
-#include <vector>
 
 #include "query/engine/operators/streamstats_groups.h"
 #include "query/engine/rows/ordered_results.h"

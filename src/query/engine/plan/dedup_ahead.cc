@@ -1,7 +1,5 @@
 #include "query/engine/plan/dedup_ahead.h"
 
-#include <algorithm>
-
 #include "query/engine/plan/scan_filters.h"
 #include "query/engine/transforms/first_of_keys.h"
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <span>
-#include <utility>
 
 #include "data/event/label_fields.h"
 #include "data/event/packed_fields.h"

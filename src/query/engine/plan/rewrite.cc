@@ -13,7 +13,6 @@
 #include "query/engine/transforms/scalar_condition.h"
 #include "query/engine/transforms/search.h"
 #include "query/expression/compile.h"
-#include "query/expression/nodes/field.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {

@@ -1,6 +1,5 @@
 // context reads three times: the matches; times and origins around them; and whole events only
 // where neighbours are.
-#include <algorithm>
 #include <utility>
 
 #include "query/engine/operators/operators.h"

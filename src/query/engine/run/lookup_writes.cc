@@ -1,7 +1,6 @@
 // The writing half of LookupSession.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "query/engine/commands/view_commands.h"

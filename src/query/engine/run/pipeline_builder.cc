@@ -27,7 +27,6 @@
 #include "query/execution/cpu_turns.h"
 #include "query/execution/error_place.h"
 #include "query/execution/operator_turns.h"
-#include "query/groups/remote_groups.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/traits.h"
 

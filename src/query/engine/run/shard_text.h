@@ -2,16 +2,13 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 #include <vector>
 
-#include "platform/base/feature_level.h"
 #include "platform/base/result.h"
 #include "query/engine/plan/fragment_text.h"
 #include "query/engine/plan/plan.h"
 #include "query/engine/run/query_options.h"
 #include "query/execution/scan_request.h"
-#include "query/spl2/ast.h"
 
 namespace lynxdb::query {
 

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "query/engine/operators/pattern_rows.h"
-#include "query/engine/rows/row_spool.h"
 #include "query/engine/stages/messages.h"
 #include "query/engine/stages/stage.h"
 #include "query/expression/functions/templates.h"

@@ -1,5 +1,4 @@
 // timechart: what is computed (bucket, value, aggregates), and the choice of its output.
-#include <fmt/format.h>
 
 #include "query/engine/stages/stage.h"
 #include "query/engine/stages/time_key.h"

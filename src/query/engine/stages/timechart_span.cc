@@ -1,7 +1,6 @@
 #include "query/engine/stages/timechart_span.h"
 
 #include <cmath>
-#include <string>
 #include <vector>
 
 #include "query/expression/buckets/time_bucket.h"

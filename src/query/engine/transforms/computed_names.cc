@@ -1,5 +1,4 @@
 // Transforms whose output fields are named by the data: `rename a* AS b*` and `eval {name} = x`.
-#include <algorithm>
 #include <map>
 #include <utility>
 

@@ -1,7 +1,5 @@
 #include "query/engine/transforms/field_names.h"
 
-#include <utility>
-
 #include "query/expression/nodes/computed_fields.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/level.h"

@@ -3,7 +3,6 @@
 // they serve such terms without storing anything for them.
 #pragma once
 
-#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>

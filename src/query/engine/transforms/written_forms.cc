@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <optional>
 
 #include "platform/base/utf8_decoding.h"
 #include "query/spl2/search/escapes.h"

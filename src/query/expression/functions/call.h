@@ -3,7 +3,6 @@
 
 #include <functional>
 #include <span>
-#include <string>
 
 #include "data/event/column.h"
 #include "query/expression/functions/function.h"

@@ -10,7 +10,6 @@
 #include <cstdlib>
 #include <utility>
 
-#include "platform/base/ascii.h"
 #include "platform/base/utf8.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/values.h"

@@ -7,7 +7,6 @@
 #include "query/execution/interrupted.h"
 #include "query/expression/functions/call.h"
 #include "query/expression/functions/function.h"
-#include "query/expression/nodes/values.h"
 #include "query/expression/patterns/regex.h"
 #include "query/spl2/commands/sed_script.h"
 

@@ -3,7 +3,6 @@
 #include <strings.h>
 #include <algorithm>
 #include <cmath>
-#include <limits>
 #include <string>
 #include <utility>
 #include <vector>

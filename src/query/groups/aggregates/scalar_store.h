@@ -1,7 +1,6 @@
 // One optional scalar per group, compactly: what min, max, first, last, earliest and latest hold.
 #pragma once
 
-#include <bit>
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <span>
-#include <string_view>
 
 #include "platform/base/chunked_array.h"
 #include "platform/base/fingerprint.h"

@@ -2,7 +2,6 @@
 // error labels.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <memory>
 #include <set>
 #include <utility>

@@ -1,7 +1,6 @@
 // `|=`, `|~`, `|>` and their negations.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 #include <variant>

@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "platform/base/duration_units.h"
-#include "platform/base/utf8.h"
 #include "platform/base/utf8_decoding.h"
 #include "query/logql/syntax/names.h"
 #include "query/logql/syntax/quantities.h"

@@ -1,6 +1,5 @@
 // JSON text as Go decodes it into values of any type: every number is a float.
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 

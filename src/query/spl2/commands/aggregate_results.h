@@ -1,7 +1,6 @@
 // The commands around a grouping command whose clause has hidden aggregates (aggregate_terms.h).
 #pragma once
 
-#include <string>
 #include <vector>
 
 #include "query/spl2/commands/aggregate_parser.h"

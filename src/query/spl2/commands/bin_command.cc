@@ -1,9 +1,7 @@
 // bin. Without a span, the values decide on one, which takes a pass over all rows.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cmath>
-#include <utility>
 
 #include "data/event/event_batch.h"
 #include "data/event/time/civil.h"

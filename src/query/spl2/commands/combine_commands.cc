@@ -1,10 +1,7 @@
-#include <fmt/format.h>
 
 #include <utility>
 
 #include "query/spl2/commands/command_parsers.h"
-#include "query/spl2/syntax/ascii_case.h"
-#include "query/spl2/syntax/field_list_parser.h"
 #include "query/spl2/syntax/option_parser.h"
 #include "query/spl2/syntax/pipeline_parser.h"
 

@@ -10,7 +10,6 @@
 #include "query/spl2/expressions/regex_scan.h"
 #include "query/spl2/functions.h"
 #include "query/spl2/syntax/ascii_case.h"
-#include "query/spl2/syntax/duration.h"
 #include "query/spl2/syntax/field_list_parser.h"
 #include "query/spl2/syntax/loose_names.h"
 #include "query/spl2/syntax/name_patterns.h"

@@ -5,7 +5,6 @@
 
 #include "query/spl2/commands/command_parsers.h"
 #include "query/spl2/expansion/macro_call.h"
-#include "query/spl2/expressions/expression_parser.h"
 #include "query/spl2/search/search_terms.h"
 #include "query/spl2/syntax/field_list_parser.h"
 #include "query/spl2/syntax/option_parser.h"

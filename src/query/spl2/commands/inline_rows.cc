@@ -5,7 +5,6 @@
 #include <simdjson.h>
 
 #include <algorithm>
-#include <utility>
 
 #include "data/event/value.h"
 #include "query/spl2/expansion/rewriter.h"

@@ -1,5 +1,4 @@
 // stats, eventstats and streamstats.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "query/spl2/descriptor.h"
-#include "query/spl2/expressions/expression_parser.h"
 
 namespace lynxdb::spl2 {
 namespace {

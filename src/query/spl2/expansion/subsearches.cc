@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "query/spl2/command_table.h"
 #include "query/spl2/descriptor.h"
 #include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/search/search_parser.h"

@@ -9,7 +9,6 @@
 #include "data/event/time/time_expression.h"
 #include "data/event/time/time_format.h"
 #include "query/spl2/expressions/expression_nodes.h"
-#include "query/spl2/expressions/expression_parser.h"
 #include "query/spl2/expressions/splunk_variants.h"
 #include "query/spl2/functions.h"
 #include "query/spl2/syntax/time_bound.h"

@@ -8,7 +8,6 @@
 #include "data/event/time/time_expression.h"
 #include "platform/base/ip_address.h"
 #include "query/spl2/printing/name_printer.h"
-#include "query/spl2/syntax/ascii_case.h"
 #include "query/spl2/syntax/measures.h"
 #include "query/spl2/syntax/time_bound.h"
 

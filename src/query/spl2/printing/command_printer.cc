@@ -10,7 +10,6 @@
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/printing/name_printer.h"
-#include "query/spl2/syntax/duration.h"
 
 namespace lynxdb::spl2 {
 namespace {

@@ -1,7 +1,6 @@
 // Durations and time spans: 5m, 1h30m, 2 weeks, 1mon.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string_view>
 

@@ -1,7 +1,6 @@
 #include "query/spl2/syntax/lexer.h"
 
 #include <cmath>
-#include <limits>
 
 #include "platform/base/numbers.h"
 #include "query/spl2/syntax/ascii_case.h"

@@ -1,6 +1,5 @@
 #include "storage/segment/encoding/column_body.h"
 
-#include <algorithm>
 #include <array>
 #include <utility>
 

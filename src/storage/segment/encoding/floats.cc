@@ -4,7 +4,6 @@
 #include <array>
 #include <bit>
 #include <cmath>
-#include <cstring>
 
 #include "platform/base/byte_block.h"
 #include "platform/base/check.h"

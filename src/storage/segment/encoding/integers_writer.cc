@@ -2,7 +2,6 @@
 #include <array>
 #include <limits>
 #include <numeric>
-#include <optional>
 
 #include "platform/base/hash.h"
 #include "storage/segment/encoding/bit_packing.h"

@@ -7,7 +7,6 @@
 #include <unordered_set>
 #include <utility>
 
-#include "platform/base/hash.h"
 #include "platform/base/text_words.h"
 #include "storage/segment/encoding/floats.h"
 #include "storage/segment/encoding/json_arrays.h"

@@ -1,6 +1,5 @@
 #include "storage/segment/encoding/null_rows.h"
 
-#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstring>

@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <cstring>
 #include <span>
-#include <string_view>
 
 #include "data/event/time/civil.h"
 #include "storage/segment/encoding/template_format.h"

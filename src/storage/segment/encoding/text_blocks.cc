@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <utility>
 
 #include "platform/base/stop_scope.h"
 #include "storage/segment/encoding/limits.h"

@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <bit>
 #include <functional>
-#include <optional>
 #include <set>
 #include <string>
-#include <utility>
 
 #include "data/event/attached_fields.h"
 #include "data/event/line_fields.h"

@@ -1,7 +1,6 @@
 #include "storage/store/compaction/merge_assignment.h"
 
 #include <algorithm>
-#include <cstdint>
 
 #include "platform/base/hash.h"
 

@@ -6,7 +6,6 @@
 #include <optional>
 #include <span>
 #include <string_view>
-#include <vector>
 
 #include "consensus/metadata/state.h"
 #include "data/event/event_batch.h"

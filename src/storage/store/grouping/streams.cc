@@ -4,7 +4,6 @@
 #include <numeric>
 #include <string>
 #include <unordered_map>
-#include <utility>
 
 #include "platform/base/hash.h"
 #include "storage/segment/stripes.h"
