@@ -7,6 +7,7 @@
 
 #include "consensus/raft/entry_codec.h"
 #include "consensus/raft/message_codec.h"
+#include "consensus/raft/message_testing.h"
 #include "consensus/raft/raft.h"
 #include "platform/base/check.h"
 

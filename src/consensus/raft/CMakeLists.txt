@@ -1,6 +1,6 @@
 lynxdb_module(raft NO_TSAN
   COMPILE simulated
-  SOURCES configuration.cc election.cc entry_codec.cc log.cc message.cc message_codec.cc progress.cc
+  SOURCES configuration.cc election.cc entry_codec.cc log.cc message_codec.cc progress.cc
           raft.cc reads.cc replication.cc restart_guard.cc snapshot.cc
   TESTS   codec_test.cc raft_test.cc restart_guard_test.cc scenarios_test.cc
   DEPS    base)

@@ -5,6 +5,7 @@
 
 #include "consensus/raft/entry_codec.h"
 #include "consensus/raft/message_codec.h"
+#include "consensus/raft/message_testing.h"
 #include "consensus/raft/testing.h"
 
 namespace lynxdb::raft {

@@ -99,7 +99,4 @@ struct Message {
   MessageBody body;
 };
 
-// One line for traces.
-std::string describe(const Message& message);
-
 }  // namespace lynxdb::raft

@@ -1,4 +1,5 @@
 #include "consensus/raft/message_codec.h"
+#include "consensus/raft/message_testing.h"
 #include "consensus/raft/simulation/trace.h"
 #include "consensus/raft/simulation/world.h"
 
