@@ -1,5 +1,6 @@
 #include "platform/s3/xml.h"
 
+#include <absl/strings/str_replace.h>
 #include <pugixml.hpp>
 
 #include <algorithm>
@@ -61,27 +62,9 @@ Result<io::ObjectInfo> object_of(const pugi::xml_node& contents, bool encoded) {
   return object;
 }
 
-std::string escaped(std::string_view text) {
-  std::string result;
-  for (const char c : text) {
-    switch (c) {
-      case '&':
-        result += "&amp;";
-        break;
-      case '<':
-        result += "&lt;";
-        break;
-      case '>':
-        result += "&gt;";
-        break;
-      case '"':
-        result += "&quot;";
-        break;
-      default:
-        result.push_back(c);
-    }
-  }
-  return result;
+std::string escaped(const std::string& text) {
+  return absl::StrReplaceAll(text,
+                             {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"}});
 }
 
 // Google Cloud Storage writes a rule as an action and conditions, which must all hold.
