@@ -3,6 +3,7 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "platform/base/text.h"
 #include "platform/config/setting_keys.h"
 #include "query/output/writer.h"
 
@@ -166,12 +167,7 @@ std::string zsh_script() {
 }
 
 std::string fish_quoted(std::string_view text) {
-  std::string out = "'";
-  for (const char c : text) {
-    if (c == '\'' || c == '\\') out += '\\';
-    out += c;
-  }
-  return out + "'";
+  return "'" + base::backslashed(text, "'\\") + "'";
 }
 
 std::string fish_flag(const Command& command, const FlagSet::Flag& flag) {

@@ -8,6 +8,7 @@
 #include "cli/query/pipe_input.h"
 #include "cli/query/remote_fields.h"
 #include "cli/query/run_query.h"
+#include "platform/base/text.h"
 #include "query/engine/field_summary.h"
 
 namespace lynxdb::cli {
@@ -25,14 +26,7 @@ void declare_fields_flags(FlagSet& flags, Arguments& arguments) {
 }
 
 // Quoted for SPL2.
-std::string in_quotes(std::string_view text) {
-  std::string out = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') out += '\\';
-    out += c;
-  }
-  return out + "\"";
-}
+std::string in_quotes(std::string_view text) { return '"' + base::backslashed(text, "\"\\") + '"'; }
 
 // Collects the summary and hands its rows to the writer of the format that was asked for.
 class SummaryWriter final : public output::Writer {

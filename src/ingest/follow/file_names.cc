@@ -8,19 +8,13 @@
 #include <system_error>
 #include <utility>
 
+#include "platform/base/text.h"
 #include "query/files/listing.h"
 
 namespace lynxdb::follow {
 namespace {
 
-std::string glob_escaped(std::string_view path) {
-  std::string escaped;
-  for (const char c : path) {
-    if (std::string_view("*?[\\").find(c) != std::string_view::npos) escaped += '\\';
-    escaped += c;
-  }
-  return escaped;
-}
+std::string glob_escaped(std::string_view path) { return base::backslashed(path, "*?[\\"); }
 
 Result<std::string> absolute_pattern(const std::string& word) {
   TRY(query::refuse_url(word));

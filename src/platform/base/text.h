@@ -1,5 +1,5 @@
-// Trimming and case folding of ASCII text, whatever the locale. Other bytes are left alone.
-// Trimmed views point into the argument.
+// Trimming, splitting, escaping and case folding of ASCII text, whatever the locale. Other bytes
+// are left alone. Views point into the argument.
 #pragma once
 
 #include <cstddef>
@@ -41,6 +41,16 @@ inline std::string lower_case(std::string_view text) {
   std::string lower(text);
   for (char& c : lower) c = to_lower(c);
   return lower;
+}
+
+// With a backslash before each character that is in `special`.
+inline std::string backslashed(std::string_view text, std::string_view special) {
+  std::string escaped;
+  for (const char c : text) {
+    if (special.contains(c)) escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
 }
 
 constexpr bool equal_ignoring_case(std::string_view a, std::string_view b) {

@@ -48,5 +48,9 @@ TEST(CaseFolding, AgreesWithTheCLibrary) {
   EXPECT_FALSE(equal_ignoring_case("a", "ab"));
 }
 
+TEST(Text, OnlySpecialCharactersGetABackslash) {
+  EXPECT_EQ(backslashed(R"(a*b\c?)", R"(*\)"), R"(a\*b\\c?)");
+}
+
 }  // namespace
 }  // namespace lynxdb::base

@@ -19,6 +19,7 @@
 
 #include "data/input/exact_format.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "platform/s3/bucket_reader.h"
 #include "query/files/input_file.h"
@@ -72,14 +73,7 @@ std::vector<std::string> glob_matches(const std::string& pattern, SkippedFiles* 
   return paths;
 }
 
-std::string glob_literal(std::string_view path) {
-  std::string pattern;
-  for (const char c : path) {
-    if (std::strchr("*?[]{}\\", c) != nullptr) pattern += '\\';
-    pattern += c;
-  }
-  return pattern;
-}
+std::string glob_literal(std::string_view path) { return base::backslashed(path, "*?[]{}\\"); }
 
 Error too_many_files(const std::string& place) {
   return {ErrorCode::kOutOfBudget, fmt::format("{}: more than {} files", place, kFilesMax),

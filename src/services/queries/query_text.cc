@@ -1,14 +1,11 @@
 #include "services/queries/query_text.h"
 
+#include "platform/base/text.h"
+
 namespace lynxdb::queries {
 
 std::string spl2_string(std::string_view text) {
-  std::string out = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') out += '\\';
-    out += c;
-  }
-  return out + "\"";
+  return '"' + base::backslashed(text, "\"\\") + '"';
 }
 
 Result<std::string> spl2_field(std::string_view name) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "platform/base/text.h"
 #include "query/engine/plan/command_descriptor.h"
 #include "query/engine/transforms/term_literals.h"
 #include "query/engine/transforms/text_pattern.h"
@@ -27,10 +28,7 @@ std::optional<RegexTree> tree_of_pieces(std::span<const std::string> pieces, boo
   std::string like;
   for (const std::string& piece : pieces) {
     if (&piece != pieces.data()) like += '%';
-    for (const char c : piece) {
-      if (c == '%' || c == '_' || c == '\\') like += '\\';
-      like += c;
-    }
+    like += base::backslashed(piece, "%_\\");
   }
   return LikePattern(like, ignore_case).tree();
 }

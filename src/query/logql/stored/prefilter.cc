@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "data/event/json_spacing.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "query/logql/stored/event_labels.h"
 #include "query/logql/stored/label_sources.h"
@@ -29,12 +30,7 @@ bool is_quotable(std::string_view text) {
 
 // A value of `search` that matches `text`, with `around` on both sides.
 std::string search_value(std::string_view text, std::string_view around) {
-  std::string value = fmt::format("\"{}", around);
-  for (const char c : text) {
-    if (c == '"' || c == '\\' || c == '*') value += '\\';
-    value += c;
-  }
-  return value.append(around) += '"';
+  return fmt::format("\"{0}{1}{0}\"", around, base::backslashed(text, "\"\\*"));
 }
 
 std::string any_of_text(const std::vector<std::string>& conditions) {
@@ -151,11 +147,7 @@ std::vector<TextChoice> stored_parts(const std::vector<TextChoice>& parts) {
 
 // A line in an envelope (line_envelope.h) is stored as a JSON string.
 void add_escaped_forms(const std::string& text, std::vector<std::string>& any) {
-  std::string escaped;
-  for (const char c : text) {
-    if (c == '"' || c == '\\') escaped += '\\';
-    escaped += c;
-  }
+  const std::string escaped = base::backslashed(text, "\"\\");
   if (escaped != text) any.push_back("_raw=" + search_value(escaped, "*"));
   // Only some writers escape these.
   const auto may_be_escaped = [](char c) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/base/text.h"
 #include "query/spl2/descriptor.h"
 
 namespace lynxdb::spl2 {
@@ -71,12 +72,7 @@ std::optional<Names> known_columns(const std::vector<Command>& commands) {
 }
 
 std::string regex_of_text(std::string_view text) {
-  std::string regex;
-  for (const char c : text) {
-    if (std::string_view(R"(\.+*?()|[]{}^$)").find(c) != std::string_view::npos) regex += '\\';
-    regex += c;
-  }
-  return regex;
+  return base::backslashed(text, R"(\.+*?()|[]{}^$)");
 }
 
 std::string replacement_of_text(std::string_view text) {

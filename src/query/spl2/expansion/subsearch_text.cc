@@ -9,6 +9,7 @@
 #include <set>
 #include <span>
 
+#include "platform/base/text.h"
 #include "query/spl2/expansion/variables.h"
 #include "query/spl2/printing/name_printer.h"
 
@@ -18,12 +19,7 @@ namespace {
 constexpr std::size_t kRowsPerBranch = 12;
 
 std::string splunk_quoted(std::string_view text) {
-  std::string result = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') result += '\\';
-    result += c;
-  }
-  return result + '"';
+  return '"' + base::backslashed(text, "\"\\") + '"';
 }
 
 std::string splunk_name(const std::string& name) {

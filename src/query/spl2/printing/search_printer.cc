@@ -1,19 +1,13 @@
 #include <fmt/format.h>
 
+#include "platform/base/text.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::spl2 {
 namespace {
 
-std::string starred(std::string_view piece) {
-  std::string result;
-  for (const char c : piece) {
-    if (c == '*') result += '\\';
-    result += c;
-  }
-  return result;
-}
+std::string starred(std::string_view piece) { return base::backslashed(piece, "*"); }
 
 // A star or a wildcard behind backslashes would be read with them: they are doubled.
 std::string bare_piece(std::string_view piece, bool star_follows) {
