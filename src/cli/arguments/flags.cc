@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
 #include "platform/config/setting_keys.h"
 
 namespace lynxdb::cli {
@@ -44,11 +45,7 @@ FlagSet::Flag& FlagSet::add(Kind kind, std::string_view names, std::string_view 
   Flag& flag = flags_.emplace_back();
   flag.kind = kind;
   flag.help = help;
-  while (!names.empty()) {
-    const std::size_t comma = std::min(names.find(','), names.size());
-    flag.names.emplace_back(names.substr(0, comma));
-    names.remove_prefix(std::min(comma + 1, names.size()));
-  }
+  while (!names.empty()) flag.names.emplace_back(base::take_until(names, ','));
   return flag;
 }
 

@@ -1,5 +1,4 @@
 // lynxdb tail: the last events of a server, then new ones as they come.
-#include <algorithm>
 #include <thread>
 #include <variant>
 
@@ -16,6 +15,7 @@
 #include "cli/terminal/log_line_writer.h"
 #include "data/event/time/timestamp.h"
 #include "platform/base/random_id.h"
+#include "platform/base/text.h"
 #include "platform/client/address.h"
 #include "platform/client/event_source.h"
 #include "platform/client/retry.h"
@@ -151,11 +151,7 @@ class Follower {
   }
 
   Result<> add_rows(std::string_view lines) {
-    while (!lines.empty()) {
-      const std::string_view line = lines.substr(0, lines.find('\n'));
-      TRY(rows_.add(line));
-      lines.remove_prefix(std::min(lines.size(), line.size() + 1));
-    }
+    while (!lines.empty()) TRY(rows_.add(base::take_until(lines, '\n')));
     return {};
   }
 

@@ -13,6 +13,7 @@
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
 #include "data/event/json_writer.h"
+#include "platform/base/text.h"
 #include "platform/client/server_error.h"
 #include "query/engine/parse_query.h"
 #include "query/spl2/traits.h"
@@ -88,8 +89,7 @@ std::string panel_error_line(const std::string& message, const std::string& sugg
 
 void read_batch_lines(const Session& session, std::string_view body, PanelResults& results) {
   while (!body.empty()) {
-    const std::string_view line = body.substr(0, body.find('\n'));
-    body.remove_prefix(std::min(line.size() + 1, body.size()));
+    const std::string_view line = base::take_until(body, '\n');
     if (const std::string id = json_string_member(line, "id"); !id.empty()) {
       const std::size_t panel = std::strtoul(id.c_str(), nullptr, 10);
       if (panel < results.lines.size()) results.lines[panel] = line;

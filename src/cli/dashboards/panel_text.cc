@@ -12,6 +12,7 @@
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
 #include "platform/base/json.h"
+#include "platform/base/text.h"
 #include "query/output/number_text.h"
 #include "query/output/terminal_text.h"
 #include "query/output/utf8.h"
@@ -164,11 +165,7 @@ std::string series_text(const PanelTable& table, std::string_view unit, std::str
 
 std::string indented(std::string_view text) {
   std::string lines;
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    lines.append("  ").append(line).append("\n");
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-  }
+  while (!text.empty()) lines.append("  ").append(base::take_until(text, '\n')).append("\n");
   return lines;
 }
 

@@ -11,6 +11,7 @@
 #include "data/event/parse/event_starts.h"
 #include "data/input/nul_runs.h"
 #include "platform/base/numbers.h"
+#include "platform/base/text.h"
 #include "platform/client/retry.h"
 #include "platform/client/server_error.h"
 #include "query/output/number_text.h"
@@ -36,9 +37,7 @@ std::size_t middle_of_batch(std::string_view text, bool is_level_10) {
 std::vector<std::string_view> lines_over(std::string_view text, std::size_t bytes_max) {
   std::vector<std::string_view> lines;
   while (!text.empty()) {
-    std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    if (line.ends_with('\r')) line.remove_suffix(1);
+    const std::string_view line = base::take_line(text);
     if (line.size() > bytes_max && !event::is_blank(line)) lines.push_back(line);
   }
   return lines;

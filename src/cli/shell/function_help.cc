@@ -38,8 +38,7 @@ std::string entries_with(const std::string& mention, bool of_aggregates) {
   std::string other;
   bool is_aggregate = false;
   for (std::string_view rest = function_rows(); !rest.empty();) {
-    std::string_view row = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(rest.size(), row.size() + 1));
+    std::string_view row = base::take_until(rest, '\n');
     is_aggregate = is_aggregate || row.starts_with("| aggregate |");
     std::vector<std::string_view> cells;
     for (std::size_t end = 0; (end = row.find(" |")) != std::string_view::npos;) {

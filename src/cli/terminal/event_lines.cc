@@ -119,9 +119,7 @@ class EventLineWriter final : public output::Writer {
 
  private:
   static std::string_view take_line(std::string_view& text) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(text.size(), line.size() + 1));
-    return base::trim_end(line, "\r");
+    return base::trim_end(base::take_until(text, '\n'), "\r");
   }
 
   // Also widens the columns, which never shrink.

@@ -1,11 +1,11 @@
 #include "data/event/label_fields.h"
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 #include <vector>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::event {
@@ -28,11 +28,8 @@ Spelling compare_spelling(std::string_view field, std::string_view label) {
 }
 
 bool any_requested_name(std::string_view request, const auto& test) {
-  for (std::string_view rest = request.substr(kSpelledAs.size()); !rest.empty();) {
-    const std::string_view name = rest.substr(0, rest.find(','));
-    if (test(name)) return true;
-    rest.remove_prefix(std::min(rest.size(), name.size() + 1));
-  }
+  for (std::string_view rest = request.substr(kSpelledAs.size()); !rest.empty();)
+    if (test(base::take_until(rest, ','))) return true;
   return false;
 }
 

@@ -5,16 +5,14 @@
 
 #include "data/event/label_fields.h"
 #include "data/event/stream_marks.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
 
 bool any_note(std::string_view notes, const auto& test) {
-  while (!notes.empty()) {
-    const std::string_view note = notes.substr(0, notes.find(','));
-    if (test(note)) return true;
-    notes.remove_prefix(std::min(notes.size(), note.size() + 1));
-  }
+  while (!notes.empty())
+    if (test(base::take_until(notes, ','))) return true;
   return false;
 }
 

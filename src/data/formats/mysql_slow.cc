@@ -11,12 +11,6 @@
 namespace lynxdb::formats {
 namespace {
 
-bool take_prefix(std::string_view& text, std::string_view prefix) {
-  if (!text.starts_with(prefix)) return false;
-  text.remove_prefix(prefix.size());
-  return true;
-}
-
 // A value may be missing: `Schema:   QC_hit: No`.
 void add_statistics(std::string_view line, Fields& fields) {
   std::string name;
@@ -55,13 +49,13 @@ void add_slow_time(std::string_view text, Fields& fields) {
 bool read_slow_header(std::string_view line, Fields& fields) {
   constexpr std::string_view kTimestamp = "timestamp=";
   if (line.starts_with("# administrator command:")) return false;
-  if (take_prefix(line, "# Time:")) {
+  if (base::take_prefix(line, "# Time:")) {
     add_slow_time(base::trim(line), fields);
-  } else if (take_prefix(line, "# User@Host:")) {
+  } else if (base::take_prefix(line, "# User@Host:")) {
     add_account(base::trim(line), fields);
-  } else if (take_prefix(line, "#")) {
+  } else if (base::take_prefix(line, "#")) {
     if (!line.starts_with(" explain:")) add_statistics(line, fields);
-  } else if (line.ends_with(';') && take_prefix(line, "use ")) {
+  } else if (line.ends_with(';') && base::take_prefix(line, "use ")) {
     line.remove_suffix(1);
     if (line.size() > 2 && line.starts_with('`')) line = line.substr(1, line.size() - 2);
     fields.add_text("schema", line);

@@ -21,8 +21,7 @@ std::vector<std::string_view> cells_of(std::string_view text, std::size_t limit)
   const char separator = text.find('\t') == std::string_view::npos ? ' ' : '\t';
   std::vector<std::string_view> cells;
   while (!text.empty() && cells.size() < limit) {
-    const std::string_view cell = text.substr(0, text.find(separator));
-    text.remove_prefix(std::min(cell.size() + 1, text.size()));
+    const std::string_view cell = base::take_until(text, separator);
     if (!cell.empty() || separator == '\t') cells.push_back(cell);
   }
   return cells;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "platform/base/text.h"
+
 namespace lynxdb::input {
 namespace {
 
@@ -15,9 +17,7 @@ constexpr std::size_t kHeldLinesMax = 1'000;
 bool ContainerPieces::begins(std::string_view text) {
   constexpr std::size_t kPieceBytes = std::size_t{16} << 10U;
   while (!text.empty()) {
-    std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    if (line.ends_with('\r')) line.remove_suffix(1);
+    const std::string_view line = base::take_line(text);
     if (line.empty()) continue;
     const std::optional<event::ContainerLine> read = event::read_container_line(line);
     if (!read) return false;

@@ -1,8 +1,7 @@
 #include "data/patterns/exceptions.h"
 
-#include <algorithm>
-
 #include "data/patterns/characters.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::patterns {
 namespace {
@@ -48,8 +47,7 @@ std::string_view root_exception(std::string_view text) {
   if (text.find('\n') == kNowhere) return {};
   std::string_view root;
   for (bool follows_frame = false; !text.empty();) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    const std::string_view line = base::take_until(text, '\n');
     if (line.starts_with("\tat ")) continue;
     if (const std::string_view cause = stated_cause(line); !cause.empty()) root = cause;
     // Python's exceptions can have any name, but follow the frames.

@@ -1,6 +1,5 @@
 #include "ingest/core/bundle_parser.h"
 
-#include <algorithm>
 #include <charconv>
 #include <string>
 #include <unordered_set>
@@ -9,6 +8,7 @@
 #include "data/event/attached_fields.h"
 #include "data/event/parse/field_edits.h"
 #include "data/event/parse/label_column.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::ingest {
@@ -82,8 +82,7 @@ Result<std::vector<BundledFile>> split_bundle(std::string_view body) {
     if (files.size() == kFilesMax)
       return Error{ErrorCode::kInvalidArgument, "the body has more than 1000 files",
                    "send them in several requests"};
-    std::string_view header = body.substr(0, body.find('\n'));
-    body.remove_prefix(std::min(header.size() + 1, body.size()));
+    std::string_view header = base::take_until(body, '\n');
     const std::optional<std::uint64_t> bytes = take_header_number(header);
     const std::optional<std::uint64_t> time = take_header_number(header);
     if (!bytes || !time || *bytes > body.size() || !body.substr(0, *bytes).ends_with('\n') ||

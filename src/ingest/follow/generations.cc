@@ -10,6 +10,7 @@
 #include "ingest/follow/rotated_names.h"
 #include "ingest/follow/state.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::follow {
 namespace {
@@ -29,8 +30,7 @@ std::string line_shape(std::string_view line) {
 std::set<std::string> line_shapes(std::string_view text) {
   std::set<std::string> shapes;
   while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    const std::string_view line = base::take_until(text, '\n');
     if (!line.empty() && !base::is_space(line.front())) shapes.insert(line_shape(line));
   }
   return shapes;

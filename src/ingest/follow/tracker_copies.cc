@@ -7,6 +7,7 @@
 #include "ingest/follow/rotated_names.h"
 #include "ingest/follow/tracker.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::follow {
 namespace {
@@ -29,11 +30,8 @@ bool is_more_than_banner(std::string_view start) {
   if (start.size() < kHeadBytes) return false;
   if (start.size() == kComparedBytes) return true;
   std::size_t stamped = 0;
-  while (!start.empty()) {
-    const std::string_view line = start.substr(0, start.find('\n'));
-    start.remove_prefix(std::min(line.size() + 1, start.size()));
-    if (has_timestamp(line)) ++stamped;
-  }
+  while (!start.empty())
+    if (has_timestamp(base::take_until(start, '\n'))) ++stamped;
   return stamped > 1;
 }
 

@@ -37,6 +37,27 @@ constexpr std::string_view trim(std::string_view text, std::string_view characte
   return trim_end(trim_start(text, characters), characters);
 }
 
+// Removes and returns what precedes the first `separator`, or all of `text` if it has none. The
+// separator is removed too.
+constexpr std::string_view take_until(std::string_view& text, char separator) {
+  const std::string_view part = text.substr(0, text.find(separator));
+  text.remove_prefix(part.size() < text.size() ? part.size() + 1 : part.size());
+  return part;
+}
+
+// The same for a line, which loses a final carriage return.
+constexpr std::string_view take_line(std::string_view& text) {
+  const std::string_view line = take_until(text, '\n');
+  return line.ends_with('\r') ? line.substr(0, line.size() - 1) : line;
+}
+
+// Removes `prefix` if `text` starts with it.
+constexpr bool take_prefix(std::string_view& text, std::string_view prefix) {
+  if (!text.starts_with(prefix)) return false;
+  text.remove_prefix(prefix.size());
+  return true;
+}
+
 inline std::string lower_case(std::string_view text) {
   std::string lower(text);
   for (char& c : lower) c = to_lower(c);

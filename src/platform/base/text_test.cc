@@ -52,5 +52,16 @@ TEST(Text, OnlySpecialCharactersGetABackslash) {
   EXPECT_EQ(backslashed(R"(a*b\c?)", R"(*\)"), R"(a\*b\\c?)");
 }
 
+TEST(Text, PartsAreTakenFromTheFront) {
+  std::string_view text = "a,,b\r\nkey=c";
+  EXPECT_EQ(take_until(text, ','), "a");
+  EXPECT_EQ(take_until(text, ','), "");
+  EXPECT_EQ(take_line(text), "b");
+  EXPECT_FALSE(take_prefix(text, "keys"));
+  EXPECT_TRUE(take_prefix(text, "key="));
+  EXPECT_EQ(take_until(text, ','), "c");
+  EXPECT_EQ(text, "");
+}
+
 }  // namespace
 }  // namespace lynxdb::base

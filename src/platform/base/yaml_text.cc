@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::base {
 namespace {
@@ -47,10 +48,9 @@ std::string yaml_scalar(std::string_view text, bool in_list) {
 std::string prefixed_lines(std::string_view text, std::string_view prefix) {
   std::string lines;
   while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
+    const std::string_view line = take_until(text, '\n');
     lines += line.empty() ? prefix.substr(0, prefix.find_last_not_of(' ') + 1) : prefix;
     lines.append(line).append("\n");
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
   }
   return lines;
 }

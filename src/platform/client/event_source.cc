@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/base/text.h"
+
 namespace lynxdb::client {
 
 Result<> EventSource::add(std::string_view bytes) {
@@ -23,8 +25,7 @@ Result<> EventSource::add(std::string_view bytes) {
 Result<> EventSource::take_line(std::string_view line) {
   if (line.ends_with('\r')) line.remove_suffix(1);
   if (line.empty()) return on_event_(std::exchange(event_, {}));
-  const std::string_view field = line.substr(0, line.find(':'));
-  line.remove_prefix(std::min(field.size() + 1, line.size()));
+  const std::string_view field = base::take_until(line, ':');
   if (line.starts_with(' ')) line.remove_prefix(1);
   if (field == "event") event_.name = line;
   if (field == "id") event_.id = line;

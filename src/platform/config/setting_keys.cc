@@ -46,11 +46,8 @@ constexpr FormerKey kFormerKeys[] = {
 };
 
 bool is_choice(std::string_view choices, std::string_view value) {
-  while (!choices.empty()) {
-    const std::size_t bar = std::min(choices.find('|'), choices.size());
-    if (choices.substr(0, bar) == value) return true;
-    choices.remove_prefix(std::min(bar + 1, choices.size()));
-  }
+  while (!choices.empty())
+    if (base::take_until(choices, '|') == value) return true;
   return false;
 }
 

@@ -22,10 +22,8 @@ bool is_number(std::string_view text) {
 std::vector<std::string> split_list(std::string_view text) {
   std::vector<std::string> words;
   while (!text.empty()) {
-    const std::size_t comma = std::min(text.find(','), text.size());
-    const std::string_view word = base::trim(text.substr(0, comma), " ");
+    const std::string_view word = base::trim(base::take_until(text, ','), " ");
     if (!word.empty()) words.emplace_back(word);
-    text.remove_prefix(std::min(comma + 1, text.size()));
   }
   return words;
 }

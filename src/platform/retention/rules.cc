@@ -1,5 +1,6 @@
 #include "platform/retention/rules.h"
 
+#include "platform/base/text.h"
 #include "platform/base/units.h"
 #include "platform/retention/period.h"
 
@@ -29,16 +30,10 @@ void replace_limits(ByIndex<T>& limits, std::string_view pattern, const ByIndex<
     if (matches(pattern, key)) limits[key] = limit;
 }
 
-bool take_prefix(std::string_view& text, std::string_view prefix) {
-  if (!text.starts_with(prefix)) return false;
-  text.remove_prefix(prefix.size());
-  return true;
-}
-
 Result<> parse_rule(std::string_view text, Rules& rules) {
-  const bool is_size = take_prefix(text, "size ");
+  const bool is_size = base::take_prefix(text, "size ");
   std::string index;
-  if (take_prefix(text, "of ")) {
+  if (base::take_prefix(text, "of ")) {
     index = text.substr(0, text.find(' '));
     TRY(check_index_pattern(index));
     text.remove_prefix(index.size());
@@ -90,7 +85,7 @@ Result<Rules> parse_rules(std::string_view text) {
     const std::string_view rule = text.substr(0, text.find(", "));
     TRY(parse_rule(rule, rules));
     text.remove_prefix(rule.size());
-  } while (take_prefix(text, ", "));
+  } while (base::take_prefix(text, ", "));
   return rules;
 }
 

@@ -8,13 +8,6 @@
 namespace lynxdb::s3 {
 namespace {
 
-std::string_view next_line(std::string_view& text) {
-  const std::size_t end = std::min(text.find('\n'), text.size());
-  const std::string_view line = text.substr(0, end);
-  text.remove_prefix(std::min(end + 1, text.size()));
-  return line;
-}
-
 // "[profile  x]" is "profile x"; nothing when the line is no heading.
 std::optional<std::string> heading(std::string_view line) {
   if (!line.starts_with('[')) return std::nullopt;
@@ -51,7 +44,7 @@ std::optional<Profile> parse_profile(std::string_view text, std::string_view sec
   bool inside = false;
   std::size_t setting_indent = std::string_view::npos;
   while (!text.empty()) {
-    const std::string_view raw = next_line(text);
+    const std::string_view raw = base::take_until(text, '\n');
     const std::string_view line = base::trim(raw, " \t\r");
     if (line.empty() || line.front() == '#' || line.front() == ';') continue;
     if (const auto name = heading(line)) {

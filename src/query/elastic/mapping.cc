@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <set>
 #include <vector>
 
 #include "data/event/common_fields.h"
 #include "data/event/time/timestamp.h"
+#include "platform/base/text.h"
 #include "platform/base/wildcard.h"
 #include "query/elastic/answers/document.h"
 #include "query/spl2/expressions/level_scale.h"
@@ -57,11 +57,8 @@ bool is_text_field(std::string_view name, bool has_words) {
 }
 
 bool fits_any(std::string_view patterns, std::string_view name) {
-  while (!patterns.empty()) {
-    const std::size_t end = std::min(patterns.find(','), patterns.size());
-    if (base::matches_wildcards(patterns.substr(0, end), name)) return true;
-    patterns.remove_prefix(std::min(end + 1, patterns.size()));
-  }
+  while (!patterns.empty())
+    if (base::matches_wildcards(base::take_until(patterns, ','), name)) return true;
   return false;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "query/elastic/aggregations/buckets.h"
 #include "query/elastic/answers/hit_list.h"
@@ -62,11 +63,10 @@ Json text_member(std::string_view name, std::string_view text) {
 Json sort_member(std::string_view text) {
   Json sort{Json::Kind::kObject, "sort"};
   while (!text.empty()) {
-    const std::string_view key = text.substr(0, text.find(','));
+    const std::string_view key = base::take_until(text, ',');
     const std::size_t colon = key.rfind(':');
     sort.children.push_back(
         text_member(key.substr(0, colon), colon == key.npos ? "asc" : key.substr(colon + 1)));
-    text.remove_prefix(std::min(key.size() + 1, text.size()));
   }
   return sort;
 }
@@ -192,17 +192,12 @@ Result<std::string> answer_count(const SearchRequest& request, Events& events) {
 Result<std::vector<Result<SearchRequest>>> split_searches(const SearchRequest& whole) {
   std::vector<Result<SearchRequest>> searches;
   std::string_view rest = whole.body;
-  const auto take_line = [&rest] {
-    const std::string_view line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-    return line;
-  };
   while (!is_blank(rest)) {
     if (searches.size() == kSearchesMax)
       return invalid(fmt::format("the request has more than {} searches", kSearchesMax));
-    const std::string_view header = take_line();
+    const std::string_view header = base::take_until(rest, '\n');
     SearchRequest search = whole;
-    search.body = take_line();
+    search.body = base::take_until(rest, '\n');
     if (is_blank(search.body))
       return invalid(fmt::format("search {} has a header, but no body", searches.size() + 1),
                      "send two lines for each search");

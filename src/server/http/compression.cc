@@ -187,9 +187,7 @@ std::optional<ApiError> unpack_body(Request& request, std::size_t bytes_max,
 
 bool accepts_gzip(std::string_view accept_encoding) {
   while (!accept_encoding.empty()) {
-    const std::size_t comma = std::min(accept_encoding.find(','), accept_encoding.size());
-    const std::string_view item = accept_encoding.substr(0, comma);
-    accept_encoding.remove_prefix(std::min(comma + 1, accept_encoding.size()));
+    const std::string_view item = base::take_until(accept_encoding, ',');
     const std::size_t semicolon = std::min(item.find(';'), item.size());
     const std::string name = base::lower_case(base::trim(item.substr(0, semicolon), " \t"));
     if (name != "gzip" && name != "*") continue;

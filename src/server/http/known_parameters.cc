@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::server {
 namespace {
@@ -18,9 +19,7 @@ std::vector<Spelling> spellings_of(std::span<const std::string_view> known) {
   std::vector<Spelling> spellings;
   for (std::size_t i = 0; i < known.size(); ++i) {
     for (std::string_view rest = known[i]; !rest.empty();) {
-      const std::size_t end = std::min(rest.find('|'), rest.size());
-      spellings.push_back({rest.substr(0, end), i});
-      rest.remove_prefix(std::min(end + 1, rest.size()));
+      spellings.push_back({base::take_until(rest, '|'), i});
     }
   }
   return spellings;

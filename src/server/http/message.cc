@@ -50,9 +50,7 @@ std::string_view Parameters::get(std::string_view name) const {
 Parameters parse_query_string(std::string_view text) {
   Parameters parameters;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find('&'), text.size());
-    const std::string_view pair = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    const std::string_view pair = base::take_until(text, '&');
     if (pair.empty()) continue;
     const std::size_t equals = std::min(pair.find('='), pair.size());
     const std::string_view value = equals == pair.size() ? "" : pair.substr(equals + 1);

@@ -5,6 +5,7 @@
 
 #include "platform/base/percent_encoding.h"
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::server {
 namespace {
@@ -14,11 +15,7 @@ std::vector<std::string> split_path(std::string_view path) {
   if (path.starts_with('/')) path.remove_prefix(1);
   if (path.ends_with('/')) path.remove_suffix(1);
   std::vector<std::string> segments;
-  while (!path.empty()) {
-    const std::size_t slash = std::min(path.find('/'), path.size());
-    segments.push_back(base::percent_decode(path.substr(0, slash)));
-    path.remove_prefix(std::min(slash + 1, path.size()));
-  }
+  while (!path.empty()) segments.push_back(base::percent_decode(base::take_until(path, '/')));
   return segments;
 }
 

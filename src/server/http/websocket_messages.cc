@@ -22,11 +22,8 @@ void append_record(std::size_t close_code, std::string_view text, std::string& r
 bool lists_token(const Headers& headers, std::string_view name, std::string_view token) {
   for (const auto& [field, value] : headers.all()) {
     if (!base::equal_ignoring_case(field, name)) continue;
-    for (std::string_view rest = value; !rest.empty();) {
-      const std::string_view each = rest.substr(0, rest.find(','));
-      if (base::equal_ignoring_case(base::trim(each), token)) return true;
-      rest.remove_prefix(std::min(each.size() + 1, rest.size()));
-    }
+    for (std::string_view rest = value; !rest.empty();)
+      if (base::equal_ignoring_case(base::trim(base::take_until(rest, ',')), token)) return true;
   }
   return false;
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "platform/base/text.h"
+
 namespace lynxdb::queries {
 
 std::string ActivityLines::encode() const {
@@ -12,10 +14,7 @@ std::string ActivityLines::encode() const {
 
 Result<ActivityLines> ActivityLines::decode(std::string_view bytes) {
   ActivityLines lines;
-  while (!bytes.empty()) {
-    const std::string& item = lines.items.emplace_back(bytes.substr(0, bytes.find('\n')));
-    bytes.remove_prefix(std::min(item.size() + 1, bytes.size()));
-  }
+  while (!bytes.empty()) lines.items.emplace_back(base::take_until(bytes, '\n'));
   return lines;
 }
 

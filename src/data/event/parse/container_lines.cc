@@ -10,6 +10,7 @@
 #include "data/event/parse/trace_lines.h"
 #include "data/event/parse/wrapper.h"
 #include "data/event/time/timestamp.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -133,13 +134,6 @@ std::optional<ContainerLine> read_prefixed_line(std::string_view line) {
   return out;
 }
 
-std::string_view take_container_line(std::string_view& lines) {
-  std::string_view line = lines.substr(0, lines.find('\n'));
-  lines.remove_prefix(std::min(line.size() + 1, lines.size()));
-  if (line.ends_with('\r')) line.remove_suffix(1);
-  return line;
-}
-
 }  // namespace
 
 std::optional<ContainerLine> read_container_line(std::string_view line) {
@@ -216,7 +210,7 @@ std::string_view docker_lines_as_one(std::string_view lines, Arena& arena) {
   char* out = begin;
   std::string_view tail;
   for (std::string_view rest = lines; !rest.empty();) {
-    const std::string_view text = take_container_line(rest);
+    const std::string_view text = base::take_line(rest);
     if (is_blank(text)) continue;
     const std::optional<ContainerLine> line = read_container_line(text);
     if (!line || !line->is_docker) return lines;

@@ -1,6 +1,5 @@
 #include "data/event/parse/input_traits.h"
 
-#include <algorithm>
 #include <cstdlib>
 #include <set>
 #include <string>
@@ -9,6 +8,7 @@
 #include "data/event/time/clock_lines.h"
 #include "data/event/time/date_order.h"
 #include "data/event/time/repeated_hour.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -36,8 +36,7 @@ bool has_cells_behind_times(std::string_view sample) {
   std::size_t lines = 0;
   bool are_statuses = true;
   for (; !sample.empty() && lines < kLinesMax; ++lines) {
-    const std::string_view line = sample.substr(0, sample.find('\n'));
-    sample.remove_prefix(std::min(line.size() + 1, sample.size()));
+    const std::string_view line = base::take_until(sample, '\n');
     const std::optional<FoundTimestamp> found = find_timestamp(line, defaults);
     const std::size_t comma = found ? comma_of_fraction(line, *found) : 0;
     if (comma == 0) return false;
@@ -90,10 +89,9 @@ InputTraits TimeProbe::traits_of(std::string_view sample, std::optional<std::int
     set_last_clock(traits, clocks->last_ns);
   }
   while (!traits.first_time_ns && !sample.empty()) {
-    const std::string_view line = sample.substr(0, sample.find('\n'));
+    const std::string_view line = base::take_until(sample, '\n');
     if (!traits.starts.joins() || traits.starts.begins(line))
       traits.first_time_ns = time_of(line, traits);
-    sample.remove_prefix(std::min(line.size() + 1, sample.size()));
   }
   if (zone_.is_fixed() || traits.has_clocks || !traits.first_time_ns) return traits;
   traits.is_newest_first = is_newest_first(lines, traits);

@@ -5,6 +5,7 @@
 
 #include "data/event/parse/text.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -47,11 +48,7 @@ std::optional<std::int64_t> take_priority(std::string_view& text) {
   return value;
 }
 
-std::string_view take_word(std::string_view& text) {
-  const std::string_view word = text.substr(0, text.find(' '));
-  text.remove_prefix(std::min(word.size() + 1, text.size()));
-  return word;
-}
+std::string_view take_word(std::string_view& text) { return base::take_until(text, ' '); }
 
 void skip_spaces(std::string_view& text) {
   while (text.starts_with(' ')) text.remove_prefix(1);

@@ -7,6 +7,7 @@
 #include "data/event/parse/text_level.h"
 #include "data/event/parse/trace_lines.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -44,9 +45,7 @@ std::optional<UntimedLog> detect_untimed_log(std::string_view sample) {
   bool follows_level = false;
   std::string_view previous;
   while (!sample.empty() && lines < kSampledLinesMax) {
-    std::string_view line = sample.substr(0, sample.find('\n'));
-    sample.remove_prefix(std::min(line.size() + 1, sample.size()));
-    if (line.ends_with('\r')) line.remove_suffix(1);
+    const std::string_view line = base::take_line(sample);
     if (is_blank(line)) continue;
     ++lines;
     // JSON lines are faster to read without joining.

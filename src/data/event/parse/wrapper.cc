@@ -5,6 +5,7 @@
 #include "data/event/parse/cri_line.h"
 #include "data/event/parse/text.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -17,8 +18,7 @@ std::string_view joined_text(std::string_view lines, Arena& arena) {
   char* out = begin;
   std::string_view open_stream;  // Whose text goes on.
   while (!lines.empty()) {
-    const std::string_view line = lines.substr(0, lines.find('\n'));
-    lines.remove_prefix(std::min(line.size() + 1, lines.size()));
+    const std::string_view line = base::take_until(lines, '\n');
     const std::optional<CriLine> piece = read_cri_line(line);
     const std::string_view text = piece ? piece->text : line;
     const bool goes_on = piece && piece->stream == open_stream;

@@ -6,6 +6,7 @@
 #include "data/event/time/rare_formats.h"
 #include "data/event/time/repeated_hour.h"
 #include "data/event/time/timestamp_parts.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -97,11 +98,8 @@ bool has_date_behind_name(std::string_view rest) {
 
 template <typename Visit>
 void for_each_line(std::string_view lines, const Visit& visit) {
-  while (!lines.empty()) {
-    const std::size_t end = std::min(lines.find('\n'), lines.size());
-    if (!visit(lines.substr(0, end))) return;
-    lines.remove_prefix(std::min(end + 1, lines.size()));
-  }
+  while (!lines.empty())
+    if (!visit(base::take_until(lines, '\n'))) return;
 }
 
 }  // namespace

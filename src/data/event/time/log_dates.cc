@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "data/event/time/timestamp_parts.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -41,8 +42,7 @@ std::optional<SaidDay> day_in_head(std::string_view sample, TimestampDefaults de
   constexpr std::int64_t kApartMax = 60 * kNsPerSecond;
   std::optional<std::int64_t> dated_ns;
   while (!sample.empty()) {
-    const std::string_view line = sample.substr(0, sample.find('\n'));
-    sample.remove_prefix(std::min(line.size() + 1, sample.size()));
+    const std::string_view line = base::take_until(sample, '\n');
     defaults.clock_before_ns = dated_ns.value_or(defaults.receipt_ns);
     const std::optional<FoundTimestamp> clock = clock_at_start(line, defaults);
     defaults.clock_before_ns = 0;

@@ -4,19 +4,11 @@
 
 #include "data/event/parse/json_containers.h"
 #include "data/input/json_members.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::ingest {
 namespace {
-
-// Takes the next line off the front, without its line end.
-std::string_view take_line(std::string_view& body) {
-  const std::size_t end = std::min(body.find('\n'), body.size());
-  std::string_view line = body.substr(0, end);
-  body.remove_prefix(std::min(end + 1, body.size()));
-  if (line.ends_with('\r')) line.remove_suffix(1);
-  return line;
-}
 
 bool is_blank(std::string_view line) {
   return line.find_first_not_of(" \t\r") == std::string_view::npos;
@@ -108,12 +100,12 @@ Result<std::vector<BulkItem>> read_bulk(std::string_view body, std::string_view 
   std::vector<BulkItem> items;
   body = without_byte_order_mark(body);
   for (std::size_t line = 1; !body.empty(); ++line) {
-    const std::string_view action = take_line(body);
+    const std::string_view action = base::take_line(body);
     if (is_blank(action)) continue;
     BulkItem item = TRY(read_action(action, line, default_index));
     if (item.action != BulkAction::kDelete) {
       if (body.empty()) return malformed(line, "its document is missing");
-      item.document = take_line(body);
+      item.document = base::take_line(body);
       ++line;
     }
     items.push_back(std::move(item));

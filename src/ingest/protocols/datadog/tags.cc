@@ -17,9 +17,7 @@ bool is_label(std::string_view name) { return name == "host" || name == "source"
 
 void Tags::add(std::string_view list) {
   while (!list.empty()) {
-    const std::size_t end = std::min(list.find(','), list.size());
-    const std::string_view tag = base::trim(list.substr(0, end), " ");
-    list.remove_prefix(std::min(end + 1, list.size()));
+    const std::string_view tag = base::trim(base::take_until(list, ','), " ");
     const std::size_t colon = tag.find(':');
     if (colon != std::string_view::npos && colon > 0)
       tags_.push_back({tag.substr(0, colon), tag.substr(colon + 1)});

@@ -4,18 +4,13 @@
 
 #include "data/event/parse/json_reader.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::protocols::journal {
 namespace {
 
 // Real ones have about 130.
 constexpr std::size_t kCursorBytesMax = 512;
-
-std::string_view next_line(std::string_view& lines) {
-  const std::string_view line = lines.substr(0, lines.find('\n'));
-  lines.remove_prefix(std::min(line.size() + 1, lines.size()));
-  return line;
-}
 
 std::string_view cursor_of(std::string_view entry) {
   constexpr std::string_view kName = R"("__CURSOR":)";
@@ -62,7 +57,7 @@ std::size_t Entries::held_bytes() const {
 std::vector<ingest::Document> Entries::documents() {
   std::vector<ingest::Document> documents;
   for (std::string_view rest = lines_; !rest.empty();) {
-    const std::string_view line = next_line(rest);
+    const std::string_view line = base::take_until(rest, '\n');
     documents.push_back({.json = line, .id = cursor_of(line)});
   }
   return documents;

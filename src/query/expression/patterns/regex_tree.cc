@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::query {
@@ -35,11 +36,7 @@ class RegexParser {
 
   static bool is_seven_bit(char c) { return static_cast<unsigned char>(c) < 0x80; }
 
-  bool take(std::string_view expected) {
-    if (!rest_.starts_with(expected)) return false;
-    rest_.remove_prefix(expected.size());
-    return true;
-  }
+  bool take(std::string_view expected) { return base::take_prefix(rest_, expected); }
   char take_byte() {
     const char c = rest_.front();
     rest_.remove_prefix(1);

@@ -56,11 +56,7 @@ class TimeReader {
     return !layout.empty() && first_chunk(layout).part == Part::kFraction;
   }
 
-  bool take(std::string_view text) {
-    if (!rest_.starts_with(text)) return false;
-    rest_.remove_prefix(text.size());
-    return true;
-  }
+  bool take(std::string_view text) { return base::take_prefix(rest_, text); }
 
   bool read_digits(std::size_t least, std::size_t most, std::int32_t& value) {
     std::size_t count = 0;
