@@ -54,8 +54,7 @@ Result<std::string> first_lines(query::ByteStream& input) {
 }
 
 std::string value_in(const event::EventBatch& batch, std::string_view name, std::size_t row) {
-  const event::ColumnPtr* column = batch.find(name);
-  return column == nullptr ? "" : event::text((*column)->view(row));
+  return event::text(batch.cell(name, row));
 }
 
 std::string sourcetypes_in(const event::EventBatch& batch) {

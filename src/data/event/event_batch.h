@@ -54,6 +54,19 @@ class EventBatch {
   // The column of exactly this name, or null. No aliases, no paths (query::resolve_field has
   // those).
   const ColumnPtr* find(std::string_view name) const;
+  const Column* column(std::string_view name) const {
+    const ColumnPtr* const found = find(name);
+    return found == nullptr ? nullptr : found->get();
+  }
+  // In these two, a missing field is null in every row.
+  ColumnPtr column_or_nulls(std::string_view name) const {
+    const ColumnPtr* const found = find(name);
+    return found == nullptr ? Column::nulls(rows_) : *found;
+  }
+  ValueView cell(std::string_view name, std::size_t row) const {
+    const Column* const found = column(name);
+    return found == nullptr ? ValueView() : found->view(row);
+  }
   std::optional<std::size_t> index_of(std::string_view name) const;
 
   // Sets or replaces (in place) a field; a new one goes to the end. The column must have rows()

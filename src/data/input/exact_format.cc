@@ -356,8 +356,7 @@ Result<> write_exact_lines(const event::EventBatch& batch, std::string& out) {
     if (const event::ColumnPtr* column = batch.find(name);
         column == nullptr || (*column)->has_nulls())
       return not_exportable(name);
-  const event::ColumnPtr* names = batch.find(event::kAttachedNames);
-  const event::NameLists attached(names != nullptr ? names->get() : nullptr, batch.rows());
+  const event::NameLists attached(batch.column(event::kAttachedNames), batch.rows());
   const std::vector<std::size_t> order = event::print_order(batch);
   for (std::size_t row = 0; row < batch.rows(); ++row) {
     event::JsonWriter json(out);

@@ -203,8 +203,7 @@ void add_overrides(std::span<const Document> documents, ParsedDocuments& parsed)
     const std::string_view overrides = documents[parsed.rows[row]].overrides;
     if (overrides.empty()) continue;
     input::for_each_member(overrides, [&](std::string_view name, std::string_view json) {
-      const event::ColumnPtr* const column = parsed.batch.find(name);
-      const event::ValueView before = column == nullptr ? event::ValueView() : (*column)->view(row);
+      const event::ValueView before = parsed.batch.cell(name, row);
       event::JsonString string;
       if (!event::JsonReader(json).read_string(string)) return;
       const auto value = event::ValueView::string(event::unescaped(string, arena));

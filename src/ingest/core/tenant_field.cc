@@ -15,8 +15,7 @@ constexpr std::string_view kTenantField = "tenant";
 
 // As for a Loki push: attached, but not a label.
 void mark_tenant(event::EventBatch& batch) {
-  const event::ColumnPtr* const found = batch.find(event::kAttachedNames);
-  const event::NameLists names(found == nullptr ? nullptr : found->get(), batch.rows());
+  const event::NameLists names(batch.column(event::kAttachedNames), batch.rows());
   std::vector<std::string> lists(names.lists.begin(), names.lists.end());
   for (std::string& list : lists) {
     bool is_attached = false;

@@ -21,11 +21,6 @@ constexpr metadata::Offset kResentWithinEvents = 1'000'000;
 constexpr std::int64_t kHourNs = 3'600'000'000'000;
 constexpr std::int64_t kReceivedWithinNs = 60'000'000'000;
 
-event::ValueView cell_of(const event::EventBatch& events, std::string_view field, std::size_t row) {
-  const event::ColumnPtr* column = events.find(field);
-  return column == nullptr ? event::ValueView() : (*column)->view(row);
-}
-
 struct EventPrint {
   std::uint64_t text = 0;  // Of its index, host, source and `_raw`.
   std::int64_t time_ns = 0;
@@ -36,9 +31,9 @@ struct EventPrint {
 };
 
 EventPrint print_of(const event::EventBatch& events, std::size_t row, std::string_view index) {
-  EventPrint print{base::xxh3(index), cell_of(events, event::kTime, row).as_int()};
+  EventPrint print{base::xxh3(index), events.cell(event::kTime, row).as_int()};
   for (const std::string_view field : {event::kHost, event::kSource, event::kRaw}) {
-    const event::ValueView value = cell_of(events, field, row);
+    const event::ValueView value = events.cell(field, row);
     print.text =
         base::xxh3(value.type() == event::Type::kString ? value.as_string() : "", print.text);
   }
@@ -49,7 +44,7 @@ EventPrint print_of(const event::EventBatch& events, std::size_t row, std::strin
 // that its sender may log again.
 bool may_have_receipt_time(const event::EventBatch& events) {
   if (events.rows() != 1) return true;
-  const event::ValueView line = cell_of(events, event::kRaw, 0);
+  const event::ValueView line = events.cell(event::kRaw, 0);
   return line.type() == event::Type::kString &&
          line.as_string().find_first_of("0123456789") != std::string_view::npos;
 }
@@ -63,9 +58,9 @@ class CopyFinder {
     const bool has_client_id = !batch.batch_id.empty() && !base::parse_generated_id(batch.batch_id);
     Batch salvaged{.offset = batch.base_offset, .has_receipt_time = may_have_receipt_time(events)};
     for (std::size_t row = 0; row < events.rows(); ++row) {
-      const event::ValueView index = cell_of(events, event::kIndex, row);
+      const event::ValueView index = events.cell(event::kIndex, row);
       // Without their text, events cannot be told apart.
-      if (cell_of(events, event::kRaw, row).type() != event::Type::kString) return {};
+      if (events.cell(event::kRaw, row).type() != event::Type::kString) return {};
       const std::string_view name =
           index.type() == event::Type::kString ? index.as_string() : "main";
       if (!indexes_.contains(name)) indexes_.emplace(name);
@@ -73,8 +68,7 @@ class CopyFinder {
       stored_.try_emplace(print.with_time());
       ++texts_[print.text].salvaged;
       // Without a host, the batch id picks the partition, and a retry without one gets another.
-      if (!has_client_id && cell_of(events, event::kHost, row).is_null())
-        roaming_.insert(print.text);
+      if (!has_client_id && events.cell(event::kHost, row).is_null()) roaming_.insert(print.text);
       first_ns_ = std::min(first_ns_, print.time_ns);
       last_ns_ = std::max(last_ns_, print.time_ns);
       salvaged.has_receipt_time = salvaged.has_receipt_time &&
@@ -105,11 +99,11 @@ class CopyFinder {
 
   void add_stored(const std::string& index, const event::EventBatch& events) {
     for (std::size_t row = 0; row < events.rows(); ++row) {
-      const event::ValueView partition = cell_of(events, segment::kLogPartition, row);
+      const event::ValueView partition = events.cell(segment::kLogPartition, row);
       if (partition.is_null()) continue;
       const EventPrint print = print_of(events, row, index);
       const auto offset =
-          static_cast<metadata::Offset>(cell_of(events, segment::kLogOffset, row).as_int());
+          static_cast<metadata::Offset>(events.cell(segment::kLogOffset, row).as_int());
       const bool may_be_copy = partition.as_int() == file_.partition.value()
                                    ? offset >= file_.offsets.begin
                                    : print.time_ns >= first_ns_ && roaming_.contains(print.text);

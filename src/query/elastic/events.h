@@ -55,13 +55,6 @@ class Events {
   virtual void count_hits(std::uint64_t /*hits*/) {}
 };
 
-// Null where the batch has no such column.
-inline event::ValueView cell(const event::EventBatch& batch, std::string_view name,
-                             std::size_t row) {
-  const event::ColumnPtr* column = batch.find(name);
-  return column != nullptr ? (*column)->view(row) : event::ValueView();
-}
-
 // Of the hits of one search, of the keys of its buckets, and of all answers to one request.
 inline constexpr std::size_t kAnswerBytesMax = std::size_t{64} << 20U;
 

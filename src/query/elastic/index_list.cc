@@ -59,9 +59,9 @@ Result<IndexList> IndexList::of(std::string_view pattern, Events& events) {
   for (const std::string_view label : {event::kIndex, event::kSource}) {
     const auto take = [&](const event::EventBatch& batch) -> Result<> {
       for (std::size_t row = 0; row < batch.rows(); ++row) {
-        const event::ValueView name = cell(batch, label, row);
+        const event::ValueView name = batch.cell(label, row);
         if (!name.is_null() && is_listed(patterns, event::text(name)))
-          list.events_.try_emplace(event::text(name), cell(batch, "count", row).as_int());
+          list.events_.try_emplace(event::text(name), batch.cell("count", row).as_int());
       }
       if (list.events_.size() <= kNamesMax) return {};
       return invalid(fmt::format("more than {} indexes and sources match", kNamesMax),

@@ -95,11 +95,7 @@ void add_column_names(const event::EventBatch& batch, std::vector<std::string>& 
 
 event::EventBatch with_columns(const event::EventBatch& batch, std::span<const std::string> names) {
   std::vector<event::Field> fields;
-  for (const std::string& name : names) {
-    const event::ColumnPtr* column = batch.find(name);
-    fields.push_back(
-        {name, column != nullptr ? *column : event::Column::nulls(batch.rows()), true});
-  }
+  for (const std::string& name : names) fields.push_back({name, batch.column_or_nulls(name), true});
   event::EventBatch result(batch.rows());
   result.replace_fields(std::move(fields));
   result.set_ordered(true);

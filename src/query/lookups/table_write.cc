@@ -87,8 +87,7 @@ class KeyedRows {
   };
 
   std::string key_of(const EventBatch& batch, std::size_t row) const {
-    const event::ColumnPtr* column = batch.find(key_);
-    return column == nullptr ? "" : event::text((*column)->view(row));
+    return event::text(batch.cell(key_, row));
   }
 
   const std::string key_;

@@ -79,7 +79,7 @@ Result<Rows> KeyFilter::select(const Rows& rows, bool wants_removed) const {
 
   std::vector<bool> is_removed(rows.rows());
   const auto mark = [&](const Rows& marked, bool value) {
-    const event::ColumnPtr column = column_or_nulls(marked, kRowNumberField);
+    const event::ColumnPtr column = marked.column_or_nulls(kRowNumberField);
     for (const std::int64_t row : column->int_values())
       is_removed[static_cast<std::size_t>(row)] = value;
   };

@@ -14,7 +14,7 @@ constexpr std::string_view kWasEscapedField = "_escaped#";
 event::ColumnPtr find_escaped_rows(const Rows& rows, std::size_t keys) {
   std::vector<std::uint8_t> flags;
   for (std::size_t key = 0; key < keys; ++key) {
-    const event::ColumnPtr stored = column_or_nulls(rows, key_field(key));
+    const event::ColumnPtr stored = rows.column_or_nulls(key_field(key));
     if (query::unescape_overflow_keys(stored) == stored) continue;
     flags.resize(rows.rows());
     for (std::size_t row = 0; row < flags.size(); ++row)
@@ -25,10 +25,10 @@ event::ColumnPtr find_escaped_rows(const Rows& rows, std::size_t keys) {
 
 // Only in the rows that had an escape, so that the overflow group stays what it is.
 void escape_keys_again(Rows& rows, std::size_t keys) {
-  const event::ColumnPtr flags = column_or_nulls(rows, kWasEscapedField);
+  const event::ColumnPtr flags = rows.column_or_nulls(kWasEscapedField);
   if (flags->kind() != event::Kind::kBool) return;
   for (std::size_t key = 0; key < keys; ++key) {
-    const event::ColumnPtr plain = column_or_nulls(rows, key_field(key));
+    const event::ColumnPtr plain = rows.column_or_nulls(key_field(key));
     const event::ColumnPtr escaped = query::escape_overflow_keys(plain);
     event::ColumnBuilder chosen;
     for (std::size_t row = 0; row < rows.rows(); ++row)

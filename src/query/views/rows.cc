@@ -27,13 +27,8 @@ std::string stored_field(const Layout& layout, const std::string& column) {
   return std::string(event::kTime);
 }
 
-event::ColumnPtr column_or_nulls(const Rows& rows, std::string_view field) {
-  const event::ColumnPtr* column = rows.find(field);
-  return column == nullptr ? event::Column::nulls(rows.rows()) : *column;
-}
-
 event::ColumnPtr shown_column(const Rows& rows, std::string_view field) {
-  const event::ColumnPtr column = column_or_nulls(rows, field);
+  const event::ColumnPtr column = rows.column_or_nulls(field);
   return field.starts_with(kKeyFieldPrefix) ? query::unescape_overflow_keys(column) : column;
 }
 
@@ -45,14 +40,14 @@ std::span<const std::int64_t> bucket_times(const Rows& rows) {
 std::map<std::int64_t, std::uint64_t> events_by_bucket(const Rows& rows) {
   std::map<std::int64_t, std::uint64_t> totals;
   const auto times = bucket_times(rows);
-  const event::ColumnPtr events = column_or_nulls(rows, kEventsField);
+  const event::ColumnPtr events = rows.column_or_nulls(kEventsField);
   for (std::size_t row = 0; row < events->int_values().size(); ++row)
     totals[times[row]] += static_cast<std::uint64_t>(events->int_values()[row]);
   return totals;
 }
 
 std::uint64_t total_events(const Rows& rows) {
-  const event::ColumnPtr events = column_or_nulls(rows, kEventsField);
+  const event::ColumnPtr events = rows.column_or_nulls(kEventsField);
   return static_cast<std::uint64_t>(
       std::reduce(events->int_values().begin(), events->int_values().end()));
 }

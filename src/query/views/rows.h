@@ -27,8 +27,6 @@ std::string value_field(const Layout& layout, std::size_t measure);
 // The stored column behind one of Layout::columns.
 std::string stored_field(const Layout& layout, const std::string& column);
 
-// Nulls if there is none: segments leave such columns out.
-event::ColumnPtr column_or_nulls(const Rows& rows, std::string_view field);
 // The same as queries see it, which for a key is without escapes (overflow_escape.h).
 event::ColumnPtr shown_column(const Rows& rows, std::string_view field);
 std::span<const std::int64_t> bucket_times(const Rows& rows);

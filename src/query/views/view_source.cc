@@ -164,9 +164,9 @@ class ViewSource final : public query::Source {
 
   // A stored result does not show whether it is an estimate, or was cut by an earlier release.
   Result<> check_results(const Rows& rows) const {
-    const event::ColumnPtr events = column_or_nulls(rows, kEventsField);
+    const event::ColumnPtr events = rows.column_or_nulls(kEventsField);
     for (const Layout::Measure* measure : checked_) {
-      const event::ColumnPtr states = column_or_nulls(rows, query::state_field(measure->state));
+      const event::ColumnPtr states = rows.column_or_nulls(query::state_field(measure->state));
       for (std::size_t row = 0; row < rows.rows(); ++row) {
         if (states->view(row).is_null()) continue;
         std::string_view bytes = states->view(row).as_string();

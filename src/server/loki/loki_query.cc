@@ -25,7 +25,7 @@ Result<> check_query_length(std::string_view text, const queries::QueryLimits& l
 }
 
 std::int64_t loki_count(const event::EventBatch& batch, std::string_view name, std::size_t row) {
-  const event::ValueView value = loki_cell(batch, name, row);
+  const event::ValueView value = batch.cell(name, row);
   return value.type() == event::Type::kFloat ? static_cast<std::int64_t>(value.as_float())
                                              : value.as_int();
 }

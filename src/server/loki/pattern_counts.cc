@@ -39,7 +39,7 @@ Result<std::int64_t> count_entries(const LokiQuery& query, const logql::LogQuery
   std::int64_t count = 0;
   TRY(query.run(text + " | stats count", range,
                 [&](const event::EventBatch& batch, std::size_t row) -> Result<bool> {
-                  count = loki_cell(batch, "count", row).as_int();
+                  count = batch.cell("count", row).as_int();
                   return true;
                 }));
   return count;

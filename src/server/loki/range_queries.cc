@@ -46,10 +46,10 @@ class LokiLines {
 
  private:
   bool is_copy(const event::EventBatch& batch, std::size_t row) {
-    const event::ValueView identity = loki_cell(batch, query::kLogqlIdentity, row);
+    const event::ValueView identity = batch.cell(query::kLogqlIdentity, row);
     if (interval_ns_ != 0) return false;  // Then only one entry of each time is kept.
     if (identity.is_null() || identity.as_int() == 0) return false;
-    return !shown_.emplace(loki_cell(batch, event::kTime, row).as_int(), identity.as_int()).second;
+    return !shown_.emplace(batch.cell(event::kTime, row).as_int(), identity.as_int()).second;
   }
 
   Result<bool> add(const LokiEntry& entry) {
@@ -139,7 +139,7 @@ Result<std::string> metric_json(const LokiQuery& query, const logql::Expr& expr,
       out.name(is_matrix ? "values" : "value");
       if (is_matrix) out.begin_array();
     }
-    write_loki_point(loki_cell(batch, event::kTime, row).as_int(),
+    write_loki_point(batch.cell(event::kTime, row).as_int(),
                      loki_text(batch, query::kLogqlValue, row), out);
     query.context.count_returned(1);
     TRY(check_loki_size(result.size()));

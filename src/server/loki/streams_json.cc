@@ -42,13 +42,8 @@ void write_labels(const logql::Labels& labels, event::JsonWriter& out) {
   out.end_object();
 }
 
-event::ValueView loki_cell(const event::EventBatch& batch, std::string_view name, std::size_t row) {
-  const event::ColumnPtr* column = batch.find(name);
-  return column == nullptr ? event::ValueView() : (*column)->view(row);
-}
-
 std::string_view loki_text(const event::EventBatch& batch, std::string_view name, std::size_t row) {
-  const event::ValueView value = loki_cell(batch, name, row);
+  const event::ValueView value = batch.cell(name, row);
   return value.type() == event::Type::kString ? value.as_string() : std::string_view();
 }
 
@@ -56,7 +51,7 @@ Result<LokiEntry> loki_entry(const event::EventBatch& batch, std::size_t row) {
   std::optional<logql::Labels> labels =
       logql::decode_labels(loki_text(batch, query::kLogqlLabels, row));
   if (!labels) return Error{ErrorCode::kCorruption, "the labels of a result cannot be decoded"};
-  return LokiEntry{loki_cell(batch, event::kTime, row).as_int(), loki_text(batch, event::kRaw, row),
+  return LokiEntry{batch.cell(event::kTime, row).as_int(), loki_text(batch, event::kRaw, row),
                    *std::move(labels)};
 }
 

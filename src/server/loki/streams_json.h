@@ -24,8 +24,7 @@ void write_encoding_flags(event::JsonWriter& out);
 // {"name": "value", ...}
 void write_labels(const logql::Labels& labels, event::JsonWriter& out);
 
-// Null or empty if the batch lacks the column.
-event::ValueView loki_cell(const event::EventBatch& batch, std::string_view name, std::size_t row);
+// Empty if the batch lacks the column.
 std::string_view loki_text(const event::EventBatch& batch, std::string_view name, std::size_t row);
 
 // Borrows from its batch.

@@ -13,8 +13,7 @@ namespace lynxdb::server {
 namespace {
 
 std::string_view first_label(const event::EventBatch& batch, std::string_view name) {
-  const event::ColumnPtr* column = batch.find(name);
-  const event::ValueView value = column == nullptr ? event::ValueView() : (*column)->view(0);
+  const event::ValueView value = batch.cell(name, 0);
   return value.type() == event::Type::kString ? value.as_string() : "";
 }
 

@@ -31,7 +31,7 @@ std::vector<GroupKeys> groups_of_rows(const views::Layout& layout, const Rows& r
   for (const std::int64_t ns : views::bucket_times(rows))
     groups.emplace_back(ns, GroupKeys::second_type(layout.keys.size()));
   for (std::size_t key = 0; key < layout.keys.size(); ++key) {
-    const event::ColumnPtr values = views::column_or_nulls(rows, views::key_field(key));
+    const event::ColumnPtr values = rows.column_or_nulls(views::key_field(key));
     for (std::size_t row = 0; row < rows.rows(); ++row)
       if (!values->view(row).is_null()) groups[row].second[key] = event::text(values->view(row));
   }
@@ -41,7 +41,7 @@ std::vector<GroupKeys> groups_of_rows(const views::Layout& layout, const Rows& r
 std::map<GroupKeys, std::int64_t> events_by_group(const views::Layout& layout, const Rows& bucket) {
   std::vector<GroupKeys> groups = groups_of_rows(layout, bucket);
   std::map<GroupKeys, std::int64_t> counts;
-  const event::ColumnPtr events = views::column_or_nulls(bucket, views::kEventsField);
+  const event::ColumnPtr events = bucket.column_or_nulls(views::kEventsField);
   for (std::size_t row = 0; row < bucket.rows(); ++row)
     counts[std::move(groups[row])] += events->view(row).as_int();
   return counts;
@@ -110,7 +110,7 @@ Result<UnkeyedBuckets> buckets_without_keys(const views::Layout& layout,
   for (std::size_t key = 0; key < layout.keys.size(); ++key) {
     std::set<std::int64_t> empty;
     std::set<std::int64_t> filled;
-    const event::ColumnPtr values = views::column_or_nulls(rows, views::key_field(key));
+    const event::ColumnPtr values = rows.column_or_nulls(views::key_field(key));
     for (std::size_t row = 0; row < times.size(); ++row)
       (values->view(row).is_null() ? empty : filled).insert(times[row]);
     if (empty.empty()) continue;

@@ -88,7 +88,7 @@ Result<std::string> map_state(const std::string& function, std::string_view byte
 // Passes each value in the column through `map`, with its row.
 Result<event::ColumnPtr> map_column(const Rows& rows, const QuotingColumn& column,
                                     const std::function<ValueView(std::size_t, ValueView)>& map) {
-  const event::ColumnPtr stored = views::column_or_nulls(rows, column.name);
+  const event::ColumnPtr stored = rows.column_or_nulls(column.name);
   event::ColumnBuilder out;
   for (std::size_t row = 0; row < rows.rows(); ++row) {
     const ValueView cell = stored->view(row);
@@ -137,16 +137,16 @@ Result<> mark_matching_values(const views::Layout& layout, const Rows& rows,
                               std::vector<bool>& is_erased) {
   constexpr std::string_view kNumberField = "_value_number#";
   Rows keys(rows.rows());
-  keys.set(event::kTime, views::column_or_nulls(rows, event::kTime));
+  keys.set(event::kTime, rows.column_or_nulls(event::kTime));
   for (std::size_t i = 0; i < layout.keys.size(); ++i)
-    keys.set(views::key_field(i), views::column_or_nulls(rows, views::key_field(i)));
+    keys.set(views::key_field(i), rows.column_or_nulls(views::key_field(i)));
   Rows each = keys.take(found.rows);
   each.set(views::key_field(layout.keys.size()), found.values);
   std::vector<std::int64_t> numbers(found.rows.size());
   std::iota(numbers.begin(), numbers.end(), 0);
   each.set(kNumberField, event::Column::ints(std::move(numbers)));
   const Rows matching = TRY(filter.matching(each));
-  const event::ColumnPtr marked = views::column_or_nulls(matching, kNumberField);
+  const event::ColumnPtr marked = matching.column_or_nulls(kNumberField);
   for (const std::int64_t number : marked->int_values())
     is_erased[static_cast<std::size_t>(number)] = true;
   return {};

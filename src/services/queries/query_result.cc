@@ -63,10 +63,7 @@ void write_table(const RowPage& page, const std::vector<std::string>& names, std
   out.name("columns").strings(names).name("rows").begin_array();
   std::vector<const event::Column*> columns(names.size());
   for (const EventBatch& batch : page.batches) {
-    for (std::size_t i = 0; i < names.size(); ++i) {
-      const event::ColumnPtr* column = batch.find(names[i]);
-      columns[i] = column == nullptr ? nullptr : column->get();
-    }
+    for (std::size_t i = 0; i < names.size(); ++i) columns[i] = batch.column(names[i]);
     for (std::size_t row = 0; row < batch.rows(); ++row) {
       out.begin_array();
       for (const event::Column* column : columns)

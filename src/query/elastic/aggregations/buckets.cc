@@ -48,7 +48,7 @@ std::vector<std::size_t> buckets_of(const Scope& scope, const event::EventBatch&
   std::vector<std::size_t> numbers{0};
   for (std::size_t i = 0; i < scope.levels.size(); ++i) {
     const KeyLevel& level = *scope.levels[i];
-    const event::ValueView keys = cell(batch, own_column(key_column(i)), row);
+    const event::ValueView keys = batch.cell(own_column(key_column(i)), row);
     const bool is_list = keys.type() == event::Type::kList;
     std::vector<std::size_t> inner;
     for (std::size_t element = 0; element < (is_list ? keys.list_size() : 1); ++element) {
@@ -86,9 +86,9 @@ std::string stats_commands(const Scope& scope, const Grouping* last, const Aggre
 }
 
 void take_figures(const event::EventBatch& batch, std::size_t row, Bucket& bucket) {
-  bucket.count = static_cast<std::uint64_t>(cell(batch, own_column("n"), row).as_int());
+  bucket.count = static_cast<std::uint64_t>(batch.cell(own_column("n"), row).as_int());
   for (std::size_t i = 0; i < bucket.cells.size(); ++i)
-    bucket.cells[i] = cell(batch, own_column(std::to_string(i)), row).to_value();
+    bucket.cells[i] = batch.cell(own_column(std::to_string(i)), row).to_value();
 }
 
 // "| eval k0 = ..., t0 = ... | table k0, t0"
@@ -172,7 +172,7 @@ class Collector {
     const std::string column = own_column(key_column(scope.levels.size()));
     const auto take = [&](const event::EventBatch& batch, std::size_t row, Bucket& parent) {
       Bucket bucket =
-          BucketLists::empty_bucket(grouping.inner, bucket_key(grouping, cell(batch, column, row)));
+          BucketLists::empty_bucket(grouping.inner, bucket_key(grouping, batch.cell(column, row)));
       if (bucket.key.is_null()) return Result<>();
       take_figures(batch, row, bucket);
       return lists_.add(grouping, std::move(bucket), parent.lists[list]);
@@ -218,7 +218,7 @@ class Collector {
     const std::string sort_column = own_column("t0");
     const auto take = [&](const event::EventBatch& batch, std::size_t row, Bucket& bucket) {
       std::vector<TopMetrics::Row>& rows = bucket.tops[place];
-      const event::ValueView value = cell(batch, sort_column, row);
+      const event::ValueView value = batch.cell(sort_column, row);
       const auto behind = std::ranges::find_if(rows, [&](const TopMetrics::Row& kept) {
         const int sign = event::sort_compare(value, kept.front());
         return top.is_descending ? sign > 0 : sign < 0;
@@ -226,7 +226,7 @@ class Collector {
       if (value.is_null() || (behind == rows.end() && rows.size() == top.size)) return Result<>();
       TopMetrics::Row& added = *rows.emplace(behind);
       for (std::size_t i = 0; i < top.expressions.size(); ++i)
-        added.push_back(cell(batch, own_column(fmt::format("t{}", i)), row).to_value());
+        added.push_back(batch.cell(own_column(fmt::format("t{}", i)), row).to_value());
       Result<> held = lists_.hold(added);
       for (; rows.size() > top.size; rows.pop_back()) lists_.release(rows.back());
       return held;

@@ -65,10 +65,10 @@ Document document_of(const event::EventBatch& batch, std::size_t row) {
     if (is_in_documents(field.name) && !field.column->is_null(row))
       document.emplace(field.name, field.column->view(row));
   const auto add = [&](std::string_view name, std::string_view column) {
-    if (const event::ValueView value = cell(batch, column, row); !value.is_null())
+    if (const event::ValueView value = batch.cell(column, row); !value.is_null())
       document.emplace(name, value);
   };
-  document.insert_or_assign(std::string(kTimestampField), cell(batch, event::kTime, row));
+  document.insert_or_assign(std::string(kTimestampField), batch.cell(event::kTime, row));
   add(kMessageField, own_column("message"));
   add(kShownLevelField, own_column("shown_level"));
   add(spl2::kLevelField, own_column("level"));
@@ -77,7 +77,7 @@ Document document_of(const event::EventBatch& batch, std::size_t row) {
 }
 
 event::ValueView index_of(const event::EventBatch& batch, std::size_t row) {
-  return cell(batch, own_column("index"), row);
+  return batch.cell(own_column("index"), row);
 }
 
 void write_nested(event::JsonWriter& out, std::span<const std::string_view> names,

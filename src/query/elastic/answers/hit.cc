@@ -119,7 +119,7 @@ void HitShape::write(event::JsonWriter& out, const event::EventBatch& batch, std
   Document document = document_of(batch, row);
   if (is_for_logs_panel()) adapt_to_log_row(document);
   out.member("_index", event::text(index_of(batch, row)));
-  out.member("_id", event::text(cell(batch, event::kId, row))).name("_score").null();
+  out.member("_id", event::text(batch.cell(event::kId, row))).name("_score").null();
   if (has_source_) write_source(out, document, as_text);
   if (!fields_.empty()) write_fields(out, document, batch, row);
   write_highlight(out, document);
@@ -157,7 +157,7 @@ void HitShape::write_fields(event::JsonWriter& out, const Document& document,
   for (const WantedField& wanted : fields_) {
     // Built-in fields are no part of the document, but can be asked for by name.
     const event::ValueView stored =
-        cell(batch, wanted.is_event_time ? event::kTime : wanted.pattern, row);
+        batch.cell(wanted.is_event_time ? event::kTime : wanted.pattern, row);
     if (!stored.is_null()) found[wanted.pattern] = {stored, &wanted};
     if (wanted.is_event_time) continue;
     for (const auto& [name, value] : document)

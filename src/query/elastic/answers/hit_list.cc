@@ -86,7 +86,7 @@ Result<TimeRange> HitList::range_of_hits(Selection selection, Events& events) co
       "| fields _time {}| head {} | stats count, {}(_time) AS edge",
       is_descending_ ? "" : "| sort _time ", skipped_ + size_, is_descending_ ? "min" : "max");
   TRY(selection.run(events, commands, [&](const event::EventBatch& batch) -> Result<> {
-    const event::ValueView edge = cell(batch, "edge", 0);
+    const event::ValueView edge = batch.cell("edge", 0);
     if (edge.is_null() || edge.as_int() == TimeRange::kNoEnd) return {};
     range = range.within(is_descending_ ? TimeRange{.from_ns = edge.as_int()}
                                         : TimeRange{0, edge.as_int() + 1});
@@ -118,15 +118,15 @@ void HitList::write_sort(event::JsonWriter& out, const event::EventBatch& batch,
                          std::size_t row) const {
   out.name("sort").begin_array();
   for (std::size_t i = 0; i < keys_.size(); ++i) {
-    const event::ValueView value = cell(batch, own_column(fmt::format("s{}", i)), row);
+    const event::ValueView value = batch.cell(own_column(fmt::format("s{}", i)), row);
     value.type() == event::Type::kTimestamp ? out.number(value.as_int() / kNsPerMs)
                                             : out.value(value);
   }
   if (keys_.empty()) {
-    const std::int64_t ns = cell(batch, event::kTime, row).as_int();
+    const std::int64_t ns = batch.cell(event::kTime, row).as_int();
     out.number(ns / kNsPerMs);
     out.string(fmt::format("{:0{}}{}", ns % kNsPerMs, kCursorDigits,
-                           event::text(cell(batch, own_column("tie"), row))));
+                           event::text(batch.cell(own_column("tie"), row))));
   }
   out.end_array();
 }

@@ -92,11 +92,8 @@ class LogqlEntriesTransform final : public Transform {
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     std::vector<event::Field> fields;
-    for (const std::string& name : kept_) {
-      const event::ColumnPtr* column = batch.find(name);
-      fields.push_back(
-          {name, column != nullptr ? *column : event::Column::nulls(batch.rows()), true});
-    }
+    for (const std::string& name : kept_)
+      fields.push_back({name, batch.column_or_nulls(name), true});
     append_entries(batch, fields);
     batch.replace_fields(std::move(fields));
     batch.set_ordered(true);

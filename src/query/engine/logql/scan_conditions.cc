@@ -116,8 +116,7 @@ RowCondition list_condition(std::string_view field,
                             const std::function<bool(std::string_view)>& passes) {
   return tested_by({std::string(field)}, [field, passes](const auto& batch, RowMask& mask) {
     RowMask failing = mask;
-    const event::ColumnPtr* const found = batch.find(field);
-    const event::ColumnPtr lists = found != nullptr ? *found : event::Column::nulls(batch.rows());
+    const event::ColumnPtr lists = batch.column_or_nulls(field);
     RowMask listed = mask;
     keep_present(*lists, listed);
     if (passes("")) failing = listed;

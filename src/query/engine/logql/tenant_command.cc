@@ -36,10 +36,10 @@ bool names_its_tenant(std::string_view names) {
 class BatchTenants {
  public:
   explicit BatchTenants(const event::EventBatch& batch)
-      : tenants_(column_in(batch, kTenantField)),
+      : tenants_(batch.column(kTenantField)),
         // Batches that come straight from ingest have the stored column.
-        names_(column_in(batch, batch.find(event::kLabelNames) != nullptr ? event::kLabelNames
-                                                                          : event::kAttachedNames),
+        names_(batch.column(batch.find(event::kLabelNames) != nullptr ? event::kLabelNames
+                                                                      : event::kAttachedNames),
                batch.rows()) {
     counts_.reserve(names_.lists.size());
     for (const std::string_view list : names_.lists) counts_.push_back(names_its_tenant(list));
@@ -55,11 +55,6 @@ class BatchTenants {
   }
 
  private:
-  static const event::Column* column_in(const event::EventBatch& batch, std::string_view name) {
-    const event::ColumnPtr* const column = batch.find(name);
-    return column == nullptr ? nullptr : column->get();
-  }
-
   const event::Column* const tenants_;
   const event::NameLists names_;
   std::vector<bool> counts_;  // For each of names_.

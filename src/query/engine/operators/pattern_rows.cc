@@ -17,11 +17,6 @@ namespace {
 using event::EventBatch;
 using event::ValueView;
 
-ValueView cell_of(const EventBatch& batch, std::string_view name, std::size_t row) {
-  const event::ColumnPtr* column = batch.find(name);
-  return column == nullptr ? ValueView() : (*column)->view(row);
-}
-
 struct PatternTally {
   std::int64_t count = 0;
   event::Value first_seen;
@@ -29,12 +24,12 @@ struct PatternTally {
   event::Value sample;
 
   void add(const EventBatch& batch, std::size_t row) {
-    count += cell_of(batch, "count", row).as_int();
-    const ValueView first = cell_of(batch, "first_seen", row);
+    count += batch.cell("count", row).as_int();
+    const ValueView first = batch.cell("first_seen", row);
     if (first_seen.is_null() || (!first.is_null() && event::sort_compare(first, first_seen) < 0))
       first_seen = first.to_value();
-    const ValueView last = cell_of(batch, "last_seen", row);
-    const ValueView text = cell_of(batch, "sample", row);
+    const ValueView last = batch.cell("last_seen", row);
+    const ValueView text = batch.cell("sample", row);
     const int order = event::sort_compare(last, last_seen);
     if (order < 0 || (order == 0 && !sample.is_null() && text.as_string() <= sample.as_string()))
       return;
@@ -80,7 +75,7 @@ Result<OperatorPtr> rows_by_pattern(BatchSpool& rows, const patterns::Templates&
     TRY(execution.cancellation.check());
     const auto keys = resolve_fields(*batch, command.by);
     for (std::size_t row = 0; row < batch->rows(); ++row) {
-      const ValueView text = cell_of(*batch, "pattern", row);
+      const ValueView text = batch->cell("pattern", row);
       if (text.is_null()) continue;
       row_key(keys, row, key);
       if (key != group.key) {
@@ -104,7 +99,7 @@ Result<OperatorPtr> add_samples(Operator& counted, const patterns::Templates& te
   std::vector<std::int64_t> times;
   while (const std::optional<EventBatch> batch = TRY(counted.next())) {
     for (std::size_t row = 0; row < batch->rows(); ++row)
-      times.push_back(cell_of(*batch, "last_seen", row).as_int());
+      times.push_back(batch->cell("last_seen", row).as_int());
     TRY(rows.add(*batch));
   }
   TRY(rows.finish());
@@ -124,7 +119,7 @@ Result<OperatorPtr> add_samples(Operator& counted, const patterns::Templates& te
     const auto keys = resolve_fields(*batch, names);
     for (std::size_t row = 0; row < batch->rows(); ++row) {
       row_key(keys, row, key);
-      samples[key] = cell_of(*batch, "sample", row).to_value();
+      samples[key] = batch->cell("sample", row).to_value();
     }
   }
   const std::vector<std::string> columns = command.columns();
@@ -134,7 +129,7 @@ Result<OperatorPtr> add_samples(Operator& counted, const patterns::Templates& te
     for (std::size_t row = 0; row < batch->rows(); ++row) {
       row_key(keys, row, key);
       std::vector<ValueView> cells;
-      for (const std::string& name : columns) cells.push_back(cell_of(*batch, name, row));
+      for (const std::string& name : columns) cells.push_back(batch->cell(name, row));
       cells.back() = samples[key];
       TRY(out->add(cells));
     }
@@ -146,12 +141,12 @@ Result<OperatorPtr> add_samples(Operator& counted, const patterns::Templates& te
 std::size_t count_templates(const EventBatch& batch, patterns::Templates& templates) {
   std::size_t bytes = 0;
   for (std::size_t row = 0; row < batch.rows(); ++row) {
-    const ValueView text = cell_of(batch, "pattern", row);
+    const ValueView text = batch.cell("pattern", row);
     if (text.is_null()) continue;
     // Exceptions take no part in merging, so different ones are never taken for a value.
     const auto [found, is_new] =
         templates.try_emplace(std::string(patterns::split_exception(text.as_string()).first));
-    found->second.count += static_cast<std::uint64_t>(cell_of(batch, "count", row).as_int());
+    found->second.count += static_cast<std::uint64_t>(batch.cell("count", row).as_int());
     if (is_new) bytes += patterns::merge_bytes(found->first);
   }
   return bytes;

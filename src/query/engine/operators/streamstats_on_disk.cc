@@ -219,9 +219,8 @@ Result<> StreamstatsOnDisk::run(StreamGroups& groups, const EventBatch& entries)
   std::vector<ColumnPtr> arguments(spec_.calls.size());
   for (std::size_t i = 0; i < arguments.size(); ++i)
     if (const ColumnPtr* argument = entries.find(argument_name(i))) arguments[i] = *argument;
-  const ColumnPtr* time = entries.find(kEntryTime);
   RowOrigin origin{.sequence = sequence_++,
-                   .time = time == nullptr ? nullptr : time->get(),
+                   .time = entries.column(kEntryTime),
                    .newest_first = spec_.newest_first};
   const event::Column& shown = **entries.find(kShown);
   const event::Column& numbers = **entries.find(kOrdinalField);

@@ -59,10 +59,8 @@ class OnOwnFields final : public Transform {
   explicit OnOwnFields(TransformPtr keep) : keep_(std::move(keep)) {}
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    for (const std::string_view name : event::kComputedFields) {
-      const event::ColumnPtr* const own = batch.find(name);
-      batch.set(name, own != nullptr ? *own : event::Column::nulls(batch.rows()), true);
-    }
+    for (const std::string_view name : event::kComputedFields)
+      batch.set(name, batch.column_or_nulls(name), true);
     return keep_->apply(std::move(batch));
   }
 

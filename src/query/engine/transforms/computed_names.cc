@@ -63,10 +63,7 @@ class SetFieldTransform final : public Transform {
     for (const auto& [name, rows] : rows_by_name) {
       std::vector<std::uint8_t> choice(batch.rows(), 0);
       for (const std::uint32_t row : rows) choice[row] = 1;
-      const event::ColumnPtr* old = batch.find(name);
-      batch.set(name, choose(std::vector{old != nullptr ? *old : event::Column::nulls(batch.rows()),
-                                         values},
-                             choice));
+      batch.set(name, choose(std::vector{batch.column_or_nulls(name), values}, choice));
     }
     return batch;
   }

@@ -272,25 +272,19 @@ class Levels {
   std::size_t missing_;
 };
 
-const Column* column_named(const EventBatch& batch, std::string_view field) {
-  const ColumnPtr* column = batch.find(field);
-  return column == nullptr ? nullptr : column->get();
-}
-
 }  // namespace
 
 ColumnPtr derive_level(const EventBatch& batch) {
   Levels levels(batch.rows());
   for (const LevelSource& source : kSources) {
     if (levels.complete()) break;
-    const Column* column = column_named(batch, source.field);
-    const Column* beside = source.beside.empty() ? nullptr : column_named(batch, source.beside);
+    const Column* column = batch.column(source.field);
+    const Column* beside = source.beside.empty() ? nullptr : batch.column(source.beside);
     if (column == nullptr || (beside == nullptr && !source.beside.empty())) continue;
     levels.add(*column, source.numbers, beside);
   }
-  if (const Column* times = column_named(batch, kSerilogTime);
-      times != nullptr && !levels.complete())
-    levels.add_serilog(*times, column_named(batch, kSerilogLevel));
+  if (const Column* times = batch.column(kSerilogTime); times != nullptr && !levels.complete())
+    levels.add_serilog(*times, batch.column(kSerilogLevel));
   return levels.column();
 }
 

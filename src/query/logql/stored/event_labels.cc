@@ -85,15 +85,10 @@ class RegexVerdicts {
   bool last_matches_ = false;
 };
 
-const event::Column* stored_column(const event::EventBatch& batch, std::string_view field) {
-  const event::ColumnPtr* const column = batch.find(field);
-  return column == nullptr ? nullptr : column->get();
-}
-
 // Batches that come straight from ingest have the stored column.
 const event::Column* label_names_of(const event::EventBatch& batch) {
-  const event::Column* const names = stored_column(batch, event::kLabelNames);
-  return names != nullptr ? names : stored_column(batch, event::kAttachedNames);
+  const event::Column* const names = batch.column(event::kLabelNames);
+  return names != nullptr ? names : batch.column(event::kAttachedNames);
 }
 
 class StoredBatchLabels final : public BatchLabels {
@@ -101,7 +96,7 @@ class StoredBatchLabels final : public BatchLabels {
   StoredBatchLabels(std::shared_ptr<const LabelQuery> query, const event::EventBatch& batch)
       : query_(std::move(query)),
         batch_(batch),
-        raw_(stored_column(batch, event::kRaw)),
+        raw_(batch.column(event::kRaw)),
         names_(label_names_of(batch), batch.rows()),
         shapes_(names_.lists.size()),
         verdicts_(query_->selector.size()) {}
@@ -156,7 +151,7 @@ class StoredBatchLabels final : public BatchLabels {
     const StoredShape& shape = shape_of(row).stored;
     std::uint64_t hash = base::xxh3(shape.spacing, base::xxh3(shape.line_end));
     for (const std::string_view field : kIdentityFields) {
-      const event::Column* const column = stored_column(batch_, field);
+      const event::Column* const column = batch_.column(field);
       hash = base::xxh3(column == nullptr ? "" : text_at(*column, row, Lists::kAsJson), hash);
     }
     for (const auto& [name, place] : shape.labels) {
@@ -218,7 +213,7 @@ class StoredBatchLabels final : public BatchLabels {
 
   bool is_critical(std::size_t row) {
     for (const std::string_view field : {"level", "severity", "levelname", "lvl"}) {
-      const event::Column* const column = stored_column(batch_, field);
+      const event::Column* const column = batch_.column(field);
       const std::string_view text = column == nullptr ? "" : text_at(*column, row, Lists::kSkip);
       if (!text.empty())
         return std::ranges::equal(text, std::string_view("critical"), {}, base::to_lower);

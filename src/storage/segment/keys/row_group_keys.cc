@@ -231,8 +231,7 @@ void KeyExtractor::add_fields(const event::EventBatch& batch) {
       for (const std::string& doubt : event::doubts_in(list))
         markers_.add(static_cast<std::uint32_t>(
             field_marker(field_hash(event::field_of_doubt(doubt)), FieldFact::kPresent)));
-  const event::ColumnPtr* raw = batch.find(event::kRaw);
-  raw_ = raw == nullptr ? nullptr : raw->get();
+  raw_ = batch.column(event::kRaw);
   text_columns_.clear();
   label_texts_.clear();
   for (const event::Field& field : batch.fields()) {

@@ -103,8 +103,7 @@ bool differ_only_in_id(const event::EventBatch& batch, std::size_t a, std::size_
 }
 
 event::NameLists name_lists_of(const event::EventBatch& batch) {
-  const event::ColumnPtr* const names = batch.find(event::kAttachedNames);
-  return {names == nullptr ? nullptr : names->get(), batch.rows()};
+  return {batch.column(event::kAttachedNames), batch.rows()};
 }
 
 }  // namespace

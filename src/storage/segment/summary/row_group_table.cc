@@ -132,11 +132,6 @@ struct LineForm : event::LineMarks {
   std::string other_entries;
 };
 
-const event::Column* column_in(const event::EventBatch& batch, std::string_view name) {
-  const event::ColumnPtr* const column = batch.find(name);
-  return column == nullptr ? nullptr : column->get();
-}
-
 class RowGroupCounter {
  public:
   RowGroupCounter(const event::EventBatch& batch, std::span<const std::uint32_t> copies,
@@ -145,11 +140,11 @@ class RowGroupCounter {
         copies_(copies),
         so_far_(so_far),
         history_(history),
-        raw_(column_in(batch, event::kRaw)),
-        names_(column_in(batch, event::kAttachedNames), batch.rows()),
+        raw_(batch.column(event::kRaw)),
+        names_(batch.column(event::kAttachedNames), batch.rows()),
         forms_(names_.lists.begin(), names_.lists.end()),
-        log_(column_in(batch, event::kEnvelopeLine)),
-        notes_(column_in(batch, event::kLineFields), batch.rows()),
+        log_(batch.column(event::kEnvelopeLine)),
+        notes_(batch.column(event::kLineFields), batch.rows()),
         sets_(batch.rows()) {
     for (const std::string_view list : notes_.lists) places_.push_back(place_of_line(list));
   }
@@ -194,7 +189,7 @@ class RowGroupCounter {
 
   // Other labels must follow from the known ones, or leave several events in each cell.
   std::uint32_t sets_max_with_others() const {
-    const std::span<const std::int64_t> times = column_in(batch_, event::kTime)->int_values();
+    const std::span<const std::int64_t> times = batch_.column(event::kTime)->int_values();
     const auto minutes =
         static_cast<std::size_t>(slot_of(times.front(), 1) - slot_of(times.back(), 1)) / 2;
     const std::size_t affordable = std::clamp<std::size_t>(
@@ -276,7 +271,7 @@ class RowGroupCounter {
 
   // Rows are in time order, so only the latest cell of a set can still grow.
   void count(std::uint32_t row_group, Table& table) {
-    const std::span<const std::int64_t> times = column_in(batch_, event::kTime)->int_values();
+    const std::span<const std::int64_t> times = batch_.column(event::kTime)->int_values();
     std::vector<std::size_t> latest(table.sets, SIZE_MAX);
     for (std::size_t row = 0; row < batch_.rows(); ++row) {
       const std::int32_t slot = slot_of(times[row], table.minutes);
