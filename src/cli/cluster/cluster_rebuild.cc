@@ -25,12 +25,6 @@ void warn_of_rebuild(const Session& session, const std::string& text) {
   session.console.print("warning: " + text);
 }
 
-std::string rebuild_time_text(std::int64_t time_ns) {
-  std::string text;
-  event::append_timestamp(time_ns, text);
-  return text;
-}
-
 std::string holders_of(const RebuildSource& source) {
   return fmt::format("{}", fmt::join(source.lease_holders, ", "));
 }
@@ -40,7 +34,7 @@ std::string row_of(const RebuildSource& source) {
   event::JsonWriter out(row);
   out.begin_object().member("cluster_id", source.manifest.cluster_id);
   out.member("manifest_version", source.manifest.version);
-  out.member("written", rebuild_time_text(source.manifest.written_ns));
+  out.member("written", event::timestamp_text(source.manifest.written_ns));
   out.member("partitions", source.state.partitions.size());
   out.member("segments", source.state.segments.size());
   out.member("events", source.events).member("bytes", source.size_bytes);
@@ -98,7 +92,7 @@ void list_manifest_damage(const Session& session, const RebuildSource& source) {
       fmt::format("the newest manifest of cluster {} is damaged, missing or was never written: "
                   "version {} from {} lacks {} events that were flushed later, and any later "
                   "deletes, drops and changes to definitions",
-                  id, source.manifest.version, rebuild_time_text(source.manifest.written_ns),
+                  id, source.manifest.version, event::timestamp_text(source.manifest.written_ns),
                   source.unlisted_events));
 }
 
@@ -110,8 +104,8 @@ void list_missing(const Session& session, const RebuildSource& source) {
     warn_of_rebuild(session,
                     fmt::format("missing or truncated: {} (index {}, {} events from {} to {})",
                                 segment->object_key, segment->index, segment->rows,
-                                rebuild_time_text(segment->time_min_ns),
-                                rebuild_time_text(segment->time_max_ns)));
+                                event::timestamp_text(segment->time_min_ns),
+                                event::timestamp_text(segment->time_max_ns)));
 }
 
 Result<> check(const RebuildSource& source, bool accept_loss) {
@@ -152,7 +146,7 @@ void report_keys(const Session& session, const RebuildSource& source) {
   warn_of_rebuild(session, fmt::format("API keys are restored as of {}: a key revoked after that "
                                        "works again, so check `lynxdb keys "
                                        "list`",
-                                       rebuild_time_text(source.manifest.written_ns)));
+                                       event::timestamp_text(source.manifest.written_ns)));
 }
 
 Result<> take_over(const Session& session, const config::ServerConfig& config,
@@ -183,7 +177,7 @@ Result<> take_over(const Session& session, const config::ServerConfig& config,
     warn_of_rebuild(session,
                     fmt::format("deletes and changes to roles and other definitions after {} are "
                                 "lost; repeat any that you made just before the cluster stopped",
-                                rebuild_time_text(source.manifest.written_ns)));
+                                event::timestamp_text(source.manifest.written_ns)));
   report_keys(session, source);
   session.console.note(
       fmt::format("the next cluster created with this object store is {}: it has the {} events "

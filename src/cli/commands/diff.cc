@@ -65,15 +65,10 @@ Result<Ranges> ranges_of(const Session& session, const TimeRange& written, std::
   return ranges;
 }
 
-std::string time_text(std::int64_t ns) {
-  std::string text;
-  event::append_timestamp(ns, text);
-  return text;
-}
-
 std::string range_text(std::int64_t from_ns, std::int64_t to_ns) {
   constexpr std::int64_t kSecond = 1'000'000'000;
-  return time_text(from_ns / kSecond * kSecond) + " to " + time_text(to_ns / kSecond * kSecond);
+  return event::timestamp_text(from_ns / kSecond * kSecond) + " to " +
+         event::timestamp_text(to_ns / kSecond * kSecond);
 }
 
 struct Question {
@@ -114,8 +109,8 @@ int ask(const Session& given, const std::string& text, std::int64_t from_ns, std
   Arguments& arguments = session.arguments;
   arguments.since.reset();
   arguments.output.reset();
-  arguments.from = time_text(from_ns);
-  arguments.to = time_text(to_ns);
+  arguments.from = event::timestamp_text(from_ns);
+  arguments.to = event::timestamp_text(to_ns);
   arguments.format = "ndjson";
   arguments.quiet = true;
   arguments.no_stats = true;

@@ -10,6 +10,7 @@
 #include "cli/query/pipe_input.h"
 #include "cli/query/query_setup.h"
 #include "cli/remote/server_call.h"
+#include "data/event/value.h"
 #include "ingest/pipelines/lookup_scope.h"
 #include "ingest/pipelines/preview.h"
 #include "platform/base/json.h"
@@ -40,12 +41,6 @@ int list_pipelines(const Session& session) {
   return code;
 }
 
-std::string preview_value_text(event::ValueView value) {
-  std::string text;
-  event::append_json(value, text);
-  return text;
-}
-
 // Line breaks and terminal escapes in an event stay visible text.
 std::string preview_line_text(const event::EventBatch& batch, std::size_t row) {
   std::string line;
@@ -64,12 +59,12 @@ std::string preview_text(const pipelines::EventPreview& event, std::uint64_t num
   if (has_new_text) text += "+ " + preview_line_text(event.after, event.row) + "\n";
   for (const std::string_view name : changed) {
     if (name == event::kRaw) continue;
-    const std::string quoted = preview_value_text(event::ValueView::string(name));
+    const std::string quoted = event::json_form(event::ValueView::string(name));
     for (const auto& [sign, batch] : {std::pair('-', &event.before), std::pair('+', &event.after)})
       if (const event::ValueView value = pipelines::field_value(*batch, name, event.row);
           !value.is_null())
         text += fmt::format("{}   {} = {}\n", sign, quoted.substr(1, quoted.size() - 2),
-                            preview_value_text(value));
+                            event::json_form(value));
   }
   return text + "\n";
 }

@@ -134,8 +134,7 @@ Result<> repair_from_backups(const Session& session, RetryingClient& api,
     if (wanted.empty() || !info.problem.empty()) continue;
     const backup::Manifest manifest = TRY(repository.read(info.id));
     for (const metadata::SegmentPtr& stored : metadata::live_objects(manifest.state).objects) {
-      std::string from;
-      event::append_timestamp(stored->time_min_ns, from);
+      const std::string from = event::timestamp_text(stored->time_min_ns);
       const auto [first, last] =
           wanted.equal_range({stored->index, from, stored->size_bytes, stored->crc32c});
       if (first == last) continue;

@@ -129,9 +129,7 @@ client::Request BatchSender::request_for(const LineBatch& batch, std::string& en
   request.headers.emplace_back("Content-Type", "text/plain");
   if (batch.written_ns) {
     std::erase_if(request.headers, [](const auto& header) { return header.first == "X-Time"; });
-    std::string time;
-    event::append_timestamp(*batch.written_ns, time);
-    request.headers.emplace_back("X-Time", std::move(time));
+    request.headers.emplace_back("X-Time", event::timestamp_text(*batch.written_ns));
   }
   if (!batch.clock_jump.empty())
     request.headers.emplace_back(event::kClockJumpHeader, batch.clock_jump);

@@ -3,6 +3,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -70,6 +71,10 @@ class JsonWriter {
     } else {
       return this->value(value);
     }
+  }
+  // A timestamp, or null.
+  JsonWriter& time_member(std::string_view key, std::optional<std::int64_t> ns) {
+    return member(key, ns ? ValueView::timestamp(*ns) : ValueView());
   }
 
  private:

@@ -128,11 +128,13 @@ std::string text(ValueView value);
 // strings, lists as arrays, null as `null`.
 void append_json(ValueView value, std::string& out);
 void append_json_string(std::string_view text, std::string& out);
+std::string json_form(ValueView value);
 
 void append_int(std::int64_t v, std::string& out);
 void append_float(double v, std::string& out);
 void append_float(double v, std::uint8_t fraction_digits, std::string& out);
 void append_timestamp(std::int64_t ns, std::string& out);
+inline std::string timestamp_text(std::int64_t ns) { return text(ValueView::timestamp(ns)); }
 
 // --- Numbers in text ---------------------------------------------------------------------------
 

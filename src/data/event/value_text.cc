@@ -262,10 +262,14 @@ void append_json(ValueView value, std::string& out) {
   }
 }
 
+std::string json_form(ValueView value) {
+  std::string out;
+  append_json(value, out);
+  return out;
+}
+
 void PrintTo(const Value& value, std::ostream* out) {
-  std::string json;
-  append_json(value, json);
-  *out << to_string(value.type()) << ' ' << json;
+  *out << to_string(value.type()) << ' ' << json_form(value);
 }
 
 }  // namespace lynxdb::event

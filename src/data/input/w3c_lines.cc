@@ -72,8 +72,7 @@ void W3cLines::add_time(std::size_t row_begin, std::string& out) {
   else if (has_passed_midnight && ns - latest_ns_ > kNsPerDay - event::kDisorderMaxNs)
     ns -= kNsPerDay;
   latest_ns_ = std::max(latest_ns_, ns);
-  std::string time;
-  event::append_timestamp(ns, time);
+  std::string time = event::timestamp_text(ns);
   if (is_local_) time.pop_back();
   out.insert(row_begin + 1, std::string(kKey) + '"' + time + "\",");
 }

@@ -27,9 +27,7 @@ constexpr std::string_view kStartIt =
 std::string since_text(const std::optional<std::int64_t>& ns) {
   if (!ns) return "this node started";
   constexpr std::int64_t kSecond = 1'000'000'000;
-  std::string text;
-  event::append_timestamp(*ns / kSecond * kSecond, text);
-  return text;
+  return event::timestamp_text(*ns / kSecond * kSecond);
 }
 
 // Connections outlive the certificate that they were made with.

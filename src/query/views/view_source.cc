@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "data/event/value.h"
 #include "platform/base/stop_scope.h"
 #include "platform/base/units.h"
 #include "query/execution/budget_error.h"
@@ -49,13 +50,11 @@ void hint_at_partial_buckets(const ViewRead& read, const query::ScanRequest& req
                     read.view.name, buckets.span.text));
 }
 
-std::string bucket_text(std::int64_t ns) { return event::text(event::ValueView::timestamp(ns)); }
-
 Error groups_are_lost(const metadata::View& view, std::int64_t bucket_ns) {
   return {ErrorCode::kInvalidArgument,
           fmt::format("view '{}' has merged some groups of the bucket of {} into {}, and their "
                       "events are gone",
-                      view.name, bucket_text(bucket_ns), kOverflowKey),
+                      view.name, event::timestamp_text(bucket_ns), kOverflowKey),
           "leave that bucket out of the time range, or ask for totals, as in `stats sum(count)`; "
           "raise max_groups to keep all groups from now on"};
 }
@@ -217,7 +216,7 @@ class ViewSource final : public query::Source {
         ErrorCode::kInvalidArgument,
         fmt::format("view '{}' has no groups for an event in the bucket of {}, whose lists "
                     "make too many of them",
-                    read.view.name, bucket_text(bucket_times(unsplit).front())),
+                    read.view.name, event::timestamp_text(bucket_times(unsplit).front())),
         "leave that bucket out of the time range, ask for totals, or group by fewer lists"};
   }
 

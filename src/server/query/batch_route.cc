@@ -21,11 +21,6 @@ namespace {
 
 constexpr std::size_t kBatchConcurrency = 4;
 
-void write_batch_time(event::JsonWriter& out, std::string_view name,
-                      std::optional<std::int64_t> ns) {
-  out.member(name, ns ? event::ValueView::timestamp(*ns) : event::ValueView());
-}
-
 std::string batch_error_line(const std::string& id, const ApiError& error) {
   std::string line;
   event::JsonWriter out(line);
@@ -82,9 +77,9 @@ class BatchRun {
     std::string line;
     event::JsonWriter out(line);
     out.begin_object().name("__batch").begin_object().member("query_id", context_.id());
-    write_batch_time(out, "now", context_.now_ns());
-    write_batch_time(out, "from", bounds_.from_ns);
-    write_batch_time(out, "to", bounds_.to_ns);
+    out.time_member("now", context_.now_ns());
+    out.time_member("from", bounds_.from_ns);
+    out.time_member("to", bounds_.to_ns);
     out.end_object().end_object();
     return line;
   }

@@ -86,11 +86,6 @@ void sources(Api& api, const ExchangePtr& exchange) {
       });
 }
 
-void write_time(event::JsonWriter& out, std::string_view name,
-                const std::optional<std::int64_t>& ns) {
-  out.member(name, ns ? event::ValueView::timestamp(*ns) : event::ValueView());
-}
-
 std::string index_json(const IndexStatus& index, const std::string& retention, bool with_figures) {
   std::string text;
   event::JsonWriter out(text);
@@ -102,8 +97,8 @@ std::string index_json(const IndexStatus& index, const std::string& retention, b
   }
   out.member("event_count", index.events);
   out.member("storage_bytes", index.storage_bytes).member("retention", retention);
-  write_time(out, "first_event", index.first_ns);
-  write_time(out, "last_event", index.last_ns);
+  out.time_member("first_event", index.first_ns);
+  out.time_member("last_event", index.last_ns);
   if (index.max_size_bytes > 0) out.member("max_size_bytes", index.max_size_bytes);
   if (index.max_size_bytes > 0 && index.storage_bytes > 0 && index.first_ns < index.last_ns) {
     const double days =

@@ -32,11 +32,6 @@ std::int64_t uptime_seconds(const Api& api) {
       .count();
 }
 
-void write_time(event::JsonWriter& out, std::string_view name,
-                const std::optional<std::int64_t>& ns) {
-  out.member(name, ns ? event::ValueView::timestamp(*ns) : event::ValueView());
-}
-
 // Oldest and newest event over all indexes.
 std::pair<std::optional<std::int64_t>, std::optional<std::int64_t>> time_range(
     const StoreStatus& store) {
@@ -138,8 +133,8 @@ std::string stats_json(Api& api, const Sources& sources) {
   out.member("buffered_events", store.memtable_events);
   out.member("wal_bytes", store.wal_bytes).name("sources").raw(sources.largest);
   out.member("source_count", sources.count);
-  write_time(out, "oldest_event", oldest);
-  write_time(out, "newest_event", newest);
+  out.time_member("oldest_event", oldest);
+  out.time_member("newest_event", newest);
   out.end_object();
   return text;
 }
@@ -260,7 +255,7 @@ void status(Api& api, const ExchangePtr& exchange) {
   out.name("tail").begin_object().member("active_sessions", api.tails.active()).end_object();
   out.name("retention").begin_object().member("policy", store.retention);
   write_retention(out, api, store);
-  write_time(out, "oldest_event", time_range(store).first);
+  out.time_member("oldest_event", time_range(store).first);
   out.end_object().end_object();
   exchange->respond(data_response(text));
 }

@@ -59,9 +59,7 @@ spl2::Literal typed_value(std::string_view text) {
 std::string value_json(const spl2::Literal& value) {
   const auto* text = std::get_if<std::string>(&value);
   if (text == nullptr) return spl2::literal_text(value);
-  std::string json;
-  event::append_json_string(*text, json);
-  return json;
+  return event::json_form(event::ValueView::string(*text));
 }
 
 std::string to_json(const Dashboard& dashboard) {

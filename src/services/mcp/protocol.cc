@@ -32,9 +32,7 @@ constexpr int kHeaderMismatch = -32020;
 constexpr int kUnsupportedVersion = -32022;
 
 std::string json_string(std::string_view text) {
-  std::string json;
-  event::append_json_string(text, json);
-  return json;
+  return event::json_form(event::ValueView::string(text));
 }
 
 // Anything but an object has no members.

@@ -8,6 +8,7 @@
 
 #include "data/event/time/time_expression.h"
 #include "data/event/time/time_zone.h"
+#include "data/event/value.h"
 #include "platform/base/check.h"
 #include "platform/base/index_name.h"
 #include "services/mcp/parameters.h"
@@ -93,8 +94,6 @@ Search piped(Search search, std::string_view commands) {
   return search;
 }
 
-std::string time_text(std::int64_t ns) { return event::text(event::ValueView::timestamp(ns)); }
-
 Result<std::string> index_list(Backend& backend) {
   constexpr std::size_t kShownMax = 50;
   std::vector<std::string> names = TRY(backend.indexes());
@@ -138,7 +137,7 @@ Result<std::string> changes_tool(const Arguments& arguments, Backend& backend) {
                  "use a shorter time range"};
   Search both = selected;
   *both.from_ns -= seconds * kSecondNs;
-  const std::string start = time_text(*selected.from_ns);
+  const std::string start = event::timestamp_text(*selected.from_ns);
   const std::pair<std::string_view, Search> sections[] = {
       {"Events by level",
        piped(both, fmt::format(R"(eval level=coalesce(_level, "none") | stats )"
@@ -157,8 +156,9 @@ Result<std::string> changes_tool(const Arguments& arguments, Backend& backend) {
        piped(both, fmt::format(R"(spotlight _error=true onset=true since="{}" limit=0)", start))},
       {"The onset of errors, latency or volume, then the likeliest causes (start with these)",
        piped(both, fmt::format(R"(spotlight * since="{}" limit=0)", start))}};
-  std::string text = fmt::format("selected: {0} to {1}\nbaseline: {2} to {0}\n", start,
-                                 time_text(*selected.to_ns), time_text(*both.from_ns));
+  std::string text =
+      fmt::format("selected: {0} to {1}\nbaseline: {2} to {0}\n", start,
+                  event::timestamp_text(*selected.to_ns), event::timestamp_text(*both.from_ns));
   for (const auto& [title, search] : sections) {
     Rows rows = TRY(backend.query(search));
     if (rows.total == search.rows_max + 1) rows.total.reset();  // May be spotlight's own limit.

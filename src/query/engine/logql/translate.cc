@@ -186,9 +186,7 @@ WindowsRange range_of_windows(const logql::RangeAggregation& aggregation,
 }
 
 std::string time_bound_text(std::string_view op, std::int64_t ns) {
-  std::string time;
-  event::append_timestamp(ns, time);
-  return fmt::format(" | search _time{}\"{}\"", op, time);
+  return fmt::format(" | search _time{}\"{}\"", op, event::timestamp_text(ns));
 }
 
 }  // namespace

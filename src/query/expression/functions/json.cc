@@ -131,9 +131,7 @@ void append_optional(const std::optional<std::string>& text, ColumnBuilder& out)
 std::string json_of(ValueView value) {
   if (value.type() == Type::kString && json_type(value.as_string()))
     return std::string(value.as_string());
-  std::string text;
-  event::append_json(value, text);
-  return text;
+  return event::json_form(value);
 }
 
 Result<ExpressionPtr> build_set(FunctionArguments arguments, const FunctionContext& context) {

@@ -40,9 +40,7 @@ event::Value value_of_piece(std::string_view piece) {
 std::string piece_of_value(event::ValueView value) {
   const std::string_view text = json_argument(value);
   if (looks_like_json(text) && json_type(text)) return std::string(text);
-  std::string piece;
-  event::append_json(single(value), piece);
-  return piece;
+  return event::json_form(single(value));
 }
 
 void append_found(const event::Value& found, event::ColumnBuilder& out) {
