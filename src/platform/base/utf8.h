@@ -38,6 +38,13 @@ constexpr bool is_continuation(char byte) {
   return (static_cast<unsigned char>(byte) & 0xc0U) == 0x80U;
 }
 
+// One past the character that begins at `at`.
+constexpr std::size_t next_character(std::string_view text, std::size_t at) {
+  ++at;
+  while (at < text.size() && is_continuation(text[at])) ++at;
+  return at;
+}
+
 // Of any bytes: all that do not continue a character.
 constexpr std::size_t count_characters(std::string_view text) {
   std::size_t count = 0;

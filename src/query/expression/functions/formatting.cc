@@ -49,9 +49,7 @@ std::string duration_of(double seconds) {
 std::optional<std::string> character_of(event::ValueView value) {
   if (value.type() == event::Type::kString) {
     const std::string_view text = value.as_string();
-    std::size_t size = 1;
-    while (size < text.size() && base::is_continuation(text[size])) ++size;
-    return std::string(text.substr(0, size));
+    return std::string(text.substr(0, base::next_character(text, 0)));
   }
   const std::optional<std::int64_t> code = whole_of(value);
   if (!code || !std::in_range<utf8proc_int32_t>(*code)) return std::nullopt;

@@ -27,8 +27,7 @@ using Arguments = std::span<const ValueView>;
 std::vector<Value> split_characters(std::string_view text) {
   std::vector<Value> parts;
   for (std::size_t at = 0; at < text.size();) {
-    std::size_t end = at + 1;
-    while (end < text.size() && base::is_continuation(text[end])) ++end;
+    const std::size_t end = base::next_character(text, at);
     parts.push_back(Value::string(std::string(text.substr(at, end - at))));
     if (!fits_as_value(parts.size() * sizeof(Value))) break;
     at = end;

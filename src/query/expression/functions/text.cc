@@ -34,13 +34,6 @@ using Arguments = std::span<const ValueView>;
 
 using base::is_continuation;
 
-// One past the character that begins at `at`.
-std::size_t next_character(std::string_view text, std::size_t at) {
-  ++at;
-  while (at < text.size() && is_continuation(text[at])) ++at;
-  return at;
-}
-
 std::size_t character_count(std::string_view text) {
   return is_ascii(text) ? text.size() : base::count_characters(text);
 }
@@ -104,7 +97,7 @@ std::string_view trim_set(std::string_view text, std::string_view set, bool left
     return text;
   }
   while (left && !text.empty()) {
-    const std::size_t size = next_character(text, 0);
+    const std::size_t size = base::next_character(text, 0);
     if (set.find(text.substr(0, size)) == set.npos) break;
     text.remove_prefix(size);
   }
@@ -153,9 +146,9 @@ std::string_view substr(std::string_view text, std::int64_t start, std::int64_t 
   if (ascii) return text.substr(static_cast<std::size_t>(begin), static_cast<std::size_t>(wanted));
   std::size_t first = 0;
   while (first < text.size() && is_continuation(text[first])) ++first;
-  for (std::int64_t i = 0; i < begin; ++i) first = next_character(text, first);
+  for (std::int64_t i = 0; i < begin; ++i) first = base::next_character(text, first);
   std::size_t last = first;
-  for (std::int64_t i = 0; i < wanted; ++i) last = next_character(text, last);
+  for (std::int64_t i = 0; i < wanted; ++i) last = base::next_character(text, last);
   return text.substr(first, last - first);
 }
 

@@ -9,16 +9,6 @@
 #include "query/execution/interrupted.h"
 
 namespace lynxdb::query {
-namespace {
-
-// One past the character that begins at `at`.
-std::size_t next_character(std::string_view text, std::size_t at) {
-  ++at;
-  while (at < text.size() && base::is_continuation(text[at])) ++at;
-  return at;
-}
-
-}  // namespace
 
 LikePattern::LikePattern(std::string_view pattern, bool ignore_case, spl2::StoredRules rules)
     : ignore_case_(ignore_case),
@@ -122,7 +112,7 @@ std::optional<std::size_t> piece_at(std::string_view text, std::size_t at, std::
   for (std::size_t i = 0; i < bytes.size(); ++i) {
     if (at >= text.size()) return std::nullopt;
     if (any_character[i]) {
-      at = next_character(text, at);
+      at = base::next_character(text, at);
     } else if (text[at++] != bytes[i]) {
       return std::nullopt;
     }
@@ -154,7 +144,7 @@ bool LikePattern::matches_pieces(std::string_view text) const {
       continue;
     }
     std::optional<std::size_t> end;
-    for (; at <= text.size() && !is_late(piece); at = next_character(text, at)) {
+    for (; at <= text.size() && !is_late(piece); at = base::next_character(text, at)) {
       end = piece_at(text, at, piece.bytes, piece.any_character);
       if (end) break;
     }
@@ -164,7 +154,7 @@ bool LikePattern::matches_pieces(std::string_view text) const {
 
   const Piece& last = pieces_.back();
   if (last.any_character.empty()) return text.substr(at).ends_with(last.bytes);
-  for (; at <= text.size() && !is_late(last); at = next_character(text, at))
+  for (; at <= text.size() && !is_late(last); at = base::next_character(text, at))
     if (piece_at(text, at, last.bytes, last.any_character) == text.size()) return true;
   return false;
 }
