@@ -12,6 +12,7 @@
 
 #include "bench/scale.h"
 #include "data/event/parse/event_parser.h"
+#include "storage/segment/codec_testing.h"
 #include "storage/segment/row_group_codec.h"
 
 namespace lynxdb::segment {

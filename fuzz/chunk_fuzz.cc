@@ -15,6 +15,7 @@
 #include "segment_pattern.h"
 #include "storage/segment/chunk_body.h"
 #include "storage/segment/chunk_codec.h"
+#include "storage/segment/codec_testing.h"
 #include "storage/segment/encoding/dictionary_search.h"
 #include "storage/segment/encoding/text_hits.h"
 #include "storage/segment/row_group_lengths.h"

@@ -262,9 +262,4 @@ Result<TextHits> ChunkReader::text_hits(const LiteralQuery& query, const Stretch
   return text_hits_of(is_kept ? *parsed_->texts : stored, rows, query, siblings);
 }
 
-Result<ColumnPtr> decode_chunk(std::string_view bytes, const Column::Owner& owner,
-                               const EventBatch* siblings) {
-  return TRY(ChunkReader::open(bytes, owner)).column(siblings);
-}
-
 }  // namespace lynxdb::segment

@@ -164,8 +164,4 @@ class ChunkReader {
   ParsedChunk* parsed_ = nullptr;
 };
 
-// open + column.
-Result<event::ColumnPtr> decode_chunk(std::string_view bytes, const event::Column::Owner& owner,
-                                      const event::EventBatch* siblings = nullptr);
-
 }  // namespace lynxdb::segment

@@ -11,6 +11,7 @@
 
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
+#include "storage/segment/codec_testing.h"
 #include "storage/segment/encoding/text_hits.h"
 
 namespace lynxdb::segment {

@@ -7,6 +7,7 @@
 
 #include "platform/io/testing.h"
 #include "storage/segment/chunk_codec.h"
+#include "storage/segment/codec_testing.h"
 #include "storage/segment/encoding/integers.h"
 #include "storage/segment/encoding/residuals.h"
 

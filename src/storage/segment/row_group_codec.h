@@ -15,10 +15,6 @@
 
 namespace lynxdb::segment {
 
-// One chunk for each field of `batch`, in their order. Texts may refer to other columns; `_raw` of
-// JSON events mostly consists of references. A chunk's `needs` never lead back to itself.
-std::vector<EncodedChunk> encode_row_group(const event::EventBatch& batch, Compression compression);
-
 struct NamedChunk {
   std::string_view name;
   std::string_view bytes;

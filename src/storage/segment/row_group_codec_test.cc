@@ -12,6 +12,7 @@
 #include "data/event/parse/event_parser.h"
 #include "platform/base/stop_scope.h"
 #include "platform/base/text_search.h"
+#include "storage/segment/codec_testing.h"
 #include "storage/segment/encoding/text_hits.h"
 #include "storage/segment/row_group_lengths.h"
 

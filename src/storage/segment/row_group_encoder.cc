@@ -141,8 +141,4 @@ std::vector<EncodedChunk> encode_fields(const EventBatch& batch, const FieldOpti
   return fields;
 }
 
-std::vector<EncodedChunk> encode_row_group(const EventBatch& batch, Compression compression) {
-  return encode_fields(batch, {.compression = compression}, [] {});
-}
-
 }  // namespace lynxdb::segment

@@ -23,8 +23,10 @@ struct FieldOptions {
   TemplateMemories* memories = nullptr;
 };
 
-// As encode_row_group (row_group_codec.h), on the caller's thread and `threads` - 1 others, which
-// have ended when it returns. One of them runs `beside`.
+// One chunk for each field of `batch`, in their order. Texts may refer to other columns; `_raw` of
+// JSON events mostly consists of references. A chunk's `needs` never lead back to itself.
+// Works on the caller's thread and `threads` - 1 others, which have ended when it returns. One of
+// them runs `beside`.
 std::vector<EncodedChunk> encode_fields(const event::EventBatch& batch, const FieldOptions& options,
                                         const std::function<void()>& beside);
 

@@ -13,6 +13,7 @@
 #include "data/patterns/template.h"
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
+#include "storage/segment/codec_testing.h"
 
 namespace lynxdb::segment {
 namespace {

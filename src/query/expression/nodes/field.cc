@@ -229,9 +229,4 @@ std::vector<std::string> stored_fields_of(std::string_view name) {
   return fields;
 }
 
-event::Value json_path(std::string_view json, std::string_view path) {
-  const std::optional<JsonPath> parsed = JsonPath::parse(path);
-  return parsed ? parsed->extract(json) : event::Value();
-}
-
 }  // namespace lynxdb::query

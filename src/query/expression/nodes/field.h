@@ -20,8 +20,4 @@ event::ColumnPtr resolve_field(const event::EventBatch& batch, std::string_view 
 // The stored fields that resolve_field(name) may read: what a source must deliver.
 std::vector<std::string> stored_fields_of(std::string_view name);
 
-// The value at `path` ("b.c", "[0].x", "[*]") in JSON text; null when there is none. Scalars typed,
-// objects and arrays of objects as JSON text, arrays of scalars as lists.
-event::Value json_path(std::string_view json, std::string_view path);
-
 }  // namespace lynxdb::query

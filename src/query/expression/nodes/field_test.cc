@@ -28,6 +28,11 @@ std::vector<std::string> resolved(const EventBatch& batch, std::string_view name
   return rows;
 }
 
+event::Value json_path(std::string_view json, std::string_view path) {
+  const std::optional<JsonPath> parsed = JsonPath::parse(path);
+  return parsed ? parsed->extract(json) : event::Value();
+}
+
 TEST(ResolveField, SharesTheColumnOfThatName) {
   EventBatch batch(2);
   const ColumnPtr column = Column::ints({1, 2});
