@@ -1,5 +1,6 @@
 # How far a release optimises each file: optimisation.txt assigns the levels, and Units.cmake applies them.
-set(LYNXDB_OPTIONS_FOR_speed -O3)
+# Nothing here reads floating-point exceptions, for whose sake GCC would leave loops over floats scalar.
+set(LYNXDB_OPTIONS_FOR_speed -O3 -fno-trapping-math)
 # Not -Os, with which GCC calls even the comparison of two string views.
 set(LYNXDB_OPTIONS_FOR_usual -O2)
 set(LYNXDB_OPTIONS_FOR_none -O0)

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "data/event/column.h"
+#include "platform/base/bit_count.h"
 
 namespace lynxdb::event {
 namespace {
@@ -89,10 +90,6 @@ NullBitmap NullBitmap::slice(std::size_t first, std::size_t count) const {
   return of_words(std::move(words));
 }
 
-std::size_t NullBitmap::count() const {
-  std::size_t bits = 0;
-  for (const std::uint64_t word : words_) bits += static_cast<std::size_t>(std::popcount(word));
-  return bits;
-}
+std::size_t NullBitmap::count() const { return base::count_set_bits(words_); }
 
 }  // namespace lynxdb::event

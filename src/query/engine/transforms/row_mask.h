@@ -8,6 +8,8 @@
 #include <span>
 #include <vector>
 
+#include "platform/base/bit_count.h"
+
 namespace lynxdb::query {
 
 // Bits beyond the last row are always 0. Binary operations need masks of one size.
@@ -27,11 +29,7 @@ class RowMask {
       if (word != 0) return true;
     return false;
   }
-  std::size_t count() const {
-    std::size_t count = 0;
-    for (const std::uint64_t word : words_) count += static_cast<std::size_t>(std::popcount(word));
-    return count;
-  }
+  std::size_t count() const { return base::count_set_bits(words_); }
 
   void unite(const RowMask& other) {
     for (std::size_t i = 0; i < words_.size(); ++i) words_[i] |= other.words_[i];

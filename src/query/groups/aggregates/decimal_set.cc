@@ -54,6 +54,7 @@ void DecimalSet::merge(const DecimalSet& other) {
     std::uint64_t more = 0;
     std::memcpy(&own, &cells_[at], sizeof own);
     std::memcpy(&more, &other.cells_[at], sizeof more);
+    if ((more & ~own) == 0) continue;
     size_ += static_cast<std::size_t>(std::popcount(more & ~own));
     own |= more;
     std::memcpy(&cells_[at], &own, sizeof own);

@@ -45,16 +45,17 @@ class Splitter {
 // The `top` of these values; nullopt if their sums would not be exact.
 LYNXDB_INLINE std::optional<int> top_of(std::span<const double> values) {
   // Of the highest 32 bits of each magnitude, which compare as the numbers do.
-  std::int32_t largest = 0;
-  std::int32_t smallest = INT32_MAX;
+  std::uint32_t largest = 0;
+  std::uint32_t below_smallest = INT32_MAX - 1;  // Zeros wrap around, and so do not count.
   for (const double value : values) {
-    const auto bits =
-        static_cast<std::int32_t>(std::bit_cast<std::uint64_t>(value) >> 32U) & INT32_MAX;
+    const auto whole = std::bit_cast<std::uint64_t>(value);
+    const std::uint32_t bits = (static_cast<std::uint32_t>(whole >> 32U) & INT32_MAX) |
+                               std::min(static_cast<std::uint32_t>(whole), 1U);
     largest = std::max(largest, bits);
-    smallest = std::min(smallest, value == 0 ? INT32_MAX : bits);
+    below_smallest = std::min(below_smallest, bits - 1);
   }
-  const int top = (largest >> 20) - kExponentBias + 1;
-  const int bottom = (smallest >> 20) - kExponentBias;
+  const int top = static_cast<int>(largest >> 20U) - kExponentBias + 1;
+  const int bottom = static_cast<int>((below_smallest + 1) >> 20U) - kExponentBias;
   if (bottom >= top || bottom < -kExponentMax || top > kExponentMax || top - bottom > kSpreadMax)
     return std::nullopt;
   return top;

@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <vector>
@@ -25,19 +26,19 @@ inline std::optional<std::vector<std::uint32_t>> places_in(std::span<const std::
 
 // Gives the different `codes`, which are below `limit`, in order, and replaces each by its place.
 inline std::vector<std::uint32_t> renumber(std::span<std::uint32_t> codes, std::size_t limit) {
-  const auto bit_of = [](std::uint32_t code) { return std::uint64_t{1} << (code % 64); };
   std::vector<std::uint64_t> words(limit / 64 + 1);
-  for (const std::uint32_t code : codes) words[code / 64] |= bit_of(code);
+  for (const std::uint32_t code : codes) words[code / 64] |= std::uint64_t{1} << (code % 64);
   std::vector<std::uint32_t> used;
   used.reserve(codes.size());
-  std::vector<std::uint32_t> before(words.size());
+  const auto places = std::make_unique_for_overwrite<std::uint32_t[]>(limit);  // Of used codes.
   for (std::uint32_t word = 0; word < words.size(); ++word) {
-    before[word] = static_cast<std::uint32_t>(used.size());
-    for (std::uint64_t rest = words[word]; rest != 0; rest &= rest - 1)
-      used.push_back(64 * word + std::countr_zero(rest));
+    for (std::uint64_t rest = words[word]; rest != 0; rest &= rest - 1) {
+      const std::uint32_t code = 64 * word + std::countr_zero(rest);
+      places[code] = static_cast<std::uint32_t>(used.size());
+      used.push_back(code);
+    }
   }
-  for (std::uint32_t& code : codes)
-    code = before[code / 64] + std::popcount(words[code / 64] & (bit_of(code) - 1));
+  for (std::uint32_t& code : codes) code = places[code];
   return used;
 }
 
