@@ -318,6 +318,23 @@ class RowGroupReader final : public UnitReader {
   Result<ColumnPtr> read_rounded_times(const RowIds* rows) const {
     const ColumnPtr column = TRY(first_times_of_blocks());
     const std::span<const std::int64_t> firsts = column->int_values();
+    std::vector<std::optional<std::int64_t>> rounded;
+    for (std::size_t block = 0; block < firsts.size(); ++block) {
+      const TimeRange time = overlap(
+          unit_.time,
+          {block + 1 < firsts.size() ? firsts[block + 1] : group_.time_min_ns, firsts[block]});
+      const auto is_within = [&](const query::BucketEnd& bucket_end) {
+        return time.high_ns <= bucket_end(time.low_ns);
+      };
+      rounded.emplace_back();
+      if (std::ranges::all_of(scan_.request.time_grids, is_within)) rounded.back() = time.low_ns;
+    }
+    // With more blocks across buckets, most pages are read anyway, and picking rows is slower.
+    constexpr std::ptrdiff_t kBlocksPerExact = 4;
+    if (rows == nullptr && rounded.size() > kBlocksPerExact &&
+        std::ranges::count(rounded, std::optional<std::int64_t>()) * kBlocksPerExact >
+            std::ssize(rounded))
+      return read_times();
     std::vector<std::int64_t> times(rows == nullptr ? group_.rows : rows->size());
     RowIds exact;
     std::vector<std::size_t> places;
@@ -326,14 +343,8 @@ class RowGroupReader final : public UnitReader {
       const std::size_t end = rows == nullptr
                                   ? std::min(next, times.size())
                                   : std::ranges::lower_bound(*rows, next) - rows->begin();
-      const TimeRange time = overlap(
-          unit_.time,
-          {block + 1 < firsts.size() ? firsts[block + 1] : group_.time_min_ns, firsts[block]});
-      const auto is_within = [&](const query::BucketEnd& bucket_end) {
-        return time.high_ns <= bucket_end(time.low_ns);
-      };
-      if (at == end || std::ranges::all_of(scan_.request.time_grids, is_within)) {
-        for (; at < end; ++at) times[at] = time.low_ns;
+      if (const std::optional<std::int64_t> time = rounded[block]) {
+        for (; at < end; ++at) times[at] = *time;
         continue;
       }
       for (; at < end; ++at) {
