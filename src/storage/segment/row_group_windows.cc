@@ -69,18 +69,18 @@ class WindowedColumn final : private WindowSiblings {
   bool refers_to_others() const { return stored_.texts && !needs_.empty(); }
   bool has_templates() const { return finder_ && stored_.texts->has_templates(); }
 
+  bool has_many_templates(std::size_t rows_per_template) const {
+    constexpr std::size_t kManyTemplates = 256;
+    return layout() != nullptr &&
+           layout()->templates.size() >= std::max(kManyTemplates, *group_.rows / rows_per_template);
+  }
+
   // Whether its effect or its windows take a walk over many templates, or whole texts.
   bool has_much_text() const {
-    constexpr std::size_t kManyTemplates = 256;
     constexpr std::size_t kRowsPerTemplate = 32;  // A search of so many costs as much as one walk.
-    if (!stored_.texts) return false;
-    const Texts& texts =
-        stored_.texts->has_dictionary() ? stored_.texts->entries() : *stored_.texts;
-    const TemplateLayout* layout = texts.template_layout();
-    return layout != nullptr &&
-           (layout->templates.size() >= std::max(kManyTemplates, *group_.rows / kRowsPerTemplate) ||
-            layout->has_optional_parts ||
-            std::ranges::count(layout->specs, SlotKind::kSameJson, &SlotSpec::kind) > 0);
+    return layout() != nullptr &&
+           (has_many_templates(kRowsPerTemplate) || layout()->has_optional_parts ||
+            std::ranges::count(layout()->specs, SlotKind::kSameJson, &SlotSpec::kind) > 0);
   }
 
   // Windows or whole texts of the rows that may hold `literal`, and empty ones elsewhere. Null if
@@ -118,6 +118,12 @@ class WindowedColumn final : private WindowSiblings {
   }
 
  private:
+  const TemplateLayout* layout() const {
+    if (!stored_.texts) return nullptr;
+    return (stored_.texts->has_dictionary() ? stored_.texts->entries() : *stored_.texts)
+        .template_layout();
+  }
+
   // Of all stored rows when none are named.
   Result<event::ColumnPtr> decode(std::span<const std::uint32_t> rows) const {
     const std::span names(&name_, 1);
@@ -220,6 +226,12 @@ Result<event::ColumnPtr> windows_of(WindowedColumn& column, const WindowedGroup&
     event::ColumnPtr few = TRY(column.texts_holding(std::string(group.sieve.literal())));
     if (few != nullptr) return few;
   }
+  // Without a literal, each byte of each template is walked, which costs as much as building and
+  // matching so many rows.
+  constexpr std::size_t kRowsPerWalked = 12;
+  if (group.wanted == nullptr && group.sieve.literal().size() < kLiteralBytesMin &&
+      column.has_many_templates(kRowsPerWalked))
+    return event::ColumnPtr();
   return column.has_templates() ? column.take_windows() : event::ColumnPtr();
 }
 
