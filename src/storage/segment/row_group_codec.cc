@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "platform/base/ascii.h"
 #include "platform/base/check.h"
 #include "platform/base/stop_scope.h"
 #include "storage/segment/encoding/limits.h"
@@ -142,6 +143,35 @@ class Searching {
   std::optional<Error> not_fetched_;
 };
 
+std::string_view longest_word_of(std::string_view text) {
+  std::string_view longest;
+  for (std::size_t begin = 0, end = 0; begin < text.size(); begin = ++end) {
+    while (end < text.size() && base::is_alphanumeric(text[end])) ++end;
+    if (end - begin > longest.size()) longest = text.substr(begin, end - begin);
+  }
+  return longest;
+}
+
+// A phrase may lie across any two references with a space between them, which leaves all rows of
+// such a template in doubt. One of its words cannot.
+Result<> narrow_by_word(Searching& searching, const std::string& name, std::string_view phrase,
+                        base::LetterCase letter_case, std::vector<std::uint8_t>& hits) {
+  constexpr std::size_t kWordBytesMin = 4;
+  constexpr std::size_t kRowsPerDoubtful = 16;  // Fewer are cheap to build.
+  const std::string_view word = longest_word_of(phrase);
+  if (word.size() < kWordBytesMin || word.size() == phrase.size() ||
+      std::ranges::count(hits, kMayHold) * kRowsPerDoubtful <= hits.size())
+    return {};
+  const TextHits of_word = TRY(searching.hits(name, LiteralQuery(word, letter_case)));
+  if (of_word.text.empty())
+    hits.clear();
+  else
+    std::ranges::transform(
+        hits, of_word.text, hits.begin(),
+        [](std::uint8_t hit, std::uint8_t of_it) { return of_it != 0 ? hit : std::uint8_t{0}; });
+  return {};
+}
+
 Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const std::string> wanted,
                           const Column::Owner& owner, Wanted rows) {
   Decoding decoding(owner, rows);
@@ -191,6 +221,7 @@ Result<std::vector<std::uint8_t>> literal_hits(
     if (!hits.any()) return std::vector<std::uint8_t>();
     for (std::size_t row = 0; row < left.text.size(); ++row) left.text[row] &= hits.text[row];
   }
+  if (only.empty()) TRY(narrow_by_word(searching, name, first, letter_case, left.text));
   return std::move(left.text);
 }
 

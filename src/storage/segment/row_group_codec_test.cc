@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
 #include <random>
 
 #include "data/event/parse/event_parser.h"
@@ -267,6 +268,31 @@ TEST(RowGroupSearch, FindsAddressesByTheirNumbers) {
         }
       }
     }
+  }
+}
+
+TEST(RowGroupSearch, RulesOutAPhraseThatCouldLieAcrossTwoReferences) {
+  constexpr std::size_t kRows = 4000;
+  std::mt19937_64 random(8);
+  std::array<std::vector<std::string>, 3> texts;
+  auto& [subjects, verbs, lines] = texts;
+  for (std::size_t row = 0; row < kRows; ++row) {
+    subjects.push_back(row % 500 == 7 ? "connection" : "session-" + std::to_string(random() % 900));
+    verbs.push_back(row % 1000 == 7 ? "refused" : "opened-" + std::to_string(random() % 900));
+    lines.push_back("the " + subjects.back() + " " + verbs.back() + " today");
+  }
+  EventBatch batch(kRows);
+  batch.set("subject", Column::strings({subjects.begin(), subjects.end()}, {}));
+  batch.set("verb", Column::strings({verbs.begin(), verbs.end()}, {}));
+  batch.set("_raw", Column::strings({lines.begin(), lines.end()}, {}));
+  const std::vector<EncodedChunk> chunks = encode_row_group(batch, Compression::kLz4);
+  for (const std::string phrase : {"connection refused", "connections refused"}) {
+    std::vector<std::uint8_t> hits =
+        *literal_hits(named(batch, chunks), "_raw", std::span(&phrase, 1), 0, kRows);
+    hits.resize(kRows);
+    for (std::size_t row = 0; row < kRows; ++row)
+      ASSERT_NE(hits[row], lines[row].contains(phrase) ? 0 : kHolds) << lines[row];
+    EXPECT_GT(std::ranges::count(hits, 0), kRows * 9 / 10) << phrase;
   }
 }
 

@@ -1,7 +1,8 @@
 #include "storage/segment/encoding/template_hits.h"
 
 #include <algorithm>
-#include <cstring>
+#include <array>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -213,41 +214,62 @@ struct SlotHits {
   bool by_row = false;
 };
 
-std::uint64_t eight_hits(const std::uint8_t* hits) {
-  std::uint64_t word = 0;
-  std::memcpy(&word, hits, sizeof word);
-  return word;
+// Most rows have no hit, and are passed over so many at a time.
+constexpr std::size_t kRowsPerStride = 64;
+
+bool has_hit(const SlotHits& from, std::size_t begin, std::size_t end) {
+  std::uint8_t any = 0;
+  for (std::size_t i = begin; i < end; ++i) any |= from.text[i] | from.json[i];
+  return any != 0;
+}
+
+// How often each template has the slot.
+std::vector<std::uint32_t> uses_of_slot(const TemplateLayout& layout, std::size_t slot) {
+  std::vector<std::uint32_t> uses;
+  for (const TemplateView parts : layout.templates)
+    uses.push_back(
+        static_cast<std::uint32_t>(std::ranges::count(parts, slot + 1, &TemplatePart::slot)));
+  return uses;
 }
 
 // Adds the hits of a reference to the rows whose templates have it.
-void add_reference(const TemplateLayout& layout, std::size_t slot, const SlotHits from,
+void add_reference(std::span<const std::uint32_t> uses, const SlotHits from,
                    std::span<const std::uint32_t> codes, TextHits& hits) {
-  std::vector<std::uint8_t> of_template;  // All bits, or none.
-  for (const TemplateView parts : layout.templates)
-    of_template.push_back(std::ranges::count(parts, slot + 1, &TemplatePart::slot) > 0 ? 0xff : 0);
-  std::uint8_t* const text = hits.text.data();
-  std::uint8_t* const json = hits.json.data();
-  const std::size_t rows = codes.size();
-  if (std::ranges::count(of_template, 0) == 0) {
-    const auto add = [rows](const std::uint8_t* some, std::uint8_t* all) {
-      for (std::size_t i = 0; i < rows; ++i) all[i] |= some[i];
+  const bool is_in_all = std::ranges::count(uses, 0U) == 0;
+  std::array<std::uint8_t, kRowsPerStride> masks{};
+  masks.fill(UINT8_MAX);
+  for (std::size_t begin = 0; begin < codes.size(); begin += kRowsPerStride) {
+    const std::size_t count = std::min(kRowsPerStride, codes.size() - begin);
+    if (!has_hit(from, begin, begin + count)) continue;
+    for (std::size_t i = 0; !is_in_all && i < count; ++i)
+      masks[i] = uses[codes[begin + i]] != 0 ? UINT8_MAX : 0;
+    const auto add = [&masks, count](const std::uint8_t* some, std::uint8_t* all) {
+      for (std::size_t i = 0; i < count; ++i) all[i] |= some[i] & masks[i];
     };
-    add(from.text, text);
-    add(from.json, json);
-    return;
+    add(from.text + begin, &hits.text[begin]);
+    add(from.json + begin, &hits.json[begin]);
   }
-  // Most rows have no hit, and are passed over eight at a time.
-  const std::uint8_t* const has = of_template.data();
-  for (std::size_t begin = 0; begin < rows; begin += 8) {
-    const std::size_t end = std::min(begin + 8, rows);
-    if (end - begin == 8 && (eight_hits(from.text + begin) | eight_hits(from.json + begin)) == 0)
-      continue;
-    for (std::size_t i = begin; i < end; ++i) {
-      const std::uint8_t mask = has[codes[i]];
-      text[i] |= from.text[i] & mask;
-      json[i] |= from.json[i] & mask;
+}
+
+// The same of a slot's own values. False unless the rows use exactly these.
+bool add_values(std::span<const std::uint32_t> uses, const SlotHits from,
+                std::span<const std::uint32_t> codes, TextHits& hits) {
+  const bool is_even = std::ranges::adjacent_find(uses, std::not_equal_to()) == uses.end();
+  std::size_t next = 0;
+  for (std::size_t begin = 0; begin < codes.size(); begin += kRowsPerStride) {
+    const std::size_t end = std::min(begin + kRowsPerStride, codes.size());
+    std::size_t behind = next + (is_even ? (end - begin) * uses.front() : 0);
+    for (std::size_t row = begin; !is_even && row < end; ++row) behind += uses[codes[row]];
+    if (behind > from.size) return false;
+    if (!has_hit(from, next, behind)) next = behind;
+    for (std::size_t row = begin; next < behind; ++row) {
+      for (std::uint32_t left = uses[codes[row]]; left > 0; --left, ++next) {
+        hits.text[row] |= from.text[next];
+        hits.json[row] |= from.json[next];
+      }
     }
   }
+  return next == from.size;
 }
 
 // Adds the hits of the slots that `lists` names, row by row. False unless the rows use exactly the
@@ -292,7 +314,7 @@ Result<TextHits> row_hits(const TemplateLayout& layout, std::span<const std::uin
                           std::span<const TextHits* const> siblings,
                           std::span<const std::uint32_t> rows) {
   // Each costs a pass over all rows, and one over all templates.
-  constexpr std::size_t kWholeReferencesMax = 4;
+  constexpr std::size_t kSlotsAloneMax = 4;
   TextHits hits = TextHits::zeros(codes.size());
   if (common.any()) {
     const auto look_up = [codes](const std::uint8_t* of_template, std::uint8_t* of_row) {
@@ -306,22 +328,27 @@ Result<TextHits> row_hits(const TemplateLayout& layout, std::span<const std::uin
   }
   std::vector<SlotHits> sources(layout.specs.size());
   std::vector<std::uint8_t> is_left(layout.specs.size());
-  std::size_t whole_references = 0;
+  std::size_t slots_alone = 0;
+  bool is_sound = true;
   for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
     const SlotSpec& spec = layout.specs[slot];
     const TextHits& from = is_reference(spec.kind) ? *siblings[spec.sibling] : own[slot];
     if (spec.kind == SlotKind::kIfPresent || !from.any()) continue;
-    sources[slot] = {.text = (spec.kind == SlotKind::kSameJson ? from.json : from.text).data(),
-                     .json = from.json.data(),
-                     .size = static_cast<std::uint32_t>(from.json.size()),
-                     .by_row = is_reference(spec.kind)};
-    if (sources[slot].by_row && rows.empty() && whole_references++ < kWholeReferencesMax)
-      add_reference(layout, slot, sources[slot], codes, hits);
-    else
+    const SlotHits source{.text = (spec.kind == SlotKind::kSameJson ? from.json : from.text).data(),
+                          .json = from.json.data(),
+                          .size = static_cast<std::uint32_t>(from.json.size()),
+                          .by_row = is_reference(spec.kind)};
+    if ((source.by_row && !rows.empty()) || slots_alone++ >= kSlotsAloneMax) {
+      sources[slot] = source;
       is_left[slot] = 1;
+    } else if (source.by_row) {
+      add_reference(uses_of_slot(layout, slot), source, codes, hits);
+    } else {
+      is_sound = is_sound && add_values(uses_of_slot(layout, slot), source, codes, hits);
+    }
   }
-  if (std::ranges::count(is_left, 1) > 0 &&
-      !add_slots(layout.slots_among(is_left), sources, codes, rows, hits))
+  if (!is_sound || (std::ranges::count(is_left, 1) > 0 &&
+                    !add_slots(layout.slots_among(is_left), sources, codes, rows, hits)))
     return corrupt("a slot with another number of values than its templates use");
   return hits;
 }

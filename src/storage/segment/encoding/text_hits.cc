@@ -379,9 +379,10 @@ TextHits LiteralQuery::hits_of_hex(std::string_view bytes, std::size_t digits,
 TextHits LiteralQuery::hits_of_addresses(std::span<const std::int64_t> addresses) const {
   if (!address_part_) return TextHits::none();
   std::vector<std::uint8_t> found(addresses.size());
-  std::ranges::transform(addresses, found.begin(), [&](std::int64_t address) -> std::uint8_t {
-    return address_part_->is_in(static_cast<std::uint64_t>(address)) ? text_hit_ : 0;
-  });
+  const auto hit_in = [&part = *address_part_, hit = text_hit_](std::int64_t address) {
+    return part.is_in(static_cast<std::uint64_t>(address)) ? hit : std::uint8_t{0};
+  };
+  std::ranges::transform(addresses, found.begin(), hit_in);
   TextHits hits{found, found};
   return hits.any() ? std::move(hits) : TextHits::none();
 }
