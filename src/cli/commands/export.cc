@@ -46,7 +46,7 @@ void declare_export_flags(FlagSet& flags, Arguments& arguments) {
               "how long to retry after a failure (default 5m; with --follow, unlimited)");
 }
 
-// Brings the folder up to date with the server (docs/decisions/066-export.md). It divides periods
+// Brings the folder up to date with the server (docs/decisions/063-export.md). It divides periods
 // until each is either unchanged or small enough to copy. Their bounds do not depend on the range,
 // so that the next pass finds them again.
 class ExportPass {
