@@ -29,13 +29,13 @@ extern "C" bool ABSL_INTERNAL_C_SYMBOL(AbslInternalPerThreadSemWait)(
     absl::synchronization_internal::KernelTimeout t) {
   std::atomic<int>& posts =
       posts_of(absl::synchronization_internal::GetOrCreateCurrentThreadIdentity());
-  const auto began = std::chrono::steady_clock::now();
   // absl::Now() follows a jump of the clock late, and the caller may have read either.
   const absl::Duration limit =
       t.has_timeout()
           ? absl::TimeFromTimespec(t.MakeAbsTimespec()) -
                 std::max(absl::Now(), absl::FromChrono(std::chrono::system_clock::now()))
           : absl::InfiniteDuration();
+  const auto began = std::chrono::steady_clock::now();  // Read last, so a stall cannot shorten it.
   while (posts == 0) {
     const absl::Duration left = limit - absl::FromChrono(std::chrono::steady_clock::now() - began);
     if (left <= absl::ZeroDuration()) return false;
