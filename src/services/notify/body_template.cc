@@ -1,10 +1,17 @@
 #include "services/notify/body_template.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <cmath>
+#include <optional>
+#include <span>
 #include <utility>
+#include <vector>
 
 #include "platform/base/json.h"
 #include "platform/base/percent_encoding.h"
+#include "platform/base/suggest.h"
 #include "query/logql/templates/format.h"
 #include "query/logql/templates/json_template.h"
 #include "services/notify/encoders/encoder.h"
@@ -63,6 +70,26 @@ struct JsonBodyPrinter {
   }
 };
 
+// Go would print nothing for a member that no body has, such as Alertmanager's `.Status`.
+Result<> check_body_members(const go::Node& node, std::span<const std::string_view> known) {
+  for (const go::Node& argument : node.arguments) TRY(check_body_members(argument, known));
+  if (node.kind != go::Node::Kind::kLabel || std::ranges::contains(known, node.text)) return {};
+  const std::optional<std::string> nearest = base::suggest(node.text, known);
+  return Error{ErrorCode::kInvalidArgument, "body is invalid: a message has no ." + node.text,
+               nearest ? "did you mean ." + *nearest + "?"
+                       : fmt::format("use .{}", fmt::join(known, ", ."))};
+}
+
+Result<> check_body_members(std::span<const go::Statement> statements,
+                            std::span<const std::string_view> known) {
+  for (const go::Statement& statement : statements) {
+    TRY(check_body_members(statement.value, known));
+    TRY(check_body_members(statement.body, known));
+    TRY(check_body_members(statement.otherwise, known));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::string> render_body(const config::ReceiverConfig& receiver, std::string_view standard) {
@@ -86,7 +113,13 @@ Result<std::string> render_body(const config::ReceiverConfig& receiver, std::str
 Result<> check_body(const config::ReceiverConfig& receiver) {
   if (receiver.body.empty()) return {};
   const Message test{.kind = Kind::kTest, .alerts = {{.samples = {"a line"}}}};
-  const auto body = render_body(receiver, encode_webhook({receiver, test, ""}).front());
+  const std::string standard = encode_webhook({receiver, test, ""}).front();
+  const std::vector<base::Json> members = base::Json(standard).members();
+  std::vector<std::string_view> known{"report"};
+  for (const base::Json& member : members) known.push_back(member.name());
+  if (const Result<go::Tree> tree = go::parse_tree(receiver.body))
+    TRY(check_body_members(tree->statements, known));
+  const auto body = render_body(receiver, standard);
   if (body || body.error().code != ErrorCode::kParse) return {};
   return Error{ErrorCode::kInvalidArgument, "body is invalid: " + body.error().message,
                R"(write it like {"text": "{{ .rule }} is {{ .status }}"}, or set content_type)"};

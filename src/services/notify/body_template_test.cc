@@ -45,6 +45,16 @@ TEST(BodyTemplate, EncodesTheValuesOfAForm) {
       "a=a%22%2C&b=7");
 }
 
+TEST(BodyTemplate, RefusesMembersThatNoMessageHas) {
+  const auto check = [](const char* body) {
+    return check_body({.body = body, .content_type = "text/plain"});
+  };
+  EXPECT_EQ(check("{{ .rul }}").error().suggestion, "did you mean .rule?");
+  EXPECT_FALSE(check("{{ range .Alerts }}x{{ end }}"));
+  EXPECT_FALSE(check("{{ range .alerts }}{{ $.CommonLabels.host }}{{ end }}"));
+  EXPECT_TRUE(check("{{ .report.table }}{{ range .alerts }}{{ .labels.Host }}{{ end }}."));
+}
+
 TEST(BodyTemplate, RefusesWhatIsNoTemplateOrGivesNoJson) {
   for (const char* body :
        {"{{ .rule", "{{ nothing .rule }}", R"({"a": {{ .rule }})", R"("\{{ .rule }}")"})
