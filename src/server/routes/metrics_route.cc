@@ -142,7 +142,7 @@ Response metrics_response(Api& api, bool shows_names) {
   api.alerts.inspect(false, [&](const alerting::EvaluatorStatus& now) {
     alerting::write_alert_metrics(now, out);
   });
-  api.receivers.write_metrics(out);
+  api.receivers.write_metrics(out, shows_names);
   write_queries(out, api.queries);
   write_cache_metrics(out, api);
   out.family("query_shortcuts_total", "counter", "Times that a query optimisation was applied.");

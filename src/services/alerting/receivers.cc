@@ -122,8 +122,10 @@ void Receivers::write_status(event::JsonWriter& out) const {
   out.name("problems").strings(all.problems).end_object();
 }
 
-void Receivers::write_metrics(metrics::MetricsText& out) const {
-  const std::vector<notify::ReceiverStatus> receivers = dispatcher_.status();
+void Receivers::write_metrics(metrics::MetricsText& out, bool shows_names) const {
+  std::vector<notify::ReceiverStatus> receivers = dispatcher_.status();
+  if (!shows_names)
+    std::erase_if(receivers, [](const auto& one) { return one.name.contains('/'); });
   out.family("receiver_failing", "gauge", "1 while the latest attempt to reach a receiver failed.");
   for (const auto& one : receivers) out.sample(one.error.empty() ? 0 : 1, {{"receiver", one.name}});
   out.family("receiver_queued_messages", "gauge", "Alert messages waiting for delivery.");

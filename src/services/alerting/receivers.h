@@ -61,7 +61,8 @@ class Receivers {
   // What other nodes contribute is a few seconds old.
   ReceiverOverview overview() const EXCLUDES(mutex_);
   void write_status(event::JsonWriter& out) const;
-  void write_metrics(metrics::MetricsText& out) const;
+  // Without `shows_names`, the receivers of teams are left out.
+  void write_metrics(metrics::MetricsText& out, bool shows_names) const;
 
  private:
   const std::string node_name_;
