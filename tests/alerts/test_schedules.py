@@ -12,6 +12,7 @@ import subprocess
 import sys
 import threading
 import time
+import urllib.request
 import zoneinfo
 from collections import Counter
 from pathlib import Path
@@ -209,6 +210,11 @@ def test_a_large_result_is_cut_and_a_failure_shows_in_status(deploy, mailbox):
     assert not shop.run_now("big")["failed"]
     rows = rows_in(mailbox.mails[0])
     assert 1000 < len(rows) < 4 * 2**20 / 2000 and f"cut to the first {len(rows):,} rows" in mailbox.mails[0]["Subject"]
+
+    runs = await_true("the audit record", lambda: db.nodes[0].query("FROM _audit | search route=schedule"))
+    assert runs[0]["rows"] > len(rows)
+    assert b"shop/inbox" in db.nodes[0].request("GET", "/metrics")[1]
+    assert b"shop/inbox" not in urllib.request.urlopen(f"http://127.0.0.1:{db.nodes[0].http_port}/metrics").read()
 
     # An editor who may not schedule cannot steer a report through another search.
     editor = Client(db, db.create_key(name="editor", roles=["shop-editor"]))

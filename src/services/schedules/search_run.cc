@@ -111,8 +111,11 @@ class OnceWriter final : public lookups::Writer, public queries::TableGuard {
 Result<tables::Author> callers_of(auth::Authority& authority, const SearchRun& run) {
   const std::string& audience = run.search.audience;
   tables::Author author{.client = "its schedule", .request_id = run.id()};
-  author.reader = std::make_shared<const auth::Caller>(
-      TRY(alerting::rule_request(audience, run.rights.reads)), authority.audit());
+  auth::Caller::Request reading = TRY(alerting::rule_request(audience, run.rights.reads));
+  metadata::ApiKey named = *reading.key;  // For refusals.
+  named.name = "schedule of " + run.search.name;
+  reading.key = std::make_shared<const metadata::ApiKey>(std::move(named));
+  author.reader = std::make_shared<const auth::Caller>(std::move(reading), authority.audit());
   if (run.rights.author == nullptr) {
     if (authority.mode() == auth::Mode::kEnforce) author.caller = author.reader;
     return author;
@@ -189,9 +192,10 @@ Result<RunResult> execute(const RunParts& parts, const SearchRun& run,
       queries::read_page(*running, 0, kReportRowsMax, 0, context.answer_memory().get(), {}, true));
   context.finished(*running);
   RunResult result{.rows = page.total.value_or(page.rows)};
-  if (run.rights.author != nullptr)
-    author.caller->audit({.fields = {{"query", search.query}}, .numbers = {{"rows", result.rows}}},
-                         false);
+  if (run.rights.author != nullptr) {
+    author.caller->count_rows(result.rows);
+    author.caller->audit({.fields = {{"query", search.query}}}, false, true);
+  }
   if (search.schedule.notify.empty()) return result;
   if (spl2::first_write(*query) == nullptr) result.link = report_link(search, bounds);
   notify::Report& report = *result.report;
