@@ -170,7 +170,9 @@ Result<std::unique_ptr<io::ObjectStore>> open_export_store(const std::string& pl
   const bool is_new = !io::posix().status(path);
   TRY(io::posix().create_directories(path + "/.lock"));
   if (is_new) ::chmod(path.c_str(), S_IRWXU);
-  lock = TRY(io::DirectoryLock::acquire(path + "/.lock"));
+  Result<io::DirectoryLock> locked = io::DirectoryLock::acquire(path + "/.lock");
+  if (!locked) return Error{locked.error().code, locked.error().message, "name another --output"};
+  lock = *std::move(locked);
   return std::unique_ptr<io::ObjectStore>(
       TRY(io::LocalObjectStore::open(io::posix(), path, base::real_clock())));
 }

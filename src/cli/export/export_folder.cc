@@ -82,10 +82,11 @@ Result<export_state::Manifest> ExportFolder::load_manifest(export_state::Manifes
     return stored;
   // Days sort before the manifest, so this search found nothing, and may have had a typo.
   if (first.front().key == input::kExportManifest && stored.unfinished().empty()) return wanted;
-  return Error{ErrorCode::kConflict,
-               "the destination holds the export of another search: " + stored.search(),
-               fmt::format("name another folder, or repeat that search with --dialect {} --tz {}",
-                           stored.dialect(), stored.zone())};
+  return Error{
+      ErrorCode::kConflict,
+      "the destination holds the export of another search, dialect or zone: " + stored.search(),
+      fmt::format("name another folder, or repeat that search with --dialect {} --tz {}",
+                  stored.dialect(), stored.zone())};
 }
 
 Result<> ExportFolder::save_manifest(const export_state::Manifest& manifest) {
@@ -153,7 +154,8 @@ Result<> ExportFolder::add(Period period,
   TRY(fetch([&](std::string_view exact_line) -> Result<> {
     const input::ExportLine line = TRY(input::to_export_line(exact_line));
     if (!period.contains(line.time_ns))
-      return Error{ErrorCode::kInvalidArgument, "the search changes _time", "set another field"};
+      return Error{ErrorCode::kInvalidArgument, "the search changes _time or removes it",
+                   "leave _time as it is"};
     if (stored.extract(line.identity)) return {};
     lines += line.text;
     include_time(line.time_ns, file);

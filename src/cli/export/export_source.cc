@@ -133,7 +133,8 @@ Result<std::map<std::int64_t, export_state::Tally>> ExportSource::tally(Period p
     const base::Json row(line);
     const auto day_ns = event::parse_timestamp(row["_time"].text(), {});
     if (!day_ns || *day_ns <= period.from_ns - kDayInNs || *day_ns >= period.to_ns)
-      return Error{ErrorCode::kInvalidArgument, "the search changes _time", "set another field"};
+      return Error{ErrorCode::kInvalidArgument, "the search changes _time or removes it",
+                   "leave _time as it is"};
     days[*day_ns].set_events(row["count"].count().value_or(0));
     days[*day_ns].set_checksum(row["checksum"].count().value_or(0));
     return {};

@@ -98,7 +98,7 @@ bool needs_no_tag(const Value& value) {
 Error not_exportable(std::string_view name) {
   return {ErrorCode::kInvalidArgument,
           fmt::format("an exact export needs whole events, but '{}' is missing or invalid", name),
-          "keep _time, _raw, _id and _index, or export without --exact"};
+          "keep _time, _raw, _id and _index, or use lynxdb query without --exact"};
 }
 
 // Null if `text` is invalid for that tag.

@@ -213,7 +213,11 @@ std::optional<ApiError> Gate::check_key(const metadata::ApiKey* key) {
                                                       : "the token has expired or was revoked",
                     .suggestion = "sign in again, in a terminal with lynxdb login"};
   if (key->is_revoked()) return invalid_key("the API key was revoked");
-  if (key->has_expired(now_ns)) return invalid_key("the API key has expired");
+  if (key->has_expired(now_ns)) {
+    ApiError expired = invalid_key("the API key has expired");
+    expired.suggestion = "if it was rotated, use its new secret; " + expired.suggestion;
+    return expired;
+  }
   authority_.keys().note_use(*key, now_ns);
   return std::nullopt;
 }
