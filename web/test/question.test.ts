@@ -162,7 +162,7 @@ suite(
     visit(
       "the export command has the index, the filters and the range",
       async (me) => {
-        await me.finds(countOf(({ status }) => status >= 500));
+        await me.finds(countOf(({ status = 0 }) => status >= 500));
         await me.click("Download");
         await me.click("Copy command to export all matches");
         await comesToMatch(
