@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <numeric>
 #include <random>
 
 #include "platform/base/case_fold.h"
@@ -360,12 +361,22 @@ TEST(TextWindows, HaveTheMatchesOfLinesThatReferToManyTemplates) {
   batch.set("message", messages.finish());
   batch.set("_raw", lines.finish());
   const StoredLines stored(batch);
-  for (const char* pattern :
-       {"took (\\d+)", "(\\w+) id=", ":(\\d7) ", "(?i)NOWHERE(.)", "^(.{5})"}) {
+  std::vector<std::uint32_t> all_rows(kRows);
+  std::iota(all_rows.begin(), all_rows.end(), 0U);
+  for (const auto& [pattern, has_literal] : {std::pair("took (\\d+)", true),
+                                             {"(\\w+) id=", true},
+                                             {":(\\d7) ", false},
+                                             {"(?i)NOWHERE(.)", true},
+                                             {"^(.{5})", false}}) {
     const WindowReader reader(pattern);
-    for (const char* field : {"message", "_raw"}) {
-      const event::ColumnPtr windows =
+    for (const std::string field : {"message", "_raw"}) {
+      event::ColumnPtr windows =
           segment::decode_windows(stored.named, field, reader.automaton(), nullptr).value();
+      // Without a literal, texts of so many templates are cheaper whole, unless rows are named.
+      ASSERT_EQ(windows == nullptr, field == "message" && !has_literal) << pattern;
+      if (windows == nullptr)
+        windows =
+            *segment::decode_windows(stored.named, field, reader.automaton(), nullptr, &all_rows);
       ASSERT_NE(windows, nullptr);
       for (std::size_t row = 0; row < kRows; ++row)
         ASSERT_EQ(reader.seen_in(windows->view(row)),
