@@ -5,7 +5,6 @@
 #include <array>
 #include <climits>
 #include <csignal>
-#include <filesystem>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -16,7 +15,6 @@
 #include "cli/exit_code.h"
 #include "cli/query/pipe_input.h"
 #include "platform/base/suggest.h"
-#include "platform/s3/bucket_reader.h"
 #include "query/output/writer.h"
 
 namespace lynxdb::cli {
@@ -107,23 +105,6 @@ bool reads_as_query(std::span<const std::string> arguments, std::size_t position
          command_position(arguments.subspan(position + 1)).has_value();
 }
 
-// `lynxdb export app.log` and `... | lynxdb export` search the input, which export never reads.
-bool searches_for_word(const StandardStreams& streams, std::span<const std::string> arguments,
-                       std::size_t position) {
-  if (has_server_flag(arguments) || has_index_flag(arguments)) return false;
-  const auto behind = arguments.subspan(position + 1);
-  const std::optional<std::size_t> next = command_position(behind);
-  // Under ssh or CI, the command has a pipe for input. Its search may also name a folder.
-  const auto is_output = [](const std::string& flag) {
-    return flag.starts_with("-o") || flag.starts_with("--output");
-  };
-  std::error_code missing;
-  if (std::ranges::any_of(arguments, is_output))
-    return next && std::filesystem::is_regular_file(behind[*next], missing);
-  if (!next) return has_input(streams, arguments) && !has_flag(arguments, "--help", "-h");
-  return names_file(behind[*next]) || s3::is_bucket_url(behind[*next]);
-}
-
 std::vector<std::string_view> all_command_names() {
   std::vector<std::string_view> names;
   for (const Command* command : commands()) names.push_back(command->name);
@@ -187,12 +168,6 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   const std::string word = arguments[*position];
   Request request;
   request.command = find_command(word);
-  if (request.command == &kExportCommand && searches_for_word(streams, arguments, *position)) {
-    request.hint = "'export' is treated as a query; the command is lynxdb export [SEARCH] -o DIR";
-    request.command = &kQueryCommand;
-    request.arguments = std::move(arguments);
-    return request;
-  }
   if (request.command != nullptr) {
     request.word = word;
     arguments.erase(arguments.begin() + static_cast<std::ptrdiff_t>(*position));

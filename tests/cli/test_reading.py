@@ -223,19 +223,6 @@ def test_help_explains_the_language_too(shell):
     assert "spotlight" in shell.piped("--help").stdout and "| spotlight" in shell.piped("examples").stdout
 
 
-def test_export_without_a_destination_is_a_word_to_search_for(shell):
-    done = shell.piped("export")
-    assert done.returncode == 2 and "-o DIR" in done.stderr
-    (shell.home / "app.log").write_text("export done\nother\n")
-    search = ["-F", "raw", "export"]
-    for done in shell.piped(*search, "app.log"), shell.piped(*search, stdin="export done\n"):
-        assert done.stdout == "export done\n" and "import" not in done.stderr
-    # With one it is the command, which refuses -F, also if it has input or its search names a folder.
-    (shell.home / "errors").mkdir()
-    for done in shell.piped(*search, "errors", "-o", "errors"), shell.piped(*search, "-o", "out", stdin="export\n"):
-        assert done.returncode == 2 and "NDJSON" in done.stderr
-
-
 def test_the_demo_waits_for_a_named_server_and_does_not_replace_it(server, shell):
     node = server.running()[0]
     node.kill()

@@ -130,6 +130,8 @@ def test_what_cannot_be_exported_is_refused(server, tmp_path):
     lynxdb(server, "export", "-o", tmp_path / "all")
     assert "another search" in lynxdb(server, "export", "n=1", "-o", tmp_path / "all", code=1).stderr
     assert "empty folder" in lynxdb(server, "export", "-o", tmp_path, code=1).stderr
+    assert "-o DIR" in lynxdb(server, "export", code=2).stderr
+    assert "-o s3://bucket/key" in lynxdb(server, "export", "s3://bucket/key", code=2).stderr
     assert "lynxdb export" in lynxdb(server, "query", "*", "-o", "s3://bucket/key", code=2).stderr
     said = lynxdb(server, "export", "--dialect", "splunk", "index=main n=1", "-o", tmp_path / "splunk").stderr
     assert [json.loads(line["fields"])["n"] for line in exported_lines(tmp_path / "splunk")] == [1], said
@@ -138,4 +140,7 @@ def test_what_cannot_be_exported_is_refused(server, tmp_path):
 @pytest.mark.deployment(keys=True)
 def test_an_export_to_s3_survives_kills(s3, cluster, start_writers, tmp_path):
     sent = export_through_kills(cluster, s3, start_writers, tmp_path)
+    missing = lynxdb(cluster, "export", "-o", "s3://no-such-bucket", code=2, AWS_ENDPOINT_URL=s3.endpoint,
+                     AWS_REGION="us-east-1")
+    assert "create the bucket, or correct its name in the s3:// URL" in missing.stderr
     assert exported(tmp_path) == sent

@@ -211,15 +211,17 @@ Result<> export_events(const Session& session) {
   std::optional<io::DirectoryLock> lock;
   const auto store = TRY(open_export_store(*given.output, lock));
   ExportFolder folder(*store);
-  manifest = TRY(folder.load_manifest(manifest));
   // A resumed `--since 7d` keeps the start that it had at first.
   const std::string start = given.since.value_or(given.from.value_or(""));
+  (*manifest.mutable_unfinished())[start] = asked.from_ns.value_or(0);
+  manifest = TRY(folder.load_manifest(manifest));
   manifest.mutable_unfinished()->insert({start, asked.from_ns.value_or(0)});
   const Period range{manifest.unfinished().at(start), asked.to_ns.value_or(INT64_MAX)};
   TRY(folder.save_manifest(manifest));
   if (follows) return follow_export(run, source, folder, range, every);
 
   const std::uint64_t events = TRY(ExportPass(run, source, folder, range).run());
+  manifest = TRY(folder.load_manifest(manifest));  // Another run may have changed it.
   run.console().note(
       fmt::format("Exported {} | {} | {} | the export has all {} that the server counts",
                   output::counted(folder.added_events(), "event"),
@@ -232,10 +234,15 @@ Result<> export_events(const Session& session) {
 }
 
 int run_export_command(const Session& given) {
+  const std::vector<std::string>& words = given.arguments.positionals;
+  if (const auto url = std::ranges::find_if(words, s3::is_bucket_url);
+      url != words.end() && !given.arguments.output)
+    return usage_error(given, "no destination given",
+                       "put -o before it: lynxdb export [SEARCH] -o " + *url);
   if (given.arguments.output.value_or("").empty())
     return wrong_arguments(given, kExportCommand,
                            "no destination given: add -o DIR or -o s3://BUCKET/PREFIX");
-  if (given.arguments.positionals.size() > 1)
+  if (words.size() > 1)
     return wrong_arguments(given, kExportCommand, "a search is one argument: put quotes around it");
   if (given.arguments.own<RepeatFlags>().every && !given.arguments.own<ArchiveFlags>().follow)
     return wrong_arguments(given, kExportCommand, "--every needs --follow");

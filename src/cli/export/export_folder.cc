@@ -5,8 +5,9 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <memory>
-#include <unordered_set>
+#include <set>
 #include <utility>
 
 #include "data/event/time/time_format.h"
@@ -65,12 +66,35 @@ void include_time(std::int64_t time_ns, export_state::File& file) {
 
 std::string period_key(Period period) { return fmt::format("{}-{}", period.from_ns, period.to_ns); }
 
+// Senders can give several events the same identity, and each of them counts.
+using EventIdentities = std::multiset<decltype(input::ExportLine::identity)>;
+
+// A role may have hidden `_source` or `host` in one of two runs, so a missing one matches any.
+bool take_stored_event(EventIdentities& stored, const input::ExportLine& line) {
+  if (stored.extract(line.identity)) return true;
+  const auto [id, source, host] = line.identity;
+  const auto fits = [](std::uint64_t a, std::uint64_t b) { return a == b || a == 0 || b == 0; };
+  for (auto at = stored.lower_bound({id, 0, 0}); at != stored.end() && (*at)[0] == id; ++at) {
+    if (!fits((*at)[1], source) || !fits((*at)[2], host)) continue;
+    stored.erase(at);
+    return true;
+  }
+  return false;
+}
+
+Error written_by_another_export(const std::string& key) {
+  return {ErrorCode::kConflict, "another export is using this destination, and has written " + key,
+          "let it finish, then run this command again"};
+}
+
 }  // namespace
 
 Result<export_state::Manifest> ExportFolder::load_manifest(export_state::Manifest wanted) {
   wanted.set_version(kExportFolderVersion);
   const auto first = TRY(store_.list("", "", 1)).objects;
-  if (first.empty()) return wanted;
+  if (first.empty() &&
+      TRY(store_.put_new(input::kExportManifest, as_export_state(wanted.SerializeAsString()))))
+    return wanted;
   auto stored = TRY(load_export_state<export_state::Manifest>(store_, input::kExportManifest));
   if (stored.version() == 0)
     return Error{ErrorCode::kConflict, "the destination has files, but no intact _export.zst",
@@ -81,7 +105,8 @@ Result<export_state::Manifest> ExportFolder::load_manifest(export_state::Manifes
       stored.zone() == wanted.zone())
     return stored;
   // Days sort before the manifest, so this search found nothing, and may have had a typo.
-  if (first.front().key == input::kExportManifest && stored.unfinished().empty()) return wanted;
+  if (!first.empty() && first.front().key == input::kExportManifest && stored.unfinished().empty())
+    return wanted;
   return Error{
       ErrorCode::kConflict,
       "the destination holds the export of another search, dialect or zone: " + stored.search(),
@@ -142,8 +167,7 @@ Result<> ExportFolder::scan(std::uint32_t number,
 Result<> ExportFolder::add(Period period,
                            const std::function<Result<>(const OnExactLine&)>& fetch) {
   if (!is_current_) TRY(load_day(period.from_ns));
-  // Senders can give several events the same identity, and each of them counts.
-  std::unordered_multiset<std::uint64_t> stored;
+  EventIdentities stored;
   for (const auto& [number, file] : day_.files())
     if (file.first_ns() < period.to_ns && file.last_ns() >= period.from_ns)
       TRY(scan(number, [&](const input::ExportLine& line) {
@@ -156,7 +180,7 @@ Result<> ExportFolder::add(Period period,
     if (!period.contains(line.time_ns))
       return Error{ErrorCode::kInvalidArgument, "the search changes _time or removes it",
                    "leave _time as it is"};
-    if (stored.extract(line.identity)) return {};
+    if (take_stored_event(stored, line)) return {};
     lines += line.text;
     include_time(line.time_ns, file);
     if (lines.size() < file_bytes_) return {};
@@ -169,9 +193,14 @@ Result<> ExportFolder::store(std::string_view lines, export_state::File file) {
   std::uint32_t next = 1;
   for (const auto& [number, earlier] : day_.files()) next = std::max(next, number + 1);
   const std::string packed = with_zstd(lines);
+  const std::string key = file_key(next);
   is_current_ = false;
-  if (!TRY(store_.put_new(file_key(next), packed)))
-    return Error{ErrorCode::kUnavailable, "another export has written " + file_key(next)};
+  const bool is_retry = std::exchange(failed_key_, key) == key;
+  // The store repeats a request whose response was lost, and then finds our own file.
+  if (!TRY(store_.put_new(key, packed)) && TRY(get_export_file(store_, key)) != packed)
+    return is_retry ? Error{ErrorCode::kUnavailable, "an earlier attempt has written " + key}
+                    : written_by_another_export(key);
+  failed_key_.clear();
   is_current_ = true;
   file.set_size_bytes(packed.size());
   (*day_.mutable_files())[next] = std::move(file);
@@ -180,6 +209,11 @@ Result<> ExportFolder::store(std::string_view lines, export_state::File file) {
 }
 
 Result<> ExportFolder::finish(Period period, const export_state::Tally& tally) {
+  std::map<std::string, std::uint64_t> sizes;
+  for (const auto& [number, file] : day_.files()) sizes[file_key(number)] = file.size_bytes();
+  for (const io::ObjectInfo& object : TRY(io::list_all(store_, day_folder_, kExportDayFilesMax)))
+    if (sizes.contains(object.key) && sizes[object.key] != object.size_bytes)
+      return written_by_another_export(object.key);
   (*day_.mutable_periods())[period_key(period)] = tally;
   return store_.put(day_folder_ + "_state.zst", as_export_state(day_.SerializeAsString()));
 }

@@ -19,7 +19,7 @@ namespace lynxdb::cli {
 // Takes a line of an exact export, without its line feed.
 using OnExactLine = std::function<Result<>(std::string_view line)>;
 
-// Belongs to one thread. Holds the text of one file, and 40 bytes for each stored event of the
+// Belongs to one thread. Holds the text of one file, and 64 bytes for each stored event of the
 // period that is added. Errors: those of the store, and kCorruption for a damaged file.
 class ExportFolder {
  public:
@@ -27,8 +27,8 @@ class ExportFolder {
   explicit ExportFolder(io::ObjectStore& store, std::size_t file_bytes = 128U << 20U)
       : store_(store), file_bytes_(file_bytes) {}
 
-  // The stored manifest, or `wanted` if the folder is unused. Further errors: kConflict if it holds
-  // anything but an export of the same search, and kTooNew.
+  // The stored manifest, or `wanted` if the folder is unused. An empty one is claimed with it.
+  // Further errors: kConflict if it holds anything but an export of the same search, and kTooNew.
   Result<export_state::Manifest> load_manifest(export_state::Manifest wanted);
   Result<> save_manifest(const export_state::Manifest& manifest);
 
@@ -36,9 +36,10 @@ class ExportFolder {
   Result<> load_day(std::int64_t time_ns);
   // Stores those of the fetched events that the day lacks. It may be repeated after any error.
   // Further errors: those of `fetch`, kInvalidArgument for an event outside `period`, and
-  // kUnavailable if another writer was faster.
+  // kConflict if another writer was faster.
   Result<> add(Period period, const std::function<Result<>(const OnExactLine&)>& fetch);
-  // Records that all events of `tally` have been added.
+  // Records that all events of `tally` have been added. Further errors: kConflict if another writer
+  // has replaced a file, which only a store without conditional writes allows.
   Result<> finish(Period period, const export_state::Tally& tally);
   // Whether that was recorded, and no file has been lost since.
   bool has(Period period, const export_state::Tally& tally) const;
@@ -55,6 +56,7 @@ class ExportFolder {
   std::string day_folder_;
   export_state::Day day_;
   bool is_current_ = false;  // `day_` lists every file.
+  std::string failed_key_;   // Of the last write that failed, which may still arrive.
   std::uint64_t added_events_ = 0;
 };
 

@@ -23,13 +23,13 @@ constexpr Period kFirstExportDay{0, kDayInNs};
 
 // Each letter is an event.
 Result<> add_letters(ExportFolder& folder, std::string_view letters,
-                     Period period = kFirstExportDay) {
+                     Period period = kFirstExportDay, std::string_view more_fields = "") {
   return folder.add(period, [&](const OnExactLine& on_line) -> Result<> {
     for (const char letter : letters)
       TRY(on_line(fmt::format(
           R"({{"lynxdb_export":1,"event":{{"_time":{{"time":"1970-01-01T10:{:02}:00Z"}},)"
-          R"("_raw":"r","_id":"{}","_index":"main"}}}})",
-          letter - 'a', letter)));
+          R"("_raw":"r","_id":"{}","_index":"main"{}}}}})",
+          letter - 'a', letter, more_fields)));
     return {};
   });
 }
@@ -93,14 +93,56 @@ TEST(ExportFolder, DoublesNothingAfterAnyFailedWrite) {
   }
 }
 
-TEST(ExportFolder, TheSlowerOfTwoWritersStartsOver) {
+TEST(ExportFolder, RecognisesEventsWhoseHostOrSourceARoleHides) {
+  const std::vector<std::string> views = {R"(,"host":"h","_source":"s")", R"(,"host":"h")",
+                                          R"(,"_source":"s")", ""};
+  for (const std::string& first : views) {
+    for (const std::string& second : views) {
+      const ExportWorld world;
+      ExportFolder folder(*world.store);
+      ASSERT_TRUE(add_letters(folder, "ab", kFirstExportDay, first).has_value());
+      ASSERT_TRUE(add_letters(folder, "abbc", kFirstExportDay, second).has_value());
+      EXPECT_EQ(world.letters(), "abbc") << first << " then " << second;
+    }
+  }
+}
+
+TEST(ExportFolder, TellsTheSameIdOfTwoHostsApart) {
+  const ExportWorld world;
+  ExportFolder folder(*world.store);
+  for (const char* host : {R"(,"host":"x")", R"(,"host":"y")", R"(,"host":"x")"})
+    ASSERT_TRUE(add_letters(folder, "a", kFirstExportDay, host).has_value());
+  EXPECT_EQ(world.letters(), "aa");
+}
+
+TEST(ExportFolder, TheFirstOfTwoSearchesGetsAnEmptyFolder) {
+  const ExportWorld world;
+  export_state::Manifest wanted;
+  (*wanted.mutable_unfinished())[""] = 0;
+  wanted.set_search("first");
+  ASSERT_TRUE(ExportFolder(*world.store).load_manifest(wanted).has_value());
+  wanted.set_search("second");
+  EXPECT_EQ(ExportFolder(*world.store).load_manifest(wanted).error().code, ErrorCode::kConflict);
+}
+
+TEST(ExportFolder, DoesNotFinishAPeriodWhoseFileWasReplaced) {
+  const ExportWorld world;
+  ExportFolder folder(*world.store);
+  ASSERT_TRUE(add_letters(folder, "ab").has_value());
+  ASSERT_TRUE(world.store->put("1970-01-01/000001.ndjson.zst", "of another writer").has_value());
+  EXPECT_EQ(folder.finish(kFirstExportDay, {}).error().code, ErrorCode::kConflict);
+}
+
+TEST(ExportFolder, TheSlowerOfTwoWritersStops) {
   const ExportWorld world;
   ExportFolder slow(*world.store);
   ExportFolder fast(*world.store);
   ASSERT_TRUE(slow.load_day(0).has_value());
   ASSERT_TRUE(add_letters(fast, "ab").has_value());
-  EXPECT_EQ(add_letters(slow, "abc").error().code, ErrorCode::kUnavailable);
-  ASSERT_TRUE(add_letters(slow, "abc").has_value());
+  EXPECT_EQ(add_letters(slow, "abc").error().code, ErrorCode::kConflict);
+  EXPECT_EQ(world.letters(), "ab");
+  ExportFolder repeated(*world.store);
+  ASSERT_TRUE(add_letters(repeated, "abc").has_value());
   EXPECT_EQ(world.letters(), "abc");
 }
 

@@ -402,8 +402,11 @@ Result<ExportLine> to_export_line(std::string_view line) {
   event::JsonWriter json(out.text);
   json.begin_object().member("lynxdb_export", kExportVersion);
   for (const std::string_view name : kExportColumns) {
-    if (name == event::kSourcetype) out.identity = base::xxh3(out.text);
-    json.member(name, event[name].as_string());  // Empty if missing: nulls give a column no type.
+    const std::string_view text = event[name].as_string();
+    json.member(name, text);  // Empty if missing: nulls give a column no type.
+    if (name == event::kIndex) out.identity[0] = base::xxh3(out.text);
+    if (name == event::kSource && !text.empty()) out.identity[1] = base::xxh3(text);
+    if (name == event::kHost && !text.empty()) out.identity[2] = base::xxh3(text);
   }
   json.member("fields", fields).member("exact", exact).end_object();
   out.text += '\n';

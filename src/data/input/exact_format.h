@@ -2,6 +2,7 @@
 // `--exact`. `lynxdb export` rewrites it to version 2, which has the same members in every line.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -35,7 +36,9 @@ Result<> write_exact_lines(const event::EventBatch& batch, std::string& out);
 struct ExportLine {
   std::string text{};  // In version 2, with its line feed.
   std::int64_t time_ns = 0;
-  std::uint64_t identity = 0;  // A hash of `_time`, `_id`, `_index`, `_source` and `host`.
+  // Three hashes: of `_time`, `_id` and `_index`; of `_source`; and of `host`. The last two are 0
+  // if the field is missing or empty.
+  std::array<std::uint64_t, 3> identity{};
 };
 // Takes any bytes as a line of any version. Errors: kParse.
 Result<ExportLine> to_export_line(std::string_view line);

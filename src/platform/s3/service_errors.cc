@@ -18,7 +18,8 @@ constexpr std::array<std::string_view, 4> kStaleCredentials = {
 // What a person can do about it.
 std::string suggestion_for(const ServiceError& error, int status) {
   const std::string_view code = error.code;
-  if (code == "NoSuchBucket") return "create the bucket, or correct storage.s3_bucket";
+  if (code == "NoSuchBucket")
+    return "create the bucket, or correct its name in the s3:// URL or in storage.s3_bucket";
   if (code == "SignatureDoesNotMatch") {
     return "the secret key does not match the access key, or a proxy changed the request";
   }
