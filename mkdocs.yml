@@ -130,10 +130,9 @@ nav:
       - Recovery by symptom: guide/symptoms.md
       - guide/recovery.md
       - guide/doctor.md
-      - guide/shortcuts.md
   - Guarantees and limits:
+      - guide/guarantees.md
       - guide/durability.md
-      - guide/testing.md
       - Limits: guide/limits.md
   - Reference:
       - Query language:
@@ -170,6 +169,9 @@ nav:
       - project/contributing.md
       - ARCHITECTURE.md
       - object-store-io.md
+      - shortcuts.md
+      - internal-buffers.md
+      - simulation.md
       - deployment-tests.md
       - Developing the web UI: project/web-development.md
       - Formats: formats/

@@ -1,4 +1,4 @@
-# Whole clusters in one thread, from one seed (docs/guide/testing.md). Sanitizer builds make
+# Whole clusters in one thread, from one seed (docs/simulation.md). Sanitizer builds make
 # these only on request: they are too slow there, and ThreadSanitizer would have nothing to see.
 if(LYNXDB_SANITIZE)
   set_directory_properties(PROPERTIES EXCLUDE_FROM_ALL TRUE)

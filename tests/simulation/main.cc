@@ -15,7 +15,7 @@ namespace lynxdb::simulation {
 namespace {
 
 constexpr std::string_view kUsage =
-    R"(Runs whole clusters under faults, deterministically (docs/guide/testing.md).
+    R"(Runs whole clusters under faults, deterministically (docs/simulation.md).
 
   cluster_simulation --seeds=N [--first-seed=M] [--failures=K]
       runs N seeds from M (default 1), stops after K failures (default 5), and prints counters

@@ -15,7 +15,7 @@
 
 namespace lynxdb::base {
 
-// In the order of kShortcutChoices. docs/guide/shortcuts.md describes each.
+// In the order of kShortcutChoices. docs/shortcuts.md describes each.
 enum class Shortcut : std::uint8_t {
   kFoldConditions,
   kFilterPushdown,
