@@ -116,7 +116,7 @@ class LeadLineWriter final : public output::Writer {
       lead.figures = cell("before") == "0" ? "first time" : cell("before") + " before";
     if (const std::string until = cell("until"); !until.empty() && lead.is_onset)
       lead.figures +=
-          ", until " +
+          (lead.details.empty() ? ", until " : ", at least until ") +
           time_as(until, time_as(until, day_format) == lead.day ? "%H:%M:%S" : "%Y-%m-%d %H:%M:%S");
     if (!cell("host").empty()) lead.details = "host=" + cell("host") + " " + lead.details;
     return lead;

@@ -58,13 +58,20 @@ Period without_quiet_end(const Timeline& timeline, const Symptom& symptom) {
   return period.to - last > patience ? Period{period.from, last + 1e-3} : period;
 }
 
-// `later_end` is for one that lasts to the end of the timeline.
+// The end of an onset that lasts to the end of its timeline.
+struct LaterEnd {
+  ValueView time{};     // Null: it lasts until the newest event.
+  bool is_cut = false;  // Later events were not read, so it lasted at least until `time`.
+};
+
 Result<> add_onset(const Timeline& timeline, const Symptom& symptom, ValueView number,
-                   ValueView later_end, RowSpool& out) {
+                   LaterEnd later_end, RowSpool& out) {
   constexpr std::array kNames = {"errors", "latency", "warnings", "volume", "silence"};
   const Period period = without_quiet_end(timeline, symptom);
   const RowSpan rows = timeline.within(symptom.rows, period);
   const double count = timeline.total(rows);
+  const LaterEnd end =
+      period.to < timeline.length ? LaterEnd{time_cell(timeline, period.to)} : later_end;
   const MainSource source =
       symptom.source.empty()
           ? main_source_of(timeline, rows, timeline.within(symptom.rows, {0, period.from}),
@@ -75,9 +82,9 @@ Result<> add_onset(const Timeline& timeline, const Symptom& symptom, ValueView n
                   text_cell(symptom.field), symptom.value,
                   number_cell(timeline.per_minute(symptom.rows, {0, period.from})),
                   number_cell(timeline.per_minute(symptom.rows, period)), text_cell("per minute"),
-                  ValueView::integer(std::llround(count)), ValueView(), ValueView(), ValueView(),
-                  period.to < timeline.length ? time_cell(timeline, period.to) : later_end,
-                  services_cell(source.of), number, ValueView()});
+                  ValueView::integer(std::llround(count)), ValueView(),
+                  text_cell(end.is_cut ? "still going on where the compared time ends" : ""),
+                  ValueView(), end.time, services_cell(source.of), number, ValueView()});
 }
 
 Result<> add_lead(const Timeline& timeline, const Lead& lead, ValueView onset, RowSpool& out) {
@@ -100,8 +107,8 @@ Result<> add_lead(const Timeline& timeline, const Lead& lead, ValueView onset, R
 
 // Current onsets come before all leads, so that the leads of one cannot hide another.
 Result<> add_rows(const Timeline& timeline, std::span<const Incident> onsets,
-                  const std::vector<Leads>& lists, std::uint64_t limit, ValueView first_end,
-                  ValueView later_end, RowSpool& out) {
+                  const std::vector<Leads>& lists, std::uint64_t limit, LaterEnd first_end,
+                  LaterEnd later_end, RowSpool& out) {
   const auto number = [&](std::size_t i) {
     return onsets.empty() ? ValueView() : ValueView::integer(static_cast<std::int64_t>(i + 1));
   };
@@ -273,10 +280,11 @@ Result<> add_findings(Timeline& timeline, const Overview& overview, std::int64_t
     execution.hints.add("no rows: spotlight finds no clear change since that time");
   std::erase_if(incidents, [](const Incident& each) { return each.symptoms.empty(); });
   // What lasts to the end of an earlier window is not known to go on.
-  const ValueView later_end =
-      overview.has_newest ? ValueView() : ValueView::timestamp(overview.window.to_ns);
+  const LaterEnd later_end = overview.has_newest
+                                 ? LaterEnd()
+                                 : LaterEnd{ValueView::timestamp(overview.window.to_ns), true};
   TRY(add_rows(timeline, incidents, lists, limit,
-               has_first ? end_after_window(overview) : later_end, later_end, out));
+               has_first ? LaterEnd{end_after_window(overview)} : later_end, later_end, out));
   return add_other_onsets(overview, has_first, incidents.size(), out);
 }
 

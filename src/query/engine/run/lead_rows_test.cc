@@ -486,6 +486,9 @@ class LongSpotlight : public Spotlight {
           else if (!value.is_null())
             text += " " + event::text(value);
         }
+        if (!read_cell(*batch, "until", row).is_null() &&
+            !read_cell(*batch, "details", row).is_null())
+          text += " or later";
         rows.push_back(text.substr(1));
       }
     }
@@ -538,7 +541,7 @@ TEST_F(LongSpotlight, WithoutAnOnsetInTheCountsTheNewestOrTheGivenTimeIsRead) {
               Contains("latency bank 142"));
   EXPECT_THAT(
       leads("eval ms = if(_t >= 48 AND _a < 600, 900, 20) + _b / 20", "1970-01-02T23:45:00Z"),
-      Contains(AnyOf("latency bank 48 49", "latency bank 48 50")));
+      Contains(AnyOf("latency bank 48 49 or later", "latency bank 48 50 or later")));
   EXPECT_LE(hours_compared(), 6);
 }
 

@@ -55,7 +55,7 @@ function OpenEnd({ onset }: { onset: Lead }) {
 export const Ending = ({ onset }: { onset: Lead }) =>
   onset.until > 0 ? (
     <>
-      , until {clock(onset.until)}
+      , {onset.details && "at least "}until {clock(onset.until)}
       {onset.isCut && ", where the selection ends"}
     </>
   ) : (
