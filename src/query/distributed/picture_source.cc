@@ -35,6 +35,7 @@ class GroupsSource final : public query::Source, public query::RemoteGroups {
   }
   Progress progress() const override { return own_->progress(); }
   query::RemoteGroups* remote_groups() override { return this; }
+  void count_steps_with(CountSteps add) override { task_->count_steps = std::move(add); }
 
   Result<query::AggregationParts> collect(std::shared_ptr<const query::AggregationSpec> spec,
                                           const Aggregate& aggregate) override {

@@ -318,6 +318,34 @@ const std::vector<std::string> kTexts = {
     "| eventstats avg(n) AS a by host | where n > a | stats count by level",
 };
 
+TEST(PictureSource, AProfileCountsTheRowsOfAllNodes) {
+  FakeNodes nodes;
+  const std::size_t all = over_nodes("| table _time", nodes).value().size();
+  const std::string filter = "| eval odd = n % 2 | where odd < 1 ";
+  const std::size_t kept = over_nodes(filter + "| table _time", nodes).value().size();
+  const auto picture = picture_of(nodes, false);
+  query::QueryOptions options;
+  options.newest_first = true;
+  options.describes_shards = true;
+  const auto running =
+      query::start(
+          std::make_shared<const spl2::Query>(
+              std::get<spl2::Query>(spl2::parse(filter + "| stats count by level"))),
+          options,
+          [&](const auto& names, const query::ScanRequest& request, query::Execution& execution) {
+            return open_picture(picture, names, request, execution);
+          })
+          .value();
+  while (running->next().value()) {
+  }
+  const std::vector<query::StepProfile> steps = running->profile();
+  ASSERT_EQ(steps.size(), 4U);
+  EXPECT_EQ(steps[0].rows_out, all);
+  EXPECT_EQ(steps[2].rows_in, all);
+  EXPECT_EQ(steps[2].rows_out, kept);
+  EXPECT_EQ(steps[3].rows_in, kept);
+}
+
 TEST(PictureSource, FragmentsStartInTheLaneOfTheirQuery) {
   for (const bool is_heavy : {false, true}) {
     query::CpuShare cpu;

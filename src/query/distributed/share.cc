@@ -280,6 +280,7 @@ void ShareAnswer::report(const ShareReport& report) {
     counters.row_groups_skipped[i] += report.row_groups_skipped[i];
   }
   for (const std::string& hint : report.hints) task_.execution.hints.add(hint);
+  if (task_.count_steps) task_.count_steps(report.steps);
 }
 
 // --- Lost nodes ----------------------------------------------------------------------------------

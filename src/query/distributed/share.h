@@ -15,6 +15,7 @@
 #include "query/distributed/share_codec.h"
 #include "query/execution/execution.h"
 #include "query/execution/scan_request.h"
+#include "query/groups/remote_groups.h"
 
 namespace lynxdb::distributed {
 
@@ -24,6 +25,7 @@ struct ScanTask {
   query::ScanRequest request;
   std::vector<std::string> indexes;
   query::Execution& execution;
+  query::RemoteGroups::CountSteps count_steps{};
 };
 
 struct Share {

@@ -237,6 +237,11 @@ std::string encode(const ShareReport& report) {
        {report.fetch_requests, report.fetch_bytes, report.fetch_cache_hits, report.fetch_wait_us,
         report.segments_cached, report.segments_summarized, report.row_groups_skipped_by_keys})
     base::put_varint(count, out);
+  if (!report.steps.empty()) base::put_varint(report.steps.size(), out);
+  for (const query::StepRows& step : report.steps) {
+    base::put_varint(step.in, out);
+    base::put_varint(step.out, out);
+  }
   return out;
 }
 
@@ -257,6 +262,9 @@ Result<ShareReport> decode_share_report(std::string_view bytes) {
     report.segments_summarized = in.varint();
     report.row_groups_skipped_by_keys = in.varint();
   }
+  if (in.remaining() > 0)
+    for (std::size_t left = metadata::read_count(in); left > 0 && !in.failed(); --left)
+      report.steps.push_back({in.varint(), in.varint()});
   if (in.failed() || in.remaining() > 0) return malformed("the end of an answer");
   return report;
 }

@@ -12,6 +12,7 @@
 #include "platform/base/result.h"
 #include "query/execution/cache_use.h"
 #include "query/execution/scan_request.h"
+#include "query/groups/remote_groups.h"
 #include "storage/store/read_view.h"
 
 namespace lynxdb::distributed {
@@ -46,6 +47,7 @@ struct ShareReport {
   std::uint64_t segments_cached = 0;
   std::uint64_t segments_summarized = 0;
   std::uint64_t row_groups_skipped_by_keys = 0;
+  std::vector<query::StepRows> steps;  // Of a share that makes groups, from feature level 11 on.
 };
 
 enum class FrameKind : std::uint8_t { kRows = 1, kGroups = 2, kEnd = 3 };

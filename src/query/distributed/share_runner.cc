@@ -177,6 +177,7 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
       std::chrono::duration_cast<milliseconds>(running.deadline - std::chrono::steady_clock::now()),
       milliseconds(0));
   bool wanted = true;
+  std::vector<query::StepRows> steps;
   std::vector<std::string> hints = TRY(query::run_shard(
       share.scan, options,
       [&](const std::vector<spl2::SourceName>& /*names*/, const query::ScanRequest& request,
@@ -196,10 +197,12 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
       [&](const std::string& groups) {
         wanted = out.send(encode_frame(FrameKind::kGroups, groups));
         return wanted;
-      }));
+      },
+      share.scan.level >= base::FeatureLevel::kLevel11 ? &steps : nullptr));
   if (!wanted) return Error{ErrorCode::kCancelled, "nobody wants the groups"};
   ShareReport report = report_of(running.counters);
   report.hints = std::move(hints);
+  report.steps = std::move(steps);
   (void)out.send(encode_frame(FrameKind::kEnd, encode(report)));
   return {};
 }

@@ -65,11 +65,16 @@ Result<std::vector<std::string>> encode_shard(const PipelineBuilder& builder,
 
 Result<std::vector<std::string>> run_shard(const ScanRequest& scan, const QueryOptions& options,
                                            OpenSource open,
-                                           const std::function<bool(std::string)>& take) {
+                                           const std::function<bool(std::string)>& take,
+                                           std::vector<StepRows>* steps) {
   auto query =
       std::make_shared<const spl2::Query>(TRY(read_shard_text(scan.shard_text, scan.level)));
   ShardRun run(options, std::move(query), std::move(open));
-  return encode_shard(run.builder, TRY(run.builder.open_main_shard()), run.execution, take);
+  auto hints = encode_shard(run.builder, TRY(run.builder.open_main_shard()), run.execution, take);
+  if (steps != nullptr)
+    for (const StepProfile& step : run.builder.profile())
+      steps->push_back({step.rows_in, step.rows_out});
+  return hints;
 }
 
 Result<std::vector<std::string>> run_subshard(const std::string& text, base::FeatureLevel level,

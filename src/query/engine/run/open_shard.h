@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "query/engine/run/profile.h"
 #include "query/engine/stages/stage.h"
 #include "query/execution/operator.h"
 #include "query/groups/remote_groups.h"
@@ -15,6 +16,7 @@ struct OpenShard {
   RemoteGroups* remote = nullptr;  // Of the source.
   std::vector<TransformPtr> transforms;
   StagePtr stage;
+  std::vector<StepCountersPtr> steps;  // With `remote`: of the scan and the commands behind it.
 };
 
 }  // namespace lynxdb::query

@@ -253,13 +253,15 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
   shard.source = TRY(open_source(plan));
   // With CTEs among the sources nothing was told to them (describe_shard).
   shard.remote = std::exchange(remote_groups_, nullptr);
+  if (shard.remote != nullptr) shard.steps.push_back(profile_.last_step());
   for (std::size_t i = 0; i < plan.transforms; ++i) {
     const spl2::Command& command = plan.commands[i].command;
     TransformPtr transform = hints_.watch_quotes(
         command, TRY(compile_transform(command, context(command, plan.shapes[i]))));
     if (i < plan.whole_filters)
       transform = unless_filtered(std::move(transform), i + 1 == plan.whole_filters);
-    shard.transforms.push_back(profiled(std::move(transform), step(command, "shard")));
+    shard.transforms.push_back(
+        profiled(std::move(transform), shard.steps.emplace_back(step(command, "shard"))));
     hints_.watch_extracted(plan, i, shard.transforms);
   }
   if (TransformPtr drop = searches_other_scans_ ? nullptr : drop_attached_values(plan))
@@ -275,8 +277,10 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
 Result<OpenShard> PipelineBuilder::open_main_shard() {
   QueryOptions options = options_;
   options.describes_shards = false;
-  return open_shard(
-      TRY(make_plan(*query_->main, options, {.level = query_->level, .is_fragment = true})));
+  OpenShard shard = TRY(open_shard(
+      TRY(make_plan(*query_->main, options, {.level = query_->level, .is_fragment = true}))));
+  shard.transforms.push_back(std::make_shared<InputCounter>(profile_.add_step("groups", "shard")));
+  return shard;
 }
 
 Result<const spl2::Pipeline*> PipelineBuilder::with_view_states(const spl2::Pipeline& pipeline,
@@ -426,6 +430,9 @@ OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, Open
   const StepCountersPtr counters =
       step(command, place == plan.transforms ? "shard + coordinator" : "coordinator");
   shard.transforms.push_back(std::make_shared<InputCounter>(counters));
+  shard.steps.push_back(counters);
+  if (shard.remote != nullptr)
+    shard.remote->count_steps_with(std::bind_front(add_step_rows, shard.steps));
   OperatorPtr rows = make_parallel_aggregation(std::move(shard.source), std::move(shard.transforms),
                                                std::move(shard.stage), execution_, shard.remote);
   if (watch != nullptr)

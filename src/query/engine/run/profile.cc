@@ -104,6 +104,16 @@ SourcePtr profiled(SourcePtr source, StepCountersPtr counters) {
   return std::make_shared<ProfiledSource>(std::move(source), std::move(counters));
 }
 
+void add_step_rows(const std::vector<StepCountersPtr>& steps, std::span<const StepRows> rows) {
+  if (rows.empty()) return;
+  steps.front()->rows_out += rows.front().out;
+  steps.back()->rows_in += rows.back().in;
+  for (std::size_t i = 1; rows.size() == steps.size() && i + 1 < rows.size(); ++i) {
+    steps[i]->rows_in += rows[i].in;
+    steps[i]->rows_out += rows[i].out;
+  }
+}
+
 StepCountersPtr QueryProfile::add_step(std::string text, std::string where) {
   auto counters = std::make_shared<StepCounters>();
   counters->text = std::move(text);

@@ -9,8 +9,10 @@
 #include <string>
 #include <vector>
 
+#include <span>
 #include "platform/base/mutex.h"
 #include "query/execution/operator.h"
+#include "query/groups/remote_groups.h"
 
 namespace lynxdb::query {
 
@@ -39,6 +41,10 @@ TransformPtr profiled(TransformPtr transform, StepCountersPtr counters);
 OperatorPtr profiled(OperatorPtr op, StepCountersPtr counters);
 SourcePtr profiled(SourcePtr source, StepCountersPtr counters);
 
+// Adds the rows of another node. If it has planned other commands between the scan and the
+// aggregation, only those two count.
+void add_step_rows(const std::vector<StepCountersPtr>& steps, std::span<const StepRows> rows);
+
 // The steps and sources that a query has opened. Its steps belong to the query's thread; what
 // concerns sources is thread-safe.
 class QueryProfile {
@@ -47,6 +53,7 @@ class QueryProfile {
   explicit QueryProfile(bool reads_store) : reads_store_(reads_store) {}
 
   StepCountersPtr add_step(std::string text, std::string where);
+  const StepCountersPtr& last_step() const { return steps_.back(); }
   std::vector<StepProfile> steps() const;
 
   void add_source(SourcePtr source) EXCLUDES(mutex_);
