@@ -40,13 +40,17 @@ constexpr std::array<std::string_view, 21> kReceiverSettings = {
 constexpr std::string_view kHeadersSetting = "headers.";
 constexpr std::string_view kExternalLabelsSetting = "external_labels.";
 
+bool is_plain_name(const std::string& name) {
+  return !name.empty() && std::ranges::all_of(name, [](char c) {
+    return base::is_alphanumeric(c) || c == '-' || c == '_';
+  });
+}
+
 bool is_free_header(const std::string& name) {
   constexpr auto kTaken = std::to_array<std::string_view>(
       {"authorization", "content-encoding", "content-length", "content-type", "expect",
        "idempotency-key", "transfer-encoding"});
-  return !name.empty() && std::ranges::count(kTaken, name) == 0 &&
-         std::ranges::all_of(
-             name, [](char c) { return base::is_alphanumeric(c) || c == '-' || c == '_'; });
+  return is_plain_name(name) && !std::ranges::contains(kTaken, name);
 }
 
 bool is_prometheus_label(const std::string& name) {
@@ -132,9 +136,8 @@ class ReceiverReader {
       receiver_.type = static_cast<ReceiverType>(found - kReceiverTypes.begin());
       return {};
     }
-    std::string remedy = "expected one of:";
-    for (const std::string_view known : kReceiverTypes) remedy += " " + std::string(known);
-    return invalid("type", type.empty() ? "is missing" : "is not a type of receiver", remedy);
+    return invalid("type", type.empty() ? "is missing" : "is not a type of receiver",
+                   fmt::format("expected one of: {}", fmt::join(kReceiverTypes, " ")));
   }
 
   std::string_view default_url() const {
@@ -246,12 +249,8 @@ class ReceiverReader {
   // An empty list must not open the receiver to everyone.
   Result<> read_teams() {
     receiver_.teams = split_list(take("teams"));
-    const auto is_team = [](const std::string& name) {
-      return std::ranges::all_of(
-          name, [](char c) { return base::is_alphanumeric(c) || c == '_' || c == '-'; });
-    };
     if (find("teams") == nullptr ||
-        (!receiver_.teams.empty() && std::ranges::all_of(receiver_.teams, is_team)))
+        (!receiver_.teams.empty() && std::ranges::all_of(receiver_.teams, is_plain_name)))
       return {};
     return invalid("teams", "must list the names of teams",
                    "write teams: [payments], or remove it to let every rule notify the receiver");
@@ -303,8 +302,7 @@ bool is_in_receiver_map(std::string_view setting) {
 }
 
 Result<> check_receiver_name(const std::string& name) {
-  const auto is_allowed = [](char c) { return base::is_alphanumeric(c) || c == '_' || c == '-'; };
-  if (name.empty() || name.size() > kReceiverNameMax || !std::ranges::all_of(name, is_allowed))
+  if (name.size() > kReceiverNameMax || !is_plain_name(name))
     return Error{ErrorCode::kInvalidArgument, "invalid receiver name '" + name + "'",
                  "use up to 64 letters, digits, - and _"};
   return {};
@@ -315,11 +313,8 @@ Result<> check_receiver_setting(std::string_view key, std::string_view setting) 
   if (setting == "headers" || setting == "external_labels")
     return Error{ErrorCode::kInvalidArgument, std::string(key) + " must be a map",
                  "write it as {NAME: VALUE}"};
-  if (is_in_receiver_map(setting) ||
-      std::ranges::find(kReceiverSettings, setting) != kReceiverSettings.end())
-    return {};
-  const auto nearest = base::suggest(
-      setting, std::vector<std::string_view>(kReceiverSettings.begin(), kReceiverSettings.end()));
+  if (is_in_receiver_map(setting) || std::ranges::contains(kReceiverSettings, setting)) return {};
+  const auto nearest = base::suggest(setting, kReceiverSettings);
   return Error{ErrorCode::kInvalidArgument, "unknown key '" + std::string(key) + "'",
                nearest ? "did you mean " + *nearest + "?" : ""};
 }

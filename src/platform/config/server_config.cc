@@ -23,8 +23,8 @@ void read_index_retention(const Settings& settings, retention::Rules& rules) {
 
 void normalise_paths(ServerConfig& config) {
   // As a shell would have done on the command line.
-  const char* home = std::getenv("HOME");
-  if (config.data_dir.starts_with("~/") && home != nullptr) config.data_dir.replace(0, 1, home);
+  const std::string home = environment("HOME");
+  if (config.data_dir.starts_with("~/") && !home.empty()) config.data_dir.replace(0, 1, home);
   std::string& prefix = config.http.path_prefix;
   while (prefix.ends_with('/')) prefix.pop_back();
   if (!prefix.empty() && !prefix.starts_with('/')) prefix.insert(0, "/");
@@ -63,10 +63,6 @@ void resolve_defaults(const Settings& settings, const Machine& machine, ServerCo
 }  // namespace
 
 Machine this_machine() {
-  const auto environment = [](const char* name) -> std::string {
-    const char* value = std::getenv(name);
-    return value == nullptr ? "" : value;
-  };
   Machine machine;
   machine.cores = base::usable_cores();
   machine.memory_bytes = base::usable_memory_bytes();
@@ -91,7 +87,7 @@ Result<ServerConfig> make_server_config(const Settings& settings, const Machine&
       return Error{ErrorCode::kInvalidArgument,
                    std::string(key.name) + ": URLs are not supported here",
                    "use a local path; to keep events in a bucket, set storage.s3_bucket"};
-    key.store(key, value, config);
+    key.store.assign(key, value, config);
   }
   read_index_retention(settings, config.retention);
   config.retention_is_set = settings.find("retention") != nullptr;

@@ -80,7 +80,7 @@ TEST(SettingMembers, TakeValuesOfEveryType) {
   const auto store = [&c](std::string_view name, const std::string& text) {
     const SettingKey& key = *find_setting_key(name);
     EXPECT_TRUE(check_setting(key, text).has_value()) << name;
-    key.store(key, text, c);
+    key.store.assign(key, text, c);
   };
   store("cluster.etcd.tls.ca_file", "ca.pem");
   EXPECT_EQ(c.cluster.etcd_tls.ca_file, "ca.pem");

@@ -1,8 +1,11 @@
 #include "platform/config/setting_keys.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cctype>
 #include <chrono>
+#include <functional>
 #include <vector>
 
 #include "platform/base/numbers.h"
@@ -55,19 +58,13 @@ bool is_within(const SettingKey& key, std::uint64_t value) {
   return key.min <= value && value <= key.max;
 }
 
-bool is_list(const SettingKey& key, std::string_view value) {
-  if (key.choices.empty()) return true;
-  const std::vector<std::string> words = split_list(value);
-  return std::ranges::all_of(words,
-                             [&](const std::string& word) { return is_choice(key.choices, word); });
-}
-
 bool fits(const SettingKey& key, std::string_view value) {
   switch (key.type) {
     case kString:
       return true;
     case kList:
-      return is_list(key, value);
+      return key.choices.empty() ||
+             std::ranges::all_of(split_list(value), std::bind_front(is_choice, key.choices));
     case kBool:
       return parse_bool(value).has_value();
     case kInteger: {
@@ -173,8 +170,7 @@ std::string shown_value(std::string_view key, const std::string& value) {
 
 std::string environment_name(std::string_view key) {
   std::string name = "LYNXDB_";
-  for (const char c : key)
-    name += c == '.' ? '_' : static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  for (const char c : key) name += c == '.' ? '_' : base::to_upper(c);
   return name;
 }
 
@@ -202,15 +198,11 @@ std::string value_of_flag(std::string_view flag, std::string_view value) {
 
 Result<> check_setting(const SettingKey& key, std::string_view value) {
   if (fits(key, value)) return {};
+  const std::string invalid = fmt::format("'{}' is not a valid value for {}", value, key.name);
   if (key.type == kAddress && base::to_number<std::uint64_t>(value))
-    return Error{ErrorCode::kInvalidArgument,
-                 "'" + std::string(value) + "' is not a valid value for " + std::string(key.name) +
-                     ": an address needs a host or a colon",
-                 "write localhost:" + std::string(value) + ", or :" + std::string(value) +
-                     " for all interfaces"};
-  return Error{ErrorCode::kInvalidArgument,
-               "'" + std::string(value) + "' is not a valid value for " + std::string(key.name),
-               "expected " + expected(key)};
+    return Error{ErrorCode::kInvalidArgument, invalid + ": an address needs a host or a colon",
+                 fmt::format("write localhost:{0}, or :{0} for all interfaces", value)};
+  return Error{ErrorCode::kInvalidArgument, invalid, "expected " + expected(key)};
 }
 
 std::optional<bool> parse_bool(std::string_view text) {

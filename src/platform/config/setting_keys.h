@@ -28,12 +28,19 @@ enum class KeyType : std::uint8_t {
 };
 
 struct ServerConfig;
+struct SettingKey;
+
+// Where ServerConfig holds a setting (setting_members.h).
+struct SettingMember {
+  // Takes a value that passed check_setting().
+  void (*assign)(const SettingKey& key, const std::string& text, ServerConfig& config) = nullptr;
+  KeyType type = KeyType::kString;  // What the member's own type implies.
+};
 
 struct SettingKey {
   std::string_view name;
-  // Puts a value that passed check_setting() into the key's member of `config`.
-  void (*store)(const SettingKey& key, const std::string& text, ServerConfig& config) = nullptr;
-  KeyType type = KeyType::kString;
+  SettingMember store{};
+  KeyType type = store.type;
   // The value when nobody sets the key, as it would be written. A few defaults depend on the
   // machine or on other keys; `about` says how (server_config.cc computes them).
   std::string_view otherwise{};

@@ -1,8 +1,7 @@
-// Parses the text of a setting into a member of ServerConfig, with one overload for each type of
-// member. The text must have passed check_setting(). If the key's type does not suit the member, a
-// check fails as soon as any configuration is made, because defaults are stored too.
+// The type of a member of ServerConfig decides how its setting is parsed.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -11,40 +10,58 @@
 #include <type_traits>
 #include <vector>
 
+#include "platform/base/check.h"
 #include "platform/base/ip_address.h"
+#include "platform/base/units.h"
 #include "platform/config/setting_keys.h"
 #include "platform/config/values.h"
+#include "platform/retention/period.h"
 
 namespace lynxdb::config {
 
-// Any key can be kept as text.
-void store_setting(const SettingKey& key, const std::string& text, std::string& member);
-void store_setting(const SettingKey& key, const std::string& text, bool& member);
-// An integer, or a size in bytes.
-void store_setting(const SettingKey& key, const std::string& text, std::uint64_t& member);
-// A duration.
-void store_setting(const SettingKey& key, const std::string& text,
-                   std::chrono::nanoseconds& member);
-// A period, which may have months and years.
-void store_setting(const SettingKey& key, const std::string& text, std::chrono::seconds& member);
-void store_setting(const SettingKey& key, const std::string& text, Address& member);
-// Empty text means none.
-void store_setting(const SettingKey& key, const std::string& text, std::optional<Address>& member);
-void store_setting(const SettingKey& key, const std::string& text,
-                   std::vector<std::string>& member);
-// These two skip invalid items, which check_consistent() then reports.
-void store_setting(const SettingKey& key, const std::string& text, std::vector<Address>& member);
-void store_setting(const SettingKey& key, const std::string& text,
-                   std::vector<base::IpNetwork>& member);
+// The type of a key that names none. Any key can be kept as text, and an integer can hold a size.
+template <typename T>
+constexpr KeyType key_type_of() {
+  if (std::is_same_v<T, std::string>) return KeyType::kString;
+  if (std::is_same_v<T, bool>) return KeyType::kBool;
+  if (std::is_same_v<T, std::uint64_t>) return KeyType::kInteger;
+  if (std::is_same_v<T, std::chrono::nanoseconds>) return KeyType::kDuration;
+  if (std::is_same_v<T, std::chrono::seconds>) return KeyType::kPeriod;
+  if (std::is_convertible_v<T, std::optional<Address>>) return KeyType::kAddress;
+  return std::is_enum_v<T> ? KeyType::kChoice : KeyType::kList;
+}
 
-// The position of `text` among the key's choices.
-std::size_t choice_index(const SettingKey& key, const std::string& text);
-
-// The enumerators must be in the order of the key's choices.
-template <typename Enum>
-  requires std::is_enum_v<Enum>
-void store_setting(const SettingKey& key, const std::string& text, Enum& member) {
-  member = static_cast<Enum>(choice_index(key, text));
+// `text` must have passed check_setting(). Enumerators must be in the order of the key's choices.
+// Invalid items of a list are skipped, and check_consistent() then reports them.
+template <typename T>
+void store_setting(const SettingKey& key, const std::string& text, T& member) {
+  constexpr KeyType kType = key_type_of<T>();
+  if constexpr (kType == KeyType::kString) {
+    member = text;
+  } else if constexpr (kType == KeyType::kBool) {
+    member = parse_bool(text).value_or(false);
+  } else if constexpr (kType == KeyType::kInteger) {
+    member = base::parse_size_bytes(text).value();  // An integer is a size without a unit.
+  } else if constexpr (kType == KeyType::kDuration) {
+    member = base::parse_duration_setting(text).value();
+  } else if constexpr (kType == KeyType::kPeriod) {
+    member = retention::parse_period(text).value();
+  } else if constexpr (kType == KeyType::kAddress) {
+    if (!text.empty()) member = parse_address(text, default_port(key)).value();
+  } else if constexpr (kType == KeyType::kChoice) {
+    const std::string choices = "|" + std::string(key.choices) + "|";
+    const std::size_t at = choices.find("|" + text + "|");
+    LYNXDB_CHECK(at != std::string::npos);
+    member = static_cast<T>(std::ranges::count(choices.substr(0, at), '|'));
+  } else if constexpr (std::is_same_v<T, std::vector<Address>>) {
+    for (const std::string& item : split_list(text))
+      if (const auto address = parse_address(item, default_port(key))) member.push_back(*address);
+  } else if constexpr (std::is_same_v<T, std::vector<base::IpNetwork>>) {
+    for (const std::string& item : split_list(text))
+      if (const auto network = base::parse_ip_network(item)) member.push_back(*network);
+  } else {
+    member = split_list(text);
+  }
 }
 
 }  // namespace lynxdb::config

@@ -16,6 +16,7 @@
 #include "platform/base/units.h"
 #include "platform/config/receiver_settings.h"
 #include "platform/config/setting_keys.h"
+#include "platform/config/values.h"
 #include "platform/config/yaml_settings.h"
 #include "platform/retention/period.h"
 #include "platform/retention/rules.h"
@@ -50,11 +51,6 @@ bool is_file(const std::string& path) {
   struct stat status{};
   if (::stat(path.c_str(), &status) == 0) return S_ISREG(status.st_mode);
   return errno != ENOENT && errno != ENOTDIR && errno != EACCES;
-}
-
-std::string environment(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? "" : value;
 }
 
 std::vector<std::string> usual_config_paths(const std::string& directory) {
@@ -240,10 +236,9 @@ Result<> Settings::add_client_file(const std::string& path) {
   return read_yaml_settings(path, [&](const YamlSetting& setting) -> Result<> {
     if (setting.is_null) return {};
     const std::string where = path + ":" + std::to_string(setting.line);
-    std::string_view name;
-    for (const ClientKey& key : kClientKeys)
-      if (key.name == setting.key) name = key.setting;
-    if (name.empty()) return unknown_key(where, setting.key, known);
+    const auto* const client_key = std::ranges::find(kClientKeys, setting.key, &ClientKey::name);
+    if (client_key == kClientKeys.end()) return unknown_key(where, setting.key, known);
+    const std::string_view name = client_key->setting;
     if (const auto [before, is_new] = lines.try_emplace(name, setting.line); !is_new)
       return Error{ErrorCode::kInvalidArgument, where + ": the key '" + setting.key +
                                                     "' was already set on line " +

@@ -1,5 +1,7 @@
 #include "platform/config/values.h"
 
+#include <cstdlib>
+
 #include "platform/base/numbers.h"
 #include "platform/base/text.h"
 
@@ -28,6 +30,11 @@ std::vector<std::string> split_list(std::string_view text) {
   return words;
 }
 
+std::string environment(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
 std::optional<Address> parse_address(std::string_view text,
                                      std::optional<std::uint16_t> default_port) {
   std::string_view host = text;
@@ -36,15 +43,12 @@ std::optional<Address> parse_address(std::string_view text,
     const std::size_t bracket = text.find(']');
     if (bracket == std::string_view::npos) return std::nullopt;
     host = text.substr(1, bracket - 1);
-    const std::string_view rest = text.substr(bracket + 1);
-    if (!rest.empty() && rest.front() != ':') return std::nullopt;
-    if (!rest.empty()) port = rest.substr(1);
-    if (!rest.empty() && port.empty()) return std::nullopt;
-  } else if (const std::size_t colon = text.rfind(':'); colon != std::string_view::npos) {
-    host = text.substr(0, colon);
-    port = text.substr(colon + 1);
-    if (port.empty() || host.find(':') != std::string_view::npos) return std::nullopt;
+    port = text.substr(bracket + 1);
+  } else {
+    host = text.substr(0, text.find(':'));
+    port = text.substr(host.size());
   }
+  if (!port.empty() && (!base::take_prefix(port, ":") || port.empty())) return std::nullopt;
   if (!is_host(host) || text.empty() || is_number(text)) return std::nullopt;
   const std::optional<std::uint16_t> number =
       port.empty() ? default_port : base::to_number<std::uint16_t>(port);

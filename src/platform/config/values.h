@@ -12,6 +12,9 @@ namespace lynxdb::config {
 // Words between commas, without the spaces around; empty ones are left out.
 std::vector<std::string> split_list(std::string_view text);
 
+// The value of an environment variable; empty if it is not set.
+std::string environment(const char* name);
+
 struct Address {
   std::string host;  // Empty: all local addresses.
   std::uint16_t port = 0;

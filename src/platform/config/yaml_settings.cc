@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::config {
@@ -19,8 +20,10 @@ namespace {
 
 constexpr int kNestingMax = 16;
 
-Error wrong(const std::string& path, std::size_t line, const std::string& what) {
-  return Error{ErrorCode::kInvalidArgument, path + ":" + std::to_string(line) + ": " + what};
+Error wrong(const std::string& path, std::size_t line, const std::string& what,
+            std::string remedy = "") {
+  return Error{ErrorCode::kInvalidArgument, path + ":" + std::to_string(line) + ": " + what,
+               std::move(remedy)};
 }
 
 std::size_t line_of(const YAML::Node& node) {
@@ -89,11 +92,9 @@ Result<std::string> read_file(const std::string& path) {
 }
 
 Result<> check_utf8(const std::string& path, std::string_view text) {
-  for (std::size_t line = 1; !text.empty(); ++line) {
-    const std::size_t end = std::min(text.find('\n'), text.size() - 1) + 1;
-    if (!base::is_utf8(text.substr(0, end))) return wrong(path, line, "the file is not UTF-8");
-    text.remove_prefix(end);
-  }
+  for (std::size_t line = 1; !text.empty(); ++line)
+    if (!base::is_utf8(base::take_until(text, '\n')))
+      return wrong(path, line, "the file is not UTF-8");
   return {};
 }
 
@@ -120,19 +121,15 @@ Result<std::vector<YamlSetting>> parse_settings(const std::string& path, const s
     if (root.IsNull()) return settings;
     if (!root.IsMap()) return wrong(path, 1, "expected `key: value` lines");
     TRY(Flattener(path, settings).add_map(root, "", 0));
-    if (has_unclosed_quote(text)) {
-      Error error = wrong(path, settings.empty() ? 1 : settings.back().line,
-                          "invalid YAML: a quote is never closed");
-      error.suggestion = "add the closing quote";
-      return error;
-    }
+    if (has_unclosed_quote(text))
+      return wrong(path, settings.empty() ? 1 : settings.back().line,
+                   "invalid YAML: a quote is never closed", "add the closing quote");
   } catch (const YAML::Exception& e) {
-    Error error = wrong(path, static_cast<std::size_t>(std::max(e.mark.line, 0)) + 1,
-                        "invalid YAML: " + e.msg + " (column " +
-                            std::to_string(std::max(e.mark.column, 0) + 1) + ")");
-    error.suggestion =
-        "indent with spaces, not tabs, and quote values that begin with | * ! { or contain \": \"";
-    return error;
+    return wrong(
+        path, static_cast<std::size_t>(std::max(e.mark.line, 0)) + 1,
+        "invalid YAML: " + e.msg + " (column " + std::to_string(std::max(e.mark.column, 0) + 1) +
+            ")",
+        "indent with spaces, not tabs, and quote values that begin with | * ! { or contain \": \"");
   }
   return settings;
 }
