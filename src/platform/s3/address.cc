@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "platform/base/percent_encoding.h"
+#include "platform/base/text.h"
 #include "platform/io/object_store.h"
 #include "platform/s3/aws_domain.h"
 
@@ -12,23 +14,17 @@ namespace {
 
 // S3's rules, and old buckets' upper case and underscores.
 bool is_bucket(std::string_view name) {
-  if (name.size() < 3 || name.size() > 255 || name.front() == '.' || name.back() == '.') {
-    return false;
-  }
-  if (name.find("..") != std::string_view::npos) return false;
-  return std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '.' || c == '_';
-  });
+  return name.size() >= 3 && name.size() <= 255 && name.front() != '.' && name.back() != '.' &&
+         !name.contains("..") && std::ranges::all_of(name, [](char c) {
+           return base::is_unreserved_in_url(c) && c != '~';
+         });
 }
 
 // It becomes part of a host name and of a header.
 bool is_region(std::string_view region) {
-  return !region.empty() && region.size() <= 64 &&
-         std::all_of(region.begin(), region.end(), [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                  c == '-' || c == '_';
-         });
+  return !region.empty() && region.size() <= 64 && std::ranges::all_of(region, [](char c) {
+    return base::is_alphanumeric(c) || c == '-' || c == '_';
+  });
 }
 
 Error invalid(std::string message, std::string suggestion) {
@@ -36,8 +32,7 @@ Error invalid(std::string message, std::string suggestion) {
 }
 
 Result<std::string> checked_prefix(std::string_view prefix) {
-  while (prefix.starts_with('/')) prefix.remove_prefix(1);
-  while (prefix.ends_with('/')) prefix.remove_suffix(1);
+  prefix = base::trim(prefix, "/");
   if (prefix.empty()) return std::string();
   constexpr std::size_t kBytesMax = 100;  // With our keys it stays below S3's 1,024.
   if (prefix.size() > kBytesMax || !io::check_object_key(prefix)) {
@@ -51,9 +46,8 @@ Result<std::string> checked_prefix(std::string_view prefix) {
 // Whether the bucket can be a part of the host name that DNS and certificates accept.
 bool fits_host(std::string_view bucket, const Url& endpoint) {
   const bool is_label =
-      bucket.size() <= 63 && bucket.find('_') == std::string_view::npos &&
-      std::none_of(bucket.begin(), bucket.end(), [](char c) { return c >= 'A' && c <= 'Z'; });
-  const bool has_dot = bucket.find('.') != std::string_view::npos;
+      bucket.size() <= 63 && !bucket.contains('_') && bucket == base::lower_case(bucket);
+  const bool has_dot = bucket.contains('.');
   return is_label && !(endpoint.tls && has_dot) && !is_ip_address(endpoint.host) &&
          endpoint.host != "localhost";
 }

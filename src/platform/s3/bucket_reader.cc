@@ -23,10 +23,9 @@ Result<std::string> common_endpoint(const Environment& environment) {
 }
 
 // `endpoint` serves every service, STS included, unless it is empty.
-std::vector<std::unique_ptr<CredentialSource>> reader_sources(const Environment& environment,
-                                                              const std::string& endpoint,
-                                                              const std::string& region,
-                                                              HttpClient& http) {
+std::vector<CredentialSource> reader_sources(const Environment& environment,
+                                             const std::string& endpoint, const std::string& region,
+                                             CurlClient& http) {
   const auto with_sts = [environment, endpoint](const std::string& name) {
     std::optional<std::string> value = environment(name);
     if (!value && name == "AWS_ENDPOINT_URL_STS" && !endpoint.empty()) value = endpoint;
@@ -35,10 +34,7 @@ std::vector<std::unique_ptr<CredentialSource>> reader_sources(const Environment&
   const SourceContext context{with_sts, &io::posix(), &http, region};
   const auto role = environment("LYNXDB_S3_ROLE_ARN");
   if (!role) return default_sources(context);
-  std::vector<std::unique_ptr<CredentialSource>> sources;
-  sources.push_back(
-      role_source(context, {*role, environment("LYNXDB_S3_EXTERNAL_ID").value_or("")}));
-  return sources;
+  return {role_source(context, {*role, environment("LYNXDB_S3_EXTERNAL_ID").value_or("")})};
 }
 
 // S3Client's remedies name the server's settings, which do not apply here.

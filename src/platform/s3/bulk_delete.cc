@@ -14,26 +14,22 @@ constexpr std::size_t kKeysMax = 1'000;  // S3 takes no more at once.
 
 Result<std::vector<KeyError>> send(S3Client& client, std::span<const std::string> bucket_keys) {
   const std::string body = delete_request(bucket_keys);
-  S3Request request;
-  request.method = "POST";
-  request.query = {{"delete", ""}};
-  request.headers = {{"Content-MD5", to_base64(as_text(md5(body)))},
-                     {"Content-Type", "application/xml"}};
-  request.body = body;
-  request.slow = true;
-  request.response_bytes_max = 8U << 20U;
-  const S3Response response = TRY(client.send(request));
+  const S3Response response =
+      TRY(client.send({.method = "POST",
+                       .query = {{"delete", ""}},
+                       .headers = {{"Content-MD5", to_base64(as_text(md5(body)))},
+                                   {"Content-Type", "application/xml"}},
+                       .body = body,
+                       .response_bytes_max = 8U << 20U,
+                       .slow = true}));
   if (response.http.status != 200) return client.error_of(response);
   return parse_delete_result(response.http.body);
 }
 
 // A key's failure as if it had been asked for alone.
 Error error_of(const S3Client& client, const KeyError& failed) {
-  S3Response response;
-  response.http.status = failed.code == "AccessDenied" ? 403 : 400;
-  response.error.code = failed.code;
-  response.error.message = failed.message;
-  return client.error_of(response);
+  return client.error_of({.http = {.status = failed.code == "AccessDenied" ? 403 : 400},
+                          .error = {failed.code, failed.message, "", ""}});
 }
 
 // Of at most kKeysMax.

@@ -7,7 +7,9 @@
 #include <absl/cleanup/cleanup.h>
 
 #include "platform/base/hex.h"
+#include "platform/base/numbers.h"
 #include "platform/base/stop_scope.h"
+#include "platform/base/text.h"
 #include "platform/s3/digest.h"
 #include "platform/s3/iso_time.h"
 #include "platform/s3/service_errors.h"
@@ -36,16 +38,13 @@ bool is_throttled(const S3Response& response) {
 
 // What a "bytes 0-9/100" promises; nothing when there is none.
 std::optional<std::uint64_t> promised_bytes(const HttpResponse& response) {
-  const std::string_view text = response.header("content-range");
-  constexpr std::string_view kUnit = "bytes ";
+  std::string_view text = response.header("content-range");
   std::uint64_t first = 0;
   std::uint64_t last = 0;
-  if (!text.starts_with(kUnit)) return std::nullopt;
-  const char* const end = text.data() + text.size();
-  const auto begun = std::from_chars(text.data() + kUnit.size(), end, first);
-  if (begun.ec != std::errc() || begun.ptr == end || *begun.ptr != '-') return std::nullopt;
-  const auto ended = std::from_chars(begun.ptr + 1, end, last);
-  if (ended.ec != std::errc() || last < first) return std::nullopt;
+  if (!base::take_prefix(text, "bytes ") ||
+      !base::read_number(base::take_until(text, '-'), first) ||
+      !base::read_number(base::take_until(text, '/'), last) || last < first)
+    return std::nullopt;
   return last - first + 1;
 }
 
@@ -74,7 +73,7 @@ void add_encryption_headers(const S3Options& options, const S3Request& request, 
 
 }  // namespace
 
-S3Client::S3Client(const S3Options& options, Address address, HttpClient& http,
+S3Client::S3Client(const S3Options& options, Address address, CurlClient& http,
                    CredentialChain& credentials, const base::Clock& clock)
     : options_(options),
       address_(std::move(address)),
@@ -169,12 +168,9 @@ HttpRequest S3Client::signed_request(const S3Request& request,
                                      const Credentials& credentials) const {
   const std::string time =
       amz_time(clock_.wall_ns() + clock_offset_ns_.load(std::memory_order_relaxed));
-  SignedParts parts;
-  parts.method = request.method;
-  parts.path = request.key ? address_.object_path(*request.key) : address_.bucket_path();
-  parts.query = request.query;
-  parts.payload_sha256 = base::to_hex(as_text(sha256(request.body)));
-  parts.headers = request.headers;
+  SignedParts parts{request.method,
+                    request.key ? address_.object_path(*request.key) : address_.bucket_path(),
+                    request.query, request.headers, base::to_hex(as_text(sha256(request.body)))};
   add_encryption_headers(options_, request, parts.headers);
   parts.headers.emplace_back("Host", address_.authority());
   parts.headers.emplace_back("x-amz-content-sha256", parts.payload_sha256);

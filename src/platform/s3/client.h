@@ -10,8 +10,8 @@
 #include "platform/s3/address.h"
 #include "platform/s3/backoff.h"
 #include "platform/s3/credential_chain.h"
+#include "platform/s3/curl_client.h"
 #include "platform/s3/hedging.h"
-#include "platform/s3/http.h"
 #include "platform/s3/options.h"
 #include "platform/s3/request_window.h"
 #include "platform/s3/xml.h"
@@ -51,12 +51,12 @@ class S3Client {
   };
 
   // All must outlive the client.
-  S3Client(const S3Options& options, Address address, HttpClient& http,
+  S3Client(const S3Options& options, Address address, CurlClient& http,
            CredentialChain& credentials, const base::Clock& clock);
 
   // The last answer, whatever its status. A throttled request is repeated for as long as the
   // service serves others, until base::must_stop() or for ten minutes.
-  // Errors: those of HttpClient and of CredentialChain.
+  // Errors: those of CurlClient and of CredentialChain.
   Result<S3Response> send(const S3Request& request);
 
   // The error that a response of status 300 and above means: kNotFound, kUnavailable, else
@@ -83,7 +83,7 @@ class S3Client {
 
   const S3Options options_;
   const Address address_;
-  HttpClient& http_;
+  CurlClient& http_;
   CredentialChain& credentials_;
   const base::Clock& clock_;
   Backoff backoff_;

@@ -6,10 +6,6 @@
 
 namespace lynxdb::s3 {
 
-CredentialChain::CredentialChain(std::vector<std::unique_ptr<CredentialSource>> sources,
-                                 const base::Clock& clock)
-    : clock_(clock), sources_(std::move(sources)) {}
-
 bool CredentialChain::is_valid() const {
   if (!current_ || refused_) return false;
   return !current_->expires_ns || clock_.wall_ns() < *current_->expires_ns;
@@ -54,27 +50,27 @@ void CredentialChain::refuse(const Credentials& refused) {
 Result<Credentials> CredentialChain::ask() {
   std::string asked;
   for (const auto& source : sources_) {
-    auto found = source->fetch();
-    if (!found) return std::move(found).error().in("S3 credentials (" + source->name() + ")");
+    FoundCredentials found = source.fetch();
+    if (!found) return std::move(found).error().in("S3 credentials (" + source.name + ")");
     if (*found) return std::move(**found);
-    if (!asked.empty()) asked += ", ";
-    asked += source->name();
+    asked += (asked.empty() ? "" : ", ") + source.name;
   }
   return Error{ErrorCode::kInvalidArgument, "no S3 credentials; looked at: " + asked,
                "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, write a profile to "
                "~/.aws/credentials, or give the machine a role"};
 }
 
-std::vector<std::unique_ptr<CredentialSource>> default_sources(const SourceContext& context) {
-  std::vector<std::unique_ptr<CredentialSource>> sources;
+std::vector<CredentialSource> default_sources(const SourceContext& context) {
+  std::vector<CredentialSource> sources = {
+      {"environment", std::bind_front(environment_credentials, context)},
+      {"profile", std::bind_front(profile_credentials, context)},
+      {"web identity", std::bind_front(web_identity_credentials, context)},
+      {"container", std::bind_front(container_credentials, context)},
+      {"EC2 instance", std::bind_front(instance_credentials, context)}};
   // Otherwise the keys would hide the role that is to be assumed with them.
   const auto profile = read_profile(*context.file_system, context.environment);
-  if (!profile || !profile->asked_for || profile->value("credential_source") != "Environment")
-    sources.push_back(environment_source(context));
-  sources.push_back(profile_source(context));
-  sources.push_back(web_identity_source(context));
-  sources.push_back(container_source(context));
-  sources.push_back(instance_source(context));
+  if (profile && profile->asked_for && profile->value("credential_source") == "Environment")
+    sources.erase(sources.begin());
   return sources;
 }
 

@@ -20,7 +20,8 @@ class CredentialChain {
   static constexpr std::int64_t kRetryAfterNs = 10'000'000'000;
 
   // `clock` must outlive the chain.
-  CredentialChain(std::vector<std::unique_ptr<CredentialSource>> sources, const base::Clock& clock);
+  CredentialChain(std::vector<CredentialSource> sources, const base::Clock& clock)
+      : clock_(clock), sources_(std::move(sources)) {}
 
   // May block while a source is asked. Errors: those of the sources, and kInvalidArgument when none
   // of them has any; the message says where was looked.
@@ -37,7 +38,7 @@ class CredentialChain {
   Result<Credentials> ask();
 
   const base::Clock& clock_;
-  const std::vector<std::unique_ptr<CredentialSource>> sources_;  // Used while refreshing_ is ours.
+  const std::vector<CredentialSource> sources_;  // Used while refreshing_ is ours.
   base::Mutex mutex_;
   base::CondVar refreshed_;
   std::optional<Credentials> current_ GUARDED_BY(mutex_);
@@ -47,6 +48,6 @@ class CredentialChain {
 };
 
 // Environment, profile, web identity, container, EC2 instance: AWS's order.
-std::vector<std::unique_ptr<CredentialSource>> default_sources(const SourceContext& context);
+std::vector<CredentialSource> default_sources(const SourceContext& context);
 
 }  // namespace lynxdb::s3

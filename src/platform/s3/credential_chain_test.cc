@@ -266,12 +266,12 @@ TEST_F(WebIdentity, FailuresOfTheIdentityProviderAreTransient) {
 }
 
 TEST_F(WebIdentity, AsksTheLocalRegionWithinTheBucketsPartition) {
-  struct Recorder final : HttpClient {
+  struct Recorder final : CurlClient {
+    Recorder() : CurlClient(Options{}) {}
     Result<HttpResponse> send(const HttpRequest& request) override {
       url = request.url;
       return HttpResponse{.status = 200, .body = assumed_role("ROLE", kNowNs)};
     }
-    void cancel() override {}
     std::string url;
   } recorder;
   SourceContext offline = context();
@@ -282,7 +282,7 @@ TEST_F(WebIdentity, AsksTheLocalRegionWithinTheBucketsPartition) {
                                           {"cn-north-1", "eu-west-1"},
                                           {"us-gov-west-1", "eu-west-1"}}) {
     variables_["AWS_REGION"] = local;
-    ASSERT_TRUE(web_identity_source(offline)->fetch());
+    ASSERT_TRUE(web_identity_credentials(offline));
     EXPECT_EQ(recorder.url, "https://sts." + asked + ".amazonaws.com/");
   }
 }
@@ -341,9 +341,7 @@ TEST_F(AssumedRole, OfANamedProfileTakesItsKeysFromTheEnvironment) {
 
 TEST_F(AssumedRole, IsRenewedBeforeItExpires) {
   set_keys();
-  std::vector<std::unique_ptr<CredentialSource>> sources;
-  sources.push_back(role_source(context(), {.arn = "r"}));
-  CredentialChain roles(std::move(sources), clock_);
+  CredentialChain roles({role_source(context(), {.arn = "r"})}, clock_);
   EXPECT_EQ(roles.get()->access_key_id, "ROLE1");
   clock_.advance(std::chrono::minutes(54));
   EXPECT_EQ(roles.get()->access_key_id, "ROLE1");
@@ -416,13 +414,13 @@ TEST_F(CredentialsFrom, AnInstanceThatTakesTheRequestAndSendsNoTokenAreRetried) 
 }
 
 TEST_F(CredentialsFrom, AnInstanceThatHasAnsweredBeforeAreRetriedWhenItIsUnreachable) {
-  const auto source = instance_source(context());
+  SourceContext instance = context();
   {
     TestServer metadata(instance_metadata);
     variables_ = {{"AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url()}};
-    ASSERT_TRUE(source->fetch());
+    ASSERT_TRUE(instance_credentials(instance));
   }
-  const auto renewed = source->fetch();
+  const auto renewed = instance_credentials(instance);
   ASSERT_FALSE(renewed);
   EXPECT_EQ(renewed.error().code, ErrorCode::kUnavailable);
 }
@@ -463,10 +461,10 @@ TEST_F(CredentialsFrom, AnAnswerThatIsNoneShowNothingOfIt) {
 // --- Renewal -------------------------------------------------------------------------------------
 
 // Hands out numbered credentials, or fails.
-class FakeSource final : public CredentialSource {
+class FakeSource {
  public:
   explicit FakeSource(const base::Clock& clock) : clock_(clock) {}
-  Result<std::optional<Credentials>> fetch() override {
+  Result<std::optional<Credentials>> fetch() {
     const int number = ++fetches;
     if (fails) return Error{ErrorCode::kUnavailable, "no answer"};
     Credentials fresh;
@@ -474,7 +472,6 @@ class FakeSource final : public CredentialSource {
     if (lifetime_ns > 0) fresh.expires_ns = clock_.wall_ns() + lifetime_ns;
     return std::optional<Credentials>(fresh);
   }
-  std::string name() const override { return "fake"; }
 
   std::atomic<int> fetches{0};
   std::atomic<bool> fails{false};
@@ -487,10 +484,7 @@ class FakeSource final : public CredentialSource {
 class Renewal : public ::testing::Test {
  protected:
   Renewal() {
-    auto source = std::make_unique<FakeSource>(clock_);
-    source_ = source.get();
-    std::vector<std::unique_ptr<CredentialSource>> sources;
-    sources.push_back(std::move(source));
+    std::vector<CredentialSource> sources{{"fake", [this] { return source_->fetch(); }}};
     chain_ = std::make_unique<CredentialChain>(std::move(sources), clock_);
   }
   std::string id() {
@@ -500,7 +494,7 @@ class Renewal : public ::testing::Test {
   void minutes(int count) { clock_.advance(std::chrono::minutes(count)); }
 
   base::ManualClock clock_{kNowNs};
-  FakeSource* source_ = nullptr;
+  std::unique_ptr<FakeSource> source_ = std::make_unique<FakeSource>(clock_);
   std::unique_ptr<CredentialChain> chain_;
 };
 

@@ -1,7 +1,7 @@
 // Where credentials may come from, each as one source; credential_chain.h asks them in turn.
 #pragma once
 
-#include <memory>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -9,54 +9,51 @@
 #include "platform/base/result.h"
 #include "platform/io/file.h"
 #include "platform/s3/credentials.h"
+#include "platform/s3/curl_client.h"
 #include "platform/s3/environment.h"
-#include "platform/s3/http.h"
 
 namespace lynxdb::s3 {
 
+// Fresh ones; nothing when the source is not set up. A source that is set up and fails is an
+// error, not nothing: else a typing error would end in somebody else's rights.
+// Errors: kInvalidArgument (set up wrongly; `suggestion` says what to do), kUnavailable, kTimeout.
+using FoundCredentials = Result<std::optional<Credentials>>;
+
 // Used by one thread at a time.
-class CredentialSource {
- public:
-  virtual ~CredentialSource() = default;
-
-  // Fresh ones; nothing when this source is not set up. A source that is set up and fails is an
-  // error, not nothing: else a typing error would end in somebody else's rights.
-  // Errors: kInvalidArgument (set up wrongly; `suggestion` says what to do), kUnavailable,
-  // kTimeout.
-  virtual Result<std::optional<Credentials>> fetch() = 0;
-
-  // "environment": for messages.
-  virtual std::string name() const = 0;
+struct CredentialSource {
+  std::string name;  // "environment": for messages.
+  std::function<FoundCredentials()> fetch;
 };
 
 // What sources look at. All outlive them.
 struct SourceContext {
   Environment environment;
   io::FileSystem* file_system = &io::posix();
-  HttpClient* http = nullptr;
+  CurlClient* http = nullptr;
   std::string region;  // The bucket's; STS is asked there unless AWS_REGION is set.
   const base::Clock* clock = &base::real_clock();
+  bool has_instance_token = false;  // EC2's metadata service has answered before.
 };
 
 // AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN.
-std::unique_ptr<CredentialSource> environment_source(SourceContext context);
+FoundCredentials environment_credentials(const SourceContext& context);
 
 // The profile of AWS_PROFILE ("default") in AWS_SHARED_CREDENTIALS_FILE and AWS_CONFIG_FILE
 // (~/.aws/credentials, ~/.aws/config): keys, or a role with web_identity_token_file, source_profile
 // or credential_source.
-std::unique_ptr<CredentialSource> profile_source(SourceContext context);
+FoundCredentials profile_credentials(SourceContext& context);
 
 // AWS_ROLE_ARN by the token in AWS_WEB_IDENTITY_TOKEN_FILE, from STS (AWS_ENDPOINT_URL_STS): what
 // Kubernetes gives a service account.
-std::unique_ptr<CredentialSource> web_identity_source(SourceContext context);
+FoundCredentials web_identity_credentials(const SourceContext& context);
 
 // AWS_CONTAINER_CREDENTIALS_FULL_URI or _RELATIVE_URI: ECS, EKS Pod Identity.
-std::unique_ptr<CredentialSource> container_source(SourceContext context);
+FoundCredentials container_credentials(const SourceContext& context);
 
 // The role of an EC2 instance, by IMDSv2 (AWS_EC2_METADATA_SERVICE_ENDPOINT); not with
 // AWS_EC2_METADATA_DISABLED=true. Nothing when nobody has ever taken a connection: then this is no
 // EC2 instance.
-std::unique_ptr<CredentialSource> instance_source(SourceContext context);
+FoundCredentials instance_credentials(SourceContext& context);
 
 // Asks STS for a role; what web identities of the environment and of profiles share.
 struct WebIdentity {
@@ -77,6 +74,6 @@ Result<Credentials> assume_role(const SourceContext& context, const Role& role,
                                 const Credentials& caller);
 
 // `role`, assumed with the credentials of the default sources.
-std::unique_ptr<CredentialSource> role_source(SourceContext context, Role role);
+CredentialSource role_source(const SourceContext& context, const Role& role);
 
 }  // namespace lynxdb::s3

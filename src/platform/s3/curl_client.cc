@@ -167,48 +167,28 @@ class Exchange {
   curl::Easy easy_;  // Last: it points to the above.
 };
 
-}  // namespace
-
-class CurlClient::Handle {
- public:
-  Result<HttpResponse> send(const HttpRequest& request, const Options& options,
-                            const std::atomic<bool>& cancelled) {
-    Exchange first(multi_, request, options, cancelled);
-    std::optional<Exchange> second;
-    const auto hedge_at = std::chrono::steady_clock::now() + request.hedge_after;
-    for (bool may_hedge = request.may_hedge != nullptr;;) {
-      if (const auto ended = multi_.step(kLook)) {
-        const auto [easy, code] = *ended;
-        if (!second || easy != second->easy().get()) {
-          if (request.was_sent != nullptr) *request.was_sent = first.has_sent_request();
-          return first.take_result(code);
-        }
-        if (code == CURLE_OK && second->easy().status() < 300) return second->take_result(code);
-      } else if (may_hedge && std::chrono::steady_clock::now() >= hedge_at) {
-        may_hedge = false;
-        if (request.may_hedge()) second.emplace(multi_, request, options, cancelled);
+Result<HttpResponse> send_hedged(curl::Multi& multi, const HttpRequest& request,
+                                 const CurlClient::Options& options,
+                                 const std::atomic<bool>& cancelled) {
+  Exchange first(multi, request, options, cancelled);
+  std::optional<Exchange> second;
+  const auto hedge_at = std::chrono::steady_clock::now() + request.hedge_after;
+  for (bool may_hedge = request.may_hedge != nullptr;;) {
+    if (const auto ended = multi.step(kLook)) {
+      const auto [easy, code] = *ended;
+      if (!second || easy != second->easy().get()) {
+        if (request.was_sent != nullptr) *request.was_sent = first.has_sent_request();
+        return first.take_result(code);
       }
+      if (code == CURLE_OK && second->easy().status() < 300) return second->take_result(code);
+    } else if (may_hedge && std::chrono::steady_clock::now() >= hedge_at) {
+      may_hedge = false;
+      if (request.may_hedge()) second.emplace(multi, request, options, cancelled);
     }
   }
+}
 
- private:
-  curl::Multi multi_;  // It keeps the connection.
-};
-
-class CurlClient::Lease {
- public:
-  explicit Lease(CurlClient& client) : client_(client), handle_(client.take()) {}
-  ~Lease() {
-    if (handle_) client_.give_back(std::move(handle_));
-  }
-  Lease(const Lease&) = delete;
-  Lease& operator=(const Lease&) = delete;
-  Handle* get() const { return handle_.get(); }
-
- private:
-  CurlClient& client_;
-  std::unique_ptr<Handle> handle_;
-};
+}  // namespace
 
 CurlClient::CurlClient(Options options) : options_(std::move(options)) {
   LYNXDB_CHECK(options_.connections_max > 0);
@@ -221,11 +201,13 @@ CurlClient::~CurlClient() {
 }
 
 Result<HttpResponse> CurlClient::send(const HttpRequest& request) {
-  const Lease lease(*this);
-  if (lease.get() == nullptr)
+  std::unique_ptr<Handle> handle = take();
+  if (handle == nullptr)
     return cancelled_.load() ? Error{ErrorCode::kCancelled, "stopped"}
                              : Error{ErrorCode::kTimeout, "all connections were busy"};
-  return lease.get()->send(request, options_, cancelled_);
+  Result<HttpResponse> response = send_hedged(*handle, request, options_, cancelled_);
+  give_back(std::move(handle));
+  return response;
 }
 
 void CurlClient::cancel() {

@@ -9,9 +9,16 @@
 #include "platform/base/mutex.h"
 #include "platform/s3/http.h"
 
+namespace lynxdb::curl {
+class Multi;
+}
+
 namespace lynxdb::s3 {
 
-class CurlClient final : public HttpClient {
+// Thread-safe; send() blocks. Errors: kUnavailable (no connection, or it broke: the request may
+// have been carried out), kTimeout, kCancelled, kCorruption (a longer body than asked for),
+// kInvalidArgument (the server's certificate is not trusted). Any status is a success here.
+class CurlClient {
  public:
   struct Options {
     std::size_t connections_max = 32;  // More callers wait for their turn.
@@ -19,14 +26,14 @@ class CurlClient final : public HttpClient {
   };
 
   explicit CurlClient(Options options);
-  ~CurlClient() override;  // Nobody may be in send().
+  virtual ~CurlClient();  // Nobody may be in send().
 
-  Result<HttpResponse> send(const HttpRequest& request) override;
-  void cancel() override;
+  virtual Result<HttpResponse> send(const HttpRequest& request);  // Tests answer in its place.
+  // What is under way and everything later fails with kCancelled, within about a second.
+  void cancel();
 
  private:
-  class Handle;  // A connection's memory in libcurl; used by one thread at a time.
-  class Lease;
+  using Handle = curl::Multi;  // It keeps a connection; used by one thread at a time.
 
   // Null after cancel().
   std::unique_ptr<Handle> take() EXCLUDES(mutex_);

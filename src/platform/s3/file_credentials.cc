@@ -5,32 +5,6 @@
 namespace lynxdb::s3 {
 namespace {
 
-class EnvironmentSource final : public CredentialSource {
- public:
-  explicit EnvironmentSource(SourceContext context) : context_(std::move(context)) {}
-
-  Result<std::optional<Credentials>> fetch() override {
-    const auto id = context_.environment("AWS_ACCESS_KEY_ID");
-    const auto secret = context_.environment("AWS_SECRET_ACCESS_KEY");
-    if (!id && !secret) return std::optional<Credentials>();
-    if (!id || !secret) {
-      return Error{ErrorCode::kInvalidArgument,
-                   "only one of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY is set",
-                   "set both, or neither"};
-    }
-    Credentials credentials;
-    credentials.access_key_id = *id;
-    credentials.secret_access_key = *secret;
-    credentials.session_token = context_.environment("AWS_SESSION_TOKEN").value_or("");
-    return std::optional<Credentials>(std::move(credentials));
-  }
-
-  std::string name() const override { return "environment"; }
-
- private:
-  const SourceContext context_;
-};
-
 // A profile with any of these means to supply the credentials.
 constexpr const char* kIdentitySettings[] = {
     "source_profile",     "credential_source",    "role_arn",
@@ -55,108 +29,95 @@ std::optional<Credentials> keys_of(const FoundProfile& profile) {
   return keys;
 }
 
-class ProfileSource final : public CredentialSource {
- public:
-  explicit ProfileSource(SourceContext context) : context_(std::move(context)) {}
+FoundCredentials of_profile(SourceContext& context, const FoundProfile& profile, int depth);
 
-  Result<std::optional<Credentials>> fetch() override {
-    const FoundProfile found = TRY(read_profile(*context_.file_system, context_.environment));
-    if (!found.settings && !found.asked_for) return std::optional<Credentials>();
-    if (!found.settings) {
-      return Error{ErrorCode::kInvalidArgument,
-                   "AWS_PROFILE names the profile \"" + found.name + "\", which no file has",
-                   "add it to ~/.aws/credentials, or name another one"};
-    }
-    auto credentials = of_profile(found, 0);
-    if (!credentials) return std::move(credentials).error().in("\"" + found.name + "\"");
-    if (!*credentials && found.asked_for) {
-      return Error{ErrorCode::kInvalidArgument,
-                   "the profile \"" + found.name + "\" has neither keys nor a role",
-                   "give it aws_access_key_id and aws_secret_access_key"};
-    }
-    return credentials;
+FoundCredentials of_parent(SourceContext& context, const std::string& parent, int depth) {
+  constexpr int kRolesMax = 5;
+  if (depth > kRolesMax)
+    return Error{ErrorCode::kInvalidArgument, "a loop, or a chain of more than 5 roles",
+                 "end the chain at a profile that has keys or a credential_source"};
+  const FoundProfile profile = TRY(read_profile(*context.file_system, context.environment, parent));
+  // As in AWS's tools, keys end the chain, so a profile can be its own source.
+  if (keys_of(profile)) return keys_of(profile);
+  return of_profile(context, profile, depth);
+}
+
+FoundCredentials of_source(SourceContext& context, const std::string& source) {
+  if (source == "Environment") return environment_credentials(context);
+  if (source == "EcsContainer") return container_credentials(context);
+  if (source == "Ec2InstanceMetadata") return instance_credentials(context);
+  return Error{ErrorCode::kInvalidArgument, "unknown source",
+               "use Environment, EcsContainer or Ec2InstanceMetadata"};
+}
+
+// The identity that assumes the profile's role.
+Result<Credentials> caller_of(SourceContext& context, const FoundProfile& profile, int depth) {
+  const std::string parent = profile.value("source_profile");
+  const std::string source = profile.value("credential_source");
+  if (parent.empty() && source.empty()) return unusable_profile("role_arn");
+  if (!parent.empty() && !source.empty())
+    return Error{ErrorCode::kInvalidArgument, "it sets source_profile and credential_source",
+                 "remove one of them"};
+  const std::string setting =
+      parent.empty() ? "credential_source " + source : "source_profile " + parent;
+  auto caller = parent.empty() ? of_source(context, source) : of_parent(context, parent, depth + 1);
+  if (!caller) return std::move(caller).error().in(setting);
+  if (*caller) return std::move(**caller);
+  return Error{ErrorCode::kInvalidArgument, "it sets " + setting + ", which has no credentials",
+               "name the identity that the role trusts"};
+}
+
+// Nothing if the profile names no identity. One that we cannot take is an error, because its
+// keys or a later source would be a different identity than AWS's tools use.
+FoundCredentials of_profile(SourceContext& context, const FoundProfile& profile, int depth) {
+  const WebIdentity identity{profile.value("role_arn"), profile.value("web_identity_token_file"),
+                             profile.value("role_session_name")};
+  if (!identity.role_arn.empty() && !identity.token_file.empty())
+    return TRY(assume_role(context, identity));
+  if (identity.role_arn.empty() && keys_of(profile)) return keys_of(profile);
+  // AWS's SDKs, too, prefer a service account's role to the default profile.
+  if (!profile.asked_for && context.environment("AWS_ROLE_ARN") &&
+      context.environment("AWS_WEB_IDENTITY_TOKEN_FILE"))
+    return std::nullopt;
+  if (!identity.role_arn.empty()) {
+    if (!profile.value("mfa_serial").empty()) return unusable_profile("mfa_serial");
+    const Role role{identity.role_arn, profile.value("external_id"), identity.session_name,
+                    profile.value("duration_seconds")};
+    const Credentials caller = TRY(caller_of(context, profile, depth));
+    return TRY(assume_role(context, role, caller));
   }
-
-  std::string name() const override { return "profile"; }
-
- private:
-  // Nothing if the profile names no identity. One that we cannot take is an error, because its
-  // keys or a later source would be a different identity than AWS's tools use.
-  Result<std::optional<Credentials>> of_profile(const FoundProfile& profile, int depth) {
-    const WebIdentity identity{profile.value("role_arn"), profile.value("web_identity_token_file"),
-                               profile.value("role_session_name")};
-    if (!identity.role_arn.empty() && !identity.token_file.empty()) {
-      return std::optional<Credentials>(TRY(assume_role(context_, identity)));
-    }
-    if (identity.role_arn.empty() && keys_of(profile)) return keys_of(profile);
-    // AWS's SDKs, too, prefer a service account's role to the default profile.
-    if (!profile.asked_for && context_.environment("AWS_ROLE_ARN") &&
-        context_.environment("AWS_WEB_IDENTITY_TOKEN_FILE")) {
-      return std::optional<Credentials>();
-    }
-    if (!identity.role_arn.empty()) {
-      if (!profile.value("mfa_serial").empty()) return unusable_profile("mfa_serial");
-      const Role role{identity.role_arn, profile.value("external_id"), identity.session_name,
-                      profile.value("duration_seconds")};
-      const Credentials caller = TRY(caller_of(profile, depth));
-      return std::optional<Credentials>(TRY(assume_role(context_, role, caller)));
-    }
-    for (const char* setting : kIdentitySettings) {
-      if (!profile.value(setting).empty()) return unusable_profile(setting);
-    }
-    return std::optional<Credentials>();
-  }
-
-  // The identity that assumes the profile's role.
-  Result<Credentials> caller_of(const FoundProfile& profile, int depth) {
-    const std::string parent = profile.value("source_profile");
-    const std::string source = profile.value("credential_source");
-    if (parent.empty() && source.empty()) return unusable_profile("role_arn");
-    if (!parent.empty() && !source.empty())
-      return Error{ErrorCode::kInvalidArgument, "it sets source_profile and credential_source",
-                   "remove one of them"};
-    const std::string setting =
-        parent.empty() ? "credential_source " + source : "source_profile " + parent;
-    auto caller = parent.empty() ? of_source(source) : of_parent(parent, depth + 1);
-    if (!caller) return std::move(caller).error().in(setting);
-    if (*caller) return std::move(**caller);
-    return Error{ErrorCode::kInvalidArgument, "it sets " + setting + ", which has no credentials",
-                 "name the identity that the role trusts"};
-  }
-
-  Result<std::optional<Credentials>> of_parent(const std::string& parent, int depth) {
-    constexpr int kRolesMax = 5;
-    if (depth > kRolesMax)
-      return Error{ErrorCode::kInvalidArgument, "a loop, or a chain of more than 5 roles",
-                   "end the chain at a profile that has keys or a credential_source"};
-    const FoundProfile profile =
-        TRY(read_profile(*context_.file_system, context_.environment, parent));
-    // As in AWS's tools, keys end the chain, so a profile can be its own source.
-    if (keys_of(profile)) return keys_of(profile);
-    return of_profile(profile, depth);
-  }
-
-  Result<std::optional<Credentials>> of_source(const std::string& source) {
-    if (source == "Environment") return environment_source(context_)->fetch();
-    if (source == "EcsContainer") return container_source(context_)->fetch();
-    if (source == "Ec2InstanceMetadata") return instance_->fetch();
-    return Error{ErrorCode::kInvalidArgument, "unknown source",
-                 "use Environment, EcsContainer or Ec2InstanceMetadata"};
-  }
-
-  const SourceContext context_;
-  // Kept, because it remembers whether the metadata service has ever answered.
-  const std::unique_ptr<CredentialSource> instance_ = instance_source(context_);
-};
+  for (const char* setting : kIdentitySettings)
+    if (!profile.value(setting).empty()) return unusable_profile(setting);
+  return std::nullopt;
+}
 
 }  // namespace
 
-std::unique_ptr<CredentialSource> environment_source(SourceContext context) {
-  return std::make_unique<EnvironmentSource>(std::move(context));
+FoundCredentials environment_credentials(const SourceContext& context) {
+  const auto id = context.environment("AWS_ACCESS_KEY_ID");
+  const auto secret = context.environment("AWS_SECRET_ACCESS_KEY");
+  if (!id && !secret) return std::nullopt;
+  if (!id || !secret)
+    return Error{ErrorCode::kInvalidArgument,
+                 "only one of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY is set",
+                 "set both, or neither"};
+  return Credentials{*id, *secret, context.environment("AWS_SESSION_TOKEN").value_or("")};
 }
 
-std::unique_ptr<CredentialSource> profile_source(SourceContext context) {
-  return std::make_unique<ProfileSource>(std::move(context));
+FoundCredentials profile_credentials(SourceContext& context) {
+  const FoundProfile found = TRY(read_profile(*context.file_system, context.environment));
+  if (!found.settings && !found.asked_for) return std::nullopt;
+  if (!found.settings)
+    return Error{ErrorCode::kInvalidArgument,
+                 "AWS_PROFILE names the profile \"" + found.name + "\", which no file has",
+                 "add it to ~/.aws/credentials, or name another one"};
+  FoundCredentials credentials = of_profile(context, found, 0);
+  if (!credentials) return std::move(credentials).error().in("\"" + found.name + "\"");
+  if (!*credentials && found.asked_for)
+    return Error{ErrorCode::kInvalidArgument,
+                 "the profile \"" + found.name + "\" has neither keys nor a role",
+                 "give it aws_access_key_id and aws_secret_access_key"};
+  return credentials;
 }
 
 }  // namespace lynxdb::s3

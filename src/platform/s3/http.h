@@ -1,4 +1,4 @@
-// One HTTP request and its answer: the seam between what S3 means and how bytes travel.
+// One HTTP request and its answer, as CurlClient takes and gives them.
 #pragma once
 
 #include <chrono>
@@ -45,17 +45,6 @@ struct HttpResponse {
     }
     return {};
   }
-};
-
-// Thread-safe; send() blocks. Errors: kUnavailable (no connection, or it broke: the request may
-// have been carried out), kTimeout, kCancelled, kCorruption (a longer body than asked for),
-// kInvalidArgument (the server's certificate is not trusted). Any status is a success here.
-class HttpClient {
- public:
-  virtual ~HttpClient() = default;
-  virtual Result<HttpResponse> send(const HttpRequest& request) = 0;
-  // What is under way and everything later fails with kCancelled, within about a second.
-  virtual void cancel() = 0;
 };
 
 }  // namespace lynxdb::s3

@@ -10,15 +10,14 @@
 namespace lynxdb::s3 {
 namespace {
 
-HttpRequest metadata_request(std::string method, std::string url) {
-  HttpRequest request;
-  request.method = std::move(method);
-  request.url = std::move(url);
-  request.response_bytes_max = 64U << 10U;
-  request.direct = true;  // The address means something on this machine only.
-  request.connect_max = std::chrono::seconds(1);
-  request.total_max = std::chrono::seconds(5);
-  return request;
+HttpRequest metadata_request(std::string method, std::string url, Headers headers) {
+  return {.method = std::move(method),
+          .url = std::move(url),
+          .headers = std::move(headers),
+          .response_bytes_max = 64U << 10U,
+          .connect_max = std::chrono::seconds(1),
+          .total_max = std::chrono::seconds(5),
+          .direct = true};  // The address means something on this machine only.
 }
 
 bool is_transient_status(int status) { return status >= 500 || status == 429 || status == 408; }
@@ -28,126 +27,87 @@ Error bad_status(std::string_view who, int status) {
                fmt::format("{} answers {}", who, status)};
 }
 
-class InstanceSource final : public CredentialSource {
- public:
-  explicit InstanceSource(SourceContext context) : context_(std::move(context)) {}
-
-  Result<std::optional<Credentials>> fetch() override {
-    if (context_.environment("AWS_EC2_METADATA_DISABLED") == "true") {
-      return std::optional<Credentials>();
-    }
-    const Url endpoint = TRY(parse_url(context_.environment("AWS_EC2_METADATA_SERVICE_ENDPOINT")
-                                           .value_or("http://169.254.169.254")));
-    const auto token = TRY(session_token(endpoint));
-    if (!token) return std::optional<Credentials>();
-    const std::string roles =
-        endpoint.origin() + endpoint.path + "/latest/meta-data/iam/security-credentials/";
-    const HttpResponse role = TRY(get(roles, *token));
-    if (role.status == 404) return std::optional<Credentials>();  // An instance without a role.
-    if (role.status != 200) return bad_status("EC2 metadata", role.status);
-    const std::string name = role.body.substr(0, role.body.find_first_of("\r\n"));
-    const HttpResponse found = TRY(get(roles + base::percent_encode(name), *token));
-    if (found.status != 200) return bad_status("EC2 metadata", found.status);
-    return std::optional<Credentials>(TRY(parse_credential_json(found.body)));
+// Nothing when this is no EC2 instance: nobody takes the request, or somebody who does not know
+// IMDSv2. Other failures are errors that the client retries.
+Result<std::optional<std::string>> instance_token(SourceContext& context, const std::string& root) {
+  HttpRequest request = metadata_request("PUT", root + "/latest/api/token",
+                                         {{"X-aws-ec2-metadata-token-ttl-seconds", "21600"}});
+  // Short enough for all attempts to end while `lynxdb doctor` still waits.
+  request.total_max = std::chrono::milliseconds(1'500);
+  bool was_sent = false;
+  request.was_sent = &was_sent;
+  auto response = context.http->send(request);
+  if (!response) {
+    Error error = std::move(response).error();
+    if (error.code == ErrorCode::kCancelled) return error;
+    if (!was_sent && !context.has_instance_token) return std::nullopt;
+    // With a hop limit of 1, a container can connect, but the token never reaches it.
+    error.suggestion =
+        "in a container on EC2, raise the instance's HttpPutResponseHopLimit to 2; elsewhere, "
+        "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+    return std::move(error).in("EC2 metadata");
   }
+  if (is_transient_status(response->status)) return bad_status("EC2 metadata", response->status);
+  if (response->status != 200 || response->body.empty()) return std::nullopt;
+  context.has_instance_token = true;
+  return std::move(response->body);
+}
 
-  std::string name() const override { return "EC2 instance"; }
+Result<HttpResponse> get_metadata(const SourceContext& context, std::string_view who,
+                                  std::string url, Headers headers) {
+  auto response = context.http->send(metadata_request("GET", std::move(url), std::move(headers)));
+  if (!response) return std::move(response).error().in(who);
+  return response;
+}
 
- private:
-  // Nothing when this is no EC2 instance: nobody takes the request, or somebody who does not know
-  // IMDSv2. Other failures are errors that the client retries.
-  Result<std::optional<std::string>> session_token(const Url& endpoint) {
-    HttpRequest request =
-        metadata_request("PUT", endpoint.origin() + endpoint.path + "/latest/api/token");
-    request.headers = {{"X-aws-ec2-metadata-token-ttl-seconds", "21600"}};
-    // Short enough for all attempts to end while `lynxdb doctor` still waits.
-    request.total_max = std::chrono::milliseconds(1'500);
-    bool was_sent = false;
-    request.was_sent = &was_sent;
-    auto response = context_.http->send(request);
-    if (!response) {
-      Error error = std::move(response).error();
-      if (error.code == ErrorCode::kCancelled) return error;
-      if (!was_sent && !has_given_token_) return std::optional<std::string>();
-      // With a hop limit of 1, a container can connect, but the token never reaches it.
-      error.suggestion =
-          "in a container on EC2, raise the instance's HttpPutResponseHopLimit to 2; elsewhere, "
-          "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
-      return std::move(error).in("EC2 metadata");
-    }
-    if (is_transient_status(response->status)) return bad_status("EC2 metadata", response->status);
-    if (response->status != 200 || response->body.empty()) return std::optional<std::string>();
-    has_given_token_ = true;
-    return std::optional<std::string>(std::move(response->body));
-  }
+FoundCredentials get_credentials(const SourceContext& context, std::string_view who,
+                                 std::string url, Headers headers) {
+  const HttpResponse response = TRY(get_metadata(context, who, std::move(url), std::move(headers)));
+  if (response.status != 200) return bad_status(who, response.status);
+  return TRY(parse_credential_json(response.body));
+}
 
-  Result<HttpResponse> get(std::string url, const std::string& token) {
-    HttpRequest request = metadata_request("GET", std::move(url));
-    request.headers = {{"X-aws-ec2-metadata-token", token}};
-    auto response = context_.http->send(request);
-    if (!response) return std::move(response).error().in("EC2 metadata");
-    return response;
-  }
-
-  const SourceContext context_;
-  bool has_given_token_ = false;
-};
-
-class ContainerSource final : public CredentialSource {
- public:
-  explicit ContainerSource(SourceContext context) : context_(std::move(context)) {}
-
-  Result<std::optional<Credentials>> fetch() override {
-    const auto url = url_of_agent();
-    if (!url) return std::optional<Credentials>();
-    TRY(check_safe(*url));
-    HttpRequest request = metadata_request("GET", *url);
-    const std::string token = TRY(authorization_token());
-    if (!token.empty()) request.headers.emplace_back("Authorization", token);
-    auto response = context_.http->send(request);
-    if (!response) return std::move(response).error().in("container credentials");
-    if (response->status != 200) return bad_status("container credentials", response->status);
-    return std::optional<Credentials>(TRY(parse_credential_json(response->body)));
-  }
-
-  std::string name() const override { return "container"; }
-
- private:
-  std::optional<std::string> url_of_agent() const {
-    if (const auto path = context_.environment("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI")) {
-      return "http://169.254.170.2" + *path;
-    }
-    return context_.environment("AWS_CONTAINER_CREDENTIALS_FULL_URI");
-  }
-
-  // Secrets in plain text go to this machine's agents alone.
-  static Result<> check_safe(const std::string& text) {
-    const Url url = TRY(parse_url(text.substr(0, text.find('?'))));
-    const bool is_agent =
-        url.host == "169.254.170.2" || url.host == "169.254.170.23" || url.host == "[fd00:ec2::23]";
-    if (url.tls || is_agent || curl::is_loopback_host(url.host)) return {};
-    return Error{ErrorCode::kInvalidArgument,
-                 "AWS_CONTAINER_CREDENTIALS_FULL_URI is neither https nor this machine's agent"};
-  }
-
-  Result<std::string> authorization_token() {
-    const auto file = context_.environment("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
-    std::string token = context_.environment("AWS_CONTAINER_AUTHORIZATION_TOKEN").value_or("");
-    if (file) token = TRY(read_small_file(*context_.file_system, *file));
-    return token.substr(0, token.find_first_of("\r\n"));
-  }
-
-  const SourceContext context_;
-};
+// Secrets in plain text go to this machine's agents alone.
+Result<> check_safe(const std::string& text) {
+  const Url url = TRY(parse_url(text.substr(0, text.find('?'))));
+  const bool is_agent =
+      url.host == "169.254.170.2" || url.host == "169.254.170.23" || url.host == "[fd00:ec2::23]";
+  if (url.tls || is_agent || curl::is_loopback_host(url.host)) return {};
+  return Error{ErrorCode::kInvalidArgument,
+               "AWS_CONTAINER_CREDENTIALS_FULL_URI is neither https nor this machine's agent"};
+}
 
 }  // namespace
 
-std::unique_ptr<CredentialSource> instance_source(SourceContext context) {
-  return std::make_unique<InstanceSource>(std::move(context));
+FoundCredentials instance_credentials(SourceContext& context) {
+  if (context.environment("AWS_EC2_METADATA_DISABLED") == "true") return std::nullopt;
+  const Url endpoint = TRY(parse_url(
+      context.environment("AWS_EC2_METADATA_SERVICE_ENDPOINT").value_or("http://169.254.169.254")));
+  const std::string root = endpoint.origin() + endpoint.path;
+  const auto token = TRY(instance_token(context, root));
+  if (!token) return std::nullopt;
+  const Headers headers = {{"X-aws-ec2-metadata-token", *token}};
+  const std::string roles = root + "/latest/meta-data/iam/security-credentials/";
+  const HttpResponse role = TRY(get_metadata(context, "EC2 metadata", roles, headers));
+  if (role.status == 404) return std::nullopt;  // An instance without a role.
+  if (role.status != 200) return bad_status("EC2 metadata", role.status);
+  const std::string name = role.body.substr(0, role.body.find_first_of("\r\n"));
+  return get_credentials(context, "EC2 metadata", roles + base::percent_encode(name), headers);
 }
 
-std::unique_ptr<CredentialSource> container_source(SourceContext context) {
-  return std::make_unique<ContainerSource>(std::move(context));
+FoundCredentials container_credentials(const SourceContext& context) {
+  auto url = context.environment("AWS_CONTAINER_CREDENTIALS_FULL_URI");
+  if (const auto path = context.environment("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"))
+    url = "http://169.254.170.2" + *path;
+  if (!url) return std::nullopt;
+  TRY(check_safe(*url));
+  std::string token = context.environment("AWS_CONTAINER_AUTHORIZATION_TOKEN").value_or("");
+  if (const auto file = context.environment("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"))
+    token = TRY(read_small_file(*context.file_system, *file));
+  token = token.substr(0, token.find_first_of("\r\n"));
+  Headers headers;
+  if (!token.empty()) headers.emplace_back("Authorization", token);
+  return get_credentials(context, "container credentials", *url, std::move(headers));
 }
 
 }  // namespace lynxdb::s3

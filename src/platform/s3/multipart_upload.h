@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -20,41 +21,27 @@ inline constexpr std::uint64_t kPartsMax = 10'000;
 std::uint64_t part_size_for(std::uint64_t file_bytes, std::uint64_t wished_bytes);
 
 // What became of an upload that did not fail.
-enum class Uploaded {
-  kSame,     // The ETag tells that what is stored is what was sent.
-  kUnknown,  // The ETag is no checksum that we know: what is stored must be looked at.
-  // The service does not know the upload any more. Perhaps it completed it and the answer was lost.
-  kLost,
+struct Uploaded {
+  enum class Kind {
+    kSame,     // The ETag tells that what is stored is what was sent.
+    kUnknown,  // The ETag is no checksum that we know: what is stored must be looked at.
+    // The service does not know the upload any more. Perhaps it completed it and the answer was
+    // lost.
+    kLost,
+  };
+
+  Kind kind;
+  std::string etag;  // Of what was sent, where it is a checksum.
 };
 
-// One file's; used once, by one thread. Holds one part in memory.
-class MultipartUpload {
- public:
-  // `attempts_max`: to have the parts put together.
-  MultipartUpload(S3Client& client, std::string key, int attempts_max)
-      : client_(client), key_(std::move(key)), attempts_max_(attempts_max) {}
+using ReadRange = std::function<Result<std::string>(io::ByteRange)>;
 
-  // Sends the file. On failure the parts are deleted, as far as the service can be reached; what
-  // stays is invisible and costs storage until a lifecycle rule of the bucket removes it
-  // (docs/guide/object-store.md). Errors: those of ObjectStore.
-  Result<Uploaded> run(io::File& file, std::uint64_t file_bytes, std::uint64_t part_bytes);
-  // Of what was sent, where it is a checksum.
-  std::string etag() const { return multipart_etag(digests_); }
-
- private:
-  Result<> begin();
-  Result<> send_parts(io::File& file, std::uint64_t file_bytes, std::uint64_t part_bytes);
-  Result<> send_part(std::string_view bytes);
-  Result<Uploaded> complete();
-  Result<S3Response> ask_to_complete();
-  void abort();
-
-  S3Client& client_;
-  const std::string key_;
-  const int attempts_max_;
-  std::string upload_id_;
-  std::vector<std::string> etags_;
-  std::vector<Md5> digests_;
-};
+// Holds one part in memory, and asks up to `attempts_max` times to have the parts put together. On
+// failure the parts are deleted, as far as the service can be reached; what stays is invisible and
+// costs storage until a lifecycle rule of the bucket removes it (docs/guide/object-store.md).
+// Errors: those of ObjectStore.
+Result<Uploaded> upload_in_parts(S3Client& client, const std::string& key, const ReadRange& read,
+                                 std::uint64_t file_bytes, std::uint64_t part_bytes,
+                                 int attempts_max);
 
 }  // namespace lynxdb::s3

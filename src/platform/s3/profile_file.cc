@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/text.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::s3 {
 namespace {
@@ -98,11 +99,9 @@ Result<std::string> default_region(io::FileSystem& file_system, const Environmen
 
 Result<std::string> read_small_file(io::FileSystem& file_system, const std::string& path) {
   constexpr std::uint64_t kBytesMax = 1U << 20U;
-  const auto file = TRY(file_system.open(path, io::OpenMode::kRead));
-  const std::uint64_t size = TRY(file->size());
-  if (size > kBytesMax) return Error{ErrorCode::kInvalidArgument, path + " is larger than 1 MiB"};
-  std::string text(static_cast<std::size_t>(size), '\0');
-  text.resize(TRY(file->read_at(0, std::as_writable_bytes(std::span(text)))));
+  Result<std::string> text = io::read_file(file_system, path, kBytesMax);
+  if (!text && text.error().code == ErrorCode::kOutOfBudget)
+    return Error{ErrorCode::kInvalidArgument, path + " is larger than 1 MiB"};
   return text;
 }
 

@@ -25,11 +25,10 @@ constexpr std::size_t kErrorBytesMax = 64U << 10U;
 // 1,000 keys of 1,024 bytes, each as %XX, and what is said about them.
 constexpr std::size_t kListBytesMax = 8U << 20U;
 
-std::unique_ptr<HttpClient> make_http(const S3ObjectStore::Machine& machine,
-                                      std::size_t connections_max) {
-  return std::make_unique<CurlClient>(
-      CurlClient::Options{.connections_max = std::max<std::size_t>(connections_max, 1),
-                          .ca_file = machine.environment("AWS_CA_BUNDLE").value_or("")});
+CurlClient::Options http_options(const S3ObjectStore::Machine& machine,
+                                 std::size_t connections_max) {
+  return {.connections_max = std::max<std::size_t>(connections_max, 1),
+          .ca_file = machine.environment("AWS_CA_BUNDLE").value_or("")};
 }
 
 Result<std::string> read_range(io::File& file, io::ByteRange range) {
@@ -42,15 +41,10 @@ Result<std::string> read_range(io::File& file, io::ByteRange range) {
 
 // Of an answer to HEAD.
 Result<io::ObjectInfo> object_info(const std::string& key, const HttpResponse& response) {
-  io::ObjectInfo info;
-  info.key = key;
-  const std::string_view length = response.header("content-length");
+  const auto size = base::to_number<std::uint64_t>(response.header("content-length"));
   const auto modified = parse_http_time(response.header("last-modified"));
-  if (!base::read_number(length, info.size_bytes) || !modified) {
-    return Error{ErrorCode::kParse, "the response has no length or time"};
-  }
-  info.modified_ns = *modified;
-  return info;
+  if (!size || !modified) return Error{ErrorCode::kParse, "the response has no length or time"};
+  return io::ObjectInfo{key, *size, *modified};
 }
 
 Error shorter_than_asked(io::ByteRange range) {
@@ -74,17 +68,15 @@ S3ObjectStore::S3ObjectStore(const S3Options& options, Machine machine, std::str
                              Address address)
     : options_(options),
       machine_(std::move(machine)),
-      credential_http_(make_http(machine_, 1)),
-      http_(make_http(machine_, options.connections_max)),
+      credential_http_(http_options(machine_, 1)),
+      http_(http_options(machine_, options.connections_max)),
       credentials_(default_sources({.environment = machine_.environment,
                                     .file_system = machine_.file_system,
-                                    .http = credential_http_.get(),
+                                    .http = &credential_http_,
                                     .region = std::move(region),
                                     .clock = machine_.clock}),
                    *machine_.clock),
-      client_(options, std::move(address), *http_, credentials_, *machine_.clock) {}
-
-S3ObjectStore::~S3ObjectStore() = default;
+      client_(options, std::move(address), http_, credentials_, *machine_.clock) {}
 
 template <typename T>
 Result<T> S3ObjectStore::finish(std::string_view operation, std::string_view key,
@@ -174,11 +166,11 @@ Result<> S3ObjectStore::put_any_file(const std::string& key, io::File& file) {
   const std::uint64_t part_bytes = part_size_for(size, options_.part_bytes);
   const auto read = [&file](io::ByteRange range) { return read_range(file, range); };
   if (size <= part_bytes) return put_bytes(key, TRY(read({0, size})));
-  MultipartUpload upload(client_, key, options_.attempts_max);
-  const Uploaded uploaded = TRY(upload.run(file, size, part_bytes));
-  if (uploaded == Uploaded::kSame) return {};
-  const bool is_ours = uploaded == Uploaded::kUnknown;
-  Result<> checked = check_stored(key, {size, upload.etag(), read}, is_ours);
+  const Uploaded uploaded =
+      TRY(upload_in_parts(client_, key, read, size, part_bytes, options_.attempts_max));
+  if (uploaded.kind == Uploaded::Kind::kSame) return {};
+  const bool is_ours = uploaded.kind == Uploaded::Kind::kUnknown;
+  Result<> checked = check_stored(key, {size, uploaded.etag, read}, is_ours);
   if (checked || is_ours) return checked;
   return Error{ErrorCode::kUnavailable, "the service lost the upload before it was complete"};
 }
@@ -219,10 +211,7 @@ Result<io::ObjectInfo> S3ObjectStore::head(std::string_view key) {
 }
 
 Result<S3Response> S3ObjectStore::ask_head(const std::string& key) {
-  S3Request request;
-  request.method = "HEAD";
-  request.key = key;
-  S3Response response = TRY(client_.send(request));
+  S3Response response = TRY(client_.send({.method = "HEAD", .key = key}));
   if (response.http.status != 200) return client_.error_of(response);
   return response;
 }
@@ -279,15 +268,10 @@ Result<> S3ObjectStore::remove(std::span<const std::string> keys) {
 }
 
 Result<BucketCosts> S3ObjectStore::bucket_costs() {
-  const auto ask = [this](const char* what) {
-    S3Request request;
-    request.query = {{what, ""}};
-    return client_.send(request);
-  };
-  const S3Response versioning = TRY(ask("versioning"));
+  const S3Response versioning = TRY(client_.send({.query = {{"versioning", ""}}}));
   if (versioning.http.status != 200) return client_.error_of(versioning);
   const bool has_versions = TRY(parse_versioning(versioning.http.body));
-  const S3Response lifecycle = TRY(ask("lifecycle"));
+  const S3Response lifecycle = TRY(client_.send({.query = {{"lifecycle", ""}}}));
   LifecycleRules rules;  // 404: there are none.
   if (lifecycle.http.status == 200) {
     rules = TRY(parse_lifecycle(lifecycle.http.body, client_.address().prefix()));
@@ -304,22 +288,20 @@ Result<BucketCosts> S3ObjectStore::bucket_costs() {
 }
 
 void S3ObjectStore::cancel() {
-  credential_http_->cancel();
+  credential_http_.cancel();
   client_.cancel();
 }
 
 io::ObjectStoreStats S3ObjectStore::stats() const {
   const S3Client::Counters& counters = client_.counters();
-  io::ObjectStoreStats stats;
-  stats.requests = counters.requests.load(std::memory_order_relaxed);
-  stats.retries = counters.retries.load(std::memory_order_relaxed);
-  stats.throttled = counters.throttled.load(std::memory_order_relaxed);
-  stats.hedges = counters.hedges.load(std::memory_order_relaxed);
-  stats.read_window = client_.read_window();
-  stats.errors = errors_.load(std::memory_order_relaxed);
-  stats.bytes_sent = counters.bytes_sent.load(std::memory_order_relaxed);
-  stats.bytes_received = counters.bytes_received.load(std::memory_order_relaxed);
-  return stats;
+  return {.requests = counters.requests,
+          .retries = counters.retries,
+          .errors = errors_,
+          .bytes_sent = counters.bytes_sent,
+          .bytes_received = counters.bytes_received,
+          .throttled = counters.throttled,
+          .hedges = counters.hedges,
+          .read_window = client_.read_window()};
 }
 
 }  // namespace lynxdb::s3

@@ -43,7 +43,6 @@ class S3ObjectStore final : public io::ObjectStore {
   static Result<std::unique_ptr<S3ObjectStore>> open(const S3Options& options) {
     return open(options, Machine());
   }
-  ~S3ObjectStore() override;
 
   Result<> put(std::string_view key, std::string_view bytes) override;
   Result<bool> put_new(std::string_view key, std::string_view bytes) override;
@@ -89,8 +88,8 @@ class S3ObjectStore final : public io::ObjectStore {
 
   const S3Options options_;
   const Machine machine_;
-  const std::unique_ptr<HttpClient> credential_http_;  // Of its own: S3's may all be waiting.
-  const std::unique_ptr<HttpClient> http_;
+  CurlClient credential_http_;  // Of its own: S3's may all be waiting.
+  CurlClient http_;
   CredentialChain credentials_;
   S3Client client_;
   std::atomic<std::uint64_t> errors_{0};

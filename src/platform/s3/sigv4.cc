@@ -1,9 +1,14 @@
 #include "platform/s3/sigv4.h"
 
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_split.h>
+#include <absl/time/time.h>
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
-
-#include <fmt/format.h>
+#include <map>
+#include <ranges>
 
 #include "platform/base/hex.h"
 #include "platform/base/text.h"
@@ -16,32 +21,20 @@ constexpr std::string_view kAlgorithm = "AWS4-HMAC-SHA256";
 
 // Without spaces at both ends; runs of spaces within become one.
 std::string trimmed(std::string_view value) {
-  std::string result;
-  for (const char c : value) {
-    if (c == ' ' && (result.empty() || result.back() == ' ')) continue;
-    result.push_back(c);
-  }
-  if (result.ends_with(' ')) result.pop_back();
-  return result;
+  return absl::StrJoin(absl::StrSplit(std::string(value), ' ', absl::SkipEmpty()), " ");
 }
 
-Headers canonical_headers(const Headers& headers) {
-  Headers canonical;
-  canonical.reserve(headers.size());
+using CanonicalHeaders = std::multimap<std::string, std::string>;
+
+CanonicalHeaders canonical_headers(const Headers& headers) {
+  CanonicalHeaders canonical;
   for (const auto& [name, value] : headers)
-    canonical.emplace_back(base::lower_case(name), trimmed(value));
-  std::sort(canonical.begin(), canonical.end(),
-            [](const auto& a, const auto& b) { return a.first < b.first; });
+    canonical.emplace(base::lower_case(name), trimmed(value));
   return canonical;
 }
 
-std::string signed_names(const Headers& canonical) {
-  std::string names;
-  for (const auto& header : canonical) {
-    if (!names.empty()) names.push_back(';');
-    names += header.first;
-  }
-  return names;
+std::string signed_names(const CanonicalHeaders& canonical) {
+  return std::views::keys(canonical) | std::views::join_with(';') | std::ranges::to<std::string>();
 }
 
 std::string scope_text(const SigningScope& scope, std::string_view time) {
@@ -51,29 +44,19 @@ std::string scope_text(const SigningScope& scope, std::string_view time) {
 std::string signature(const Credentials& credentials, const SigningScope& scope,
                       std::string_view time, std::string_view to_sign) {
   Sha256 key = hmac_sha256("AWS4" + credentials.secret_access_key, time.substr(0, 8));
-  for (const std::string_view part :
-       {std::string_view(scope.region), std::string_view(scope.service),
-        std::string_view("aws4_request")}) {
+  for (const std::string& part : {scope.region, scope.service, std::string("aws4_request")})
     key = hmac_sha256(as_text(key), part);
-  }
   return base::to_hex(as_text(hmac_sha256(as_text(key), to_sign)));
 }
 
 }  // namespace
 
 std::string amz_time(std::int64_t wall_ns) {
-  using namespace std::chrono;
-  const sys_seconds now = floor<seconds>(sys_time<nanoseconds>(nanoseconds(wall_ns)));
-  const sys_days day = floor<days>(now);
-  const year_month_day date(day);
-  const hh_mm_ss<seconds> time(now - day);
-  return fmt::format("{:04}{:02}{:02}T{:02}{:02}{:02}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                     time.hours().count(), time.minutes().count(), time.seconds().count());
+  return absl::FormatTime("%Y%m%dT%H%M%SZ", absl::FromUnixNanos(wall_ns), absl::UTCTimeZone());
 }
 
 std::string canonical_request(const SignedParts& parts) {
-  const Headers headers = canonical_headers(parts.headers);
+  const CanonicalHeaders headers = canonical_headers(parts.headers);
   std::string text =
       fmt::format("{}\n{}\n{}\n", parts.method, parts.path, canonical_query(parts.query));
   for (const auto& [name, value] : headers) text += fmt::format("{}:{}\n", name, value);

@@ -1,7 +1,10 @@
 // Temporary credentials of a role, from STS: AssumeRole and AssumeRoleWithWebIdentity.
 #include <fmt/format.h>
 
+#include <memory>
+
 #include "platform/base/hex.h"
+#include "platform/base/text.h"
 #include "platform/s3/aws_domain.h"
 #include "platform/s3/credential_chain.h"
 #include "platform/s3/credential_source.h"
@@ -23,11 +26,6 @@ std::string sts_region(const SourceContext& context) {
       region.starts_with("us-gov-") != context.region.starts_with("us-gov-"))
     region = context.region;
   return region;
-}
-
-std::string_view without_line_end(std::string_view text) {
-  while (text.ends_with('\n') || text.ends_with('\r')) text.remove_suffix(1);
-  return text;
 }
 
 // STS is asked again later for what will pass, and never for what will not.
@@ -83,51 +81,6 @@ Result<Credentials> ask_sts(const SourceContext& context, Query parameters,
   return parse_assumed_role(response->body);
 }
 
-class RoleSource final : public CredentialSource {
- public:
-  RoleSource(SourceContext context, Role role)
-      : context_(std::move(context)),
-        role_(std::move(role)),
-        callers_(default_sources(context_), *context_.clock) {}
-
-  Result<std::optional<Credentials>> fetch() override {
-    const Credentials caller = TRY(callers_.get());
-    callers_.refuse(caller);  // Keys in a file may be rotated before the next call.
-    return std::optional<Credentials>(TRY(assume_role(context_, role_, caller)));
-  }
-
-  std::string name() const override { return "role"; }
-
- private:
-  const SourceContext context_;
-  const Role role_;
-  CredentialChain callers_;
-};
-
-class WebIdentitySource final : public CredentialSource {
- public:
-  explicit WebIdentitySource(SourceContext context) : context_(std::move(context)) {}
-
-  Result<std::optional<Credentials>> fetch() override {
-    const auto role = context_.environment("AWS_ROLE_ARN");
-    const auto token_file = context_.environment("AWS_WEB_IDENTITY_TOKEN_FILE");
-    if (!token_file) return std::optional<Credentials>();
-    if (!role) {
-      return Error{ErrorCode::kInvalidArgument,
-                   "AWS_WEB_IDENTITY_TOKEN_FILE is set, but AWS_ROLE_ARN is not",
-                   "set AWS_ROLE_ARN to the role to assume"};
-    }
-    const WebIdentity identity{*role, *token_file,
-                               context_.environment("AWS_ROLE_SESSION_NAME").value_or("")};
-    return std::optional<Credentials>(TRY(assume_role(context_, identity)));
-  }
-
-  std::string name() const override { return "web identity"; }
-
- private:
-  const SourceContext context_;
-};
-
 }  // namespace
 
 Result<Credentials> assume_role(const SourceContext& context, const WebIdentity& identity) {
@@ -141,7 +94,7 @@ Result<Credentials> assume_role(const SourceContext& context, const WebIdentity&
       {{"Action", "AssumeRoleWithWebIdentity"},
        {"RoleArn", identity.role_arn},
        {"RoleSessionName", identity.session_name.empty() ? "lynxdb" : identity.session_name},
-       {"WebIdentityToken", std::string(without_line_end(*token))}},
+       {"WebIdentityToken", std::string(base::trim_end(*token, "\r\n"))}},
       nullptr,
       "check AWS_ROLE_ARN, and that the role's trust policy names this identity provider and "
       "service account");
@@ -163,12 +116,26 @@ Result<Credentials> assume_role(const SourceContext& context, const Role& role,
   return assumed;
 }
 
-std::unique_ptr<CredentialSource> role_source(SourceContext context, Role role) {
-  return std::make_unique<RoleSource>(std::move(context), std::move(role));
+CredentialSource role_source(const SourceContext& context, const Role& role) {
+  const auto callers = std::make_shared<CredentialChain>(default_sources(context), *context.clock);
+  return {"role", [context, role, callers]() -> FoundCredentials {
+            const Credentials caller = TRY(callers->get());
+            callers->refuse(caller);  // Keys in a file may be rotated before the next call.
+            return TRY(assume_role(context, role, caller));
+          }};
 }
 
-std::unique_ptr<CredentialSource> web_identity_source(SourceContext context) {
-  return std::make_unique<WebIdentitySource>(std::move(context));
+FoundCredentials web_identity_credentials(const SourceContext& context) {
+  const auto role = context.environment("AWS_ROLE_ARN");
+  const auto token_file = context.environment("AWS_WEB_IDENTITY_TOKEN_FILE");
+  if (!token_file) return std::nullopt;
+  if (!role)
+    return Error{ErrorCode::kInvalidArgument,
+                 "AWS_WEB_IDENTITY_TOKEN_FILE is set, but AWS_ROLE_ARN is not",
+                 "set AWS_ROLE_ARN to the role to assume"};
+  const WebIdentity identity{*role, *token_file,
+                             context.environment("AWS_ROLE_SESSION_NAME").value_or("")};
+  return TRY(assume_role(context, identity));
 }
 
 }  // namespace lynxdb::s3

@@ -1,5 +1,7 @@
 #include "platform/s3/uri.h"
 
+#include <absl/strings/str_join.h>
+
 #include <algorithm>
 
 #include "platform/base/ascii.h"
@@ -35,14 +37,7 @@ std::string canonical_query(const Query& query) {
     encoded.emplace_back(base::percent_encode(name), base::percent_encode(value));
   }
   std::sort(encoded.begin(), encoded.end());  // By name: "a" is before "a-b", whatever follows.
-  std::string text;
-  for (const auto& [name, value] : encoded) {
-    if (!text.empty()) text.push_back('&');
-    text += name;
-    text += '=';
-    text += value;
-  }
-  return text;
+  return absl::StrJoin(encoded, "&", absl::PairFormatter("="));
 }
 
 Result<Url> parse_url(std::string_view text) {

@@ -46,20 +46,17 @@ ServiceError service_error(const pugi::xml_node& error) {
 }
 
 Result<io::ObjectInfo> object_of(const pugi::xml_node& contents, bool encoded) {
-  io::ObjectInfo object;
-  object.key = contents.child_value("Key");
+  std::string key = contents.child_value("Key");
   if (encoded) {
     // Some services write blanks as plus signs, as forms do; a real plus is %2B everywhere.
-    std::replace(object.key.begin(), object.key.end(), '+', ' ');
-    object.key = TRY(percent_decode(object.key));
+    std::ranges::replace(key, '+', ' ');
+    key = TRY(percent_decode(key));
   }
-  const std::string_view size = contents.child_value("Size");
+  const auto size = base::to_number<std::uint64_t>(contents.child_value("Size"));
   const auto modified = parse_iso_time(contents.child_value("LastModified"));
-  if (object.key.empty() || !base::read_number(size, object.size_bytes) || !modified) {
+  if (key.empty() || !size || !modified)
     return Error{ErrorCode::kParse, "an object without key, size or time in <ListBucketResult>"};
-  }
-  object.modified_ns = *modified;
-  return object;
+  return io::ObjectInfo{std::move(key), *size, *modified};
 }
 
 std::string escaped(const std::string& text) {
