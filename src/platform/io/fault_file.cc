@@ -13,14 +13,6 @@ namespace {
 
 Error io_error(const std::string& what) { return Error{ErrorCode::kIo, what}; }
 
-std::string parent_of(const std::string& path) {
-  return std::filesystem::path(path).parent_path().string();
-}
-
-bool always_exists(const std::string& directory) {
-  return directory.empty() || directory == "/" || directory == ".";
-}
-
 // What a power cut may leave of a file that was `synced` and then became `written`.
 std::string torn(const std::string& synced, const std::string& written, std::mt19937_64& random) {
   if (!written.starts_with(synced)) return (random() & 1U) != 0 ? written : synced;
@@ -65,9 +57,7 @@ class FaultFile final : public File {
   Result<> append(std::string_view bytes) override {
     const base::MutexLock lock(disk_.mutex_);
     disk_.wait_while_hanging();
-    if (crashes_ != disk_.crashes_) return unusable("write", "crashed since");
-    if (!writable_) return unusable("write", "opened to read");
-    if (content_->sync_failed) return unusable("write", "an earlier sync failed");
+    TRY(check_usable("write", true));
     auto done = disk_.append(*content_, bytes);
     if (!done) return std::move(done).error().in("write " + path_);
     return {};
@@ -75,9 +65,7 @@ class FaultFile final : public File {
 
   Result<> truncate(std::uint64_t size_bytes) override {
     const base::MutexLock lock(disk_.mutex_);
-    if (crashes_ != disk_.crashes_) return unusable("truncate", "crashed since");
-    if (!writable_) return unusable("truncate", "opened to read");
-    if (content_->sync_failed) return unusable("truncate", "an earlier sync failed");
+    TRY(check_usable("truncate", true));
     auto begun = disk_.begin_change();
     if (!begun) return std::move(begun).error().in("truncate " + path_);
     content_->written.resize(static_cast<std::size_t>(size_bytes));
@@ -87,8 +75,7 @@ class FaultFile final : public File {
 
   Result<> sync() override {
     const base::MutexLock lock(disk_.mutex_);
-    if (crashes_ != disk_.crashes_) return unusable("sync", "crashed since");
-    if (content_->sync_failed) return unusable("sync", "an earlier sync failed");
+    TRY(check_usable("sync", false));
     auto done = disk_.sync(path_, *content_);
     if (!done) return std::move(done).error().in("sync " + path_);
     return {};
@@ -101,8 +88,11 @@ class FaultFile final : public File {
   }
 
  private:
-  Error unusable(const std::string& what, const std::string& why) const {
-    return io_error(what + " " + path_ + ": " + why);
+  Result<> check_usable(const std::string& what, bool is_write) const REQUIRES(disk_.mutex_) {
+    if (crashes_ != disk_.crashes_) return io_error(what + " " + path_ + ": crashed since");
+    if (is_write && !writable_) return io_error(what + " " + path_ + ": opened to read");
+    if (content_->sync_failed) return io_error(what + " " + path_ + ": an earlier sync failed");
+    return {};
   }
 
   FaultFileSystem& disk_;
@@ -112,58 +102,42 @@ class FaultFile final : public File {
   const std::uint64_t crashes_;
 };
 
-FaultFileSystem::FaultFileSystem() = default;
-FaultFileSystem::~FaultFileSystem() = default;
-
 // --- FileSystem ----------------------------------------------------------------------------------
 
 Result<std::unique_ptr<File>> FaultFileSystem::open(const std::string& path, OpenMode mode) {
   const base::MutexLock lock(mutex_);
-  const auto known = files_.find(path);
   if (mode == OpenMode::kCreate) {
-    if (known != files_.end()) return Error{ErrorCode::kConflict, "open " + path + ": File exists"};
-    const std::string parent = parent_of(path);
-    if (!always_exists(parent) && !directories_.contains(parent)) {
-      return Error{ErrorCode::kNotFound, "open " + path + ": No such file or directory"};
-    }
+    TRY(tree_.check_creatable(path));
     TRY(begin_change());
-    files_[path] = std::make_shared<Content>();
-    files_[path]->modified_ns = wall_ns_;
-  } else if (known == files_.end()) {
-    return Error{ErrorCode::kNotFound, "open " + path + ": No such file or directory"};
+    tree_.files[path] = std::make_shared<Content>();
+    tree_.files[path]->modified_ns = wall_ns_;
   }
-  const bool writable = mode != OpenMode::kRead;
-  return std::unique_ptr<File>(new FaultFile(*this, path, files_.at(path), writable, crashes_));
+  const std::shared_ptr<Content> content = TRY(tree_.find("open", path));
+  return std::unique_ptr<File>(
+      new FaultFile(*this, path, content, mode != OpenMode::kRead, crashes_));
 }
 
 Result<> FaultFileSystem::rename(const std::string& from, const std::string& to) {
   const base::MutexLock lock(mutex_);
-  const auto known = files_.find(from);
-  if (known == files_.end()) {
-    return Error{ErrorCode::kNotFound, "rename " + from + ": No such file or directory"};
-  }
+  const std::shared_ptr<Content> content = TRY(tree_.find("rename", from));
   TRY(begin_change());
-  const std::shared_ptr<Content> content = known->second;
-  files_.erase(known);
-  files_[to] = content;
-  sync_names_of(parent_of(to));
-  sync_names_of(parent_of(from));
+  tree_.files.erase(from);
+  tree_.files[to] = content;
+  sync_names_of(parent_path(to));
+  sync_names_of(parent_path(from));
   return {};
 }
 
 Result<> FaultFileSystem::remove(const std::string& path) {
   const base::MutexLock lock(mutex_);
-  const auto known = files_.find(path);
-  if (known == files_.end()) {
-    return Error{ErrorCode::kNotFound, "remove " + path + ": No such file or directory"};
-  }
+  const std::shared_ptr<Content> content = TRY(tree_.find("remove", path));
   if (faults_.removals_left && (*faults_.removals_left)-- == 0) {
     faults_.removals_left.reset();
     return Error{ErrorCode::kIo, "remove " + path + ": Input/output error"};
   }
   TRY(begin_change());
-  if (known->second->name_synced) removed_[path] = known->second->synced;
-  files_.erase(known);
+  if (content->name_synced) removed_[path] = content->synced;
+  tree_.files.erase(path);
   return {};
 }
 
@@ -176,44 +150,20 @@ Result<> FaultFileSystem::sync_directory(const std::string& path) {
 
 Result<> FaultFileSystem::create_directories(const std::string& path) {
   const base::MutexLock lock(mutex_);
-  for (std::string directory = path; !always_exists(directory); directory = parent_of(directory)) {
-    if (files_.contains(directory)) {
-      return io_error("create directory " + directory + ": Not a directory");
-    }
-    directories_.insert(directory);
-  }
-  return {};
+  return tree_.create_directories(path);
 }
 
 Result<std::vector<std::string>> FaultFileSystem::list(const std::string& directory) {
   const base::MutexLock lock(mutex_);
-  if (!always_exists(directory) && !directories_.contains(directory)) {
-    return Error{ErrorCode::kNotFound, "list " + directory + ": No such file or directory"};
-  }
-  std::vector<std::string> names;
-  const auto add = [&](const std::string& path) {
-    if (parent_of(path) == directory) names.push_back(std::filesystem::path(path).filename());
-  };
-  for (const auto& file : files_) add(file.first);
-  for (const std::string& path : directories_) add(path);
-  std::sort(names.begin(), names.end());
-  return names;
+  return tree_.list(directory);
 }
 
 Result<FileStatus> FaultFileSystem::status(const std::string& path) {
   const base::MutexLock lock(mutex_);
-  FileStatus status;
-  const auto known = files_.find(path);
-  if (known != files_.end()) {
-    status.size_bytes = known->second->written.size();
-    status.modified_ns = known->second->modified_ns;
-    return status;
-  }
-  if (!always_exists(path) && !directories_.contains(path)) {
-    return Error{ErrorCode::kNotFound, "stat " + path + ": No such file or directory"};
-  }
-  status.is_directory = true;
-  return status;
+  if (!tree_.files.contains(path) && tree_.is_directory(path))
+    return FileStatus{.is_directory = true};
+  const std::shared_ptr<Content> content = TRY(tree_.find("stat", path));
+  return FileStatus{false, content->written.size(), content->modified_ns};
 }
 
 // --- Changes -------------------------------------------------------------------------------------
@@ -260,15 +210,15 @@ Result<> FaultFileSystem::sync(const std::string& path, Content& content) {
   for (std::size_t i = content.lost_begin; i < content.lost_end && i < content.synced.size(); ++i) {
     content.synced[i] = '\0';
   }
-  if (!content.name_synced) sync_names_of(parent_of(path));
+  if (!content.name_synced) sync_names_of(parent_path(path));
   return {};
 }
 
 void FaultFileSystem::sync_names_of(const std::string& directory) {
-  for (const auto& [path, content] : files_) {
-    if (parent_of(path) == directory) content->name_synced = true;
+  for (const auto& [path, content] : tree_.files) {
+    if (parent_path(path) == directory) content->name_synced = true;
   }
-  std::erase_if(removed_, [&](const auto& file) { return parent_of(file.first) == directory; });
+  std::erase_if(removed_, [&](const auto& file) { return parent_path(file.first) == directory; });
 }
 
 void FaultFileSystem::set_wall_ns(std::int64_t wall_ns) {
@@ -336,7 +286,7 @@ std::uint64_t FaultFileSystem::bytes_read() const {
 
 // Files get new contents: those that are still open keep the old ones, and are dead anyway.
 void FaultFileSystem::start_again() {
-  for (auto& [path, content] : files_) {
+  for (auto& [path, content] : tree_.files) {
     auto fresh = std::make_shared<Content>();
     fresh->written = fresh->synced = content->written;
     fresh->modified_ns = content->modified_ns;
@@ -350,30 +300,31 @@ void FaultFileSystem::start_again() {
 
 void FaultFileSystem::crash() {
   const base::MutexLock lock(mutex_);
-  std::erase_if(files_, [](const auto& file) { return !file.second->name_synced; });
-  for (const auto& [path, content] : files_) content->written = content->synced;
+  std::erase_if(tree_.files, [](const auto& file) { return !file.second->name_synced; });
+  for (const auto& [path, content] : tree_.files) content->written = content->synced;
   start_again();
 }
 
 void FaultFileSystem::crash_torn(std::uint64_t seed) {
   std::mt19937_64 random(seed);
   const base::MutexLock lock(mutex_);
-  std::erase_if(
-      files_, [&](const auto& file) { return !file.second->name_synced && (random() & 1U) != 0; });
-  for (const auto& [path, content] : files_) {
+  std::erase_if(tree_.files, [&](const auto& file) {
+    return !file.second->name_synced && (random() & 1U) != 0;
+  });
+  for (const auto& [path, content] : tree_.files) {
     content->written = torn(content->synced, content->written, random);
   }
   for (const auto& [path, synced] : removed_) {
-    if (files_.contains(path) || (random() & 1U) != 0) continue;
-    files_[path] = std::make_shared<Content>();
-    files_[path]->written = synced;
+    if (tree_.files.contains(path) || (random() & 1U) != 0) continue;
+    tree_.files[path] = std::make_shared<Content>();
+    tree_.files[path]->written = synced;
   }
   start_again();
 }
 
 void FaultFileSystem::kill_process() {
   const base::MutexLock lock(mutex_);
-  for (auto& [path, content] : files_) {
+  for (auto& [path, content] : tree_.files) {
     // The dead process's files keep what they were, this one goes on: same bytes, new life.
     content = std::make_shared<Content>(*content);
     content->sync_failed = false;
@@ -386,14 +337,12 @@ void FaultFileSystem::kill_process() {
 
 bool FaultFileSystem::exists(const std::string& path) const {
   const base::MutexLock lock(mutex_);
-  return files_.contains(path);
+  return tree_.files.contains(path);
 }
 
 std::string FaultFileSystem::contents(const std::string& path) const {
   const base::MutexLock lock(mutex_);
-  const auto known = files_.find(path);
-  LYNXDB_CHECK(known != files_.end());
-  return known->second->written;
+  return tree_.find("read", path).value()->written;
 }
 
 void FaultFileSystem::set_contents(const std::string& path, std::string_view bytes) {
@@ -402,19 +351,19 @@ void FaultFileSystem::set_contents(const std::string& path, std::string_view byt
   content->written = content->synced = std::string(bytes);
   content->modified_ns = wall_ns_;
   content->name_synced = true;
-  files_[path] = std::move(content);
+  tree_.files[path] = std::move(content);
 }
 
 void FaultFileSystem::flip_bit(const std::string& path, std::uint64_t bit) {
   const base::MutexLock lock(mutex_);
-  const auto known = files_.find(path);
-  LYNXDB_CHECK(known != files_.end() && bit / 8 < known->second->written.size());
+  const std::shared_ptr<Content> content = tree_.find("change", path).value();
+  LYNXDB_CHECK(bit / 8 < content->written.size());
   const auto flip = [&](std::string& bytes) {
     if (bit / 8 < bytes.size())
       bytes[bit / 8] = static_cast<char>(bytes[bit / 8] ^ (1 << (bit % 8)));
   };
-  flip(known->second->written);
-  flip(known->second->synced);
+  flip(content->written);
+  flip(content->synced);
 }
 
 }  // namespace lynxdb::io

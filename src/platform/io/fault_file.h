@@ -13,6 +13,7 @@
 
 #include "platform/base/mutex.h"
 #include "platform/io/file.h"
+#include "platform/io/file_tree.h"
 
 namespace lynxdb::io {
 
@@ -20,9 +21,6 @@ namespace lynxdb::io {
 // files. Memory holds both copies.
 class FaultFileSystem final : public FileSystem {
  public:
-  FaultFileSystem();
-  ~FaultFileSystem() override;
-
   Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override;
   Result<> rename(const std::string& from, const std::string& to) override;
   Result<> remove(const std::string& path) override;
@@ -106,9 +104,8 @@ class FaultFileSystem final : public FileSystem {
   base::CondVar changed_;
   bool hangs_ GUARDED_BY(mutex_) = false;
   std::size_t hanging_ GUARDED_BY(mutex_) = 0;
-  std::map<std::string, std::shared_ptr<Content>> files_ GUARDED_BY(mutex_);
+  FileTree<Content> tree_ GUARDED_BY(mutex_);
   std::map<std::string, std::string> removed_ GUARDED_BY(mutex_);  // Synced content: may be back.
-  std::set<std::string> directories_ GUARDED_BY(mutex_);
   Faults faults_ GUARDED_BY(mutex_);
   std::int64_t wall_ns_ GUARDED_BY(mutex_) = 0;
   std::uint64_t changes_ GUARDED_BY(mutex_) = 0;

@@ -23,57 +23,35 @@ Error errno_error(std::string_view what, const std::string& path) {
   return Error{kind, std::string(what) + " " + path + ": " + std::generic_category().message(code)};
 }
 
-// Repeats `call` while a signal interrupts it.
-template <typename Call>
-auto without_interruption(Call call) {
-  for (;;) {
-    const auto result = call();
-    if (result >= 0 || errno != EINTR) return result;
-  }
-}
-
 std::string parent_of(const std::string& path) {
   const std::string parent = std::filesystem::path(path).parent_path().string();
   return parent.empty() ? "." : parent;
 }
 
-class Descriptor {
- public:
-  explicit Descriptor(int number) : number_(number) {}
-  ~Descriptor() {
-    if (number_ >= 0) ::close(number_);
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  int number() const { return number_; }
-
- private:
-  const int number_;
-};
-
 // A new or renamed name is in its directory, and only the directory's sync keeps it.
 Result<> sync_directory(const std::string& path) {
-  const Descriptor directory(without_interruption(
-      [&] { return ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); }));
-  if (directory.number() < 0) return errno_error("open directory", path);
-  if (without_interruption([&] { return ::fsync(directory.number()); }) < 0) {
-    return errno_error("sync directory", path);
-  }
-  return {};
+  const auto directory = static_cast<int>(
+      TEMP_FAILURE_RETRY(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)));
+  if (directory < 0) return errno_error("open directory", path);
+  Result<> synced;
+  if (TEMP_FAILURE_RETRY(::fsync(directory)) < 0) synced = errno_error("sync directory", path);
+  ::close(directory);
+  return synced;
 }
 
 class PosixFile final : public File {
  public:
   PosixFile(std::string path, int number, bool is_new)
       : path_(std::move(path)), descriptor_(number), name_synced_(!is_new) {}
+  ~PosixFile() override { ::close(descriptor_); }
+  PosixFile(const PosixFile&) = delete;
+  PosixFile& operator=(const PosixFile&) = delete;
 
   Result<std::size_t> read_at(std::uint64_t offset, std::span<std::byte> out) override {
     std::size_t done = 0;
     while (done < out.size()) {
-      const ssize_t got = without_interruption([&] {
-        return ::pread(descriptor_.number(), out.data() + done, out.size() - done,
-                       static_cast<off_t>(offset + done));
-      });
+      const ssize_t got = TEMP_FAILURE_RETRY(::pread(
+          descriptor_, out.data() + done, out.size() - done, static_cast<off_t>(offset + done)));
       if (got < 0) return errno_error("read", path_);
       if (got == 0) break;
       done += static_cast<std::size_t>(got);
@@ -84,8 +62,7 @@ class PosixFile final : public File {
   Result<> append(std::string_view bytes) override {
     TRY(usable());
     while (!bytes.empty()) {
-      const ssize_t done = without_interruption(
-          [&] { return ::write(descriptor_.number(), bytes.data(), bytes.size()); });
+      const ssize_t done = TEMP_FAILURE_RETRY(::write(descriptor_, bytes.data(), bytes.size()));
       if (done < 0) return errno_error("write", path_);
       bytes.remove_prefix(static_cast<std::size_t>(done));
     }
@@ -94,16 +71,14 @@ class PosixFile final : public File {
 
   Result<> truncate(std::uint64_t size_bytes) override {
     TRY(usable());
-    const auto size = static_cast<off_t>(size_bytes);
-    if (without_interruption([&] { return ::ftruncate(descriptor_.number(), size); }) < 0) {
+    if (TEMP_FAILURE_RETRY(::ftruncate(descriptor_, static_cast<off_t>(size_bytes))) < 0)
       return errno_error("truncate", path_);
-    }
     return {};
   }
 
   Result<> sync() override {
     TRY(usable());
-    if (without_interruption([&] { return ::fdatasync(descriptor_.number()); }) < 0) {
+    if (TEMP_FAILURE_RETRY(::fdatasync(descriptor_)) < 0) {
       sync_failed_ = true;
       return errno_error("sync", path_);
     }
@@ -113,14 +88,13 @@ class PosixFile final : public File {
 
   Result<std::uint64_t> size() override {
     struct stat status{};
-    if (::fstat(descriptor_.number(), &status) < 0) return errno_error("stat", path_);
+    if (::fstat(descriptor_, &status) < 0) return errno_error("stat", path_);
     return static_cast<std::uint64_t>(status.st_size);
   }
 
   void uncache(std::uint64_t size_bytes) override {
     if (size_bytes > 0)  // 0 would stand for all.
-      (void)::posix_fadvise(descriptor_.number(), 0, static_cast<off_t>(size_bytes),
-                            POSIX_FADV_DONTNEED);
+      (void)::posix_fadvise(descriptor_, 0, static_cast<off_t>(size_bytes), POSIX_FADV_DONTNEED);
   }
 
   const std::string& path() const { return path_; }
@@ -139,7 +113,7 @@ class PosixFile final : public File {
   }
 
   const std::string path_;
-  const Descriptor descriptor_;
+  const int descriptor_;
   bool name_synced_;
   bool sync_failed_ = false;
 };
@@ -162,8 +136,8 @@ class PosixFileSystem final : public FileSystem {
     if (mode == OpenMode::kReadWrite) flags |= O_RDWR | O_APPEND;
     if (mode == OpenMode::kCreate) flags |= O_RDWR | O_APPEND | O_CREAT | O_EXCL;
     constexpr mode_t kOwnerAndGroup = 0640;  // Logs may hold secrets.
-    const int number =
-        without_interruption([&] { return ::open(path.c_str(), flags, kOwnerAndGroup); });
+    const auto number =
+        static_cast<int>(TEMP_FAILURE_RETRY(::open(path.c_str(), flags, kOwnerAndGroup)));
     if (number < 0) return errno_error("open", path);
     return std::unique_ptr<File>(new PosixFile(path, number, mode == OpenMode::kCreate));
   }

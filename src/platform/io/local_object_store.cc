@@ -273,12 +273,10 @@ Result<> LocalObjectStore::unlink(std::span<const std::string> keys,
 }
 
 ObjectStoreStats LocalObjectStore::stats() const {
-  ObjectStoreStats stats;
-  stats.requests = requests_.load(std::memory_order_relaxed);
-  stats.errors = errors_.load(std::memory_order_relaxed);
-  stats.bytes_sent = bytes_sent_.load(std::memory_order_relaxed);
-  stats.bytes_received = bytes_received_.load(std::memory_order_relaxed);
-  return stats;
+  return {.requests = requests_,
+          .errors = errors_,
+          .bytes_sent = bytes_sent_,
+          .bytes_received = bytes_received_};
 }
 
 }  // namespace lynxdb::io

@@ -16,18 +16,6 @@ struct MemoryFileSystem::Content {
 
 namespace {
 
-Error no_such(const std::string& what, const std::string& path) {
-  return Error{ErrorCode::kNotFound, what + " " + path + ": No such file or directory"};
-}
-
-std::string parent_of(const std::string& path) {
-  return std::filesystem::path(path).parent_path().string();
-}
-
-bool always_exists(const std::string& directory) {
-  return directory.empty() || directory == "/" || directory == ".";
-}
-
 class MemoryFile final : public File {
  public:
   MemoryFile(std::string path, std::shared_ptr<MemoryFileSystem::Content> content, bool writable,
@@ -79,77 +67,47 @@ class MemoryFile final : public File {
 
 Result<std::unique_ptr<File>> MemoryFileSystem::open(const std::string& path, OpenMode mode) {
   const base::MutexLock lock(mutex_);
-  const auto known = files_.find(path);
-  std::shared_ptr<Content> content = known == files_.end() ? nullptr : known->second;
   if (mode == OpenMode::kCreate) {
-    if (content != nullptr) return Error{ErrorCode::kConflict, "open " + path + ": File exists"};
-    const std::string parent = parent_of(path);
-    if (!always_exists(parent) && !directories_.contains(parent)) return no_such("open", path);
-    content = files_[path] = std::make_shared<Content>();
-    content->modified_ns = clock_.wall_ns();
+    TRY(tree_.check_creatable(path));
+    tree_.files[path] = std::make_shared<Content>();
+    tree_.files[path]->modified_ns = clock_.wall_ns();
   }
-  if (content == nullptr) return no_such("open", path);
+  std::shared_ptr<Content> content = TRY(tree_.find("open", path));
   return std::unique_ptr<File>(
       new MemoryFile(path, std::move(content), mode != OpenMode::kRead, clock_));
 }
 
 Result<> MemoryFileSystem::rename(const std::string& from, const std::string& to) {
   const base::MutexLock lock(mutex_);
-  const auto known = files_.find(from);
-  if (known == files_.end()) return no_such("rename", from);
-  std::shared_ptr<Content> content = std::move(known->second);
-  files_.erase(known);
-  files_[to] = std::move(content);
+  std::shared_ptr<Content> content = TRY(tree_.find("rename", from));
+  tree_.files.erase(from);
+  tree_.files[to] = std::move(content);
   return {};
 }
 
 Result<> MemoryFileSystem::remove(const std::string& path) {
   const base::MutexLock lock(mutex_);
-  if (files_.erase(path) == 0) return no_such("remove", path);
+  TRY(tree_.find("remove", path));
+  tree_.files.erase(path);
   return {};
 }
 
 Result<> MemoryFileSystem::create_directories(const std::string& path) {
   const base::MutexLock lock(mutex_);
-  for (std::string directory = path; !always_exists(directory); directory = parent_of(directory)) {
-    if (files_.contains(directory)) {
-      return Error{ErrorCode::kIo, "create directory " + directory + ": Not a directory"};
-    }
-    directories_.insert(directory);
-  }
-  return {};
+  return tree_.create_directories(path);
 }
 
 Result<std::vector<std::string>> MemoryFileSystem::list(const std::string& directory) {
   const base::MutexLock lock(mutex_);
-  if (!always_exists(directory) && !directories_.contains(directory)) {
-    return no_such("list", directory);
-  }
-  std::vector<std::string> names;
-  const auto add = [&](const std::string& path) {
-    if (parent_of(path) == directory) names.push_back(std::filesystem::path(path).filename());
-  };
-  // Everything in a directory stands together; only deeper paths lie between.
-  const std::string prefix = always_exists(directory) ? directory : directory + "/";
-  for (auto file = files_.lower_bound(prefix); file != files_.end(); ++file) {
-    if (!file->first.starts_with(prefix)) break;
-    add(file->first);
-  }
-  for (auto path = directories_.lower_bound(prefix); path != directories_.end(); ++path) {
-    if (!path->starts_with(prefix)) break;
-    add(*path);
-  }
-  std::sort(names.begin(), names.end());
-  return names;
+  return tree_.list(directory);
 }
 
 Result<FileStatus> MemoryFileSystem::status(const std::string& path) {
   const base::MutexLock lock(mutex_);
-  if (always_exists(path) || directories_.contains(path)) return FileStatus{.is_directory = true};
-  const auto known = files_.find(path);
-  if (known == files_.end()) return no_such("stat", path);
-  const std::shared_lock content_lock(known->second->mutex);
-  return FileStatus{false, known->second->bytes.size(), known->second->modified_ns};
+  if (tree_.is_directory(path)) return FileStatus{.is_directory = true};
+  const std::shared_ptr<Content> content = TRY(tree_.find("stat", path));
+  const std::shared_lock content_lock(content->mutex);
+  return FileStatus{false, content->bytes.size(), content->modified_ns};
 }
 
 }  // namespace lynxdb::io

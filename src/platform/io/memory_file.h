@@ -10,6 +10,7 @@
 #include "platform/base/clock.h"
 #include "platform/base/mutex.h"
 #include "platform/io/file.h"
+#include "platform/io/file_tree.h"
 
 namespace lynxdb::io {
 
@@ -31,8 +32,7 @@ class MemoryFileSystem final : public FileSystem {
  private:
   const base::Clock& clock_;
   base::Mutex mutex_;
-  std::map<std::string, std::shared_ptr<Content>> files_ GUARDED_BY(mutex_);
-  std::set<std::string> directories_ GUARDED_BY(mutex_);
+  FileTree<Content> tree_ GUARDED_BY(mutex_);
 };
 
 }  // namespace lynxdb::io

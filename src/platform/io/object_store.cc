@@ -1,6 +1,7 @@
 #include "platform/io/object_store.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "platform/base/check.h"
@@ -16,17 +17,8 @@ constexpr std::size_t kPartBytesMax = 200;
 
 bool is_control(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }
 
-bool is_part(std::string_view part) {
+bool is_part(std::ranges::subrange<const char*> part) {
   return !part.empty() && part.size() <= kPartBytesMax && part.front() != '.';
-}
-
-bool has_good_parts(std::string_view key) {
-  for (;;) {
-    const std::size_t slash = key.find('/');
-    if (!is_part(key.substr(0, slash))) return false;
-    if (slash == std::string_view::npos) return true;
-    key.remove_prefix(slash + 1);
-  }
 }
 
 // The key as an error may show it: of unknown origin, so neither long nor with control bytes.
@@ -40,9 +32,9 @@ std::string shown(std::string_view key) {
 }  // namespace
 
 Result<> check_object_key(std::string_view key) {
-  const bool good = key.size() <= kKeyBytesMax &&
-                    std::none_of(key.begin(), key.end(), is_control) && has_good_parts(key) &&
-                    base::is_utf8(key);
+  const bool good = !key.empty() && key.size() <= kKeyBytesMax &&
+                    std::ranges::none_of(key, is_control) &&
+                    std::ranges::all_of(std::views::split(key, '/'), is_part) && base::is_utf8(key);
   if (good) return {};
   return Error{ErrorCode::kInvalidArgument, "bad object key \"" + shown(key) + "\""};
 }
