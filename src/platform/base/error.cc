@@ -5,35 +5,14 @@
 namespace lynxdb::base {
 
 std::string_view to_string(ErrorCode code) {
-  switch (code) {
-    case ErrorCode::kInvalidArgument:
-      return "invalid_argument";
-    case ErrorCode::kParse:
-      return "parse";
-    case ErrorCode::kNotFound:
-      return "not_found";
-    case ErrorCode::kConflict:
-      return "conflict";
-    case ErrorCode::kOverloaded:
-      return "overloaded";
-    case ErrorCode::kUnavailable:
-      return "unavailable";
-    case ErrorCode::kCancelled:
-      return "cancelled";
-    case ErrorCode::kTimeout:
-      return "timeout";
-    case ErrorCode::kOutOfBudget:
-      return "out_of_budget";
-    case ErrorCode::kCorruption:
-      return "corruption";
-    case ErrorCode::kIo:
-      return "io";
-    case ErrorCode::kTooNew:
-      return "too_new";
-    case ErrorCode::kForbidden:
-      return "forbidden";
-  }
-  return "unknown";
+  // In the order of ErrorCode.
+  constexpr std::string_view kNames[] = {"invalid_argument", "parse",       "not_found", "conflict",
+                                         "overloaded",       "unavailable", "cancelled", "timeout",
+                                         "out_of_budget",    "corruption",  "io",        "too_new",
+                                         "forbidden"};
+  static_assert(std::size(kNames) == static_cast<std::size_t>(ErrorCode::kForbidden) + 1);
+  const auto index = static_cast<std::size_t>(code);
+  return index < std::size(kNames) ? kNames[index] : "unknown";
 }
 
 Error::Error() = default;

@@ -13,6 +13,7 @@
 
 #include "platform/base/cpu_quota.h"
 #include "platform/base/runtime.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::base {
 namespace {
@@ -70,25 +71,19 @@ std::uint64_t lowest_on_path(const std::string& directory, std::string group,
   return lowest;
 }
 
-bool has_word(std::string_view list, std::string_view word) {
-  return ("," + std::string(list) + ",").find("," + std::string(word) + ",") != std::string::npos;
-}
-
 std::uint64_t lowest_limit(const Controller& controller, const std::string& membership,
                            const std::string& root) {
   std::uint64_t lowest = kNoLimit;
   std::istringstream lines(membership);
-  for (std::string line; std::getline(lines, line);) {  // "4:memory:/group", "0::/group"
-    const std::size_t first = line.find(':');
-    const std::size_t second = line.find(':', first + 1);
-    if (second == std::string::npos) continue;
-    const std::string_view controllers =
-        std::string_view(line).substr(first + 1, second - first - 1);
-    const std::string group = line.substr(second + 1);
+  for (std::string text; std::getline(lines, text);) {  // "4:memory:/group", "0::/group"
+    std::string_view line = text;
+    take_until(line, ':');
+    const std::string controllers(take_until(line, ':'));
+    const std::string group(line);
     if (!group.starts_with('/')) continue;
     if (controllers.empty()) {
       lowest = std::min(lowest, lowest_on_path(root, group, controller.of_version_2));
-    } else if (has_word(controllers, controller.name)) {
+    } else if (("," + controllers + ",").contains("," + std::string(controller.name) + ",")) {
       const std::string directory = root + "/" + std::string(controller.name);
       lowest = std::min(lowest, lowest_on_path(directory, group, controller.of_version_1));
     }

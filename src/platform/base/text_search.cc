@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 
+#include "platform/base/ascii.h"
 #include "platform/base/byte_block.h"
 
 namespace lynxdb::base {
@@ -25,8 +26,6 @@ constexpr std::array<std::uint8_t, 256> make_ranks() {
   return ranks;
 }
 constexpr std::array<std::uint8_t, 256> kFrequencyRanks = make_ranks();
-
-constexpr bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
 // The searched byte, twice: what is compared in all 32 places first.
 struct Pair {
@@ -187,7 +186,7 @@ SubstringFinder::SubstringFinder(std::string_view needle, LetterCase letter_case
       folding_(letter_case == LetterCase::kIgnoreAscii),
       avx2_(has_avx2()) {
   for (std::size_t i = 0; folding_ && i < needle_.size(); ++i) {
-    if (!is_ascii_letter(needle_[i])) continue;
+    if (!is_alpha(needle_[i])) continue;
     needle_[i] = static_cast<char>(needle_[i] | 0x20);
     folds_[i] = 0x20;
   }

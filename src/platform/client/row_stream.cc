@@ -1,5 +1,7 @@
 #include "platform/client/row_stream.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "platform/base/json.h"
@@ -20,12 +22,9 @@ std::string partial_of(const base::Json& meta) {
     const std::size_t partitions = part["partitions"].items().size();
     text += separator;
     separator = "; ";
-    if (partitions == 0) {
-      text += reason;
-      continue;
-    }
-    text.append("the newest of ").append(std::to_string(partitions));
-    text.append(partitions == 1 ? " partition (" : " partitions (").append(reason) += ')';
+    text += partitions == 0 ? reason
+                            : fmt::format("the newest of {} partition{} ({})", partitions,
+                                          partitions == 1 ? "" : "s", reason);
   }
   return text;
 }

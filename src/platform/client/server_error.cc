@@ -8,14 +8,12 @@ namespace lynxdb::client {
 namespace {
 
 ServerError error_of(const base::Json& object, int status) {
-  ServerError error;
-  error.status = status;
-  error.code = object["code"].text();
-  error.message = object["message"].text();
-  error.suggestion = object["suggestion"].text();
-  error.position = object["position"].count();
-  error.length = object["length"].count().value_or(0);
-  return error;
+  return {status,
+          object["code"].text(),
+          object["message"].text(),
+          object["suggestion"].text(),
+          object["position"].count(),
+          object["length"].count().value_or(0)};
 }
 
 // A proxy's page, an empty body: what the status alone says.
@@ -28,10 +26,6 @@ ServerError error_of_status(const Response& response) {
   std::ranges::replace_if(shown, [](unsigned char c) { return c < 0x20 || c >= 0x7f; }, ' ');
   if (shown.find_first_not_of(' ') != std::string::npos) error.message += ": " + shown;
   return error;
-}
-
-bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
 }
 
 }  // namespace
@@ -53,12 +47,12 @@ ServerError read_server_error(const Response& response) {
 }
 
 Refusal refusal_of(const ServerError& error) {
-  if (error.status == 401 || error.status == 403 ||
-      is_one_of(error.code, {"AUTH_REQUIRED", "INVALID_TOKEN", "FORBIDDEN"}))
+  if (error.status == 401 || error.status == 403 || error.code == "AUTH_REQUIRED" ||
+      error.code == "INVALID_TOKEN" || error.code == "FORBIDDEN")
     return Refusal::kAccess;
   if (error.status == 408 || error.code == "QUERY_TIMEOUT") return Refusal::kTimeout;
-  if (is_one_of(error.code,
-                {"INVALID_QUERY", "PARSE_ERROR", "QUERY_TOO_LARGE", "UNSUPPORTED_COMMAND"}))
+  if (error.code == "INVALID_QUERY" || error.code == "PARSE_ERROR" ||
+      error.code == "QUERY_TOO_LARGE" || error.code == "UNSUPPORTED_COMMAND")
     return Refusal::kQuery;
   if (error.code == "VALIDATION_ERROR") return Refusal::kRequest;
   if (error.status == 429 || error.status == 503) return Refusal::kBusy;
