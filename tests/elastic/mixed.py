@@ -7,10 +7,10 @@ from logs import START_MS, Json, Server, ask, msearch, search
 
 DOCUMENTS: list[Json] = [
     {"message": "java.io.IOException in disk", "level": "SEVERE", "status": 200, "host": "a", "ms": 1},
-    {"message": "disk full", "level": "WARNING", "status": "-", "host": "a", "ms": 9},
+    {"message": "disk full", "level": "WARNING", "status": "-", "host": "a", "ms": 9, "sizes": 4},
     {"message": "timeout", "level": "error", "status": "404", "host": "b", "ms": 6},
     {"message": 42, "level": 50, "status": 500, "host": "b", "ms": 6},
-    {"message": "timeout", "host": "c", "ms": 7},
+    {"message": "timeout", "host": "c", "ms": 7, "sizes": [1, 13]},
 ]
 
 
@@ -58,6 +58,11 @@ def orders_terms(server: Server) -> None:
     assert keys(server, {"field": "ms", "order": {}})[0] == 6
 
 
+def shifts_each_number_of_a_list(server: Server) -> None:
+    answer = buckets(server, {"histogram": {"field": "sizes", "interval": 10, "offset": 2, "missing": 31}})
+    assert [(bucket["key"], bucket["doc_count"]) for bucket in answer] == [(-8, 1), (2, 1), (12, 1), (22, 3)]
+
+
 def reads_patterns(server: Server) -> None:
     assert search(server, {}, "nothing, mixed")["hits"]["total"]["value"] == len(DOCUMENTS)
     assert "includes nothing" in msearch(server, {}, index="-mixed")[0]["error"]["reason"]
@@ -71,5 +76,6 @@ def check(server: Server) -> None:
     lines = ('{"index":{"_index":"mixed"}}\n' + json.dumps({"@timestamp": START_MS + n, "n": n, **document}) + "\n"
              for n, document in enumerate(DOCUMENTS))
     assert not ask(server, "POST", "/_bulk", "".join(lines))["errors"]
-    for part in (gives_columns_one_type, filters_by_what_rows_show, orders_terms, reads_patterns):
+    for part in (gives_columns_one_type, filters_by_what_rows_show, orders_terms, shifts_each_number_of_a_list,
+                 reads_patterns):
         part(server)

@@ -123,9 +123,14 @@ Result<> read_histogram(const Json& body, Grouping& grouping) {
   if (field.kind == Field::Kind::kTime)
     return invalid(fmt::format("[{}] is a date", field.name), "use a date_histogram");
   std::string number = fmt::format("tonumber({})", field.expression);
+  if (grouping.offset != 0) {
+    number += fmt::format(" - ({})", spl2::number_text(grouping.offset));
+    // Arithmetic on a whole list gives null.
+    if (field.is_stored) number = fmt::format("mvmap({}, {})", field.expression, number);
+  }
   if (const Json* missing = body.find("missing"))
-    number = fmt::format("coalesce({}, {})", number, spl2::number_text(TRY(missing->number())));
-  if (grouping.offset != 0) number += fmt::format(" - ({})", spl2::number_text(grouping.offset));
+    number = fmt::format("coalesce({}, {})", number,
+                         spl2::number_text(TRY(missing->number()) - grouping.offset));
   grouping.key = {number, event::text(event::ValueView::floating(grouping.interval))};
   return {};
 }
