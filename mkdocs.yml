@@ -127,8 +127,8 @@ nav:
       - guide/result-cache.md
   - Fix a problem:
       - guide/troubleshooting.md
-      - Recovery by symptom: guide/symptoms.md
       - guide/recovery.md
+      - Recovery by symptom: guide/symptoms.md
       - guide/doctor.md
   - Guarantees and limits:
       - guide/guarantees.md

@@ -40,6 +40,31 @@ class Manual(unittest.TestCase):
         self.assertLessEqual({"guide/install.html#run-a-server", "api/queries.html#run-a-query"}, locations)
 
 
+def named_releases(page, current):
+    """The releases and feature levels that a page names. Commands and their output may show the current version."""
+    code = re.compile(r"^```.*?^```$|`[^`\n]*`|^    [^\n]*", re.MULTILINE | re.DOTALL)
+    page = code.sub(lambda match: match[0].replace(current, ""), page)
+    page = re.sub(r"\]\([^)]*\)", "", page)
+    release = r"(?<![\d.])0\.\d+\.\d+(?!\.?\d)"
+    level = r"\b(?i:feature\s+levels?(?:\s+is)?|(?:at|below|before|from|until)\s+level)\s+\d+\b"
+    return re.findall(f"{release}|{level}", page)
+
+
+class OneProduct(unittest.TestCase):
+    def test_releases_and_levels_are_told_from_other_numbers(self):
+        page = ("Since 0.9.0. From level 11, or [feature level](upgrade.md)\n10. Not 0.12.0, but `lynxdb_0.12.0.deb`.\n"
+                "```\nversion 0.12.0 on 10.0.0.7, 0.0.0.0, level=10\n```\nLevel 2 merges take 0.5 s.")
+        self.assertEqual(named_releases(page, "0.12.0"), ["0.9.0", "From level 11", "feature level\n10", "0.12.0"])
+
+    def test_only_the_upgrade_page_and_the_formats_name_them(self):
+        current = re.search(r"project\([^)]*VERSION ([\d.]+)", (ROOT / "CMakeLists.txt").read_text())[1]
+        pages = {ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "web/README.md", *ROOT.glob("docs/**/*.md")}
+        pages -= {ROOT / "docs/guide/upgrade.md", *ROOT.glob("docs/formats/*.md")}
+        found = {str(page.relative_to(ROOT)): names for page in pages
+                 if (names := named_releases(page.read_text(), current))}
+        self.assertFalse(found, "describe the current product there, and move the rest to docs/guide/upgrade.md")
+
+
 class SmallManual(unittest.TestCase):
     """The real scripts and settings, with a few pages of its own."""
 

@@ -508,7 +508,7 @@ constexpr SettingKey kKeys[] = {
      .store = LYNXDB_MEMBER(ingest.source_names),
      .type = kChoice,
      .otherwise = "auto",
-     .about = "container uses container names as _source, and legacy the names that 0.8.0 used; "
+     .about = "container uses container names as _source, and legacy the shipper's tags and ids; "
               "auto = container in new stores",
      .reloads = true,
      .choices = "auto|container|legacy"},
@@ -793,7 +793,7 @@ constexpr SettingKey kKeys[] = {
     {.name = "cluster.feature_level_max",
      .store = LYNXDB_MEMBER(cluster.feature_level_max),
      .otherwise = "0",
-     .about = "cap the feature level, at 10 or higher, to keep a downgrade possible; 0 = no limit",
+     .about = "cap the feature level to keep a downgrade possible; 0 = no limit",
      .reloads = true,
      .max = 1000},
     {.name = "cluster.metadata",
