@@ -172,6 +172,25 @@ def test_a_new_store_begins_with_keys_and_keeps_them(binary, enter, count, level
     assert {status_without_key(node) for node in db.nodes} == {401}
 
 
+@pytest.mark.deployment(keys=True)
+def test_doctor_calls_a_port_open_only_if_the_store_has_no_keys(server):
+    def warns(url, **environment):
+        done = subprocess.run([server.binary, "doctor", "--server", url, "--format", "ndjson"], cwd=server.directory,
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120, check=False,
+                              env={**server.environment, "HOME": server.directory, "XDG_CONFIG_HOME": server.directory,
+                                   "LYNXDB_LISTEN": "0.0.0.0:3100", **environment})
+        checks = {json.loads(line)["check"] for line in done.stdout.splitlines()}
+        assert "server" in checks, done
+        return "listen" in checks
+
+    (node,) = server.nodes
+    url = f"http://localhost:{node.http_port}"
+    assert not warns(url, LYNXDB_TOKEN=Path(server.settings["auth.root_key_file"]).read_text().strip())
+    node.stop()
+    assert warns(url)
+    assert not warns(url, LYNXDB_AUTH_ENABLED_FOR_NEW_STORE="true")
+
+
 def test_the_file_of_config_init_turns_keys_on_only_for_a_new_store(server):
     written = Path(lynxdb(server, 1, "config", "init").strip()).read_text()
     assert "auth.enabled: false" not in written

@@ -194,7 +194,7 @@ void check_cluster(client::HttpClient& client, std::vector<Check>& checks,
   check_node_certificates(json_member(*data, "nodes").value_or("[]"), checks);
 }
 
-Check check_keys(client::HttpClient& client) {
+Check check_keys(client::HttpClient& client, doctor::ServerAnswers& answers) {
   const auto answer = client.send({.path = "/api/v1/status", .total_max = std::chrono::seconds(5)});
   if (answer && (answer->status == 401 || answer->status == 403))
     return {"keys", Verdict::kWarning,
@@ -203,14 +203,14 @@ Check check_keys(client::HttpClient& client) {
   const auto data = answer ? json_member(answer->body, "data") : std::nullopt;
   const auto auth = data ? json_member(*data, "auth") : std::nullopt;
   if (!auth) return {"keys", Verdict::kSkipped, "the server does not report them"};
+  answers.enforces_keys = json_string_member(*auth, "mode") == "enforce";
   std::string warnings;
   for (const std::string& warning : json_items(*auth, "warnings"))
     warnings += (warnings.empty() ? "" : "; ") + base::Json(warning).text();
   if (!warnings.empty()) return {"keys", Verdict::kWarning, warnings};
   return {"keys", Verdict::kOk,
-          json_string_member(*auth, "mode") == "enforce"
-              ? "requests need a key"
-              : "none is needed, and the server listens on loopback only"};
+          *answers.enforces_keys ? "requests need a key"
+                                 : "none is needed, and the server listens on loopback only"};
 }
 
 void check_server_warnings(client::HttpClient& client, std::vector<Check>& checks) {
@@ -310,7 +310,7 @@ void check_server(const Session& session, std::vector<Check>& checks,
   check_ingest_warnings(client, checks);
   check_cluster(client, checks, answers);
   checks.push_back(segments);
-  checks.push_back(check_keys(client));
+  checks.push_back(check_keys(client, answers));
 }
 
 // Put, get and delete, as the server will.
@@ -449,9 +449,18 @@ void check_configuration(Session& session, doctor::Report& report) {
   for (const std::string& warning : periods)
     checks.push_back({"retention", Verdict::kWarning, warning});
   if (periods.empty()) checks.push_back(check_retention(*config));
-  const std::string listen = config::address_text(config->listen);
-  for (std::string& warning : server::exposure_warnings(*config, {&listen, 1}))
-    checks.push_back({"listen", Verdict::kWarning, std::move(warning)});
+}
+
+// The mode of keys belongs to the store, so the settings need not name it. Without an answer from
+// the server, a store that begins with keys is taken to have them.
+void check_listen(config::ServerConfig config, doctor::Report& report) {
+  if (report.server.enforces_keys.value_or(config.auth.enabled_for_new_store)) {
+    config.auth.enabled = true;
+    config.auth.mode = config::AuthMode::kEnforce;
+  }
+  const std::string listen = config::address_text(config.listen);
+  for (std::string& warning : server::exposure_warnings(config, {&listen, 1}))
+    report.checks.push_back({"listen", Verdict::kWarning, std::move(warning)});
 }
 
 // Without a named server, the one to ask is the one that the configuration describes.
@@ -493,6 +502,7 @@ int run_doctor_command(const Session& given) {
   const bool is_local = target && target->is_default();
   if (report.config && is_local) aim_at_configured_server(session, *report.config);
   check_server(session, report.checks, report.server);
+  if (report.config) check_listen(*report.config, report);
   report.repair = doctor::repair_running_server(report.server, own.repair.has_value());
   if (report.config && (is_local || session.settings.find("data_dir") != nullptr))
     doctor::check_local_node(report);

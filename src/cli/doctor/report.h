@@ -25,12 +25,13 @@ struct Check {
   std::string detail;
 };
 
-// JSON from a running server; empty where it gave none.
+// What a running server said, mostly as JSON; empty where it gave no answer.
 struct ServerAnswers {
   std::string health{};
   std::string cluster{};   // Of /cluster/status.
   std::string segments{};  // Of a quick verification.
   std::string salvage{};   // Of /cluster/salvage.
+  std::optional<bool> enforces_keys{};
 };
 
 struct Report {
