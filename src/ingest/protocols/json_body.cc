@@ -11,7 +11,7 @@
 
 namespace lynxdb::protocols {
 
-Result<std::string_view> compact_json_object(std::string_view body, event::Arena& arena) {
+Result<std::string_view> json_object(std::string_view body, event::Arena& arena) {
   if (body.starts_with(base::kByteOrderMark)) body.remove_prefix(base::kByteOrderMark.size());
   if (!simdjson::validate_utf8(body.data(), body.size()))
     body = arena.copy(event::with_valid_utf8(body));
@@ -28,7 +28,11 @@ Result<std::string_view> compact_json_object(std::string_view body, event::Arena
   reader.skip_spaces();
   if (!reader.at_end())
     return Error{ErrorCode::kParse, "text after the JSON object, at byte " + std::to_string(at())};
-  return event::compacted(object, arena);
+  return object;
+}
+
+Result<std::string_view> compact_json_object(std::string_view body, event::Arena& arena) {
+  return event::compacted(TRY(json_object(body, arena)), arena);
 }
 
 std::optional<std::uint64_t> whole_number(std::string_view json) {

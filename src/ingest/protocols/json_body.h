@@ -11,8 +11,10 @@
 
 namespace lynxdb::protocols {
 
-// Any bytes that are one JSON object: checked, without spaces, and with U+FFFD for what is no
-// UTF-8. Borrowed from `body` or `arena`. Errors: kParse, with the place.
+// Any bytes that are one JSON object: checked, and with U+FFFD for what is no UTF-8. Borrowed from
+// `body` or `arena`. Errors: kParse, with the place.
+Result<std::string_view> json_object(std::string_view body, event::Arena& arena);
+// The same without spaces.
 Result<std::string_view> compact_json_object(std::string_view body, event::Arena& arena);
 
 // Of `5`, `"5"` or `5e3`: JSON has integers of 64 bits in quotes, and some write them as floats.

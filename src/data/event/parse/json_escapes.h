@@ -21,8 +21,10 @@ namespace lynxdb::event {
 // The length of the escape whose backslash is at `p`, or 0 if it is not valid.
 [[gnu::always_inline]] inline std::size_t json_escape_length(const char* p, const char* end) {
   if (end - p < 2) return 0;
-  if (p[1] == 'u') return json_code_unit(p, end) >= 0 ? 6 : 0;
-  return std::string_view("\"\\/bfnrt").find(p[1]) != std::string_view::npos ? 2 : 0;
+  const char c = p[1];
+  if (c == '"' || c == '\\' || c == '/') return 2;
+  if (c == 'u') return json_code_unit(p, end) >= 0 ? 6 : 0;
+  return c == 'n' || c == 't' || c == 'r' || c == 'b' || c == 'f' ? 2 : 0;
 }
 
 // What a backslash and `letter` stand for.

@@ -208,12 +208,17 @@ std::string_view unescaped_copy(std::string_view raw, Arena& arena) {
   const char* p = raw.data();
   const char* const end = p + raw.size();
   while (p != end) {
-    if (*p != '\\') {
-      const char* const plain_end = find_special(p + 1, end);
-      out = std::copy(p, plain_end, out);
-      p = plain_end;
-    } else {
+    if (*p == '\\') {
       take_json_escape(p, end, [&out](char byte) { *out++ = byte; });
+    } else if (static_cast<std::size_t>(end - p) >= base::kShortBlockBytes) {
+      // The runs between escapes are short, so a whole block is copied, and a part of it kept.
+      std::memcpy(out, p, base::kShortBlockBytes);
+      const int plain =
+          std::countr_zero((base::short_special_in_json(p) & ~1U) | 1U << base::kShortBlockBytes);
+      p += plain;
+      out += plain;
+    } else {
+      *out++ = *p++;
     }
   }
   return {begin, static_cast<std::size_t>(out - begin)};

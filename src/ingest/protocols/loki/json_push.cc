@@ -1,6 +1,7 @@
 // A push in JSON: {"streams":[{"stream":{"job":"web"},"values":[["NANOSECONDS","line",{...}]]}]}
 #include <array>
 #include <limits>
+#include <optional>
 #include <vector>
 
 #include "data/input/json_members.h"
@@ -10,8 +11,6 @@
 
 namespace lynxdb::protocols::loki {
 namespace {
-
-bool is_list(std::string_view json) { return json.starts_with('[') || json == "null"; }
 
 Error not_a_push(std::string what) {
   return {ErrorCode::kParse, std::move(what),
@@ -48,51 +47,88 @@ std::string metadata_members(std::string_view object) {
   return members;
 }
 
-void read_json_entry(std::string_view entry, StreamWriter& writer, event::Arena& arena) {
+// The readers below take one value of valid JSON from `in`. A push is five levels deep, so cutting
+// out each level before reading it would scan every line five times.
+
+void read_members(event::JsonReader& in, const auto& read_value) {
+  if (!in.take('{')) return (void)in.skip_value();
+  event::JsonString name;
+  for (; in.read_name(name); in.take(',')) {
+    read_value(name.raw);
+    in.skip_spaces();
+  }
+  in.take('}');
+}
+
+// False if the value is neither a list nor null.
+bool read_elements(event::JsonReader& in, const auto& read_element) {
+  if (!in.take('[')) return input::take_value(in) == "null";
+  for (in.skip_spaces(); !in.take(']') && !in.at_end(); in.skip_spaces())
+    if (!in.take(',')) read_element();
+  return true;
+}
+
+void read_json_entry(event::JsonReader& in, StreamWriter& writer, event::Arena& arena) {
+  if (writer.is_full()) return (void)in.skip_value();
   std::array<std::string_view, 3> parts;
-  std::size_t size = 0;
-  input::for_each_element(entry, [&](std::string_view part) {
-    if (size < parts.size()) parts[size++] = part;
+  std::optional<event::JsonString> line;
+  std::size_t place = 0;
+  read_elements(in, [&] {
+    if (place == 1 && in.peek() == '"')
+      in.read_string(line.emplace());
+    else if (const std::string_view part = input::take_value(in); place < parts.size())
+      parts[place] = part;
+    ++place;
   });
-  const auto [time, line, metadata] = parts;
-  if (!line.starts_with('"')) return writer.refuse("it is not a list of a time and a string");
-  writer.add(time_of_json(time), json_text(line, arena), metadata_members(metadata));
+  if (!line) return writer.refuse("it is not a list of a time and a string");
+  writer.add(time_of_json(parts[0]), event::unescaped(*line, arena),
+             metadata_members(event::compacted(parts[2], arena)));
 }
 
 // False when it has no list of entries.
-bool read_json_stream(std::string_view stream, StreamWriter& writer, event::Arena& arena) {
+bool read_json_stream(event::JsonReader& in, StreamWriter& writer, event::Arena& arena) {
   std::string_view labels;
-  std::string_view entries;
-  input::for_each_member(stream, [&](std::string_view name, std::string_view value) {
+  const auto read_entries = [&](event::JsonReader& entries) {
+    begin_json_stream(event::compacted(labels, arena), writer, arena);
+    return read_elements(entries, [&] { read_json_entry(entries, writer, arena); });
+  };
+  bool has_entries = false;
+  std::string_view before_labels;
+  read_members(in, [&](std::string_view name) {
+    if (name == "values" && !labels.empty()) {
+      has_entries = read_entries(in);
+      return;
+    }
+    const std::string_view value = input::take_value(in);
     if (name == "stream") labels = value;
-    if (name == "values") entries = value;
+    if (name == "values") before_labels = value;
   });
-  begin_json_stream(labels, writer, arena);
-  input::for_each_element(entries, [&](std::string_view entry) {
-    if (!writer.is_full()) read_json_entry(entry, writer, arena);
-  });
-  return is_list(entries);
+  if (before_labels.empty()) return has_entries;
+  event::JsonReader entries(before_labels);
+  return read_entries(entries);
 }
 
 }  // namespace
 
 Result<> read_json_push(std::string_view body, StreamWriter& writer) {
   event::Arena arena;
-  const Result<std::string_view> request = compact_json_object(body, arena);
+  const Result<std::string_view> request = json_object(body, arena);
   if (!request.has_value()) return not_a_push(request.error().message);
-  if (*request == "{}") return {};
-  std::string_view streams;
-  input::for_each_member(*request, [&](std::string_view name, std::string_view value) {
-    if (name == "streams") streams = value;
-  });
-  if (!is_list(streams)) return not_a_push("the request has no list of streams");
+  event::JsonReader in(*request);
+  bool is_empty = true;
+  bool has_streams = false;
   std::size_t number = 0;
   bool is_read = true;
-  input::for_each_element(streams, [&](std::string_view stream) {
-    if (!is_read) return;
-    ++number;
-    is_read = read_json_stream(stream, writer, arena);
+  read_members(in, [&](std::string_view name) {
+    is_empty = false;
+    if (name != "streams") return (void)in.skip_value();
+    has_streams = read_elements(in, [&] {
+      if (!is_read) return (void)in.skip_value();
+      ++number;
+      is_read = read_json_stream(in, writer, arena);
+    });
   });
+  if (!is_empty && !has_streams) return not_a_push("the request has no list of streams");
   if (!is_read) return not_a_push("stream " + std::to_string(number) + " has no list of values");
   return {};
 }

@@ -58,6 +58,21 @@ std::string protobuf_push() {
                          pb_bytes(1, R"({job="web", hostname="web-1", empty=""})"));
 }
 
+TEST(LokiJsonPush, IsReadAlikeWithSpacesAndInAnyOrder) {
+  const auto expected = events(
+      R"({"streams":[{"values":[["1772618400000000001","a \"b\"",{"n":[1,2]}],[],5,["0","c"]],)"
+      R"("stream":{"job":"web","ports":[80,443]}}]})");
+  ASSERT_GE(expected.size(), 2U);
+  EXPECT_EQ(events(R"( { "other" : [ { } ] , "streams" : [ { "stream" : { "job" : "web" ,
+                       "ports" : [ 80 , 443 ] } , "more" : { } , "values" : [ [ "1772618400000000001"
+                       , "a \"b\"" , { "n" : [ 1 , 2 ] } , 4 ] , [ ] , 5 , [ "0" , "c" ] ] } ,
+                       { "stream" : { "job" : "idle" } , "values" : null } ] } )"),
+            expected);
+  EXPECT_THAT(events(R"({"streams":[{"stream":{"a":"b"},"values":[]},7]})"),
+              ElementsAre(ElementsAre("error: stream 2 has no list of values")));
+  EXPECT_TRUE(events("{ }").empty());
+}
+
 TEST(LokiLabels, FollowTheGrammarOfPrometheus) {
   EXPECT_EQ(labels("{}"), "");
   EXPECT_EQ(labels(R"( { a = "1" ,b='2\'',c=`\n`, "d.e"="}", } )"), R"(a=1;b=2';c=\n;d.e=};)");
