@@ -5,7 +5,7 @@ lynxdb_module(ingest
           ingester.cc line_report.cc lines.cc origin.cc rate_limiter.cc records.cc refusal.cc ulid.cc
           elasticsearch/bulk_answer.cc elasticsearch/bulk_request.cc body_lines.cc observer.cc
           control.cc placement.cc tenant_field.cc line_budget.cc linger.cc bundle_parser.cc moved_boundaries.cc index_limit.cc
-  TESTS   testing/memory_sink.cc body_lines_test.cc documents_test.cc index_limit_test.cc line_budget_test.cc lines_test.cc linger_test.cc moved_boundaries_test.cc records_test.cc elasticsearch/bulk_test.cc
+  TESTS   testing/memory_sink.cc body_lines_test.cc documents_test.cc index_limit_test.cc ingester_test.cc line_budget_test.cc lines_test.cc linger_test.cc moved_boundaries_test.cc records_test.cc elasticsearch/bulk_test.cc
   DEPS    base metrics retention event input
   LIBS    simdjson::simdjson)
 

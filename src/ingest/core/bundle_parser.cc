@@ -103,19 +103,19 @@ BundleParser::BundleParser(Body body, std::vector<BundledFile> files,
       files_(std::move(files)),
       cells_max_(options.cells_max),
       has_source_(options.source.has_value()),
-      parser_(options),
-      probe_(options),
+      parser_(std::in_place, options),
+      probe_(std::in_place, options),
       moved_(options) {}
 
 BundleParser::Part BundleParser::parse_next() {
   if (held_) return *std::exchange(held_, std::nullopt);
   BundledFile& file = files_[next_file_];
   const bool is_rest = traits_.has_value();
-  if (!is_rest) traits_ = traits_of(probe_, file);
-  Part part{parser_.parse(file.lines, body_.bytes,
-                          {.is_rest = is_rest,
-                           .traits = &*traits_,
-                           .time_before_ns = is_rest ? time_before_ns_ : std::nullopt})};
+  if (!is_rest) traits_ = traits_of(*probe_, file);
+  Part part{parser_->parse(file.lines, body_.bytes,
+                           {.is_rest = is_rest,
+                            .traits = &*traits_,
+                            .time_before_ns = is_rest ? time_before_ns_ : std::nullopt})};
   event::ParsedChunk& chunk = part.chunk;
   time_before_ns_ = chunk.last_time_ns;
   part.level_10 = finish_chunk(chunk, file.lines.size() - chunk.rest.size());
@@ -130,6 +130,10 @@ BundleParser::Part BundleParser::parse_next() {
   if (file.lines.empty()) {
     ++next_file_;
     traits_.reset();
+  }
+  if (next_file_ == files_.size()) {
+    parser_.reset();
+    probe_.reset();
   }
   return part;
 }

@@ -51,8 +51,9 @@ class BundleParser {
   std::vector<BundledFile> files_;  // What is left of them.
   const std::size_t cells_max_;
   const bool has_source_;  // Of the request, which wins.
-  event::EventParser parser_;
-  event::TimeProbe probe_;
+  // Freed after the last file. Otherwise the log's thread would do that, between its writes.
+  std::optional<event::EventParser> parser_;
+  std::optional<event::TimeProbe> probe_;
   std::size_t next_file_ = 0;
   std::optional<event::InputTraits> traits_;  // Of that file, once it is begun.
   std::optional<std::int64_t> time_before_ns_;

@@ -123,6 +123,8 @@ class EventSink {
   virtual void append(IngestBatch batch, IngestDone done) = 0;
   // Whether requests should wait for each other, to be passed to append_together().
   virtual bool gains_from_groups() const { return false; }
+  // Whether an append may now come from a thread that must not wait, through append_together().
+  virtual bool has_ample_room() const { return false; }
   // Runs tasks that call append(), and lets those appends share messages and writes. The tasks must
   // not wait for their outcomes.
   virtual void append_together(std::vector<std::function<void()>> tasks) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ingest/core/control.h"
+#include "platform/base/check.h"
 #include "platform/base/pending_writes.h"
 
 namespace lynxdb::ingest {
@@ -14,6 +15,8 @@ namespace {
 constexpr std::size_t kWaitingMax = 256;
 // A group takes one place in the queue, however many requests it has.
 constexpr std::size_t kWaitingGroupsMax = 8;
+// Up to here, waking a worker costs a good part of what the request itself does.
+constexpr std::size_t kSmallRequestBytes = std::size_t{32} << 10U;
 
 // When the task that this thread runs was submitted.
 thread_local std::optional<base::Clock::Monotonic> task_arrival;
@@ -44,6 +47,11 @@ Ingester::Ingester(EventSink& sink, const base::Clock& clock, IngestLimits limit
       linger_(clock, LingerOptions::standard(), std::bind_front(&Ingester::submit_group, this)) {}
 
 void Ingester::stop() {
+  {
+    const base::MutexLock lock(mutex_);
+    stopping_ = true;
+    while (running_here_ > 0) none_running_here_.wait(mutex_);
+  }
   linger_.stop();
   workers_.stop();
 }
@@ -91,6 +99,8 @@ std::optional<Refusal> Ingester::submit(std::string_view client, std::function<v
   if (sink_.gains_from_groups() && workers_.waiting() < kWaitingGroupsMax &&
       linger_.try_hold(arrival, task))
     return std::nullopt;
+  const bool is_small = arrival.sender != 0 && arrival.bytes <= kSmallRequestBytes;
+  if (is_small && sink_.has_ample_room() && try_run_here(task)) return std::nullopt;
   auto tracked = [task = std::move(task), ticket = base::PendingWrites::of_process().begin()] {
     task();
   };
@@ -98,6 +108,28 @@ std::optional<Refusal> Ingester::submit(std::string_view client, std::function<v
   ++counters_.refused;
   return Refusal{.reason = Reason::kBusy,
                  .error = {ErrorCode::kOverloaded, "too many requests are waiting"}};
+}
+
+// The caller serves other connections too. A small request can still be slow, for its compression
+// or its pipeline, so after a slow one all go to the workers for a hundred times as long.
+bool Ingester::try_run_here(Linger::Task& task) {
+  constexpr std::chrono::milliseconds kSlow{20};
+  constexpr int kPauseFactor = 100;
+  const base::Clock::Monotonic begin = clock_.monotonic();
+  {
+    const base::MutexLock lock(mutex_);
+    if (stopping_ || begin < workers_only_until_) return false;
+    ++running_here_;
+  }
+  std::vector<Linger::Task> tasks;
+  tasks.push_back(std::move(task));
+  sink_.append_together(std::move(tasks));
+  const auto time = clock_.monotonic() - begin;
+  const base::MutexLock lock(mutex_);
+  if (time >= kSlow) workers_only_until_ = begin + kPauseFactor * time;
+  LYNXDB_CHECK(running_here_ > 0);
+  if (--running_here_ == 0 && stopping_) none_running_here_.notify_all();
+  return true;
 }
 
 void Ingester::submit_group(std::vector<Linger::Task> tasks) {

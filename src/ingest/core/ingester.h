@@ -56,8 +56,8 @@ class Ingester {
   Control* control() const { return control_; }
 
   // Runs `task` on a worker. Or says why not, when this client (an address) sends too many
-  // requests, or all clients do. With an `arrival`, it may first wait for others (linger.h), and
-  // `task` must not wait for its own append.
+  // requests, or all clients do. With an `arrival`, it may first wait for others (linger.h), a
+  // small one may run within this call, and `task` must not wait for its own append.
   std::optional<Refusal> submit(std::string_view client, std::function<void()> task,
                                 const Arrival& arrival = {});
   // Runs `task` on a worker (on the caller's thread when they are all busy): for what a thread of
@@ -65,7 +65,7 @@ class Ingester {
   void run_soon(const std::function<void()>& task);
 
   // Finishes the submitted tasks, and refuses further ones. Idempotent.
-  void stop();
+  void stop() EXCLUDES(mutex_);
 
   // Appends rows that have their ids; counts them when they are stored. A success is told on a
   // thread of the store: `done` must be quick.
@@ -74,6 +74,7 @@ class Ingester {
   Refusal refusal(const Error& error);
 
  private:
+  bool try_run_here(Linger::Task& task) EXCLUDES(mutex_);
   void submit_group(std::vector<Linger::Task> tasks);
   void count(const Ingested& stored, std::size_t rows, std::int64_t now_ns);
 
@@ -84,6 +85,10 @@ class Ingester {
   RateLimiter rates_;
   mutable base::Mutex mutex_;
   IngestLimits limits_ GUARDED_BY(mutex_);
+  std::size_t running_here_ GUARDED_BY(mutex_) = 0;  // Tasks on the threads of their callers.
+  base::CondVar none_running_here_;
+  base::Clock::Monotonic workers_only_until_ GUARDED_BY(mutex_){};
+  bool stopping_ GUARDED_BY(mutex_) = false;
   base::ThreadPool workers_;  // Its tasks use all of the above.
   Linger linger_;             // Last: it submits to the workers.
 };

@@ -40,6 +40,7 @@ class StoreSink final : public EventSink {
 
   void append(IngestBatch batch, IngestDone done) override;
   bool gains_from_groups() const override { return cluster_ != nullptr; }
+  bool has_ample_room() const override { return store_.has_ample_room(); }
   void append_together(std::vector<std::function<void()>> tasks) override;
   std::chrono::seconds retry_after() const override { return store_.retry_after(); }
   UpgradeStatus upgrade_status() const override;

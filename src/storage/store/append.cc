@@ -12,6 +12,7 @@
 #include "storage/store/compressed_events.h"
 #include "storage/store/store_impl.h"
 #include "storage/store/wal/shared_record.h"
+#include "storage/store/write_scope.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -96,7 +97,8 @@ void StoreImpl::prepare(AppendRequest request, AppendCallback done,
   }
   if (!checked) return answer(done, std::move(checked).error());
   if (request.batch.rows() > 0 && set_default_index(request.batch)) request.encoded = {};
-  if (!is_replicated() && !request.room) pace_.await_room([this] { return tail_.size().bytes; });
+  if (!is_replicated() && !request.room && !WriteScope::is_open())
+    pace_.await_room([this] { return tail_.size().bytes; });
   take(std::make_shared<Incoming>(std::move(request), std::move(done)), ready);
 }
 

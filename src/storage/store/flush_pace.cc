@@ -34,6 +34,10 @@ void FlushPace::end() {
   changed_.notify_all();
 }
 
+bool FlushPace::is_ample(std::size_t used_bytes) const {
+  return used_bytes + 2 * (threshold_bytes_ / kWithheldPart) < threshold_bytes_;
+}
+
 void FlushPace::await_room(const std::function<std::size_t()>& used_bytes) {
   const base::MutexLock lock(mutex_);
   const std::uint64_t flush = flushes_;

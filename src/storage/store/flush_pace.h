@@ -27,6 +27,8 @@ class FlushPace {
   void advance(std::size_t rows, std::size_t of_rows) EXCLUDES(mutex_);
   void end() EXCLUDES(mutex_);
 
+  // Whether no append would wait at this use of memory, wherever a flush is.
+  bool is_ample(std::size_t used_bytes) const;
   // Returns when the memory in use leaves room for an append, or the flush has ended or is overdue.
   void await_room(const std::function<std::size_t()>& used_bytes) EXCLUDES(mutex_);
 

@@ -40,6 +40,8 @@ TEST(FlushPace, NobodyWaitsWithoutAFlushOrWithRoom) {
   WaitingSender(pace, 900).join();
   pace.begin();
   WaitingSender(pace, 599).join();
+  EXPECT_TRUE(pace.is_ample(599));
+  EXPECT_FALSE(pace.is_ample(600));
 }
 
 TEST(FlushPace, GivesOutTheLastQuarterAsTheFlushGoesOn) {

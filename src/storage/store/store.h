@@ -212,6 +212,8 @@ class Store {
   virtual std::int64_t left_level_8_ns() const = 0;  // See metadata/level_8_end.h.
   // What an append would be refused with now: health(), kOverloaded or kUnavailable; or nothing.
   virtual Result<> takes_events() const = 0;
+  // False while appends should wait for a flush (flush_pace.h). None waits within a WriteScope.
+  virtual bool has_ample_room() const = 0;
   // Why appends are refused for longer than a moment of much load; or nothing.
   virtual std::optional<Trouble> trouble() const = 0;
   // Never waits for the disk.

@@ -62,6 +62,9 @@ class StoreImpl final : public Store, public ReplicatedLog {
     return metadata::left_level_8_ns(metadata_.state()->records);
   }
   Result<> takes_events() const override;
+  bool has_ample_room() const override {
+    return is_replicated() || pace_.is_ample(tail_.size().bytes);
+  }
   std::optional<Trouble> trouble() const override;
   DiskHealth disk_health() const override { return disk_watch_->health(); }
   StoreStats stats() const override;
