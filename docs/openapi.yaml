@@ -3138,6 +3138,31 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/auth/people/{name}:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    delete:
+      tags: [Authentication]
+      operationId: signOutPerson
+      summary: End a person's sessions and tokens, and pause their rules and scheduled searches
+      description: Requires the `admin` scope on an unrestricted key.
+      responses:
+        "200":
+          description: What was ended or paused.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    required: [changes]
+                    properties:
+                      changes: {type: array, items: {type: string}}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
   /loki/api/v1/push:
     post:
       tags: [Shipper protocols]

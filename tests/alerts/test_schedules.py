@@ -189,11 +189,11 @@ def test_a_schedule_needs_rights_and_stops_without_them(deploy, mailbox):
     assert shop.call("PUT", "queries/all", {"q": report["q"]})[1]["notify"] == ["inbox"]
 
     root.apply(ROLES.replace(", alert]", "]"))
-    assert "lost the ability" in await_true("the problem", root.problems)[0]
+    assert "lost the ability" in shop.runs("all")["problem"]
     root.apply(ROLES)
-    await_true("the end of the problem", lambda: not root.problems())
+    assert "problem" not in shop.runs("all")
     assert "scheduled search 'all'" in root.command("keys", "revoke", "shop")
-    assert "'all' of the team shop is stopped" in await_true("the problem", root.problems)[0]
+    assert "is stopped" in editor.runs("all")["problem"]
 
     # It reads no more for having an administrator as its author.
     root.command("definitions", "adopt", "savedsearch", "all", "--team", "shop")
@@ -221,12 +221,15 @@ def test_a_large_result_is_cut_and_a_failure_shows_in_status(deploy, mailbox):
     editor.command("save", "part", "FROM shop")
     shop.command("save", "whole", "| savedsearch part", "--schedule", NEVER, "--notify", "inbox")
     assert "someone with other rights" in shop.run_now("whole")["problem"]
-    assert "'whole' of the team shop failed" in await_true("the problem", root.problems)[0]
+    root.command("save", "own", "| inputlookup missing", "--schedule", NEVER, "--notify", "relay")
+    assert root.run_now("own")["failed"]
+    (problem,) = await_true("the problem", root.problems)
+    assert "'own' failed" in problem and "more have" not in problem, "a team's failure is not the server's"
 
     # An error may quote events, so an erasure leaves none.
     root.command("delete", "item=tea", "--index", "secret", "--now", "--yes")
     await_true("the erasure", lambda: shop.runs("whole")["problem"] == "failed")
-    shop.command("saved", "unschedule", "whole")
+    root.command("saved", "unschedule", "own")
     await_true("the end of the problem", lambda: not root.problems())
     assert len(mailbox.mails) == 1
 

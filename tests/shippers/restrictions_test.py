@@ -81,7 +81,11 @@ class Reader:
 
     def check(self, events):
         answer = json.loads(self.read("/api/v1/query", {"q": "FROM *"}))
-        assert len(answer["data"]["events"]) == answer["meta"]["scanned"] == events, answer
+        assert len(answer["data"]["events"]) == events, answer
+        # With shared segments, the work that a query did would tell of the other sources' events.
+        assert answer["meta"]["scanned"] == (0 if self.sees_all_indexes else events), answer
+        steps = self.data("/api/v1/query/explain", q="FROM * | stats count", analyze="true")["execution"]["steps"]
+        assert bool(steps) != self.sees_all_indexes, steps
         self.run_queries()
         self.read_other_routes()
 

@@ -39,7 +39,7 @@ RULES = [
     (f"GET (/mcp|{V1}/(language|shippers|auth/status|auth/explain))", "nothing"),
     (f"(GET|POST|PUT|DELETE) {V1}/auth/(keys(/{{id}}(/rules|/rotate|/old-secrets)?)?|rotate-root|mode)", "root"),
     (f"(GET|POST|DELETE) {V1}/auth/tokens(/{{id}})?", "person"),
-    (f"GET {V1}/auth/(refused|sessions)|DELETE {V1}/auth/sessions/{{id}}", "admin"),
+    (f"GET {V1}/auth/(refused|sessions)|DELETE {V1}/auth/(sessions/{{id}}|people/{{name}})", "admin"),
     (f"GET {V1}/(status|stats|usage|pipelines|cache/stats|cluster/(status|partitions|rates))", "monitor"),
     (f"(PUT|POST|DELETE|GET) {V1}/(snapshots|segments)/({{id}}(/(renew|object|repair|parts/{{part}}))?|verify)",
      "admin"),

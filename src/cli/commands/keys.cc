@@ -11,11 +11,13 @@
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
 #include "data/event/json_writer.h"
+#include "platform/base/json.h"
 #include "platform/base/percent_encoding.h"
 #include "platform/base/suggest.h"
 #include "platform/client/address.h"
 #include "platform/client/server_error.h"
 #include "platform/config/values.h"
+#include "services/auth/person.h"
 #include "services/auth/token.h"
 
 namespace lynxdb::cli {
@@ -277,23 +279,17 @@ int revoke_own_token(const Session& session, const std::string& id) {
   return revoked.exit_code;
 }
 
-// One session or token by its id, or all of a person.
+// One session or token by its id, or everything of a person.
 int sign_out(const Session& session, const std::string& whom) {
-  const CallOutcome open = get_from_server(session, "/api/v1/auth/sessions");
-  if (!open.data) return open.exit_code;
-  bool is_found = false;
-  for (const std::string& one : listed(open, "sessions")) {
-    const std::string id = json_string_member(one, "id");
-    if (id != whom && json_string_member(one, "name") != whom) continue;
-    is_found = true;
-    const CallOutcome ended =
-        ask_server(session, "DELETE", "/api/v1/auth/sessions/" + base::percent_encode(id));
-    if (!ended.data) return ended.exit_code;
-    session.console.note("ended " + id + " of '" + json_string_member(one, "name") + "'");
-  }
-  if (is_found) return kExitOk;
-  session.console.error("'" + whom + "' is not signed in", "lynxdb keys sessions shows who is");
-  return kExitFailure;
+  const bool is_id = whom.starts_with(auth::kSessionMark) || whom.starts_with(auth::kTokenMark);
+  const CallOutcome ended = ask_server(
+      session, "DELETE",
+      (is_id ? "/api/v1/auth/sessions/" : "/api/v1/auth/people/") + base::percent_encode(whom));
+  if (!ended.data) return ended.exit_code;
+  if (is_id) session.console.note("ended " + whom);
+  for (const std::string& change : base::Json(*ended.data)["changes"].texts())
+    session.console.note(change);
+  return kExitOk;
 }
 
 // If it is a secret of `only_key`, where that is given.

@@ -78,7 +78,7 @@ std::string short_search(const std::string& search) {
   out.begin_object();
   for (const char* name : {"name", "q", "from", "to"})
     out.member(name, json_string_member(search, name));
-  for (const char* name : {"team", "author", "shared", "schedule"})
+  for (const char* name : {"team", "author", "shared", "schedule", "tz"})
     if (const auto value = json_member(search, name)) out.name(name).raw(*value);
   const std::string runs = json_member(search, "runs").value_or("{}");
   for (const char* name : {"next", "last", "problem"})

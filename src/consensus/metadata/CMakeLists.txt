@@ -8,6 +8,8 @@ lynxdb_module(metadata NO_TSAN
           arrival_test.cc deletes_test.cc invariant_check_test.cc key_mode_test.cc migration_test.cc safety_records_test.cc
   DEPS    base retention io
   LIBS    protozero)
+lynxdb_proto(metadata key_person.proto)
+lynxdb_proto(metadata search_attributes.proto)
 
 lynxdb_compile_apart(state.cc)
 lynxdb_compile_apart(local_metadata_test.cc)

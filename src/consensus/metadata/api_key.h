@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,10 @@ struct ApiKey {
   // `groups` that matched at sign-in.
   std::vector<std::string> roles{};
   std::vector<std::string> groups{};
+  // Of a person, and stored from level 11 on: the group patterns, of roles or of auth.groups, that
+  // one of their groups matched.
+  std::optional<std::vector<std::string>> memberships{};
+  bool is_narrowed = false;  // A personal token with limits of its own. Not stored.
 
   bool is_bound() const { return !indexes.empty() || !sources.empty(); }
   bool uses_roles() const { return scope == KeyScope::kNone || !roles.empty() || !groups.empty(); }

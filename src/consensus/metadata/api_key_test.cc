@@ -86,5 +86,17 @@ TEST(ApiKeys, WithRolesNeedLevel9AndAScopeByteThatOlderVersionsRefuse) {
   EXPECT_EQ(*after(state, CreateKey{key}).value().keys.at("other"), key);
 }
 
+TEST(ApiKeys, KeepMembershipsFromLevel11On) {
+  ApiKey key = worked_key();
+  for (const auto& memberships : {std::vector<std::string>(), {"ops-*", "a\nb"}}) {
+    key.memberships = memberships;
+    State state = with_root();
+    state.feature_level = base::kFloorFeatureLevel;
+    EXPECT_FALSE(after(state, CreateKey{key}));
+    state.feature_level = base::FeatureLevel::kLevel11;
+    EXPECT_EQ(*after(state, CreateKey{key}).value().keys.at("h"), key);
+  }
+}
+
 }  // namespace
 }  // namespace lynxdb::metadata

@@ -33,6 +33,8 @@ Result<> change(State& state, const CreateKey& command) {
     return conflict("API keys need feature level 4");
   if (command.key.uses_roles() && state.feature_level < base::FeatureLevel::kLevel9)
     return conflict("roles need feature level 9");
+  if (command.key.memberships && state.feature_level < base::FeatureLevel::kLevel11)
+    return conflict("memberships need feature level 11");
   if (command.only_as_first && !state.keys.empty()) return conflict("there is a key already");
   if (state.keys.contains(command.key.hash)) return conflict("this key already exists");
   if (state.keys.size() >= kApiKeysMax) TRY(forget_oldest_revoked(state.keys));

@@ -3,19 +3,10 @@
 #include <array>
 #include <utility>
 
-#include <protozero/pbf_reader.hpp>
-#include <protozero/pbf_writer.hpp>
-
 #include "platform/base/yaml_text.h"
+#include "search_attributes.pb.h"
 
 namespace lynxdb::metadata {
-namespace {
-
-constexpr protozero::pbf_tag_type kSearchIdField = 1;
-constexpr protozero::pbf_tag_type kSearchCreatedField = 2;
-constexpr protozero::pbf_tag_type kSearchUpdatedField = 3;
-
-}  // namespace
 
 std::string search_document(const SavedSearch& search) {
   const std::array<std::pair<std::string_view, std::string_view>, 6> members = {
@@ -32,34 +23,20 @@ std::string search_document(const SavedSearch& search) {
 }
 
 std::string encode_search_attributes(const SavedSearch& search) {
-  std::string bytes;
-  protozero::pbf_writer out(bytes);
-  out.add_string(kSearchIdField, search.id);
-  out.add_sfixed64(kSearchCreatedField, search.created_ns);
-  out.add_sfixed64(kSearchUpdatedField, search.updated_ns);
-  return bytes;
+  stored::SearchAttributes attributes;
+  attributes.set_id(search.id);
+  attributes.set_created_ns(search.created_ns);
+  attributes.set_updated_ns(search.updated_ns);
+  return attributes.SerializeAsString();
 }
 
 Result<SavedSearch> decode_search_attributes(std::string_view bytes) {
-  using protozero::pbf_wire_type;
-  using protozero::tag_and_type;
-  SavedSearch search;
-  try {
-    for (protozero::pbf_reader in(bytes.data(), bytes.size()); in.next();) {
-      if (in.tag_and_type() == tag_and_type(kSearchIdField, pbf_wire_type::length_delimited))
-        search.id = in.get_string();
-      else if (in.tag_and_type() == tag_and_type(kSearchCreatedField, pbf_wire_type::fixed64))
-        search.created_ns = in.get_sfixed64();
-      else if (in.tag_and_type() == tag_and_type(kSearchUpdatedField, pbf_wire_type::fixed64))
-        search.updated_ns = in.get_sfixed64();
-      else
-        in.skip();
-    }
-  } catch (const protozero::exception&) {
-    search.id.clear();
-  }
-  if (search.id.empty()) return Error{ErrorCode::kCorruption, "its id is missing or damaged"};
-  return search;
+  stored::SearchAttributes attributes;
+  if (!attributes.ParseFromString(std::string(bytes)) || attributes.id().empty())
+    return Error{ErrorCode::kCorruption, "its id is missing or damaged"};
+  return SavedSearch{.id = attributes.id(),
+                     .created_ns = attributes.created_ns(),
+                     .updated_ns = attributes.updated_ns()};
 }
 
 void put_saved_search(const SavedSearch& search, std::string& out) {

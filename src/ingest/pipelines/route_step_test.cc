@@ -53,6 +53,8 @@ TEST_F(RouteByField, UsesTheValuesOrKeepsTheEventWithTheReason) {
   EXPECT_TRUE(batch_.dropped.empty());
   EXPECT_THAT(route("t{{a}}.{{b}}-logs", "a=_audit b=y\na=x c=1\n"),
               ::testing::ElementsAre("t_audit.y-logs", "inbox empty"));
+  EXPECT_THAT(event::text(field_value(batch_.batch, kErrorField, 1)),
+              ::testing::HasSubstr("the field 'a' or 'b' is missing"));
 }
 
 TEST_F(RouteByField, RefusesANameThatASenderCouldChooseOrThatIsMistyped) {

@@ -24,7 +24,13 @@ class RouteStep final : public Step {
  public:
   // The name is parts[0], the field parts[1], parts[2], and so on.
   RouteStep(std::vector<std::string> parts, ingest::IndexLimit* limit)
-      : parts_(std::move(parts)), limit_(parts_.size() > 1 ? limit : nullptr) {}
+      : parts_(std::move(parts)), limit_(parts_.size() > 1 ? limit : nullptr) {
+    std::string fields;
+    for (std::size_t i = 1; i < parts_.size(); i += 2)
+      fields += (i == 1 ? "'" : " or '") + parts_[i] + "'";
+    missing_ = "the field " + fields + " is missing or empty";
+    invalid_ = "the value of " + fields + " does not make a valid index name";
+  }
 
   StepOutcome apply(Work& work, const RowMask& rows) const override {
     std::vector<event::ColumnPtr> values;
@@ -81,8 +87,8 @@ class RouteStep final : public Step {
   }
 
   Target target_of(const std::string& name, event::ColumnBuilder& names) const {
-    if (name.empty()) return {"a field of the index's name is missing or empty"};
-    if (!base::is_index_name(name)) return {"a field's value does not make a valid index name"};
+    if (name.empty()) return {missing_};
+    if (!base::is_index_name(name)) return {invalid_};
     if (limit_ != nullptr && !limit_->reserve(name, ingest::IndexLimit::Use::kRouted))
       return {"there are too many indexes to create another"};
     names.append_string(name);
@@ -99,6 +105,8 @@ class RouteStep final : public Step {
 
   const std::vector<std::string> parts_;
   ingest::IndexLimit* const limit_;  // A fixed name is limited like one that a sender chose.
+  std::string missing_;
+  std::string invalid_;
 };
 
 Result<StepPtr> make_route_step(const std::string& index, const Environment& environment) {

@@ -56,9 +56,10 @@ Result<std::vector<metadata::ApiKeyPtr>> keys_to_explain(Gate& gate, const Reque
   if (groups == nullptr)
     for (const auto& listed : {keys.list(), keys.sessions()})
       for (const metadata::ApiKeyPtr& key : listed)
-        if (!key->is_revoked() && (key->name == name || key->id == name)) found.push_back(key);
+        if (!key->is_revoked() && (key->name == name || key->id == name))
+          found.push_back(TRY(gate.present_rights(*key)));
   for (const metadata::ApiKeyPtr& token : keys.tokens())
-    if (token->id == name) found.push_back(TRY(gate.rights_of_token(*token)));
+    if (token->id == name) found.push_back(TRY(gate.present_rights(*token)));
   if (!found.empty()) return found;
   Result<metadata::ApiKey> person =
       auth::rights_of(name, config::split_list(request.query.get("groups")),

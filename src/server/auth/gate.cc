@@ -238,16 +238,16 @@ Gate::Claim Gate::claim_of(const Request& head) {
   if (sent.token.empty()) return {.is_ambient = sent.is_basic, .refusal = missing_key(head)};
   const metadata::ApiKeyPtr key = authority_.keys().find(sent.token);
   Claim claim{.key = key, .is_ambient = sent.is_basic, .refusal = check_key(key.get())};
-  if (claim.refusal || !auth::is_personal_token(*key)) return claim;
-  const Result<metadata::ApiKeyPtr> current = rights_of_token(*key);
+  if (claim.refusal || !key->memberships) return claim;
+  const Result<metadata::ApiKeyPtr> current = present_rights(*key);
   if (!current) claim.refusal = api_error(current.error());
   claim.key = current ? *current : key;
   return claim;
 }
 
-Result<metadata::ApiKeyPtr> Gate::rights_of_token(const metadata::ApiKey& token) const {
+Result<metadata::ApiKeyPtr> Gate::present_rights(const metadata::ApiKey& token) const {
   return std::make_shared<const metadata::ApiKey>(
-      TRY(auth::rights_of_token(token, people_->setup()->rules, *authority_.roles())));
+      TRY(auth::present_rights(token, people_->setup()->rules, *authority_.roles())));
 }
 
 // What fails here is tried again with the person's next request.
@@ -258,7 +258,7 @@ void Gate::follow_proxy_groups(const Request& head) {
   const Result<std::vector<std::string>> groups = sign_in->groups_by_proxy(head);
   if (!groups) return;
   if (!authority_.keys().outdated(person, *groups).empty() ||
-      catalog::has_outdated_schedules(authority_.store().state()->records, person, *groups))
+      catalog::has_outdated_author(authority_.store().state()->records, person, *groups))
     authority_.submit([&authority = authority_, person, now = *groups] {
       (void)catalog::follow_groups(authority, person, now);
     });

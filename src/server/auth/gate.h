@@ -44,8 +44,8 @@ class Gate {
   // Once no more requests come. Idempotent.
   void stop();
 
-  // auth::rights_of_token(), under this node's settings and roles.
-  Result<metadata::ApiKeyPtr> rights_of_token(const metadata::ApiKey& token) const;
+  // auth::present_rights(), under this node's settings and roles.
+  Result<metadata::ApiKeyPtr> present_rights(const metadata::ApiKey& token) const;
 
   auth::Authority& authority() { return authority_; }
   People& people() { return *people_; }

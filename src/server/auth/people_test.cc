@@ -84,6 +84,18 @@ TEST_F(PeopleTest, ASessionEndsBySignOutByAnAdminOrByTime) {
   EXPECT_THAT(call(root_, "GET", "/api/v1/auth/sessions").body, has(R"("sessions":[])"));
 }
 
+TEST_F(PeopleTest, SigningAPersonOutPausesTheirRulesEvenWithoutASession) {
+  const std::string group = R"({"alerts":"g","rules":[{"alert":"A","expr":"x"}]})";
+  const std::string path = "/api/v1/definitions/alerts/g";
+  const auto bo = session_of("bo", metadata::KeyScope::kAdmin);
+  ASSERT_EQ(call(bo.token, "PUT", path, group).status, 200);
+  ASSERT_EQ(call(bo.token, "DELETE", "/api/v1/auth/session").status, 204);
+  EXPECT_THAT(call(root_, "GET", path).body, ::testing::Not(has("paused")));
+  EXPECT_THAT(call(root_, "DELETE", "/api/v1/auth/people/bo").body, has("paused alerts 'g'"));
+  EXPECT_THAT(call(root_, "GET", path).body, has(R"("paused":true)"));
+  EXPECT_EQ(call(root_, "DELETE", "/api/v1/auth/people/cy").status, 404);
+}
+
 TEST_F(PeopleTest, AProviderThatHangsHoldsUpNeitherKeysNorTheStop) {
   const int silent = ::socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in address{};

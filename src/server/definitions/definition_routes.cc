@@ -339,8 +339,6 @@ Result<Response> DefinitionRoutes::commit(const Request& request, catalog::Edit 
 }
 
 void set_search_editor(const Request& request, catalog::Edit& edit) {
-  if (request.caller != nullptr && request.caller->key() != nullptr)
-    edit.editor_key = request.caller->presented_key();
   edit.check_write = std::bind_front(tables::require_write_permission, request.caller.get());
   edit.check_scheduled_write = [&request] {
     return check_may_remove(request, auth::Permission::kTables, "scheduling a search that writes");

@@ -1,12 +1,11 @@
 #include "server/receivers/receiver_routes.h"
 
 #include <algorithm>
+#include <optional>
 #include <vector>
 
 #include "platform/base/suggest.h"
-#include "server/auth/gate.h"
 #include "server/auth/named_audience.h"
-#include "server/auth/upgraded_store.h"
 #include "server/http/exchange.h"
 #include "services/alerting/evaluator.h"
 #include "services/alerting/receivers.h"
@@ -116,10 +115,8 @@ Result<TestedReceiver> receiver_to_test(Api& api, const Request& request, const 
   TRY(require_change_in(request, access, *audience, auth::Permission::kAlerts));
   const auto found = notify::find_receiver(known.receivers, *audience, name);
   if (!found) return unknown_receiver(access, known, name);
-  const std::string& setting = known.receiver_tests;
   if ((*found)->audience == *audience || !(*found)->teams.empty() ||
-      access.may_change("", auth::Permission::kAlerts) || setting == "any" ||
-      (setting == "auto" && is_upgraded_store(*api.sink)) ||
+      access.may_change("", auth::Permission::kAlerts) || known.receiver_tests == "any" ||
       is_notified_by_own_rule(api, access, name))
     return TestedReceiver{*audience, (*found)->name};
   return request.caller->refuse_always(
@@ -138,21 +135,6 @@ bool may_notify(const auth::Access& access, const config::ReceiverConfig& receiv
   return std::ranges::any_of(access.audiences, [&](const std::string& audience) {
     return notify::find_receiver({&receiver, 1}, audience, own_receiver_name(receiver)).has_value();
   });
-}
-
-std::optional<std::string> receiver_test_warning(Api& api) {
-  const notify::Dispatcher& dispatcher = api.receivers.dispatcher();
-  auth::Authority& authority = api.gate.authority();
-  const auto is_concerned = [](const metadata::ApiKeyPtr& key) {
-    return !key->is_revoked() && key->is_bound() &&
-           auth::scope_allows(*key, auth::Permission::kAlerts);
-  };
-  if (authority.mode() != auth::Mode::kEnforce ||
-      dispatcher.configuration().receiver_tests != "auto" || dispatcher.status().empty() ||
-      !is_upgraded_store(*api.sink) || std::ranges::none_of(authority.keys().list(), is_concerned))
-    return std::nullopt;
-  return "restricted keys can send test messages to every receiver that has no teams: set "
-         "alerts.receiver_tests to own, or to any";
 }
 
 void add_receiver_routes(Router& router, Api& api, RouteQueue& work) {

@@ -1,7 +1,6 @@
 // GET /receivers and POST /receivers/{name}/test.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "platform/config/alerts_config.h"
@@ -17,9 +16,5 @@ void add_receiver_routes(Router& router, Api& api, RouteQueue& work);
 bool may_notify(const auth::Access& access, const config::ReceiverConfig& receiver);
 // As those rules name it.
 std::string own_receiver_name(const config::ReceiverConfig& receiver);
-
-// While an upgraded store lets bound keys test every receiver, and the operator has not chosen
-// that.
-std::optional<std::string> receiver_test_warning(Api& api);
 
 }  // namespace lynxdb::server

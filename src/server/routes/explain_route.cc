@@ -94,8 +94,7 @@ Result<> execute(event::JsonWriter& out, queries::QueryContext& context,
   out.name("execution").begin_object().member("rows", rows);
   // Both depend on how hidden rows and values fill the batches.
   const auth::Caller* const caller = TRY(context.view())->caller();
-  const bool hides_work =
-      caller != nullptr && caller->rights().uses_roles() && caller->is_filtered();
+  const bool hides_work = caller != nullptr && caller->is_filtered();
   out.member("memory_peak_bytes", hides_work ? 0 : running->memory_peak_bytes());
   out.name("steps").begin_array();
   for (const query::StepProfile& step :

@@ -1,4 +1,7 @@
 // /auth/sign-in, /auth/session(s) and /auth/tokens: people sign in, make tokens, and sign out.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <string>
@@ -182,6 +185,39 @@ Result<Response> end_session(Api& api, const Request& request) {
   return Response{.status = 204};
 }
 
+// For someone who has left: also when nothing of theirs is signed in, as behind a proxy.
+Result<Response> sign_out_person(Api& api, const Request& request) {
+  const std::string name(request.path_parameters.get("name"));
+  if (api.catch_up) api.catch_up();
+  auth::Keyring& keys = api.gate.authority().keys();
+  std::vector<std::string> done;
+  const auto note = [&](std::string text) {
+    done.push_back(std::move(text));
+    request.caller->set_target(fmt::format("'{}': {}", name, fmt::join(done, ", ")));
+  };
+  // Sessions first, so that none makes another token.
+  for (const metadata::ApiKeyPtr& session : keys.sessions()) {
+    if (session->name != name) continue;
+    TRY(keys.end(*session));
+    note("ended " + session->id);
+  }
+  for (const metadata::ApiKeyPtr& token : keys.tokens(name)) {
+    TRY(keys.end(*token));
+    note("ended " + token->id);
+  }
+  const auto rules = catalog::rule_groups_by(api.metadata->state()->records, "person:" + name);
+  TRY(catalog::pause_rules(*api.metadata, "person:" + name));
+  for (const metadata::RecordPtr& record : rules)
+    note(fmt::format("paused {} '{}'", record->kind, record->name));
+  if (done.empty())
+    return Error{ErrorCode::kNotFound,
+                 "'" + name + "' is not signed in, and has no rules or scheduled searches",
+                 "lynxdb keys sessions shows who is"};
+  std::string text;
+  event::JsonWriter(text).begin_object().name("changes").strings(done).end_object();
+  return data_response(text);
+}
+
 // A token whose owner has lost its rights is shown without any.
 std::vector<std::string> token_items(Api& api, std::string_view person) {
   std::vector<std::string> items;
@@ -189,7 +225,7 @@ std::vector<std::string> token_items(Api& api, std::string_view person) {
     metadata::ApiKey idle = *token;
     idle.scope = metadata::KeyScope::kNone;
     idle.roles.clear();
-    const Result<metadata::ApiKeyPtr> current = api.gate.rights_of_token(*token);
+    const Result<metadata::ApiKeyPtr> current = api.gate.present_rights(*token);
     items.push_back(auth::key_json(current ? **current : idle, api.clock.wall_ns()));
   }
   return items;
@@ -202,7 +238,8 @@ void list_sessions(Api& api, const ExchangePtr& exchange) {
   const std::int64_t now_ns = api.clock.wall_ns();
   std::vector<std::string> items = token_items(api, "");
   for (const metadata::ApiKeyPtr& session : api.gate.authority().keys().sessions())
-    if (!session->has_expired(now_ns)) items.push_back(auth::key_json(*session, now_ns));
+    if (!session->has_expired(now_ns))
+      items.push_back(auth::key_json(*api.gate.present_rights(*session).value(), now_ns));
   exchange->respond(list_response(*page, "sessions", items, "", ""));
 }
 
@@ -225,10 +262,10 @@ Result<Response> create_token(Api& api, const Request& request) {
   const metadata::ApiKey& owner = *TRY(token_owner(request));
   const auto wanted = auth::read_token_request(request.body_view(), owner, api.clock.wall_ns());
   if (!wanted) return request_failure(wanted.error());
-  if (const auto rights = api.gate.rights_of_token(*wanted); !rights)
+  if (const auto rights = api.gate.present_rights(*wanted); !rights)
     return request.caller->refuse_always(rights.error());
   const auth::IssuedKey issued = TRY(api.gate.authority().keys().create_token(*wanted, owner));
-  const metadata::ApiKey token = *TRY(api.gate.rights_of_token(issued.key));
+  const metadata::ApiKey token = *TRY(api.gate.present_rights(issued.key));
   audit_token(request, "create", token);
   Response response = data_response(auth::key_json(token, api.clock.wall_ns(), issued.token));
   response.status = 201;
@@ -276,6 +313,7 @@ void add_sign_in_routes(Router& router, Api& api) {
   add(Method::kDelete, "/session", kAnyKey, change_keys<sign_out>);
   add(Method::kGet, "/sessions", kSessions, list_sessions, {"limit", "offset"});
   add(Method::kDelete, "/sessions/{id}", kSessions, change_keys<end_session>);
+  add(Method::kDelete, "/people/{name}", kSessions, change_keys<sign_out_person>);
   add(Method::kPost, "/tokens", kAnyKey, change_keys<create_token>);
   add(Method::kGet, "/tokens", kAnyKey, change_keys<list_tokens>, {"limit", "offset"});
   add(Method::kDelete, "/tokens/{id}", kAnyKey, change_keys<revoke_token>);

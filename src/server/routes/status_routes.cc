@@ -13,7 +13,6 @@
 #include "server/metrics/limit_status.h"
 #include "server/metrics/memory_report.h"
 #include "server/metrics/metric_names.h"
-#include "server/receivers/receiver_routes.h"
 #include "server/routes/index_routes.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/readiness.h"
@@ -187,7 +186,6 @@ void write_auth(event::JsonWriter& out, Api& api) {
   out.name("auth").begin_object().member("mode", to_string(gate.authority().mode()));
   std::vector<std::string> warnings = gate.warnings();
   if (auto warning = api.metric_names->warning()) warnings.push_back(*std::move(warning));
-  if (auto warning = receiver_test_warning(api)) warnings.push_back(*std::move(warning));
   if (!warnings.empty()) {
     out.name("warnings").strings(warnings);
   }

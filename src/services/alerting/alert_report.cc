@@ -103,10 +103,13 @@ void add_paused_groups(const EvaluatorStatus& status, const auth::Visibility& vi
         !seen.emplace(slot->rule->group, slot->audience).second)
       continue;
     const std::string_view team = auth::team_of(slot->audience);
+    const std::string why = slot->is_by_person
+                                ? "'" + slot->author + "' was signed out or has lost rights"
+                                : "the key '" + slot->author + "' was revoked";
     problems.push_back(
-        fmt::format("rule group {0} is paused because the key '{1}' was revoked: resume it with "
+        fmt::format("rule group {0} is paused because {1}: resume it with "
                     "lynxdb definitions adopt alerts {0}{2}{3}",
-                    slot->rule->group, slot->author, team.empty() ? "" : " --team ", team));
+                    slot->rule->group, why, team.empty() ? "" : " --team ", team));
   }
 }
 

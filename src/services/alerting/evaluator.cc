@@ -54,7 +54,7 @@ void Evaluator::inspect(bool may_block, const std::function<void(const Evaluator
   const base::MutexLock lock(mutex_);
   const metadata::StatePtr state = parts_.metadata.state();
   if (may_block || table_.has_rules_of(state->records)) table_.sync(state->records);
-  table_.follow_keys(*state);
+  table_.follow_keys(*state, parts_.group_rules());
   read(status());
   if (may_block && parts_.catch_up && table_.has_uncommitted_changes()) await_commit();
 }
@@ -165,7 +165,7 @@ bool Evaluator::update_role() {
   if (!is_active) commit_error_ = is_chosen ? "the cluster's metadata is unreachable" : "";
   is_active_ = is_active;
   table_.sync(parts_.metadata.state()->records);
-  table_.follow_keys(*state);
+  table_.follow_keys(*state, parts_.group_rules());
   if (table_.withdraw_superseded_offers()) parts_.dispatcher.drop_all();
   if (is_active) follow_deletes(*state, has_new_role);
   if (is_active) send_until_ = quorum_seen_ + kSendingLease;

@@ -58,6 +58,8 @@ class Evaluator {
     std::function<bool()> catch_up;  // Empty on a single server.
     base::Log log;
     std::function<bool()> has_schedules{};  // The same node runs them, even without rules.
+    // See RuleTable::follow_keys().
+    std::function<auth::GroupRulesPtr()> group_rules = [] { return auth::GroupRulesPtr(); };
   };
 
   explicit Evaluator(Parts parts);

@@ -4,6 +4,7 @@
 #include "services/alerting/alert_report.h"
 #include "services/alerting/receivers.h"
 #include "services/alerting/rule_lists.h"
+#include "services/auth/audience.h"
 #include "services/auth/ownership.h"
 #include "services/notify/mail_testing.h"
 #include "services/notify/remote_write.h"
@@ -25,8 +26,17 @@ class EvaluatorTest : public queries::testing::ServiceTest {
           receivers({messenger, test.clock_, test.log_, name,
                      [this] { return evaluator.may_send(); }, *test.metadata_},
                     {}),
-          evaluator({*test.metadata_, test.queries_, receivers.dispatcher(), test.events_,
-                     test.audit_, test.clock_, name, [this] { return has_quorum; }, test.log_}),
+          evaluator({*test.metadata_,
+                     test.queries_,
+                     receivers.dispatcher(),
+                     test.events_,
+                     test.audit_,
+                     test.clock_,
+                     name,
+                     [this] { return has_quorum; },
+                     test.log_,
+                     {},
+                     [&test] { return test.group_rules_; }}),
           lists(evaluator, messenger, {}) {}
 
     bool has_quorum = true;
@@ -77,6 +87,7 @@ class EvaluatorTest : public queries::testing::ServiceTest {
   }
 
   const std::string errors_ = "  expr: refused | stats count | where count >= 2\n  window: 3m\n";
+  auth::GroupRulesPtr group_rules_;
   notify::ScriptedServer webhook_;
   queries::QueryService queries_{{events_, activities_, clock_, log_}, {}, std::size_t{1} << 30U};
   Node a_{*this, "a"};
@@ -272,6 +283,49 @@ TEST_F(EvaluatorTest, ARuleStopsWithItsAuthorsKeyEvenBeforeItsRecordSaysSo) {
   pass_minutes(3, a_);
   EXPECT_EQ(webhook_.requests().size(), 1U);  // From the rule without an author.
   EXPECT_THAT(b_.lists.list("").problems, ElementsAre(HasSubstr("rule group g is paused")));
+}
+
+TEST_F(EvaluatorTest, APersonsRuleStopsWhenTheirGroupLosesItsScope) {
+  const auto grant = [this](const char* entry) {
+    group_rules_ = std::make_shared<std::vector<config::GroupRule>>(
+        std::vector{config::parse_group_rule(entry).value()});
+  };
+  grant("ops=alerts");
+  const auth::Ownership owner{
+      .author_id = "person:ana",
+      .author = "ana",
+      .person = auth::rights_of("ana", std::vector<std::string>{"ops"}, *group_rules_).value()};
+  ASSERT_TRUE(metadata::change_records(
+      *metadata_,
+      {{.record = {
+            .kind = "alerts",
+            .name = "g",
+            .body = "alerts: g\nnotify: [ops]\nrules: [{alert: A, expr: refused, repeat: 0s}]",
+            .ownership = auth::encode_ownership(owner)}}}));
+  settle(a_);
+  add_events("refused 1");
+  pass_minutes(1, a_);
+  await_empty_outbox(a_);
+  grant("ops=query");
+  add_events("refused 2");
+  pass_minutes(2, a_);
+  EXPECT_EQ(webhook_.requests().size(), 1U);
+  EXPECT_THAT(b_.lists.list("").problems,
+              ElementsAre(HasSubstr("'ana' was signed out or has lost")));
+}
+
+TEST_F(EvaluatorTest, ARuleThatComesToReadLessRemembersWhatItsWaitingMessagesRead) {
+  RuleSlot slot = undefined_slot({"g/A", auth::team_audience("pay")});
+  slot.is_deleted = false;
+  slot.reads = R"([{"where":"region=eu"}])";
+  slot.state = alerts::State{.outbox = {{.id = "1", .receiver = "ops"}}, .reads = "[{}]"};
+  const RuleTable table;
+  table.follow_roles(slot, 1);
+  EXPECT_THAT(alerts::decode_state(encode_state(*slot.state)).value().earlier_reads,
+              ElementsAre("[{}]"));
+  slot.state->outbox.clear();
+  table.follow_roles(slot, 2);
+  EXPECT_TRUE(slot.state->earlier_reads.empty());
 }
 
 TEST_F(EvaluatorTest, OneTenantsSlowRulesDelayOnlyItsOwnAndItIsTold) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "services/alerts/outbox.h"
-#include "services/auth/person.h"
 #include "services/auth/reads.h"
 #include "services/auth/rights.h"
 #include "services/catalog/kinds/alerts.h"
@@ -134,7 +133,8 @@ void RuleTable::sync(const metadata::Records& records) {
   }
 }
 
-void RuleTable::follow_keys(const metadata::State& state) {
+void RuleTable::follow_keys(const metadata::State& state, const auth::GroupRulesPtr& group_rules) {
+  if (std::exchange(group_rules_, group_rules) != group_rules) sync_owners();
   if (slots_.empty() || std::exchange(keys_version_, state.version) == state.version) return;
   std::set<std::string> revoked;
   for (const auto& [hash, key] : state.keys)
@@ -154,7 +154,9 @@ void RuleTable::sync_owners() {
         records_.find(catalog::kAlertsKind.name, slot->rule->group, slot->audience);
     if (slot->is_deleted || group == nullptr) continue;
     const auth::Ownership owner = auth::decode_ownership(group->ownership);
-    const bool is_paused = owner.is_paused || revoked_.contains(owner.author_id);
+    const bool is_paused = owner.is_paused || revoked_.contains(owner.author_id) ||
+                           (owner.person && group_rules_ != nullptr &&
+                            !auth::present_author(owner, slot->audience, *group_rules_, roles_));
     Result<std::string> reads = auth::rule_reads(slot->audience, owner, roles_);
     if (is_paused != slot->is_paused || !is_same(reads, slot->reads)) {
       ++slot->generation;
@@ -162,6 +164,7 @@ void RuleTable::sync_owners() {
       slot->retry_at = {};
     }
     slot->author = owner.author;
+    slot->is_by_person = owner.author_id.starts_with("person:");
     slot->is_paused = is_paused;
     slot->reads = std::move(reads);
   }
@@ -173,10 +176,13 @@ void RuleTable::follow_roles(RuleSlot& slot, std::int64_t now_ns) const {
   static const std::string reads_nothing = auth::encode_reads({});
   const std::string& reads = slot.reads ? *slot.reads : reads_nothing;
   alerts::State& state = *slot.state;
+  if (state.outbox.empty()) state.earlier_reads.clear();
   if (reads == state.reads) return;
   const auto grants = auth::decode_reads(reads);
   if (!grants || !auth::includes_reads(*grants, state.reads)) {
     alerts::retire(step(slot, now_ns));
+    if (!state.outbox.empty() && !std::ranges::contains(state.earlier_reads, state.reads))
+      state.earlier_reads.push_back(state.reads);
     state.reported.clear();
     state.last_fired_ns = 0;
     state.late_events = 0;

@@ -20,6 +20,7 @@
 #include "platform/base/clock.h"
 #include "services/alerts/evaluate.h"
 #include "services/alerts/redact.h"
+#include "services/auth/person.h"
 #include "services/auth/role.h"
 
 namespace lynxdb::alerting {
@@ -35,7 +36,8 @@ struct RuleSlot {
   bool is_deleted = false;
   bool from_apply = false;
   std::string author{};
-  bool is_paused = false;         // Its author's key was revoked.
+  bool is_by_person = false;
+  bool is_paused = false;         // Its author may no longer run it.
   Result<std::string> reads{""};  // See auth::rule_reads().
 
   std::optional<alerts::State> state{};  // Empty until the rule has a cursor.
@@ -104,8 +106,9 @@ class RuleTable {
 
   // Takes over new definitions and silences, and the states that others have written.
   void sync(const metadata::Records& records);
-  // Pauses the rules of revoked keys, whether or not their records say so yet.
-  void follow_keys(const metadata::State& state);
+  // Pauses the rules of revoked keys, whether or not their records say so yet, and those of
+  // people who have lost their rights. `group_rules` is null unless keys are enforced.
+  void follow_keys(const metadata::State& state, const auth::GroupRulesPtr& group_rules);
   // True if sync() would not have to parse any rule.
   bool has_rules_of(const metadata::Records& records) const;
   // True if other nodes cannot yet see the latest transition of some rule.
@@ -153,6 +156,7 @@ class RuleTable {
 
   metadata::Records records_;
   auth::RoleSet roles_;
+  auth::GroupRulesPtr group_rules_;
   std::set<std::string> revoked_;  // Identities.
   std::optional<metadata::Version> keys_version_;
   bool must_reload_ = false;

@@ -50,8 +50,10 @@ State initial_state(const Rule& rule, std::int64_t now_ns, query::LogPosition lo
 std::string encode_state(const State& state) {
   FieldWriter writer;
   writer(state);
-  if (!state.reads.empty() || state.dropped_ticks > 0) writer(state.reads);
-  if (state.dropped_ticks > 0) writer(state.dropped_ticks, state.dropped_ns);
+  const bool has_more = state.dropped_ticks > 0 || !state.earlier_reads.empty();
+  if (!state.reads.empty() || has_more) writer(state.reads);
+  if (has_more) writer(state.dropped_ticks, state.dropped_ns);
+  if (!state.earlier_reads.empty()) writer(state.earlier_reads);
   std::string bytes(1 + ZSTD_compressBound(writer.out.size()), kStateVersion);
   const std::size_t size =
       ZSTD_compress(&bytes[1], bytes.size() - 1, writer.out.data(), writer.out.size(), 1);
@@ -74,6 +76,7 @@ Result<State> decode_state(std::string_view bytes) {
   reader(state);
   if (reader.in.remaining() > 0) reader(state.reads);
   if (reader.in.remaining() > 0) reader(state.dropped_ticks, state.dropped_ns);
+  if (reader.in.remaining() > 0) reader(state.earlier_reads);
   const auto is_unknown = [](const Notice& notice) { return notice.kind > Notice::Kind::kBroken; };
   if (reader.in.failed() || std::ranges::any_of(state.outbox, is_unknown)) return damaged;
   return state;

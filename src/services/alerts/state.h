@@ -87,6 +87,8 @@ struct State {
   std::string reads{};  // Of a rule with roles: what its alerts were computed from (auth/reads.h).
   std::uint64_t dropped_ticks = 0;  // That a recording rule never wrote.
   std::int64_t dropped_ns = 0;      // When it last gave one up.
+  // Former values of `reads`, which messages in the outbox may come from.
+  std::vector<std::string> earlier_reads{};
 
   friend bool operator==(const State&, const State&) = default;
 };

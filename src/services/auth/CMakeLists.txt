@@ -6,4 +6,5 @@ lynxdb_module(auth
           access_test.cc ownership_test.cc reads_test.cc rights_test.cc role_test.cc keyring_tokens_test.cc rotation_test.cc
   DEPS    base config event ingest metadata
   LIBS    OpenSSL::Crypto absl::strings)
+lynxdb_proto(auth author_person.proto)
 lynxdb_proto(auth key_secrets.proto)

@@ -194,6 +194,8 @@ Ownership Access::sign(std::string_view audience, Ownership before, std::int64_t
   before.author_id = rights_.identity();
   before.author = rights_.name();
   before.rights = before.author_id.empty() ? "" : rights_mark();
+  before.person.reset();
+  if (rights_.key() != nullptr && rights_.key()->memberships) before.person = *rights_.key();
   before.saved_ns = now_ns;
   before.is_paused = false;
   if (!is_role_audience(audience)) return before;
@@ -207,7 +209,10 @@ Ownership Access::sign(std::string_view audience, Ownership before, std::int64_t
 
 Trust Access::trust(const Ownership& ownership) const {
   const std::string identity = rights_.identity();
-  if (identity.empty() || identity == ownership.author_id) return Trust::kTrusted;
+  // Whoever holds a narrowed token must not gain its owner's rights through a text.
+  const bool is_own =
+      identity == ownership.author_id && !(ownership.person && ownership.person->is_narrowed);
+  if (identity.empty() || is_own) return Trust::kTrusted;
   if (ownership.author_id.empty()) return Trust::kUnknown;
   return ownership.rights == kAdministratorMark || ownership.rights == rights_mark()
              ? Trust::kTrusted

@@ -44,6 +44,25 @@ void AuditLog::add(const AuditRecord& record) {
   log_lines(base::Severity::kWarning, line);
 }
 
+std::shared_ptr<const AuditLog::Erasures> AuditLog::watch_erasures() const {
+  const base::MutexLock lock(erasures_mutex_);
+  return erasures_end_;
+}
+
+void AuditLog::add(AuditRecord record, const Erasures* since) {
+  const base::MutexLock lock(erasures_mutex_);
+  for (; since != nullptr && since->redact; since = since->next.get())
+    for (auto& [name, text] : record.fields)
+      if (name == "query" || name == "parameters") text = since->redact(text);
+  add(record);
+}
+
+void AuditLog::note_erasure(std::function<std::string(std::string_view)> redact) {
+  const auto end = std::make_shared<Erasures>();
+  const base::MutexLock lock(erasures_mutex_);
+  *std::exchange(erasures_end_, end) = {std::move(redact), end};
+}
+
 void AuditLog::add_change(const AuditRecord& record) {
   log_lines(base::Severity::kInfo, line_of(record, clock_.wall_ns()));
   add(record);

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -44,11 +45,24 @@ class AuditLog {
   static constexpr std::size_t kTalliesMax = 10'000;
   static constexpr std::chrono::seconds kTallyTime{10};
 
+  // The erasures since some moment, as a list that grows at its end. Only the requests that began
+  // before an erasure keep its values in memory.
+  struct Erasures {
+    std::function<std::string(std::string_view)> redact{};  // Empty at the end.
+    std::shared_ptr<Erasures> next{};
+  };
+
   // `sink` and `clock` must outlive it, and the sink must have answered every append by then.
   AuditLog(ingest::EventSink& sink, const base::Clock& clock, std::string node_name, base::Log log,
            std::string_view index = kAuditIndex);
 
   void add(const AuditRecord& record) EXCLUDES(mutex_);
+  // A request that outlasts an erasure must not quote the erased values again. It calls the first
+  // when it begins, and gives the result to the second.
+  std::shared_ptr<const Erasures> watch_erasures() const EXCLUDES(erasures_mutex_);
+  void add(AuditRecord record, const Erasures* since) EXCLUDES(erasures_mutex_, mutex_);
+  // Before the drain() that lets an erasure find the records so far.
+  void note_erasure(std::function<std::string(std::string_view)> redact) EXCLUDES(erasures_mutex_);
   // Also to the server's log, at once: no crash loses it.
   void add_change(const AuditRecord& record) EXCLUDES(mutex_);
   // Anybody can cause these, so equal ones become one record with a `count` every kTallyTime.
@@ -86,6 +100,9 @@ class AuditLog {
   const std::string index_;
   std::function<std::string(std::string_view)> mask_;
   std::atomic<bool> is_refused_{false};
+  mutable base::Mutex erasures_mutex_;
+  std::shared_ptr<Erasures> erasures_end_ GUARDED_BY(erasures_mutex_) =
+      std::make_shared<Erasures>();
   base::Mutex mutex_;
   base::CondVar answered_;
   std::string waiting_ GUARDED_BY(mutex_);

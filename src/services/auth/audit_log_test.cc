@@ -41,6 +41,25 @@ TEST_F(AuditLogTest, LogsWhatIsTooMuchAndWhatIsLeftAtTheEnd) {
   EXPECT_EQ(logged_, 5U);
 }
 
+TEST_F(AuditLogTest, RedactsOnlyWhatWasErasedWhileARequestLasted) {
+  const auto erase = [this](char letter) {
+    audit_.note_erasure([letter](std::string_view text) {
+      std::string rest(text);
+      std::erase(rest, letter);
+      return rest;
+    });
+  };
+  const auto early = audit_.watch_erasures();
+  erase('a');
+  const auto middle = audit_.watch_erasures();
+  erase('b');
+  for (const auto& since : {early, middle, audit_.watch_erasures()})
+    audit_.add({.fields = {{"query", "abc"}, {"key", "ab"}}}, since.get());
+  stop();
+  EXPECT_THAT(sink_.values("query"), ElementsAre("c", "ac", "abc"));
+  EXPECT_THAT(sink_.values("key"), ElementsAre("ab", "ab", "ab"));
+}
+
 TEST_F(AuditLogTest, CountsEqualRefusals) {
   for (int i = 0; i < 100; ++i) {
     audit_.add_refusal({.fields = {{"client", "a"}}});

@@ -79,6 +79,19 @@ bool Authority::awaits_first_key() const {
   return mode() != Mode::kOff && options_.metadata.state()->keys.empty();
 }
 
+void Authority::set_group_rules(const std::vector<std::string>& entries) {
+  const auto rules = std::make_shared<std::vector<config::GroupRule>>();
+  for (const std::string& text : entries)
+    if (auto rule = config::parse_group_rule(text)) rules->push_back(*std::move(rule));
+  const base::MutexLock lock(mutex_);
+  group_rules_ = rules;
+}
+
+GroupRulesPtr Authority::group_rules() const {
+  const base::MutexLock lock(mutex_);
+  return group_rules_;
+}
+
 Result<> Authority::check_defined(const std::vector<std::string>& names) const {
   if (names.empty()) return {};
   if (options_.catch_up) options_.catch_up();  // Another node may just have stored the role.

@@ -19,6 +19,7 @@
 #include "platform/base/thread_pool.h"
 #include "services/auth/audit_log.h"
 #include "services/auth/keyring.h"
+#include "services/auth/person.h"
 #include "services/auth/role.h"
 #include "services/auth/root_key.h"
 
@@ -69,6 +70,9 @@ class Authority {
 
   Keyring& keys() { return keys_; }
   RoleSetPtr roles() const { return roles_.current(); }
+  // `entries`: auth.groups, which has been validated.
+  void set_group_rules(const std::vector<std::string>& entries) EXCLUDES(mutex_);
+  GroupRulesPtr group_rules() const EXCLUDES(mutex_);
   // That the roles of a new key are defined. May wait for the metadata. Errors: kInvalidArgument.
   Result<> check_defined(const std::vector<std::string>& names) const;
   // Ends and audits Keyring::outdated(). Blocks. Errors: kUnavailable.
@@ -95,6 +99,9 @@ class Authority {
   std::atomic<bool> has_caught_up_{false};
   std::atomic<base::Clock::Monotonic> is_current_until_{};
   std::atomic<bool> is_stopped_{false};
+  mutable base::Mutex mutex_;
+  GroupRulesPtr group_rules_ GUARDED_BY(mutex_) =
+      std::make_shared<std::vector<config::GroupRule>>();
   base::Mutex maintaining_;
   std::optional<IssuedKey> root_draft_ GUARDED_BY(maintaining_);  // While it is being stored.
   bool has_root_key_ GUARDED_BY(maintaining_) = false;

@@ -201,13 +201,13 @@ void Caller::audit(AuditRecord details, bool is_change, bool is_complete) const 
   std::ranges::move(details.fields, std::back_inserter(all.fields));
   all.status = details.status;
   if (is_change && request_.needs != Permission::kQuery) return audit_->add_change(all);
-  audit_->add(all);
+  audit_->add(std::move(all), erasures_.get());
 }
 
 void Caller::audit_result(AuditRecord details) const {
   AuditRecord all = read_record("result", true);
   std::ranges::move(details.fields, std::back_inserter(all.fields));
-  audit_->add(all);
+  audit_->add(std::move(all), erasures_.get());
 }
 
 void Caller::note_read(std::string_view index) const {

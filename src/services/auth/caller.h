@@ -40,7 +40,10 @@ class Caller {
   Caller(Request request, std::shared_ptr<AuditLog> audit)
       : request_(std::move(request)),
         audit_(std::move(audit)),
-        rights_(request_.key, request_.roles.get()) {}
+        rights_(request_.key, request_.roles.get()) {
+    if (audit_ != nullptr && request_.needs == Permission::kQuery)
+      erasures_ = audit_->watch_erasures();
+  }
 
   // Null without a valid key.
   const metadata::ApiKey* key() const { return is_denied_ ? nullptr : request_.key.get(); }
@@ -104,6 +107,7 @@ class Caller {
   const Request request_;
   const std::shared_ptr<AuditLog> audit_;
   Rights rights_;
+  std::shared_ptr<const AuditLog::Erasures> erasures_;
   bool is_denied_ = false;
   bool is_let_in_ = true;
   std::string target_;

@@ -11,7 +11,6 @@
 #include "platform/base/json.h"
 #include "services/auth/keyring.h"
 #include "services/auth/permission.h"
-#include "services/auth/person.h"
 
 namespace lynxdb::auth {
 namespace {
@@ -36,6 +35,7 @@ Result<std::int64_t> key_end(const event::JsonMember& member, std::int64_t now_n
   const bool is_duration = member.name != "expires_at";
   const auto end =
       event::try_time_expression((is_duration ? "+" : "") + TRY(key_text(member)), now_ns);
+  if (!end && member.name == "overlap") return must_be(member, "0, or a duration such as 24h");
   if (!end)
     return must_be(member, is_duration ? "a duration such as 90d" : "a time such as 2030-01-31");
   return std::max<std::int64_t>(*end, 1);  // 0 would be never.
@@ -102,7 +102,7 @@ Result<metadata::ApiKey> read_token_request(std::string_view body, const metadat
   if (token.is_bound() && token.scope == metadata::KeyScope::kNone)
     return Error{ErrorCode::kInvalidArgument, "indexes and sources need a scope"};
   token.name = owner.name;
-  token.description += owner.description;
+  token.memberships = owner.memberships.value_or(std::vector<std::string>());
   return token;
 }
 
@@ -137,7 +137,7 @@ std::string key_json(const metadata::ApiKey& key, std::int64_t now_ns, std::stri
                                  {"last_used_at", key.last_used_ns},
                                  {"revoked_at", key.revoked_ns}})
     out.member(name, to_the_second(ns));
-  out.member("description", shown_description(key));
+  out.member("description", key.description);
   if (!secrets.empty() && !key.is_revoked()) {
     out.name("old_secrets").begin_array();
     for (const auto& [hash, prefix, ends_ns] : secrets)

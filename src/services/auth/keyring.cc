@@ -234,6 +234,7 @@ Result<> Keyring::end_surplus_sessions(std::string_view newcomer) {
 
 Result<IssuedKey> Keyring::open_session(ApiKey rights, std::chrono::nanoseconds duration) {
   rights.expires_ns = clock_.wall_ns() + duration.count();
+  if (metadata_.state()->feature_level < base::FeatureLevel::kLevel11) rights.memberships.reset();
   TRY(check_wanted(rights, clock_.wall_ns()));
   TRY(end_surplus_sessions(rights.name));
   IssuedKey issued = issue(std::move(rights), kSessionMark);
@@ -266,7 +267,7 @@ Result<IssuedKey> Keyring::create_token(ApiKey token, const ApiKey& maker) {
   if (std::chrono::nanoseconds(token.expires_ns - now_ns) > kTokenLifetimeMax)
     return invalid(fmt::format("a token can last at most {} days", kTokenLifetimeMax.count()),
                    "for a client that runs longer, ask for an API key");
-  TRY(check_text("the description", shown_description(token)));
+  TRY(check_text("the description", token.description));
   if (!token.roles.empty()) TRY(check_key_roles(token));
   TRY(check_wanted(token, now_ns));
   if (tokens(token.name).size() >= kTokensOfPersonMax || tokens().size() >= kTokensMax)

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "platform/config/values.h"
+#include "services/auth/access.h"
 #include "services/auth/key_json.h"
 #include "services/auth/person.h"
 #include "services/auth/rights.h"
@@ -35,11 +36,11 @@ class PersonalTokenTest : public KeyringTest {
   Result<metadata::ApiKey> make(const metadata::ApiKey& session, const std::string& members = "") {
     const std::string body = R"({"description":"t")" + (members.empty() ? "" : "," + members) + "}";
     const metadata::ApiKey wanted = TRY(read_token_request(body, session, clock_.wall_ns()));
-    TRY(rights_of_token(wanted, rules_, roles_));
+    TRY(present_rights(wanted, rules_, roles_));
     return TRY(keys_.create_token(wanted, session)).key;
   }
   bool can(const metadata::ApiKey& token, Ability ability, std::string_view index) const {
-    const Result<metadata::ApiKey> now = rights_of_token(token, rules_, roles_);
+    const Result<metadata::ApiKey> now = present_rights(token, rules_, roles_);
     return now &&
            Rights(std::make_shared<const metadata::ApiKey>(*now), &roles_).can(ability, index);
   }
@@ -57,6 +58,34 @@ TEST_F(PersonalTokenTest, FollowsTheGroupRulesOfItsOwnerOnly) {
   EXPECT_TRUE(can(token, Ability::kRead, "pay"));
   set_rules("shop-us=query:web, bank=query:web");
   EXPECT_FALSE(can(token, Ability::kRead, "web"));
+}
+
+TEST_F(PersonalTokenTest, ASessionFollowsThemToo) {
+  set_rules("ops=admin");
+  const metadata::ApiKey session = sign_in("ops");
+  set_rules("ops=query:web");
+  EXPECT_TRUE(can(session, Ability::kRead, "web"));
+  EXPECT_FALSE(can(session, Ability::kRead, "pay") || can(session, Ability::kAdmin, "web"));
+  set_rules("dev=query");
+  EXPECT_FALSE(can(session, Ability::kRead, "web"));
+}
+
+TEST_F(PersonalTokenTest, TheTextsOfANarrowedOneAreNotTrustedAsItsOwners) {
+  set_rules("ops=admin");
+  const metadata::ApiKey session = sign_in("ops");
+  const auto access = [&](const metadata::ApiKey& key) {
+    return Access(Rights(
+        std::make_shared<const metadata::ApiKey>(present_rights(key, rules_, roles_).value()),
+        &roles_));
+  };
+  const auto signed_by = [&](const metadata::ApiKey& key) {
+    return decode_ownership(encode_ownership(access(key).sign("", {}, 1)));
+  };
+  const metadata::ApiKey narrow = make(session, R"("scope":"alerts")").value();
+  EXPECT_EQ(access(session).trust(signed_by(narrow)), Trust::kOther);
+  EXPECT_EQ(access(narrow).trust(signed_by(narrow)), Trust::kTrusted);
+  EXPECT_EQ(access(narrow).trust(signed_by(session)), Trust::kTrusted);
+  EXPECT_EQ(access(session).trust(signed_by(make(session).value())), Trust::kTrusted);
 }
 
 TEST_F(PersonalTokenTest, HasAtMostTheScopeOfItsOwner) {
@@ -115,6 +144,8 @@ TEST_F(PersonalTokenTest, RefusesWhatIsMalformedOrLastsTooLong) {
   for (const char* members : {R"("expires_in":"31d")", R"("root":true)", R"("name":"bo")",
                               R"("roles":[])", R"("indexes":["web"])", R"("groups":["ops"])"})
     EXPECT_EQ(make(session, members).error().code, ErrorCode::kInvalidArgument) << members;
+  EXPECT_THAT(read_rotation_request(R"({"overlap":"24"})", 0).error().message,
+              ::testing::HasSubstr("24h"));
   EXPECT_FALSE(read_token_request(R"({"description":"t\nops"})", session, 0));
   EXPECT_TRUE(make(session, R"("expires_in":"30d")"));
   EXPECT_THAT(key_json(make(session).value(), 0), ::testing::HasSubstr(R"("description":"t"})"));

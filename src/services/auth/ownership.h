@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "consensus/metadata/api_key.h"
 #include "data/event/json_writer.h"
 
 namespace lynxdb::auth {
@@ -18,11 +20,14 @@ struct Ownership {
   std::string rights{};  // Equal for authors who have the same scope, bindings and roles.
   std::int64_t saved_ns = 0;
   bool is_shared = false;  // Everyone may read it.
-  bool is_paused = false;  // Of rules: their author's key was revoked.
+  bool is_paused = false;  // Of rules: their author's key was revoked, or they were signed out.
   // The roles that rules read with: these, or all of their team's.
   std::vector<std::string> roles{};
   bool uses_team_roles = false;
   std::string reads{};  // Of a table that a query filled. See reads.h.
+  // If the author is a person: their key, which has memberships. Only those and a narrowed
+  // token's limits are stored, so it is decoded as a personal token, for present_rights().
+  std::optional<metadata::ApiKey> person{};
 
   friend bool operator==(const Ownership&, const Ownership&) = default;
 };

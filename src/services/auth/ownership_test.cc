@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "services/auth/reads.h"
 
@@ -19,7 +20,13 @@ TEST(OwnershipBytes, KeepEveryMemberIgnoreLaterOnesAndShowNothingWhenCut) {
                         .is_paused = true,
                         .roles = {"a", "b"},
                         .uses_team_roles = true,
-                        .reads = "[{}]"};
+                        .reads = "[{}]",
+                        .person = metadata::ApiKey{.id = "tok_",
+                                                   .name = "ana",
+                                                   .scope = metadata::KeyScope::kQuery,
+                                                   .indexes = {"web"},
+                                                   .memberships = std::vector<std::string>{"ops"},
+                                                   .is_narrowed = true}};
   const std::string bytes = encode_ownership(owner);
   EXPECT_EQ(decode_ownership(bytes), owner);
   EXPECT_EQ(decode_ownership(bytes + "later"), owner);

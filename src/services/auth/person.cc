@@ -1,6 +1,5 @@
 #include "services/auth/person.h"
 
-#include <absl/strings/str_split.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -15,6 +14,7 @@
 #include "platform/base/wildcard.h"
 #include "services/auth/access.h"
 #include "services/auth/permission.h"
+#include "services/auth/reads.h"
 #include "services/auth/token.h"
 
 namespace lynxdb::auth {
@@ -67,22 +67,16 @@ std::vector<std::string> matching_role_groups(const RoleSet& roles, std::string_
 
 // A membership can stand in for the groups that matched it: what matches the pattern, taken as a
 // name, also matches them. Entries for a user or for everyone need no group.
-std::string membership_lines(std::span<const std::string> groups,
-                             std::span<const config::GroupRule> rules,
-                             std::span<const std::string> role_groups) {
+std::vector<std::string> memberships_in(std::span<const std::string> groups,
+                                        std::span<const config::GroupRule> rules,
+                                        std::span<const std::string> role_groups) {
   std::set<std::string> patterns(role_groups.begin(), role_groups.end());
   for (const config::GroupRule& rule : rules)
     if (!rule.is_person && is_in_group(rule.pattern, groups)) patterns.insert(rule.pattern);
-  std::string lines;
-  for (const std::string& pattern : patterns)
-    if (pattern != "*" && !pattern.starts_with(kUserPrefix) && !pattern.contains('\n'))
-      lines += '\n' + pattern;
-  return lines;
-}
-
-std::vector<std::string> memberships_of(const metadata::ApiKey& key) {
-  return absl::StrSplit(key.description.substr(shown_description(key).size()), '\n',
-                        absl::SkipEmpty());
+  std::erase_if(patterns, [](const std::string& pattern) {
+    return pattern == "*" || pattern.starts_with(kUserPrefix);
+  });
+  return {patterns.begin(), patterns.end()};
 }
 
 // The alerts scope lies between query and admin.
@@ -149,9 +143,15 @@ bool includes_teams(const Access& owner, const Access& token) {
 }  // namespace
 
 bool has_left_group(const metadata::ApiKey& key, std::span<const std::string> groups) {
-  return std::ranges::any_of(memberships_of(key), [&](const std::string& pattern) {
-    return !is_in_group(pattern, groups);
-  });
+  return key.memberships && std::ranges::any_of(*key.memberships, [&](const std::string& pattern) {
+           return !is_in_group(pattern, groups);
+         });
+}
+
+void leave_groups(metadata::ApiKey& key, std::span<const std::string> groups) {
+  if (key.memberships)
+    std::erase_if(*key.memberships,
+                  [&](const std::string& pattern) { return !is_in_group(pattern, groups); });
 }
 
 Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::string> groups,
@@ -179,18 +179,30 @@ Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::s
   if (!best && role_groups.empty())
     return omits_groups ? too_many_groups(name) : not_let_in(name, groups, rules);
   if (has_all) indexes.clear();
+  std::vector<std::string> memberships = memberships_in(groups, rules, role_groups);
   return metadata::ApiKey{.name = std::string(name),
-                          .description = membership_lines(groups, rules, role_groups),
                           .scope = best.value_or(metadata::KeyScope::kNone),
                           .indexes = {indexes.begin(), indexes.end()},
-                          .groups = std::move(role_groups)};
+                          .groups = std::move(role_groups),
+                          .memberships = std::move(memberships)};
 }
 
-Result<metadata::ApiKey> rights_of_token(metadata::ApiKey token,
-                                         std::span<const config::GroupRule> rules,
-                                         const RoleSet& roles) {
-  const auto owner = std::make_shared<const metadata::ApiKey>(
-      TRY(rights_of(token.name, memberships_of(token), rules, /*omits_groups=*/false, &roles)));
+Result<metadata::ApiKey> present_rights(metadata::ApiKey token,
+                                        std::span<const config::GroupRule> rules,
+                                        const RoleSet& roles) {
+  if (!token.memberships) return token;
+  Result<metadata::ApiKey> now =
+      rights_of(token.name, *token.memberships, rules, /*omits_groups=*/false, &roles);
+  if (is_session(token)) {
+    // A session without rights can still say who it is, and sign out.
+    if (!now) now = metadata::ApiKey{.scope = metadata::KeyScope::kNone};
+    token.scope = now->scope;
+    token.indexes = now->indexes;
+    token.groups = now->groups;
+    return token;
+  }
+  const auto owner = std::make_shared<const metadata::ApiKey>(TRY(std::move(now)));
+  token.is_narrowed = token.scope != metadata::KeyScope::kNone || !token.roles.empty();
   if (token.roles.empty()) {
     if (token.indexes.empty()) token.indexes = owner->indexes;
     if (token.scope == metadata::KeyScope::kNone) {
@@ -210,6 +222,18 @@ Result<metadata::ApiKey> rights_of_token(metadata::ApiKey token,
                       Access(Rights(std::make_shared<const metadata::ApiKey>(token), &roles))))
     return beyond_owner(token, "just these roles, whose holders form another team");
   return token;
+}
+
+Result<metadata::ApiKeyPtr> present_author(const Ownership& owner, std::string_view audience,
+                                           std::span<const config::GroupRule> rules,
+                                           const RoleSet& roles) {
+  const metadata::ApiKeyPtr key =
+      std::make_shared<const metadata::ApiKey>(TRY(present_rights(*owner.person, rules, roles)));
+  const Access access(Rights(key, &roles));
+  const Result<std::string> reads = rule_reads(audience, owner, roles);
+  if (access.may_change(audience, Permission::kAlerts) && (!reads || access.sees_results(*reads)))
+    return key;
+  return Error{ErrorCode::kForbidden, "its author has lost the rights that it needs"};
 }
 
 }  // namespace lynxdb::auth

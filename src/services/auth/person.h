@@ -1,6 +1,7 @@
 // People, whom a provider or a proxy vouches for. To the rest of the server each is a key.
 #pragma once
 
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -9,9 +10,13 @@
 #include "consensus/metadata/api_key.h"
 #include "platform/base/result.h"
 #include "platform/config/group_rule.h"
+#include "services/auth/ownership.h"
 #include "services/auth/role.h"
 
 namespace lynxdb::auth {
+
+// The entries of auth.groups. Each change makes a new list.
+using GroupRulesPtr = std::shared_ptr<const std::vector<config::GroupRule>>;
 
 // How the ids of their keys begin. Sessions and tokens are stored; a proxy's lasts for one request.
 inline constexpr std::string_view kSessionMark = "ses_";
@@ -30,13 +35,10 @@ inline std::string_view kind_of(const metadata::ApiKey& key) {
   return is_person(key) ? "account" : "key";
 }
 
-// The first line of a description is shown. In a person's key, each further line is a membership:
-// a group pattern, of a role or of auth.groups, that one of their groups matched.
-inline std::string_view shown_description(const metadata::ApiKey& key) {
-  return std::string_view(key.description).substr(0, key.description.find('\n'));
-}
 // Whether `groups`, which the person is in now, lack one that the key rests on.
 bool has_left_group(const metadata::ApiKey& key, std::span<const std::string> groups);
+// Removes the memberships that `groups` no longer give.
+void leave_groups(metadata::ApiKey& key, std::span<const std::string> groups);
 
 // Name, scope and indexes of a person's key, which is never a root key. Of the rules that fit, the
 // highest scope counts, with the indexes of all that give it. `omits_groups`: the provider
@@ -45,11 +47,17 @@ Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::s
                                    std::span<const config::GroupRule> rules,
                                    bool omits_groups = false, const RoleSet* roles = nullptr);
 
-// A personal token stores only its owner's name and memberships, and its own limits. This gives it
-// the rights that it has now: all of the owner's, or else its own scope or roles.
-// Errors: kForbidden, if the owner has no rights or not all of these.
-Result<metadata::ApiKey> rights_of_token(metadata::ApiKey token,
-                                         std::span<const config::GroupRule> rules,
-                                         const RoleSet& roles);
+// A session or personal token with the rights that its person's name and memberships give now: all
+// of them, or else a token's own scope or roles. Other keys stay as they are.
+// Errors: kForbidden, if a token's owner has no rights or not all of these.
+Result<metadata::ApiKey> present_rights(metadata::ApiKey token,
+                                        std::span<const config::GroupRule> rules,
+                                        const RoleSet& roles);
+
+// The same for `owner.person`, who saved a rule or schedule of that audience. Also kForbidden if
+// they may no longer change it, or read all that it reads.
+Result<metadata::ApiKeyPtr> present_author(const Ownership& owner, std::string_view audience,
+                                           std::span<const config::GroupRule> rules,
+                                           const RoleSet& roles);
 
 }  // namespace lynxdb::auth

@@ -25,6 +25,7 @@ class Rights {
 
   // "key:ID", or "person:NAME", which is the same in all of a person's sessions. Empty for nobody.
   std::string identity() const;
+  const metadata::ApiKeyPtr& key() const { return key_; }  // Null for nobody.
   std::string name() const { return key_ == nullptr ? "" : key_->name; }
   std::set<std::string> teams() const;
   // The scope, if there is one, then the roles by name.

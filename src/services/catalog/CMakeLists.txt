@@ -13,4 +13,4 @@ lynxdb_module(catalog NO_TSAN
           kinds/receiver_test.cc search_definitions_test.cc cron_test.cc
   DEPS    alerts auth base config dashboards event io metadata query retention spl2
           curl notify pipelines usage views
-  LIBS    yaml-cpp absl::strings protozero)
+  LIBS    yaml-cpp absl::strings)

@@ -17,7 +17,6 @@
 #include "services/catalog/kinds/search.h"
 #include "services/catalog/role_changes.h"
 #include "services/catalog/search_queries.h"
-#include "services/catalog/search_schedule.h"
 #include "services/catalog/search_table.h"
 #include "services/catalog/sharing.h"
 #include "services/catalog/versions.h"
@@ -39,7 +38,6 @@ Result<> sign_change(const Edit& request, const metadata::Record* before, std::i
       editor.sign(change.kind->audience_for(request.audience), std::move(owner), now_ns));
   if (change.kind->name != kSearchKind.name) return {};
   change.attributes = TRY(stamp_search(before, now_ns));
-  if (!schedule_of(change.text).cron.empty()) append_person(request.editor_key, change.attributes);
   return {};
 }
 

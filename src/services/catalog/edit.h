@@ -69,7 +69,6 @@ struct Edit {
   // Asked while the change is checked. Once its commit has begun, it runs to its end.
   std::function<bool()> is_abandoned{};
   const auth::Access* editor = nullptr;  // Becomes the author. Null: keys are off.
-  metadata::ApiKeyPtr editor_key{};      // See append_person().
   Handover handover = Handover::kNone;
   // Of an undo: the ownership of the restored version. Its rules get their roles back, unless the
   // editor is a member and so gives them its own.

@@ -251,6 +251,31 @@ TEST_F(OwnershipTest, RulesArePausedOrGoToAKeyThatMayChangeThem) {
   EXPECT_FALSE(owner_of_rules().is_paused);
 }
 
+TEST_F(OwnershipTest, AReceiverIsNotRedirectedWhileHiddenMessagesWaitForIt) {
+  const auth::Access lead = holder({"lead"});
+  const auth::Access junior = holder({"junior"});
+  ASSERT_TRUE(save(nullptr, "", "allowlist: all\nhosts: ['*.example.com']"));
+  auto redirects = [&, count = 0](const auth::Access& editor, const alerts::State& state) mutable {
+    const metadata::RecordPtr before = records().find(alerts::kStateKind, "g/A", pay_);
+    EXPECT_TRUE(
+        metadata::change_records(*store_, {{.record = {.kind = std::string(alerts::kStateKind),
+                                                       .name = "g/A",
+                                                       .audience = pay_,
+                                                       .body = encode_state(state)},
+                                            .expected = before ? before->revision : 0}}));
+    return save(&editor, pay_,
+                "receiver: r\ntype: webhook\nurl: https://h" + std::to_string(++count) +
+                    ".example.com")
+        .has_value();
+  };
+  const alerts::State taken_over{
+      .outbox = {{.receiver = "r"}}, .reads = junior.reads(), .earlier_reads = {lead.reads()}};
+  EXPECT_TRUE(redirects(lead, taken_over));
+  EXPECT_FALSE(redirects(junior, taken_over));
+  EXPECT_FALSE(redirects(junior, {.receivers = {"r"}, .reads = lead.reads()}));
+  EXPECT_TRUE(redirects(junior, {.receivers = {"r"}, .reads = junior.reads()}));
+}
+
 TEST_F(OwnershipTest, ARuleCannotNameAnotherTeamsReceiver) {
   config_.alerts.receivers = {{.name = "r", .teams = {"ops"}}};
   const auth::Access both = holder({"lead", "ops"});

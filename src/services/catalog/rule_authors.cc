@@ -16,16 +16,15 @@ namespace lynxdb::catalog {
 namespace {
 
 // In as many commands as the groups need. `revise` must be idempotent.
-Result<> revise_rule_owners(
-    metadata::MetadataStore& store, std::string_view author_id,
-    const std::function<void(const metadata::Record&, auth::Ownership&)>& revise) {
+Result<> revise_rule_owners(metadata::MetadataStore& store, std::string_view author_id,
+                            const std::function<void(auth::Ownership&)>& revise) {
   constexpr int kRoundsMax = 64;
   for (int round = 0; round < kRoundsMax; ++round) {
     std::vector<metadata::RecordChange> changes;
     std::size_t bytes = 0;
     for (const metadata::RecordPtr& group : rule_groups_by(store.state()->records, author_id)) {
       auth::Ownership owner = auth::decode_ownership(group->ownership);
-      revise(*group, owner);
+      revise(owner);
       metadata::Record next = *group;
       next.ownership = encode_ownership(owner);
       if (next.ownership == group->ownership) continue;
@@ -42,49 +41,48 @@ Result<> revise_rule_owners(
   return Error{ErrorCode::kConflict, "the rules keep being changed", "repeat the request"};
 }
 
-bool is_outdated_schedule(const metadata::Record& search, const std::string& person,
-                          std::span<const std::string> groups) {
-  const metadata::ApiKeyPtr saved_as = person_of(search);
-  if (saved_as == nullptr || saved_as->name != person) return false;
-  const auth::Ownership owner = auth::decode_ownership(search.ownership);
-  return !owner.is_paused && owner.author_id == "person:" + person &&
-         auth::has_left_group(*saved_as, groups);
+// A proxy's every request asks, so documents are parsed last.
+std::vector<metadata::RecordPtr> unattended_of(
+    const metadata::Records& records, std::string_view author_id,
+    const std::function<bool(const auth::Ownership&)>& is_wanted) {
+  std::vector<metadata::RecordPtr> found;
+  for (const std::string_view kind : {kAlertsKind.name, metadata::kSavedSearchKind})
+    for (const metadata::RecordPtr& record : records.list(kind)) {
+      if (author_id.empty() || !record->ownership.contains(author_id)) continue;
+      const auth::Ownership owner = auth::decode_ownership(record->ownership);
+      if (owner.author_id == author_id && is_wanted(owner) &&
+          (kind == kAlertsKind.name || !schedule_of(record->body).cron.empty()))
+        found.push_back(record);
+    }
+  return found;
 }
 
 }  // namespace
 
 std::vector<metadata::RecordPtr> rule_groups_by(const metadata::Records& records,
                                                 std::string_view author_id) {
-  const auto is_theirs = [&](const metadata::Record& record) {
-    return !author_id.empty() && auth::decode_ownership(record.ownership).author_id == author_id;
-  };
-  std::vector<metadata::RecordPtr> groups;
-  for (const metadata::RecordPtr& group : records.list(kAlertsKind.name))
-    if (is_theirs(*group)) groups.push_back(group);
-  for (const metadata::RecordPtr& search : records.list(metadata::kSavedSearchKind))
-    if (is_theirs(*search) && !schedule_of(search->body).cron.empty()) groups.push_back(search);
-  return groups;
+  return unattended_of(records, author_id, [](const auth::Ownership&) { return true; });
 }
 
 Result<> pause_rules(metadata::MetadataStore& store, std::string_view author_id) {
   return revise_rule_owners(store, author_id,
-                            [](const auto&, auth::Ownership& owner) { owner.is_paused = true; });
+                            [](auth::Ownership& owner) { owner.is_paused = true; });
 }
 
-bool has_outdated_schedules(const metadata::Records& records, const std::string& person,
-                            std::span<const std::string> groups) {
-  return std::ranges::any_of(records.list(metadata::kSavedSearchKind), [&](const auto& search) {
-    return is_outdated_schedule(*search, person, groups);
-  });
+bool has_outdated_author(const metadata::Records& records, const std::string& person,
+                         std::span<const std::string> groups) {
+  const auto is_outdated = [&](const auth::Ownership& owner) {
+    return owner.person && auth::has_left_group(*owner.person, groups);
+  };
+  return !unattended_of(records, "person:" + person, is_outdated).empty();
 }
 
 Result<> follow_groups(auth::Authority& authority, const std::string& person,
                        std::span<const std::string> groups) {
   TRY(authority.follow_groups(person, groups));
-  return revise_rule_owners(authority.store(), "person:" + person,
-                            [&](const auto& record, auth::Ownership& owner) {
-                              owner.is_paused |= is_outdated_schedule(record, person, groups);
-                            });
+  return revise_rule_owners(authority.store(), "person:" + person, [&](auth::Ownership& owner) {
+    if (owner.person) auth::leave_groups(*owner.person, groups);
+  });
 }
 
 Result<> reassign_rules(metadata::MetadataStore& store, std::string_view author_id,
@@ -97,7 +95,7 @@ Result<> reassign_rules(metadata::MetadataStore& store, std::string_view author_
                                group->kind == kAlertsKind.name ? "rule group" : "scheduled search",
                                group->name),
                    "name a key that may change the alert rules of the same team or bindings"};
-  return revise_rule_owners(store, author_id, [&successor](const auto&, auth::Ownership& owner) {
+  return revise_rule_owners(store, author_id, [&successor](auth::Ownership& owner) {
     owner.author_id = successor.identity();
     owner.author = successor.name();
     owner.is_paused = false;

@@ -1,4 +1,5 @@
-// What becomes of alert rules and scheduled searches when their author's key is revoked.
+// What becomes of alert rules and scheduled searches when their author's key is revoked,
+// or their author leaves a group.
 #pragma once
 
 #include <span>
@@ -16,13 +17,13 @@ namespace lynxdb::catalog {
 // last.
 std::vector<metadata::RecordPtr> rule_groups_by(const metadata::Records& records,
                                                 std::string_view author_id);
-// Whether the person saved a search that still runs while in a group that is not among `groups`.
-bool has_outdated_schedules(const metadata::Records& records, const std::string& person,
-                            std::span<const std::string> groups);
+// Whether the person saved one of these while in a group that is not among `groups`.
+bool has_outdated_author(const metadata::Records& records, const std::string& person,
+                         std::span<const std::string> groups);
 
 // These block, and can be repeated after a failure. Errors: kUnavailable, kConflict.
 Result<> pause_rules(metadata::MetadataStore& store, std::string_view author_id);
-// Authority::follow_groups(), and pauses the person's outdated schedules.
+// Authority::follow_groups(), and takes the groups that they left from their rules and searches.
 Result<> follow_groups(auth::Authority& authority, const std::string& person,
                        std::span<const std::string> groups);
 // The rules keep the roles that they read with. Also kInvalidArgument, before anything changes, if

@@ -1,14 +1,8 @@
 #include "services/catalog/search_schedule.h"
 
-#include <memory>
 #include <set>
-#include <utility>
-
-#include <protozero/pbf_reader.hpp>
-#include <protozero/pbf_writer.hpp>
 
 #include "platform/base/yaml_text.h"
-#include "services/auth/person.h"
 #include "services/catalog/cron.h"
 
 namespace lynxdb::catalog {
@@ -16,7 +10,6 @@ namespace {
 
 constexpr std::size_t kScheduleBytesMax = 256;
 constexpr std::size_t kScheduleReceiversMax = 10;
-constexpr protozero::pbf_tag_type kSearchPersonField = 4;
 
 }  // namespace
 
@@ -62,30 +55,6 @@ std::string schedule_lines(const Schedule& schedule) {
   if (!schedule.notify.empty()) text += "notify:\n";
   for (const std::string& name : schedule.notify) text += "  - " + base::yaml_scalar(name) + "\n";
   return text;
-}
-
-void append_person(const metadata::ApiKeyPtr& author, std::string& attributes) {
-  if (author == nullptr || !auth::is_person(*author)) return;
-  metadata::ApiKey rights = *author;
-  rights.hash = rights.prefix = "";
-  rights.expires_ns = 0;
-  std::string bytes;
-  put_api_key(rights, bytes);
-  protozero::pbf_writer(attributes).add_bytes(kSearchPersonField, bytes);
-}
-
-metadata::ApiKeyPtr person_of(const metadata::Record& search) {
-  try {
-    protozero::pbf_reader fields(search.attributes);
-    if (!fields.next(kSearchPersonField, protozero::pbf_wire_type::length_delimited))
-      return nullptr;
-    const std::string bytes = fields.get_bytes();
-    base::ByteReader in(bytes);
-    metadata::ApiKey key = metadata::read_api_key(in);
-    return in.failed() ? nullptr : std::make_shared<const metadata::ApiKey>(std::move(key));
-  } catch (const protozero::exception&) {
-    return nullptr;
-  }
 }
 
 }  // namespace lynxdb::catalog

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "consensus/metadata/api_key.h"
 #include "consensus/metadata/records.h"
 #include "services/catalog/document.h"
 
@@ -24,10 +23,5 @@ Result<> check_schedule(const Schedule& schedule);
 Schedule schedule_of(const std::string& document);
 // The lines to add to metadata::search_document().
 std::string schedule_lines(const Schedule& schedule);
-
-// A schedule outlasts its author's session, so a person's rights are kept in Record::attributes.
-// The first does nothing for other keys, and the second then returns null.
-void append_person(const metadata::ApiKeyPtr& author, std::string& attributes);
-metadata::ApiKeyPtr person_of(const metadata::Record& search);
 
 }  // namespace lynxdb::catalog

@@ -41,6 +41,8 @@ Result<> remove_quotations(Services& services, const deletes::ErasedValues& valu
     return sources.contains(std::string(text)) ? redacted : values.redact(text);
   });
   services.activities.forget([&](std::string_view json) { return activity_quotes(values, json); });
+  services.authority.audit()->note_erasure(
+      [values](std::string_view text) { return values.redact(text); });
   if (services.authority.audit()->drain(std::chrono::seconds(2))) return {};
   return Error{ErrorCode::kUnavailable, "its audit records have not been stored yet"};
 }

@@ -132,7 +132,11 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
                 config.cluster),
       evaluator({parts.metadata, queries, receivers.dispatcher(), parts.sink, authority.audit(),
                  parts.clock, parts.node_name, parts.catch_up, parts.log,
-                 [this] { return scheduler.has_work(); }}),
+                 [this] { return scheduler.has_work(); },
+                 [this] {
+                   return authority.mode() == auth::Mode::kEnforce ? authority.group_rules()
+                                                                   : nullptr;
+                 }}),
       rule_lists(evaluator, messenger, parts.catch_up),
       scheduler({{parts.metadata, authority, queries, activities, lookups, ingester},
                  receivers.dispatcher(),
@@ -172,6 +176,7 @@ void Services::run(Service& service) {
 }
 
 void Services::start(const config::ServerConfig& config) {
+  authority.set_group_rules(config.auth.sign_in.groups);
   authority.configure(auth_mode(config));
   stops_.emplace_back([this] { authority.stop(audit_grace_); });
   if (parts.retention != nullptr) {
@@ -197,6 +202,7 @@ void Services::start_duties() {
 }
 
 void Services::reload(const config::ServerConfig& config) {
+  authority.set_group_rules(config.auth.sign_in.groups);
   authority.configure(auth_mode(config));
   lookups.reload(config);
   pipelines.reload(config);

@@ -72,7 +72,7 @@ void Activity::set_rows_done(std::uint64_t rows, std::uint64_t rows_next) {
   const base::MutexLock lock(mutex_);
   if (rows_done_ != rows || rows_next_ == 0) rows_read_before_ = figures().scanned;
   rows_done_ = rows;
-  rows_next_ = hides_sizes_ ? 0 : rows_next;  // The rows read depend on hidden events.
+  rows_next_ = rows_next;
 }
 
 void Activity::count_slices_from_now() {
@@ -168,7 +168,7 @@ void Activity::write_progress(event::JsonWriter& out) const {
   constexpr std::int64_t kNsPerMs = 1'000'000;
   const bool is_complete = status_ == "complete";
   const Figures now = figures();
-  const double done = is_complete ? 1 : now.done;
+  const double done = is_complete ? 1 : hides_sizes_ ? 0 : now.done;
   const std::int64_t until_ns = ended_ns_.value_or(clock_.wall_ns());
   out.name("progress").begin_object();
   out.member("phase", is_complete  ? "complete"

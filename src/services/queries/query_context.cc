@@ -233,6 +233,8 @@ void QueryContext::begin_pass(const std::shared_ptr<const spl2::Query>& query,
 }
 
 std::uint64_t QueryContext::scanned() const {
+  // Which rows a scan passes over depends on the hidden events beside them.
+  if (caller_ != nullptr && caller_->is_filtered()) return 0;
   if (view_ == nullptr) return scanned_;
   const std::uint64_t rows_read = view_->counters().rows_read;
   return std::max(scanned_, rows_read) - std::min(rows_read, tally_->repeated_rows(rows_read));

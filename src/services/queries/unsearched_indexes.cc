@@ -73,6 +73,8 @@ struct IndexProbe {
     options.from_ns = bounds.from_ns;
     options.to_ns = bounds.to_ns;
     const auto open = [&](const auto& names, query::ScanRequest scan, query::Execution& execution) {
+      // A cut would tell how many hidden events there are, so only the deadline limits these.
+      if (caller != nullptr && caller->is_filtered()) return view.open(names, scan, execution);
       const std::int64_t start = start_of_newest(view.segments(names, scan), scan, limits.rows);
       if (std::exchange(scan.from_ns, start) != start) is_cut = true;
       return view.open(names, scan, execution);

@@ -59,6 +59,7 @@ TEST_F(UnsearchedIndexesTest, SaysNothingOfWhatTheCallerCannotRead) {
   EXPECT_THAT(hint("app=cart"), ::testing::HasSubstr("events in web:"));
   key.sources = {"elsewhere"};
   caller_ = caller_with(key);
+  limits_.rows = 0;
   EXPECT_EQ(hint("app=cart"), "");
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <utility>
 
 #include "services/notify/text.h"
 
@@ -22,7 +23,8 @@ Progress::Progress(const metadata::Records& records, const std::string& id,
     : record{.kind = std::string(kProgressKind), .name = id, .audience = audience} {
   if (const metadata::RecordPtr stored = records.find(kProgressKind, id, audience)) {
     record.revision = stored->revision;
-    if (!value.ParseFromString(stored->body)) value.Clear();
+    is_unreadable = !value.ParseFromString(stored->body);
+    if (is_unreadable) value.Clear();
   }
 }
 
@@ -48,7 +50,18 @@ std::int64_t Progress::cursor(const ScheduledSearch& search, std::int64_t now_ns
   return value.cursor_ns();
 }
 
+bool Progress::recover(const ScheduledSearch& search, std::int64_t now_ns) {
+  if (!std::exchange(is_unreadable, false)) return false;
+  value.set_calendar(calendar_of(search));
+  value.set_cursor_ns(now_ns);
+  begin(now_ns, now_ns);
+  fail("the record of its runs was unreadable, so any that were due have been skipped");
+  finish();
+  return true;
+}
+
 bool Progress::claim(const ScheduledSearch& search, std::int64_t now_ns) {
+  if (recover(search, now_ns)) return true;
   const std::int64_t after_ns = cursor(search, now_ns);
   const std::int64_t first_ns = search.cron->next(after_ns);
   if (first_ns > now_ns) return false;

@@ -26,6 +26,9 @@ struct Progress {
 
   // The search's ticks after this time are still to run.
   std::int64_t cursor(const ScheduledSearch& search, std::int64_t now_ns) const;
+  // An unreadable record does not say which ticks have run, so the schedule goes on from now, with
+  // a failure. False if it was readable.
+  bool recover(const ScheduledSearch& search, std::int64_t now_ns);
   // Makes the oldest tick that is due the running one, and skips those that are too late. False if
   // nothing has changed.
   bool claim(const ScheduledSearch& search, std::int64_t now_ns);
@@ -36,6 +39,7 @@ struct Progress {
 
   metadata::Record record;
   wire::Progress value;
+  bool is_unreadable = false;
 };
 
 }  // namespace lynxdb::schedules

@@ -18,32 +18,34 @@ Result<ScheduledSearch> read_scheduled(const metadata::RecordPtr& record) {
                          catalog::Cron::parse(schedule.cron, schedule.zone), record};
 }
 
-Result<RunRights> rights_of(const ScheduledSearch& search, const metadata::State& state,
-                            const auth::RoleSet& roles, std::int64_t now_ns) {
+Result<RunRights> rights_of(const ScheduledSearch& search, const auth::Authority& authority) {
   const auth::Ownership owner = auth::decode_ownership(search.ownership);
   const auto stopped = [&](std::string_view why) {
     return Error{ErrorCode::kForbidden, fmt::format("its author '{}' {}", owner.author, why),
                  "take it over with `lynxdb definitions adopt savedsearch NAME`"};
   };
+  const auth::RoleSetPtr roles = authority.roles();
   RunRights rights;
-  if (owner.author_id.starts_with("person:")) rights.author = catalog::person_of(*search.record);
-  for (const auto& [hash, key] : state.keys)
-    if (owner.author_id.ends_with(key->id) && owner.author_id == "key:" + key->id)
-      rights.author = key;
-  if (!owner.author_id.empty()) {
-    if (owner.is_paused && owner.author_id.starts_with("person:"))
-      return stopped("has left a group");
+  if (owner.author_id.starts_with("person:")) {
+    if (owner.is_paused) return stopped("was signed out");
+    if (!owner.person) return stopped("must sign in again, as their session predates the upgrade");
+    const auto key = auth::present_author(owner, search.audience, *authority.group_rules(), *roles);
+    if (!key) return stopped("has lost the rights that it needs");
+    rights.author = *key;
+  } else if (!owner.author_id.empty()) {
+    const metadata::StatePtr state = authority.store().state();
+    for (const auto& [hash, key] : state->keys)
+      if (owner.author_id.ends_with(key->id) && owner.author_id == "key:" + key->id)
+        rights.author = key;
     if (owner.is_paused || rights.author == nullptr || rights.author->is_revoked())
       return stopped("no longer has a valid key");
-    if (rights.author->has_expired(now_ns)) return stopped("has a key that has expired");
-    if (auth::is_personal_token(*rights.author) && !rights.author->roles.empty() &&
-        !auth::rights_of_token(*rights.author, {}, roles))
-      return stopped("has lost a role of the token that saved it");
-    if (!auth::Access(auth::Rights(rights.author, &roles))
+    if (rights.author->has_expired(authority.clock().wall_ns()))
+      return stopped("has a key that has expired");
+    if (!auth::Access(auth::Rights(rights.author, roles.get()))
              .may_change(search.audience, auth::Permission::kAlerts))
       return stopped("has lost the ability `alert` in this team");
   }
-  const Result<std::string> reads = auth::rule_reads(search.audience, owner, roles);
+  const Result<std::string> reads = auth::rule_reads(search.audience, owner, *roles);
   if (!reads) return stopped("has no roles that allow both `read` and `alert` in an index");
   rights.reads = *reads;
   return rights;

@@ -1,12 +1,10 @@
 // A saved search that has a schedule, and the rights that it runs with.
 #pragma once
 
-#include <cstdint>
 #include <string>
 
 #include "consensus/metadata/saved_search.h"
-#include "consensus/metadata/state.h"
-#include "services/auth/role.h"
+#include "services/auth/authority.h"
 #include "services/catalog/cron.h"
 #include "services/catalog/search_schedule.h"
 
@@ -28,7 +26,6 @@ struct RunRights {
 };
 
 // Errors: kForbidden, if the author may no longer run it.
-Result<RunRights> rights_of(const ScheduledSearch& search, const metadata::State& state,
-                            const auth::RoleSet& roles, std::int64_t now_ns);
+Result<RunRights> rights_of(const ScheduledSearch& search, const auth::Authority& authority);
 
 }  // namespace lynxdb::schedules

@@ -10,7 +10,6 @@
 
 #include "platform/base/units.h"
 #include "services/alerting/redaction_record.h"
-#include "services/auth/audience.h"
 #include "services/auth/tenant.h"
 #include "services/schedules/progress.h"
 #include "storage/backup/restore.h"
@@ -114,10 +113,10 @@ std::chrono::milliseconds Scheduler::step() {
   for (const auto& [id, search] : searches_) {
     if (!is_active()) break;
     if (!is_stopping_ || attempts_.contains(id)) advance(search);
-    const std::string_view team = auth::team_of(search.audience);
+    // A team sees its own problems, which say nothing about the health of the server.
+    if (!search.audience.empty()) continue;
     if (const std::string problem = problem_of(search); !problem.empty())
-      problems.push_back(fmt::format("the scheduled search '{}'{}{} {}", search.name,
-                                     team.empty() ? "" : " of the team ", team, problem));
+      problems.push_back(fmt::format("the scheduled search '{}' {}", search.name, problem));
   }
   for (const metadata::RecordPtr& record : state->records.list(kProgressKind))
     if (!searches_.contains(record->name) && !is_stopping_ && is_active())

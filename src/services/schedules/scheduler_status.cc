@@ -17,8 +17,7 @@ Result<RunRights> Scheduler::check(const ScheduledSearch& search) const {
   if (!search.cron) return search.cron.error();
   for (const std::string& name : search.schedule.notify)
     TRY(parts_.dispatcher.resolve(search.audience, name));
-  return rights_of(search, *parts_.run.metadata.state(), *parts_.run.authority.roles(),
-                   parts_.clock.wall_ns());
+  return rights_of(search, parts_.run.authority);
 }
 
 // Saving the search again ends the problems of its earlier runs.
@@ -51,6 +50,7 @@ Result<> Scheduler::trigger(const metadata::SavedSearch& saved) const {
   if (progress.value.has_running())
     return Error{ErrorCode::kConflict, "this search is running", "wait until it has finished"};
   const std::int64_t now_ns = parts_.clock.wall_ns();
+  progress.recover(search, now_ns);
   // The time identifies a run, so it must not be a whole minute.
   const std::int64_t tick_ns = ((now_ns / kMillisecondNs) + 1) | 1;
   progress.begin(tick_ns * kMillisecondNs, now_ns);

@@ -39,6 +39,7 @@ class SchedulerTest : public queries::testing::ServiceTest {
   SchedulerTest() {
     config_.alerts.receivers = {{.name = "ops", .urls = {webhook_.url()}}};
     a_.dispatcher.configure(config_.alerts);
+    authority_.set_group_rules({"ops=admin", "dev=query"});
   }
 
   void save(const std::string& query, const catalog::Schedule& schedule,
@@ -46,7 +47,17 @@ class SchedulerTest : public queries::testing::ServiceTest {
     search_.query = query;
     const auth::Access author =
         key ? auth::Access(auth::Rights(key, nullptr)) : auth::Access(nullptr);
-    search_ = shelf_.save(search_, author, schedule, {.editor_key = key}, config_.alerts).value();
+    search_ = shelf_.save(search_, author, schedule, {}, config_.alerts).value();
+  }
+  // A session of someone in these groups, or their token with that scope.
+  metadata::ApiKeyPtr ann(const std::vector<std::string>& groups,
+                          metadata::KeyScope scope = metadata::KeyScope::kNone) const {
+    const auth::GroupRulesPtr rules = authority_.group_rules();
+    metadata::ApiKey key = auth::rights_of("ann", groups, *rules).value();
+    key.id = scope == metadata::KeyScope::kNone ? "ses_1" : "tok_1";
+    key.scope = scope;
+    key.expires_ns = 1;
+    return std::make_shared<const metadata::ApiKey>(auth::present_rights(key, *rules, {}).value());
   }
   // A member of `runs`, as JSON.
   std::string runs(const std::string& name) const {
@@ -204,32 +215,34 @@ TEST_F(SchedulerTest, AFailureIsAProblemUntilARunSucceeds) {
   EXPECT_EQ(runs("problem"), "");
 }
 
-TEST_F(SchedulerTest, APersonsRightsOutlastTheSessionAndAKeysEndWithTheKey) {
-  const auto key_of = [](const char* id, metadata::KeyScope scope) {
-    return std::make_shared<const metadata::ApiKey>(
-        metadata::ApiKey{.id = id, .name = "ann", .scope = scope, .expires_ns = 1});
-  };
-  save(note_tick_, {"@hourly"}, key_of("ses_1", metadata::KeyScope::kAdmin));
+TEST_F(SchedulerTest, APersonsSearchOutlastsTheSessionAndFollowsTheirPresentScope) {
+  save(note_tick_, {"@hourly"}, ann({"ops"}));
   pass(hours(1));
-  save(note_tick_, {"@hourly"}, key_of("ses_2", metadata::KeyScope::kAlerts));
+  authority_.set_group_rules({"ops=alerts"});
   pass(hours(1));
   EXPECT_THAT(runs("problem"), HasSubstr("may not do"));
-  save(note_tick_, {"@hourly"}, key_of("key_gone", metadata::KeyScope::kAdmin));
+  authority_.set_group_rules({"ops=query"});
   pass(hours(1));
-  EXPECT_THAT(runs("problem"), HasSubstr("is stopped: its author 'ann' no longer has a valid key"));
+  EXPECT_THAT(runs("problem"), HasSubstr("is stopped: its author 'ann' has lost the rights"));
   EXPECT_THAT(events_.values("at"), ElementsAre("15 11:00"));
 }
 
-TEST_F(SchedulerTest, ItStopsWhenItsAuthorLeavesAGroup) {
+TEST_F(SchedulerTest, ItHasNoMoreRightsThanTheTokenOrKeyThatSavedIt) {
+  save(note_tick_, {"@hourly"}, ann({"ops"}, metadata::KeyScope::kAlerts));
+  pass(hours(1));
+  EXPECT_THAT(runs("problem"), HasSubstr("may not do"));
   save(note_tick_, {"@hourly"},
-       std::make_shared<const metadata::ApiKey>(
-           metadata::ApiKey{.id = "ses_1",
-                            .name = "ann",
-                            .description = "\nops",
-                            .scope = metadata::KeyScope::kAdmin}));
+       std::make_shared<const metadata::ApiKey>(metadata::ApiKey{.id = "key_gone", .name = "ann"}));
+  pass(hours(1));
+  EXPECT_THAT(runs("problem"), HasSubstr("is stopped: its author 'ann' no longer has a valid key"));
+  EXPECT_TRUE(events_.values("at").empty());
+}
+
+TEST_F(SchedulerTest, ItStopsWhenItsAuthorLeavesAGroupThatItNeeds) {
+  save(note_tick_, {"@hourly"}, ann({"ops", "dev"}));
   const std::vector<std::string> dev = {"dev"};
   const auto is_outdated = [&](const std::string& person) {
-    return catalog::has_outdated_schedules(metadata_->state()->records, person, dev);
+    return catalog::has_outdated_author(metadata_->state()->records, person, dev);
   };
   ASSERT_TRUE(catalog::follow_groups(authority_, "ann", std::vector<std::string>{"ops"}));
   pass(hours(1));
@@ -238,17 +251,31 @@ TEST_F(SchedulerTest, ItStopsWhenItsAuthorLeavesAGroup) {
   ASSERT_TRUE(catalog::follow_groups(authority_, "ann", dev));
   EXPECT_FALSE(is_outdated("ann"));
   pass(hours(1));
-  EXPECT_THAT(runs("problem"), HasSubstr("has left a group"));
+  EXPECT_THAT(runs("problem"), HasSubstr("has lost the rights"));
   EXPECT_THAT(events_.values("at"), ElementsAre("15 11:00"));
 }
 
 TEST_F(SchedulerTest, ItStopsWhenItsAuthorLacksARoleOfTheTokenThatSavedIt) {
-  save(note_tick_, {"@hourly"},
-       std::make_shared<const metadata::ApiKey>(metadata::ApiKey{
-           .id = "tok_1", .name = "ann", .scope = metadata::KeyScope::kAdmin, .roles = {"ops"}}));
+  metadata::ApiKey token = *ann({"ops"}, metadata::KeyScope::kAdmin);
+  token.roles = {"ops"};
+  save(note_tick_, {"@hourly"}, std::make_shared<const metadata::ApiKey>(token));
   pass(hours(1));
-  EXPECT_THAT(runs("problem"), HasSubstr("has lost a role of the token"));
+  EXPECT_THAT(runs("problem"), HasSubstr("has lost the rights"));
   EXPECT_TRUE(events_.values("at").empty());
+}
+
+TEST_F(SchedulerTest, AnUnreadableProgressIsAFailureAndRepeatsNoTick) {
+  save(note_tick_ + " | table at | outputlookup t append=true", {"@hourly"});
+  pass(hours(1));
+  metadata::Record record = *metadata_->state()->records.list("_schedule").front();
+  record.body = "\xff";
+  ASSERT_TRUE(
+      metadata::change_records(*metadata_, {{.record = record, .expected = record.revision}}));
+  pass(minutes(1));
+  EXPECT_THAT(runs("problem"), HasSubstr("unreadable"));
+  pass(hours(1));
+  EXPECT_EQ(ask("| inputlookup t"), "{\"at\":\"15 11:00\"}\n{\"at\":\"15 12:00\"}\n");
+  EXPECT_EQ(runs("problem"), "");
 }
 
 TEST_F(SchedulerTest, RemovingTheScheduleRemovesItsProgress) {

@@ -135,9 +135,13 @@ const Kind kAllowlistKind = {
 
 std::vector<Allowlist> stored_allowlists(const metadata::Records& records) {
   std::vector<Allowlist> lists;
-  for (const metadata::RecordPtr& record : records.list(kAllowlistKind.name))
-    if (const Result<Node> document = parse_document(record->body))
-      if (const Result<Allowlist> list = read_allowlist(*document)) lists.push_back(*list);
+  for (const metadata::RecordPtr& record : records.list(kAllowlistKind.name)) {
+    const Result<Node> document = parse_document(record->body);
+    const Result<Allowlist> list = document ? read_allowlist(*document) : document.error();
+    lists.push_back(list ? *list
+                         : Allowlist{.problem = "an administrator must apply the allowlist '" +
+                                                record->name + "' again, as it is unreadable"});
+  }
   return lists;
 }
 

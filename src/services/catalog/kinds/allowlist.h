@@ -18,9 +18,9 @@ struct Allowlist {
   config::AddressGuard guard{};      // For those hosts.
   std::vector<std::string> mail_domains{};
   std::string mail_server{};  // An email receiver of the configuration file.
+  std::string problem{};      // Set if it is unreadable, and therefore allows nothing.
 };
 
-// An unreadable one allows nothing.
 std::vector<Allowlist> stored_allowlists(const metadata::Records& records);
 
 // Gives a defined receiver its guard, or its mail server from `configured`. Errors: kForbidden,

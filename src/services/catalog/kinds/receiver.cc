@@ -7,6 +7,7 @@
 #include "platform/config/receiver_settings.h"
 #include "platform/config/server_config.h"
 #include "platform/curl/url.h"
+#include "services/alerts/state.h"
 #include "services/auth/access.h"
 #include "services/auth/audience.h"
 #include "services/auth/reads.h"
@@ -65,8 +66,11 @@ Result<> load_receiver(const metadata::Record& record, const std::vector<Allowli
   if (read) receiver = *read;
   receiver.name = notify::qualified_receiver_name(record.audience, record.name);
   receiver.audience = record.audience;
-  return read ? apply_allowlists(lists, configured.receivers, receiver)
-              : without_line(read.error());
+  if (!read) return without_line(read.error());
+  Result<> allowed = apply_allowlists(lists, configured.receivers, receiver);
+  for (const Allowlist& list : lists)
+    if (!allowed && !list.problem.empty()) allowed.error().suggestion = list.problem;
+  return allowed;
 }
 
 bool is_in_notify(const Node& node, const std::string& name, bool is_below = false) {
@@ -74,6 +78,29 @@ bool is_in_notify(const Node& node, const std::string& name, bool is_below = fal
   return (is_below && node.text == name) ||
          std::ranges::any_of(
              node.children, [&](const Node& child) { return is_in_notify(child, name, is_below); });
+}
+
+// A rule that was taken over or deleted still owes messages about what it read before.
+Result<> check_waiting_messages(const Proposal& proposal, const metadata::Record& receiver) {
+  const auto is_hidden = [&](const std::string& reads) {
+    return !proposal.editor->sees_results(reads);
+  };
+  for (const metadata::RecordPtr& record : proposal.state.records.list(alerts::kStateKind)) {
+    if (record->audience != receiver.audience) continue;
+    const Result<alerts::State> state = alerts::decode_state(record->body);
+    if (!state) continue;
+    const bool is_waiting =
+        std::ranges::contains(state->outbox, receiver.name, &alerts::Notice::receiver);
+    if (is_hidden(state->reads)
+            ? is_waiting || std::ranges::contains(state->receivers, receiver.name)
+            : is_waiting && std::ranges::any_of(state->earlier_reads, is_hidden))
+      return Error{
+          ErrorCode::kForbidden,
+          fmt::format("receiver '{}' is still to get messages of rule '{}' that your roles hide",
+                      receiver.name, record->name),
+          "wait until they are delivered, or use another name"};
+  }
+  return {};
 }
 
 // Or a member with narrow roles could send a colleague's results to a place of their own. Senders
@@ -96,7 +123,7 @@ Result<> check_receiver_senders(const Proposal& proposal, const metadata::Record
                                  receiver.name, kind, sender->name),
                      "use another name, or ask that definition's author"};
     }
-  return {};
+  return check_waiting_messages(proposal, receiver);
 }
 
 Result<> check_receiver_change(const Proposal& proposal, const metadata::Record& record,

@@ -98,6 +98,15 @@ TEST_F(DefinedReceivers, ASecretStaysWithItsDestination) {
             "https://a.example.com/one second b");
 }
 
+TEST_F(DefinedReceivers, AreToldOfAnUnreadableAllowlist) {
+  ASSERT_TRUE(metadata::change_records(
+      *store_,
+      {{.record = {.kind = "allowlist", .name = "new", .body = "allowlist: new\nlater: 1"}}}));
+  EXPECT_EQ(refusal(webhook_at("https://a.example.com")), "");
+  EXPECT_THAT(refusal(webhook_at("https://a.test")),
+              ::testing::HasSubstr("'new' again, as it is unreadable"));
+}
+
 TEST_F(DefinedReceivers, ReachOnlyListedHosts) {
   for (const char* url :
        {"https://A.b.Example.com:1/x", "https://example.org:8443", "http://10.0.0.1:80"})
