@@ -59,6 +59,12 @@ class LogqlCommand : public CommandDescriptor {
 
 using LogqlCommandPtr = std::shared_ptr<const CommandDescriptor>;
 
+// For a command that any arguments suit.
+template <typename Command>
+Result<LogqlCommandPtr> make_plain_command(LogqlArguments given) {
+  return LogqlCommandPtr(std::make_shared<Command>(std::move(given)));
+}
+
 // Reads exactly `texts` strings and any of the `known` options, and appends what `make` gives. Its
 // errors become the command's.
 bool parse_logql_command(spl2::Context& context, std::string_view word, std::size_t texts,

@@ -17,33 +17,6 @@
 namespace lynxdb::query {
 namespace {
 
-// The cells of a batch of groups. Those of another type, such as null, read as empty or 0.
-class ScanGroupCells {
- public:
-  explicit ScanGroupCells(const event::EventBatch& batch)
-      : columns_(resolve_fields(batch, scan_group_columns())) {}
-
-  std::string_view labels(std::size_t row) const {
-    const event::ValueView value = at(ScanColumn::kSeries, row);
-    return value.type() == event::Type::kString ? value.as_string() : "";
-  }
-  std::int64_t integer(ScanColumn column, std::size_t row) const {
-    const event::ValueView value = at(column, row);
-    return value.type() == event::Type::kInt ? value.as_int() : 0;
-  }
-  double number(ScanColumn column, std::size_t row) const {
-    const event::ValueView value = at(column, row);
-    return value.type() == event::Type::kFloat ? value.as_float()
-                                               : static_cast<double>(integer(column, row));
-  }
-  event::ValueView at(ScanColumn column, std::size_t row) const {
-    return columns_[static_cast<std::size_t>(column)]->view(row);
-  }
-
- private:
-  std::vector<event::ColumnPtr> columns_;
-};
-
 // The slice's value is its mean if it has a variance, and otherwise its sum.
 void subtract_surplus(const Surplus& surplus, bool has_variance, logql::Slice& slice) {
   const auto all = static_cast<double>(slice.count);
@@ -149,10 +122,6 @@ class LogqlCollapseCommand final : public LogqlCommand {
  public:
   using LogqlCommand::LogqlCommand;
 
-  static Result<LogqlCommandPtr> make(LogqlArguments given) {
-    return LogqlCommandPtr(std::make_shared<LogqlCollapseCommand>(std::move(given)));
-  }
-
   spl2::Traits traits() const override { return spl2::UsualTraits::kReshapes; }
   // Only for checking: a running query uses make_logql_collapse().
   Result<OperatorPtr> build_operator(OperatorPtr input, const CompileContext& /*context*/,
@@ -163,7 +132,8 @@ class LogqlCollapseCommand final : public LogqlCommand {
 
 bool parse_logql_collapse(spl2::Context& context, std::string_view word,
                           std::vector<spl2::Command>& commands) {
-  return parse_logql_command(context, word, 0, {}, LogqlCollapseCommand::make, commands);
+  return parse_logql_command(context, word, 0, {}, make_plain_command<LogqlCollapseCommand>,
+                             commands);
 }
 
 }  // namespace

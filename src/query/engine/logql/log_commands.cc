@@ -10,8 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include <functional>
 #include "query/engine/logql/arguments.h"
 #include "query/engine/logql/entry_reader.h"
+#include "query/engine/logql/function_transform.h"
 #include "query/engine/logql/scan_conditions.h"
 #include "query/engine/logql/translate.h"
 #include "query/execution/expression_memory.h"
@@ -20,38 +22,21 @@
 namespace lynxdb::query {
 namespace {
 
-class LogqlFilterTransform final : public Transform {
- public:
-  explicit LogqlFilterTransform(EntryReader reader) : reader_(std::move(reader)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    const std::vector<std::uint32_t> kept = passing_rows(batch);
-    if (kept.size() == batch.rows()) return batch;
-    return batch.take(kept);
+std::vector<std::uint32_t> rows_passing_stages(const EntryReader& reader,
+                                               const event::EventBatch& batch) {
+  BatchEntries entries(reader, batch);
+  const std::vector<std::uint32_t> classes = entries.classes();
+  std::vector<std::optional<bool>> verdicts(classes.size());
+  std::vector<std::uint32_t> kept;
+  kept.reserve(batch.rows());
+  for (std::uint32_t row = 0; row < batch.rows(); ++row) {
+    std::optional<bool> own;
+    std::optional<bool>& verdict = classes.empty() ? own : verdicts[classes[row]];
+    if (!verdict) verdict = !interrupted() && entries.run(row) != nullptr;
+    if (*verdict) kept.push_back(row);
   }
-  std::string_view command() const override { return "LogQL"; }
-
- private:
-  std::vector<std::uint32_t> passing_rows(const event::EventBatch& batch) const {
-    BatchEntries entries(reader_, batch);
-    const std::vector<std::uint32_t> classes = entries.classes();
-    std::vector<std::optional<bool>> verdicts(classes.size());
-    const auto passes = [&](std::size_t row) {
-      return !interrupted() && entries.run(row) != nullptr;
-    };
-    std::vector<std::uint32_t> kept;
-    kept.reserve(batch.rows());
-    for (std::uint32_t row = 0; row < batch.rows(); ++row) {
-      std::optional<bool> own;
-      std::optional<bool>& verdict = classes.empty() ? own : verdicts[classes[row]];
-      if (!verdict) verdict = passes(row);
-      if (*verdict) kept.push_back(row);
-    }
-    return kept;
-  }
-
-  const EntryReader reader_;
-};
+  return kept;
+}
 
 class LogqlFilterCommand final : public LogqlCommand {
  public:
@@ -78,62 +63,39 @@ class LogqlFilterCommand final : public LogqlCommand {
     filters.insert(filters.end() - 1, implied.begin(), implied.end());
   }
   Result<TransformPtr> build_transform(const CompileContext& context) const override {
-    return TransformPtr(std::make_shared<LogqlFilterTransform>(TRY(reader_.at(context.now_ns))));
+    return logql_row_filter(std::bind_front(rows_passing_stages, TRY(reader_.at(context.now_ns))));
   }
 
  private:
   const EntryReader reader_;
 };
 
-class LogqlEntriesTransform final : public Transform {
- public:
-  LogqlEntriesTransform(EntryReader reader, std::vector<std::string> kept, bool identifies)
-      : reader_(std::move(reader)), kept_(std::move(kept)), identifies_(identifies) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    std::vector<event::Field> fields;
-    for (const std::string& name : kept_)
-      fields.push_back({name, batch.column_or_nulls(name), true});
-    append_entries(batch, fields);
-    batch.replace_fields(std::move(fields));
-    batch.set_ordered(true);
-    return batch;
-  }
-  std::string_view command() const override { return "LogQL"; }
-
- private:
-  void append_entries(const event::EventBatch& batch, std::vector<event::Field>& fields) const {
-    BatchEntries entries(reader_, batch);
-    event::ColumnBuilder lines;
-    event::ColumnBuilder labels;
-    std::string encoded;
-    for (std::size_t row = 0; row < batch.rows(); ++row) {
-      logql::Entry* const entry = interrupted() ? nullptr : entries.run(row);
-      if (entry == nullptr) {
-        lines.append_null();
-        labels.append_null();
-        continue;
-      }
-      encoded.clear();
-      logql::encode_labels(entry->labels, encoded);
-      append_made(entry->line, lines);
-      append_made(encoded, labels);
+void append_entries(const EntryReader& reader, bool identifies, const event::EventBatch& batch,
+                    std::vector<event::Field>& fields) {
+  BatchEntries entries(reader, batch);
+  event::ColumnBuilder lines;
+  event::ColumnBuilder labels;
+  std::string encoded;
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    logql::Entry* const entry = interrupted() ? nullptr : entries.run(row);
+    if (entry == nullptr) {
+      lines.append_null();
+      labels.append_null();
+      continue;
     }
-    fields.push_back({std::string(event::kRaw), lines.finish(), true});
-    fields.push_back({std::string(kLogqlLabels), labels.finish(), true});
-    if (!identifies_) return;
-    std::vector<std::int64_t> identities(batch.rows());
-    for (std::size_t row = 0; row < batch.rows(); ++row)
-      if (entries.is_pushed(row))
-        identities[row] = static_cast<std::int64_t>(entries.identity(row));
-    fields.push_back(
-        {std::string(kLogqlIdentity), event::Column::ints(std::move(identities)), true});
+    encoded.clear();
+    logql::encode_labels(entry->labels, encoded);
+    append_made(entry->line, lines);
+    append_made(encoded, labels);
   }
-
-  const EntryReader reader_;
-  const std::vector<std::string> kept_;
-  const bool identifies_;
-};
+  fields.push_back({std::string(event::kRaw), lines.finish(), true});
+  fields.push_back({std::string(kLogqlLabels), labels.finish(), true});
+  if (!identifies) return;
+  std::vector<std::int64_t> identities(batch.rows());
+  for (std::size_t row = 0; row < batch.rows(); ++row)
+    if (entries.is_pushed(row)) identities[row] = static_cast<std::int64_t>(entries.identity(row));
+  fields.push_back({std::string(kLogqlIdentity), event::Column::ints(std::move(identities)), true});
+}
 
 class LogqlEntriesCommand final : public LogqlCommand {
  public:
@@ -172,8 +134,16 @@ class LogqlEntriesCommand final : public LogqlCommand {
   bool is_repeatable(bool /*has_stored_time*/) const override { return !reader_.reads_clock(); }
   bool is_costly() const override { return true; }
   Result<TransformPtr> build_transform(const CompileContext& context) const override {
-    return TransformPtr(std::make_shared<LogqlEntriesTransform>(TRY(reader_.at(context.now_ns)),
-                                                                kept_, identifies()));
+    const EntryReader reader = TRY(reader_.at(context.now_ns));
+    return logql_transform([reader, kept = kept_, has_ids = identifies()](event::EventBatch batch) {
+      std::vector<event::Field> made;
+      for (const std::string& name : kept)
+        made.push_back({name, batch.column_or_nulls(name), true});
+      append_entries(reader, has_ids, batch, made);
+      batch.replace_fields(std::move(made));
+      batch.set_ordered(true);
+      return batch;
+    });
   }
 
  private:
@@ -183,72 +153,63 @@ class LogqlEntriesCommand final : public LogqlCommand {
   std::vector<std::string> kept_{std::string(event::kTime), std::string(event::kId)};
 };
 
-class LogqlFieldsTransform final : public Transform {
- public:
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    const event::ColumnPtr* const found = batch.find(kLogqlLabels);
-    if (found == nullptr) return batch;
-    const event::ColumnPtr encoded = *found;
-    batch.remove(kLogqlLabels);
-    std::vector<event::Field> fields;
-    for (const event::Field& field : batch.fields()) fields.push_back({field.name, field.column});
-    batch.replace_fields(std::move(fields));
-    batch.set_ordered(false);
-    LabelColumns columns = TRY(label_columns(encoded));
-    for (auto& [name, values] : columns) {
-      values.append_nulls(batch.rows() - values.size());
-      const bool is_taken = name != event::kHost && batch.find(name) != nullptr;
-      const std::string field = std::string(name) + (is_taken ? "_extracted" : "");
-      batch.set(field, or_else(values.finish(), batch.find(field)));
+using LabelColumns = std::map<std::string_view, event::ColumnBuilder>;
+
+Result<LabelColumns> label_columns(const event::ColumnPtr& encoded) {
+  LabelColumns columns;
+  for (std::size_t row = 0; row < encoded->size() && !interrupted(); ++row) {
+    const event::ValueView text = encoded->view(row);
+    if (text.type() != event::Type::kString) continue;
+    const std::optional<logql::Labels> labels = logql::decode_labels(text.as_string());
+    if (!labels)
+      return Error{ErrorCode::kInvalidArgument, "logql_fields cannot decode the labels of a row"};
+    for (const logql::Label& label : *labels) {
+      const auto [column, is_new] = columns.try_emplace(label.name);
+      if (is_new && !take_expression_memory(encoded->size() * sizeof(std::string_view)))
+        return LabelColumns();
+      if (is_new) column->second.add_owner(encoded);
+      column->second.append_nulls(row - column->second.size());
+      column->second.append_borrowed_string(label.value);
     }
-    return batch;
   }
-  std::string_view command() const override { return "LogQL"; }
+  return columns;
+}
 
- private:
-  using LabelColumns = std::map<std::string_view, event::ColumnBuilder>;
+event::ColumnPtr values_or_else(event::ColumnPtr values, const event::ColumnPtr* others) {
+  if (others == nullptr || !values->has_nulls()) return values;
+  event::ColumnBuilder both;
+  for (std::size_t row = 0; row < values->size(); ++row)
+    both.append((values->is_null(row) ? *others : values)->view(row));
+  return both.finish();
+}
 
-  static Result<LabelColumns> label_columns(const event::ColumnPtr& encoded) {
-    LabelColumns columns;
-    for (std::size_t row = 0; row < encoded->size() && !interrupted(); ++row) {
-      const event::ValueView text = encoded->view(row);
-      if (text.type() != event::Type::kString) continue;
-      const std::optional<logql::Labels> labels = logql::decode_labels(text.as_string());
-      if (!labels)
-        return Error{ErrorCode::kInvalidArgument, "logql_fields cannot decode the labels of a row"};
-      for (const logql::Label& label : *labels) {
-        const auto [column, is_new] = columns.try_emplace(label.name);
-        if (is_new && !take_expression_memory(encoded->size() * sizeof(std::string_view)))
-          return LabelColumns();
-        if (is_new) column->second.add_owner(encoded);
-        column->second.append_nulls(row - column->second.size());
-        column->second.append_borrowed_string(label.value);
-      }
-    }
-    return columns;
+Result<event::EventBatch> labels_as_fields(event::EventBatch batch) {
+  const event::ColumnPtr* const found = batch.find(kLogqlLabels);
+  if (found == nullptr) return batch;
+  const event::ColumnPtr encoded = *found;
+  batch.remove(kLogqlLabels);
+  std::vector<event::Field> fields;
+  for (const event::Field& field : batch.fields()) fields.push_back({field.name, field.column});
+  batch.replace_fields(std::move(fields));
+  batch.set_ordered(false);
+  LabelColumns columns = TRY(label_columns(encoded));
+  for (auto& [name, values] : columns) {
+    values.append_nulls(batch.rows() - values.size());
+    const bool is_taken = name != event::kHost && batch.find(name) != nullptr;
+    const std::string field = std::string(name) + (is_taken ? "_extracted" : "");
+    batch.set(field, values_or_else(values.finish(), batch.find(field)));
   }
-
-  static event::ColumnPtr or_else(event::ColumnPtr values, const event::ColumnPtr* others) {
-    if (others == nullptr || !values->has_nulls()) return values;
-    event::ColumnBuilder both;
-    for (std::size_t row = 0; row < values->size(); ++row)
-      both.append((values->is_null(row) ? *others : values)->view(row));
-    return both.finish();
-  }
-};
+  return batch;
+}
 
 class LogqlFieldsCommand final : public LogqlCommand {
  public:
   using LogqlCommand::LogqlCommand;
 
-  static Result<LogqlCommandPtr> make(LogqlArguments given) {
-    return LogqlCommandPtr(std::make_shared<LogqlFieldsCommand>(std::move(given)));
-  }
-
   spl2::Traits traits() const override { return spl2::UsualTraits::kSetsFields; }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
   Result<TransformPtr> build_transform(const CompileContext& /*context*/) const override {
-    return TransformPtr(std::make_shared<LogqlFieldsTransform>());
+    return logql_transform(labels_as_fields);
   }
 };
 
@@ -258,7 +219,8 @@ bool parse_logql_log_command(spl2::Context& context, std::string_view word,
     return parse_logql_command(context, word, 2, {"labels", "level"}, LogqlFilterCommand::make,
                                commands);
   if (word == "logql_fields")
-    return parse_logql_command(context, word, 0, {}, LogqlFieldsCommand::make, commands);
+    return parse_logql_command(context, word, 0, {}, make_plain_command<LogqlFieldsCommand>,
+                               commands);
   return parse_logql_command(context, word, 2, {"labels", "level", "built_ins", "identify"},
                              LogqlEntriesCommand::make, commands);
 }

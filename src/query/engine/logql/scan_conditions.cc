@@ -13,6 +13,7 @@
 #include "data/event/stream_marks.h"
 #include "platform/base/ascii.h"
 #include "platform/base/numbers.h"
+#include "query/engine/logql/function_transform.h"
 #include "query/engine/parse_query.h"
 #include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/row_condition.h"
@@ -340,53 +341,38 @@ std::optional<RowCondition> capture_condition(const logql::LabelFilter& filter,
                                !ignores_lost_space(text + behind, false), std::move(on_line))});
 }
 
-class ImpliedFilters {
- public:
-  explicit ImpliedFilters(const EntryReader& reader) : reader_(reader) {}
-
-  // Of a filter that follows `before`. Nesting is bounded by the parser.
-  std::optional<RowCondition> condition(const logql::LabelFilter& filter,
-                                        std::span<const logql::Stage> before) {
-    using enum logql::LabelFilter::Kind;
-    std::vector<RowCondition> parts;
-    for (const logql::LabelFilter& part : filter.parts) {
-      if (std::optional<RowCondition> known = condition(part, before))
-        parts.push_back(*std::move(known));
-      else if (filter.kind == kOr)
-        return std::nullopt;
-    }
-    if (!parts.empty())
-      return joined(filter.kind == kOr ? Join::kAny : Join::kAll, std::move(parts));
-    if (!filter.parts.empty() || comparisons_left_ == 0 ||
-        (filter.kind != kText && std::ranges::any_of(before, lists_fields)))
+// Of a filter that follows `before`. Nesting is bounded by the parser.
+std::optional<RowCondition> implied_condition(const logql::LabelFilter& filter,
+                                              std::span<const logql::Stage> before,
+                                              std::span<const std::string> stream_labels,
+                                              std::size_t& comparisons_left) {
+  using enum logql::LabelFilter::Kind;
+  std::vector<RowCondition> parts;
+  for (const logql::LabelFilter& part : filter.parts) {
+    if (std::optional<RowCondition> known =
+            implied_condition(part, before, stream_labels, comparisons_left))
+      parts.push_back(*std::move(known));
+    else if (filter.kind == kOr)
       return std::nullopt;
-    --comparisons_left_;
-    const auto origin = origin_of(filter.matcher.name, before, reader_.stream_labels());
-    return origin ? comparison_condition(filter, *origin)
-                  : capture_condition(filter, before, reader_.stream_labels());
   }
-
- private:
-  const EntryReader& reader_;
-  std::size_t comparisons_left_ = 16;  // Each compiles the stages before it.
-};
+  if (!parts.empty()) return joined(filter.kind == kOr ? Join::kAny : Join::kAll, std::move(parts));
+  if (!filter.parts.empty() || comparisons_left == 0 ||
+      (filter.kind != kText && std::ranges::any_of(before, lists_fields)))
+    return std::nullopt;
+  --comparisons_left;
+  const auto origin = origin_of(filter.matcher.name, before, stream_labels);
+  return origin ? comparison_condition(filter, *origin)
+                : capture_condition(filter, before, stream_labels);
+}
 
 // For the bounds of row groups. It leaves a condition with parts to the scan.
-class ImpliedTransform final : public Transform {
- public:
-  explicit ImpliedTransform(std::shared_ptr<const RowCondition> condition)
-      : condition_(std::move(condition)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+TransformPtr implied_transform(const std::shared_ptr<const RowCondition>& condition) {
+  return logql_transform([condition](const event::EventBatch& batch) {
     RowMask mask(batch.rows(), true);
-    if (condition_->test != nullptr) condition_->test->filter(batch, mask);
+    if (condition->test != nullptr) condition->test->filter(batch, mask);
     return batch.take(mask.selected());
-  }
-  std::string_view command() const override { return "LogQL"; }
-
- private:
-  const std::shared_ptr<const RowCondition> condition_;
-};
+  });
+}
 
 // Nesting is bounded by the parser.
 void collect(const RowCondition& condition, bool is_matched, std::vector<std::string>& fields,
@@ -409,16 +395,18 @@ void set_condition(RowCondition condition, ScanFilter& filter) {
 
 std::vector<ScanFilter> filters_implied_by_labels(const EntryReader& reader) {
   std::vector<ScanFilter> filters;
-  ImpliedFilters implied(reader);
+  std::size_t comparisons_left = 16;  // Each compiles the stages before it.
   const std::span<const logql::Stage> stages = reader.stages();
   for (std::size_t i = 0; i < stages.size(); ++i) {
     const auto* const filter = std::get_if<logql::LabelFilter>(&stages[i].node);
-    auto condition = filter == nullptr ? std::nullopt : implied.condition(*filter, stages.first(i));
+    if (filter == nullptr) continue;
+    auto condition =
+        implied_condition(*filter, stages.first(i), reader.stream_labels(), comparisons_left);
     if (!condition) continue;
     ScanFilter& made = filters.emplace_back();
     made.text = "logql " + logql::to_text(stages.subspan(i, 1));
     set_condition(*std::move(condition), made);
-    made.keep = std::make_shared<ImpliedTransform>(made.condition);
+    made.keep = implied_transform(made.condition);
   }
   return filters;
 }

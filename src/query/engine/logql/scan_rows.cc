@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "query/engine/logql/samples.h"
+#include "query/engine/logql/stored_line.h"
 #include "query/engine/logql/translate.h"
 #include "query/engine/rows/row_spool.h"
 #include "query/execution/budget_error.h"
@@ -27,69 +28,28 @@ std::string_view summary_aggregate(logql::Summary summary) {
   return summary == kMoments ? "avg" : "";
 }
 
-double number_in(event::ValueView value) {
-  if (value.type() == event::Type::kString)
-    return timed_sample_value(value.as_string()).value_or(0);
-  if (value.type() == event::Type::kInt) return static_cast<double>(value.as_int());
-  return value.type() == event::Type::kFloat ? value.as_float() : 0;
+logql::Slice slice_in_row(const ScanGroupCells& cells, std::size_t row,
+                          const logql::RangeAggregation& aggregation, std::int64_t first_step_ns) {
+  using enum ScanColumn;
+  const std::int64_t end_ns = cells.integer(
+      kEnd, row, logql::saturated(logql::WideNs{first_step_ns} - aggregation.offset_ns));
+  const std::int64_t count = cells.integer(kRows, row);
+  if (cells.at(kBits, row).is_null())
+    return {end_ns, count, cells.number(kSummary, row), cells.number(kVariance, row)};
+  return logql::slice_of_value(logql::summary_of(aggregation), end_ns, count,
+                               std::bit_cast<double>(cells.integer(kBits, row)));
 }
 
-class ScanGroupReader {
- public:
-  ScanGroupReader(std::span<const logql::RangeScan> scans, std::int64_t first_step_ns)
-      : scans_(scans), first_step_ns_(first_step_ns), slices_(scans.size()) {}
-
-  bool add(std::span<const event::ColumnPtr> columns, std::size_t row) {
-    using enum ScanColumn;
-    const auto at = [&](ScanColumn column) {
-      return columns[static_cast<std::size_t>(column)]->view(row);
-    };
-    const auto int_or = [&](ScanColumn column, std::int64_t fallback) {
-      const event::ValueView value = at(column);
-      return value.type() == event::Type::kInt ? value.as_int() : fallback;
-    };
-    const auto scan = static_cast<std::size_t>(int_or(kScan, 0));
-    const std::int64_t count = int_or(kRows, 0);
-    const event::ValueView labels = at(kSeries);
-    if (scan >= scans_.size() || count <= 0 || count > kScanSamplesMax - samples_ ||
-        labels.type() != event::Type::kString)
-      return false;
-    samples_ += count;
-    const logql::RangeAggregation& aggregation = *scans_[scan].aggregation;
-    const std::int64_t end_ns =
-        int_or(kEnd, logql::saturated(logql::WideNs{first_step_ns_} - aggregation.offset_ns));
-    return add(slices_[scan], labels.as_string(),
-               at(kBits).is_null()
-                   ? logql::Slice{end_ns, count, number_in(at(kSummary)), number_in(at(kVariance))}
-                   : logql::slice_of_value(logql::summary_of(aggregation), end_ns, count,
-                                           std::bit_cast<double>(int_or(kBits, 0))));
-  }
-
-  std::size_t memory_bytes() const { return bytes_; }
-  std::vector<logql::ScanSlices> finish() { return std::move(slices_); }
-
- private:
-  bool add(logql::ScanSlices& scan, std::string_view labels, const logql::Slice& slice) {
-    auto series = scan.find(labels);
-    if (series == scan.end()) {
-      if (!logql::decode_labels(labels)) return false;
-      series = scan.try_emplace(std::string(labels)).first;
-      bytes_ += labels.size() + kBytesPerScannedSeries;
-    }
-    const std::size_t capacity = series->second.capacity();
-    series->second.push_back(slice);
-    bytes_ += (series->second.capacity() - capacity) * sizeof slice;
-    return true;
-  }
-
-  const std::span<const logql::RangeScan> scans_;
-  const std::int64_t first_step_ns_;
-  std::vector<logql::ScanSlices> slices_;
-  std::int64_t samples_ = 0;
-  std::size_t bytes_ = 0;
-};
-
 }  // namespace
+
+ScanGroupCells::ScanGroupCells(const event::EventBatch& batch)
+    : columns_(resolve_fields(batch, scan_group_columns())) {}
+
+double ScanGroupCells::number(ScanColumn column, std::size_t row) const {
+  const event::ValueView value = at(column, row);
+  const bool is_timed = value.type() == event::Type::kString;
+  return (is_timed ? timed_sample_value(value.as_string()) : plain_number(value)).value_or(0);
+}
 
 std::string sample_count_text(logql::Summary summary) {
   return summary == logql::Summary::kCount ? fmt::format("sum({})", kSampleValue) : "count";
@@ -122,18 +82,37 @@ Result<std::vector<logql::ScanSlices>> read_scan_groups(Operator& rows,
                                                         std::int64_t first_step_ns,
                                                         Execution& execution,
                                                         base::MemoryReservation& memory) {
-  if (scans.empty()) return std::vector<logql::ScanSlices>();
-  ScanGroupReader reader(scans, first_step_ns);
+  using enum ScanColumn;
+  std::vector<logql::ScanSlices> slices(scans.size());
+  if (scans.empty()) return slices;
+  const Error foreign{ErrorCode::kInvalidArgument, "these rows are not the groups of a LogQL query",
+                      "write the query in LogQL, with --dialect logql"};
+  std::int64_t samples = 0;
+  std::size_t bytes = 0;
   while (const std::optional<event::EventBatch> batch = TRY(rows.next())) {
     TRY(execution.cancellation.check());
-    const std::vector<event::ColumnPtr> columns = resolve_fields(*batch, scan_group_columns());
-    for (std::size_t row = 0; row < batch->rows(); ++row)
-      if (!reader.add(columns, row))
-        return Error{ErrorCode::kInvalidArgument, "these rows are not the groups of a LogQL query",
-                     "write the query in LogQL, with --dialect logql"};
-    if (!memory.resize(reader.memory_bytes())) return out_of_memory(execution.memory, "LogQL");
+    const ScanGroupCells cells(*batch);
+    for (std::size_t row = 0; row < batch->rows(); ++row) {
+      const auto scan = static_cast<std::size_t>(cells.integer(kScan, row));
+      const std::int64_t count = cells.integer(kRows, row);
+      if (scan >= scans.size() || count <= 0 || count > kScanSamplesMax - samples ||
+          cells.at(kSeries, row).type() != event::Type::kString)
+        return foreign;
+      samples += count;
+      const std::string_view labels = cells.labels(row);
+      auto series = slices[scan].find(labels);
+      if (series == slices[scan].end()) {
+        if (!logql::decode_labels(labels)) return foreign;
+        series = slices[scan].try_emplace(std::string(labels)).first;
+        bytes += labels.size() + kBytesPerScannedSeries;
+      }
+      const std::size_t capacity = series->second.capacity();
+      series->second.push_back(slice_in_row(cells, row, *scans[scan].aggregation, first_step_ns));
+      bytes += (series->second.capacity() - capacity) * sizeof(logql::Slice);
+    }
+    if (!memory.resize(bytes)) return out_of_memory(execution.memory, "LogQL");
   }
-  return reader.finish();
+  return slices;
 }
 
 }  // namespace lynxdb::query

@@ -24,6 +24,29 @@ std::string scan_groups_text(logql::Summary summary, std::size_t scan, bool coll
 std::vector<std::string> scan_group_columns();
 enum class ScanColumn : std::uint8_t { kScan, kSeries, kEnd, kBits, kRows, kSummary, kVariance };
 
+// The cells of a batch of groups. Those of another type, such as null, read as empty or 0.
+class ScanGroupCells {
+ public:
+  explicit ScanGroupCells(const event::EventBatch& batch);
+
+  event::ValueView at(ScanColumn column, std::size_t row) const {
+    return columns_[static_cast<std::size_t>(column)]->view(row);
+  }
+  std::string_view labels(std::size_t row) const {
+    const event::ValueView value = at(ScanColumn::kSeries, row);
+    return value.type() == event::Type::kString ? value.as_string() : "";
+  }
+  std::int64_t integer(ScanColumn column, std::size_t row, std::int64_t otherwise = 0) const {
+    const event::ValueView value = at(column, row);
+    return value.type() == event::Type::kInt ? value.as_int() : otherwise;
+  }
+  // Also of the text that stands for a first or last value.
+  double number(ScanColumn column, std::size_t row) const;
+
+ private:
+  std::vector<event::ColumnPtr> columns_;
+};
+
 // Reads all their rows, and charges `memory` for the result. Errors: those of `rows`, kOutOfBudget,
 // and kInvalidArgument for rows that were made otherwise.
 Result<std::vector<logql::ScanSlices>> read_scan_groups(Operator& rows,

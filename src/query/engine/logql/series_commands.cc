@@ -39,23 +39,19 @@ struct MetricQuery {
 
 Result<std::vector<logql::Series>> evaluate_metric(const MetricQuery& query,
                                                    std::vector<logql::ScanSlices> slices,
-                                                   Execution& execution) {
+                                                   Execution& execution,
+                                                   base::MemoryReservation& memory) {
   const logql::EvaluationLimits limits{
       execution.memory, [&] { return execution.cancellation.check(); }, query.series_max};
   const ExpressionMemory scope(execution);  // For interrupted().
   auto series = logql::evaluate(*query.expr, query.steps, std::move(slices), limits);
-  if (!series && series.error().code == ErrorCode::kOutOfBudget)
-    return out_of_memory(execution.memory, "LogQL");
-  return series;
-}
-
-Result<> charge_series(const std::vector<logql::Series>& all, Execution& execution,
-                       base::MemoryReservation& memory) {
+  if (!series && series.error().code != ErrorCode::kOutOfBudget) return series;
+  if (!series) return out_of_memory(execution.memory, "LogQL");
   std::size_t bytes = 0;
-  for (const logql::Series& series : all)
-    bytes += series.labels.size() + series.points.capacity() * sizeof(logql::Point);
+  for (const logql::Series& one : *series)
+    bytes += one.labels.size() + one.points.capacity() * sizeof(logql::Point);
   if (!memory.resize(bytes)) return out_of_memory(execution.memory, "LogQL");
-  return {};
+  return series;
 }
 
 // --- logql_series
@@ -100,8 +96,8 @@ class PointRows final : public Operator {
     auto slices =
         TRY(read_scan_groups(*input_, query_.scans, query_.steps.start_ns, execution_, memory_));
     input_.reset();
-    series_ = TRY(evaluate_metric(query_, std::move(slices), execution_));
-    return charge_series(series_, execution_, memory_);
+    series_ = TRY(evaluate_metric(query_, std::move(slices), execution_, memory_));
+    return {};
   }
 
   OperatorPtr input_;
@@ -182,8 +178,7 @@ class ChartRows final : public Operator {
       execution_.hints.add(fmt::format(
           "this time range needs a step of {0}, so shorter ranges skip events; [{0}] covers all",
           base::duration_text(query_.steps.step_ns)));
-    series_ = TRY(evaluate_metric(query_, std::move(slices), execution_));
-    TRY(charge_series(series_, execution_, memory_));
+    series_ = TRY(evaluate_metric(query_, std::move(slices), execution_, memory_));
     const std::size_t cells = series_.size() * std::min(step_count_, kChartBatchRows);
     if (!memory_.resize(memory_.bytes() + cells * sizeof(double)))
       return out_of_memory(execution_.memory, "LogQL");

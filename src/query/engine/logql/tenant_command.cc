@@ -8,9 +8,13 @@
 #include <utility>
 #include <vector>
 
+#include <functional>
+#include <ranges>
 #include "data/event/label_fields.h"
 #include "data/event/stream_marks.h"
 #include "query/engine/logql/arguments.h"
+#include "query/engine/logql/function_transform.h"
+#include "query/logql/stored/event_labels.h"
 
 namespace lynxdb::query {
 namespace {
@@ -33,63 +37,28 @@ bool names_its_tenant(std::string_view names) {
   return has_classes ? is_from_header : is_attached || names.empty();
 }
 
-class BatchTenants {
- public:
-  explicit BatchTenants(const event::EventBatch& batch)
-      : tenants_(batch.column(kTenantField)),
-        // Batches that come straight from ingest have the stored column.
-        names_(batch.column(batch.find(event::kLabelNames) != nullptr ? event::kLabelNames
-                                                                      : event::kAttachedNames),
-               batch.rows()) {
-    counts_.reserve(names_.lists.size());
-    for (const std::string_view list : names_.lists) counts_.push_back(names_its_tenant(list));
+// `wanted` is sorted.
+std::vector<std::uint32_t> rows_of_tenants(const std::vector<std::string>& wanted,
+                                           const event::EventBatch& batch) {
+  const event::Column* const tenants = batch.column(kTenantField);
+  const event::NameLists names(logql::label_names_of(batch), batch.rows());
+  const auto counts =
+      names.lists | std::views::transform(names_its_tenant) | std::ranges::to<std::vector>();
+  std::vector<std::uint32_t> kept;
+  kept.reserve(batch.rows());
+  std::string tenant;
+  for (std::uint32_t row = 0; row < batch.rows(); ++row) {
+    tenant.clear();
+    if (counts[names.list_of_row[row]] && tenants != nullptr && !tenants->is_null(row))
+      event::append_text(tenants->view(row), tenant);
+    if (std::ranges::binary_search(wanted, tenant)) kept.push_back(row);
   }
-
-  // Empty for none. Lasts until the next call.
-  std::string_view of(std::size_t row) {
-    if (!counts_[names_.list_of_row[row]] || tenants_ == nullptr || tenants_->is_null(row))
-      return {};
-    text_.clear();
-    event::append_text(tenants_->view(row), text_);
-    return text_;
-  }
-
- private:
-  const event::Column* const tenants_;
-  const event::NameLists names_;
-  std::vector<bool> counts_;  // For each of names_.
-  std::string text_;
-};
-
-class LogqlTenantTransform final : public Transform {
- public:
-  explicit LogqlTenantTransform(std::vector<std::string> tenants) : tenants_(std::move(tenants)) {
-    std::ranges::sort(tenants_);
-  }
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    BatchTenants tenants(batch);
-    std::vector<std::uint32_t> kept;
-    kept.reserve(batch.rows());
-    for (std::uint32_t row = 0; row < batch.rows(); ++row)
-      if (std::binary_search(tenants_.begin(), tenants_.end(), tenants.of(row)))
-        kept.push_back(row);
-    if (kept.size() == batch.rows()) return batch;
-    return batch.take(kept);
-  }
-  std::string_view command() const override { return "LogQL"; }
-
- private:
-  std::vector<std::string> tenants_;
-};
+  return kept;
+}
 
 class LogqlTenantCommand final : public LogqlCommand {
  public:
   using LogqlCommand::LogqlCommand;
-
-  static Result<LogqlCommandPtr> make(LogqlArguments given) {
-    return LogqlCommandPtr(std::make_shared<LogqlTenantCommand>(std::move(given)));
-  }
 
   spl2::Traits traits() const override { return spl2::UsualTraits::kFilter; }
   spl2::FieldUse fields() const override {
@@ -99,14 +68,16 @@ class LogqlTenantCommand final : public LogqlCommand {
   }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
   Result<TransformPtr> build_transform(const CompileContext& /*context*/) const override {
-    return TransformPtr(std::make_shared<LogqlTenantTransform>(
-        arguments().value_or("tenants", LogqlArguments::List())));
+    LogqlArguments::List wanted = arguments().value_or("tenants", LogqlArguments::List());
+    std::ranges::sort(wanted);
+    return logql_row_filter(std::bind_front(rows_of_tenants, std::move(wanted)));
   }
 };
 
 bool parse_logql_tenant(spl2::Context& context, std::string_view word,
                         std::vector<spl2::Command>& commands) {
-  return parse_logql_command(context, word, 0, {"tenants"}, LogqlTenantCommand::make, commands);
+  return parse_logql_command(context, word, 0, {"tenants"}, make_plain_command<LogqlTenantCommand>,
+                             commands);
 }
 
 }  // namespace

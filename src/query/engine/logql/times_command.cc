@@ -12,41 +12,34 @@
 #include <vector>
 
 #include "query/engine/logql/arguments.h"
+#include "query/engine/logql/function_transform.h"
 
 namespace lynxdb::query {
 namespace {
 
-class LogqlTimesTransform final : public Transform {
- public:
-  explicit LogqlTimesTransform(std::vector<std::int64_t> ends) : ends_(std::move(ends)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    const event::ColumnPtr* const times = batch.find(event::kTime);
-    std::vector<std::uint32_t> kept;
-    auto below = ends_.begin();  // The first end that is not after the time.
-    for (std::uint32_t row = 0; times != nullptr && row < batch.rows(); ++row) {
-      const event::ValueView time = (*times)->view(row);
-      if (time.type() != event::Type::kTimestamp) continue;
-      const std::int64_t ns = time.as_int();
-      if ((below != ends_.end() && *below > ns) || (below != ends_.begin() && below[-1] <= ns))
-        below = std::ranges::lower_bound(ends_, ns, std::greater<>());
-      if (below != ends_.end() && (*below == ns || (below - ends_.begin()) % 2 == 1))
-        kept.push_back(row);
-    }
-    if (kept.size() == batch.rows()) return batch;
-    return batch.take(kept);
+// `ends` descend.
+std::vector<std::uint32_t> rows_between_ends(const std::vector<std::int64_t>& ends,
+                                             const event::EventBatch& batch) {
+  const event::ColumnPtr* const times = batch.find(event::kTime);
+  std::vector<std::uint32_t> kept;
+  auto below = ends.begin();  // The first end that is not after the time.
+  for (std::uint32_t row = 0; times != nullptr && row < batch.rows(); ++row) {
+    const event::ValueView time = (*times)->view(row);
+    if (time.type() != event::Type::kTimestamp) continue;
+    const std::int64_t ns = time.as_int();
+    if ((below != ends.end() && *below > ns) || (below != ends.begin() && below[-1] <= ns))
+      below = std::ranges::lower_bound(ends, ns, std::greater<>());
+    if (below != ends.end() && (*below == ns || (below - ends.begin()) % 2 == 1))
+      kept.push_back(row);
   }
-  std::string_view command() const override { return "LogQL"; }
-
- private:
-  const std::vector<std::int64_t> ends_;  // Descending.
-};
+  return kept;
+}
 
 class LogqlTimesCommand final : public LogqlCommand {
  public:
   LogqlTimesCommand(LogqlArguments given, std::vector<std::int64_t> ends)
       : LogqlCommand(std::move(given)),
-        filter_(std::make_shared<LogqlTimesTransform>(std::move(ends))) {}
+        filter_(logql_row_filter(std::bind_front(rows_between_ends, std::move(ends)))) {}
 
   static Result<LogqlCommandPtr> make(LogqlArguments given) {
     std::vector<std::int64_t> ends;

@@ -1,7 +1,6 @@
 // Arithmetic, comparisons and set operators, with their rules for matching series.
 #include <fmt/format.h>
 
-#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <unordered_set>
@@ -9,6 +8,7 @@
 #include <vector>
 
 #include "query/logql/series/operators.h"
+#include "query/logql/syntax/arithmetic.h"
 #include "query/logql/syntax/names.h"
 
 namespace lynxdb::logql {
@@ -16,47 +16,12 @@ namespace {
 
 constexpr std::uint32_t kNoSeries = UINT32_MAX;
 
-double arithmetic_result(BinaryOp op, double a, double b) {
-  switch (op) {
-    case BinaryOp::kAdd:
-      return a + b;
-    case BinaryOp::kSubtract:
-      return a - b;
-    case BinaryOp::kMultiply:
-      return a * b;
-    case BinaryOp::kDivide:
-      return b == 0 ? double{NAN} : a / b;
-    case BinaryOp::kModulo:
-      return std::fmod(a, b);
-    default:
-      return std::pow(a, b);
-  }
-}
-
-bool comparison_holds(BinaryOp op, double a, double b) {
-  switch (op) {
-    case BinaryOp::kEq:
-      return a == b;
-    case BinaryOp::kNe:
-      return a != b;
-    case BinaryOp::kLt:
-      return a < b;
-    case BinaryOp::kLe:
-      return a <= b;
-    case BinaryOp::kGt:
-      return a > b;
-    default:
-      return a >= b;
-  }
-}
-
 // A comparison without `bool` gives `kept` or nothing.
 std::optional<double> operation_result(const BinaryOperation& operation, double a, double b,
                                        double kept) {
-  if (!syntax::is_comparison(operation.op)) return arithmetic_result(operation.op, a, b);
-  const bool holds = comparison_holds(operation.op, a, b);
-  if (operation.returns_bool) return holds ? 1.0 : 0.0;
-  return holds ? std::optional(kept) : std::nullopt;
+  const double value = syntax::operator_result(operation.op, a, b);
+  if (!syntax::is_comparison(operation.op) || operation.returns_bool) return value;
+  return value != 0 ? std::optional(kept) : std::nullopt;
 }
 
 // Series match if they get the same number. An empty label equals a missing one.

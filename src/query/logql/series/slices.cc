@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <limits>
+#include <utility>
 
 namespace lynxdb::logql {
 
@@ -42,35 +44,12 @@ SliceBounds slice_at(const WindowGrid& grid, std::int64_t time_ns) {
 }
 
 Summary summary_of(const RangeAggregation& aggregation) {
-  using enum RangeFunction;
-  switch (aggregation.function) {
-    case kCount:
-    case kAbsent:
-      return Summary::kCount;
-    case kRate:
-      return aggregation.unwrap ? Summary::kSum : Summary::kCount;
-    case kBytes:
-    case kBytesRate:
-    case kSum:
-    case kAvg:
-      return Summary::kSum;
-    case kMin:
-      return Summary::kMin;
-    case kMax:
-      return Summary::kMax;
-    case kFirst:
-      return Summary::kFirst;
-    case kLast:
-      return Summary::kLast;
-    case kStddev:
-    case kStdvar:
-      return Summary::kMoments;
-    case kQuantile:
-      return Summary::kValues;
-    case kRateCounter:
-      break;
-  }
-  return Summary::kSamples;
+  using enum Summary;
+  // By RangeFunction.
+  constexpr std::array kSummaries{kCount, kCount, kSum,   kSum,  kCount,   kSamples, kSum,   kSum,
+                                  kMin,   kMax,   kFirst, kLast, kMoments, kMoments, kValues};
+  if (aggregation.function == RangeFunction::kRate && aggregation.unwrap) return kSum;
+  return kSummaries[std::to_underlying(aggregation.function)];
 }
 
 Slice slice_of_value(Summary summary, std::int64_t end_ns, std::int64_t count, double value) {

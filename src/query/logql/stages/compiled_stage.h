@@ -34,6 +34,20 @@ class CompiledStage {
 // Null if nothing depends on the stage.
 using StagePtr = std::unique_ptr<const CompiledStage>;
 
+// A stage that calls `bool function(LineState&)`.
+template <typename Function>
+StagePtr make_stage(Function function, bool changes_line = false) {
+  struct FunctionStage final : CompiledStage {
+    FunctionStage(Function body, bool changes) : call(std::move(body)), is_changing(changes) {}
+    bool run(LineState& state) const override { return call(state); }
+    bool changes_line() const override { return is_changing; }
+
+    const Function call;
+    const bool is_changing;
+  };
+  return std::make_unique<FunctionStage>(std::move(function), changes_line);
+}
+
 // What is read from some point of a pipeline on. Other labels may have any value there.
 struct Needs {
   bool has(std::string_view name) const { return !labels || labels->contains(name); }

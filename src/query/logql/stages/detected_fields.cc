@@ -20,8 +20,7 @@ using KeysOfLabels = std::map<std::string_view, std::vector<std::string_view>>;
 
 bool is_int64_text(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-  std::int64_t number = 0;
-  return base::read_number(text, number);
+  return base::to_number<std::int64_t>(text).has_value();
 }
 
 std::string_view detected_type_of(std::string_view value) {
@@ -68,8 +67,6 @@ std::string_view detect_line_fields(Entry& entry, event::Arena& arena, KeysOfLab
 }
 
 }  // namespace
-
-DetectedFields::DetectedFields(Options options) : options_(std::move(options)) {}
 
 void DetectedFields::add(std::string_view line, const Labels& labels) {
   event::Arena arena;

@@ -12,6 +12,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include <utility>
 #include "query/logql/labels/labels.h"
 
 namespace lynxdb::logql {
@@ -36,7 +37,7 @@ class DetectedFields {
     std::size_t values_max = 0;               // For each field.
     std::optional<std::string> only_label{};  // Other fields are ignored.
   };
-  explicit DetectedFields(Options options);
+  explicit DetectedFields(Options options) : options_(std::move(options)) {}
 
   // Counts the entry's metadata and parsed labels, and the fields of its line: as JSON, or failing
   // that as logfmt. Stream labels only decide which names get `_extracted`.

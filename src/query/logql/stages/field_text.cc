@@ -4,6 +4,7 @@
 #include <array>
 #include <functional>
 
+#include <ranges>
 #include "data/event/parse/json_escapes.h"
 #include "data/event/parse/json_reader.h"
 #include "platform/base/text.h"
@@ -113,11 +114,12 @@ bool WantedFields::any_matters(LineState& state) const {
          std::ranges::any_of(fields_, [&](const Field& field) { return field.matters(state); });
 }
 
+std::vector<std::string> WantedFields::names() const {
+  return fields_ | std::views::transform(&Field::name) | std::ranges::to<std::vector>();
+}
+
 void WantedFields::read_as(event::LineSyntax syntax, Needs& needs) {
-  std::vector<std::string> names;
-  names.reserve(fields_.size());
-  for (const Field& field : fields_) names.push_back(field.name);
-  first_stored_ = needs.read_line_fields(syntax, names);
+  first_stored_ = needs.read_line_fields(syntax, names());
   // Two fields can compete for a name with the suffix, and then their order decides.
   needs.line = needs.line || is_all_ || std::ranges::any_of(fields_, &Field::is_read_with_suffix);
 }

@@ -85,6 +85,7 @@ class WantedFields {
   bool is_all() const { return is_all_; }
   bool is_none() const { return !is_all_ && fields_.empty(); }
   std::span<const Field> fields() const { return fields_; }  // Unless is_all().
+  std::vector<std::string> names() const;                    // Of those.
   bool any_matters(LineState& state) const;
 
   // Notes in `needs` that they are read from the line.

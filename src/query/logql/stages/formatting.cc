@@ -1,9 +1,7 @@
 // `line_format`, `label_format` and `decolorize`. A template that fails changes nothing but the
 // error labels.
-#include <fmt/format.h>
 
 #include <memory>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -36,35 +34,6 @@ Rendered render_in_arena(const Template& text, std::int64_t now_ns, LineState& s
   if (done) return {.text = state.arena.copy(out)};
   return {.problem = state.arena.copy(done.error().message)};
 }
-
-class Decolorizer final : public CompiledStage {
- public:
-  bool run(LineState& state) const override {
-    state.entry.line = event::without_terminal_escapes(state.entry.line, state.arena);
-    return true;
-  }
-  bool changes_line() const override { return true; }
-};
-
-class LineFormatter final : public CompiledStage {
- public:
-  LineFormatter(SharedTemplate text, std::int64_t now_ns)
-      : text_(std::move(text)), now_ns_(now_ns) {}
-
-  bool run(LineState& state) const override {
-    const Rendered rendered = render_in_arena(*text_, now_ns_, state);
-    if (rendered.problem.empty())
-      state.entry.line = rendered.text;
-    else
-      state.set_error(kTemplateError, rendered.problem);
-    return true;
-  }
-  bool changes_line() const override { return true; }
-
- private:
-  SharedTemplate text_;
-  std::int64_t now_ns_;
-};
 
 struct LabelAssignment {
   std::string label;
@@ -123,13 +92,7 @@ class LabelFormatter final : public CompiledStage {
 
 Result<std::vector<LabelAssignment>> compile_assignments(const LabelFormatStage& stage) {
   std::vector<LabelAssignment> assignments;
-  std::set<std::string_view> labels;
   for (const LabelFormatStage::Assignment& given : stage.assignments) {
-    if (given.label == kErrorLabel)
-      return stage_error("label_format cannot set __error__", "remove it with | drop __error__");
-    if (!labels.insert(given.label).second)
-      return stage_error(fmt::format("label_format sets {} twice", given.label),
-                         "use a second label_format");
     if (given.is_rename)
       assignments.push_back({.label = given.label, .renamed = given.text});
     else
@@ -142,14 +105,26 @@ Result<std::vector<LabelAssignment>> compile_assignments(const LabelFormatStage&
 
 Result<StagePtr> compile_stage(const DecolorizeStage& /*stage*/, Needs& needs) {
   if (!needs.line) return StagePtr();
-  return std::make_unique<Decolorizer>();
+  const auto decolorize = [](LineState& state) {
+    state.entry.line = event::without_terminal_escapes(state.entry.line, state.arena);
+    return true;
+  };
+  return make_stage(decolorize, /*changes_line=*/true);
 }
 
 Result<StagePtr> compile_stage(const LineFormatStage& stage, Needs& needs, std::int64_t now_ns) {
-  SharedTemplate text = TRY(Template::compile(stage.text));
+  const SharedTemplate text = TRY(Template::compile(stage.text));
   if (!needs.line && !needs.has_errors()) return StagePtr();
   add_needs_of(*text, needs);
-  return std::make_unique<LineFormatter>(std::move(text), now_ns);
+  const auto format = [text, now_ns](LineState& state) {
+    const Rendered rendered = render_in_arena(*text, now_ns, state);
+    if (rendered.problem.empty())
+      state.entry.line = rendered.text;
+    else
+      state.set_error(kTemplateError, rendered.problem);
+    return true;
+  };
+  return make_stage(format, /*changes_line=*/true);
 }
 
 // An assignment may fail or find no label to rename, so the old value of its target stays needed.

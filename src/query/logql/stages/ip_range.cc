@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "platform/base/ascii.h"
+#include "platform/base/hex.h"
 #include "query/logql/stages/compiled_stage.h"
 
 namespace lynxdb::logql::stages {
@@ -18,9 +19,8 @@ bool is_in_order(const IpAddress& low, const IpAddress& high) {
   return low.bits == high.bits && low.number <= high.number;
 }
 
-bool is_ipv6_digit(char c) { return base::is_digit(c) || ((c | 0x20) >= 'a' && (c | 0x20) <= 'f'); }
 bool is_ipv4_character(char c) { return base::is_digit(c) || c == '.'; }
-bool is_ipv6_character(char c) { return is_ipv6_digit(c) || c == '.' || c == ':'; }
+bool is_ipv6_character(char c) { return base::is_hex_digit(c) || c == '.' || c == ':'; }
 
 bool may_begin_ipv4(std::string_view text) {
   return text.size() > 3 && base::is_digit(text[0]) &&
@@ -29,7 +29,8 @@ bool may_begin_ipv4(std::string_view text) {
 
 bool may_begin_ipv6(std::string_view text) {
   std::size_t digits = 0;
-  while (digits < std::min<std::size_t>(text.size(), 4) && is_ipv6_digit(text[digits])) ++digits;
+  while (digits < std::min<std::size_t>(text.size(), 4) && base::is_hex_digit(text[digits]))
+    ++digits;
   return text.substr(digits).starts_with(digits > 0 ? ":" : "::");
 }
 

@@ -29,9 +29,7 @@ struct PathExtraction {
 
 bool take_path_symbol(std::string_view& rest, char symbol) {
   rest = base::trim_start(rest);
-  if (!rest.starts_with(symbol)) return false;
-  rest.remove_prefix(1);
-  return true;
+  return base::take_prefix(rest, {&symbol, 1});
 }
 
 std::optional<PathStep> take_path_name(std::string_view& rest) {

@@ -15,30 +15,13 @@ struct ListedValues {
   ValueMatcher matcher;
 };
 
-class LabelList final : public CompiledStage {
- public:
-  LabelList(const LabelListStage& stage, std::vector<ListedValues> values)
-      : names_(stage.names), values_(std::move(values)), keeps_(stage.keeps) {}
-
-  bool run(LineState& state) const override {
-    state.remove_if([this](const Label& label) {
-      return keeps_ ? !is_listed(label) && !is_error_label(label.name) : is_listed(label);
-    });
-    return true;
-  }
-
- private:
-  bool is_listed(const Label& label) const {
-    return std::ranges::find(names_, label.name) != names_.end() ||
-           std::ranges::any_of(values_, [&](const ListedValues& listed) {
-             return listed.label == label.name && listed.matcher.matches(label.value);
-           });
-  }
-
-  std::vector<std::string> names_;
-  std::vector<ListedValues> values_;
-  bool keeps_;
-};
+bool is_listed(const Label& label, const LabelListStage& stage,
+               const std::vector<ListedValues>& values) {
+  return std::ranges::contains(stage.names, label.name) ||
+         std::ranges::any_of(values, [&](const ListedValues& listed) {
+           return listed.label == label.name && listed.matcher.matches(label.value);
+         });
+}
 
 // A matcher reads only the label that it removes or keeps, so it adds no need.
 void narrow_to_survivors(const LabelListStage& stage, Needs& needs) {
@@ -66,7 +49,13 @@ Result<StagePtr> compile_stage(const LabelListStage& stage, Needs& needs) {
       std::ranges::any_of(stage.names, [&](const std::string& name) { return needs.has(name); });
   if (!removes_needed) return StagePtr();
   narrow_to_survivors(stage, needs);
-  return std::make_unique<LabelList>(stage, std::move(values));
+  return make_stage([stage, values](LineState& state) {
+    state.remove_if([&](const Label& label) {
+      const bool is_named = is_listed(label, stage, values);
+      return stage.keeps ? !is_named && !is_error_label(label.name) : is_named;
+    });
+    return true;
+  });
 }
 
 }  // namespace lynxdb::logql::stages

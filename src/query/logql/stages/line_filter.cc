@@ -26,25 +26,7 @@ struct PassesLineTest {
   std::string_view line;
 };
 
-class LineFilterStage final : public CompiledStage {
- public:
-  LineFilterStage(std::vector<LineTest> tests, bool is_negated)
-      : tests_(std::move(tests)), is_negated_(is_negated) {}
-
-  bool run(LineState& state) const override {
-    for (const LineTest& test : tests_)
-      if (std::visit(PassesLineTest{state.entry.line}, test)) return !is_negated_;
-    return is_negated_;
-  }
-
- private:
-  std::vector<LineTest> tests_;
-  bool is_negated_;
-};
-
 Result<LineTest> compile_line_test(LineFilter::Kind kind, const LineFilter::Term& term) {
-  if (term.is_ip && kind != LineFilter::Kind::kContains)
-    return stage_error("ip() is not a regular expression or a pattern", "use it with |= or !=");
   if (term.is_ip) return LineTest(TRY(IpRange::parse(term.text)));
   if (kind == LineFilter::Kind::kContains) return LineTest(base::SubstringFinder(term.text));
   if (kind == LineFilter::Kind::kRegex) return LineTest(TRY(LineRegex::compile(term.text)));
@@ -67,7 +49,11 @@ Result<StagePtr> compile_stage(const LineFilter& filter, Needs& needs) {
       tests.push_back(TRY(compile_line_test(filter.kind, term)));
   if (tests.empty()) return StagePtr();
   needs.line = true;
-  return std::make_unique<LineFilterStage>(std::move(tests), filter.is_negated);
+  return make_stage([tests = std::move(tests), is_negated = filter.is_negated](LineState& state) {
+    for (const LineTest& test : tests)
+      if (std::visit(PassesLineTest{state.entry.line}, test)) return !is_negated;
+    return is_negated;
+  });
 }
 
 }  // namespace lynxdb::logql::stages

@@ -102,66 +102,26 @@ class LogfmtScan {
   bool reports_errors_;
 };
 
-std::optional<std::vector<std::string>> names_of(const WantedFields& wanted) {
-  if (wanted.is_all()) return std::nullopt;
-  std::vector<std::string> names;
-  for (const WantedFields::Field& field : wanted.fields()) names.push_back(field.name);
-  return names;
-}
-
-class LogfmtParser final : public CompiledStage {
- public:
-  LogfmtParser(WantedFields wanted, const LogfmtStage& stage, bool reports_errors)
-      : wanted_(std::move(wanted)),
-        scan_(names_of(wanted_), !stage.keeps_empty, stage.is_strict, reports_errors) {}
-
-  bool run(LineState& state) const override {
-    if (!state.entry.line_fields.empty()) {
-      wanted_.set_stored(state);
-      return true;
-    }
-    scan_.run(state, [&](std::string_view key, const RawText& raw) {
-      if (!wanted_.may_end_in(key)) return;
-      const std::string_view name = label_name_in(key, state.scratch().text);
-      if (const std::string_view kept = wanted_.keep(name, state); !kept.empty())
-        state.set_field(kept, field_value(raw, state.arena));
-    });
-    return true;
-  }
-
- private:
-  WantedFields wanted_;
-  LogfmtScan scan_;
-};
-
 // A key that the line lacks gives an empty label.
-class LogfmtListParser final : public CompiledStage {
- public:
-  // The paths of `extractions` are label names.
-  LogfmtListParser(std::vector<Extraction> extractions, LogfmtScan scan, std::size_t first_stored)
-      : extractions_(std::move(extractions)), scan_(std::move(scan)), first_stored_(first_stored) {}
-
-  bool run(LineState& state) const override {
+// The paths of `extractions` are label names.
+StagePtr logfmt_list_parser(const std::vector<Extraction>& extractions, const LogfmtScan& scan,
+                            std::size_t first_stored) {
+  return make_stage([=](LineState& state) {
     const auto stored = state.entry.line_fields;
-    for (std::size_t i = 0; i < extractions_.size(); ++i)
-      if (!state.is_reserved(extractions_[i].label))
-        state.set_listed_field(extractions_[i].label,
-                               stored.empty() ? "" : stored[first_stored_ + i].value_or(""));
+    for (std::size_t i = 0; i < extractions.size(); ++i)
+      if (!state.is_reserved(extractions[i].label))
+        state.set_listed_field(extractions[i].label,
+                               stored.empty() ? "" : stored[first_stored + i].value_or(""));
     if (!stored.empty()) return true;
-    scan_.run(state, [&](std::string_view key, const RawText& raw) {
+    scan.run(state, [&](std::string_view key, const RawText& raw) {
       const std::string_view name = label_name_in(key, state.scratch().text);
-      for (const Extraction& extraction : extractions_)
+      for (const Extraction& extraction : extractions)
         if (extraction.path == name && state.has_room(kLogfmtError))
           state.set_listed_field(extraction.label, field_value(raw, state.arena));
     });
     return true;
-  }
-
- private:
-  std::vector<Extraction> extractions_;
-  LogfmtScan scan_;
-  std::size_t first_stored_;
-};
+  });
+}
 
 Result<StagePtr> compile_logfmt_list(const LogfmtStage& stage, Needs& needs) {
   std::vector<Extraction> extractions;
@@ -180,9 +140,8 @@ Result<StagePtr> compile_logfmt_list(const LogfmtStage& stage, Needs& needs) {
   if (extractions.empty() && !needs.has_errors()) return StagePtr();
   needs.line = needs.line || stage.is_strict;
   const std::size_t first = needs.read_line_fields(event::LineSyntax::kLogfmt, names);
-  return std::make_unique<LogfmtListParser>(
-      std::move(extractions),
-      LogfmtScan(std::move(names), false, stage.is_strict, needs.has_errors()), first);
+  return logfmt_list_parser(
+      extractions, LogfmtScan(std::move(names), false, stage.is_strict, needs.has_errors()), first);
 }
 
 }  // namespace
@@ -193,7 +152,21 @@ Result<StagePtr> compile_stage(const LogfmtStage& stage, Needs& needs) {
   if (wanted.is_none() && !needs.has_errors()) return StagePtr();
   needs.line = needs.line || stage.is_strict || stage.keeps_empty;
   wanted.read_as(event::LineSyntax::kLogfmt, needs);
-  return std::make_unique<LogfmtParser>(std::move(wanted), stage, needs.has_errors());
+  const LogfmtScan scan(wanted.is_all() ? std::nullopt : std::optional(wanted.names()),
+                        !stage.keeps_empty, stage.is_strict, needs.has_errors());
+  return make_stage([wanted, scan](LineState& state) {
+    if (!state.entry.line_fields.empty()) {
+      wanted.set_stored(state);
+      return true;
+    }
+    scan.run(state, [&](std::string_view key, const RawText& raw) {
+      if (!wanted.may_end_in(key)) return;
+      const std::string_view name = label_name_in(key, state.scratch().text);
+      if (const std::string_view kept = wanted.keep(name, state); !kept.empty())
+        state.set_field(kept, field_value(raw, state.arena));
+    });
+    return true;
+  });
 }
 
 }  // namespace lynxdb::logql::stages

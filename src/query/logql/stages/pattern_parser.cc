@@ -5,34 +5,11 @@
 #include <set>
 #include <utility>
 
+#include "platform/base/text.h"
 #include "query/logql/stages/compiled_stage.h"
 #include "query/logql/stages/line_pattern.h"
 
 namespace lynxdb::logql::stages {
-namespace {
-
-class PatternParser final : public CompiledStage {
- public:
-  explicit PatternParser(LinePattern pattern) : pattern_(std::move(pattern)) {}
-
-  bool run(LineState& state) const override {
-    std::string_view rest = state.entry.line;
-    if (rest.empty() || !rest.starts_with(pattern_.prefix)) return true;
-    rest.remove_prefix(pattern_.prefix.size());
-    for (const LinePattern::Capture& capture : pattern_.captures) {
-      const std::size_t end = capture.end_in(rest);
-      if (!capture.name.empty()) state.set_field(capture.name, rest.substr(0, end));
-      if (end == std::string_view::npos) break;
-      rest.remove_prefix(end + capture.until.needle().size());
-    }
-    return true;
-  }
-
- private:
-  LinePattern pattern_;
-};
-
-}  // namespace
 
 Result<StagePtr> compile_stage(const PatternStage& stage, Needs& needs) {
   LinePattern pattern = TRY(LinePattern::parse(stage.pattern));
@@ -51,7 +28,17 @@ Result<StagePtr> compile_stage(const PatternStage& stage, Needs& needs) {
     pattern.captures.pop_back();
   if (pattern.captures.empty()) return StagePtr();
   needs.line = true;
-  return std::make_unique<PatternParser>(std::move(pattern));
+  return make_stage([pattern = std::move(pattern)](LineState& state) {
+    std::string_view rest = state.entry.line;
+    if (rest.empty() || !base::take_prefix(rest, pattern.prefix)) return true;
+    for (const LinePattern::Capture& capture : pattern.captures) {
+      const std::size_t end = capture.end_in(rest);
+      if (!capture.name.empty()) state.set_field(capture.name, rest.substr(0, end));
+      if (end == std::string_view::npos) break;
+      rest.remove_prefix(end + capture.until.needle().size());
+    }
+    return true;
+  });
 }
 
 }  // namespace lynxdb::logql::stages

@@ -85,12 +85,6 @@ class RegexVerdicts {
   bool last_matches_ = false;
 };
 
-// Batches that come straight from ingest have the stored column.
-const event::Column* label_names_of(const event::EventBatch& batch) {
-  const event::Column* const names = batch.column(event::kLabelNames);
-  return names != nullptr ? names : batch.column(event::kAttachedNames);
-}
-
 class StoredBatchLabels final : public BatchLabels {
  public:
   StoredBatchLabels(std::shared_ptr<const LabelQuery> query, const event::EventBatch& batch)
@@ -295,6 +289,12 @@ class StoredEventLabels final : public EventLabels {
 };
 
 }  // namespace
+
+// Batches that come straight from ingest have the stored column.
+const event::Column* label_names_of(const event::EventBatch& batch) {
+  const event::Column* const names = batch.column(event::kLabelNames);
+  return names != nullptr ? names : batch.column(event::kAttachedNames);
+}
 
 std::vector<std::string> default_stream_labels() {
   return {"index", "source", "host", "namespace", "pod", "container"};

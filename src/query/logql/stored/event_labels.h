@@ -18,6 +18,9 @@ namespace lynxdb::logql {
 // The default of the setting loki.labels.
 std::vector<std::string> default_stream_labels();
 
+// The column with the names and marks of attached fields, or null.
+const event::Column* label_names_of(const event::EventBatch& batch);
+
 // The labels of one batch, which must outlive it. Belongs to one thread.
 class BatchLabels {
  public:

@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
-#include <limits>
 #include <memory>
 #include <string>
 #include <system_error>
@@ -13,6 +11,7 @@
 
 #include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
+#include "query/logql/syntax/arithmetic.h"
 #include "query/logql/syntax/log_parser.h"
 #include "query/logql/syntax/names.h"
 #include "query/logql/syntax/quantities.h"
@@ -31,38 +30,6 @@ Result<double> read_signed(TokenReader& in) {
 }
 
 // --- Operators
-
-double fold(BinaryOp op, double left, double right) {
-  constexpr double kNaN = std::numeric_limits<double>::quiet_NaN();
-  switch (op) {
-    case BinaryOp::kAdd:
-      return left + right;
-    case BinaryOp::kSubtract:
-      return left - right;
-    case BinaryOp::kMultiply:
-      return left * right;
-    case BinaryOp::kDivide:
-      return right == 0 ? kNaN : left / right;
-    case BinaryOp::kModulo:
-      return std::fmod(left, right);
-    case BinaryOp::kPower:
-      return std::pow(left, right);
-    case BinaryOp::kEq:
-      return left == right ? 1 : 0;
-    case BinaryOp::kNe:
-      return left != right ? 1 : 0;
-    case BinaryOp::kLt:
-      return left < right ? 1 : 0;
-    case BinaryOp::kLe:
-      return left <= right ? 1 : 0;
-    case BinaryOp::kGt:
-      return left > right ? 1 : 0;
-    case BinaryOp::kGe:
-      return left >= right ? 1 : 0;
-    default:
-      return kNaN;
-  }
-}
 
 // Like Loki, this accepts and ignores modifiers that mean nothing to the operator.
 Result<BinaryOperation> read_modifiers(TokenReader& in, BinaryOp op) {
@@ -163,8 +130,8 @@ class ExpressionReader {
       TRY(refuse_number(right));
     }
     if (left.number() != nullptr && right.number() != nullptr)
-      return leaf(first,
-                  NumberLiteral{fold(operation.op, left.number()->value, right.number()->value)});
+      return leaf(first, NumberLiteral{operator_result(operation.op, left.number()->value,
+                                                       right.number()->value)});
     operation.left = left.expr;
     operation.right = right.expr;
     return branch(first, std::move(operation), std::max(left.depth, right.depth));

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include <compare>
 #include "platform/base/percent_encoding.h"
 #include "query/logql/templates/format.h"
 #include "query/logql/templates/functions.h"
@@ -17,36 +18,29 @@ Error incomparable(const Value& a, const Value& b) {
   return render_error(fmt::format("cannot compare {} with {}", type_name(a), type_name(b)));
 }
 
-Result<bool> is_equal(const Value& a, const Value& b) {
-  if (std::holds_alternative<Nil>(a) || std::holds_alternative<Nil>(b))
-    return a.index() == b.index();
+Result<std::partial_ordering> order_of(const Value& a, const Value& b) {
   if (a.index() != b.index()) return incomparable(a, b);
   if (const auto* text = std::get_if<std::string_view>(&a))
-    return *text == std::get<std::string_view>(b);
+    return std::partial_ordering(*text <=> std::get<std::string_view>(b));
   if (const auto* integer = std::get_if<Integer>(&a))
-    return integer->value == std::get<Integer>(b).value;
-  if (const auto* number = std::get_if<double>(&a)) return *number == std::get<double>(b);
-  if (const auto* flag = std::get_if<bool>(&a)) return *flag == std::get<bool>(b);
+    return std::partial_ordering(integer->value <=> std::get<Integer>(b).value);
+  if (const auto* number = std::get_if<double>(&a)) return *number <=> std::get<double>(b);
   return incomparable(a, b);
 }
 
-Result<bool> is_less(const Value& a, const Value& b) {
-  if (a.index() != b.index()) return incomparable(a, b);
-  if (const auto* text = std::get_if<std::string_view>(&a))
-    return *text < std::get<std::string_view>(b);
-  if (const auto* integer = std::get_if<Integer>(&a))
-    return integer->value < std::get<Integer>(b).value;
-  if (const auto* number = std::get_if<double>(&a)) return *number < std::get<double>(b);
-  return incomparable(a, b);
+Result<bool> is_equal(const Value& a, const Value& b) {
+  if (std::holds_alternative<Nil>(a) || std::holds_alternative<Nil>(b))
+    return a.index() == b.index();
+  if (std::holds_alternative<bool>(a) && std::holds_alternative<bool>(b))
+    return std::get<bool>(a) == std::get<bool>(b);
+  return std::is_eq(TRY(order_of(a, b)));
 }
 
 // Go derives all four from `<` and `==`, which shows with NaN.
 template <bool OrEqual, bool Negated>
 Returned ordered(const Call& call) {
-  const Value& a = call.arguments[0];
-  const Value& b = call.arguments[1];
-  if (TRY(is_less(a, b))) return Value{!Negated};
-  return Value{(OrEqual && TRY(is_equal(a, b))) != Negated};
+  const std::partial_ordering order = TRY(order_of(call.arguments[0], call.arguments[1]));
+  return Value{(OrEqual ? std::is_lteq(order) : std::is_lt(order)) != Negated};
 }
 
 Returned equals_any(const Call& call) {

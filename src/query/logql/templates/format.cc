@@ -13,8 +13,10 @@
 #include <utility>
 #include <variant>
 
+#include <absl/strings/ascii.h>
 #include "platform/base/ascii.h"
 #include "platform/base/hex.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8_encoding.h"
 #include "query/logql/templates/time_layout.h"
 
@@ -40,11 +42,6 @@ struct Verb {
     return has_plus && letter != "v" ? "+" : has_space ? " " : "";
   }
 };
-
-std::string in_upper_case(std::string text) {
-  for (char& c : text) c = base::to_upper(c);
-  return text;
-}
 
 bool is_printable(std::int32_t code) {
   const utf8proc_category_t category = utf8proc_category(code);
@@ -80,7 +77,7 @@ std::string hex_bytes(std::string_view text, const Verb& verb) {
     if (starts_group && verb.has_sharp) out += "0x";
     out += base::to_hex({&byte, 1});
   }
-  return verb.letter == "X" ? in_upper_case(std::move(out)) : out;
+  return verb.letter == "X" ? absl::AsciiStrToUpper(out) : out;
 }
 
 std::string character_text(std::int64_t code) {
@@ -108,7 +105,7 @@ std::string integer_text(std::int64_t value, const Verb& verb) {
   if (verb.has_sharp && radix == 8 && digits[0] != '0') digits.insert(0, "0");
   if (verb.has_sharp && (radix == 2 || radix == 16)) digits.insert(0, radix == 2 ? "0b" : "0x");
   if (verb.letter == "O") digits.insert(0, "0o");
-  return sign + (verb.letter == "X" ? in_upper_case(std::move(digits)) : digits);
+  return sign + (verb.letter == "X" ? absl::AsciiStrToUpper(digits) : digits);
 }
 
 // Without a precision, the shortest digits that read back.
@@ -139,7 +136,7 @@ std::string float_text(double value, const Verb& verb) {
   const std::string digits = magnitude_text(std::abs(value), verb);
   if (verb.pads_with_zeros() && verb.width > sign.size() + digits.size())
     sign.resize(verb.width - digits.size(), '0');
-  return sign + (verb.is_any_of("EG") ? in_upper_case(digits) : digits);
+  return sign + (verb.is_any_of("EG") ? absl::AsciiStrToUpper(digits) : digits);
 }
 
 // Appends values under one verb. Lists and maps apply it to their elements.
@@ -267,11 +264,7 @@ class FormatReader {
   }
 
  private:
-  bool take(char c) {
-    if (!rest_.starts_with(c)) return false;
-    rest_.remove_prefix(1);
-    return true;
-  }
+  bool take(char c) { return base::take_prefix(rest_, {&c, 1}); }
 
   Result<std::size_t> read_digits() {
     std::size_t number = 0;

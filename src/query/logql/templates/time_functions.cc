@@ -46,21 +46,14 @@ Returned epoch_number(const Call& call) {
 // The number of digits gives the unit.
 Returned time_of_epoch(const Call& call) {
   const std::string_view text = call.text(0);
-  std::int64_t ticks = 0;
-  switch (base::read_number(text, ticks) ? text.size() : 0) {
-    case 5:
-      return Time{ticks * event::kSecondsPerDay};
-    case 10:
-      return Time{ticks};
-    case 13:
-      return time_of_ticks(ticks, 1000);
-    case 16:
-      return time_of_ticks(ticks, 1'000'000);
-    case 19:
-      return time_of_ticks(ticks, event::kNsPerSecond);
-    default:
-      return render_error("expected an integer of 5, 10, 13, 16 or 19 digits");
-  }
+  const std::optional<std::int64_t> ticks = base::to_number<std::int64_t>(text);
+  const std::size_t digits = ticks ? text.size() : 0;
+  if (digits == 5) return Time{*ticks * event::kSecondsPerDay};
+  if (digits == 10) return Time{*ticks};
+  if (digits == 13) return time_of_ticks(*ticks, 1000);
+  if (digits == 16) return time_of_ticks(*ticks, 1'000'000);
+  if (digits == 19) return time_of_ticks(*ticks, event::kNsPerSecond);
+  return render_error("expected an integer of 5, 10, 13, 16 or 19 digits");
 }
 
 Returned formatted_time(const Call& call, std::string_view layout, const Time& time) {

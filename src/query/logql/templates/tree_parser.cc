@@ -88,9 +88,7 @@ class TreeParser {
     return taken;
   }
 
-  bool take(std::string_view text) {
-    return rest_.starts_with(text) && !take_bytes(text.size()).empty();
-  }
+  bool take(std::string_view text) { return base::take_prefix(rest_, text); }
 
   bool at_close() const {
     return rest_.starts_with("}}") || (is_blank(peek()) && rest_.substr(1).starts_with("-}}"));

@@ -1,9 +1,8 @@
 #include "query/logql/templates/value.h"
 
-#include <utf8proc.h>
-
 #include <array>
 #include <utility>
+#include "platform/base/utf8_decoding.h"
 
 namespace lynxdb::logql::templates {
 
@@ -61,10 +60,8 @@ Result<std::string_view> Scratch::keep(std::string text) {
 
 Rune first_rune(std::string_view text) {
   if (static_cast<unsigned char>(text[0]) < 0x80) return {text[0], 1};
-  std::int32_t code = 0;
-  const auto bytes = utf8proc_iterate(reinterpret_cast<const std::uint8_t*>(text.data()),
-                                      static_cast<utf8proc_ssize_t>(text.size()), &code);
-  return bytes > 0 ? Rune{code, static_cast<std::size_t>(bytes)} : Rune{};
+  const auto [code, bytes] = base::first_character(text);
+  return bytes > 0 ? Rune{code, bytes} : Rune{};
 }
 
 std::size_t count_runes(std::string_view text) {
