@@ -57,7 +57,7 @@ class Picture {
   // Rows of these partitions did not come into the answer.
   void missed(const std::vector<cluster::HeldPart>& parts, const std::string& why) EXCLUDES(mutex_);
   std::vector<event::MissingEvents> missing() const EXCLUDES(mutex_);
-  // Is held until the picture goes.
+  // Holds the tail until the picture is destroyed.
   void keep(cluster::LeaderTail tail) EXCLUDES(mutex_);
 
  private:

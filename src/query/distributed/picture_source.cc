@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <mutex>
 #include <utility>
 
 #include "platform/base/mutex.h"
@@ -20,38 +19,6 @@ namespace lynxdb::distributed {
 namespace {
 
 using event::EventBatch;
-
-// Rows of this node come from next(), of the others come groups.
-class GroupsSource final : public query::Source, public query::RemoteGroups {
- public:
-  GroupsSource(std::unique_ptr<ScanTask> task, query::SourcePtr own, std::vector<Share> shares)
-      : task_(std::move(task)), own_(std::move(own)), groups_(*task_, std::move(shares)) {}
-
-  Result<std::optional<EventBatch>> next() override { return own_->next(); }
-  // Not while groups are collected.
-  void stop() override {
-    own_->stop();
-    std::call_once(stopped_, [this] { groups_.stop(); });
-  }
-  Progress progress() const override { return own_->progress(); }
-  query::RemoteGroups* remote_groups() override { return this; }
-  void count_steps_with(CountSteps add) override { task_->count_steps = std::move(add); }
-
-  Result<query::AggregationParts> collect(std::shared_ptr<const query::AggregationSpec> spec,
-                                          const Aggregate& aggregate) override {
-    query::AggregationParts parts;
-    if (query::RemoteGroups* cached = own_->remote_groups())
-      parts = TRY(cached->collect(spec, aggregate));
-    for (auto& part : TRY(groups_.collect(spec, aggregate))) parts.push_back(std::move(part));
-    return parts;
-  }
-
- private:
-  const std::unique_ptr<ScanTask> task_;
-  const query::SourcePtr own_;
-  ShareGroups groups_;
-  std::once_flag stopped_;
-};
 
 // All rows in one order. What workers ask for at the same time is merged one after the other.
 class RowsSource final : public query::Source {
@@ -162,9 +129,7 @@ Result<query::SourcePtr> open_picture(const std::shared_ptr<Picture>& picture,
   for (const storage::TailBatchPtr& batch : local.tail()) work.tail_rows += batch->rows;
   picture->worked(picture->options().own_name, work);
   if (plan.others.empty()) return own;
-  if (groups)
-    return query::SourcePtr(
-        std::make_shared<GroupsSource>(std::move(task), std::move(own), std::move(plan.others)));
+  if (groups) return with_share_groups(std::move(task), std::move(own), std::move(plan.others));
   return query::SourcePtr(
       std::make_shared<RowsSource>(std::move(task), std::move(own), plan.others));
 }

@@ -169,22 +169,16 @@ class ShareRows final : public query::Operator {
 
   Result<OperatorPtr> replace(const Error& why) {
     std::vector<OperatorPtr> inputs;
-    auto tails = TRY(hold_again(task_, share_, why));
-    std::vector<storage::TailBatchPtr> own;
-    for (cluster::LeaderTail& tail : tails) {
-      if (tail.is_own) own = tail.hold.batches;
-      Share share = share_of(tail, share_.losses + 1);
-      const bool is_own = tail.is_own;
-      task_.picture->keep(std::move(tail));
-      if (!is_own && share.tail_rows > 0) inputs.push_back(share_rows(task_, std::move(share)));
-    }
-    if (!own.empty() || !share_.segments.empty()) {
+    Replacement again = TRY(hold_again(task_, share_, why));
+    for (Share& share : again.others) inputs.push_back(share_rows(task_, std::move(share)));
+    if (!again.own.empty() || !share_.segments.empty()) {
       // The same rows as the lost node gave: they are told apart by their number.
       ScanTask task = task_;
       task.request.thinning.reset();
       if (!holds_back_ && task.request.limit && !task.request.limit->order.empty())
         task.request.limit.reset();
-      auto source = TRY(open_here(task, share_.segments, std::move(own), scan::KeepOrder::kYes));
+      auto source =
+          TRY(open_here(task, share_.segments, std::move(again.own), scan::KeepOrder::kYes));
       auto passing = TRY(query::compile_filters(task_.request, task_.execution.now_ns));
       inputs.push_back(
           query::make_parallel_scan(std::move(source), std::move(passing), task_.execution));

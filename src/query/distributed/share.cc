@@ -78,6 +78,15 @@ bool overlaps(const std::vector<std::string>& a, const std::vector<std::string>&
       a, [&](const std::string& name) { return std::ranges::binary_search(b, name); });
 }
 
+Share share_of(const cluster::LeaderTail& tail, unsigned losses = 0) {
+  return {.node = tail.node,
+          .segments = {},
+          .hold = tail.hold.id,
+          .parts = tail.hold.parts,
+          .tail_rows = tail.hold.rows,
+          .losses = losses};
+}
+
 ShareRequest request_of(const ScanTask& task, const Share& share) {
   // A request carries no patterns, so each index is named.
   const storage::ReadView& view = task.picture->local();
@@ -100,15 +109,6 @@ ShareRequest request_of(const ScanTask& task, const Share& share) {
 }
 
 }  // namespace
-
-Share share_of(const cluster::LeaderTail& tail, unsigned losses) {
-  return {.node = tail.node,
-          .segments = {},
-          .hold = tail.hold.id,
-          .parts = tail.hold.parts,
-          .tail_rows = tail.hold.rows,
-          .losses = losses};
-}
 
 SharePlan plan_shares(const ScanTask& task) {
   const Picture& picture = *task.picture;
@@ -265,20 +265,8 @@ void ShareAnswer::report(const ShareReport& report) {
   completed_ = true;
   work_.rows_read = report.rows_read;
   event::ScanCounters& counters = task_.picture->counters();
-  counters.rows_read += report.rows_read;
-  counters.bytes_read += report.bytes_read;
-  counters.fetch_requests += report.fetch_requests;
-  counters.fetch_bytes += report.fetch_bytes;
-  counters.fetch_cache_hits += report.fetch_cache_hits;
-  counters.fetch_wait_us += report.fetch_wait_us;
   counters.segments_total += work_.segments;
-  counters.segments_cached += report.segments_cached;
-  counters.segments_summarized += report.segments_summarized;
-  counters.row_groups_skipped_by_keys += report.row_groups_skipped_by_keys;
-  for (std::size_t i = 0; i < event::kSkips; ++i) {
-    counters.segments_skipped[i] += report.segments_skipped[i];
-    counters.row_groups_skipped[i] += report.row_groups_skipped[i];
-  }
+  for_each_count(report, counters, [](std::uint64_t count, auto& total) { total += count; });
   for (const std::string& hint : report.hints) task_.execution.hints.add(hint);
   if (task_.count_steps) task_.count_steps(report.steps);
 }
@@ -293,12 +281,11 @@ bool is_lost(const query::Execution& execution, const Error& error) {
          error.code != ErrorCode::kInvalidArgument;
 }
 
-Result<std::vector<cluster::LeaderTail>> hold_again(const ScanTask& task, const Share& lost,
-                                                    const Error& why) {
+Result<Replacement> hold_again(const ScanTask& task, const Share& lost, const Error& why) {
   std::vector<cluster::HeldPart> parts;
   for (const cluster::HeldPart& part : lost.parts)
     if (part.offsets.size() > 0) parts.push_back(part);
-  if (parts.empty()) return std::vector<cluster::LeaderTail>();
+  if (parts.empty()) return Replacement();
   Picture& picture = *task.picture;
   const auto deadline = std::min(task.execution.cancellation.deadline(),
                                  Steady::now() + picture.options().lost_leader_timeout);
@@ -306,7 +293,17 @@ Result<std::vector<cluster::LeaderTail>> hold_again(const ScanTask& task, const 
   if (lost.losses < kLossesMax)
     tails = picture.nodes().hold_again(picture.state().version, parts, deadline);
   TRY(task.execution.cancellation.check());
-  if (tails) return tails;
+  if (tails) {
+    Replacement replacement;
+    for (cluster::LeaderTail& tail : *tails) {
+      if (tail.is_own)
+        replacement.own = tail.hold.batches;
+      else if (tail.hold.rows > 0)
+        replacement.others.push_back(share_of(tail, lost.losses + 1));
+      picture.keep(std::move(tail));
+    }
+    return replacement;
+  }
   if (!picture.options().partial) {
     return Error{ErrorCode::kUnavailable,
                  tails.error().message + " (" + picture.name_of(lost.node) +
@@ -314,7 +311,7 @@ Result<std::vector<cluster::LeaderTail>> hold_again(const ScanTask& task, const 
                  "retry"};
   }
   picture.missed(parts, tails.error().message);
-  return std::vector<cluster::LeaderTail>();
+  return Replacement();
 }
 
 }  // namespace lynxdb::distributed

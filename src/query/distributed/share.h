@@ -37,8 +37,6 @@ struct Share {
   unsigned losses = 0;  // Nodes before that had the tail, and did not give it.
 };
 
-Share share_of(const cluster::LeaderTail& tail, unsigned losses = 0);
-
 struct SharePlan {
   std::vector<metadata::SegmentPtr> own;  // Segments that this node reads, when others read some.
   bool spread = false;                    // Whether others read segments.
@@ -103,7 +101,10 @@ bool is_lost(const query::Execution& execution, const Error& error);
 // What has to be read instead of a share whose node was lost: its segments here, and its tail where
 // it is now. Tails that nobody has any more, or that were lost too often, are an error, or missing
 // where that is allowed.
-Result<std::vector<cluster::LeaderTail>> hold_again(const ScanTask& task, const Share& lost,
-                                                    const Error& why);
+struct Replacement {
+  std::vector<storage::TailBatchPtr> own;  // The part of the tail that is on this node.
+  std::vector<Share> others;
+};
+Result<Replacement> hold_again(const ScanTask& task, const Share& lost, const Error& why);
 
 }  // namespace lynxdb::distributed

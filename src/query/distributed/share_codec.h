@@ -47,8 +47,25 @@ struct ShareReport {
   std::uint64_t segments_cached = 0;
   std::uint64_t segments_summarized = 0;
   std::uint64_t row_groups_skipped_by_keys = 0;
-  std::vector<query::StepRows> steps;  // Of a share that makes groups, from feature level 11 on.
+  std::vector<query::StepRows> steps{};  // Of a share that makes groups, from feature level 11 on.
 };
+
+// Calls `visit` with each count of a ShareReport and the same one of an event::ScanCounters.
+void for_each_count(auto& report, auto& counters, const auto& visit) {
+  visit(report.rows_read, counters.rows_read);
+  visit(report.bytes_read, counters.bytes_read);
+  visit(report.fetch_requests, counters.fetch_requests);
+  visit(report.fetch_bytes, counters.fetch_bytes);
+  visit(report.fetch_cache_hits, counters.fetch_cache_hits);
+  visit(report.fetch_wait_us, counters.fetch_wait_us);
+  visit(report.segments_cached, counters.segments_cached);
+  visit(report.segments_summarized, counters.segments_summarized);
+  visit(report.row_groups_skipped_by_keys, counters.row_groups_skipped_by_keys);
+  for (std::size_t i = 0; i < event::kSkips; ++i) {
+    visit(report.segments_skipped[i], counters.segments_skipped[i]);
+    visit(report.row_groups_skipped[i], counters.row_groups_skipped[i]);
+  }
+}
 
 enum class FrameKind : std::uint8_t { kRows = 1, kGroups = 2, kEnd = 3 };
 

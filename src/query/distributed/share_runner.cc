@@ -6,8 +6,11 @@
 #include <thread>
 #include <utility>
 
+#include <condition_variable>
+#include <functional>
+#include <mutex>
+#include <stop_token>
 #include "data/event/batch_codec.h"
-#include "platform/base/mutex.h"
 #include "query/distributed/share_view.h"
 #include "query/engine/run/parallel.h"
 #include "query/engine/run/shard_text.h"
@@ -26,52 +29,21 @@ constexpr std::size_t kFrameBytes = std::size_t{1} << 20U;
 constexpr milliseconds kCancelledPause{20};
 
 // Looks at whether anybody still wants the answer, while the work goes on.
-class Attention {
- public:
-  Attention(const std::function<bool()>& cancelled, query::Cancellation& cancellation)
-      : thread_([this, &cancelled, &cancellation] { watch(cancelled, cancellation); }) {}
-  ~Attention() {
-    {
-      const base::MutexLock lock(mutex_);
-      done_ = true;
-    }
-    changed_.notify_all();
-    thread_.join();
+void watch_caller(const std::stop_token& done, const std::function<bool()>& cancelled,
+                  query::Cancellation& cancellation) {
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any never;
+  while (!done.stop_requested()) {
+    if (cancelled()) return cancellation.cancel();
+    never.wait_for(lock, done, kCancelledPause, [] { return false; });
   }
-  Attention(const Attention&) = delete;
-  Attention& operator=(const Attention&) = delete;
+}
 
- private:
-  void watch(const std::function<bool()>& cancelled, query::Cancellation& cancellation) {
-    const base::MutexLock lock(mutex_);
-    while (!done_) {
-      if (cancelled()) return cancellation.cancel();
-      (void)changed_.wait_until(mutex_, std::chrono::steady_clock::now() + kCancelledPause);
-    }
-  }
-
-  base::Mutex mutex_;
-  base::CondVar changed_;
-  bool done_ GUARDED_BY(mutex_) = false;
-  std::thread thread_;
-};
-
-ShareReport report_of(const event::ScanCounters& counters) {
-  ShareReport report;
-  report.rows_read = counters.rows_read;
-  report.bytes_read = counters.bytes_read;
-  report.fetch_requests = counters.fetch_requests;
-  report.fetch_bytes = counters.fetch_bytes;
-  report.fetch_cache_hits = counters.fetch_cache_hits;
-  report.fetch_wait_us = counters.fetch_wait_us;
-  report.segments_cached = counters.segments_cached;
-  report.segments_summarized = counters.segments_summarized;
-  report.row_groups_skipped_by_keys = counters.row_groups_skipped_by_keys;
-  for (std::size_t i = 0; i < event::kSkips; ++i) {
-    report.segments_skipped[i] = counters.segments_skipped[i];
-    report.row_groups_skipped[i] = counters.row_groups_skipped[i];
-  }
-  return report;
+void send_end(ShareReport report, const event::ScanCounters& counters,
+              const cluster::ShareOutput& out) {
+  for_each_count(report, counters, [](std::uint64_t& count, const auto& total) { count = total; });
+  (void)out.send(encode_frame(FrameKind::kEnd, encode(report)));
 }
 
 // In frames of about kFrameBytes. False: nobody wants more.
@@ -114,17 +86,10 @@ Result<> ShareRunner::run(const std::vector<storage::TailBatchPtr>& tail, std::s
   running.memory = is_tail ? &pools_->tails : &pools_->queries;
   running.deadline = deadline;
   running.cancellation.set_deadline(deadline);
-  const Attention attention(out.cancelled, running.cancellation);
+  const std::jthread watcher(watch_caller, std::cref(out.cancelled),
+                             std::ref(running.cancellation));
   return running.request.scan.shard_text.empty() ? send_rows(running, out)
                                                  : send_groups(running, out);
-}
-
-Result<query::SourcePtr> ShareRunner::open(Running& running, const query::ScanRequest& request,
-                                           query::Execution& execution,
-                                           scan::KeepOrder keep_order) {
-  const ShareRequest& share = running.request;
-  return scan::open_store_source(share_view(share.segments, running.tail, share.border), segments_,
-                                 share.indexes, request, execution, running.counters, keep_order);
 }
 
 Result<> ShareRunner::send_rows(Running& running, const cluster::ShareOutput& out) {
@@ -138,7 +103,10 @@ Result<> ShareRunner::send_rows(Running& running, const cluster::ShareOutput& ou
   execution.cancellation.set_deadline(running.deadline);
   // Who wants few rows wants none that are read ahead.
   execution.threads = scan.rows_wanted > 0 ? 1 : options_.threads;
-  auto source = TRY(open(running, scan, execution, scan::KeepOrder::kYes));
+  const ShareRequest& share = running.request;
+  auto source = TRY(scan::open_store_source(share_view(share.segments, running.tail, share.border),
+                                            segments_, share.indexes, scan, execution,
+                                            running.counters, scan::KeepOrder::kYes));
   // Of the newest so many over all nodes none comes behind the newest so many of this one.
   std::uint64_t left =
       scan.passing_wanted > 0 ? scan.passing_wanted : std::numeric_limits<std::uint64_t>::max();
@@ -152,9 +120,7 @@ Result<> ShareRunner::send_rows(Running& running, const cluster::ShareOutput& ou
     left -= batch->rows();
     if (!send_batch(*batch, out)) return Error{ErrorCode::kCancelled, "nobody wants the rows"};
   }
-  ShareReport report = report_of(running.counters);
-  report.hints = execution.hints.list();
-  (void)out.send(encode_frame(FrameKind::kEnd, encode(report)));
+  send_end({.hints = execution.hints.list()}, running.counters, out);
   return {};
 }
 
@@ -200,10 +166,7 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
       },
       share.scan.level >= base::FeatureLevel::kLevel11 ? &steps : nullptr));
   if (!wanted) return Error{ErrorCode::kCancelled, "nobody wants the groups"};
-  ShareReport report = report_of(running.counters);
-  report.hints = std::move(hints);
-  report.steps = std::move(steps);
-  (void)out.send(encode_frame(FrameKind::kEnd, encode(report)));
+  send_end({.hints = std::move(hints), .steps = std::move(steps)}, running.counters, out);
   return {};
 }
 

@@ -52,8 +52,6 @@ class ShareRunner {
 
   Result<> send_rows(Running& running, const cluster::ShareOutput& out);
   Result<> send_groups(Running& running, const cluster::ShareOutput& out);
-  Result<query::SourcePtr> open(Running& running, const query::ScanRequest& request,
-                                query::Execution& execution, scan::KeepOrder keep_order);
 
   scan::SegmentOpener& segments_;
   const ShareRunnerOptions options_;

@@ -7,24 +7,17 @@
 #include <vector>
 
 #include "data/event/json_writer.h"
+#include "platform/base/text.h"
 #include "platform/base/wildcard.h"
 #include "query/elastic/query/query_dsl.h"
 
 namespace lynxdb::elastic {
 namespace {
 
-std::vector<std::string_view> comma_separated(std::string_view text) {
-  std::vector<std::string_view> parts;
-  while (!text.empty()) {
-    parts.push_back(text.substr(0, text.find(',')));
-    text.remove_prefix(std::min(parts.back().size() + 1, text.size()));
-  }
-  return parts;
-}
-
-bool is_listed(const std::vector<std::string_view>& patterns, std::string_view name) {
+bool is_listed(std::string_view patterns, std::string_view name) {
   bool is_included = false;
-  for (const std::string_view pattern : patterns) {
+  while (!patterns.empty()) {
+    const std::string_view pattern = base::take_until(patterns, ',');
     if (pattern.starts_with('-') && base::matches_wildcards(pattern.substr(1), name)) return false;
     is_included = is_included || pattern == "_all" || base::matches_wildcards(pattern, name);
   }
@@ -45,8 +38,9 @@ std::vector<std::string_view> cat_columns(std::string_view wanted) {
   if (wanted.empty()) wanted = "health,status,index,uuid,pri,rep,docs.count";
   auto unused = cat_row("", 0);
   std::vector<std::string_view> columns;
-  for (const std::string_view column : comma_separated(wanted))
-    if (unused.erase(column) > 0) columns.push_back(column);
+  while (!wanted.empty())
+    if (const std::string_view column = base::take_until(wanted, ','); unused.erase(column) > 0)
+      columns.push_back(column);
   return columns;
 }
 
@@ -54,13 +48,12 @@ std::vector<std::string_view> cat_columns(std::string_view wanted) {
 
 Result<IndexList> IndexList::of(std::string_view pattern, Events& events) {
   const IndexPattern wanted = TRY(IndexPattern::read(pattern));
-  const std::vector<std::string_view> patterns = comma_separated(wanted.text);
   IndexList list;
   for (const std::string_view label : {event::kIndex, event::kSource}) {
     const auto take = [&](const event::EventBatch& batch) -> Result<> {
       for (std::size_t row = 0; row < batch.rows(); ++row) {
         const event::ValueView name = batch.cell(label, row);
-        if (!name.is_null() && is_listed(patterns, event::text(name)))
+        if (!name.is_null() && is_listed(wanted.text, event::text(name)))
           list.events_.try_emplace(event::text(name), batch.cell("count", row).as_int());
       }
       if (list.events_.size() <= kNamesMax) return {};

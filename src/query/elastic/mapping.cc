@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include <ranges>
 #include "data/event/common_fields.h"
 #include "data/event/time/timestamp.h"
 #include "platform/base/text.h"
@@ -103,12 +104,8 @@ Result<Mapping> Mapping::of(const IndexPattern& pattern, bool may_be_missing, Ev
 }
 
 std::string Mapping::mapping_json() const {
-  std::vector<std::string_view> names;
-  std::vector<std::string_view> types;
-  for (const auto& [name, type] : types_) {
-    names.push_back(name);
-    types.push_back(type);
-  }
+  const auto names = std::ranges::to<std::vector<std::string_view>>(std::views::keys(types_));
+  const auto types = std::ranges::to<std::vector>(std::views::values(types_));
   std::string text;
   event::JsonWriter out(text);
   const auto write_type = [&](std::size_t i) {

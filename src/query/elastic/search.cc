@@ -39,9 +39,7 @@ constexpr auto kIdleParameters = std::to_array<std::string_view>({"allow_no_indi
                                                                   "search_type",
                                                                   "timeout"});
 
-bool is_blank(std::string_view text) {
-  return text.find_first_not_of(" \t\r\n") == std::string_view::npos;
-}
+bool is_blank(std::string_view text) { return base::trim(text, base::kBlanksAndNewlines).empty(); }
 
 // A body with what the address says, which wins.
 struct Question {

@@ -10,10 +10,11 @@
 #include <cerrno>
 #include <climits>
 #include <cstdio>
-#include <cstdlib>
 #include <cstring>
 #include <utility>
 
+#include <filesystem>
+#include <system_error>
 #include "query/output/terminal_sink.h"
 
 namespace lynxdb::output {
@@ -42,8 +43,11 @@ int write_all(int descriptor, std::string_view bytes) {
 
 class DescriptorSink final : public ByteSink {
  public:
-  DescriptorSink(int descriptor, std::string name)
-      : descriptor_(descriptor), name_(std::move(name)) {}
+  DescriptorSink(int descriptor, std::string name, bool closes = false)
+      : descriptor_(descriptor), name_(std::move(name)), closes_(closes) {}
+  ~DescriptorSink() override {
+    if (closes_) ::close(descriptor_);
+  }
 
   Result<> write(std::string_view bytes) override {
     const int code = write_all(descriptor_, bytes);
@@ -58,6 +62,7 @@ class DescriptorSink final : public ByteSink {
  private:
   int descriptor_;
   std::string name_;
+  bool closes_;
   bool reader_gone_ = false;
 };
 
@@ -104,28 +109,6 @@ class RenamedFileSink final : public ByteSink {
   bool committed_ = false;
 };
 
-class OwnedDescriptorSink final : public ByteSink {
- public:
-  OwnedDescriptorSink(int descriptor, const std::string& path)
-      : descriptor_(descriptor), inner_(descriptor, path) {}
-  ~OwnedDescriptorSink() override { ::close(descriptor_); }
-  Result<> write(std::string_view bytes) override { return inner_.write(bytes); }
-  Result<> commit() override { return {}; }
-  bool reader_gone() const override { return inner_.reader_gone(); }
-
- private:
-  int descriptor_;
-  DescriptorSink inner_;
-};
-
-std::string resolved(const std::string& path) {
-  char* real = ::realpath(path.c_str(), nullptr);
-  if (real == nullptr) return path;
-  std::string result = real;
-  std::free(real);
-  return result;
-}
-
 // mkstemp gives 0600; the user expects what a plain `> file` would give.
 void set_usual_mode(int descriptor, const struct stat* previous) {
   const mode_t mask = ::umask(0);
@@ -142,14 +125,16 @@ std::unique_ptr<ByteSink> descriptor_sink(int descriptor, std::string name) {
 }
 
 Result<std::unique_ptr<ByteSink>> file_sink(const std::string& path) {
-  const std::string target = resolved(path);
+  std::error_code unresolved;
+  std::string target = std::filesystem::canonical(path, unresolved);
+  if (unresolved) target = path;
   struct stat previous{};
   const bool exists = ::stat(target.c_str(), &previous) == 0;
   if (exists && S_ISDIR(previous.st_mode)) return io_error("cannot write " + path, EISDIR);
   if (exists && !S_ISREG(previous.st_mode)) {
     const int descriptor = ::open(target.c_str(), O_WRONLY | O_CLOEXEC);
     if (descriptor < 0) return io_error("cannot write " + path, errno);
-    std::unique_ptr<ByteSink> sink = std::make_unique<OwnedDescriptorSink>(descriptor, path);
+    std::unique_ptr<ByteSink> sink = std::make_unique<DescriptorSink>(descriptor, path, true);
     return ::isatty(descriptor) == 1 ? terminal_sink(std::move(sink)) : std::move(sink);
   }
   std::string temporary = target + ".tmp-XXXXXX";

@@ -147,7 +147,7 @@ class DelimitedWriter final : public Writer {
     if (value.type() == event::Type::kString) {
       const std::string_view text = value.as_string();
       if (std::ranges::all_of(text, is_plain)) return text;
-      if (is_valid_utf8(text)) return escaped(text);
+      return escaped(as_valid_utf8(text, valid_));
     }
     text_.clear();
     // A list of one is an array here, too, so that a column's cells can be told apart.
@@ -155,9 +155,7 @@ class DelimitedWriter final : public Writer {
       event::append_json(value, text_);
     else
       event::append_text(value, text_);
-    valid_.clear();
-    append_valid_utf8(text_, valid_);
-    return escaped(valid_);
+    return escaped(as_valid_utf8(text_, valid_));
   }
 
   std::string_view escaped(std::string_view text) {

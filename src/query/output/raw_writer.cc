@@ -41,13 +41,11 @@ class RawWriter final : public Writer {
   }
 
   void append_text(event::ValueView value) {
-    if (value.type() == event::Type::kString && is_valid_utf8(value.as_string()))
-      return out_.append(value.as_string());
+    if (value.type() == event::Type::kString)
+      return out_.append(as_valid_utf8(value.as_string(), valid_));
     text_.clear();
     event::append_text(value, text_);
-    valid_.clear();
-    append_valid_utf8(text_, valid_);
-    out_.append(valid_);
+    out_.append(as_valid_utf8(text_, valid_));
   }
 
   OutputBuffer& out_;

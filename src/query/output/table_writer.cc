@@ -101,13 +101,17 @@ class TableWriter final : public Writer {
   }
 
  private:
+  void set_text(event::ValueView value) {
+    text_.clear();
+    append_cell_text(value, scratch_, text_);
+  }
+
   void measure(const event::Field& field) {
     TableColumn& column = measured(field.name);
     for (std::size_t row = 0; row < field.column->size(); ++row) {
       if (field.column->is_null(row)) continue;
       const event::ValueView value = field.column->view(row);
-      text_.clear();
-      append_cell_text(value, scratch_, text_);
+      set_text(value);
       const std::size_t width = display_width(text_);
       column.exact_width = std::max(column.exact_width, width);
       column.values = true;
@@ -123,11 +127,9 @@ class TableWriter final : public Writer {
   }
 
   TableColumn& measured(const std::string& name) {
-    const auto known = std::find_if(measured_.begin(), measured_.end(),
-                                    [&](const TableColumn& c) { return c.name == name; });
+    const auto known = std::ranges::find(measured_, name, &TableColumn::name);
     if (known != measured_.end()) return *known;
-    text_.clear();
-    append_cell_text(event::ValueView::string(name), scratch_, text_);
+    set_text(event::ValueView::string(name));
     TableColumn& column = measured_.emplace_back();
     column.name = name;
     column.header_width = display_width(text_);
@@ -171,8 +173,7 @@ class TableWriter final : public Writer {
 
   void write_header(const std::vector<TableColumn>& columns) {
     for (std::size_t i = 0; i < columns.size(); ++i) {
-      text_.clear();
-      append_cell_text(event::ValueView::string(columns[i].name), scratch_, text_);
+      set_text(event::ValueView::string(columns[i].name));
       write_cell(columns[i], text_, i + 1 == columns.size());
     }
     out_.append('\n');
@@ -186,14 +187,10 @@ class TableWriter final : public Writer {
   Result<> write_rows(const event::EventBatch& batch, const std::vector<TableColumn>& columns) {
     for (std::size_t row = 0; row < batch.rows(); ++row) {
       for (std::size_t i = 0; i < columns.size(); ++i) {
-        text_.clear();
-        const event::ColumnPtr* column = batch.find(columns[i].name);
-        if (column != nullptr) {
-          const event::ValueView value = (*column)->view(row);
-          append_cell_text(value, scratch_, text_);
-          if (columns[i].is_rounded && value.type() == event::Type::kFloat)
-            text_ = rounded_number(text_);
-        }
+        const event::ValueView value = batch.cell(columns[i].name, row);
+        set_text(value);
+        if (columns[i].is_rounded && value.type() == event::Type::kFloat)
+          text_ = rounded_number(text_);
         write_cell(columns[i], text_, i + 1 == columns.size());
       }
       out_.append('\n');
@@ -204,8 +201,7 @@ class TableWriter final : public Writer {
 
   Result<> write_bare(const event::EventBatch& batch, const std::string& name) {
     const event::ValueView value = (*batch.find(name))->view(0);
-    text_.clear();
-    append_cell_text(value, scratch_, text_);
+    set_text(value);
     if (has_long_fraction(text_) && value.type() == event::Type::kFloat)
       text_ = rounded_number(text_);
     if (is_number(value)) text_ = with_thousands_separators(text_);

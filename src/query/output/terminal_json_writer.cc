@@ -15,19 +15,8 @@ constexpr std::string_view kNumber = "\x1b[36m";
 constexpr std::string_view kWord = "\x1b[33m";  // true, false, null
 
 std::string_view color_of(event::Type type) {
-  switch (type) {
-    case event::Type::kInt:
-    case event::Type::kFloat:
-      return kNumber;
-    case event::Type::kBool:
-    case event::Type::kNull:
-      return kWord;
-    case event::Type::kTimestamp:
-    case event::Type::kString:
-    case event::Type::kList:
-      break;
-  }
-  return kString;
+  if (type == event::Type::kInt || type == event::Type::kFloat) return kNumber;
+  return type == event::Type::kBool || type == event::Type::kNull ? kWord : kString;
 }
 
 class TerminalJsonWriter final : public Writer {

@@ -17,8 +17,8 @@ bool is_late_control(std::string_view text, std::size_t at) {
 }
 
 void append_escape(char c, std::string& out) {
-  if (c == '\x7f') {
-    out += "\\u007f";
+  if (const auto code = static_cast<unsigned char>(c); code >= 0x7f) {
+    out += fmt::format("\\u{:04x}", code);
     return;
   }
   std::string quoted;
@@ -29,25 +29,18 @@ void append_escape(char c, std::string& out) {
 }  // namespace
 
 void append_visible_text(std::string_view text, std::string_view kept, std::string& out) {
-  const std::size_t begin = out.size();
-  append_valid_utf8(text, out);
-  std::size_t at = begin;
-  while (at < out.size() && !is_control(static_cast<unsigned char>(out[at])) &&
-         !is_late_control(out, at))
-    ++at;
-  if (at == out.size()) return;
-  const std::string rest = out.substr(at);
-  out.resize(at);
-  for (std::size_t i = 0; i < rest.size(); ++i) {
-    if (is_late_control(rest, i)) {
-      out += fmt::format("\\u{:04x}", static_cast<unsigned char>(rest[++i]));
-    } else if (is_control(static_cast<unsigned char>(rest[i])) &&
-               kept.find(rest[i]) == std::string_view::npos) {
-      append_escape(rest[i], out);
-    } else {
-      out += rest[i];
-    }
+  std::string repaired;
+  text = as_valid_utf8(text, repaired);
+  std::size_t done = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const bool is_late = is_late_control(text, i);
+    if (!is_late && (!is_control(static_cast<unsigned char>(text[i])) || kept.contains(text[i])))
+      continue;
+    out += text.substr(done, i - done);
+    append_escape(text[is_late ? ++i : i], out);
+    done = i + 1;
   }
+  out += text.substr(done);
 }
 
 }  // namespace lynxdb::output

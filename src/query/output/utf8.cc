@@ -21,20 +21,15 @@ std::size_t take_character_width(std::string_view& text) {
 
 }  // namespace
 
-bool is_valid_utf8(std::string_view text) {
-  return simdjson::validate_utf8(text.data(), text.size());
-}
-
-void append_valid_utf8(std::string_view text, std::string& out) {
-  if (is_valid_utf8(text)) {
-    out += text;
-    return;
-  }
+std::string_view as_valid_utf8(std::string_view text, std::string& repaired) {
+  if (simdjson::validate_utf8(text.data(), text.size())) return text;
+  repaired.clear();
   while (!text.empty()) {
     const std::size_t bytes = base::first_character(text).bytes;
-    out += bytes == 0 ? kReplacementCharacter : text.substr(0, bytes);
+    repaired += bytes == 0 ? kReplacementCharacter : text.substr(0, bytes);
     text.remove_prefix(std::max<std::size_t>(bytes, 1));
   }
+  return repaired;
 }
 
 std::size_t display_width(std::string_view text) {

@@ -9,10 +9,9 @@ namespace lynxdb::output {
 
 inline constexpr std::string_view kReplacementCharacter = "\xef\xbf\xbd";  // U+FFFD
 
-bool is_valid_utf8(std::string_view text);
-
-// Appends `text` with U+FFFD for every byte that is not UTF-8.
-void append_valid_utf8(std::string_view text, std::string& out);
+// `text` if it is UTF-8. Otherwise `repaired`, which becomes `text` with U+FFFD for every byte that
+// is not.
+std::string_view as_valid_utf8(std::string_view text, std::string& repaired);
 
 // Columns that valid UTF-8 text without control characters takes on a terminal: wide characters
 // take two, combining ones none.

@@ -64,11 +64,8 @@ class ValueWriter final : public Writer {
     text_.clear();
     if (!value.is_null()) event::append_text(value, text_);
     shown_.clear();
-    if (options_.terminal)
-      append_visible_text(text_, "\n\t", shown_);
-    else
-      append_valid_utf8(text_, shown_);
-    out_.append(shown_);
+    if (options_.terminal) append_visible_text(text_, "\n\t", shown_);
+    out_.append(options_.terminal ? shown_ : as_valid_utf8(text_, shown_));
     out_.append('\n');
   }
 

@@ -1,37 +1,25 @@
 #include <array>
-#include <utility>
 
+#include <algorithm>
 #include "platform/base/suggest.h"
 #include "query/output/writer.h"
 
 namespace lynxdb::output {
 namespace {
 
-constexpr std::array<std::pair<std::string_view, OutputFormat>, 8> kFormats = {{
-    {"auto", OutputFormat::kAuto},
-    {"json", OutputFormat::kJson},
-    {"ndjson", OutputFormat::kNdjson},
-    {"table", OutputFormat::kTable},
-    {"csv", OutputFormat::kCsv},
-    {"tsv", OutputFormat::kTsv},
-    {"raw", OutputFormat::kRaw},
-    {"value", OutputFormat::kValue},
-}};
+// By OutputFormat.
+constexpr auto kFormats = std::to_array<std::string_view>(
+    {"auto", "json", "ndjson", "table", "csv", "tsv", "raw", "value"});
 
 }  // namespace
 
-std::vector<std::string_view> output_format_names() {
-  std::vector<std::string_view> names;
-  for (const auto& [name, format] : kFormats) names.push_back(name);
-  return names;
-}
+std::vector<std::string_view> output_format_names() { return {kFormats.begin(), kFormats.end()}; }
 
 Result<OutputFormat> output_format_named(std::string_view name) {
-  for (const auto& [known, format] : kFormats)
-    if (known == name) return format;
+  if (const auto found = std::ranges::find(kFormats, name); found != kFormats.end())
+    return static_cast<OutputFormat>(found - kFormats.begin());
   Error error{ErrorCode::kInvalidArgument, "unknown format '" + std::string(name) + "'"};
-  const std::vector<std::string_view> names = output_format_names();
-  if (const auto nearest = base::suggest(name, names))
+  if (const auto nearest = base::suggest(name, kFormats))
     error.suggestion = "did you mean " + *nearest + "?";
   else
     error.suggestion = "formats: auto, json, ndjson, table, csv, tsv, raw, value";

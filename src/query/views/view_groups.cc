@@ -26,12 +26,6 @@ std::shared_ptr<const query::AggregationSpec> merging_spec(const Layout& layout)
   return std::make_shared<const query::AggregationSpec>(std::move(spec));
 }
 
-std::vector<std::uint32_t> first_numbers(std::size_t count) {
-  std::vector<std::uint32_t> numbers(count);
-  std::iota(numbers.begin(), numbers.end(), 0U);
-  return numbers;
-}
-
 // A further percentile of the same states.
 event::ColumnPtr other_percentile(const Layout::Measure& measure, const event::Column& states) {
   event::ColumnBuilder values;
@@ -79,7 +73,8 @@ Result<> ViewGroups::settle() {
 void ViewGroups::limit_groups() {
   limited_size_ = groups_.size();
   if (groups_.size() <= grouping_.groups_max || grouping_.layout.keys.empty()) return;
-  std::vector<std::uint32_t> targets = first_numbers(groups_.size());
+  std::vector<std::uint32_t> targets(groups_.size());
+  std::iota(targets.begin(), targets.end(), 0U);
   std::vector<event::ColumnPtr> keys;
   for (std::size_t key = 0; key < spec_->keys.size(); ++key)
     keys.push_back(groups_.table().key_column(key, targets));

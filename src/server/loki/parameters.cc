@@ -25,7 +25,7 @@ constexpr std::int64_t kLokiTimeMaxNs = kLokiSecondsMax * kLokiSecondNs;
 constexpr std::size_t kLokiTenantsMax = 100;
 
 bool is_digit_run(std::string_view text) {
-  return !text.empty() && std::ranges::all_of(text, [](char c) { return base::is_digit(c); });
+  return !text.empty() && std::ranges::all_of(text, base::is_digit);
 }
 
 std::int64_t digits_up_to(std::string_view digits, std::int64_t most) {
@@ -171,12 +171,9 @@ Result<query::LogqlScope> loki_scope(const Request& request, const spl2::LogqlOp
   const std::string_view header = request.headers.get("X-Scope-OrgID");
   if (header.empty() && !options.scopes_tenants) return query::LogqlScope{options};
   std::vector<std::string> tenants;
-  for (std::size_t at = 0; at < header.size();) {
-    const std::size_t end = std::min(header.find('|', at), header.size());
-    const std::string_view tenant = base::trim(header.substr(at, end - at));
-    if (!tenant.empty()) tenants.emplace_back(tenant);
-    at = end + 1;
-  }
+  for (std::string_view rest = header; !rest.empty();)
+    if (const std::string_view tenant = base::trim(base::take_until(rest, '|')); !tenant.empty())
+      tenants.emplace_back(tenant);
   if (tenants.empty()) {
     return Error{ErrorCode::kForbidden, "no org id", "send the tenant in the header X-Scope-OrgID"}
         .caused_by(ErrorCause::kNoTenant);

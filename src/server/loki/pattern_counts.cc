@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include <ranges>
 #include "platform/base/hash.h"
 #include "server/loki/line_patterns.h"
 #include "server/loki/loki_query.h"
@@ -111,9 +112,7 @@ std::vector<PatternCount> count_patterns(const PatternSample& sample,
     ++count.total;
     ++count.by_second[(line.time_ns - line.time_ns % step_ns) / 1'000'000'000];
   }
-  std::vector<PatternCount> ranked;
-  ranked.reserve(counts.size());
-  for (auto& [key, count] : counts) ranked.push_back(std::move(count));
+  auto ranked = std::ranges::to<std::vector>(counts | std::views::values | std::views::as_rvalue);
   std::sort(ranked.begin(), ranked.end(), [](const PatternCount& a, const PatternCount& b) {
     return std::tie(b.total, a.pattern, a.level) < std::tie(a.total, b.pattern, b.level);
   });
@@ -147,9 +146,8 @@ Result<std::string> loki_patterns(const LokiQuery& query) {
   const LokiRange range = TRY(query.range());
   const logql::Steps steps = TRY(query.parameters.steps(range));
   const PatternSample sample = TRY(sample_for_patterns(query, range));
-  std::vector<std::string_view> lines;
-  lines.reserve(sample.lines.size());
-  for (const PatternLine& line : sample.lines) lines.emplace_back(line.text);
+  const auto lines = sample.lines | std::views::transform(&PatternLine::text) |
+                     std::ranges::to<std::vector<std::string_view>>();
   const auto check = [&context = query.context]() -> Result<> {
     if (context.cancelled()) return Error{ErrorCode::kCancelled, "query cancelled"};
     if (context.is_overdue()) return Error{ErrorCode::kTimeout, "query timed out"};

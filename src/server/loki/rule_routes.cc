@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include <ranges>
 #include "data/event/json_writer.h"
 #include "server/auth/named_audience.h"
 #include "server/loki/parameters.h"
@@ -152,10 +153,7 @@ class Ruler {
           found.try_emplace(key, *std::move(group));
       }
     }
-    std::vector<RulerGroup> groups;
-    groups.reserve(found.size());
-    for (auto& [key, group] : found) groups.push_back(std::move(group));
-    return groups;
+    return found | std::views::values | std::views::as_rvalue | std::ranges::to<std::vector>();
   }
 
   static Result<std::vector<std::string>> audiences_of(const Request& request) {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "data/event/json_writer.h"
+#include "platform/base/json.h"
 #include "platform/base/units.h"
-#include "query/expression/functions/json_text.h"
 #include "query/logql/syntax/quantities.h"
 #include "services/alerts/rule.h"
 
@@ -20,39 +20,15 @@ namespace {
 
 constexpr std::string_view kNeverEvaluated = "0001-01-01T00:00:00Z";
 
-// A rule or an alert of GET /api/v1/alerts. It borrows the text.
-class ListedState {
- public:
-  explicit ListedState(std::string_view object = "{}")
-      : members_(query::json_members(object).value_or(std::vector<query::JsonMember>())) {}
-
-  std::string_view json(std::string_view name, std::string_view absent = "{}") const {
-    for (const query::JsonMember& member : members_)
-      if (member.key.substr(1, member.key.size() - 2) == name) return member.value;
-    return absent;
-  }
-  std::string text(std::string_view name) const {
-    const std::string_view value = json(name);
-    return value.starts_with('"') ? query::json_unquote(value) : "";
-  }
-  std::vector<ListedState> alerts() const { return all_in(json("alerts", "[]")); }
-
-  static std::vector<ListedState> all_in(std::string_view array) {
-    const auto elements = query::json_elements(array).value_or(std::vector<std::string_view>());
-    std::vector<ListedState> all(elements.begin(), elements.end());
-    return all;
-  }
-
- private:
-  std::vector<query::JsonMember> members_;
-};
+// A rule or an alert of GET /api/v1/alerts.
+using ListedState = base::Json;
 
 class ListedStates {
  public:
   explicit ListedStates(std::string_view states) {
-    for (const ListedState& rule : ListedState::all_in(states))
+    for (const ListedState& rule : base::Json(states).items())
       rules_.try_emplace(
-          {rule.text("audience"), rule.text("group"), std::string(rule.json("position"))}, rule);
+          {rule["audience"].text(), rule["group"].text(), rule["position"].compact()}, rule);
   }
 
   // Empty for a rule that the evaluator has not read.
@@ -101,17 +77,19 @@ std::string scientific_text(const std::string& value) {
 }
 
 void write_prometheus_alerts(event::JsonWriter& out, const ListedState& rule) {
-  for (const ListedState& alert : rule.alerts()) {
-    out.begin_object().name("labels").raw(alert.json("labels"));
-    out.name("annotations").raw(alert.json("annotations")).member("state", alert.text("state"));
-    out.member("activeAt", alert.text("active_since"));
-    out.member("value", scientific_text(alert.text("value"))).end_object();
+  for (const ListedState& alert : rule["alerts"].items()) {
+    out.begin_object().name("labels").raw(alert["labels"].compact("{}"));
+    out.name("annotations")
+        .raw(alert["annotations"].compact("{}"))
+        .member("state", alert["state"].text());
+    out.member("activeAt", alert["active_since"].text());
+    out.member("value", scientific_text(alert["value"].text())).end_object();
   }
 }
 
 void write_rule_health(event::JsonWriter& out, const ListedState& rule, std::string error) {
-  if (rule.text("state") == "paused") error = "paused: its author's key was revoked";
-  const std::string tick = rule.text("last_evaluation");
+  if (rule["state"].text() == "paused") error = "paused: its author's key was revoked";
+  const std::string tick = rule["last_evaluation"].text();
   const std::string_view without_error = tick.empty() ? "unknown" : "ok";
   out.member("health", error.empty() ? without_error : "err").member("lastError", error);
   out.member("lastEvaluation", tick.empty() ? kNeverEvaluated : tick).member("evaluationTime", 0);
@@ -119,21 +97,25 @@ void write_rule_health(event::JsonWriter& out, const ListedState& rule, std::str
 
 void write_alerting_rule(event::JsonWriter& out, const ListedState& rule, bool has_alerts) {
   std::string_view state = "inactive";
-  for (const ListedState& alert : rule.alerts())
-    if (state != "firing") state = alert.text("state") == "firing" ? "firing" : "pending";
+  for (const ListedState& alert : rule["alerts"].items())
+    if (state != "firing") state = alert["state"].text() == "firing" ? "firing" : "pending";
   out.member("type", "alerting").member("state", state);
-  out.member("duration", whole_seconds(rule.text("for")));
-  out.member("keepFiringFor", whole_seconds(rule.text("keep_firing_for")));
-  out.name("labels").raw(rule.json("labels")).name("annotations").raw(rule.json("annotations"));
+  out.member("duration", whole_seconds(rule["for"].text()));
+  out.member("keepFiringFor", whole_seconds(rule["keep_firing_for"].text()));
+  out.name("labels")
+      .raw(rule["labels"].compact("{}"))
+      .name("annotations")
+      .raw(rule["annotations"].compact("{}"));
   out.name("alerts").begin_array();
   if (has_alerts) write_prometheus_alerts(out, rule);
   out.end_array();
-  write_rule_health(out, rule, rule.text("error"));
+  write_rule_health(out, rule, rule["error"].text());
 }
 
 void write_recording_rule(event::JsonWriter& out, const ListedState& rule) {
-  out.member("type", "recording").name("labels").raw(rule.json("labels"));
-  write_rule_health(out, rule, rule.text(rule.text("error").empty() ? "delivery_error" : "error"));
+  out.member("type", "recording").name("labels").raw(rule["labels"].compact("{}"));
+  write_rule_health(out, rule,
+                    rule[rule["error"].text().empty() ? "delivery_error" : "error"].text());
 }
 
 // Writes nothing if the filter leaves none of its rules.
@@ -155,7 +137,7 @@ void write_prometheus_group(event::JsonWriter& out, const RulerGroup& group,
     else
       write_alerting_rule(list, state, filter.parameters.get("exclude_alerts") != "true");
     list.end_object();
-    last_tick = std::max(last_tick, state.text("last_evaluation"));
+    last_tick = std::max(last_tick, state["last_evaluation"].text());
   }
   if (rules.empty()) return;
   const std::int64_t interval_s = whole_seconds(member_text(group.tree, "interval"));

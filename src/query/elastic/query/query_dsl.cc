@@ -8,6 +8,7 @@
 #include <ranges>
 #include <utility>
 
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "query/elastic/query/query_string.h"
 
@@ -219,10 +220,7 @@ Result<IndexPattern> IndexPattern::read(std::string_view text) {
   std::vector<Condition> included;
   std::vector<Condition> excluded;
   for (std::string_view rest = pattern.text; !rest.empty();) {
-    std::string name(rest.substr(0, rest.find(',')));
-    rest.remove_prefix(std::min(name.size() + 1, rest.size()));
-    name.erase(0, name.find_first_not_of(' '));
-    name.erase(name.find_last_not_of(' ') + 1);
+    std::string name(base::trim(base::take_until(rest, ','), " "));
     if (name.empty()) continue;
     if (name.front() == '<')
       return invalid("date math in index names is not supported", "use a pattern such as logs-*");

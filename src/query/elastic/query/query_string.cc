@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/numbers.h"
 #include "platform/base/utf8.h"
 #include "query/elastic/json.h"
 
@@ -253,8 +253,7 @@ class QueryStringParser {
     const std::string_view digits = number();
     if (digits.empty() && ends_word(at_)) return std::optional<std::size_t>();
     std::size_t count = 0;
-    const auto [end, error] = std::from_chars(digits.begin(), digits.end(), count);
-    if (error != std::errc() || end != digits.end())
+    if (!base::read_number(digits, count))
       return invalid("~ takes a whole number", "write \\~ for the character");
     return std::optional(count);
   }

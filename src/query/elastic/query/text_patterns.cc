@@ -10,6 +10,7 @@
 #include "platform/base/ascii.h"
 #include "platform/base/case_fold.h"
 #include "platform/base/utf8.h"
+#include "platform/base/utf8_decoding.h"
 #include "query/elastic/query/regex_pieces.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/search/escapes.h"
@@ -30,12 +31,8 @@ bool is_wildcard(std::string_view character) {
 }
 
 std::uint32_t code_point(std::string_view character) {
-  const auto lead = static_cast<unsigned char>(character.front());
-  if (character.size() == 1) return lead;
-  std::uint32_t code = lead & (0xffU >> (character.size() + 1));
-  for (const char c : character.substr(1))
-    code = code << 6U | (static_cast<unsigned char>(c) & 63U);
-  return code;
+  if (character.size() == 1) return static_cast<unsigned char>(character.front());
+  return static_cast<std::uint32_t>(base::first_character(character).code);
 }
 
 // RE2 folds case, but not that of dotted and dotless i, nor that of a letter that is escaped.
