@@ -11,6 +11,7 @@
 #include "cluster/raft_disk/snapshot_file.h"
 #include "consensus/raft/entry_codec.h"
 #include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 #include "platform/base/random_id.h"
 #include "platform/io/whole_file.h"
 
@@ -241,7 +242,7 @@ Result<> RaftDisk::append(const raft::Ready& ready) {
   };
   if (ready.log_reset) {
     std::string place;
-    raft::put_id(*ready.log_reset, place);
+    base::FieldWriter{place}(*ready.log_reset);
     add(kResetRecord, std::move(place));
   }
   if (ready.hard_state) {

@@ -1,5 +1,5 @@
 lynxdb_module(metadata NO_TSAN
-  SOURCES api_key.cc apply.cc apply_copies.cc apply_keys.cc apply_nodes.cc apply_searches.cc cluster_codec.cc command_codec.cc copies.cc local_files.cc local_metadata.cc mirrored_metadata.cc segment_codec.cc
+  SOURCES api_key.cc apply.cc apply_copies.cc apply_keys.cc apply_nodes.cc apply_searches.cc command_codec.cc copies.cc local_files.cc local_metadata.cc mirrored_metadata.cc segment_codec.cc
           records.cc replication_policy.cc saved_search.cc segment_rules.cc segments.cc state.cc state_delta.cc summaries.cc transitions.cc
           arrival.cc expiry_plan.cc index_drops.cc safety_records.cc snapshot_pins.cc
           deletes.cc

@@ -1,30 +1,59 @@
 // Nodes and copies as bytes (docs/formats/metadata-log.md).
 #pragma once
 
-#include <string>
-#include <vector>
+#include <optional>
 
 #include "consensus/metadata/state.h"
-#include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::metadata {
 
-// Replication factor, min_isr, the next node's id, and the nodes.
-void put_nodes(const State& state, std::string& out);
-void read_nodes(base::ByteReader& in, State& state);
+// Without its id, which is its key in State::nodes.
+void layout(auto& io, base::MaybeConst<NodeEntry> auto& node) {
+  io(node.name);
+  io.fixed(node.incarnation);
+  io(node.epoch);
+  bool has_zone = !node.zone.empty();  // From feature level 8 on.
+  io.flags(node.fenced, node.draining, has_zone);
+  io.fixed(node.roles);
+  io(node.raft_id, node.cluster_address, node.http_address);
+  if (has_zone) io(node.zone);
+  io.require(has_zone != node.zone.empty() && node.zone.size() <= kZoneBytesMax);
+}
+
+// 0 is none: ids begin at 1.
+template <typename Io>
+void optional_node_layout(Io& io, auto& node) {
+  NodeId id = node.value_or(NodeId());
+  io(id);
+  if constexpr (Io::kReads) node = id == NodeId() ? std::nullopt : std::optional(id);
+}
 
 // `last_complete` is in states that have one.
-void put_copies(const Replication& copies, bool with_last_complete, std::string& out);
-Replication read_copies(base::ByteReader& in, bool with_last_complete);
-// A flag, in one byte with a mark that epochs follow.
-void put_flag_and_epochs(bool flag, const EpochStarts& epochs, std::string& out);
-bool read_flag_and_epochs(base::ByteReader& in, EpochStarts& epochs);
+void copies_layout(auto& io, auto& copies, bool with_last_complete) {
+  io(copies.replicas);
+  optional_node_layout(io, copies.leader);
+  io(copies.isr, copies.elr, copies.losses_accepted);
+  if (with_last_complete) optional_node_layout(io, copies.last_complete);
+}
 
-// From feature level 9 on, `restarted` and `forks` follow.
-void put_unverified(const Replication& copies, std::string& out);
-void read_unverified(base::ByteReader& in, Replication& copies);
+// A flag, in one byte with a mark that epochs follow. They do from feature level 10 on.
+void flag_and_epochs_layout(auto& io, auto& flag, auto& epochs) {
+  bool has_epochs = !epochs.empty();
+  io.flags(flag, has_epochs);
+  if (has_epochs) io(epochs);
+  io.require(has_epochs != epochs.empty());
+}
 
-void put_node_ids(const std::vector<NodeId>& nodes, std::string& out);
-std::vector<NodeId> read_node_ids(base::ByteReader& in);
+void layout(auto& io, base::MaybeConst<LogFork> auto& fork) {
+  io(fork.leader_epoch, fork.offset);
+  flag_and_epochs_layout(io, fork.is_loss, fork.epochs);
+}
+
+// What both a state and a delta hold of a partition.
+void progress_layout(auto& io, auto& partition) {
+  io(partition.leader_epoch, partition.partition_epoch, partition.flushed_offset,
+     partition.retired_rows);
+}
 
 }  // namespace lynxdb::metadata

@@ -4,15 +4,31 @@
 #include <tuple>
 #include <utility>
 
-#include "consensus/metadata/segment_codec.h"
 #include "platform/base/check.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::metadata {
 namespace {
 
 constexpr std::uint64_t kDeleteFormat = 1;
-constexpr std::uint8_t kImmediateDelete = 1;
-constexpr std::uint8_t kUncountedDelete = 2;
+
+void delete_filter_layout(auto& io, auto& filter) {
+  io(filter.index, filter.text, filter.level);
+  io.fixed(filter.now_ns, filter.from_ns, filter.to_ns);
+  io(filter.ends);
+}
+
+void delete_layout(auto& io, auto& entry) {
+  delete_filter_layout(io, entry.filter);
+  io(entry.phase, entry.is_undone, entry.requested_by, entry.cluster_id);
+  io.require(entry.phase >= DeletePhase::kHidden && entry.phase <= DeletePhase::kDone);
+  io.fixed(entry.erase_at_ns, entry.finished_ns);
+  io(entry.matched_events, entry.erased_events, entry.rewritten_segments, entry.rewritten_bytes,
+     entry.next_segment);
+  if (!io.has_more(entry.is_immediate || entry.is_uncounted)) return;
+  io.flags(entry.is_immediate, entry.is_uncounted);
+  io.require(entry.is_immediate || entry.is_uncounted);
+}
 
 std::vector<Delete> deletes_of_kind(const State& state, std::string_view kind) {
   std::vector<Delete> found;
@@ -41,24 +57,14 @@ bool DeleteFilter::may_cover(const SegmentEntry& segment) const {
 }
 
 void put_delete_filter(const DeleteFilter& filter, std::string& out) {
-  base::put_string(filter.index, out);
-  base::put_string(filter.text, out);
-  base::put_varint(number_of(filter.level), out);
-  for (const std::int64_t ns : {filter.now_ns, filter.from_ns, filter.to_ns})
-    base::put_fixed(ns, out);
-  base::put_varint(filter.ends.size(), out);
-  for (const Offset end : filter.ends) base::put_varint(end, out);
+  base::FieldWriter write{out};
+  delete_filter_layout(write, filter);
 }
 
 DeleteFilter read_delete_filter(base::ByteReader& in) {
   DeleteFilter filter;
-  filter.index = in.string();
-  filter.text = in.string();
-  filter.level = static_cast<base::FeatureLevel>(read_u32(in));
-  for (std::int64_t* ns : {&filter.now_ns, &filter.from_ns, &filter.to_ns})
-    *ns = in.fixed<std::int64_t>();
-  filter.ends.resize(read_count(in));
-  for (Offset& end : filter.ends) end = in.varint();
+  base::FieldReader read{in};
+  delete_filter_layout(read, filter);
   return filter;
 }
 
@@ -70,47 +76,19 @@ void Delete::forget_filter() {
 
 std::string encode_delete(const Delete& entry) {
   std::string out;
-  base::put_varint(kDeleteFormat, out);
-  put_delete_filter(entry.filter, out);
-  base::put_fixed(static_cast<std::uint8_t>(entry.phase), out);
-  base::put_fixed(static_cast<std::uint8_t>(entry.is_undone), out);
-  base::put_string(entry.requested_by, out);
-  base::put_string(entry.cluster_id, out);
-  base::put_fixed(entry.erase_at_ns, out);
-  base::put_fixed(entry.finished_ns, out);
-  for (const std::uint64_t count :
-       {entry.matched_events, entry.erased_events, entry.rewritten_segments, entry.rewritten_bytes,
-        entry.next_segment.value()})
-    base::put_varint(count, out);
-  const auto flags = static_cast<std::uint8_t>((entry.is_immediate ? kImmediateDelete : 0) |
-                                               (entry.is_uncounted ? kUncountedDelete : 0));
-  if (flags != 0) base::put_fixed(flags, out);
+  base::FieldWriter write{out};
+  write(kDeleteFormat);
+  delete_layout(write, entry);
   return out;
 }
 
 std::optional<Delete> decode_delete(const Record& record) {
   base::ByteReader in(record.body);
   if (in.varint() != kDeleteFormat) return std::nullopt;
-  Delete entry{.id = record.name, .filter = read_delete_filter(in), .revision = record.revision};
-  entry.phase = static_cast<DeletePhase>(in.fixed<std::uint8_t>());
-  entry.is_undone = in.fixed<std::uint8_t>() != 0;
-  entry.requested_by = in.string();
-  entry.cluster_id = in.string();
-  entry.erase_at_ns = in.fixed<std::int64_t>();
-  entry.finished_ns = in.fixed<std::int64_t>();
-  for (std::uint64_t* count : {&entry.matched_events, &entry.erased_events,
-                               &entry.rewritten_segments, &entry.rewritten_bytes})
-    *count = in.varint();
-  entry.next_segment = SegmentId(in.varint());
-  if (in.remaining() > 0) {
-    const auto flags = in.fixed<std::uint8_t>();
-    if (flags == 0 || flags > (kImmediateDelete | kUncountedDelete)) return std::nullopt;
-    entry.is_immediate = (flags & kImmediateDelete) != 0;
-    entry.is_uncounted = (flags & kUncountedDelete) != 0;
-  }
-  if (in.failed() || in.remaining() > 0 || entry.phase < DeletePhase::kHidden ||
-      entry.phase > DeletePhase::kDone)
-    return std::nullopt;
+  Delete entry{.id = record.name, .revision = record.revision};
+  base::FieldReader read{in};
+  delete_layout(read, entry);
+  if (in.failed() || in.remaining() > 0) return std::nullopt;
   return entry;
 }
 
@@ -198,8 +176,7 @@ RecordChange put_delete_note(std::string name, const DeleteNote& note) {
   RecordChange change{.record = {.kind = std::string(kDeleteNotesKind),
                                  .name = std::move(name),
                                  .is_transient = true}};
-  base::put_varint(note.cleaned_revision, change.record.body);
-  base::put_string(note.problem, change.record.body);
+  base::FieldWriter{change.record.body}(note.cleaned_revision, note.problem);
   return change;
 }
 

@@ -2,25 +2,26 @@
 
 #include <utility>
 
-#include "consensus/metadata/api_key.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::metadata {
 namespace {
+
+void lookup_table_layout(auto& io, auto& table) {
+  io(table.object_key, table.size_bytes);
+  io.fixed(table.crc32c);
+  io(table.rows, table.column_count, table.first_columns);
+  io.fixed(table.updated_ns);
+  io(table.updated_by, table.is_shared);
+}
 
 // Bytes after the known fields are for later versions.
 std::optional<LookupTable> lookup_table_of(const Record& record) {
   base::ByteReader in(record.body);
   LookupTable table{.name = record.name, .audience = record.audience, .revision = record.revision};
   table.ownership = record.ownership;
-  table.object_key = in.string();
-  table.size_bytes = in.varint();
-  table.crc32c = in.fixed<std::uint32_t>();
-  table.rows = in.varint();
-  table.column_count = in.varint();
-  table.first_columns = read_strings(in);
-  table.updated_ns = in.fixed<std::int64_t>();
-  table.updated_by = in.string();
-  table.is_shared = in.fixed<std::uint8_t>() == 1;
+  base::FieldReader read{in};
+  lookup_table_layout(read, table);
   return in.failed() ? std::nullopt : std::optional(std::move(table));
 }
 
@@ -30,15 +31,8 @@ Record record_of(const LookupTable& table) {
   Record record{
       .kind = std::string(kLookupTableKind), .name = table.name, .audience = table.audience};
   record.ownership = table.ownership;
-  base::put_string(table.object_key, record.body);
-  base::put_varint(table.size_bytes, record.body);
-  base::put_fixed(table.crc32c, record.body);
-  base::put_varint(table.rows, record.body);
-  base::put_varint(table.column_count, record.body);
-  put_strings(table.first_columns, record.body);
-  base::put_fixed(table.updated_ns, record.body);
-  base::put_string(table.updated_by, record.body);
-  base::put_fixed(static_cast<std::uint8_t>(table.is_shared), record.body);
+  base::FieldWriter write{record.body};
+  lookup_table_layout(write, table);
   return record;
 }
 

@@ -30,10 +30,6 @@ struct Records::Tables {
 namespace {
 
 constexpr std::size_t kKindBytesMax = 64;
-constexpr std::uint64_t kFromApplyFlag = 1;
-constexpr std::uint64_t kTransientFlag = 2;
-constexpr std::uint64_t kOwnershipFlag = 4;
-constexpr std::uint64_t kAttributesFlag = 8;
 
 using RecordKey = std::pair<std::string_view, std::string_view>;
 
@@ -87,36 +83,6 @@ Result<> check_record_changes(const Records& records, std::span<const RecordChan
       return refuse("was changed concurrently");
   }
   return {};
-}
-
-void put_record_fields(const Record& record, std::string& out) {
-  for (const std::string* text : {&record.name, &record.audience, &record.body})
-    base::put_string(*text, out);
-  base::put_varint((record.from_apply ? kFromApplyFlag : 0) |
-                       (record.is_transient ? kTransientFlag : 0) |
-                       (record.ownership.empty() ? 0 : kOwnershipFlag) |
-                       (record.attributes.empty() ? 0 : kAttributesFlag),
-                   out);
-  if (!record.ownership.empty()) base::put_string(record.ownership, out);
-  if (!record.attributes.empty()) base::put_string(record.attributes, out);
-}
-
-Record read_record_fields(std::string_view kind, base::ByteReader& in) {
-  Record record{.kind = std::string(kind)};
-  for (std::string* text : {&record.name, &record.audience, &record.body}) *text = in.string();
-  const std::uint64_t flags = in.varint();
-  if (flags > (kFromApplyFlag | kTransientFlag | kOwnershipFlag | kAttributesFlag)) in.fail();
-  if ((flags & kOwnershipFlag) != 0) {
-    record.ownership = in.string();
-    if (record.ownership.empty()) in.fail();
-  }
-  if ((flags & kAttributesFlag) != 0) {
-    record.attributes = in.string();
-    if (record.attributes.empty()) in.fail();
-  }
-  record.from_apply = (flags & kFromApplyFlag) != 0;
-  record.is_transient = (flags & kTransientFlag) != 0;
-  return record;
 }
 
 }  // namespace
@@ -173,9 +139,7 @@ Result<Records> Records::with(std::span<const RecordChange> changes) const {
   }
   for (const auto& [kind, table] : next->by_kind)
     if (written.contains(kind)) TRY(check_record_quota(table.records));
-  Records result;
-  result.tables_ = next;
-  return result;
+  return Records(next);
 }
 
 Records Records::with_kind(std::string_view kind, std::vector<RecordPtr> records) const {
@@ -183,32 +147,22 @@ Records Records::with_kind(std::string_view kind, std::vector<RecordPtr> records
   next->durable_revision = ++next->revision;
   std::ranges::sort(records, {}, record_key);
   next->by_kind[std::string(kind)] = {next->revision, std::move(records)};
-  Records result;
-  result.tables_ = next;
-  return result;
+  return Records(next);
 }
 
 Records Records::without_transient() const {
   const auto kept = std::make_shared<Tables>(tables());
   for (auto& [kind, table] : kept->by_kind)
     std::erase_if(table.records, [](const RecordPtr& record) { return record->is_transient; });
-  Records result;
-  result.tables_ = kept;
-  return result;
+  return Records(kept);
 }
 
 void Records::encode(std::string& out) const {
-  base::put_varint(revision(), out);
-  base::put_varint(durable_revision(), out);
-  base::put_varint(tables().by_kind.size(), out);
+  base::FieldWriter write{out};
+  write(revision(), durable_revision(), tables().by_kind.size());
   for (const auto& [kind, table] : tables().by_kind) {
-    base::put_string(kind, out);
-    base::put_varint(table.revision, out);
-    base::put_varint(table.records.size(), out);
-    for (const RecordPtr& record : table.records) {
-      put_record_fields(*record, out);
-      base::put_varint(record->revision, out);
-    }
+    write(kind, table.revision, table.records.size());
+    for (const RecordPtr& record : table.records) write(*record, record->revision);
   }
 }
 
@@ -226,41 +180,23 @@ Records Records::decode(base::ByteReader& in) {
       in.fail();
     previous = kind;
     for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left) {
-      const auto record = std::make_shared<Record>(read_record_fields(kind, in));
-      record->revision = in.varint();
+      const auto record = std::make_shared<Record>(Record{.kind = std::string(kind)});
+      base::FieldReader{in}(*record, record->revision);
       const bool is_sorted =
           table.records.empty() || record_key(table.records.back()) < record_key(record);
       if (!is_sorted || record->revision == 0 || record->revision > table.revision) in.fail();
       table.records.push_back(record);
     }
   }
-  Records result;
-  result.tables_ = read;
-  return result;
+  return Records(read);
 }
 
 void put_record_changes(std::span<const RecordChange> changes, std::string& out) {
-  base::put_varint(changes.size(), out);
-  for (const RecordChange& one : changes) {
-    base::put_fixed(static_cast<std::uint8_t>(one.action), out);
-    base::put_string(one.record.kind, out);
-    put_record_fields(one.record, out);
-    base::put_varint(one.expected ? 1 : 0, out);
-    if (one.expected) base::put_varint(*one.expected, out);
-  }
+  base::FieldWriter{out}(changes);
 }
 
 std::vector<RecordChange> read_record_changes(base::ByteReader& in) {
-  std::vector<RecordChange> changes;
-  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left) {
-    RecordChange one{.action = static_cast<RecordChange::Action>(in.fixed<std::uint8_t>()),
-                     .record = read_record_fields(in.string(), in)};
-    const std::uint64_t is_conditional = in.varint();
-    if (is_conditional == 1) one.expected = in.varint();
-    if (is_conditional > 1 || one.action > RecordChange::Action::kCheck) in.fail();
-    changes.push_back(std::move(one));
-  }
-  return changes;
+  return base::FieldReader{in}.read<std::vector<RecordChange>>();
 }
 
 Result<> change(State& state, const ChangeRecords& command) {

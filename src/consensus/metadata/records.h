@@ -10,9 +10,11 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::metadata {
@@ -58,6 +60,8 @@ struct RecordChange {
 // An immutable value; copies share their contents.
 class Records {
  public:
+  Records() = default;
+
   // Null if there is none.
   RecordPtr find(std::string_view kind, std::string_view name,
                  std::string_view audience = {}) const;
@@ -84,10 +88,27 @@ class Records {
 
  private:
   struct Tables;
+  explicit Records(std::shared_ptr<const Tables> shared) : tables_(std::move(shared)) {}
   const Tables& tables() const;
 
   std::shared_ptr<const Tables> tables_;
 };
+
+// Without its kind and revision.
+void layout(auto& io, base::MaybeConst<Record> auto& record) {
+  io(record.name, record.audience, record.body);
+  bool is_owned = !record.ownership.empty();
+  bool has_attributes = !record.attributes.empty();
+  io.flags(record.from_apply, record.is_transient, is_owned, has_attributes);
+  if (is_owned) io(record.ownership);
+  if (has_attributes) io(record.attributes);
+  io.require(is_owned != record.ownership.empty() && has_attributes != record.attributes.empty());
+}
+
+void layout(auto& io, base::MaybeConst<RecordChange> auto& change) {
+  io(change.action, change.record.kind, change.record, change.expected);
+  io.require(change.action <= RecordChange::Action::kCheck);
+}
 
 void put_record_changes(std::span<const RecordChange> changes, std::string& out);
 std::vector<RecordChange> read_record_changes(base::ByteReader& in);

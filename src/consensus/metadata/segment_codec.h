@@ -5,8 +5,25 @@
 
 #include "consensus/metadata/state.h"
 #include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::metadata {
+
+void layout(auto& io, base::MaybeConst<SegmentPart> auto& part) {
+  io(part.partition, part.offsets.begin, part.offsets.end, part.rows);
+}
+
+void layout(auto& io, base::MaybeConst<SegmentEntry> auto& segment) {
+  io(segment.id, segment.object_key, segment.size_bytes);
+  io.fixed(segment.crc32c);
+  io(segment.rows, segment.index, segment.level);
+  io.fixed(segment.time_min_ns, segment.time_max_ns);
+  io(segment.parts);
+}
+
+void layout(auto& io, base::MaybeConst<OffsetSummary> auto& summary) {
+  io(summary.last, summary.ends);
+}
 
 void put_segment(const SegmentEntry& segment, std::string& out);
 // Any bytes: the reader has failed when they are not what put_segment wrote.

@@ -48,36 +48,42 @@ std::uint8_t format_of(const State& state) {
   return lost_power ? kPowerLossFormat : kClusterFormat;
 }
 
+// All that comes before the partitions.
+void state_head_layout(auto& io, auto& state, std::uint8_t format) {
+  if (format >= kLeveledFormat) io(state.feature_level);
+  if (state.feature_level >= base::FeatureLevel::kShipperEvents) io(state.upgraded_ns);
+  io(state.version, state.cluster_id);
+  if (format != kSingleFormat)
+    io(state.replication_factor, state.min_isr, state.next_node_id, state.nodes,
+       state.removed_members, state.rebalance_wanted);
+  io(state.next_segment_id);
+}
+
+void partition_layout(auto& io, auto& partition, const State& state, std::uint8_t format) {
+  progress_layout(io, partition);
+  if (format != kSingleFormat) copies_layout(io, partition.copies, format >= kPowerLossFormat);
+  if (compares_logs(state)) io(partition.copies.restarted, partition.copies.forks);
+}
+
 void encode_body(const State& state, std::string& out) {
   const std::uint8_t format = format_of(state);
-  const bool has_copies = format != kSingleFormat;
-  if (format >= kLeveledFormat) base::put_varint(number_of(state.feature_level), out);
-  if (state.feature_level >= base::FeatureLevel::kShipperEvents)
-    base::put_varint(static_cast<std::uint64_t>(state.upgraded_ns), out);
-  base::put_varint(state.version, out);
-  base::put_string(state.cluster_id, out);
-  if (has_copies) put_nodes(state, out);
-  base::put_varint(state.next_segment_id.value(), out);
-  base::put_varint(state.partitions.size(), out);
+  base::FieldWriter write{out};
+  state_head_layout(write, state, format);
+  write(state.partitions.size());
   for (const auto& [id, partition] : state.partitions) {
-    base::put_varint(id.value(), out);
-    base::put_varint(partition.leader_epoch, out);
-    base::put_varint(partition.partition_epoch, out);
-    base::put_varint(partition.flushed_offset, out);
-    base::put_varint(partition.retired_rows, out);
-    if (has_copies) put_copies(partition.copies, format >= kPowerLossFormat, out);
-    if (compares_logs(state)) put_unverified(partition.copies, out);
+    write(id);
+    partition_layout(write, partition, state, format);
   }
-  base::put_varint(state.segments.size(), out);
+  write(state.segments.size());
   for (const auto& [id, segment] : state.segments) put_segment(*segment, out);
   if (format < kKeysFormat) return;
-  base::put_varint(state.keys.size(), out);
+  write(state.keys.size());
   for (const auto& [hash, key] : state.keys) put_api_key(*key, out);
   if (format < kSearchesFormat) return;
-  base::put_varint(state.searches.size(), out);
+  write(state.searches.size());
   for (const auto& [id, search] : state.searches) put_saved_search(*search, out);
   if (format >= kRecordsFormat) state.records.encode(out);
-  if (format >= kSummariesFormat) put_summaries(state.segments.summaries(), out);
+  if (format >= kSummariesFormat) write(state.segments.summaries());
 }
 
 Result<> read_searches(base::ByteReader& in, SavedSearches& searches) {
@@ -92,24 +98,12 @@ Result<> read_searches(base::ByteReader& in, SavedSearches& searches) {
 
 Result<State> decode_body(std::uint8_t format, base::ByteReader& in) {
   State state;
-  if (format >= kLeveledFormat) state.feature_level = static_cast<base::FeatureLevel>(read_u32(in));
-  if (state.feature_level >= base::FeatureLevel::kShipperEvents)
-    state.upgraded_ns = static_cast<std::int64_t>(in.varint());
-  state.version = in.varint();
-  state.cluster_id = std::string(in.string());
-  if (format != kSingleFormat) read_nodes(in, state);
-  state.next_segment_id = SegmentId(in.varint());
+  base::FieldReader read{in};
+  state_head_layout(read, state, format);
+  for (auto& [id, node] : state.nodes) node.id = id;
   const std::size_t partitions = read_count(in);
-  for (std::size_t i = 0; i < partitions && !in.failed(); ++i) {
-    const PartitionId id(static_cast<std::uint32_t>(in.varint()));
-    PartitionState& partition = state.partitions[id];
-    partition.leader_epoch = static_cast<LeaderEpoch>(in.varint());
-    partition.partition_epoch = static_cast<std::uint32_t>(in.varint());
-    partition.flushed_offset = in.varint();
-    partition.retired_rows = in.varint();
-    if (format != kSingleFormat) partition.copies = read_copies(in, format >= kPowerLossFormat);
-    if (compares_logs(state)) read_unverified(in, partition.copies);
-  }
+  for (std::size_t i = 0; i < partitions && !in.failed(); ++i)
+    partition_layout(read, state.partitions[PartitionId(read_u32(in))], state, format);
   if (state.partitions.size() != partitions) return corrupt("a partition is there twice");
   const std::size_t segments = read_count(in);
   for (std::size_t i = 0; i < segments && !in.failed(); ++i) {
@@ -167,7 +161,7 @@ std::uint64_t state_hash(const State& state) {
     State rest = state;
     rest.segments = {};
     encode_body(rest, bytes);
-    put_summaries(state.segments.summaries(), bytes);
+    base::FieldWriter{bytes}(state.segments.summaries());
     base::put_fixed(state.segments.digest(), bytes);
   } else {
     encode_body(state, bytes);

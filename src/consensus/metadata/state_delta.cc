@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <memory>
+#include <ranges>
 #include <utility>
 #include <vector>
 
+#include "consensus/metadata/cluster_codec.h"
 #include "consensus/metadata/segment_codec.h"
 #include "consensus/metadata/summaries.h"
 #include "platform/base/bytes.h"
@@ -55,32 +57,23 @@ std::string delta_header(const State& state, bool with_definitions) {
 }
 
 void put_partition_changes(const Partitions& before, const Partitions& after, std::string& out) {
-  std::string changed;
-  std::size_t count = 0;
-  for (const auto& [id, partition] : after) {
-    if (before.at(id) == partition) continue;
-    ++count;
-    base::put_varint(id.value(), changed);
-    base::put_varint(partition.leader_epoch, changed);
-    base::put_varint(partition.partition_epoch, changed);
-    base::put_varint(partition.flushed_offset, changed);
-    base::put_varint(partition.retired_rows, changed);
+  auto changed = after | std::views::filter([&](const auto& entry) {
+                   return before.at(entry.first) != entry.second;
+                 });
+  base::FieldWriter write{out};
+  write(std::ranges::distance(changed));
+  for (const auto& [id, partition] : changed) {
+    write(id);
+    progress_layout(write, partition);
   }
-  base::put_varint(count, out);
-  out += changed;
 }
 
 void read_partition_changes(base::ByteReader& in, Partitions& partitions) {
+  base::FieldReader read{in};
   for (std::size_t left = read_count(in); left > 0; --left) {
     PartitionState* const partition = partitions.edit(PartitionId(read_u32(in)));
-    if (partition == nullptr) {
-      in.fail();
-      return;
-    }
-    partition->leader_epoch = read_u32(in);
-    partition->partition_epoch = read_u32(in);
-    partition->flushed_offset = in.varint();
-    partition->retired_rows = in.varint();
+    if (partition == nullptr) return in.fail();
+    progress_layout(read, *partition);
   }
 }
 
@@ -94,12 +87,10 @@ void put_segment_changes(const Segments& before, const Segments& after, std::str
       stored.push_back(*now);
     }
   });
-  base::put_varint(removed.size(), out);
-  for (const SegmentId id : removed) base::put_varint(id.value(), out);
-  base::put_varint(stored.size(), out);
+  base::FieldWriter{out}(removed, stored.size());
   for (const SegmentPtr& segment : stored) put_segment(*segment, out);
   const bool is_same = std::ranges::equal(before.summaries(), after.summaries());
-  put_summaries(is_same ? std::span<const OffsetSummary>() : after.summaries(), out);
+  base::FieldWriter{out}(is_same ? std::span<const OffsetSummary>() : after.summaries());
 }
 
 void read_segment_changes(base::ByteReader& in, Segments& segments) {

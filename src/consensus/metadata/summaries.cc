@@ -37,24 +37,9 @@ void summarize_old_segments(State& state) {
   state.segments.set_summaries(std::move(summaries));
 }
 
-void put_summaries(std::span<const OffsetSummary> summaries, std::string& out) {
-  base::put_varint(summaries.size(), out);
-  for (const OffsetSummary& summary : summaries) {
-    base::put_varint(summary.last.value(), out);
-    base::put_varint(summary.ends.size(), out);
-    for (const Offset end : summary.ends) base::put_varint(end, out);
-  }
-}
-
 std::vector<OffsetSummary> read_summaries(base::ByteReader& in) {
-  std::vector<OffsetSummary> summaries;
-  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left) {
-    OffsetSummary& summary = summaries.emplace_back();
-    summary.last = SegmentId(in.varint());
-    summary.ends.resize(read_count(in));
-    for (Offset& end : summary.ends) end = in.varint();
-    if (summaries.size() > kSummariesMax) in.fail();
-  }
+  auto summaries = base::FieldReader{in}.read<std::vector<OffsetSummary>>();
+  if (summaries.size() > kSummariesMax) in.fail();
   return summaries;
 }
 

@@ -3,8 +3,6 @@
 #pragma once
 
 #include <cstddef>
-#include <span>
-#include <string>
 #include <vector>
 
 #include "consensus/metadata/state.h"
@@ -20,7 +18,6 @@ inline constexpr std::size_t kSummariesMax = 64;
 // number. Runs after every command, so all nodes must agree on these constants.
 void summarize_old_segments(State& state);
 
-void put_summaries(std::span<const OffsetSummary> summaries, std::string& out);
 // Malformed bytes make `in` fail.
 std::vector<OffsetSummary> read_summaries(base::ByteReader& in);
 

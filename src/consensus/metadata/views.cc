@@ -9,40 +9,45 @@
 #include <utility>
 
 #include "consensus/metadata/safety_records.h"
+#include "platform/base/field_codec.h"
 #include "platform/base/hash.h"
 
 namespace lynxdb::metadata {
+
+// The fields in their stored order, for the writer and the reader alike.
+void layout(auto& io, base::MaybeConst<ViewPart> auto& part) {
+  io.key(part.object_key);
+  io(part.size_bytes, part.crc32c, part.rows, part.decoded_bytes, part.events, part.overflow_events,
+     part.first_bucket_ns, part.last_bucket_ns);
+}
+void layout(auto& io, base::MaybeConst<UncorrectedRange> auto& range) {
+  io(range.delete_id, range.from_ns, range.to_ns);
+}
+void layout(auto& io, base::MaybeConst<ViewGap> auto& gap) {
+  io(gap.index, gap.from_ns, gap.to_ns);
+}
+void layout(auto& io, base::MaybeConst<ViewVersion> auto& version) {
+  io(version.number, version.queries, version.phase, version.started_ns, version.cursor_ns,
+     version.checkpoint, version.parts, version.applied, version.correcting, version.uncorrected,
+     version.history_queries, version.history);
+}
+void layout(auto& io, base::MaybeConst<View> auto& view) {
+  io(view.source_view, view.created_ns, view.retention_ns, view.keep_until_ns, view.groups_max,
+     view.is_shared, view.may_drop_history, view.paused_ns, view.paused_end, view.error,
+     view.current, view.masked, view.next);
+}
+void layout(auto& io, base::MaybeConst<SkippedEvents> auto& skipped) {
+  io(skipped.index, skipped.is_dropped, skipped.from_ns, skipped.to_ns, skipped.ends);
+}
+void layout(auto& io, base::MaybeConst<ViewRetirement> auto& retired) {
+  io(retired.definition, retired.grace_ns, retired.until_ns);
+}
+
 namespace {
 
 constexpr std::uint8_t kViewFormat = 1;
 constexpr std::size_t kViewKeyBytesMax = 1024;
 
-// The fields in their stored order, for the writer and the reader alike.
-void view_fields(auto& io, ViewPart& part) {
-  io.key(part.object_key);
-  io(part.size_bytes, part.crc32c, part.rows, part.decoded_bytes, part.events, part.overflow_events,
-     part.first_bucket_ns, part.last_bucket_ns);
-}
-void view_fields(auto& io, UncorrectedRange& range) {
-  io(range.delete_id, range.from_ns, range.to_ns);
-}
-void view_fields(auto& io, ViewGap& gap) { io(gap.index, gap.from_ns, gap.to_ns); }
-void view_fields(auto& io, ViewVersion& version) {
-  io(version.number, version.queries, version.phase, version.started_ns, version.cursor_ns,
-     version.checkpoint, version.parts, version.applied, version.correcting, version.uncorrected,
-     version.history_queries, version.history);
-}
-void view_fields(auto& io, View& view) {
-  io(view.source_view, view.created_ns, view.retention_ns, view.keep_until_ns, view.groups_max,
-     view.is_shared, view.may_drop_history, view.paused_ns, view.paused_end, view.error,
-     view.current, view.masked, view.next);
-}
-void view_fields(auto& io, SkippedEvents& skipped) {
-  io(skipped.index, skipped.is_dropped, skipped.from_ns, skipped.to_ns, skipped.ends);
-}
-void view_fields(auto& io, ViewRetirement& retired) {
-  io(retired.definition, retired.grace_ns, retired.until_ns);
-}
 void level_10_view_fields(auto& io, auto& view) {
   io(view.retired, view.current.skipped, view.current.history_skipped);
   if (view.masked) io(view.masked->skipped, view.masked->history_skipped);
@@ -59,64 +64,23 @@ Record view_identity(const View& view) {
   return {.kind = std::string(view.retired ? kRetiredViewKind : kViewStateKind), .name = view.name};
 }
 
-struct ViewWriter {
-  std::string& out;
+struct ViewWriter : base::FieldWriter {
   std::string last_key{};
 
-  void operator()(const auto&... values) { (put(values), ...); }
   void key(const std::string& key) {
     const auto shared = std::ranges::mismatch(key, last_key).in1 - key.begin();
     (*this)(shared, key.substr(static_cast<std::size_t>(shared)));
     last_key = key;
   }
-
-  template <typename T>
-  void put(const T& value) {
-    if constexpr (std::is_scalar_v<T>) {
-      base::put_varint(static_cast<std::uint64_t>(value), out);
-    } else if constexpr (std::is_same_v<T, std::string>) {
-      base::put_string(value, out);
-    } else if constexpr (std::ranges::range<T>) {
-      put(value.size());
-      for (const auto& item : value) put(item);
-    } else if constexpr (requires { value.has_value(); }) {
-      put(value.has_value());
-      if (value) put(*value);
-    } else {
-      T copy = value;  // view_fields() also serves the reader, so it takes no constants.
-      view_fields(*this, copy);
-    }
-  }
 };
 
-struct ViewReader {
-  base::ByteReader in;
+struct ViewReader : base::FieldReader {
   std::string last_key{};
 
-  void operator()(auto&... values) { (get(values), ...); }
   void key(std::string& key) {
     const std::uint64_t shared = in.varint();
     if (shared > std::min(last_key.size(), kViewKeyBytesMax)) in.fail();
     last_key = key = last_key.substr(0, shared).append(in.string());
-  }
-
-  template <typename T>
-  void get(T& value) {
-    if constexpr (std::is_scalar_v<T>) {
-      value = static_cast<T>(in.varint());
-    } else if constexpr (std::is_same_v<T, std::string>) {
-      value = in.string();
-    } else if constexpr (std::ranges::range<T>) {
-      for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
-        typename T::value_type item{};
-        get(item);
-        value.insert(value.end(), std::move(item));
-      }
-    } else if constexpr (requires { value.has_value(); }) {
-      if (in.varint() != 0) get(value.emplace());
-    } else {
-      view_fields(*this, value);
-    }
   }
 };
 
@@ -192,7 +156,7 @@ void View::rebuild(std::vector<std::string> queries, std::int64_t now_ns) {
 
 RecordChange put_view(const View& view) {
   Record record = view_identity(view);
-  ViewWriter writer{record.body};
+  ViewWriter writer{{record.body}};
   writer(kViewFormat, view);
   const bool is_extended = has_level_10_fields(view);
   if (is_extended || !view.gaps.empty()) writer(view.gaps);
@@ -233,14 +197,15 @@ std::vector<View> retired_views(const Records& records) {
 
 Result<View> decode_view(const Record& record) {
   View view{.name = record.name, .revision = record.revision};
-  ViewReader reader{base::ByteReader(record.body)};
-  if (reader.in.varint() != kViewFormat) reader.in.fail();
+  base::ByteReader in(record.body);
+  ViewReader reader{{in}};
+  if (in.varint() != kViewFormat) in.fail();
   reader(view);
-  if (reader.in.remaining() > 0) reader(view.gaps);
-  if (reader.in.remaining() > 0) level_10_view_fields(reader, view);
+  if (in.remaining() > 0) reader(view.gaps);
+  if (in.remaining() > 0) level_10_view_fields(reader, view);
   for (const ViewVersion* version : view.versions())
-    if (version->queries.empty() || version->phase > ViewPhase::kCorrecting) reader.in.fail();
-  if (reader.in.failed() || view.retention_ns < 0)
+    if (version->queries.empty() || version->phase > ViewPhase::kCorrecting) in.fail();
+  if (in.failed() || view.retention_ns < 0)
     return unreadable_record(record, "no object is deleted and backups are refused");
   return view;
 }

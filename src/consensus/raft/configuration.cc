@@ -4,43 +4,25 @@
 #include <utility>
 
 #include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::raft {
 namespace {
-
-bool holds(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
 
 void insert_sorted(std::vector<NodeId>& nodes, NodeId node) {
   nodes.insert(std::lower_bound(nodes.begin(), nodes.end(), node), node);
 }
 
-void erase_node(std::vector<NodeId>& nodes, NodeId node) { std::erase(nodes, node); }
-
 bool strictly_ascending(const std::vector<NodeId>& nodes) {
   return std::adjacent_find(nodes.begin(), nodes.end(), std::greater_equal<>()) == nodes.end();
-}
-
-void put_nodes(const std::vector<NodeId>& nodes, std::string& out) {
-  base::put_varint(nodes.size(), out);
-  for (const NodeId node : nodes) base::put_varint(node.value(), out);
-}
-
-std::vector<NodeId> read_nodes(base::ByteReader& in) {
-  std::vector<NodeId> nodes;
-  const std::uint64_t count = in.varint();
-  if (count > kMembersMax) in.fail();
-  for (std::uint64_t i = 0; i < count && !in.failed(); ++i) nodes.emplace_back(in.varint());
-  return nodes;
 }
 
 Error misfit(std::string message) { return Error{ErrorCode::kInvalidArgument, std::move(message)}; }
 
 }  // namespace
 
-bool Configuration::is_voter(NodeId node) const { return holds(voters, node); }
-bool Configuration::is_learner(NodeId node) const { return holds(learners, node); }
+bool Configuration::is_voter(NodeId node) const { return std::ranges::contains(voters, node); }
+bool Configuration::is_learner(NodeId node) const { return std::ranges::contains(learners, node); }
 
 Result<Configuration> changed(const Configuration& before, const MembershipChange& change) {
   using Kind = MembershipChange::Kind;
@@ -52,15 +34,15 @@ Result<Configuration> changed(const Configuration& before, const MembershipChang
     insert_sorted(after.learners, change.node);
   } else if (change.kind == Kind::kPromote) {
     if (!before.is_learner(change.node)) return misfit(name + " is not a learner");
-    erase_node(after.learners, change.node);
+    std::erase(after.learners, change.node);
     insert_sorted(after.voters, change.node);
   } else {
     const bool removed = change.kind == Kind::kRemove;
     if (!before.is_voter(change.node) && !(removed && before.is_learner(change.node))) {
       return misfit(name + (removed ? " is not a member" : " is not a voter"));
     }
-    erase_node(after.voters, change.node);
-    erase_node(after.learners, change.node);
+    std::erase(after.voters, change.node);
+    std::erase(after.learners, change.node);
     if (!removed) insert_sorted(after.learners, change.node);
   }
   if (after.voters.empty()) return misfit("the last voter must stay");
@@ -83,15 +65,13 @@ std::string_view find_fault(const Configuration& configuration) {
 }
 
 void encode(const Configuration& configuration, std::string& out) {
-  put_nodes(configuration.voters, out);
-  put_nodes(configuration.learners, out);
+  base::FieldWriter{out}(configuration.voters, configuration.learners);
 }
 
 Result<Configuration> decode_configuration(std::string_view bytes) {
   base::ByteReader in(bytes);
   Configuration configuration;
-  configuration.voters = read_nodes(in);
-  configuration.learners = read_nodes(in);
+  base::FieldReader{in}(configuration.voters, configuration.learners);
   std::string_view fault = "wrong length";
   if (!in.failed() && in.remaining() == 0) fault = find_fault(configuration);
   if (fault.empty()) return configuration;

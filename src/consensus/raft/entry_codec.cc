@@ -43,109 +43,47 @@ Result<> expect_end(const base::ByteReader& in) {
   return {};
 }
 
-void put_id(EntryId id, std::string& out) {
-  base::put_varint(id.index, out);
-  base::put_varint(id.term.value(), out);
-}
-
-EntryId read_id(base::ByteReader& in) {
-  const Index index = read_index(in);
-  return {index, Term(in.varint())};
-}
-
-Index read_index(base::ByteReader& in) {
-  const Index index = in.varint();
-  if (index > kIndexMax) in.fail();
-  return in.failed() ? 0 : index;
-}
-
-bool read_flag(base::ByteReader& in) {
-  const auto flag = in.fixed<std::uint8_t>();
-  if (flag > 1) in.fail();
-  return flag == 1;
-}
-
-void put_entry(const Entry& entry, std::string& out) {
-  base::put_fixed(static_cast<std::uint8_t>(entry.kind), out);
-  base::put_varint(entry.term.value(), out);
-  base::put_string(entry.payload ? std::string_view(*entry.payload) : std::string_view(), out);
-}
-
-Entry read_entry(base::ByteReader& in, Index index) {
-  const auto kind = in.fixed<std::uint8_t>();
-  if (kind < static_cast<std::uint8_t>(EntryKind::kNoOp) ||
-      kind > static_cast<std::uint8_t>(EntryKind::kConfiguration)) {
-    in.fail();
-  }
-  Entry entry{index, Term(in.varint()), static_cast<EntryKind>(kind), nullptr};
-  const std::string_view payload = in.string();
-  if (!payload.empty()) entry.payload = std::make_shared<const std::string>(payload);
-  return entry;
-}
-
-void put_meta(const SnapshotMeta& meta, std::string& out) {
-  put_id(meta.last, out);
-  base::put_varint(meta.size_bytes, out);
-  std::string members;
-  encode(meta.configuration, members);
-  base::put_string(members, out);
-}
-
-SnapshotMeta read_meta(base::ByteReader& in) {
-  SnapshotMeta meta;
-  meta.last = read_id(in);
-  meta.size_bytes = in.varint();
-  auto members = decode_configuration(in.string());
-  if (members) {
-    meta.configuration = std::move(*members);
-  } else {
-    in.fail();
-  }
-  return meta;
-}
-
 void encode(const Entry& entry, std::string& out) {
   RecordFrame frame(out);
-  base::put_varint(entry.index, out);
-  put_entry(entry, out);
+  base::FieldWriter{out}(entry.index, entry);
   frame.close();
 }
 
 void encode(const HardState& state, std::string& out) {
   RecordFrame frame(out);
-  base::put_varint(state.term.value(), out);
-  base::put_varint(state.vote.value(), out);
-  base::put_varint(state.commit, out);
+  base::FieldWriter{out}(state.term, state.vote, state.commit);
   frame.close();
 }
 
 void encode(const SnapshotMeta& meta, std::string& out) {
   RecordFrame frame(out);
-  put_meta(meta, out);
+  base::FieldWriter{out}(meta);
   frame.close();
 }
 
 Result<Entry> decode_entry(std::string_view bytes) {
   base::ByteReader in(TRY(open_record(bytes)));
-  const Index index = read_index(in);
-  Entry entry = read_entry(in, index);
+  base::FieldReader read{in};
+  Entry entry;
+  index_layout(read, entry.index);
+  read(entry);
   TRY(expect_end(in));
   return entry;
 }
 
 Result<HardState> decode_hard_state(std::string_view bytes) {
   base::ByteReader in(TRY(open_record(bytes)));
+  base::FieldReader read{in};
   HardState state;
-  state.term = Term(in.varint());
-  state.vote = NodeId(in.varint());
-  state.commit = read_index(in);
+  read(state.term, state.vote);
+  index_layout(read, state.commit);
   TRY(expect_end(in));
   return state;
 }
 
 Result<SnapshotMeta> decode_snapshot_meta(std::string_view bytes) {
   base::ByteReader in(TRY(open_record(bytes)));
-  SnapshotMeta meta = read_meta(in);
+  auto meta = base::FieldReader{in}.read<SnapshotMeta>();
   TRY(expect_end(in));
   return meta;
 }

@@ -4,12 +4,15 @@
 //   record := version:u8=1 crc32c:u32 body      the crc is of the body
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "consensus/raft/snapshot_meta.h"
 #include "consensus/raft/types.h"
 #include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::raft {
@@ -40,18 +43,37 @@ Result<std::string_view> open_record(std::string_view bytes);
 // kCorruption unless all of it was read.
 Result<> expect_end(const base::ByteReader& in);
 
-// index:varint term:varint
-void put_id(EntryId id, std::string& out);
-EntryId read_id(base::ByteReader& in);
-// kind:u8 term:varint payload:string; the index is where it stands.
-void put_entry(const Entry& entry, std::string& out);
-Entry read_entry(base::ByteReader& in, Index index);
-// last:id size:varint configuration:string
-void put_meta(const SnapshotMeta& meta, std::string& out);
-SnapshotMeta read_meta(base::ByteReader& in);
-// At most kIndexMax.
-Index read_index(base::ByteReader& in);
-// 0 or 1.
-bool read_flag(base::ByteReader& in);
+void index_layout(auto& io, auto& index) {
+  io(index);
+  io.require(index <= kIndexMax);
+}
+
+void layout(auto& io, base::MaybeConst<EntryId> auto& id) {
+  index_layout(io, id.index);
+  io(id.term);
+}
+
+// Without its index, which is where it stands.
+template <typename Io>
+void layout(Io& io, base::MaybeConst<Entry> auto& entry) {
+  io(entry.kind, entry.term);
+  io.require(entry.kind >= EntryKind::kNoOp && entry.kind <= EntryKind::kConfiguration);
+  if constexpr (!Io::kReads)
+    io(entry.payload ? std::string_view(*entry.payload) : std::string_view());
+  else if (const std::string_view payload = io.in.string(); !payload.empty())
+    entry.payload = std::make_shared<const std::string>(payload);
+}
+
+template <typename Io>
+void layout(Io& io, base::MaybeConst<SnapshotMeta> auto& meta) {
+  std::string members;
+  if constexpr (!Io::kReads) encode(meta.configuration, members);
+  io(meta.last, meta.size_bytes, members);
+  if constexpr (Io::kReads) {
+    auto decoded = decode_configuration(members);
+    io.require(decoded.has_value());
+    if (decoded) meta.configuration = *std::move(decoded);
+  }
+}
 
 }  // namespace lynxdb::raft

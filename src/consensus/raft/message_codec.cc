@@ -2,140 +2,60 @@
 
 #include "consensus/raft/entry_codec.h"
 #include "platform/base/check.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::raft {
-namespace {
 
-// An entry's kind, term and payload length take a byte each at least.
-constexpr std::size_t kEntryBytesMin = 3;
+using base::MaybeConst;
 
-void put_flag(bool flag, std::string& out) {
-  base::put_fixed(static_cast<std::uint8_t>(flag ? 1 : 0), out);
+void layout(auto& io, MaybeConst<VoteRequest> auto& request) {
+  io(request.pre_vote, request.transfer, request.last);
 }
 
-void put_stamp(Stamp stamp, std::string& out) {
-  base::put_varint(stamp.round, out);
-  base::put_varint(stamp.tick, out);
-}
+void layout(auto& io, MaybeConst<VoteReply> auto& reply) { io(reply.pre_vote, reply.granted); }
 
-Stamp read_stamp(base::ByteReader& in) {
-  const std::uint64_t round = in.varint();
-  return {round, in.varint()};
-}
-
-// --- Writing -------------------------------------------------------------------------------------
-
-void put_body(const VoteRequest& request, std::string& out) {
-  put_flag(request.pre_vote, out);
-  put_flag(request.transfer, out);
-  put_id(request.last, out);
-}
-
-void put_body(const VoteReply& reply, std::string& out) {
-  put_flag(reply.pre_vote, out);
-  put_flag(reply.granted, out);
-}
-
-void put_body(const AppendRequest& append, std::string& out) {
-  put_id(append.previous, out);
-  base::put_varint(append.commit, out);
-  put_stamp(append.stamp, out);
-  base::put_varint(append.entries.size(), out);
+template <typename Io>
+void layout(Io& io, MaybeConst<AppendRequest> auto& append) {
+  io(append.previous);
+  index_layout(io, append.commit);
+  io(append.stamp.round, append.stamp.tick, append.entries);
   Index index = append.previous.index;
-  for (const Entry& entry : append.entries) {
-    LYNXDB_CHECK(entry.index == ++index);
-    put_entry(entry, out);
+  for (auto& entry : append.entries) {
+    ++index;
+    if constexpr (Io::kReads) entry.index = index;
+    LYNXDB_CHECK(entry.index == index);
   }
 }
 
-void put_body(const AppendReply& reply, std::string& out) {
-  put_flag(reply.accepted, out);
-  base::put_varint(reply.index, out);
-  put_id(reply.hint, out);
-  put_stamp(reply.stamp, out);
+void layout(auto& io, MaybeConst<AppendReply> auto& reply) {
+  io(reply.accepted);
+  index_layout(io, reply.index);
+  io(reply.hint, reply.stamp.round, reply.stamp.tick);
 }
 
-void put_body(const StaleTerm& /*reply*/, std::string& /*out*/) {}
+void layout(auto& /*io*/, MaybeConst<StaleTerm> auto& /*reply*/) {}
 
-void put_body(const SnapshotChunk& chunk, std::string& out) {
-  put_meta(chunk.meta, out);
-  base::put_varint(chunk.offset, out);
-  base::put_string(chunk.data, out);
+void layout(auto& io, MaybeConst<SnapshotChunk> auto& chunk) {
+  io(chunk.meta, chunk.offset, chunk.data);
 }
 
-void put_body(const SnapshotReply& reply, std::string& out) {
-  put_id(reply.snapshot, out);
-  base::put_varint(reply.received_bytes, out);
+void layout(auto& io, MaybeConst<SnapshotReply> auto& reply) {
+  io(reply.snapshot, reply.received_bytes);
 }
 
-void put_body(const TimeoutNow& /*request*/, std::string& /*out*/) {}
+void layout(auto& /*io*/, MaybeConst<TimeoutNow> auto& /*request*/) {}
 
-void put_body(const ReadRequest& request, std::string& out) {
-  base::put_varint(request.id, out);
-  put_flag(request.mode == ReadMode::kLease, out);
+void layout(auto& io, MaybeConst<ReadRequest> auto& request) {
+  io(request.id, request.mode);
+  io.require(request.mode <= ReadMode::kLease);
 }
 
-void put_body(const ReadReply& reply, std::string& out) {
-  base::put_varint(reply.id, out);
-  base::put_varint(reply.index, out);
+void layout(auto& io, MaybeConst<ReadReply> auto& reply) {
+  io(reply.id);
+  index_layout(io, reply.index);
 }
 
-// --- Reading -------------------------------------------------------------------------------------
-
-void read_body(base::ByteReader& in, VoteRequest& request) {
-  request.pre_vote = read_flag(in);
-  request.transfer = read_flag(in);
-  request.last = read_id(in);
-}
-
-void read_body(base::ByteReader& in, VoteReply& reply) {
-  reply.pre_vote = read_flag(in);
-  reply.granted = read_flag(in);
-}
-
-void read_body(base::ByteReader& in, AppendRequest& append) {
-  append.previous = read_id(in);
-  append.commit = read_index(in);
-  append.stamp = read_stamp(in);
-  const std::uint64_t count = in.varint();
-  if (count > in.remaining() / kEntryBytesMin) return in.fail();
-  append.entries.reserve(count);
-  for (std::uint64_t i = 1; i <= count && !in.failed(); ++i) {
-    append.entries.push_back(read_entry(in, append.previous.index + i));
-  }
-}
-
-void read_body(base::ByteReader& in, AppendReply& reply) {
-  reply.accepted = read_flag(in);
-  reply.index = read_index(in);
-  reply.hint = read_id(in);
-  reply.stamp = read_stamp(in);
-}
-
-void read_body(base::ByteReader& /*in*/, StaleTerm& /*reply*/) {}
-
-void read_body(base::ByteReader& in, SnapshotChunk& chunk) {
-  chunk.meta = read_meta(in);
-  chunk.offset = in.varint();
-  chunk.data = std::string(in.string());
-}
-
-void read_body(base::ByteReader& in, SnapshotReply& reply) {
-  reply.snapshot = read_id(in);
-  reply.received_bytes = in.varint();
-}
-
-void read_body(base::ByteReader& /*in*/, TimeoutNow& /*request*/) {}
-
-void read_body(base::ByteReader& in, ReadRequest& request) {
-  request.id = in.varint();
-  request.mode = read_flag(in) ? ReadMode::kLease : ReadMode::kReadIndex;
-}
-
-void read_body(base::ByteReader& in, ReadReply& reply) {
-  reply.id = in.varint();
-  reply.index = read_index(in);
-}
+namespace {
 
 // Tags are the places in MessageBody.
 template <std::size_t tag = 0>
@@ -154,10 +74,9 @@ MessageBody empty_body(std::size_t wanted, base::ByteReader& in) {
 void encode(const Message& message, std::string& out) {
   RecordFrame frame(out);
   base::put_fixed(static_cast<std::uint8_t>(message.body.index()), out);
-  base::put_varint(message.from.value(), out);
-  base::put_varint(message.to.value(), out);
-  base::put_varint(message.term.value(), out);
-  std::visit([&](const auto& body) { put_body(body, out); }, message.body);
+  base::FieldWriter write{out};
+  write(message.from, message.to, message.term);
+  std::visit(write, message.body);
   frame.close();
 }
 
@@ -165,11 +84,10 @@ Result<Message> decode_message(std::string_view bytes) {
   base::ByteReader in(TRY(open_record(bytes)));
   const auto tag = in.fixed<std::uint8_t>();
   Message message;
-  message.from = NodeId(in.varint());
-  message.to = NodeId(in.varint());
-  message.term = Term(in.varint());
+  base::FieldReader read{in};
+  read(message.from, message.to, message.term);
   message.body = empty_body(tag, in);
-  std::visit([&](auto& body) { read_body(in, body); }, message.body);
+  std::visit(read, message.body);
   TRY(expect_end(in));
   return message;
 }

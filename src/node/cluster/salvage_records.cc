@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "consensus/metadata/immutable.h"
-#include "consensus/metadata/segment_codec.h"
 #include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::node {
 namespace {
@@ -16,6 +16,12 @@ namespace {
 using SalvageDecision = SalvageRecord::Decision;
 
 constexpr std::string_view kSalvageKind = "_salvage";
+
+// The offsets of `resent` follow, up to the end.
+void salvage_layout(auto& io, auto& record) {
+  io(record.node, record.file.partition, record.file.epoch, record.file.offsets.begin,
+     record.file.offsets.end, record.decision, record.restored_to);
+}
 
 std::string_view salvage_state(SalvageDecision decision) {
   if (decision == SalvageDecision::kNone) return "kept";
@@ -37,13 +43,9 @@ Result<std::vector<SalvageRecord>> salvage_records(const metadata::State& state)
   std::vector<SalvageRecord> found;
   for (const metadata::RecordPtr& stored : state.records.list(kSalvageKind)) {
     base::ByteReader in(stored->body);
-    found.push_back({.node = std::string(in.string()),
-                     .file = {metadata::PartitionId(metadata::read_u32(in)),
-                              metadata::read_u32(in),
-                              {in.varint(), in.varint()}},
-                     .decision = static_cast<SalvageDecision>(in.fixed<std::uint8_t>()),
-                     .restored_to = in.varint(),
-                     .revision = stored->revision});
+    base::FieldReader read{in};
+    salvage_layout(read, found.emplace_back());
+    found.back().revision = stored->revision;
     while (!in.failed() && in.remaining() > 0) found.back().resent.insert(in.varint());
     if (in.failed() || found.back().decision > SalvageDecision::kDiscard)
       return Error{ErrorCode::kCorruption, "the salvage record " + stored->name + " is unreadable"};
@@ -55,13 +57,8 @@ metadata::RecordChange put_salvage(const SalvageRecord& record) {
   metadata::Record stored{.kind = std::string(kSalvageKind),
                           .name = record.node + "/" + record.file.name(),
                           .is_transient = true};
-  base::put_string(record.node, stored.body);
-  base::put_varint(record.file.partition.value(), stored.body);
-  base::put_varint(record.file.epoch, stored.body);
-  base::put_varint(record.file.offsets.begin, stored.body);
-  base::put_varint(record.file.offsets.end, stored.body);
-  base::put_fixed(static_cast<std::uint8_t>(record.decision), stored.body);
-  base::put_varint(record.restored_to, stored.body);
+  base::FieldWriter write{stored.body};
+  salvage_layout(write, record);
   for (const metadata::Offset offset : record.resent) base::put_varint(offset, stored.body);
   return {.record = std::move(stored), .expected = record.revision};
 }
