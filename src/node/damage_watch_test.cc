@@ -3,8 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/local_metadata.h"
 #include "consensus/metadata/testing.h"
+#include "node/node_context.h"
 #include "node/skipped_segments.h"
 #include "platform/base/hash.h"
 #include "platform/io/local_object_store.h"
@@ -47,6 +49,20 @@ class DamageWatchTest : public ::testing::Test {
                                 }};
   DamageWatch watch_{*store_, *objects_, segments_, clock_};
 };
+
+TEST_F(DamageWatchTest, OnlyADamagedSegmentOfAnImmutableIndexCanBeDropped) {
+  const std::string key = add_damaged(0);
+  store_->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel11}).value();
+  const metadata::Record mark{.kind = std::string(metadata::kImmutableKind), .name = "main"};
+  change_records(*store_, {{.record = mark}}).value();
+  const Log log = [](Severity, std::string_view) {};
+  objects_->put(key, "good").value();
+  EXPECT_EQ(drop_segments(*store_, *objects_, {key}, log).error().code, ErrorCode::kConflict);
+  EXPECT_EQ(store_->state()->segments.size(), 1U);
+  objects_->put(key, "evil").value();
+  EXPECT_TRUE(drop_segments(*store_, *objects_, {key}, log));
+  EXPECT_TRUE(store_->state()->segments.empty());
+}
 
 TEST_F(DamageWatchTest, ClearsTheProblemAndTheCacheOnceTheObjectIsIntact) {
   const std::string key = add_damaged(0);

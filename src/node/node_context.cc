@@ -2,9 +2,13 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 
+#include "consensus/metadata/immutable.h"
+#include "consensus/metadata/live_objects.h"
 #include "platform/base/thread.h"
+#include "storage/backup/transfer.h"
 
 namespace lynxdb::node {
 
@@ -13,22 +17,28 @@ std::string host_name() {
   return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
 }
 
-Result<> drop_segments(metadata::MetadataStore& metadata,
+Result<> drop_segments(metadata::MetadataStore& metadata, io::ObjectStore& objects,
                        const std::vector<std::string>& object_keys, const Log& log) {
   for (const std::string& key : object_keys) {
-    metadata::DropSegments command;
-    std::uint64_t events = 0;
-    for (const auto& [id, segment] : metadata.state()->segments) {
-      if (segment->object_key != key) continue;
-      command.removed.push_back(id);
-      events += segment->rows;
-    }
-    if (command.removed.empty())
+    const metadata::StatePtr state = metadata.state();
+    const auto found = std::ranges::find_if(
+        state->segments, [&](const auto& entry) { return entry.second->object_key == key; });
+    if (found == state->segments.end())
       return Error{ErrorCode::kNotFound, "there is no segment " + key,
                    "leave --drop-damaged-segment out: it may have been dropped already"};
-    TRY(metadata.propose(command));
+    const metadata::SegmentPtr& segment = found->second;
+    backup::Progress unused;
+    if (is_immutable(state->records, segment->index) &&
+        TRY(check_object(backup::object_of(*segment), objects, key, unused)) ==
+            backup::Fault::kNone)
+      return Error{
+          ErrorCode::kConflict,
+          "the segment " + key + " is intact, and the index '" + segment->index + "' is immutable",
+          "leave --drop-damaged-segment out; `lynxdb verify` lists what is damaged"};
+    for (const metadata::Command& command : plan_loss(*state, {&segment, 1}))
+      TRY(metadata.propose(command));
     log(Severity::kWarning,
-        "dropped the segment " + key + ", and its " + std::to_string(events) + " events");
+        "dropped the segment " + key + ", and its " + std::to_string(segment->rows) + " events");
   }
   return {};
 }

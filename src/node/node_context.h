@@ -16,8 +16,9 @@ namespace lynxdb::node {
 std::string host_name();
 
 // Takes the segments of these objects out of the manifest: a person says that their events are
-// lost. Errors: kNotFound; those before it are dropped.
-Result<> drop_segments(metadata::MetadataStore& metadata,
+// lost. In an immutable index, the object must be missing or damaged. Errors: kNotFound, kConflict,
+// the object store's; the segments before that one are dropped.
+Result<> drop_segments(metadata::MetadataStore& metadata, io::ObjectStore& objects,
                        const std::vector<std::string>& object_keys, const Log& log);
 
 // Flushes; uploads get `limit`, what is staged by then waits for the next start. Errors: nothing is

@@ -206,6 +206,8 @@ Result<> change(State& state, const EraseRows& command) {
 
 Result<> change(State& state, const DropSegments& command) {
   const auto removed = TRY(remove_segments(state, command.removed));
+  if (command.immutable_revision != immutable_revision(state.records))
+    for (const SegmentEntry& segment : removed) TRY(check_mutable(state.records, segment.index));
   for (const auto& [partition, rows] : rows_by_partition(removed)) {
     state.partitions[partition].retired_rows += rows;
   }

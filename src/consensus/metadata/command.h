@@ -65,6 +65,9 @@ struct EraseRows {
 // Retention: the events of these segments are gone on purpose.
 struct DropSegments {
   std::vector<SegmentId> removed;
+  // immutable_revision() of the state that it was planned from. Unless that is still current, the
+  // segments of immutable indexes are refused.
+  std::uint64_t immutable_revision = 0;
 };
 
 // --- Nodes ---------------------------------------------------------------------------------------

@@ -123,6 +123,7 @@ namespace {
 constexpr std::uint8_t kCreateReplicatedCluster = 5;
 constexpr std::uint8_t kRestoreWithSearches = 23;
 constexpr std::uint8_t kCommitFlushWithIds = 29;
+constexpr std::uint8_t kDropBesideImmutable = 30;
 
 struct CommandTag {
   std::uint8_t tag;
@@ -167,6 +168,7 @@ std::span<const CommandTag> command_tags() {
       {28, ElectLeaders{}},
       // From feature level 11 on.
       {kCommitFlushWithIds, CommitFlush{}},
+      {kDropBesideImmutable, DropSegments{}},
   };
   return *tags;
 }
@@ -182,6 +184,9 @@ std::uint8_t tag_of(const Command& command) {
   if (const auto* flush = std::get_if<CommitFlush>(&command);
       flush != nullptr && !flush->changes.empty())
     return kCommitFlushWithIds;
+  if (const auto* drop = std::get_if<DropSegments>(&command);
+      drop != nullptr && drop->immutable_revision != 0)
+    return kDropBesideImmutable;
   const auto first = std::ranges::find(command_tags(), command.index(),
                                        [](const CommandTag& each) { return each.blank.index(); });
   LYNXDB_CHECK(first != command_tags().end());
@@ -197,6 +202,8 @@ void command_layout(auto& io, auto& command, std::uint8_t tag) {
     auto& changes = std::get<CommitFlush>(command).changes;
     io(changes);
     io.require(!changes.empty());
+  } else if (tag == kDropBesideImmutable) {
+    io(std::get<DropSegments>(command).immutable_revision);
   }
 }
 

@@ -34,14 +34,14 @@ IdRun read_id_run(const Record& record) {
 
 }  // namespace
 
-std::vector<IdRun> id_runs(const Records& records) {
+std::vector<IdRun> id_runs(const Records& records, std::string_view kind) {
   std::vector<IdRun> runs;
-  for (const RecordPtr& record : records.list(kIdRunKind)) runs.push_back(read_id_run(*record));
+  for (const RecordPtr& record : records.list(kind)) runs.push_back(read_id_run(*record));
   return runs;
 }
 
-RecordChange put_id_run(const IdRun& run) {
-  RecordChange change{.record = {.kind = std::string(kIdRunKind), .name = run.object_key}};
+RecordChange put_id_run(const IdRun& run, std::string_view kind) {
+  RecordChange change{.record = {.kind = std::string(kind), .name = run.object_key}};
   protozero::pbf_writer out(change.record.body);
   out.add_uint64(kRunSize, run.size_bytes);
   out.add_uint32(kRunCrc, run.crc32c);

@@ -13,6 +13,10 @@
 namespace lynxdb::metadata {
 
 inline constexpr std::string_view kIdRunKind = "_retry_ids";
+// An erasure lists the objects with its labels in the same way, for backups
+// (services/deletes/stored_labels.h).
+inline constexpr std::string_view kLabelObjectKind = "_delete_label_objects";
+inline constexpr std::string_view kLabelObjectsPrefix = "delete-labels/";
 
 struct IdRun {
   std::string object_key{};  // Also the record's name.
@@ -21,8 +25,8 @@ struct IdRun {
   std::int64_t newest_ns = 0;  // When its newest id was appended.
 };
 
-std::vector<IdRun> id_runs(const Records& records);
-RecordChange put_id_run(const IdRun& run);
+std::vector<IdRun> id_runs(const Records& records, std::string_view kind = kIdRunKind);
+RecordChange put_id_run(const IdRun& run, std::string_view kind = kIdRunKind);
 RecordChange delete_id_run(const IdRun& run);
 std::vector<RecordChange> delete_id_runs(const Records& records);
 

@@ -9,6 +9,7 @@
 
 #include "consensus/metadata/arrival.h"
 #include "consensus/metadata/id_runs.h"
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/lookup_tables.h"
 #include "consensus/metadata/safety_records.h"
 #include "consensus/metadata/views.h"
@@ -150,7 +151,7 @@ Result<ObjectReplacement> plan_replacement(const State& state, const SegmentEntr
 }
 
 std::vector<Command> plan_loss(const State& state, std::span<const SegmentPtr> lost) {
-  DropSegments segments;
+  DropSegments segments{{}, immutable_revision(state.records)};
   std::set<std::string_view> keys;
   for (const SegmentPtr& object : lost) {
     if (state.segments.contains(object->id)) segments.removed.push_back(object->id);

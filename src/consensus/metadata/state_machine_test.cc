@@ -4,7 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "consensus/metadata/command.h"
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/testing.h"
+#include "platform/base/feature_level.h"
 #include "platform/io/fault_file.h"
 #include "platform/io/record_log.h"
 #include "platform/io/testing.h"
@@ -119,6 +121,70 @@ TEST(DropSegments, RetiresTheirRows) {
   EXPECT_EQ(find_fault(after), "");
   EXPECT_THAT(refusal(after, DropSegments{{SegmentId(1)}}), HasSubstr("gone"));
   EXPECT_THAT(refusal(state, DropSegments{{SegmentId(1), SegmentId(1)}}), HasSubstr("gone"));
+}
+
+TEST(DropSegments, IsRefusedIfTheIndexBecameImmutableAfterItWasPlanned) {
+  State state = *apply_command(flushed(10), RaiseFeatureLevel{base::FeatureLevel::kLevel11});
+  const auto plan = [&] { return DropSegments{{SegmentId(1)}, immutable_revision(state.records)}; };
+  const auto commit = [&](const RecordChange& change) {
+    state = *apply_command(state, ChangeRecords{{change}});
+  };
+  const DropSegments first = plan();
+  commit({.record = {.kind = std::string(kImmutableKind), .name = "other"}});
+  EXPECT_EQ(refusal(state, first), "accepted");
+  const DropSegments second = plan();
+  commit({.record = {.kind = std::string(kImmutableKind), .name = "ma*"}});
+  EXPECT_EQ(refusal(state, first), "the index 'main' is immutable");
+  EXPECT_EQ(refusal(state, second), "the index 'main' is immutable");
+  const DropSegments third = plan();
+  EXPECT_EQ(refusal(state, third), "accepted");
+  commit(put_immutable_guard(state.records));  // As a longer retention does.
+  EXPECT_EQ(refusal(state, third), "the index 'main' is immutable");
+}
+
+// The expected bytes follow the grammar of docs/formats/metadata-log.md.
+TEST(Command, KeepsTheBytesOfEachKind) {
+  const NodeId node(2);
+  const PartitionId partition(3);
+  const RecordChange check{RecordChange::Action::kCheck,
+                           {.kind = "k", .name = "n", .is_transient = true, .ownership = "o"},
+                           5};
+  const std::vector<std::pair<Command, std::vector<char>>> cases = {
+      {DropSegments{{SegmentId(9)}}, {4, 1, 9}},
+      {CreateCluster{"c", 4, 3, 2}, {5, 1, 'c', 4, 3, 2}},
+      {RegisterNode{"n", 9, 7, 8, "c", "h", 4, true, true},
+       {6, 1, 'n', 9, 0, 0, 0, 0, 0, 0, 0, 7, 8, 1, 'c', 1, 'h', 4, 2}},
+      {FenceNode{node, 4}, {7, 2, 4}},
+      {UnfenceNode{node, 4}, {8, 2, 4}},
+      {RemoveNode{node}, {9, 2}},
+      {ChangeIsr{partition, 4, 5, {{node, 6}}}, {10, 3, 4, 5, 1, 2, 6}},
+      {AssignReplicas{partition, 4, {node}}, {11, 3, 4, 1, 2}},
+      {MoveLeader{partition, 4, node}, {12, 3, 4, 2}},
+      {AcceptLoss{partition, 4, node}, {13, 3, 4, 2}},
+      {DrainNode{node, false}, {14, 2, 0}},
+      {WantRebalance{true}, {15, 1}},
+      {RestoreCluster{"c", 3, 2, "s"}, {16, 1, 'c', 3, 2, 1, 's'}},
+      {RaiseFeatureLevel{base::FeatureLevel::kLevel11, 5, true}, {17, 11, 5, 1}},
+      {RevokeKey{"h", 5}, {19, 1, 'h', 5, 0, 0, 0, 0, 0, 0, 0}},
+      {NoteKeyUse{{"h"}, 5}, {20, 1, 1, 'h', 5, 0, 0, 0, 0, 0, 0, 0}},
+      {DeleteSearch{"s"}, {22, 1, 's'}},
+      {RestoreCluster{"c", 3, 2, "s", true}, {23, 1, 'c', 3, 2, 1, 's'}},
+      {ChangeRecords{{check}}, {24, 1, 2, 1, 'k', 1, 'n', 0, 0, 6, 1, 'o', 1, 5}},
+      {SetZone{node, 4, "z"}, {25, 2, 4, 1, 'z'}},
+      {SetReplication{3, 2}, {26, 3, 2}},
+      {EraseRows{SegmentId(9), "k"}, {27, 9, 1, 'k', 0, 0}},
+      {ElectLeaders{{{partition, 4, node, 5, 6, {node}, false, true, {{7, 8}}}}},
+       {28, 1, 3, 4, 2, 5, 6, 1, 2, 0, 3, 1, 7, 8}},
+      {DropSegments{{SegmentId(9)}, 7}, {30, 1, 9, 7}},
+  };
+  for (const auto& [command, numbers] : cases) {
+    const std::string expected(numbers.begin(), numbers.end());
+    for (const Command& one : {command, decode_command(expected).value()}) {
+      std::string bytes;
+      encode(one, bytes);
+      EXPECT_EQ(bytes, expected);
+    }
+  }
 }
 
 TEST(State, ComesBackFromItsBytes) {

@@ -42,7 +42,7 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
   is_formed_ = true;
   certificates_->set_metadata(membership_->metadata());
   warn_of_fixed(config_, *state, log_);
-  TRY(drop_segments(membership_->metadata(), options.dropped_segments, log_.all()));
+  TRY(drop_segments(membership_->metadata(), objects_, options.dropped_segments, log_.all()));
   TRY(open_copies(*state, options.accept_log_damage, progress));
   progress->set({.waits_for = "object_store",
                  .reason = "comparing " + objects_check_->name() +

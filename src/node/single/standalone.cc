@@ -90,7 +90,7 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
   storage::StoreOptions options = storage_options(config);
   options.log = log_;
   options.accept_log_damage = start.accept_log_damage;
-  TRY(drop_segments(data_->metadata(), start.dropped_segments, log_));
+  TRY(drop_segments(data_->metadata(), data_->objects(), start.dropped_segments, log_));
   if (!data_->in_memory())
     TRY(check_object_place(data_->files(), data_->objects(), config, *data_->metadata().state()));
   if (const std::string name = objects_name(config.storage); !name.empty()) {

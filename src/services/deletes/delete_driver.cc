@@ -229,6 +229,8 @@ Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
                                 since));
     return redact_records_of(entry);
   }
+  if (TRY(has_label_objects(erasure.objects(), entry.id)))
+    TRY(erasure.check_no_backups_before(since.version));
   TRY(remove_label_objects(erasure.objects(), entry.id));
   TRY(parts_.metadata.forget_history(metadata::History::kShared));
   return erasure.forget_manifests(entry.cluster_id != parts_.metadata.state()->cluster_id);

@@ -14,6 +14,7 @@
 #include "query/scan/stored_testing.h"
 #include "services/deletes/stored_labels.h"
 #include "services/deletes/testing.h"
+#include "storage/backup/manifest.h"
 #include "storage/backup/restore.h"
 #include "storage/backup/snapshots.h"
 #include "storage/store/manifest/manifest.h"
@@ -509,7 +510,20 @@ TEST(DeleteSteps, RedactLabelsThatDoNotFitTheMetadata) {
   }
   ASSERT_TRUE(node.run_until(Phase::kPurging));
   EXPECT_THAT(node.files_with("ann"), ::testing::Contains(HasSubstr("delete-labels/d/")));
+  const auto backed_up = [&] {
+    std::vector<backup::Object> objects = backup::objects_of(*node.metadata->state());
+    std::erase_if(objects,
+                  [](const auto& each) { return !each.key.starts_with("delete-labels/"); });
+    return objects;
+  };
+  ASSERT_EQ(backed_up().size(), 1U);
+  const backup::Object labels = backed_up().front();
+  EXPECT_TRUE(backup::is_data_key(labels.key));
+  backup::Progress progress;
+  EXPECT_EQ(check_object(labels, *node.objects, labels.key, progress).value(),
+            backup::Fault::kNone);
   node.expect_redaction_after_restart();
+  EXPECT_THAT(backed_up(), IsEmpty());
 }
 
 TEST(Eraser, ConfirmsADeleteOnlyOnceTheBucketHasIt) {

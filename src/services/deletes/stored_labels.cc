@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "consensus/metadata/id_runs.h"
 #include "platform/base/feature_level.h"
 #include "platform/base/hash.h"
 #include "stored_labels.pb.h"
@@ -13,7 +14,9 @@
 namespace lynxdb::deletes {
 namespace {
 
-constexpr std::string_view kLabelObjectsPrefix = "delete-labels/";
+std::string label_object_key(std::string_view name) {
+  return fmt::format("{}{}", metadata::kLabelObjectsPrefix, name);
+}
 
 std::vector<metadata::RecordPtr> label_records(const metadata::State& state, std::string_view id) {
   std::vector<metadata::RecordPtr> records;
@@ -23,7 +26,7 @@ std::vector<metadata::RecordPtr> label_records(const metadata::State& state, std
 }
 
 Result<std::vector<io::ObjectInfo>> label_objects(io::ObjectStore& objects, std::string_view id) {
-  return io::list_all(objects, fmt::format("{}{}/", kLabelObjectsPrefix, id), SIZE_MAX);
+  return io::list_all(objects, label_object_key(id) + "/", SIZE_MAX);
 }
 
 Result<> store_label_part(metadata::MetadataStore& store, io::ObjectStore& objects,
@@ -42,8 +45,10 @@ Result<> store_label_part(metadata::MetadataStore& store, io::ObjectStore& objec
   if (put.error().code != ErrorCode::kConflict && put.error().code != ErrorCode::kInvalidArgument)
     return put.error();
   TRY(change_records(store, {check}));
-  TRY(objects.put(fmt::format("{}{}", kLabelObjectsPrefix, name), body));
-  const auto checked = change_records(store, {check});
+  const metadata::IdRun object{label_object_key(name), body.size(), base::crc32c(body)};
+  TRY(objects.put(object.object_key, body));
+  const auto checked =
+      change_records(store, {check, put_id_run(object, metadata::kLabelObjectKind)});
   if (checked) return {};
   // The upload may have ended after the next leader removed these objects.
   if (const auto current = find_delete(*store.state(), entry.id);
@@ -96,6 +101,10 @@ Result<> add_stored_labels(const metadata::State& state, io::ObjectStore& object
   return values.add(all);
 }
 
+Result<bool> has_label_objects(io::ObjectStore& objects, std::string_view id) {
+  return !TRY(label_objects(objects, id)).empty();
+}
+
 Result<> remove_label_objects(io::ObjectStore& objects, std::string_view id) {
   for (const io::ObjectInfo& object : TRY(label_objects(objects, id)))
     TRY(objects.remove({&object.key, 1}));
@@ -103,7 +112,11 @@ Result<> remove_label_objects(io::ObjectStore& objects, std::string_view id) {
 }
 
 Result<> remove_label_records(metadata::MetadataStore& store, std::string_view id) {
-  for (const metadata::RecordPtr& record : label_records(*store.state(), id))
+  const metadata::StatePtr state = store.state();
+  std::vector<metadata::RecordPtr> records = label_records(*state, id);
+  for (const metadata::RecordPtr& record : state->records.list(metadata::kLabelObjectKind))
+    if (record->name.starts_with(label_object_key(id) + "/")) records.push_back(record);
+  for (const metadata::RecordPtr& record : records)
     TRY(change_records(store, {{.action = metadata::RecordChange::Action::kDelete,
                                 .record = {.kind = record->kind, .name = record->name}}}));
   return {};

@@ -1,6 +1,6 @@
 // Keeps the labels that an erasure redacts (own_records.h), from feature level 11. Once the events
 // are rewritten, a node that takes over could not find them again. They are records of the
-// metadata, which backups include, and objects beyond the quota of records.
+// metadata, and objects beyond the quota of records. Backups include both.
 #pragma once
 
 #include <string_view>
@@ -22,7 +22,9 @@ Result<> store_labels(metadata::MetadataStore& store, io::ObjectStore& objects,
 Result<> add_stored_labels(const metadata::State& state, io::ObjectStore& objects,
                            std::string_view id, ErasedValues& values);
 Result<> remove_label_records(metadata::MetadataStore& store, std::string_view id);
-// Only once the delete has left the purging phase, which may be repeated until then.
+Result<bool> has_label_objects(io::ObjectStore& objects, std::string_view id);
+// Only once the delete has left the purging phase, which may be repeated until then, and no backup
+// of that phase is running.
 Result<> remove_label_objects(io::ObjectStore& objects, std::string_view id);
 
 }  // namespace lynxdb::deletes

@@ -472,8 +472,8 @@ TEST_F(ImmutableIndexTest, OutlastsOtherLimitsAndExpiresOnTime) {
   EXPECT_EQ(expired_indexes(), std::set<std::string>{"web"});
   enforced_after(2h);
   EXPECT_EQ(expired_indexes(), (std::set<std::string>{"pay-eu", "web"}));
-  ASSERT_TRUE(
-      metadata_.propose(metadata::DropSegments{{SegmentId(1), SegmentId(3), SegmentId(5)}}));
+  ASSERT_TRUE(metadata_.propose(metadata::DropSegments{
+      {SegmentId(1), SegmentId(3), SegmentId(5)}, immutable_revision(metadata_.state()->records)}));
   EXPECT_EQ(set("pay-*", "immutable: false"), "ok");
   EXPECT_FALSE(is_immutable(metadata_.state()->records, "pay-eu"));
 }

@@ -40,11 +40,14 @@ std::vector<Object> objects_of(const metadata::State& state) {
   std::vector<Object> objects;
   for (const metadata::SegmentPtr& object : metadata::live_objects(state).objects)
     objects.push_back(object_of(*object));
-  for (const metadata::IdRun& run : metadata::id_runs(state.records))
-    objects.push_back({run.object_key, run.size_bytes, run.crc32c, /*is_optional=*/true});
+  for (const std::string_view kind : {metadata::kIdRunKind, metadata::kLabelObjectKind})
+    for (const metadata::IdRun& run : metadata::id_runs(state.records, kind))
+      objects.push_back({run.object_key, run.size_bytes, run.crc32c, /*is_optional=*/true});
   return objects;
 }
 
-bool is_data_key(std::string_view key) { return key.starts_with(kSegmentPrefix); }
+bool is_data_key(std::string_view key) {
+  return key.starts_with(kSegmentPrefix) || key.starts_with(metadata::kLabelObjectsPrefix);
+}
 
 }  // namespace lynxdb::backup

@@ -24,8 +24,8 @@ std::string encode_manifest(const Manifest& manifest);
 // Accepts any bytes. Errors: kCorruption, kTooNew.
 Result<Manifest> decode_manifest(std::string_view bytes);
 
-// metadata::live_objects() and the retry ids, as they are transferred. The caller checks the
-// completeness of the former.
+// metadata::live_objects(), the retry ids and the labels of erasures, as they are transferred. The
+// caller checks the completeness of the first.
 std::vector<Object> objects_of(const metadata::State& state);
 bool is_data_key(std::string_view key);
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "consensus/metadata/id_runs.h"
+#include "consensus/metadata/immutable.h"
 #include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/live_objects.h"
 #include "consensus/metadata/safety_records.h"
@@ -20,7 +21,7 @@ constexpr std::string_view kRestoringPrefix = "restoring/";
 
 Result<metadata::State> select_indexes(metadata::State state, std::span<const std::string> wanted) {
   std::set<std::string> absent(wanted.begin(), wanted.end());
-  metadata::DropSegments others;
+  metadata::DropSegments others{{}, metadata::immutable_revision(state.records)};
   for (const auto& [id, segment] : state.segments) {
     absent.erase(segment->index);
     if (std::ranges::find(wanted, segment->index) == wanted.end()) others.removed.push_back(id);

@@ -87,11 +87,7 @@ Result<> Expiry::drop_expired() {
              is_awaited(views, with_summarized_offsets(*segment, state->segments));
     });
     if (!TRY(record_view_gaps(metadata_, state->segments, due, options_.log, views))) return {};
-    // The next round plans again if an index has just become immutable.
-    if (metadata_.state()->records.revision(metadata::kImmutableKind) !=
-        state->records.revision(metadata::kImmutableKind))
-      return {};
-    return delete_segments(due, reason);
+    return delete_segments(due, reason, metadata::immutable_revision(state->records));
   };
   for (std::size_t i = 0; i < drops.size(); ++i)
     if (drops[i].is_final && !is_immutable(state->records, drops[i].index))
@@ -108,15 +104,16 @@ Result<> Expiry::drop_expired() {
 }
 
 Result<> Expiry::delete_segments(std::span<const metadata::SegmentPtr> segments,
-                                 std::string_view reason) {
+                                 std::string_view reason, std::uint64_t planned_at) {
   constexpr std::size_t kSegmentsPerCommand = 10'000;
-  const auto marks = [this] {
-    return metadata_.state()->records.revision(metadata::kImmutableKind);
+  // The next round plans again if an index has just become immutable.
+  const auto is_outdated = [&] {
+    return metadata::immutable_revision(metadata_.state()->records) != planned_at;
   };
-  for (const auto seen = marks(); !segments.empty() && !stopping_ && marks() == seen;) {
+  while (!segments.empty() && !stopping_ && !is_outdated()) {
     const auto some = segments.first(std::min(segments.size(), kSegmentsPerCommand));
     segments = segments.subspan(some.size());
-    metadata::DropSegments command;
+    metadata::DropSegments command{{}, planned_at};
     std::vector<std::string> keys;
     metadata::Loss loss{some.front()->index, reason};
     for (const metadata::SegmentPtr& segment : some) {
@@ -126,6 +123,7 @@ Result<> Expiry::delete_segments(std::span<const metadata::SegmentPtr> segments,
     }
     // A proposal that timed out may still commit, so the logged error says what it was about.
     auto after = metadata_.propose(command);
+    if (!after && after.error().code == ErrorCode::kConflict && is_outdated()) return {};
     if (!after) return std::move(after).error().in("deleting " + loss_text(loss));
     dropped_segments_ += some.size();
     base::reached<"retention: segments dropped">();

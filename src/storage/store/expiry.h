@@ -27,7 +27,9 @@ class Expiry {
   std::uint64_t dropped_segments() const { return dropped_segments_; }
 
  private:
-  Result<> delete_segments(std::span<const metadata::SegmentPtr> segments, std::string_view reason);
+  // `planned_at`: the immutable_revision() that the plan saw.
+  Result<> delete_segments(std::span<const metadata::SegmentPtr> segments, std::string_view reason,
+                           std::uint64_t planned_at);
 
   const StoreOptions& options_;
   metadata::MetadataStore& metadata_;

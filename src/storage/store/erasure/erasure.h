@@ -81,6 +81,8 @@ class Erasure {
   // offsets and may be from before the request, since nothing proves that they are unused.
   Result<> remove_unlisted(const std::string& index, const Matches& matches,
                            const metadata::State& since) const;
+  // Waits for the backups of a version before `since`.
+  Result<> check_no_backups_before(metadata::Version since) const;
   // Leaves only a snapshot of the current metadata in the object store.
   Result<> forget_manifests(bool includes_predecessors) const;
 

@@ -183,12 +183,16 @@ bool Erasure::is_in_charge() const {
   return !options.keeps_house || options.keeps_house();
 }
 
-Result<> Erasure::remove_unlisted(const std::string& index, const Matches& matches,
-                                  const metadata::State& since) const {
-  if (const auto snapshot = TRY(parts_.garbage.oldest_snapshot());
-      snapshot && *snapshot < since.version)
+Result<> Erasure::check_no_backups_before(metadata::Version since) const {
+  if (const auto snapshot = TRY(parts_.garbage.oldest_snapshot()); snapshot && *snapshot < since)
     return Error{ErrorCode::kOverloaded, "a backup that began earlier is still running",
                  "an interrupted backup counts for 10 minutes"};
+  return {};
+}
+
+Result<> Erasure::remove_unlisted(const std::string& index, const Matches& matches,
+                                  const metadata::State& since) const {
+  TRY(check_no_backups_before(since.version));
   // As for any garbage: a rebuild must not find a manifest that lists a removed object.
   TRY(parts_.metadata.health());
   TRY(parts_.manifest.update());
