@@ -38,7 +38,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   LYNXDB_CHECK(base::is_utf8(notify::judge(receiver, dialogue.result(0, ""), 0).error));
   if (const auto lifetime = notify::alert_lifetime_in(text))
     LYNXDB_CHECK(*lifetime > std::chrono::minutes(5));
-  if (const auto report = alerting::decode_receiver_report(text))
+  if (const auto report = alerting::ReceiverReport::decode(text))
     alerting::summarize_receivers({*report});
 
   const notify::Alert alert{

@@ -13,19 +13,6 @@ namespace {
 constexpr std::size_t kSignInThreads = 4;
 constexpr std::size_t kSignInsWaitingMax = 64;
 
-signin::Provider::Options provider_options(const config::SignInConfig::Oidc& oidc) {
-  return {.issuer = oidc.issuer,
-          .client_id = oidc.client_id,
-          .client_secret = oidc.client_secret,
-          .redirect_url = oidc.redirect_url,
-          .scopes = oidc.scopes,
-          .user_claim = oidc.user_claim,
-          .groups_claim = oidc.groups_claim,
-          .ca_file = oidc.ca_file,
-          .token_auth_method = oidc.token_auth_method,
-          .trusted_audiences = oidc.trusted_audiences};
-}
-
 // One of two would be the client's own.
 Result<> check_sent_once(const Headers& headers, const std::string& name) {
   const auto is_it = [&](const auto& field) {
@@ -69,8 +56,7 @@ void People::configure(const config::SignInConfig& config) {
   for (const std::string& text : config.groups)
     if (auto rule = config::parse_group_rule(text)) setup->rules.push_back(*std::move(rule));
   if (!config.oidc.issuer.empty())
-    setup->provider =
-        std::make_unique<signin::Provider>(provider_options(config.oidc), transport_, clock_);
+    setup->provider = std::make_unique<signin::Provider>(config.oidc, transport_, clock_);
   const base::MutexLock lock(mutex_);
   setup_ = setup;
   if (setup->provider == nullptr) return;

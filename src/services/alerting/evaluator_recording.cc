@@ -41,7 +41,7 @@ std::int64_t last_sample_life_ns(const alerts::Rule& rule) {
 Result<std::string> find_write_target(const notify::Dispatcher& dispatcher, const std::string& name,
                                       const std::string& audience) {
   const std::string receiver = TRY(dispatcher.resolve(audience, name));
-  if (dispatcher.takes_samples(receiver)) return receiver;
+  if (dispatcher.has_type(receiver, config::ReceiverType::kPrometheus)) return receiver;
   return Error{ErrorCode::kNotFound,
                fmt::format("there is no receiver '{}' of type prometheus", name),
                "name another in `write_to`"};

@@ -3,7 +3,16 @@
 #include <algorithm>
 #include <map>
 
-#include "platform/base/bytes.h"
+#include "services/alerts/codec.h"
+
+namespace lynxdb::notify {
+
+static void fields(auto& io, alerts::RecordOf<ReceiverStatus> auto& one) {
+  io(one.name, one.type, one.error, one.queued, one.delivered, one.failed, one.failed_attempts,
+     one.last_success_ns, one.last_failure_ns);
+}
+
+}  // namespace lynxdb::notify
 
 namespace lynxdb::alerting {
 namespace {
@@ -37,37 +46,17 @@ std::string receiver_disagreement(const std::vector<ReceiverReport>& reports) {
 
 }  // namespace
 
-std::string encode_receiver_report(const ReceiverReport& report) {
-  std::string out;
-  for (const std::string* text : {&report.node, &report.fingerprint, &report.heartbeat_error})
-    base::put_string(*text, out);
-  base::put_varint(report.receivers.size(), out);
-  for (const notify::ReceiverStatus& one : report.receivers) {
-    for (const std::string* text : {&one.name, &one.type, &one.error}) base::put_string(*text, out);
-    for (const std::uint64_t number :
-         {std::uint64_t{one.queued}, one.delivered, one.failed, one.failed_attempts,
-          static_cast<std::uint64_t>(one.last_success_ns),
-          static_cast<std::uint64_t>(one.last_failure_ns)})
-      base::put_varint(number, out);
-  }
-  return out;
+std::string ReceiverReport::encode() const {
+  alerts::FieldWriter writer;
+  writer(node, fingerprint, heartbeat_error, receivers);
+  return writer.out;
 }
 
-Result<ReceiverReport> decode_receiver_report(std::string_view bytes) {
-  base::ByteReader in(bytes);
+Result<ReceiverReport> ReceiverReport::decode(std::string_view bytes) {
+  alerts::FieldReader reader{base::ByteReader(bytes)};
   ReceiverReport report;
-  for (std::string* text : {&report.node, &report.fingerprint, &report.heartbeat_error})
-    *text = in.string();
-  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
-    notify::ReceiverStatus& one = report.receivers.emplace_back();
-    for (std::string* text : {&one.name, &one.type, &one.error}) *text = in.string();
-    one.queued = in.varint();
-    for (std::uint64_t* count : {&one.delivered, &one.failed, &one.failed_attempts})
-      *count = in.varint();
-    one.last_success_ns = static_cast<std::int64_t>(in.varint());
-    one.last_failure_ns = static_cast<std::int64_t>(in.varint());
-  }
-  if (in.failed()) return Error{ErrorCode::kCorruption, "malformed receiver report"};
+  reader(report.node, report.fingerprint, report.heartbeat_error, report.receivers);
+  if (reader.in.failed()) return Error{ErrorCode::kCorruption, "malformed receiver report"};
   return report;
 }
 

@@ -16,21 +16,12 @@ struct ReceiverReport {
   std::string fingerprint{};  // Empty on a node that never evaluates rules.
   std::string heartbeat_error{};
   std::vector<notify::ReceiverStatus> receivers{};
+
+  std::string encode() const;
+  // Any bytes. Errors: kCorruption.
+  static Result<ReceiverReport> decode(std::string_view bytes);
 };
-
-std::string encode_receiver_report(const ReceiverReport& report);
-// Any bytes. Errors: kCorruption.
-Result<ReceiverReport> decode_receiver_report(std::string_view bytes);
-
-struct ReceiverReply {
-  ReceiverReport report;
-
-  std::string encode() const { return encode_receiver_report(report); }
-  static Result<ReceiverReply> decode(std::string_view bytes) {
-    return ReceiverReply{TRY(decode_receiver_report(bytes))};
-  }
-};
-using GetReceivers = messages::EmptyMessage<13, ReceiverReply>;
+using GetReceivers = messages::EmptyMessage<13, ReceiverReport>;
 
 struct ReceiverOverview {
   std::vector<notify::ReceiverStatus> receivers;  // By name, with the counts of all nodes.

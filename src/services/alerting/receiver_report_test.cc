@@ -9,10 +9,11 @@ namespace {
 
 TEST(ReceiverReports, SurviveTheWireAndRejectTruncation) {
   const std::string bytes =
-      encode_receiver_report({"n1", "f", "late", {{"ops", "slack", 1, 2, 3, 4, "HTTP 500", 5, 6}}});
-  EXPECT_EQ(encode_receiver_report(decode_receiver_report(bytes).value()), bytes);
+      ReceiverReport{"n1", "f", "late", {{"ops", "slack", 1, 2, 3, 4, "HTTP 500", 5, 6}}}.encode();
+  EXPECT_EQ(bytes, "\2n1\1f\4late\1\3ops\5slack\10HTTP 500\1\2\3\4\5\6");
+  EXPECT_EQ(ReceiverReport::decode(bytes).value().encode(), bytes);
   for (std::size_t size = 0; size < bytes.size(); ++size)
-    EXPECT_FALSE(decode_receiver_report(bytes.substr(0, size)).has_value()) << size;
+    EXPECT_FALSE(ReceiverReport::decode(bytes.substr(0, size)).has_value()) << size;
 }
 
 TEST(ReceiverReports, AFailureCountsUntilAnyNodeSucceeds) {

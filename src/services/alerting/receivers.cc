@@ -29,8 +29,7 @@ Receivers::Receivers(Parts parts, const config::ClusterConfig& cluster)
                    .log = std::move(parts.log),
                    .may_send = std::move(parts.may_send)}),
       tests_(kReceiverTestThreads, kReceiverTestsWaitingMax) {
-  parts.messenger.handle<GetReceivers>(
-      [this](const GetReceivers&) { return ReceiverReply{report()}; });
+  parts.messenger.handle<GetReceivers>([this](const GetReceivers&) { return report(); });
 }
 
 void Receivers::reload(const config::ServerConfig& config) {
@@ -98,7 +97,7 @@ void Receivers::ask_other_nodes() {
   std::vector<ReceiverReport> others;
   if (!dispatcher_.status().empty())
     for (auto& [node, reply] : messenger_.ask_others(GetReceivers()))
-      if (reply) others.push_back(std::move(reply->report));
+      if (reply) others.push_back(*std::move(reply));
   const base::MutexLock lock(mutex_);
   others_ = std::move(others);
 }

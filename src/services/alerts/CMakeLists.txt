@@ -5,4 +5,5 @@ lynxdb_module(alerts NO_TSAN
   TESTS   evaluate_test.cc former_names_test.cc logql_rule_test.cc message_template_test.cc prometheus_template_test.cc recording_test.cc redact_test.cc rule_hints_test.cc rule_query_test.cc
           template_placeholders_test.cc
   DEPS    base event auth spl2 execution logql_labels logql_syntax logql_templates query
-  LIBS    PkgConfig::ZSTD protozero)
+  LIBS    PkgConfig::ZSTD)
+lynxdb_proto(alerts former_names.proto)

@@ -13,25 +13,12 @@
 namespace lynxdb::alerts {
 namespace {
 
-// The parser bounds the depth.
-logql::ExprPtr with_last_stage(logql::Expr expr, const logql::Stage& stage) {
-  if (auto* range = std::get_if<logql::RangeAggregation>(&expr.node)) {
-    range->logs.stages.push_back(stage);
-  } else if (auto* outer = std::get_if<logql::VectorAggregation>(&expr.node)) {
-    outer->argument = with_last_stage(*outer->argument, stage);
-  } else if (auto* replace = std::get_if<logql::LabelReplace>(&expr.node)) {
-    replace->argument = with_last_stage(*replace->argument, stage);
-  } else if (auto* binary = std::get_if<logql::BinaryOperation>(&expr.node)) {
-    binary->left = with_last_stage(*binary->left, stage);
-    binary->right = with_last_stage(*binary->right, stage);
-  }
-  return std::make_shared<const logql::Expr>(std::move(expr));
-}
-
 LogqlRule drop_empty_labels(LogqlRule rule, const std::set<std::string>& names) {
   logql::LabelListStage drop;
   for (const std::string& name : names) drop.matchers.push_back({name, logql::MatchOp::kEqual, ""});
-  rule.expr = with_last_stage(*rule.expr, {.node = std::move(drop)});
+  rule.expr = with_ranges(*rule.expr, [&](logql::RangeAggregation& range) {
+    range.logs.stages.push_back({.node = drop});
+  });
   return rule;
 }
 

@@ -24,33 +24,20 @@ Error invalid_logql(const Error& error) {
       error.suggestion.empty() ? "try it with `lynxdb explain --dialect logql`" : error.suggestion};
 }
 
-void collect_ranges(const logql::Expr& expr, std::vector<const logql::RangeAggregation*>& ranges) {
-  if (const auto* range = std::get_if<logql::RangeAggregation>(&expr.node)) {
-    ranges.push_back(range);
-  } else if (const auto* vector = std::get_if<logql::VectorAggregation>(&expr.node)) {
-    collect_ranges(*vector->argument, ranges);
-  } else if (const auto* replace = std::get_if<logql::LabelReplace>(&expr.node)) {
-    collect_ranges(*replace->argument, ranges);
-  } else if (const auto* binary = std::get_if<logql::BinaryOperation>(&expr.node)) {
-    collect_ranges(*binary->left, ranges);
-    collect_ranges(*binary->right, ranges);
-  }
-}
-
 Result<> find_logql_inputs(LogqlRule& rule) {
-  std::vector<const logql::RangeAggregation*> ranges;
-  collect_ranges(*rule.expr, ranges);
+  std::vector<logql::RangeAggregation> ranges;
+  with_ranges(*rule.expr, [&](const logql::RangeAggregation& range) { ranges.push_back(range); });
   std::set<std::string> seen;
-  for (const logql::RangeAggregation* range : ranges) {
-    if (range->offset_ns < 0)
+  for (const logql::RangeAggregation& range : ranges) {
+    if (range.offset_ns < 0)
       return Error{ErrorCode::kInvalidArgument, "a rule cannot use a negative offset",
                    "set the group's `query_offset` to evaluate it later"};
-    if (range->range_ns > kLookbackMaxNs - range->offset_ns)
+    if (range.range_ns > kLookbackMaxNs - range.offset_ns)
       return Error{ErrorCode::kInvalidArgument, "a rule cannot look back more than 366d",
                    "shorten its range or offset"};
-    rule.newest_ns = seen.empty() ? range->offset_ns : std::min(rule.newest_ns, range->offset_ns);
-    rule.oldest_ns = std::max(rule.oldest_ns, range->offset_ns + range->range_ns);
-    if (seen.insert(logql::to_text(range->logs)).second) rule.inputs.push_back(range->logs);
+    rule.newest_ns = seen.empty() ? range.offset_ns : std::min(rule.newest_ns, range.offset_ns);
+    rule.oldest_ns = std::max(rule.oldest_ns, range.offset_ns + range.range_ns);
+    if (seen.insert(logql::to_text(range.logs)).second) rule.inputs.push_back(range.logs);
   }
   return {};
 }
@@ -70,29 +57,33 @@ Result<> check_logql_plan(const LogqlRule& rule) {
                       options);
 }
 
-// Nesting is bounded by the parser.
-logql::ExprPtr with_any_index(const logql::Expr& given) {
-  logql::Expr expr = given;
-  if (auto* range = std::get_if<logql::RangeAggregation>(&expr.node)) {
-    for (logql::Matcher& matcher : range->logs.selector) {
-      if (matcher.name != "index") continue;
-      if (matcher.op == logql::MatchOp::kEqual)
-        range->logs.stages.insert(range->logs.stages.begin(),
-                                  {logql::LabelFormatStage{{{matcher.name, matcher.value}}}});
-      matcher = {matcher.name, logql::MatchOp::kNotEqual, ""};
-    }
-  } else if (auto* vector = std::get_if<logql::VectorAggregation>(&expr.node)) {
-    vector->argument = with_any_index(*vector->argument);
-  } else if (auto* replace = std::get_if<logql::LabelReplace>(&expr.node)) {
-    replace->argument = with_any_index(*replace->argument);
-  } else if (auto* binary = std::get_if<logql::BinaryOperation>(&expr.node)) {
-    binary->left = with_any_index(*binary->left);
-    binary->right = with_any_index(*binary->right);
+void accept_any_index(logql::RangeAggregation& range) {
+  for (logql::Matcher& matcher : range.logs.selector) {
+    if (matcher.name != "index") continue;
+    if (matcher.op == logql::MatchOp::kEqual)
+      range.logs.stages.insert(range.logs.stages.begin(),
+                               {logql::LabelFormatStage{{{matcher.name, matcher.value}}}});
+    matcher = {matcher.name, logql::MatchOp::kNotEqual, ""};
   }
-  return std::make_shared<const logql::Expr>(std::move(expr));
 }
 
 }  // namespace
+
+// Nesting is bounded by the parser.
+logql::ExprPtr with_ranges(logql::Expr expr,
+                           const std::function<void(logql::RangeAggregation&)>& visit) {
+  if (auto* range = std::get_if<logql::RangeAggregation>(&expr.node)) {
+    visit(*range);
+  } else if (auto* vector = std::get_if<logql::VectorAggregation>(&expr.node)) {
+    vector->argument = with_ranges(*vector->argument, visit);
+  } else if (auto* replace = std::get_if<logql::LabelReplace>(&expr.node)) {
+    replace->argument = with_ranges(*replace->argument, visit);
+  } else if (auto* binary = std::get_if<logql::BinaryOperation>(&expr.node)) {
+    binary->left = with_ranges(*binary->left, visit);
+    binary->right = with_ranges(*binary->right, visit);
+  }
+  return std::make_shared<const logql::Expr>(std::move(expr));
+}
 
 query::LogqlScope LogqlRule::scope(const spl2::ParseOptions& parsing) const {
   query::LogqlScope made{.options = parsing.logql};
@@ -118,7 +109,8 @@ Result<RuleQuery> analyze_logql(std::string_view text, std::optional<std::string
 
 Result<RuleQuery> query_for_files(const RuleQuery& query) {
   if (query.logql == nullptr) return query;
-  return analyze_logql(logql::to_text(*with_any_index(*query.logql->expr)), std::nullopt);
+  return analyze_logql(logql::to_text(*with_ranges(*query.logql->expr, accept_any_index)),
+                       std::nullopt);
 }
 
 void fit_window_to_ranges(Rule& rule) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -27,6 +28,10 @@ struct LogqlRule {
 
   query::LogqlScope scope(const spl2::ParseOptions& parsing) const;
 };
+
+// A copy of `expr`, on each of whose ranges `visit` was called, from left to right.
+logql::ExprPtr with_ranges(logql::Expr expr,
+                           const std::function<void(logql::RangeAggregation&)>& visit);
 
 // Errors: kInvalidArgument, with a suggestion.
 Result<RuleQuery> analyze_logql(std::string_view text, std::optional<std::string> tenant);

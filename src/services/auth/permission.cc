@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "platform/base/wildcard.h"
 #include "services/auth/person.h"
@@ -16,49 +17,27 @@ using metadata::KeyScope;
 constexpr std::array<std::string_view, 5> kScopeNames = {"ingest", "query", "admin", "full",
                                                          "alerts"};
 
-struct Rule {
-  std::string_view name;
-  std::string_view activity{};
-  KeyScope scope = KeyScope::kAdmin;  // Beside admin and full.
-};
-
-Rule rule_of(Permission permission) {
-  switch (permission) {
-    case Permission::kNone:
-    case Permission::kAnyKey:
-      return {"connect"};
-    case Permission::kIngest:
-      return {"ingest", "send events", KeyScope::kIngest};
-    case Permission::kQuery:
-      return {"query", "read events", KeyScope::kQuery};
-    case Permission::kEdit:
-      return {"edit", "change dashboards or saved searches", KeyScope::kQuery};
-    case Permission::kTables:
-      return {"edit", "change lookup tables"};
-    case Permission::kAlerts:
-      return {"alerts", "change alert rules or silences", KeyScope::kAlerts};
-    case Permission::kMonitor:
-    case Permission::kMetrics:
-      return {"monitor", "see the state of the server", KeyScope::kQuery};
-    case Permission::kCluster:
-      return {"cluster", "change the cluster"};
-    case Permission::kDelete:
-      return {"cluster", "delete events"};
-    case Permission::kRoles:
-      return {"roles", "see or change roles"};
-    case Permission::kAudit:
-      return {"audit", "read the audit log"};
-    case Permission::kBackup:
-      return {"backup", "back up or verify stored data"};
-    case Permission::kRepair:
-      return {"backup", "repair stored data"};
-    case Permission::kSessions:
-      return {"sessions", "see the rights and sessions of others, or end their sessions"};
-    case Permission::kKeys:
-      break;
-  }
-  return {"keys", "manage keys"};
-}
+// In the order of Permission.
+constexpr auto kPermissionRules = std::to_array<PermissionRule>({
+    {"connect"},
+    {"connect"},
+    {"ingest", "send events", KeyScope::kIngest, Ability::kIngest, true},
+    {"query", "read events", KeyScope::kQuery, Ability::kRead, true},
+    {"edit", "change dashboards or saved searches", KeyScope::kQuery, Ability::kEdit, true},
+    {"edit", "change lookup tables", KeyScope::kAdmin, Ability::kEdit, true},
+    {"alerts", "change alert rules or silences", KeyScope::kAlerts, Ability::kAlert, true},
+    {"monitor", "see the state of the server", KeyScope::kQuery, Ability::kRead},
+    {"monitor", "see the state of the server", KeyScope::kQuery, Ability::kRead},
+    {"cluster", "change the cluster"},
+    {"cluster", "delete events", KeyScope::kAdmin, Ability::kDelete, true},
+    {"audit", "read the audit log", KeyScope::kAdmin, Ability::kAudit},
+    {"roles", "see or change roles", KeyScope::kAdmin, Ability::kAdmin, true},
+    {"backup", "back up or verify stored data", KeyScope::kAdmin, Ability::kBackup},
+    {"backup", "repair stored data"},
+    {"sessions", "see the rights and sessions of others, or end their sessions"},
+    {"keys", "manage keys"},
+});
+static_assert(kPermissionRules.size() == std::to_underlying(Permission::kKeys) + 1);
 
 bool includes_scope(KeyScope scope, KeyScope needed) {
   return scope == KeyScope::kAdmin || scope == KeyScope::kFull || scope == needed ||
@@ -66,6 +45,10 @@ bool includes_scope(KeyScope scope, KeyScope needed) {
 }
 
 }  // namespace
+
+const PermissionRule& rule_of(Permission permission) {
+  return kPermissionRules[std::to_underlying(permission)];
+}
 
 std::string_view to_string(Permission permission) { return rule_of(permission).name; }
 
@@ -79,7 +62,7 @@ bool scope_allows(const metadata::ApiKey& key, Permission permission) {
 
 Result<> check_permission(const metadata::ApiKey& key, Permission permission) {
   if (scope_allows(key, permission)) return {};
-  const Rule rule = rule_of(permission);
+  const PermissionRule& rule = rule_of(permission);
   const auto refusal = [&](std::string_view why, std::string remedy) {
     return Error{
         ErrorCode::kForbidden,

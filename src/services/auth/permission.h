@@ -8,6 +8,7 @@
 
 #include "consensus/metadata/api_key.h"
 #include "platform/base/result.h"
+#include "services/auth/role.h"
 
 namespace lynxdb::auth {
 
@@ -32,6 +33,15 @@ enum class Permission : std::uint8_t {
   kSessions,
   kKeys,
 };
+
+struct PermissionRule {
+  std::string_view name;
+  std::string_view activity{};
+  metadata::KeyScope scope = metadata::KeyScope::kAdmin;  // Beside admin and full.
+  Ability ability = Ability::kAdmin;                      // What a role needs.
+  bool is_by_index = false;  // Otherwise the role must be unrestricted, and kAdmin will do too.
+};
+const PermissionRule& rule_of(Permission permission);
 
 // "ingest", "query", "cluster" ...: the `action` of the audit log.
 std::string_view to_string(Permission permission);

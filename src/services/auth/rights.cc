@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <optional>
 
 #include "services/auth/person.h"
 
@@ -22,49 +21,19 @@ RolePtr scope_grant(const metadata::ApiKey& key) {
   return std::make_shared<const Role>(std::move(grant));
 }
 
-// Nullopt for permissions that concern the whole server.
-std::optional<Ability> ability_for(Permission permission) {
-  switch (permission) {
-    case Permission::kIngest:
-      return Ability::kIngest;
-    case Permission::kQuery:
-      return Ability::kRead;
-    case Permission::kEdit:
-    case Permission::kTables:
-      return Ability::kEdit;
-    case Permission::kAlerts:
-      return Ability::kAlert;
-    case Permission::kDelete:
-      return Ability::kDelete;
-    case Permission::kRoles:
-      return Ability::kAdmin;
-    default:
-      return std::nullopt;
-  }
-}
-
-// For the others: what an unrestricted role needs, unless it has kAdmin.
-Ability server_ability_for(Permission permission) {
-  if (permission == Permission::kAudit) return Ability::kAudit;
-  if (permission == Permission::kBackup) return Ability::kBackup;
-  const bool monitors = permission == Permission::kMonitor || permission == Permission::kMetrics;
-  return monitors ? Ability::kRead : Ability::kAdmin;
-}
-
 // The grant of a scope is left out: scope_allows() draws finer lines than abilities do.
 bool role_allows(const Role& role, Permission permission) {
   if (role.name.empty() || permission == Permission::kKeys) return false;
-  if (const std::optional<Ability> ability = ability_for(permission)) return role.can(*ability);
-  return role.is_unrestricted() &&
-         (role.can(server_ability_for(permission)) || role.can(Ability::kAdmin));
+  const PermissionRule& rule = rule_of(permission);
+  if (rule.is_by_index) return role.can(rule.ability);
+  return role.is_unrestricted() && (role.can(rule.ability) || role.can(Ability::kAdmin));
 }
 
 std::string role_remedy(Permission permission) {
-  if (const std::optional<Ability> ability = ability_for(permission))
-    return fmt::format("it needs a role with `can: [{}]`",
-                       kAbilityNames[static_cast<std::size_t>(*ability)]);
-  return fmt::format("it needs a role with `can: [{}]` and no indexes, where or hide",
-                     kAbilityNames[static_cast<std::size_t>(server_ability_for(permission))]);
+  const PermissionRule& rule = rule_of(permission);
+  return fmt::format("it needs a role with `can: [{}]`{}",
+                     kAbilityNames[static_cast<std::size_t>(rule.ability)],
+                     rule.is_by_index ? "" : " and no indexes, where or hide");
 }
 
 // The team's prefix keeps a delegate from taking over a name that other keys or stored definitions

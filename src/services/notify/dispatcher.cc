@@ -64,7 +64,8 @@ Result<std::string> Dispatcher::resolve(std::string_view audience, const std::st
 Result<> Dispatcher::send(const std::string& receiver, Message message, Done done) {
   const std::shared_ptr<ReceiverQueue> queue = TRY(find(receiver));
   message = normalized(std::move(message), options_.clock->wall_ns());
-  if (is_alertmanager(receiver)) message = with_owner_labels(std::move(message));
+  if (has_type(receiver, config::ReceiverType::kAlertmanager))
+    message = with_owner_labels(std::move(message));
   return queue->push(std::move(message), std::move(done));
 }
 
@@ -117,16 +118,10 @@ Verdict Dispatcher::write(const std::string& receiver, const std::string& body,
                : Verdict{Verdict::Action::kRetry, queue.error().message};
 }
 
-bool Dispatcher::takes_samples(const std::string& receiver) const {
+bool Dispatcher::has_type(const std::string& receiver, config::ReceiverType type) const {
   const base::MutexLock lock(mutex_);
   const auto found = std::ranges::find(config_.receivers, receiver, &config::ReceiverConfig::name);
-  return found != config_.receivers.end() && found->type == config::ReceiverType::kPrometheus;
-}
-
-bool Dispatcher::is_alertmanager(const std::string& receiver) const {
-  const base::MutexLock lock(mutex_);
-  const auto found = std::ranges::find(config_.receivers, receiver, &config::ReceiverConfig::name);
-  return found != config_.receivers.end() && found->type == config::ReceiverType::kAlertmanager;
+  return found != config_.receivers.end() && found->type == type;
 }
 
 config::AlertsConfig Dispatcher::configuration() const {

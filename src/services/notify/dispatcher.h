@@ -116,7 +116,7 @@ class Dispatcher {
   // Sends a body of remote_write.h in the same way. Without such a receiver, the verdict is kRetry.
   Verdict write(const std::string& receiver, const std::string& body,
                 const std::string& tenant = "") EXCLUDES(mutex_);
-  bool takes_samples(const std::string& receiver) const EXCLUDES(mutex_);
+  bool has_type(const std::string& receiver, config::ReceiverType type) const EXCLUDES(mutex_);
 
   config::AlertsConfig configuration() const EXCLUDES(mutex_);  // With its secrets.
   std::vector<ReceiverStatus> status() const EXCLUDES(mutex_);  // By name.
@@ -133,7 +133,6 @@ class Dispatcher {
   using Queues = std::map<std::string, std::shared_ptr<ReceiverQueue>>;
 
   Result<std::shared_ptr<ReceiverQueue>> find(const std::string& receiver) const EXCLUDES(mutex_);
-  bool is_alertmanager(const std::string& receiver) const EXCLUDES(mutex_);
   Queues all_queues() const EXCLUDES(mutex_);
 
   const DispatcherOptions options_;

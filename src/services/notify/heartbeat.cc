@@ -8,20 +8,7 @@
 namespace lynxdb::notify {
 
 Heartbeat::Heartbeat(DispatcherOptions options, std::string url)
-    : options_(std::move(options)), monitor_{.urls = {std::move(url)}} {
-  thread_ = std::thread([this] {
-    while (wait_for_beat()) request();
-  });
-}
-
-Heartbeat::~Heartbeat() {
-  {
-    const base::MutexLock lock(mutex_);
-    is_stopping_ = true;
-    changed_.notify_all();
-  }
-  thread_.join();
-}
+    : options_(std::move(options)), monitor_{.urls = {std::move(url)}} {}
 
 void Heartbeat::beat() {
   constexpr std::chrono::seconds kSpacing{10};
@@ -29,8 +16,7 @@ void Heartbeat::beat() {
   const base::MutexLock lock(mutex_);
   if (now < quiet_until_) return;
   quiet_until_ = now + kSpacing;
-  is_due_ = true;
-  changed_.notify_all();
+  requests_.try_submit([this] { request(); });
 }
 
 void Heartbeat::forget_error() {
@@ -43,14 +29,8 @@ std::string Heartbeat::error() const {
   return error_;
 }
 
-bool Heartbeat::wait_for_beat() {
-  const base::MutexLock lock(mutex_);
-  while (!is_due_ && !is_stopping_) changed_.wait(mutex_);
-  is_due_ = false;
-  return !is_stopping_;
-}
-
 void Heartbeat::request() {
+  if (is_stopping_) return;
   const Reply reply = perform({.receiver = monitor_,
                                .url = monitor_.urls.front(),
                                .timeout = options_.timeout,

@@ -4,9 +4,9 @@
 #include <atomic>
 #include <chrono>
 #include <string>
-#include <thread>
 
 #include "platform/base/mutex.h"
+#include "platform/base/thread_pool.h"
 #include "services/notify/dispatcher.h"
 
 namespace lynxdb::notify {
@@ -15,7 +15,7 @@ namespace lynxdb::notify {
 class Heartbeat {
  public:
   Heartbeat(DispatcherOptions options, std::string url);
-  ~Heartbeat();
+  ~Heartbeat() { is_stopping_ = true; }
   Heartbeat(const Heartbeat&) = delete;
   Heartbeat& operator=(const Heartbeat&) = delete;
 
@@ -24,18 +24,15 @@ class Heartbeat {
   std::string error() const EXCLUDES(mutex_);
 
  private:
-  bool wait_for_beat() EXCLUDES(mutex_);
   void request() EXCLUDES(mutex_);
 
   const DispatcherOptions options_;
   const config::ReceiverConfig monitor_;
   std::atomic<bool> is_stopping_{false};
   mutable base::Mutex mutex_;
-  base::CondVar changed_;
-  bool is_due_ GUARDED_BY(mutex_) = false;
   std::chrono::steady_clock::time_point quiet_until_ GUARDED_BY(mutex_);
   std::string error_ GUARDED_BY(mutex_);
-  std::thread thread_;
+  base::ThreadPool requests_{1, 1};  // Last: its request uses all of the above.
 };
 
 }  // namespace lynxdb::notify

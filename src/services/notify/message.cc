@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <iterator>
+#include <functional>
 
 #include "platform/base/percent_encoding.h"
 #include "services/notify/normalize.h"
@@ -64,14 +64,6 @@ void fill_defaults(const Message& message, Alert& alert) {
   if (alert.link.empty()) alert.link = message.link;
 }
 
-void put_firing_first(std::vector<Alert>& alerts) {
-  std::vector<Alert> firing;
-  std::vector<Alert> resolved;
-  for (Alert& alert : alerts) (alert.is_resolved ? resolved : firing).push_back(std::move(alert));
-  std::ranges::move(resolved, std::back_inserter(firing));
-  alerts = std::move(firing);
-}
-
 // An alert keeps its `alertname` if its rule is renamed, so that its end closes the same incident.
 // Rules that share that label differ by a number, as in "Errors (2)".
 std::string first_rule_name(const Message& message, const Alert& alert) {
@@ -103,7 +95,7 @@ Message normalized(Message message, std::int64_t now_ns) {
     normalize_text(alert);
     fill_defaults(message, alert);
   }
-  put_firing_first(message.alerts);
+  std::ranges::stable_partition(message.alerts, std::not_fn(&Alert::is_resolved));
   // A lone alert's search is narrower than its rule's.
   if (message.alerts.size() == 1) message.link = message.alerts.front().link;
   return message;

@@ -69,8 +69,7 @@ ReceiverQueue::ReceiverQueue(DispatcherOptions options, const config::ReceiverCo
                              const std::string& external_url)
     : options_(std::move(options)),
       sender_(options_, [this] { return is_cancelled(); }),
-      expiring_(options_.queue_bytes_max),
-      teams_posts_(kTeamsPostsMax, kTeamsPostWindow) {
+      expiring_(options_.queue_bytes_max) {
   configure(receiver, external_url);
   thread_ = std::thread([this] { run(); });
 }
@@ -268,8 +267,8 @@ std::optional<ReceiverQueue::Work> ReceiverQueue::next_request(Time now, Time& w
     return std::nullopt;
   }
   Time due = next_attempt_;
-  if (target_->receiver.type == ReceiverType::kTeams &&
-      teams_posts_.is_full(options_.clock->monotonic())) {
+  if (target_->receiver.type == ReceiverType::kTeams && teams_posts_.size() == kTeamsPostsMax &&
+      options_.clock->monotonic() - teams_posts_.front() < kTeamsPostWindow) {
     due = now + kPermissionPoll;
     if (!std::exchange(is_throttled_, true) && options_.log)
       options_.log(base::Severity::kWarning,
@@ -504,7 +503,8 @@ void ReceiverQueue::record(const Verdict& verdict) {
   if (verdict.action == Verdict::Action::kAccepted) {
     status_.last_success_ns = now_ns;
     if (target_->receiver.type == ReceiverType::kTeams)
-      teams_posts_.add(options_.clock->monotonic());
+      teams_posts_.push_back(options_.clock->monotonic());
+    if (teams_posts_.size() > kTeamsPostsMax) teams_posts_.pop_front();
   }
   if (!verdict.error.empty()) {
     status_.last_failure_ns = now_ns;

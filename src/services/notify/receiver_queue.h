@@ -18,7 +18,6 @@
 #include "services/notify/encoders/encoder.h"
 #include "services/notify/expiring_alerts.h"
 #include "services/notify/firing_sets.h"
-#include "services/notify/rate_window.h"
 #include "services/notify/sender.h"
 
 namespace lynxdb::notify {
@@ -121,8 +120,8 @@ class ReceiverQueue {
   std::size_t bytes_ GUARDED_BY(mutex_) = 0;
   FiringSets firing_ GUARDED_BY(mutex_);
   ExpiringAlerts expiring_ GUARDED_BY(mutex_);
-  RateWindow teams_posts_ GUARDED_BY(mutex_);
-  bool is_throttled_ GUARDED_BY(mutex_) = false;  // Since the queue was last empty.
+  std::deque<Time> teams_posts_ GUARDED_BY(mutex_);  // The latest ones.
+  bool is_throttled_ GUARDED_BY(mutex_) = false;     // Since the queue was last empty.
   Time next_attempt_ GUARDED_BY(mutex_);
   Time next_resend_ GUARDED_BY(mutex_);
   bool is_working_ GUARDED_BY(mutex_) = false;  // The thread is outside wait_for_work().

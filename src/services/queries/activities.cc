@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <set>
 #include <string>
 #include <utility>
@@ -197,36 +196,6 @@ Result<ActivityLines> Activities::answer(const GetActivity& message) {
 
 Result<ActivityLines> Activities::answer(const CancelActivity& message) {
   return find({message.viewer, message.id}, true);
-}
-
-template <typename Message>
-Result<Activities::Findings> Activities::gather(const Message& message,
-                                                const messages::IsOwner& is_owner) {
-  Findings findings{TRY(answer(message)).items, {}};
-  if (is_owner && !findings.items.empty()) return findings;
-  for (auto& [node, reply] : messenger_.ask_others(message, is_owner)) {
-    if (reply)
-      std::ranges::move(reply->items, std::back_inserter(findings.items));
-    else
-      findings.silent.push_back(node);
-  }
-  return findings;
-}
-
-Result<Activities::Findings> Activities::ask(const ListRunning& message) { return gather(message); }
-
-Result<Activities::Findings> Activities::ask(const ListJobs& message) { return gather(message); }
-
-Result<Activities::Findings> Activities::ask(const ListSlowQueries& message) {
-  return gather(message);
-}
-
-Result<Activities::Findings> Activities::ask(const GetActivity& message) {
-  return gather(message, std::bind_front(is_activity_of, message.id));
-}
-
-Result<Activities::Findings> Activities::ask(const CancelActivity& message) {
-  return gather(message, std::bind_front(is_activity_of, message.id));
 }
 
 }  // namespace lynxdb::queries

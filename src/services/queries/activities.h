@@ -1,9 +1,12 @@
 // What this node runs for its clients, and the jobs whose results it keeps.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <deque>
 #include <functional>
+#include <iterator>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -55,13 +58,23 @@ class Activities {
     std::vector<std::string> items;   // JSON.
     std::vector<std::string> silent;  // Nodes that gave no answer.
   };
-  // These ask all nodes, or the one that has the activity, and block.
-  // Errors: those of Activity::json().
-  Result<Findings> ask(const ListRunning& message);
-  Result<Findings> ask(const ListJobs& message);
-  Result<Findings> ask(const ListSlowQueries& message);
-  Result<Findings> ask(const GetActivity& message);
-  Result<Findings> ask(const CancelActivity& message);
+  // Asks all nodes, or the one that has the activity, and blocks. Errors: those of
+  // Activity::json().
+  template <std::uint8_t Type>
+  Result<Findings> ask(const ActivityMessage<Type>& message) {
+    Findings findings{TRY(answer(message)).items, {}};
+    messages::IsOwner is_owner;
+    if (Type == GetActivity::kType || Type == CancelActivity::kType)
+      is_owner = std::bind_front(is_activity_of, message.id);
+    if (is_owner && !findings.items.empty()) return findings;
+    for (auto& [node, reply] : messenger_.ask_others(message, is_owner)) {
+      if (reply)
+        std::ranges::move(reply->items, std::back_inserter(findings.items));
+      else
+        findings.silent.push_back(node);
+    }
+    return findings;
+  }
 
  private:
   struct Slow {
@@ -79,8 +92,6 @@ class Activities {
   Result<ActivityLines> answer(const ListSlowQueries& message) EXCLUDES(mutex_);
   Result<ActivityLines> answer(const GetActivity& message);
   Result<ActivityLines> answer(const CancelActivity& message);
-  template <typename Message>
-  Result<Findings> gather(const Message& message, const messages::IsOwner& is_owner = {});
 
   const base::Clock& clock_;
   const messages::Messenger& messenger_;

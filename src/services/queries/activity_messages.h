@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "platform/base/result.h"
+#include "platform/base/text.h"
 #include "services/auth/audience.h"
 #include "services/messages/fixed_frame.h"
 
@@ -18,52 +19,41 @@ inline constexpr std::string_view kExpiredJob = R"({"status":"expired"})";
 struct ActivityLines {
   std::vector<std::string> items{};  // Activity::json().
 
-  std::string encode() const;
-  static Result<ActivityLines> decode(std::string_view bytes);
+  std::string encode() const {
+    std::string lines;
+    for (const std::string& item : items) lines.append(item).push_back('\n');
+    return lines;
+  }
+  static Result<ActivityLines> decode(std::string_view bytes) {
+    ActivityLines lines;
+    while (!bytes.empty()) lines.items.emplace_back(base::take_until(bytes, '\n'));
+    return lines;
+  }
 };
 
 template <std::uint8_t Type>
-struct ListActivities {
+struct ActivityMessage {
   static constexpr std::uint8_t kType = Type;
   using Reply = ActivityLines;
 
   auth::Viewer viewer;
+  std::string id{};  // Empty for a list.
+  std::uint64_t offset = 0;
+  std::uint64_t limit = 0;  // Rows of its result, for GetActivity.
 
   std::string encode() const {
-    return messages::FixedFrame{viewer.sees_all, viewer.key_id}.encode();
+    return messages::FixedFrame{viewer.sees_all, viewer.key_id, id, offset, limit}.encode();
   }
-  static Result<ListActivities> decode(std::string_view bytes) {
+  static Result<ActivityMessage> decode(std::string_view bytes) {
     const messages::FixedFrame frame = TRY(messages::FixedFrame::decode(bytes));
-    return ListActivities{{frame.flag, frame.text}};
+    return ActivityMessage{{frame.flag, frame.text}, frame.id, frame.first, frame.second};
   }
 };
 
-using ListRunning = ListActivities<1>;
-using ListJobs = ListActivities<2>;
-using ListSlowQueries = ListActivities<5>;
-
-struct GetActivity {
-  static constexpr std::uint8_t kType = 3;
-  using Reply = ActivityLines;
-
-  auth::Viewer viewer;
-  std::string id;
-  std::uint64_t offset = 0;
-  std::uint64_t limit = 0;  // Rows of its result.
-
-  std::string encode() const;
-  static Result<GetActivity> decode(std::string_view bytes);
-};
-
-struct CancelActivity {
-  static constexpr std::uint8_t kType = 4;
-  using Reply = ActivityLines;
-
-  auth::Viewer viewer;
-  std::string id;
-
-  std::string encode() const;
-  static Result<CancelActivity> decode(std::string_view bytes);
-};
+using ListRunning = ActivityMessage<1>;
+using ListJobs = ActivityMessage<2>;
+using GetActivity = ActivityMessage<3>;
+using CancelActivity = ActivityMessage<4>;
+using ListSlowQueries = ActivityMessage<5>;
 
 }  // namespace lynxdb::queries

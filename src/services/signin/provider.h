@@ -12,6 +12,7 @@
 #include "platform/base/clock.h"
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
+#include "platform/config/server_config.h"
 #include "services/signin/answers.h"
 #include "services/signin/claims.h"
 #include "services/signin/transport.h"
@@ -44,18 +45,7 @@ struct Identity {
 // (one that makes no sense). No error holds a secret.
 class Provider {
  public:
-  struct Options {
-    std::string issuer;
-    std::string client_id;
-    std::string client_secret;  // "": a public client.
-    std::string redirect_url;
-    std::vector<std::string> scopes;  // Beside `openid`.
-    std::string user_claim;
-    std::string groups_claim;
-    std::string ca_file{};
-    std::string token_auth_method = "auto";  // Or client_secret_basic, client_secret_post.
-    std::vector<std::string> trusted_audiences{};
-  };
+  using Options = config::SignInConfig::Oidc;
 
   // `transport` and `clock` must outlive it.
   Provider(Options options, Transport& transport, const base::Clock& clock)

@@ -60,8 +60,17 @@ class ProviderTest : public ::testing::Test, public Transport {
   }
 
   base::ManualClock clock_{0};
-  Provider::Options options_{"https://id/", "logs",  "s:cret", "https://logs/ui/",
-                             {"email"},     "email", "groups"};
+  Provider::Options options_{.issuer = "https://id/",
+                             .client_id = "logs",
+                             .client_secret = "s:cret",
+                             .redirect_url = "https://logs/ui/",
+                             .name = "",
+                             .scopes = {"email"},
+                             .user_claim = "email",
+                             .groups_claim = "groups",
+                             .ca_file = "",
+                             .token_auth_method = "auto",
+                             .trusted_audiences = {}};
   std::map<std::string, client::Response> pages_;
   std::vector<Call> calls_;
   std::string url_;

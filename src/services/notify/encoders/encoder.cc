@@ -1,5 +1,6 @@
 #include "services/notify/encoders/encoder.h"
 
+#include <array>
 #include <utility>
 
 #include "services/notify/remote_write.h"
@@ -8,36 +9,42 @@ namespace lynxdb::notify {
 
 using config::ReceiverType;
 
+namespace {
+
 constexpr std::string_view kAlertsPath = "/api/v2/alerts";
 
+// Only a test gets here, and it writes no sample.
+Bodies encode_no_samples(const Envelope& /*envelope*/) {
+  return {encode_remote_write({}, {}, 0).body};
+}
+
+struct Encoding {
+  Bodies (*encode)(const Envelope&);
+  bool takes_reports;
+  std::chrono::milliseconds spacing{};
+};
+
+// In the order of ReceiverType.
+constexpr auto kEncodings = std::to_array<Encoding>({
+    {encode_webhook, true},
+    {encode_alertmanager, false},
+    {encode_email, true},
+    {encode_slack, true, std::chrono::seconds(1)},
+    {encode_teams, true, std::chrono::milliseconds(500)},
+    {encode_pagerduty, false, std::chrono::milliseconds(500)},
+    {encode_discord, true, std::chrono::milliseconds(500)},
+    {encode_telegram, true, std::chrono::seconds(1)},
+    {encode_no_samples, false},
+});
+
+}  // namespace
+
 Bodies encode(const Envelope& envelope) {
-  switch (envelope.receiver.type) {
-    case ReceiverType::kWebhook:
-      return encode_webhook(envelope);
-    case ReceiverType::kAlertmanager:
-      return encode_alertmanager(envelope);
-    case ReceiverType::kEmail:
-      return encode_email(envelope);
-    case ReceiverType::kSlack:
-      return encode_slack(envelope);
-    case ReceiverType::kTeams:
-      return encode_teams(envelope);
-    case ReceiverType::kPagerDuty:
-      return encode_pagerduty(envelope);
-    case ReceiverType::kDiscord:
-      return encode_discord(envelope);
-    case ReceiverType::kTelegram:
-      return encode_telegram(envelope);
-    case ReceiverType::kPrometheus:
-      // Only a test gets here, and it writes no sample.
-      return {encode_remote_write({}, {}, 0).body};
-  }
-  return {};
+  return kEncodings.at(std::to_underlying(envelope.receiver.type)).encode(envelope);
 }
 
 bool takes_reports(ReceiverType type) {
-  return type != ReceiverType::kAlertmanager && type != ReceiverType::kPagerDuty &&
-         type != ReceiverType::kPrometheus;
+  return kEncodings.at(std::to_underlying(type)).takes_reports;
 }
 
 std::string endpoint(const config::ReceiverConfig& receiver, std::string url) {
@@ -58,17 +65,7 @@ std::string alertmanager_status_url(const config::ReceiverConfig& receiver, std:
 }
 
 std::chrono::milliseconds request_spacing(ReceiverType type) {
-  switch (type) {
-    case ReceiverType::kSlack:
-    case ReceiverType::kTelegram:
-      return std::chrono::seconds(1);
-    case ReceiverType::kTeams:
-    case ReceiverType::kPagerDuty:
-    case ReceiverType::kDiscord:
-      return std::chrono::milliseconds(500);
-    default:
-      return {};
-  }
+  return kEncodings.at(std::to_underlying(type)).spacing;
 }
 
 void write_labels(event::JsonWriter& out, std::string_view name, const Labels& labels) {
