@@ -19,13 +19,9 @@
 
 namespace lynxdb::query {
 
-using event::Column;
 using event::ColumnPtr;
 using event::EventBatch;
-using event::Kind;
-using event::Type;
 using event::Value;
-using event::ValueView;
 using spl2::Expr;
 using spl2::ExprKind;
 using spl2::Op;
@@ -38,8 +34,7 @@ constexpr int kDepthMax = 1200;
 
 // Names of aggregates, p99 and perc99.9 included.
 bool is_aggregate_name(std::string_view name) {
-  const std::vector<std::string_view> names = spl2::aggregate_names();
-  if (std::find(names.begin(), names.end(), name) != names.end()) return true;
+  if (std::ranges::contains(spl2::aggregate_names(), name)) return true;
   for (const std::string_view prefix : {"perc", "p"})
     if (name.starts_with(prefix) && name.size() > prefix.size())
       return name.find_first_not_of("0123456789.", prefix.size()) == std::string_view::npos;
@@ -91,22 +86,17 @@ constexpr std::string_view kSubjectField = "\x01subject";
 class WithSubject final : public Expression {
  public:
   WithSubject(ExpressionPtr subject, ExpressionPtr body)
-      : subject_(std::move(subject)), body_(std::move(body)) {}
+      : Expression({std::move(subject), std::move(body)}) {}
 
   ColumnPtr evaluate(const EventBatch& batch) const override {
     EventBatch wider = batch;
-    wider.set(kSubjectField, subject_->evaluate(batch));
-    return body_->evaluate(wider);
+    wider.set(kSubjectField, operands()[0]->evaluate(batch));
+    return operands()[1]->evaluate(wider);
   }
   void collect_fields(std::set<std::string>& fields) const override {
-    subject_->collect_fields(fields);
-    body_->collect_fields(fields);
+    Expression::collect_fields(fields);
     fields.erase(std::string(kSubjectField));
   }
-
- private:
-  const ExpressionPtr subject_;
-  const ExpressionPtr body_;
 };
 
 // Of `case(f(x) IN (...), a, f(x) IN (...), b)`: the same with kSubjectField in place of `f(x)`.
@@ -207,8 +197,7 @@ class Compiler {
         return make_compare(expr.op, std::move(args[0]), std::move(args[1]), now_ns_,
                             wide_integers_of(expr));
       case ExprKind::kArithmetic:
-        return expr.op == Op::kConcat ? make_concat(std::move(args[0]), std::move(args[1]))
-                                      : make_arithmetic(expr.op, args[0], args[1], expr.rules);
+        return make_arithmetic(expr.op, args[0], args[1], expr.rules);
       case ExprKind::kCoalesce:
         return make_coalesce(std::move(args));
       case ExprKind::kIn:

@@ -28,7 +28,8 @@ bool is_long_constant(const Operand& operand) {
 
 class Call final : public Expression {
  public:
-  Call(FunctionArguments arguments, RowFunction function) : function_(std::move(function)) {
+  Call(FunctionArguments arguments, RowFunction function)
+      : Expression(arguments), function_(std::move(function)) {
     for (ExpressionPtr& argument : arguments) operands_.emplace_back(std::move(argument));
     for (std::size_t i = 0; i < operands_.size(); ++i)
       if (!operands_[i].is_constant()) varying_.push_back(i);
@@ -45,10 +46,6 @@ class Call final : public Expression {
         return Column::nulls(batch.rows());
     }
     return apply(columns, batch.rows());
-  }
-
-  void collect_fields(std::set<std::string>& fields) const override {
-    for (const Operand& operand : operands_) operand.collect_fields(fields);
   }
 
  private:

@@ -17,11 +17,14 @@ enum class ListMode : std::uint8_t {
   kWhole,  // The kernel takes lists as they are.
 };
 
+// The arguments of a function in one row.
+using RowValues = std::span<const event::ValueView>;
+
 // A function by its rows. The kernels are called by several threads at once.
 struct RowFunction {
   // Appends exactly one value. Arguments are not null unless `sees_nulls`; a list of one comes as
   // its element unless kWhole.
-  using Row = std::function<void(std::span<const event::ValueView>, event::ColumnBuilder&)>;
+  using Row = std::function<void(RowValues, event::ColumnBuilder&)>;
   // The whole column of the first argument at once, for kinds that it knows; null for others. The
   // further arguments are constants with these values.
   using Whole = std::function<event::ColumnPtr(const event::Column&)>;

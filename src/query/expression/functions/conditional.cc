@@ -15,101 +15,65 @@ using event::EventBatch;
 
 namespace {
 
-// The value beside the first condition that is true; `values` has one more when there is a default.
-class Case final : public Expression {
- public:
-  Case(FunctionArguments conditions, FunctionArguments values)
-      : conditions_(std::move(conditions)), values_(std::move(values)) {}
-
-  ColumnPtr evaluate(const EventBatch& batch) const override {
-    std::vector<std::uint8_t> choice(batch.rows(), kNoSource);
-    std::size_t open = batch.rows();
-    std::vector<ColumnPtr> sources;
-    for (std::size_t i = 0; i < values_.size() && open > 0; ++i) {
-      const std::size_t taken = take(i, batch, choice, static_cast<std::uint8_t>(sources.size()));
-      if (taken == 0) continue;
-      sources.push_back(values_[i]->evaluate(batch));
-      if (taken == batch.rows()) return sources.front();
-      open -= taken;
-    }
-    return choose(sources, choice);
+// Gives the rows that have no source yet, and whose condition is true, to `source`; how many.
+std::size_t choose_true(const std::vector<std::uint8_t>& fits, std::uint8_t source,
+                        std::vector<std::uint8_t>& choice) {
+  // Without a branch, which would go wrong often.
+  const std::uint8_t* fit = fits.data();
+  std::uint32_t taken = 0;
+  for (std::uint8_t& chosen : choice) {
+    const unsigned takes = unsigned{chosen == kNoSource} & unsigned{*fit++ == kTrue};
+    chosen = takes != 0 ? source : chosen;
+    taken += takes;
   }
-
-  void collect_fields(std::set<std::string>& fields) const override {
-    for (const ExpressionPtr& condition : conditions_) condition->collect_fields(fields);
-    for (const ExpressionPtr& value : values_) value->collect_fields(fields);
-  }
-
- private:
-  // Gives the rows that branch `i` is the first for to `source`; how many there are.
-  std::size_t take(std::size_t i, const EventBatch& batch, std::vector<std::uint8_t>& choice,
-                   std::uint8_t source) const {
-    std::vector<std::uint8_t> fits(choice.size(), kTrue);
-    if (i < conditions_.size()) fits = to_ternary(*conditions_[i]->evaluate(batch));
-    // Without a branch, which would go wrong often.
-    const std::uint8_t* fit = fits.data();
-    std::uint32_t taken = 0;
-    for (std::uint8_t& chosen : choice) {
-      const unsigned takes = unsigned{chosen == kNoSource} & unsigned{*fit++ == kTrue};
-      chosen = takes != 0 ? source : chosen;
-      taken += takes;
-    }
-    return taken;
-  }
-
-  FunctionArguments conditions_;
-  FunctionArguments values_;
-};
-
-// Choices are bytes, so long cases become cases of a lesser size, one the default of the other.
-ExpressionPtr make_case(std::span<const ExpressionPtr> arguments) {
-  constexpr std::size_t kBranches = 120;
-  FunctionArguments conditions;
-  FunctionArguments values;
-  std::size_t i = 0;
-  for (; i + 1 < arguments.size() && conditions.size() < kBranches; i += 2) {
-    conditions.push_back(arguments[i]);
-    values.push_back(arguments[i + 1]);
-  }
-  if (i + 1 == arguments.size())
-    values.push_back(arguments[i]);
-  else if (i < arguments.size())
-    values.push_back(make_case(arguments.subspan(i)));
-  return std::make_shared<Case>(std::move(conditions), std::move(values));
+  return taken;
 }
 
-// a, or null where a = b.
-class NullIf final : public Expression {
- public:
-  NullIf(FunctionArguments arguments, std::int64_t now_ns)
-      : value_(arguments[0]),
-        differs_(make_compare(spl2::Op::kNe, arguments[0], arguments[1], now_ns)) {}
-
-  ColumnPtr evaluate(const EventBatch& batch) const override {
-    std::vector<std::uint8_t> choice = to_ternary(*differs_->evaluate(batch));
-    for (std::uint8_t& row : choice) row = row == kTrue ? 0 : kNoSource;
-    const ColumnPtr value = value_->evaluate(batch);
-    return choose({&value, 1}, choice);
+// The value beside the first condition that is true. A last operand without one is the default.
+ColumnPtr evaluate_case(Operands pairs, const EventBatch& batch) {
+  std::vector<std::uint8_t> choice(batch.rows(), kNoSource);
+  std::size_t open = batch.rows();
+  std::vector<ColumnPtr> sources;
+  for (std::size_t i = 0; i < pairs.size() && open > 0; i += 2) {
+    const bool is_default = i + 1 == pairs.size();
+    const std::vector<std::uint8_t> fits =
+        is_default ? std::vector(choice.size(), kTrue) : to_ternary(*pairs[i]->evaluate(batch));
+    const std::size_t taken = choose_true(fits, static_cast<std::uint8_t>(sources.size()), choice);
+    if (taken == 0) continue;
+    sources.push_back(pairs[is_default ? i : i + 1]->evaluate(batch));
+    if (taken == batch.rows()) return sources.front();
+    open -= taken;
   }
-  void collect_fields(std::set<std::string>& fields) const override {
-    differs_->collect_fields(fields);
-  }
+  return choose(sources, choice);
+}
 
- private:
-  ExpressionPtr value_;
-  ExpressionPtr differs_;
-};
+// Choices are bytes, so long cases become cases of a lesser size, one the default of the other.
+ExpressionPtr make_case(FunctionArguments arguments) {
+  constexpr std::size_t kPairedMax = 240;
+  if (arguments.size() > kPairedMax + 1) {
+    arguments[kPairedMax] = make_case({arguments.begin() + kPairedMax, arguments.end()});
+    arguments.resize(kPairedMax + 1);
+  }
+  return make_node(std::move(arguments), evaluate_case);
+}
 
 Result<ExpressionPtr> build_case(FunctionArguments arguments, const FunctionContext&) {
-  return make_case(arguments);
+  return make_case(std::move(arguments));
 }
 
 Result<ExpressionPtr> build_coalesce(FunctionArguments arguments, const FunctionContext&) {
   return make_coalesce(std::move(arguments));
 }
 
+// a, or null where a = b.
 Result<ExpressionPtr> build_nullif(FunctionArguments arguments, const FunctionContext& context) {
-  return ExpressionPtr(std::make_shared<NullIf>(std::move(arguments), context.now_ns));
+  const ExpressionPtr value = std::move(arguments[0]);
+  return make_node({make_compare(spl2::Op::kNe, value, std::move(arguments[1]), context.now_ns)},
+                   [value](Operands differs, const EventBatch& batch) {
+                     std::vector<std::uint8_t> choice = to_ternary(*differs[0]->evaluate(batch));
+                     for (std::uint8_t& row : choice) row = row == kTrue ? 0 : kNoSource;
+                     return choose(std::array{value->evaluate(batch)}, choice);
+                   });
 }
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): as the table of functions has it.
@@ -117,12 +81,9 @@ Result<ExpressionPtr> build_null(FunctionArguments, const FunctionContext&) {
   return make_literal({});
 }
 
+template <bool Negated>
 Result<ExpressionPtr> build_isnull(FunctionArguments arguments, const FunctionContext&) {
-  return make_is_null(std::move(arguments[0]), false);
-}
-
-Result<ExpressionPtr> build_isnotnull(FunctionArguments arguments, const FunctionContext&) {
-  return make_is_null(std::move(arguments[0]), true);
+  return make_is_null(std::move(arguments[0]), Negated);
 }
 
 Result<ExpressionPtr> build_assert(FunctionArguments arguments, const FunctionContext& context) {
@@ -148,8 +109,8 @@ constexpr std::array kConditionalFunctions = {
     Function{"coalesce", 1, kManyArguments, build_coalesce},
     Function{"nullif", 2, 2, build_nullif},
     Function{"null", 0, 0, build_null},
-    Function{"isnull", 1, 1, build_isnull},
-    Function{"isnotnull", 1, 1, build_isnotnull},
+    Function{"isnull", 1, 1, build_isnull<false>},
+    Function{"isnotnull", 1, 1, build_isnull<true>},
 };
 
 }  // namespace

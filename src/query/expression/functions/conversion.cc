@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "platform/base/percent_encoding.h"
+#include "platform/base/text.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/functions/call.h"
+#include "query/expression/functions/elements.h"
 #include "query/expression/functions/formatting.h"
 #include "query/expression/functions/function.h"
 #include "query/expression/nodes/columns.h"
@@ -28,12 +30,9 @@ using event::ValueView;
 
 namespace {
 
-using Arguments = std::span<const ValueView>;
-
 // Digits of `base` with sign and outer spaces; null for anything else and beyond 64 bits.
 ValueView parse_in_base(std::string_view text, int base) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
+  text = base::trim(text, " ");
   const bool negative = text.starts_with('-');
   if (negative || text.starts_with('+')) text.remove_prefix(1);
   if (base == 16 && (text.starts_with("0x") || text.starts_with("0X"))) text.remove_prefix(2);
@@ -47,7 +46,7 @@ ValueView parse_in_base(std::string_view text, int base) {
   return ValueView::integer(static_cast<std::int64_t>(negative ? 0 - digits : digits));
 }
 
-void tonumber(Arguments arguments, ColumnBuilder& out) {
+void tonumber(RowValues arguments, ColumnBuilder& out) {
   if (arguments.size() == 1) return out.append(plain_number(arguments[0]));
   const ValueView base = event::to_number(arguments[1]);
   if (base.type() != Type::kInt || base.as_int() < 2 || base.as_int() > 36)
@@ -76,7 +75,7 @@ Result<ExpressionPtr> build_tonumber(FunctionArguments arguments, const Function
 // A bare number already has the unit. Sizes are ints where they fit.
 template <auto Read, bool IsWhole>
 Result<ExpressionPtr> build_measure(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
+  const auto row = [](RowValues values, ColumnBuilder& out) {
     const ValueView value = values[0];
     if (value.type() == Type::kBool || value.type() == Type::kTimestamp) return out.append_null();
     const auto number = value.type() == Type::kString ? Read(value.as_string()) : std::nullopt;
@@ -88,20 +87,15 @@ Result<ExpressionPtr> build_measure(FunctionArguments arguments, const FunctionC
   return make_call(std::move(arguments), {.row = row});
 }
 
-void tostring(Arguments arguments, ColumnBuilder& out) {
+void tostring(RowValues arguments, ColumnBuilder& out) {
   std::string scratch;
   append_made(text_of(arguments[0], scratch), out);
 }
 
-void splunk_tostring(Arguments arguments, ColumnBuilder& out) {
+void splunk_tostring(RowValues arguments, ColumnBuilder& out) {
   const ValueView value = single(arguments[0]);
   if (value.type() == Type::kBool) return out.append_string(value.as_bool() ? "True" : "False");
   tostring(std::array{value.type() == Type::kTimestamp ? plain_number(value) : value}, out);
-}
-
-void append_text_or_null(const std::optional<std::string>& text, ColumnBuilder& out) {
-  if (!text) return out.append_null();
-  append_made(*text, out);
 }
 
 Result<ExpressionPtr> build_tostring(FunctionArguments arguments, const FunctionContext& context) {
@@ -113,36 +107,33 @@ Result<ExpressionPtr> build_tostring(FunctionArguments arguments, const Function
       style && !spl2::number_style(event::text(*style)))
     return context.at_argument(1, Error{ErrorCode::kInvalidArgument, "tostring() has no such style",
                                         R"("commas", "duration", "hex" or "binary")"});
-  const auto row = [](Arguments values, ColumnBuilder& out) {
+  const auto row = [](RowValues values, ColumnBuilder& out) {
     append_text_or_null(styled_number(values[0], event::text(values[1])), out);
   };
   return make_call(std::move(arguments), {.row = row});
 }
 
 Result<ExpressionPtr> build_printf(FunctionArguments arguments, const FunctionContext& context) {
-  const auto row = [is_extended = context.rules.has_extended_printf()](Arguments values,
+  const auto row = [is_extended = context.rules.has_extended_printf()](RowValues values,
                                                                        ColumnBuilder& out) {
     append_text_or_null(printed(event::text(values[0]), values.subspan(1), is_extended), out);
   };
   return make_call(std::move(arguments), {.row = row});
 }
 
-Result<ExpressionPtr> build_urldecode(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
-    append_made(base::percent_decode(event::text(values[0])), out);
-  };
-  return make_call(std::move(arguments), {.row = row});
+void urldecode(RowValues values, ColumnBuilder& out) {
+  append_made(base::percent_decode(event::text(values[0])), out);
 }
 
-void urlencode(Arguments values, ColumnBuilder& out) {
+void urlencode(RowValues values, ColumnBuilder& out) {
   append_made(base::percent_encode(event::text(values[0])), out);
 }
 
-void base64encode(Arguments values, ColumnBuilder& out) {
+void base64encode(RowValues values, ColumnBuilder& out) {
   append_made(absl::Base64Escape(event::text(values[0])), out);
 }
 
-void base64decode(Arguments values, ColumnBuilder& out) {
+void base64decode(RowValues values, ColumnBuilder& out) {
   const std::string text = event::text(values[0]);
   std::string bytes;
   if (absl::Base64Unescape(text, &bytes) || absl::WebSafeBase64Unescape(text, &bytes))
@@ -150,7 +141,7 @@ void base64decode(Arguments values, ColumnBuilder& out) {
   out.append_null();
 }
 
-void tobool(Arguments arguments, ColumnBuilder& out) {
+void tobool(RowValues arguments, ColumnBuilder& out) {
   const ValueView value = arguments[0];
   if (value.type() == Type::kBool) return out.append(value);
   if (value.type() == Type::kString)
@@ -161,28 +152,15 @@ void tobool(Arguments arguments, ColumnBuilder& out) {
   out.append_bool(*truth(number));
 }
 
-template <auto Row>
-Result<ExpressionPtr> build_conversion(FunctionArguments arguments, const FunctionContext&) {
-  return make_call(std::move(arguments), {.row = Row});
-}
-
-Result<ExpressionPtr> build_typeof(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
-    out.append_string(event::to_string(single(values[0]).type()));
-  };
-  return make_call(std::move(arguments),
-                   {.row = row, .lists = ListMode::kWhole, .sees_nulls = true});
+void type_name(RowValues values, ColumnBuilder& out) {
+  out.append_string(event::to_string(single(values[0]).type()));
 }
 
 // True for values of type A or B, false for others and null.
 template <Type A, Type B = A>
-Result<ExpressionPtr> build_type_test(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
-    const Type type = single(values[0]).type();
-    out.append_bool(type == A || type == B);
-  };
-  return make_call(std::move(arguments),
-                   {.row = row, .lists = ListMode::kWhole, .sees_nulls = true});
+void type_test(RowValues values, ColumnBuilder& out) {
+  const Type type = single(values[0]).type();
+  out.append_bool(type == A || type == B);
 }
 
 constexpr std::array kConversionFunctions = {
@@ -191,19 +169,21 @@ constexpr std::array kConversionFunctions = {
     Function{"tobytes", 1, 1, build_measure<spl2::read_size_bytes, true>},
     Function{"tostring", 1, 2, build_tostring},
     Function{"printf", 1, kManyArguments, build_printf},
-    Function{"urldecode", 1, 1, build_urldecode},
-    Function{"urlencode", 1, 1, build_conversion<urlencode>},
-    Function{"base64encode", 1, 1, build_conversion<base64encode>},
-    Function{"base64decode", 1, 1, build_conversion<base64decode>},
-    Function{"base64_encode", 1, 1, build_conversion<base64encode>},
-    Function{"base64_decode", 1, 1, build_conversion<base64decode>},
-    Function{"tobool", 1, 1, build_conversion<tobool>},
-    Function{"typeof", 1, 1, build_typeof},
-    Function{"isnum", 1, 1, build_type_test<Type::kInt, Type::kFloat>},
-    Function{"isint", 1, 1, build_type_test<Type::kInt>},
-    Function{"isstr", 1, 1, build_type_test<Type::kString>},
-    Function{"isbool", 1, 1, build_type_test<Type::kBool>},
-    Function{"ismv", 1, 1, build_type_test<Type::kList>},
+    Function{"urldecode", 1, 1, build_by_row<urldecode>},
+    Function{"urlencode", 1, 1, build_by_row<urlencode>},
+    Function{"base64encode", 1, 1, build_by_row<base64encode>},
+    Function{"base64decode", 1, 1, build_by_row<base64decode>},
+    Function{"base64_encode", 1, 1, build_by_row<base64encode>},
+    Function{"base64_decode", 1, 1, build_by_row<base64decode>},
+    Function{"tobool", 1, 1, build_by_row<tobool>},
+    Function{"typeof", 1, 1, build_by_row<type_name, ListMode::kWhole, true>},
+    Function{"isnum", 1, 1,
+             build_by_row<type_test<Type::kInt, Type::kFloat>, ListMode::kWhole, true>},
+    Function{"isint", 1, 1, build_by_row<type_test<Type::kInt>, ListMode::kWhole, true>},
+    Function{"isdouble", 1, 1, build_by_row<type_test<Type::kFloat>, ListMode::kWhole, true>},
+    Function{"isstr", 1, 1, build_by_row<type_test<Type::kString>, ListMode::kWhole, true>},
+    Function{"isbool", 1, 1, build_by_row<type_test<Type::kBool>, ListMode::kWhole, true>},
+    Function{"ismv", 1, 1, build_by_row<type_test<Type::kList>, ListMode::kWhole, true>},
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "query/execution/expression_memory.h"
 #include "query/expression/functions/call.h"
 
 namespace lynxdb::query {
@@ -17,7 +18,16 @@ inline event::ValueView element_at(event::ValueView value, std::size_t i) {
   return value.type() == event::Type::kList ? value.list_at(i) : value;
 }
 
-using RowValues = std::span<const event::ValueView>;
+inline void append_text_or_null(const std::optional<std::string>& text, event::ColumnBuilder& out) {
+  if (!text) return out.append_null();
+  append_made(*text, out);
+}
+
+// A value that was read out of a text; null if the query has no room for it.
+inline void append_found(const event::Value& found, event::ColumnBuilder& out) {
+  out.append(take_expression_memory(made_bytes(found)) ? event::ValueView(found)
+                                                       : event::ValueView());
+}
 
 // Function::build for a function that needs no preparation.
 template <void (*Row)(RowValues, event::ColumnBuilder&), ListMode Lists = ListMode::kEach,

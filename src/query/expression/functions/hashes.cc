@@ -15,12 +15,13 @@
 namespace lynxdb::query {
 namespace {
 
-Result<ExpressionPtr> make_hash_call(const char* algorithm, FunctionArguments arguments) {
-  const std::shared_ptr<EVP_MD> digest(EVP_MD_fetch(nullptr, algorithm, nullptr), EVP_MD_free);
+template <const char* Algorithm>
+Result<ExpressionPtr> build_hash(FunctionArguments arguments, const FunctionContext& /*context*/) {
+  const std::shared_ptr<EVP_MD> digest(EVP_MD_fetch(nullptr, Algorithm, nullptr), EVP_MD_free);
   if (digest == nullptr) {
     ERR_clear_error();
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("this system's OpenSSL does not allow {}", algorithm), "sha256(text)"};
+                 fmt::format("this system's OpenSSL does not allow {}", Algorithm), "sha256(text)"};
   }
   const auto row = [digest](std::span<const event::ValueView> values, event::ColumnBuilder& out) {
     std::string scratch;
@@ -32,11 +33,6 @@ Result<ExpressionPtr> make_hash_call(const char* algorithm, FunctionArguments ar
     append_made(fmt::format("{:02x}", fmt::join(std::span(bytes).first(size), "")), out);
   };
   return make_call(std::move(arguments), {.row = row});
-}
-
-template <const char* Algorithm>
-Result<ExpressionPtr> build_hash(FunctionArguments arguments, const FunctionContext& /*context*/) {
-  return make_hash_call(Algorithm, std::move(arguments));
 }
 
 constexpr char kMd5Name[] = "MD5";

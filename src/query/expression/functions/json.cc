@@ -7,6 +7,7 @@
 
 #include "query/execution/expression_memory.h"
 #include "query/expression/functions/call.h"
+#include "query/expression/functions/elements.h"
 #include "query/expression/functions/function.h"
 #include "query/expression/functions/json_text.h"
 #include "query/expression/nodes/json_path.h"
@@ -21,78 +22,45 @@ using event::ValueView;
 
 namespace {
 
-using Arguments = std::span<const ValueView>;
-
-// A path argument: parsed once when it is a constant, else per row (null when it is no path).
-class PathArgument {
- public:
-  static Result<PathArgument> of(const FunctionArguments& arguments, std::size_t i,
-                                 const FunctionContext& context) {
-    PathArgument path;
-    path.index_ = i;
-    if (i >= arguments.size()) {
-      path.constant_ = JsonPath();
-      return path;
-    }
-    const std::optional<Value> text = constant_argument(arguments, i);
-    if (!text || text->is_null()) return path;
-    path.constant_ = JsonPath::parse(event::text(*text));
-    if (!path.constant_)
+// A function of JSON text and a path; `Compute` appends one value.
+// The path is parsed once when it is a constant, else per row (null when it is no path).
+template <void (*Compute)(RowValues, const JsonPath&, ColumnBuilder&)>
+Result<ExpressionPtr> build_at_path(FunctionArguments arguments, const FunctionContext& context) {
+  std::optional<JsonPath> constant;
+  if (arguments.size() == 1) constant = JsonPath();
+  if (const std::optional<Value> text = constant_argument(arguments, 1); text && !text->is_null()) {
+    constant = JsonPath::parse(event::text(*text));
+    if (!constant)
       return context.at_argument(
-          i, {ErrorCode::kInvalidArgument, "'" + event::text(*text) + "' is not a JSON path",
+          1, {ErrorCode::kInvalidArgument, "'" + event::text(*text) + "' is not a JSON path",
               "a.b[0].c, [-1] or items[*].sku"});
-    return path;
   }
-
-  // `computed` holds the path of this row unless it is constant.
-  const JsonPath* in(Arguments values, std::optional<JsonPath>& computed) const {
-    if (constant_) return &*constant_;
+  const auto row = [constant](RowValues values, ColumnBuilder& out) {
+    if (values[0].type() != Type::kString) return out.append_null();
+    if (constant) return Compute(values, *constant, out);
     std::string scratch;
-    computed = JsonPath::parse(text_of(values[index_], scratch));
-    return computed ? &*computed : nullptr;
-  }
-
- private:
-  std::size_t index_ = 0;
-  std::optional<JsonPath> constant_;
-};
-
-// A function of JSON text and a path; `compute(text, path, out)` appends one value.
-template <typename Compute>
-Result<ExpressionPtr> make_path_call(FunctionArguments arguments, std::size_t path_at,
-                                     const FunctionContext& context, Compute compute) {
-  const PathArgument path = TRY(PathArgument::of(arguments, path_at, context));
-  const auto row = [path, compute](Arguments values, ColumnBuilder& out) {
-    std::optional<JsonPath> computed;
-    const JsonPath* steps = path.in(values, computed);
-    if (steps == nullptr || values[0].type() != Type::kString) return out.append_null();
-    compute(values, *steps, out);
+    const std::optional<JsonPath> path = JsonPath::parse(text_of(values[1], scratch));
+    if (!path) return out.append_null();
+    Compute(values, *path, out);
   };
   return make_call(std::move(arguments), {.row = row});
 }
 
+void value_at(RowValues values, const JsonPath& path, ColumnBuilder& out) {
+  append_found(path.extract(values[0].as_string()), out);
+}
+
 Result<ExpressionPtr> build_extract(FunctionArguments arguments, const FunctionContext& context) {
   if (arguments.size() != 2) return make_json_extract_of_paths(std::move(arguments));
-  return make_path_call(std::move(arguments), 1, context,
-                        [](Arguments values, const JsonPath& path, ColumnBuilder& out) {
-                          const Value found = path.extract(values[0].as_string());
-                          if (take_expression_memory(made_bytes(found)))
-                            out.append(found);
-                          else
-                            out.append_null();
-                        });
+  return build_at_path<value_at>(std::move(arguments), context);
 }
 
-Result<ExpressionPtr> build_valid(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
-    const ValueView text = single(values[0]);
-    out.append_bool(text.type() == Type::kString && json_type(text.as_string()).has_value());
-  };
-  return make_call(std::move(arguments),
-                   {.row = row, .lists = ListMode::kWhole, .sees_nulls = true});
+void valid_row(RowValues values, ColumnBuilder& out) {
+  const ValueView text = single(values[0]);
+  out.append_bool(text.type() == Type::kString && json_type(text.as_string()).has_value());
 }
 
-void keys_at(Arguments values, const JsonPath& path, ColumnBuilder& out) {
+void keys_at(RowValues values, const JsonPath& path, ColumnBuilder& out) {
   const auto piece = json_at(values[0].as_string(), path);
   const auto members = piece ? json_members(*piece) : std::nullopt;
   if (!members) return out.append_null();
@@ -101,30 +69,18 @@ void keys_at(Arguments values, const JsonPath& path, ColumnBuilder& out) {
   append_made(std::move(keys), out);
 }
 
-void length_at(Arguments values, const JsonPath& path, ColumnBuilder& out) {
+void length_at(RowValues values, const JsonPath& path, ColumnBuilder& out) {
   const auto piece = json_at(values[0].as_string(), path);
   const auto elements = piece ? json_elements(*piece) : std::nullopt;
   if (!elements) return out.append_null();
   out.append_int(static_cast<std::int64_t>(elements->size()));
 }
 
-void type_at(Arguments values, const JsonPath& path, ColumnBuilder& out) {
+void type_at(RowValues values, const JsonPath& path, ColumnBuilder& out) {
   const auto piece = json_at(values[0].as_string(), path);
   const auto type = piece ? json_type(*piece) : std::nullopt;
   if (!type) return out.append_null();
   out.append_string(to_string(*type));
-}
-
-template <void (*Compute)(Arguments, const JsonPath&, ColumnBuilder&)>
-Result<ExpressionPtr> build_at_path(FunctionArguments arguments, const FunctionContext& context) {
-  return make_path_call(std::move(arguments), 1, context, Compute);
-}
-
-void append_optional(const std::optional<std::string>& text, ColumnBuilder& out) {
-  if (text)
-    append_made(*text, out);
-  else
-    out.append_null();
 }
 
 // What json_set puts in: text that is JSON as it stands, everything else in its JSON form.
@@ -134,29 +90,18 @@ std::string json_of(ValueView value) {
   return event::json_form(value);
 }
 
-Result<ExpressionPtr> build_set(FunctionArguments arguments, const FunctionContext& context) {
-  return make_path_call(std::move(arguments), 1, context,
-                        [](Arguments values, const JsonPath& path, ColumnBuilder& out) {
-                          const std::string value = json_of(values[2]);
-                          append_optional(json_replace(values[0].as_string(), path, value), out);
-                        });
+void set_at(RowValues values, const JsonPath& path, ColumnBuilder& out) {
+  append_text_or_null(json_replace(values[0].as_string(), path, json_of(values[2])), out);
 }
 
-Result<ExpressionPtr> build_remove(FunctionArguments arguments, const FunctionContext& context) {
-  return make_path_call(std::move(arguments), 1, context,
-                        [](Arguments values, const JsonPath& path, ColumnBuilder& out) {
-                          append_optional(json_replace(values[0].as_string(), path, std::nullopt),
-                                          out);
-                        });
+void remove_at(RowValues values, const JsonPath& path, ColumnBuilder& out) {
+  append_text_or_null(json_replace(values[0].as_string(), path, std::nullopt), out);
 }
 
-Result<ExpressionPtr> build_merge(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
-    if (values[0].type() != Type::kString || values[1].type() != Type::kString)
-      return out.append_null();
-    append_optional(json_merge(values[0].as_string(), values[1].as_string()), out);
-  };
-  return make_call(std::move(arguments), {.row = row});
+void merge_row(RowValues values, ColumnBuilder& out) {
+  if (values[0].type() != Type::kString || values[1].type() != Type::kString)
+    return out.append_null();
+  append_text_or_null(json_merge(values[0].as_string(), values[1].as_string()), out);
 }
 
 // Writes the arguments of json_object() and json_array(). Splunk nests the objects and arrays among
@@ -169,7 +114,7 @@ class JsonArguments {
       may_nest_.push_back(each->kind != spl2::ExprKind::kLiteral);
   }
 
-  void append(Arguments values, std::size_t i, std::string& text) const {
+  void append(RowValues values, std::size_t i, std::string& text) const {
     const ValueView value = values[i];
     if (i < may_nest_.size() && may_nest_[i] && value.type() == Type::kString &&
         looks_like_json(value.as_string()) && json_type(value.as_string()))
@@ -183,7 +128,7 @@ class JsonArguments {
 };
 
 // Keys and values in turn; a null key makes the whole null, a null value is JSON's null.
-void object_row(const JsonArguments& json, Arguments values, ColumnBuilder& out) {
+void object_row(const JsonArguments& json, RowValues values, ColumnBuilder& out) {
   std::string text = "{";
   for (std::size_t i = 0; i + 1 < values.size(); i += 2) {
     if (values[i].is_null()) return out.append_null();
@@ -206,7 +151,7 @@ Result<ExpressionPtr> build_object(FunctionArguments arguments, const FunctionCo
                     .sees_nulls = true});
 }
 
-void array_row(const JsonArguments& json, Arguments values, ColumnBuilder& out) {
+void array_row(const JsonArguments& json, RowValues values, ColumnBuilder& out) {
   std::string text = "[";
   for (std::size_t i = 0; i < values.size(); ++i) {
     if (i > 0) text += ',';
@@ -224,15 +169,15 @@ Result<ExpressionPtr> build_array(FunctionArguments arguments, const FunctionCon
 
 constexpr std::array kJsonFunctions = {
     Function{"json_extract", 1, kManyArguments, build_extract},
-    Function{"json_valid", 1, 1, build_valid},
+    Function{"json_valid", 1, 1, build_by_row<valid_row, ListMode::kWhole, true>},
     Function{"json_keys", 1, 2, build_at_path<keys_at>},
     Function{"json_array_length", 1, 2, build_at_path<length_at>},
     Function{"json_type", 1, 2, build_at_path<type_at>},
     Function{"json_object", 0, kManyArguments, build_object},
     Function{"json_array", 0, kManyArguments, build_array},
-    Function{"json_set", 3, 3, build_set},
-    Function{"json_remove", 2, 2, build_remove},
-    Function{"json_merge", 2, 2, build_merge},
+    Function{"json_set", 3, 3, build_at_path<set_at>},
+    Function{"json_remove", 2, 2, build_at_path<remove_at>},
+    Function{"json_merge", 2, 2, build_by_row<merge_row>},
 };
 
 }  // namespace

@@ -43,11 +43,6 @@ std::string piece_of_value(event::ValueView value) {
   return event::json_form(single(value));
 }
 
-void append_found(const event::Value& found, event::ColumnBuilder& out) {
-  out.append(take_expression_memory(made_bytes(found)) ? event::ValueView(found)
-                                                       : event::ValueView());
-}
-
 Result<ExpressionPtr> build_spath(FunctionArguments arguments, const FunctionContext& context) {
   const std::optional<event::Value> written = constant_argument(arguments, 1);
   const std::optional<JsonPath> constant = written ? splunk_path(*written) : std::nullopt;
@@ -170,14 +165,8 @@ EditedJson with_elements(std::string_view json, event::ValueView path, event::Va
   if (!pieces) return std::string(json);
   const std::string added = piece_of_value(value);
   const auto inner = Flattens ? json_elements(added) : std::nullopt;
-  for (const std::string_view piece : inner.value_or(std::vector<std::string_view>{added}))
-    pieces->push_back(piece);
-  std::string text;
-  event::JsonWriter array(text);
-  array.begin_array();
-  for (const std::string_view piece : *pieces) array.raw(piece);
-  array.end_array();
-  return json_replace(json, *steps, text);
+  pieces->append_range(inner.value_or(std::vector<std::string_view>{added}));
+  return json_replace(json, *steps, json_array_text(*pieces));
 }
 
 template <auto Edit>

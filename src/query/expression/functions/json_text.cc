@@ -1,5 +1,8 @@
 #include "query/expression/functions/json_text.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <map>
 #include <span>
 #include <utility>
@@ -84,23 +87,9 @@ std::optional<std::string_view> only_value(std::string_view text) {
 }  // namespace
 
 std::string_view to_string(JsonType type) {
-  switch (type) {
-    case JsonType::kNull:
-      return "null";
-    case JsonType::kBool:
-      return "bool";
-    case JsonType::kInt:
-      return "int";
-    case JsonType::kFloat:
-      return "float";
-    case JsonType::kString:
-      return "string";
-    case JsonType::kArray:
-      return "array";
-    case JsonType::kObject:
-      return "object";
-  }
-  return "unknown";
+  constexpr std::string_view kNames[] = {"null",   "bool",  "int",   "float",
+                                         "string", "array", "object"};
+  return kNames[std::to_underlying(type)];
 }
 
 std::optional<JsonType> json_type(std::string_view text) {
@@ -146,6 +135,10 @@ std::optional<std::vector<std::string_view>> json_elements(std::string_view text
   };
   if (!read_whole_json(text, read)) return std::nullopt;
   return elements;
+}
+
+std::string json_array_text(const std::vector<std::string_view>& elements) {
+  return fmt::format("[{}]", fmt::join(elements, ","));
 }
 
 std::string json_unquote(std::string_view quoted) {
@@ -199,15 +192,6 @@ std::string object_text(const std::vector<JsonMember>& members) {
   return out += '}';
 }
 
-std::string array_text(const std::vector<std::string_view>& elements) {
-  std::string out = "[";
-  for (const std::string_view element : elements) {
-    if (out.size() > 1) out += ',';
-    out += element;
-  }
-  return out += ']';
-}
-
 std::string replace_at(std::string_view text, std::span<const Step> steps,
                        std::optional<std::string_view> value);
 
@@ -253,7 +237,7 @@ std::string replace_in_array(std::vector<std::string_view> elements, std::span<c
     piece = new_piece(rest, *value);
     elements.push_back(piece);
   }
-  return array_text(elements);
+  return json_array_text(elements);
 }
 
 std::string replace_at(std::string_view text, std::span<const Step> steps,

@@ -28,6 +28,9 @@ struct JsonMember {
 std::optional<std::vector<JsonMember>> json_members(std::string_view text);
 std::optional<std::vector<std::string_view>> json_elements(std::string_view text);
 
+// The array of these pieces.
+std::string json_array_text(const std::vector<std::string_view>& elements);
+
 // A string as written, quotes included, to what it means.
 std::string json_unquote(std::string_view quoted);
 

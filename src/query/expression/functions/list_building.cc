@@ -18,7 +18,10 @@ namespace {
 class MapElements final : public Expression {
  public:
   MapElements(std::string field, ExpressionPtr lists, ExpressionPtr body)
-      : field_(std::move(field)), lists_(std::move(lists)), body_(std::move(body)) {
+      : Expression({lists, body}),
+        field_(std::move(field)),
+        lists_(std::move(lists)),
+        body_(std::move(body)) {
     std::set<std::string> names;
     body_->collect_fields(names);
     for (const std::string& name : names)
@@ -38,11 +41,6 @@ class MapElements final : public Expression {
     }
     out.append_nulls(batch.rows() - out.size());
     return out.finish();
-  }
-
-  void collect_fields(std::set<std::string>& fields) const override {
-    lists_->collect_fields(fields);
-    body_->collect_fields(fields);
   }
 
  private:

@@ -1,4 +1,4 @@
-// abs, ceil, floor, round, sqrt, exp, ln, log, pow, max, min.
+// abs, ceil, floor, round, sqrt, exp, ln, log, max, min.
 #include <algorithm>
 #include <array>
 #include <bit>
@@ -11,6 +11,7 @@
 
 #include "query/expression/buckets/shortest_decimal.h"
 #include "query/expression/functions/call.h"
+#include "query/expression/functions/elements.h"
 #include "query/expression/functions/function.h"
 #include "query/expression/nodes/values.h"
 
@@ -22,8 +23,6 @@ using event::Type;
 using event::ValueView;
 
 namespace {
-
-using Arguments = std::span<const ValueView>;
 
 // 2^63: every whole float below it in magnitude is an int.
 constexpr double kIntLimit = 9223372036854775808.0;
@@ -88,14 +87,9 @@ ValueView floor(ValueView number) {
 }
 
 // Domain errors give NaN or infinity, which is null.
-ValueView square_root(ValueView number) {
-  return ValueView::floating(std::sqrt(number_as_double(number)));
-}
-ValueView exponential(ValueView number) {
-  return ValueView::floating(std::exp(number_as_double(number)));
-}
-ValueView natural_log(ValueView number) {
-  return ValueView::floating(std::log(number_as_double(number)));
+template <double (*Compute)(double)>
+ValueView of_real(ValueView number) {
+  return ValueView::floating(Compute(number_as_double(number)));
 }
 
 // floor (-1), round (0) or ceil (1) without a call, which they are before SSE4.1. Null for other
@@ -127,7 +121,7 @@ ColumnPtr whole_column(const event::Column& column) {
 
 template <ValueView (*Compute)(ValueView), ColumnPtr (*Shortcut)(const event::Column&) = nullptr>
 Result<ExpressionPtr> build_unary(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
+  const auto row = [](RowValues values, ColumnBuilder& out) {
     const ValueView number = plain_number(values[0]);
     out.append(number.is_null() ? number : Compute(number));
   };
@@ -209,7 +203,7 @@ ValueView round_number(ValueView number, std::int64_t digits) {
   return digits == 0 ? number : round_int(number.as_int(), -digits);
 }
 
-void round_row(Arguments values, ColumnBuilder& out) {
+void round_row(RowValues values, ColumnBuilder& out) {
   const ValueView number = plain_number(values[0]);
   const ValueView digits = values.size() > 1 ? plain_number(values[1]) : ValueView::integer(0);
   if (number.is_null() || digits.is_null()) return out.append_null();
@@ -219,7 +213,7 @@ void round_row(Arguments values, ColumnBuilder& out) {
 }
 
 // Splunk's result keeps its last zeros: round(1.1, 2) is 1.10.
-void splunk_round_row(Arguments values, ColumnBuilder& out) {
+void splunk_round_row(RowValues values, ColumnBuilder& out) {
   const ValueView number = plain_number(values[0]);
   const ValueView digits = plain_number(values[1]);
   if (number.is_null() || digits.type() != Type::kInt || digits.as_int() <= 0 ||
@@ -250,10 +244,10 @@ Result<ExpressionPtr> build_round(FunctionArguments arguments, const FunctionCon
   return make_call(std::move(arguments), std::move(function));
 }
 
-// --- log, pow
+// --- log
 // -------------------------------------------------------------------------------------
 
-void log_row(Arguments values, ColumnBuilder& out) {
+void log_row(RowValues values, ColumnBuilder& out) {
   const ValueView number = plain_number(values[0]);
   const ValueView base = plain_number(values[1]);
   if (number.is_null() || base.is_null()) return out.append_null();
@@ -265,24 +259,9 @@ void log_row(Arguments values, ColumnBuilder& out) {
   out.append_float(std::log(x) / std::log(b));
 }
 
-ValueView common_log(ValueView number) {
-  return ValueView::floating(std::log10(number_as_double(number)));
-}
-
 Result<ExpressionPtr> build_log(FunctionArguments arguments, const FunctionContext& context) {
-  if (arguments.size() == 1) return build_unary<common_log>(std::move(arguments), context);
+  if (arguments.size() == 1) return build_unary<of_real<std::log10>>(std::move(arguments), context);
   return make_call(std::move(arguments), {.row = log_row});
-}
-
-void pow_row(Arguments values, ColumnBuilder& out) {
-  const ValueView x = plain_number(values[0]);
-  const ValueView y = plain_number(values[1]);
-  if (x.is_null() || y.is_null()) return out.append_null();
-  out.append_float(std::pow(number_as_double(x), number_as_double(y)));
-}
-
-Result<ExpressionPtr> build_pow(FunctionArguments arguments, const FunctionContext&) {
-  return make_call(std::move(arguments), {.row = pow_row});
 }
 
 // --- max, min
@@ -296,16 +275,14 @@ Result<ExpressionPtr> build_extreme(FunctionArguments arguments, const FunctionC
   const auto compare = [text_first](ValueView a, ValueView b) {
     return text_first ? compare_text_first(a, b) : event::sort_compare(a, b);
   };
-  const auto row = [compare](Arguments values, ColumnBuilder& out) {
+  const auto row = [compare](RowValues values, ColumnBuilder& out) {
     ValueView best;
-    const auto consider = [&](ValueView value) {
-      if (value.is_null()) return;
-      if (best.is_null() || Sign * compare(value, best) > 0) best = value;
-    };
-    for (const ValueView value : values) {
-      if (value.type() != Type::kList) consider(value);
-      for (std::size_t i = 0; i < value.list_size(); ++i) consider(value.list_at(i));
-    }
+    for (const ValueView value : values)
+      for (std::size_t i = 0; i < element_count(value); ++i) {
+        const ValueView element = element_at(value, i);
+        if (!element.is_null() && (best.is_null() || Sign * compare(element, best) > 0))
+          best = element;
+      }
     out.append(best);
   };
   return make_call(std::move(arguments),
@@ -317,11 +294,10 @@ constexpr std::array kMathFunctions = {
     Function{"ceil", 1, 1, build_unary<ceiling, whole_column<1>>},
     Function{"ceiling", 1, 1, build_unary<ceiling, whole_column<1>>},
     Function{"floor", 1, 1, build_unary<floor, whole_column<-1>>},
-    Function{"sqrt", 1, 1, build_unary<square_root>},
-    Function{"exp", 1, 1, build_unary<exponential>},
-    Function{"ln", 1, 1, build_unary<natural_log>},
+    Function{"sqrt", 1, 1, build_unary<of_real<std::sqrt>>},
+    Function{"exp", 1, 1, build_unary<of_real<std::exp>>},
+    Function{"ln", 1, 1, build_unary<of_real<std::log>>},
     Function{"log", 1, 2, build_log},
-    Function{"pow", 2, 2, build_pow},
     Function{"round", 1, 2, build_round},
     Function{"max", 1, kManyArguments, build_extreme<1>},
     Function{"min", 1, kManyArguments, build_extreme<-1>},

@@ -11,6 +11,7 @@
 #include "query/expression/functions/elements.h"
 #include "query/expression/functions/function.h"
 #include "query/expression/functions/split.h"
+#include "query/expression/nodes/nodes.h"
 
 namespace lynxdb::query {
 
@@ -21,43 +22,23 @@ using event::ValueView;
 
 namespace {
 
-using Arguments = std::span<const ValueView>;
-
-ExpressionPtr make_list_call(FunctionArguments arguments, RowFunction::Row row,
-                             bool sees_nulls = false) {
-  return make_call(std::move(arguments),
-                   {.row = std::move(row), .lists = ListMode::kWhole, .sees_nulls = sees_nulls});
+event::ColumnPtr element_counts(const event::ColumnPtr& values) {
+  std::vector<std::int64_t> counts(values->size());
+  if (values->kind() == event::Kind::kList || values->kind() == event::Kind::kMixed) {
+    for (std::size_t row = 0; row < counts.size(); ++row)
+      counts[row] = static_cast<std::int64_t>(element_count(values->view(row)));
+  } else if (values->kind() != event::Kind::kNull) {
+    values->null_bitmap().for_each_present(counts.size(),
+                                           [&](std::size_t row) { counts[row] = 1; });
+  }
+  return event::Column::ints(std::move(counts));
 }
-
-class ElementCount final : public Expression {
- public:
-  explicit ElementCount(ExpressionPtr value) : value_(std::move(value)) {}
-
-  event::ColumnPtr evaluate(const event::EventBatch& batch) const override {
-    const event::ColumnPtr values = value_->evaluate(batch);
-    std::vector<std::int64_t> counts(values->size());
-    if (values->kind() == event::Kind::kList || values->kind() == event::Kind::kMixed) {
-      for (std::size_t row = 0; row < counts.size(); ++row)
-        counts[row] = static_cast<std::int64_t>(element_count(values->view(row)));
-    } else if (values->kind() != event::Kind::kNull) {
-      values->null_bitmap().for_each_present(counts.size(),
-                                             [&](std::size_t row) { counts[row] = 1; });
-    }
-    return event::Column::ints(std::move(counts));
-  }
-  void collect_fields(std::set<std::string>& fields) const override {
-    value_->collect_fields(fields);
-  }
-
- private:
-  const ExpressionPtr value_;
-};
 
 Result<ExpressionPtr> build_mvcount(FunctionArguments arguments, const FunctionContext&) {
-  return ExpressionPtr(std::make_shared<ElementCount>(arguments.front()));
+  return make_unary(std::move(arguments[0]), element_counts);
 }
 
-void mvjoin(Arguments values, ColumnBuilder& out) {
+void mvjoin(RowValues values, ColumnBuilder& out) {
   const std::string delimiter = event::text(values[1]);
   std::string joined;
   for (std::size_t i = 0; i < element_count(values[0]); ++i) {
@@ -68,12 +49,8 @@ void mvjoin(Arguments values, ColumnBuilder& out) {
   append_made(joined, out);
 }
 
-Result<ExpressionPtr> build_mvjoin(FunctionArguments arguments, const FunctionContext&) {
-  return make_list_call(std::move(arguments), mvjoin);
-}
-
 // First occurrences; values with the same text form are the same, as in group keys.
-void mvdedup(Arguments values, ColumnBuilder& out) {
+void mvdedup(RowValues values, ColumnBuilder& out) {
   if (values[0].type() != Type::kList) return out.append(values[0]);
   std::unordered_set<std::string> seen;
   std::vector<Value> kept;
@@ -84,11 +61,7 @@ void mvdedup(Arguments values, ColumnBuilder& out) {
   append_made(std::move(kept), out);
 }
 
-Result<ExpressionPtr> build_mvdedup(FunctionArguments arguments, const FunctionContext&) {
-  return make_list_call(std::move(arguments), mvdedup);
-}
-
-void mvappend(Arguments values, ColumnBuilder& out) {
+void mvappend(RowValues values, ColumnBuilder& out) {
   std::vector<Value> elements;
   std::size_t bytes = 0;
   for (const ValueView value : values)
@@ -100,10 +73,6 @@ void mvappend(Arguments values, ColumnBuilder& out) {
   append_made(std::move(elements), out);
 }
 
-Result<ExpressionPtr> build_mvappend(FunctionArguments arguments, const FunctionContext&) {
-  return make_list_call(std::move(arguments), mvappend, true);
-}
-
 // A position as given: from 0, negative from the end; below 0 when before the start.
 std::optional<std::int64_t> position(ValueView value, std::int64_t size) {
   const ValueView number = event::to_number(value);
@@ -112,7 +81,7 @@ std::optional<std::int64_t> position(ValueView value, std::int64_t size) {
                              : number.as_int();
 }
 
-void mvindex(Arguments values, ColumnBuilder& out) {
+void mvindex(RowValues values, ColumnBuilder& out) {
   const auto size = static_cast<std::int64_t>(element_count(values[0]));
   const std::optional<std::int64_t> first = position(values[1], size);
   if (!first) return out.append_null();
@@ -129,7 +98,7 @@ void mvindex(Arguments values, ColumnBuilder& out) {
 }
 
 // In Splunk a range must end within the list. It may begin before it, as in "the last ten".
-void splunk_mvindex(Arguments values, ColumnBuilder& out) {
+void splunk_mvindex(RowValues values, ColumnBuilder& out) {
   const auto size = static_cast<std::int64_t>(element_count(values[0]));
   if (position(values.back(), size).value_or(size) >= size) return out.append_null();
   mvindex(values, out);
@@ -150,37 +119,24 @@ event::ColumnPtr element_of_lists(const event::Column& lists, ValueView place) {
 
 // mvindex(x, 0), which histograms ask of every event: most columns have no lists, and are their own
 // answer.
-class FirstElement final : public Expression {
- public:
-  explicit FirstElement(ExpressionPtr values) : values_(std::move(values)) {}
-
-  event::ColumnPtr evaluate(const event::EventBatch& batch) const override {
-    event::ColumnPtr values = values_->evaluate(batch);
-    if (values->kind() != event::Kind::kList && values->kind() != event::Kind::kMixed)
-      return values;
-    if (event::ColumnPtr first = element_of_lists(*values, ValueView::integer(0))) return first;
-    ColumnBuilder out;
-    for (std::size_t row = 0; row < values->size(); ++row)
-      mvindex(std::array{values->view(row), ValueView::integer(0)}, out);
-    return out.finish();
-  }
-  void collect_fields(std::set<std::string>& fields) const override {
-    values_->collect_fields(fields);
-  }
-
- private:
-  const ExpressionPtr values_;
-};
+event::ColumnPtr first_elements(const event::ColumnPtr& values) {
+  if (values->kind() != event::Kind::kList && values->kind() != event::Kind::kMixed) return values;
+  if (event::ColumnPtr first = element_of_lists(*values, ValueView::integer(0))) return first;
+  ColumnBuilder out;
+  for (std::size_t row = 0; row < values->size(); ++row)
+    mvindex(std::array{values->view(row), ValueView::integer(0)}, out);
+  return out.finish();
+}
 
 Result<ExpressionPtr> build_mvindex(FunctionArguments arguments, const FunctionContext& context) {
-  if (context.as_splunk) return make_list_call(std::move(arguments), splunk_mvindex);
+  if (context.as_splunk)
+    return build_by_row<splunk_mvindex, ListMode::kWhole>(std::move(arguments), context);
   const std::optional<Value> place = constant_argument(arguments, 1);
   if (arguments.size() != 2 || constant_argument(arguments, 0) || !place ||
       place->type() != Type::kInt)
-    return make_list_call(std::move(arguments), mvindex);
+    return build_by_row<mvindex, ListMode::kWhole>(std::move(arguments), context);
   if (ExpressionPtr part = make_split_part(*arguments[0], place->as_int())) return part;
-  if (place->as_int() == 0)
-    return ExpressionPtr(std::make_shared<FirstElement>(std::move(arguments[0])));
+  if (place->as_int() == 0) return make_unary(std::move(arguments[0]), first_elements);
   const auto whole = [place](const event::Column& lists) {
     return element_of_lists(lists, *place);
   };
@@ -188,21 +144,12 @@ Result<ExpressionPtr> build_mvindex(FunctionArguments arguments, const FunctionC
                    {.row = mvindex, .whole = whole, .lists = ListMode::kWhole});
 }
 
-void mvsort(Arguments values, ColumnBuilder& out) {
+void mvsort(RowValues values, ColumnBuilder& out) {
   if (values[0].type() != Type::kList) return out.append(values[0]);
-  std::vector<std::size_t> order(values[0].list_size());
-  std::iota(order.begin(), order.end(), std::size_t{0});
-  std::sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
-    const int compared = event::sort_compare(values[0].list_at(a), values[0].list_at(b));
-    return compared != 0 ? compared < 0 : a < b;
-  });
-  std::vector<Value> sorted;
-  for (const std::size_t i : order) sorted.push_back(values[0].list_at(i).to_value());
+  std::vector<Value> sorted = values[0].to_value().as_list();
+  std::ranges::stable_sort(sorted,
+                           [](ValueView a, ValueView b) { return event::sort_compare(a, b) < 0; });
   append_made(std::move(sorted), out);
-}
-
-Result<ExpressionPtr> build_mvsort(FunctionArguments arguments, const FunctionContext&) {
-  return make_list_call(std::move(arguments), mvsort);
 }
 
 ValueView ipv4_as_number(std::string_view text) {
@@ -227,7 +174,7 @@ ValueView start_of_range(std::string_view text) {
   return event::parse_number(text.substr(0, dash)).value_or(ValueView());
 }
 
-void sortkey(Arguments values, ColumnBuilder& out) {
+void sortkey(RowValues values, ColumnBuilder& out) {
   const ValueView first = element_at(values[0], 0);
   if (first.type() != Type::kString) return out.append(first);
   ValueView number = ipv4_as_number(first.as_string());
@@ -235,18 +182,14 @@ void sortkey(Arguments values, ColumnBuilder& out) {
   out.append(number.is_null() ? first : number);
 }
 
-Result<ExpressionPtr> build_sortkey(FunctionArguments arguments, const FunctionContext&) {
-  return make_list_call(std::move(arguments), sortkey);
-}
-
 constexpr std::array kMultivalueFunctions = {
     Function{"mvcount", 1, 1, build_mvcount},
-    Function{"mvjoin", 2, 2, build_mvjoin},
-    Function{"mvdedup", 1, 1, build_mvdedup},
-    Function{"mvappend", 1, kManyArguments, build_mvappend},
+    Function{"mvjoin", 2, 2, build_by_row<mvjoin, ListMode::kWhole>},
+    Function{"mvdedup", 1, 1, build_by_row<mvdedup, ListMode::kWhole>},
+    Function{"mvappend", 1, kManyArguments, build_by_row<mvappend, ListMode::kWhole, true>},
     Function{"mvindex", 2, 3, build_mvindex},
-    Function{"mvsort", 1, 1, build_mvsort},
-    Function{"sortkey", 1, 1, build_sortkey},
+    Function{"mvsort", 1, 1, build_by_row<mvsort, ListMode::kWhole>},
+    Function{"sortkey", 1, 1, build_by_row<sortkey, ListMode::kWhole>},
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "platform/base/text_words.h"
 #include "query/execution/interrupted.h"
 #include "query/expression/functions/call.h"
+#include "query/expression/functions/elements.h"
 #include "query/expression/functions/function.h"
 #include "query/expression/nodes/nodes.h"
 #include "query/expression/nodes/values.h"
@@ -19,8 +20,6 @@ using event::ColumnBuilder;
 using event::ValueView;
 
 namespace {
-
-using Arguments = std::span<const ValueView>;
 
 constexpr std::size_t kComparedNetworksMax = 4;
 
@@ -50,14 +49,6 @@ std::optional<Network> parse_network(std::string_view text) {
   return Network{*network, std::string(text.substr(0, leading))};
 }
 
-// f(text) for the value, or for each element of a list.
-template <typename F>
-void for_each_text(ValueView value, F&& f) {
-  std::string scratch;
-  if (value.type() != event::Type::kList) return f(text_of(value, scratch));
-  for (std::size_t i = 0; i < value.list_size(); ++i) f(text_of(value.list_at(i), scratch));
-}
-
 std::vector<std::string_view> parts_between_commas(std::string_view text) {
   std::vector<std::string_view> parts;
   for (std::size_t at = 0; at <= text.size();) {
@@ -71,11 +62,11 @@ std::vector<std::string_view> parts_between_commas(std::string_view text) {
 // The first argument: one network, or a list of them, in which text that is none does not count.
 std::vector<Network> parse_networks(ValueView value, bool maps_ipv4) {
   std::vector<Network> networks;
-  for_each_text(value, [&](std::string_view text) {
-    for (const std::string_view part : parts_between_commas(text))
+  std::string scratch;
+  for (std::size_t i = 0; i < element_count(value); ++i)
+    for (const std::string_view part : parts_between_commas(text_of(element_at(value, i), scratch)))
       if (const auto network = parse_network(part))
         networks.push_back(maps_ipv4 ? as_ipv4_network(*network).value_or(*network) : *network);
-  });
   return networks;
 }
 
@@ -99,7 +90,7 @@ bool is_in_any(std::span<const Network> networks, std::string_view text, bool ma
 
 ExpressionPtr match_networks(const std::vector<Network>& networks, ExpressionPtr addresses,
                              bool maps_ipv4) {
-  const auto row = [networks, maps_ipv4](Arguments values, ColumnBuilder& out) {
+  const auto row = [networks, maps_ipv4](RowValues values, ColumnBuilder& out) {
     std::string scratch;
     out.append_bool(is_in_any(networks, text_of(values[0], scratch), maps_ipv4));
   };
@@ -125,7 +116,7 @@ Result<ExpressionPtr> build_cidrmatch(FunctionArguments arguments, const Functio
                                      "cidrmatch(\"10.0.0.0/8\", client_ip)"});
     return match_networks(literal, std::move(arguments[1]), maps_ipv4);
   }
-  const auto row = [maps_ipv4](Arguments values, ColumnBuilder& out) {
+  const auto row = [maps_ipv4](RowValues values, ColumnBuilder& out) {
     const std::vector<Network> networks = parse_networks(values[0], maps_ipv4);
     if (networks.empty()) return out.append_null();
     std::string scratch;
@@ -139,7 +130,7 @@ Result<ExpressionPtr> build_ipmask(FunctionArguments arguments, const FunctionCo
       mask && !base::parse_ipv4(event::text(*mask)))
     return context.at_argument(0, {ErrorCode::kInvalidArgument, "ipmask(): invalid IPv4 mask",
                                    "ipmask(\"255.255.255.0\", client_ip)"});
-  const auto row = [maps_ipv4 = context.rules.maps_ipv4()](Arguments values, ColumnBuilder& out) {
+  const auto row = [maps_ipv4 = context.rules.maps_ipv4()](RowValues values, ColumnBuilder& out) {
     const std::optional<std::uint32_t> mask = base::parse_ipv4(event::text(values[0]));
     std::optional<base::IpAddress> address = base::parse_ip_address(event::text(values[1]));
     if (maps_ipv4 && address) address = address->unmapped();

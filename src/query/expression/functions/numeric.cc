@@ -1,4 +1,5 @@
-// sum and avg of one row, trigonometry, bit operations, random numbers and numeric conversions.
+// sum and avg of one row, pow, trigonometry, bit operations, random numbers and numeric
+// conversions.
 #include <array>
 #include <cmath>
 #include <functional>
@@ -110,10 +111,6 @@ void isnumeric_row(RowValues values, event::ColumnBuilder& out) {
   out.append_bool(single(values[0]).type() != event::Type::kBool && double_of(values[0]));
 }
 
-void isdouble_row(RowValues values, event::ColumnBuilder& out) {
-  out.append_bool(single(values[0]).type() == event::Type::kFloat);
-}
-
 constexpr std::array kNumericFunctions = {
     Function{"sum", 1, kManyArguments, build_by_row<total_row<false>, ListMode::kWhole, true>},
     Function{"avg", 1, kManyArguments, build_by_row<total_row<true>, ListMode::kWhole, true>},
@@ -129,6 +126,7 @@ constexpr std::array kNumericFunctions = {
     Function{"asinh", 1, 1, build_by_row<real_row<std::asinh>>},
     Function{"acosh", 1, 1, build_by_row<real_row<std::acosh>>},
     Function{"atanh", 1, 1, build_by_row<real_row<std::atanh>>},
+    Function{"pow", 2, 2, build_by_row<two_reals_row<std::pow>>},
     Function{"atan2", 2, 2, build_by_row<two_reals_row<std::atan2>>},
     Function{"hypot", 2, 2, build_by_row<two_reals_row<hypotenuse>>},
     Function{"bit_and", 2, kManyArguments, build_by_row<bits_row<std::bit_and<>>>},
@@ -142,7 +140,6 @@ constexpr std::array kNumericFunctions = {
     Function{"toint", 1, 2, build_of_number<toint_row>},
     Function{"todouble", 1, 2, build_of_number<real_row<unchanged>>},
     Function{"isnumeric", 1, 1, build_by_row<isnumeric_row, ListMode::kWhole, true>},
-    Function{"isdouble", 1, 1, build_by_row<isdouble_row, ListMode::kWhole, true>},
 };
 
 }  // namespace

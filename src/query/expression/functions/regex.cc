@@ -2,8 +2,11 @@
 #include <array>
 #include <utility>
 
+#include "query/execution/execution.h"
 #include "query/execution/expression_memory.h"
+#include "query/execution/interrupted.h"
 #include "query/expression/functions/call.h"
+#include "query/expression/functions/elements.h"
 #include "query/expression/functions/function.h"
 #include "query/expression/nodes/nodes.h"
 #include "query/expression/nodes/values.h"
@@ -12,13 +15,10 @@
 namespace lynxdb::query {
 
 using event::ColumnBuilder;
-using event::Type;
 using event::Value;
 using event::ValueView;
 
 namespace {
-
-using Arguments = std::span<const ValueView>;
 
 constexpr std::size_t kKeptBytesMax = 16U << 10U;
 
@@ -31,10 +31,16 @@ Result<RegexPtr> constant_regex(const FunctionArguments& arguments, std::size_t 
 }
 
 // Patterns that vary by row: each thread keeps its last one.
-RegexPtr computed_regex(ValueView pattern) {
-  thread_local RegexCache cache;
+RegexPtr computed_regex(ValueView value) {
+  thread_local std::optional<std::string> last_pattern;
+  thread_local RegexPtr last;
   std::string scratch;
-  return cache.shared(text_of(pattern, scratch));
+  if (const std::string_view pattern = text_of(value, scratch); pattern != last_pattern) {
+    last = regex_or_null(last_pattern.emplace(pattern));
+    // The thread may outlive a query that was stopped.
+    if (last == nullptr && !current_cancellation().check()) last_pattern.reset();
+  }
+  return last;
 }
 
 Result<ExpressionPtr> build_match(FunctionArguments arguments, const FunctionContext& context) {
@@ -59,11 +65,11 @@ Result<ExpressionPtr> build_replace(FunctionArguments arguments, const FunctionC
   RowFunction function;
   if (literal != nullptr && text && !text->is_null()) {
     const auto replacement = std::make_shared<const RegexReplacement>(literal, event::text(*text));
-    function.row = [replacement](Arguments values, ColumnBuilder& out) {
+    function.row = [replacement](RowValues values, ColumnBuilder& out) {
       replace_in(*replacement, values[0], out);
     };
   } else {
-    function.row = [literal](Arguments values, ColumnBuilder& out) {
+    function.row = [literal](RowValues values, ColumnBuilder& out) {
       const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1]);
       if (regex == nullptr) return out.append_null();
       replace_in(RegexReplacement(regex, event::text(values[2])), values[0], out);
@@ -75,17 +81,15 @@ Result<ExpressionPtr> build_replace(FunctionArguments arguments, const FunctionC
 // Index of the first element that fits; a single value is element 0.
 ValueView find_element(const Regex& regex, ValueView list) {
   std::string scratch;
-  if (list.type() != Type::kList)
-    return regex.matches(text_of(list, scratch)) ? ValueView::integer(0) : ValueView();
-  for (std::size_t i = 0; i < list.list_size(); ++i)
-    if (regex.matches(text_of(list.list_at(i), scratch)))
+  for (std::size_t i = 0; i < element_count(list); ++i)
+    if (regex.matches(text_of(element_at(list, i), scratch)))
       return ValueView::integer(static_cast<std::int64_t>(i));
   return {};
 }
 
 Result<ExpressionPtr> build_mvfind(FunctionArguments arguments, const FunctionContext& context) {
   const RegexPtr literal = TRY(constant_regex(arguments, 1, context));
-  const auto row = [literal](Arguments values, ColumnBuilder& out) {
+  const auto row = [literal](RowValues values, ColumnBuilder& out) {
     const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1]);
     out.append(regex != nullptr ? find_element(*regex, values[0]) : ValueView());
   };

@@ -21,33 +21,22 @@ using event::ValueView;
 
 namespace {
 
-using Arguments = std::span<const ValueView>;
-
-// Parts beyond what a value may hold are left out: the list becomes null then.
-std::vector<Value> split_characters(std::string_view text) {
+// Parts beyond what a value may hold are left out: the list becomes null then. An empty delimiter
+// gives the characters.
+std::vector<Value> split_at(std::string_view text, std::string_view delimiter) {
   std::vector<Value> parts;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = base::next_character(text, at);
-    parts.push_back(Value::string(std::string(text.substr(at, end - at))));
-    if (!fits_as_value(parts.size() * sizeof(Value))) break;
-    at = end;
+  while (!text.empty() || !delimiter.empty()) {
+    const std::size_t end =
+        delimiter.empty() ? base::next_character(text, 0) : text.find(delimiter);
+    parts.push_back(Value::string(std::string(text.substr(0, end))));
+    const bool fits = fits_as_value(parts.size() * sizeof(Value));
+    if (end == std::string_view::npos || !fits) break;
+    text.remove_prefix(end + delimiter.size());
   }
   return parts;
 }
 
-std::vector<Value> split_at(std::string_view text, std::string_view delimiter) {
-  if (delimiter.empty()) return split_characters(text);
-  std::vector<Value> parts;
-  while (true) {
-    const std::size_t end = text.find(delimiter);
-    parts.push_back(Value::string(std::string(text.substr(0, end))));
-    const bool fits = fits_as_value(parts.size() * sizeof(Value));
-    if (end == std::string_view::npos || !fits) return parts;
-    text.remove_prefix(end + delimiter.size());
-  }
-}
-
-void split_row(Arguments values, ColumnBuilder& out) {
+void split_row(RowValues values, ColumnBuilder& out) {
   std::string text_scratch;
   std::string delimiter_scratch;
   append_made(split_at(text_of(values[0], text_scratch), text_of(values[1], delimiter_scratch)),
@@ -92,17 +81,12 @@ ColumnPtr split_column(const Column& column, std::string_view delimiter) {
 
 // Keeps its arguments for make_split_part().
 struct SplitAtByte final : Expression {
-  SplitAtByte(ExpressionPtr all, ExpressionPtr of, char at)
-      : lists(std::move(all)), texts(std::move(of)), delimiter(at) {}
-
+  SplitAtByte(ExpressionPtr lists, ExpressionPtr of, char at)
+      : Expression({std::move(lists)}), texts(std::move(of)), delimiter(at) {}
   ColumnPtr evaluate(const event::EventBatch& batch) const override {
-    return lists->evaluate(batch);
-  }
-  void collect_fields(std::set<std::string>& fields) const override {
-    lists->collect_fields(fields);
+    return operands()[0]->evaluate(batch);
   }
 
-  const ExpressionPtr lists;
   const ExpressionPtr texts;
   const char delimiter;
 };
@@ -167,7 +151,7 @@ ExpressionPtr make_split_part(const Expression& lists, std::int64_t index) {
   const auto* split = dynamic_cast<const SplitAtByte*>(&lists);
   if (split == nullptr) return nullptr;
   const char delimiter = split->delimiter;
-  const auto row = [=](Arguments values, ColumnBuilder& out) {
+  const auto row = [=](RowValues values, ColumnBuilder& out) {
     append_part(values[0], delimiter, index, out);
   };
   const auto whole = [=](const Column& column) { return parts_at(column, delimiter, index); };

@@ -30,8 +30,6 @@ using event::ValueView;
 
 namespace {
 
-using Arguments = std::span<const ValueView>;
-
 using base::is_continuation;
 
 std::size_t character_count(std::string_view text) {
@@ -67,7 +65,7 @@ ColumnPtr change_column(const Column& column) {
 
 template <AppendCase Append>
 Result<ExpressionPtr> build_case_change(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
+  const auto row = [](RowValues values, ColumnBuilder& out) {
     std::string scratch;
     std::string changed;
     Append(text_of(values[0], scratch), changed);
@@ -115,7 +113,7 @@ constexpr std::string_view kSpaces = " \t\n\r\f\v";
 template <bool Left, bool Right>
 Result<ExpressionPtr> build_trim(FunctionArguments arguments, const FunctionContext&) {
   RowFunction function;
-  function.row = [](Arguments values, ColumnBuilder& out) {
+  function.row = [](RowValues values, ColumnBuilder& out) {
     std::string scratch;
     std::string set_scratch;
     const std::string_view set = values.size() > 1 ? text_of(values[1], set_scratch) : kSpaces;
@@ -164,7 +162,7 @@ std::optional<std::int64_t> whole_number(ValueView value) {
 
 constexpr std::int64_t kToTheEnd = std::numeric_limits<std::int64_t>::max();
 
-void substr_row(Arguments values, ColumnBuilder& out) {
+void substr_row(RowValues values, ColumnBuilder& out) {
   const std::optional<std::int64_t> start = whole_number(values[1]);
   const std::optional<std::int64_t> count = values.size() > 2 ? whole_number(values[2]) : kToTheEnd;
   if (!start || !count) return out.append_null();
@@ -201,7 +199,7 @@ Result<ExpressionPtr> build_substr(FunctionArguments arguments, const FunctionCo
 // --- len
 // ------------------------------------------------------------------------------------------
 
-void len_row(Arguments values, ColumnBuilder& out) {
+void len_row(RowValues values, ColumnBuilder& out) {
   std::string scratch;
   out.append_int(static_cast<std::int64_t>(character_count(text_of(values[0], scratch))));
 }
@@ -254,7 +252,7 @@ ColumnPtr test_column(const Column& column, const Test& test) {
 
 template <bool (*Test)(std::string_view, std::string_view)>
 RowFunction test_function() {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
+  const auto row = [](RowValues values, ColumnBuilder& out) {
     std::string text_scratch;
     std::string part_scratch;
     out.append_bool(Test(text_of(values[0], text_scratch), text_of(values[1], part_scratch)));
@@ -298,7 +296,7 @@ Result<ExpressionPtr> build_haspattern(FunctionArguments arguments, const Functi
       return std::ranges::all_of(words, [&](const auto& word) { return word.contains(text); }) &&
              patterns::has_pattern(text, pattern);
     };
-    function.row = [test](Arguments values, ColumnBuilder& out) {
+    function.row = [test](RowValues values, ColumnBuilder& out) {
       std::string scratch;
       out.append_bool(test(text_of(values[0], scratch)));
     };
@@ -308,7 +306,7 @@ Result<ExpressionPtr> build_haspattern(FunctionArguments arguments, const Functi
 }
 
 Result<ExpressionPtr> build_template(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
+  const auto row = [](RowValues values, ColumnBuilder& out) {
     std::string scratch;
     append_made(patterns::template_of(text_of(values[0], scratch)), out);
   };

@@ -23,8 +23,6 @@ using event::ValueView;
 
 namespace {
 
-using Arguments = std::span<const ValueView>;
-
 // The third argument, which is taken away: UTC when there is none.
 Result<event::TimeZone> take_zone(FunctionArguments& arguments, const FunctionContext& context) {
   constexpr std::size_t kZone = 2;
@@ -86,7 +84,7 @@ ColumnPtr times_as_text(const Column& column, std::string_view format,
 
 Result<ExpressionPtr> build_strftime(FunctionArguments arguments, const FunctionContext& context) {
   const event::TimeZone zone = TRY(take_zone(arguments, context));
-  const auto row = [zone, read = TimeArgument(context)](Arguments values, ColumnBuilder& out) {
+  const auto row = [zone, read = TimeArgument(context)](RowValues values, ColumnBuilder& out) {
     const std::optional<std::int64_t> time = read(values[0]);
     if (!time) return out.append_null();
     std::string scratch;
@@ -105,7 +103,7 @@ Result<ExpressionPtr> build_strftime(FunctionArguments arguments, const Function
 
 Result<ExpressionPtr> build_strptime(FunctionArguments arguments, const FunctionContext& context) {
   const event::TimeZone zone = TRY(take_zone(arguments, context));
-  const auto row = [zone](Arguments values, ColumnBuilder& out) {
+  const auto row = [zone](RowValues values, ColumnBuilder& out) {
     std::string text_scratch;
     std::string format_scratch;
     const std::optional<std::int64_t> time = event::parse_time(
@@ -134,7 +132,7 @@ Result<ExpressionPtr> build_time_bucket(FunctionArguments arguments,
   if (text->is_null()) return make_literal({});
   const spl2::TimeSpan span = TRY(context.at_argument(1, parse_time_span(event::text(*text))));
   RowFunction function;
-  function.row = [span, zone, read = TimeArgument(context)](Arguments values, ColumnBuilder& out) {
+  function.row = [span, zone, read = TimeArgument(context)](RowValues values, ColumnBuilder& out) {
     const std::optional<std::int64_t> time = read(values[0]);
     out.append(time ? ValueView::timestamp(floor_time(*time, span, zone)) : ValueView());
   };
@@ -151,7 +149,7 @@ Result<ExpressionPtr> build_relative_time(FunctionArguments arguments,
     if (!time) time.error().suggestion = R"("-1d@d", "-15m" or "@h")";
     TRY(context.at_argument(1, std::move(time)));
   }
-  const auto row = [read = TimeArgument(context)](Arguments values, ColumnBuilder& out) {
+  const auto row = [read = TimeArgument(context)](RowValues values, ColumnBuilder& out) {
     const std::optional<std::int64_t> time = read(values[0]);
     if (!time) return out.append_null();
     std::string scratch;

@@ -8,6 +8,8 @@
 #include <cstring>
 
 #include "platform/base/byte_block.h"
+#include "platform/base/utf8_decoding.h"
+#include "platform/base/utf8_encoding.h"
 
 namespace lynxdb::query {
 namespace {
@@ -64,19 +66,12 @@ void append_mapped(std::string_view text, char first, utf8proc_int32_t (*map)(ut
       text.remove_prefix(ascii);
       continue;
     }
-    utf8proc_int32_t character = 0;
-    const utf8proc_ssize_t bytes = utf8proc_iterate(
-        reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &character);
-    if (bytes <= 0) {
+    const auto [character, bytes] = base::first_character(text);
+    if (bytes == 0)
       out += text.front();
-      text.remove_prefix(1);
-      continue;
-    }
-    std::array<char, 4> mapped{};
-    out.append(mapped.data(),
-               static_cast<std::size_t>(utf8proc_encode_char(
-                   map(character), reinterpret_cast<utf8proc_uint8_t*>(mapped.data()))));
-    text.remove_prefix(static_cast<std::size_t>(bytes));
+    else
+      base::append_utf8(static_cast<std::uint32_t>(map(character)), out);
+    text.remove_prefix(std::max<std::size_t>(bytes, 1));
   }
 }
 

@@ -116,12 +116,7 @@ ColumnPtr ints_fast(Op op, const Side& a, const Side& b, std::size_t rows) {
 }
 
 std::vector<double> as_doubles(const Side& side, std::size_t rows) {
-  if (side.column == nullptr) {
-    const double value = side.constant.type() == Type::kInt
-                             ? static_cast<double>(side.constant.as_int())
-                             : side.constant.as_float();
-    return std::vector<double>(rows, value);
-  }
+  if (side.column == nullptr) return std::vector<double>(rows, number_as_double(side.constant));
   if (side.kind() == Kind::kFloat)
     return {side.column->float_values().begin(), side.column->float_values().end()};
   std::vector<double> result(rows);
@@ -294,81 +289,46 @@ ColumnPtr apply(Op op, const Side& a, const Side& b, std::size_t rows, TimeOpera
   return by_row(op, a, b, rows, operand);
 }
 
-class Arithmetic final : public Expression {
- public:
-  Arithmetic(Op op, ExpressionPtr a, ExpressionPtr b, spl2::StoredRules rules)
-      : op_(op), a_(std::move(a)), b_(std::move(b)) {
-    if (!rules.subtracts_epoch_times())
-      operand_ = TimeOperand::kDuration;
-    else if (is_written_number(a_) || is_written_number(b_))
-      operand_ = TimeOperand::kConstant;
-  }
+bool is_written_number(const Operand& operand) {
+  return operand.is_constant() && single(operand.constant()).type() != Type::kTimestamp;
+}
 
-  ColumnPtr evaluate(const EventBatch& batch) const override {
-    // Constant on both sides is folded when compiled, but for the fold itself.
-    if (a_.is_constant() && b_.is_constant())
-      return apply(op_, {a_.evaluate(batch), {}}, side(b_, batch), batch.rows(), operand_);
-    return apply(op_, side(a_, batch), side(b_, batch), batch.rows(), operand_);
-  }
-  void collect_fields(std::set<std::string>& fields) const override {
-    a_.collect_fields(fields);
-    b_.collect_fields(fields);
-  }
+Side side_of(const Operand& operand, const EventBatch& batch) {
+  if (operand.is_constant()) return {nullptr, single(operand.constant())};
+  return {operand.evaluate(batch), {}};
+}
 
- private:
-  static bool is_written_number(const Operand& operand) {
-    return operand.is_constant() && single(operand.constant()).type() != Type::kTimestamp;
+ColumnPtr negated_numbers(const ColumnPtr& column) {
+  if (column->kind() == Kind::kDictionary) return map_dictionary(column, negated_numbers);
+  if (column->kind() == Kind::kFloat) {
+    std::vector<double> values(column->float_values().begin(), column->float_values().end());
+    for (double& value : values) value = -value;
+    return Column::floats(std::move(values), column->null_bitmap());
   }
-  static Side side(const Operand& operand, const EventBatch& batch) {
-    if (operand.is_constant()) return {nullptr, single(operand.constant())};
-    return {operand.evaluate(batch), {}};
-  }
-
-  Op op_;
-  Operand a_;
-  Operand b_;
-  TimeOperand operand_ = TimeOperand::kData;
-};
-
-class Negate final : public Expression {
- public:
-  explicit Negate(ExpressionPtr value) : value_(std::move(value)) {}
-  ColumnPtr evaluate(const EventBatch& batch) const override {
-    return negated(value_->evaluate(batch));
-  }
-  void collect_fields(std::set<std::string>& fields) const override {
-    value_->collect_fields(fields);
-  }
-
- private:
-  static ColumnPtr negated(const ColumnPtr& column) {
-    if (column->kind() == Kind::kDictionary) return map_dictionary(column, negated);
-    if (column->kind() == Kind::kFloat) {
-      std::vector<double> values(column->float_values().begin(), column->float_values().end());
-      for (double& value : values) value = -value;
-      return Column::floats(std::move(values), column->null_bitmap());
-    }
-    event::ColumnBuilder builder;
-    for (std::size_t row = 0; row < column->size(); ++row)
-      builder.append(negate_value(column->view(row)));
-    return builder.finish();
-  }
-
-  ExpressionPtr value_;
-};
+  event::ColumnBuilder builder;
+  for (std::size_t row = 0; row < column->size(); ++row)
+    builder.append(negate_value(column->view(row)));
+  return builder.finish();
+}
 
 }  // namespace
 
 ExpressionPtr make_arithmetic(Op op, ExpressionPtr a, ExpressionPtr b, spl2::StoredRules rules) {
-  return std::make_shared<Arithmetic>(op, std::move(a), std::move(b), rules);
-}
-
-ExpressionPtr make_concat(ExpressionPtr a, ExpressionPtr b) {
-  return std::make_shared<Arithmetic>(Op::kConcat, std::move(a), std::move(b), spl2::StoredRules());
+  const Operand x(a);
+  const Operand y(b);
+  TimeOperand time = TimeOperand::kDuration;
+  if (rules.subtracts_epoch_times())
+    time =
+        is_written_number(x) || is_written_number(y) ? TimeOperand::kConstant : TimeOperand::kData;
+  return make_node({std::move(a), std::move(b)}, [=](Operands, const EventBatch& batch) {
+    // Constant on both sides is folded when compiled, but for the fold itself.
+    const Side left = y.is_constant() ? Side{x.evaluate(batch), {}} : side_of(x, batch);
+    return apply(op, left, side_of(y, batch), batch.rows(), time);
+  });
 }
 
 ExpressionPtr make_negate(ExpressionPtr value) {
-  return std::make_shared<Negate>(std::move(value));
+  return make_unary(std::move(value), negated_numbers);
 }
 
 }  // namespace lynxdb::query

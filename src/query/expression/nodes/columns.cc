@@ -155,12 +155,6 @@ ColumnPtr gather_entries(const ColumnPtr& per_entry, const Column& codes) {
 
 namespace {
 
-bool all_dictionaries(std::span<const ColumnPtr> sources) {
-  for (const ColumnPtr& source : sources)
-    if (source->kind() != Kind::kNull && source->kind() != Kind::kDictionary) return false;
-  return true;
-}
-
 NullBitmap choose_nulls(std::span<const ColumnPtr> sources, std::span<const std::uint8_t> choice) {
   const bool sources_have_nulls =
       std::ranges::any_of(sources, [](const ColumnPtr& source) { return source->has_nulls(); });
@@ -232,7 +226,10 @@ ColumnPtr choose_entries(std::span<const ColumnPtr> sources, std::span<const std
 }
 
 ColumnPtr choose_strings(std::span<const ColumnPtr> sources, std::span<const std::uint8_t> choice) {
-  if (all_dictionaries(sources)) return choose_entries(sources, choice);
+  const auto is_coded = [](const ColumnPtr& source) {
+    return source->kind() == Kind::kNull || source->kind() == Kind::kDictionary;
+  };
+  if (std::ranges::all_of(sources, is_coded)) return choose_entries(sources, choice);
   std::vector<ColumnPtr> flat;
   std::vector<Column::Owner> owners;
   for (const ColumnPtr& source : sources) {

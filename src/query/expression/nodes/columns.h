@@ -21,8 +21,6 @@ class Operand {
   event::ColumnPtr evaluate(const event::EventBatch& batch) const {
     return expression_->evaluate(batch);
   }
-  void collect_fields(std::set<std::string>& fields) const { expression_->collect_fields(fields); }
-  const ExpressionPtr& expression() const { return expression_; }
 
  private:
   ExpressionPtr expression_;
@@ -36,6 +34,10 @@ inline constexpr std::uint8_t kTrue = 2;
 
 inline std::uint8_t ternary(std::optional<bool> value) {
   return value ? (*value ? kTrue : kFalse) : kUnknown;
+}
+
+inline std::uint8_t negated_if(bool negated, std::uint8_t value) {
+  return negated ? static_cast<std::uint8_t>(kTrue - value) : value;
 }
 
 // Each row used as a condition.

@@ -73,12 +73,6 @@ ColumnPtr incomparable(Op op, const Column& column) {
   return Column::nulls(column.size());
 }
 
-// The number that a constant stands for beside a number column, if any.
-ValueView number_beside_numbers(ValueView constant) {
-  if (constant.type() == Type::kTimestamp || constant.type() == Type::kList) return {};
-  return event::to_number(constant);
-}
-
 // 2^53: below it every int is a float of the same value.
 constexpr double kExactIntMax = 9007199254740992.0;
 
@@ -122,13 +116,6 @@ ColumnPtr texts_against(Op op, const Column& column, std::string_view text) {
       column.null_bitmap());
 }
 
-ColumnPtr times_against(Op op, const Column& column, ValueView constant, std::int64_t now_ns) {
-  const std::span<const std::int64_t> values = column.int_values();
-  const std::optional<std::int64_t> limit = time_of(constant, now_ns);
-  if (!limit) return nullptr;
-  return Column::bools(against_constant(op, values, *limit), column.null_bitmap());
-}
-
 // --- The general way
 // ------------------------------------------------------------------------------
 
@@ -137,14 +124,6 @@ ColumnPtr rows_against(Op op, const Column& column, ValueView constant, std::int
   std::vector<std::uint8_t> result(column.size());
   for (std::size_t row = 0; row < result.size(); ++row)
     result[row] = ternary(compare_values(op, column.view(row), constant, now_ns, wide));
-  return from_ternary(std::move(result));
-}
-
-ColumnPtr rows_against_rows(Op op, const Column& a, const Column& b, std::int64_t now_ns,
-                            WideIntegers wide) {
-  std::vector<std::uint8_t> result(a.size());
-  for (std::size_t row = 0; row < result.size(); ++row)
-    result[row] = ternary(compare_values(op, a.view(row), b.view(row), now_ns, wide));
   return from_ternary(std::move(result));
 }
 
@@ -160,7 +139,7 @@ ColumnPtr compare_to_constant(Op op, const ColumnPtr& column, ValueView constant
     case Kind::kInt:
     case Kind::kFloat: {
       if (constant.type() == Type::kTimestamp || constant.type() == Type::kList) break;
-      const ValueView number = number_beside_numbers(constant);
+      const ValueView number = event::to_number(constant);
       if (number.is_null()) return incomparable(op, *column);
       // The digits of an integer just below the smallest int round to that int.
       if (constant.type() == Type::kString && number.as_float() == -0x1p63) break;
@@ -170,7 +149,9 @@ ColumnPtr compare_to_constant(Op op, const ColumnPtr& column, ValueView constant
     case Kind::kTimestamp:
       if (constant.type() == Type::kTimestamp || constant.type() == Type::kInt ||
           constant.type() == Type::kString) {
-        if (ColumnPtr result = times_against(op, *column, constant, now_ns)) return result;
+        if (const std::optional<std::int64_t> limit = time_of(constant, now_ns))
+          return Column::bools(against_constant(op, column->int_values(), *limit),
+                               column->null_bitmap());
         if (constant.type() == Type::kString) return incomparable(op, *column);
       }
       break;
@@ -230,41 +211,25 @@ ColumnPtr compare_columns(Op op, const Column& a, const Column& b, std::int64_t 
     return compare_int_to_float_column(op, a, b);
   if (a.kind() == Kind::kFloat && b.kind() == Kind::kInt)
     return compare_int_to_float_column(mirrored(op), b, a);
-  return rows_against_rows(op, a, b, now_ns, wide);
+  std::vector<std::uint8_t> result(a.size());
+  for (std::size_t row = 0; row < result.size(); ++row)
+    result[row] = ternary(compare_values(op, a.view(row), b.view(row), now_ns, wide));
+  return from_ternary(std::move(result));
 }
-
-class Compare final : public Expression {
- public:
-  Compare(Op op, ExpressionPtr a, ExpressionPtr b, std::int64_t now_ns, WideIntegers wide)
-      : op_(op), a_(std::move(a)), b_(std::move(b)), now_ns_(now_ns), wide_(wide) {}
-
-  ColumnPtr evaluate(const event::EventBatch& batch) const override {
-    if (b_.is_constant())
-      return compare_to_constant(op_, a_.evaluate(batch), b_.constant(), now_ns_, wide_);
-    if (a_.is_constant())
-      return compare_to_constant(mirrored(op_), b_.evaluate(batch), a_.constant(), now_ns_, wide_);
-    return compare_columns(op_, *event::flatten(a_.evaluate(batch)),
-                           *event::flatten(b_.evaluate(batch)), now_ns_, wide_);
-  }
-
-  void collect_fields(std::set<std::string>& fields) const override {
-    a_.collect_fields(fields);
-    b_.collect_fields(fields);
-  }
-
- private:
-  Op op_;
-  Operand a_;
-  Operand b_;
-  std::int64_t now_ns_;
-  WideIntegers wide_;
-};
 
 }  // namespace
 
 ExpressionPtr make_compare(Op op, ExpressionPtr a, ExpressionPtr b, std::int64_t now_ns,
                            WideIntegers wide) {
-  return std::make_shared<Compare>(op, std::move(a), std::move(b), now_ns, wide);
+  const auto evaluate = [=, left = constant_value(*a), right = constant_value(*b)](
+                            Operands sides, const event::EventBatch& batch) {
+    if (right) return compare_to_constant(op, sides[0]->evaluate(batch), *right, now_ns, wide);
+    if (left)
+      return compare_to_constant(mirrored(op), sides[1]->evaluate(batch), *left, now_ns, wide);
+    return compare_columns(op, *event::flatten(sides[0]->evaluate(batch)),
+                           *event::flatten(sides[1]->evaluate(batch)), now_ns, wide);
+  };
+  return make_node({std::move(a), std::move(b)}, evaluate);
 }
 
 }  // namespace lynxdb::query

@@ -31,6 +31,19 @@ std::optional<Value> constant_value(const Expression& expression) {
 
 namespace {
 
+class FunctionNode final : public Expression {
+ public:
+  using Evaluate = std::function<ColumnPtr(Operands, const EventBatch&)>;
+  FunctionNode(std::vector<ExpressionPtr> inputs, Evaluate function)
+      : Expression(std::move(inputs)), evaluate_(std::move(function)) {}
+  ColumnPtr evaluate(const EventBatch& batch) const override {
+    return evaluate_(operands(), batch);
+  }
+
+ private:
+  const Evaluate evaluate_;
+};
+
 class FieldRead final : public Expression {
  public:
   explicit FieldRead(std::string name) : name_(std::move(name)) {}
@@ -42,6 +55,10 @@ class FieldRead final : public Expression {
 };
 
 }  // namespace
+
+ExpressionPtr make_node(std::vector<ExpressionPtr> operands, FunctionNode::Evaluate evaluate) {
+  return std::make_shared<FunctionNode>(std::move(operands), std::move(evaluate));
+}
 
 ExpressionPtr make_field(std::string name) { return std::make_shared<FieldRead>(std::move(name)); }
 
@@ -108,7 +125,7 @@ std::vector<std::uint32_t> matching_rows(const Expression& condition, const Even
 
   // Each condition looks only at what the ones before it left, once that is few rows.
   constexpr std::size_t kFewFraction = 4;
-  const std::vector<ExpressionPtr>& conditions = conjunction->conditions();
+  const std::vector<ExpressionPtr>& conditions = conjunction->operands();
   std::vector<std::uint32_t> rows = true_rows(*conditions.front()->evaluate(batch));
   for (std::size_t i = 1; i < conditions.size() && !rows.empty(); ++i) {
     if (rows.size() < batch.rows() / kFewFraction) {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "data/event/event_batch.h"
@@ -13,17 +14,25 @@
 
 namespace lynxdb::query {
 
+class Expression;
+using ExpressionPtr = std::shared_ptr<const Expression>;
+
 // Immutable, thread-safe.
 class Expression {
  public:
+  explicit Expression(std::vector<ExpressionPtr> operands = {}) : operands_(std::move(operands)) {}
   virtual ~Expression() = default;
   // One value per row of the batch. Never fails: wrong types and domain errors give null.
   virtual event::ColumnPtr evaluate(const event::EventBatch& batch) const = 0;
   // Names of the fields it reads (as written: not resolved to stored fields).
-  virtual void collect_fields(std::set<std::string>& fields) const = 0;
-};
+  virtual void collect_fields(std::set<std::string>& fields) const {
+    for (const ExpressionPtr& operand : operands_) operand->collect_fields(fields);
+  }
+  const std::vector<ExpressionPtr>& operands() const { return operands_; }
 
-using ExpressionPtr = std::shared_ptr<const Expression>;
+ private:
+  const std::vector<ExpressionPtr> operands_;
+};
 
 // The value of an expression without fields, or nullopt if it has any.
 std::optional<event::Value> constant_value(const Expression& expression);

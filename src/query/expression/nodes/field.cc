@@ -9,6 +9,7 @@
 #include "query/expression/nodes/computed_fields.h"
 #include "query/expression/nodes/json_path.h"
 #include "query/expression/nodes/level.h"
+#include "query/expression/nodes/values.h"
 
 namespace lynxdb::query {
 
@@ -66,36 +67,17 @@ class Candidates {
   std::size_t missing_;
 };
 
-// A list of one is its element.
-std::optional<std::string_view> json_text(ValueView value) {
-  if (value.type() == Type::kList && value.list_size() == 1) value = value.list_at(0);
-  if (value.type() != Type::kString) return std::nullopt;
-  return value.as_string();
-}
-
-ColumnPtr extract_all(const ColumnPtr& texts, const JsonPath& path) {
+// `candidates`: if given, only the rows that it still misses are looked at.
+ColumnPtr extract_path(const ColumnPtr& texts, const JsonPath& path, const Candidates* candidates) {
+  if (texts->kind() == Kind::kDictionary && candidates != nullptr)
+    return map_dictionary(
+        texts, [&](const ColumnPtr& entries) { return extract_path(entries, path, nullptr); });
   event::ColumnBuilder builder;
   for (std::size_t row = 0; row < texts->size(); ++row) {
-    const std::optional<std::string_view> json = json_text(texts->view(row));
-    if (json)
-      builder.append(path.extract(*json));
-    else
-      builder.append_null();
-  }
-  return builder.finish();
-}
-
-ColumnPtr extract_missing(const ColumnPtr& texts, const JsonPath& path,
-                          const Candidates& candidates) {
-  if (texts->kind() == Kind::kDictionary)
-    return map_dictionary(texts,
-                          [&](const ColumnPtr& entries) { return extract_all(entries, path); });
-  event::ColumnBuilder builder;
-  for (std::size_t row = 0; row < texts->size(); ++row) {
-    const std::optional<std::string_view> json =
-        candidates.missing(row) ? json_text(texts->view(row)) : std::nullopt;
-    if (json)
-      builder.append(path.extract(*json));
+    const bool is_wanted = candidates == nullptr || candidates->missing(row);
+    const ValueView json = is_wanted ? single(texts->view(row)) : ValueView();
+    if (json.type() == Type::kString)
+      builder.append(path.extract(json.as_string()));
     else
       builder.append_null();
   }
@@ -115,7 +97,7 @@ void add_paths(const EventBatch& batch, std::string_view name, Candidates& candi
       if (const auto target = event::alias_target(split.field)) column = batch.find(*target);
     if (column == nullptr || !may_hold_text((*column)->kind())) continue;
     if (const std::optional<JsonPath> path = JsonPath::parse(split.path))
-      candidates.add(extract_missing(*column, *path, candidates));
+      candidates.add(extract_path(*column, *path, &candidates));
   }
 }
 
@@ -214,14 +196,12 @@ std::vector<std::string> stored_fields_of(std::string_view name) {
   if (name.size() > kCallBytesMax && name.ends_with(')')) return fields;
   if (const std::string path = array_path_of(name); !path.empty()) {
     if (is_computed_field(path)) return {std::string(name), path};
-    for (std::string& field : stored_fields_of(path)) fields.push_back(std::move(field));
+    fields.append_range(stored_fields_of(path));
     return fields;
   }
   if (const auto target = event::alias_target(name)) fields.emplace_back(*target);
-  if (name == kLevelField)
-    fields.insert(fields.end(), level_fields().begin(), level_fields().end());
-  if (is_computed_field(name))
-    fields.insert(fields.end(), computed_from(name).begin(), computed_from(name).end());
+  if (name == kLevelField) fields.append_range(level_fields());
+  if (is_computed_field(name)) fields.append_range(computed_from(name));
   for (const Split& split : splits_of(name)) {
     fields.emplace_back(split.field);
     if (const auto target = event::alias_target(split.field)) fields.emplace_back(*target);

@@ -5,11 +5,13 @@
 #include <cmath>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
 #include "query/expression/nodes/columns.h"
+#include "query/expression/nodes/values.h"
 
 namespace lynxdb::query {
 
@@ -188,12 +190,8 @@ Level level_with_distance(std::string_view text) {
 Level level_of_text(std::string_view text, Numbers numbers) {
   constexpr std::size_t kTextBytesMax = 32;
   if (text.empty() || text.size() > kTextBytesMax) return Level::kNone;
-  if (const std::optional<ValueView> number = event::parse_number(text)) {
-    if (number->type() == Type::kInt)
-      return level_of_number(static_cast<double>(number->as_int()), numbers);
-    if (number->type() == Type::kFloat) return level_of_number(number->as_float(), numbers);
-    return Level::kNone;
-  }
+  if (const std::optional<ValueView> number = event::parse_number(text))
+    return number->is_null() ? Level::kNone : level_of_number(number_as_double(*number), numbers);
   const std::optional<std::size_t> place = spl2::level_place(without_frame(text));
   if (place) return static_cast<Level>(*place);
   if (numbers == Numbers::kSyslog || numbers >= Numbers::kUpTo10) {
@@ -207,9 +205,8 @@ Level level_of_text(std::string_view text, Numbers numbers) {
 Level level_of(ValueView value, Numbers numbers) {
   switch (value.type()) {
     case Type::kInt:
-      return level_of_number(static_cast<double>(value.as_int()), numbers);
     case Type::kFloat:
-      return level_of_number(value.as_float(), numbers);
+      return level_of_number(number_as_double(value), numbers);
     case Type::kString:
       return level_of_text(value.as_string(), numbers);
     case Type::kList:
@@ -290,15 +287,10 @@ ColumnPtr derive_level(const EventBatch& batch) {
 
 const std::vector<std::string>& level_fields() {
   static const std::vector<std::string> kFields = [] {
-    std::vector<std::string> fields{std::string(kSerilogTime)};
-    for (const LevelSource& source : kSources) {
-      fields.emplace_back(source.field);
-      if (!source.beside.empty()) fields.emplace_back(source.beside);
-    }
-    std::ranges::sort(fields);
-    const auto twice = std::ranges::unique(fields);
-    fields.erase(twice.begin(), twice.end());
-    return fields;
+    std::set<std::string_view> fields{kSerilogTime};
+    for (const LevelSource& source : kSources) fields.insert({source.field, source.beside});
+    fields.erase("");
+    return std::vector<std::string>(fields.begin(), fields.end());
   }();
   return kFields;
 }

@@ -4,6 +4,7 @@
 #include <bit>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cmath>
+#include <functional>
 #include <string>
 #include <unordered_set>
 #include <utility>
@@ -187,89 +188,27 @@ class ConstantSet {
   std::vector<Value> all_;
 };
 
-class InConstants final : public Expression {
- public:
-  InConstants(ExpressionPtr value, std::span<const Value> items, bool negated, std::int64_t now_ns)
-      : value_(std::move(value)), items_(items, now_ns), negated_(negated) {}
-
-  ColumnPtr evaluate(const EventBatch& batch) const override {
-    return membership(value_->evaluate(batch));
-  }
-  void collect_fields(std::set<std::string>& fields) const override {
-    value_->collect_fields(fields);
-  }
-
- private:
-  ColumnPtr membership(const ColumnPtr& column) const {
-    if (column->kind() == Kind::kDictionary)
-      return map_dictionary(column,
-                            [this](const ColumnPtr& entries) { return membership(entries); });
-    std::vector<std::uint8_t> result = items_.contains(*column);
-    if (negated_)
-      for (std::uint8_t& contained : result)
-        contained = static_cast<std::uint8_t>(kTrue - contained);
-    return from_ternary(std::move(result));
-  }
-
-  ExpressionPtr value_;
-  ConstantSet items_;
-  bool negated_;
-};
-
-// lo <= value <= hi of single values; an element of a list must fit both ends itself.
-std::optional<bool> between(ValueView value, ValueView lo, ValueView hi, std::int64_t now_ns,
-                            WideIntegers wide) {
-  if (value.type() == Type::kList) {
-    std::optional<bool> result = false;
-    for (std::size_t i = 0; i < value.list_size(); ++i) {
-      const std::optional<bool> one = between(value.list_at(i), lo, hi, now_ns, wide);
-      if (one == true) return true;
-      if (!one) result = std::nullopt;
-    }
-    return result;
-  }
-  const std::uint8_t low = ternary(compare_values(Op::kGe, value, lo, now_ns, wide));
-  const std::uint8_t high = ternary(compare_values(Op::kLe, value, hi, now_ns, wide));
-  const std::uint8_t both = std::min(low, high);
-  if (both == kUnknown) return std::nullopt;
-  return both == kTrue;
+ColumnPtr membership(const ConstantSet& items, bool negated, const ColumnPtr& column) {
+  if (column->kind() == Kind::kDictionary)
+    return map_dictionary(
+        column, [&](const ColumnPtr& entries) { return membership(items, negated, entries); });
+  std::vector<std::uint8_t> result = items.contains(*column);
+  if (negated)
+    for (std::uint8_t& contained : result) contained = static_cast<std::uint8_t>(kTrue - contained);
+  return from_ternary(std::move(result));
 }
 
-class Between final : public Expression {
- public:
-  Between(std::vector<ExpressionPtr> args, bool negated, std::int64_t now_ns, WideIntegers wide)
-      : args_(std::move(args)), negated_(negated), now_ns_(now_ns), wide_(wide) {
-    ExpressionPtr both = make_and({make_compare(Op::kGe, args_[0], args_[1], now_ns, wide),
-                                   make_compare(Op::kLe, args_[0], args_[2], now_ns, wide)});
-    scalar_ = negated ? make_not(std::move(both)) : std::move(both);
-  }
-
-  ColumnPtr evaluate(const EventBatch& batch) const override {
-    const ColumnPtr values = args_[0]->evaluate(batch);
-    const Kind kind = values->kind();
-    if (kind != Kind::kList && kind != Kind::kMixed) return scalar_->evaluate(batch);
-    const ColumnPtr lo = args_[1]->evaluate(batch);
-    const ColumnPtr hi = args_[2]->evaluate(batch);
-    std::vector<std::uint8_t> result(values->size());
-    for (std::size_t row = 0; row < result.size(); ++row) {
-      const std::uint8_t one =
-          ternary(between(values->view(row), lo->view(row), hi->view(row), now_ns_, wide_));
-      result[row] = negated_ ? static_cast<std::uint8_t>(kTrue - one) : one;
-    }
-    return from_ternary(std::move(result));
-  }
-
-  void collect_fields(std::set<std::string>& fields) const override {
-    for (const ExpressionPtr& arg : args_) arg->collect_fields(fields);
-  }
-
- private:
-  std::vector<ExpressionPtr> args_;
-  ExpressionPtr scalar_;  // For columns without lists: two typed comparisons.
-  bool negated_;
-  std::int64_t now_ns_;
-  WideIntegers wide_;
-};
+// lo <= value <= hi of single values; an element of a list must fit both ends itself.
+std::uint8_t between(ValueView value, ValueView lo, ValueView hi, std::int64_t now_ns,
+                     WideIntegers wide) {
+  if (value.type() != Type::kList)
+    return std::min(ternary(compare_values(Op::kGe, value, lo, now_ns, wide)),
+                    ternary(compare_values(Op::kLe, value, hi, now_ns, wide)));
+  std::uint8_t result = kFalse;
+  for (std::size_t i = 0; i < value.list_size() && result != kTrue; ++i)
+    result = std::max(result, between(value.list_at(i), lo, hi, now_ns, wide));
+  return result;
+}
 
 }  // namespace
 
@@ -282,16 +221,33 @@ ExpressionPtr make_in(std::vector<ExpressionPtr> args, bool negated, std::int64_
     else
       tests.push_back(make_compare(Op::kEq, args[0], args[i], now_ns));
   }
-  if (tests.empty()) return std::make_shared<InConstants>(args[0], constants, negated, now_ns);
-  if (!constants.empty())
-    tests.push_back(std::make_shared<InConstants>(args[0], constants, false, now_ns));
+  const auto in_constants = [&](bool is_negated) {
+    return make_unary(args[0],
+                      std::bind_front(membership, ConstantSet(constants, now_ns), is_negated));
+  };
+  if (tests.empty()) return in_constants(negated);
+  if (!constants.empty()) tests.push_back(in_constants(false));
   ExpressionPtr any = tests.size() == 1 ? std::move(tests.front()) : make_or(std::move(tests));
   return negated ? make_not(std::move(any)) : any;
 }
 
 ExpressionPtr make_between(std::vector<ExpressionPtr> args, bool negated, std::int64_t now_ns,
                            WideIntegers wide) {
-  return std::make_shared<Between>(std::move(args), negated, now_ns, wide);
+  // For columns without lists: two typed comparisons.
+  const ExpressionPtr scalar = make_and({make_compare(Op::kGe, args[0], args[1], now_ns, wide),
+                                         make_compare(Op::kLe, args[0], args[2], now_ns, wide)});
+  ExpressionPtr within = make_node(std::move(args), [=](Operands three, const EventBatch& batch) {
+    const ColumnPtr values = three[0]->evaluate(batch);
+    const Kind kind = values->kind();
+    if (kind != Kind::kList && kind != Kind::kMixed) return scalar->evaluate(batch);
+    const ColumnPtr lo = three[1]->evaluate(batch);
+    const ColumnPtr hi = three[2]->evaluate(batch);
+    std::vector<std::uint8_t> result(values->size());
+    for (std::size_t row = 0; row < result.size(); ++row)
+      result[row] = between(values->view(row), lo->view(row), hi->view(row), now_ns, wide);
+    return from_ternary(std::move(result));
+  });
+  return negated ? make_not(std::move(within)) : within;
 }
 
 }  // namespace lynxdb::query

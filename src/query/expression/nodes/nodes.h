@@ -1,6 +1,8 @@
 // The nodes of a compiled expression. Children are compiled already; none is null.
 #pragma once
 
+#include <functional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -16,19 +18,33 @@ class Literal final : public Expression {
  public:
   explicit Literal(event::Value value) : value_(std::move(value)) {}
   event::ColumnPtr evaluate(const event::EventBatch& batch) const override;
-  void collect_fields(std::set<std::string>&) const override {}
   const event::Value& value() const { return value_; }
 
  private:
   event::Value value_;
 };
 
-// Rows where all of `conditions` hold; the rows that are left after each one may be all that the
+// Rows where all operands hold; the rows that are left after each one may be all that the
 // next one looks at.
-class Conjunction : public Expression {
+class Conjunction final : public Expression {
  public:
-  virtual const std::vector<ExpressionPtr>& conditions() const = 0;
+  using Expression::Expression;
+  event::ColumnPtr evaluate(const event::EventBatch& batch) const override;
 };
+
+using Operands = std::span<const ExpressionPtr>;
+// A node that evaluates those of its operands that it needs. Several threads call `evaluate`.
+ExpressionPtr make_node(
+    std::vector<ExpressionPtr> operands,
+    std::function<event::ColumnPtr(Operands, const event::EventBatch&)> evaluate);
+// A node that is a function of one operand's column.
+template <typename Apply>
+ExpressionPtr make_unary(ExpressionPtr operand, Apply apply) {
+  return make_node({std::move(operand)},
+                   [apply = std::move(apply)](Operands only, const event::EventBatch& batch) {
+                     return apply(only[0]->evaluate(batch));
+                   });
+}
 
 ExpressionPtr make_literal(event::Value value);
 ExpressionPtr make_field(std::string name);
@@ -42,7 +58,6 @@ ExpressionPtr make_compare(spl2::Op op, ExpressionPtr a, ExpressionPtr b, std::i
                            WideIntegers wide = WideIntegers::kExact);
 ExpressionPtr make_arithmetic(spl2::Op op, ExpressionPtr a, ExpressionPtr b,
                               spl2::StoredRules rules);
-ExpressionPtr make_concat(ExpressionPtr a, ExpressionPtr b);
 ExpressionPtr make_negate(ExpressionPtr value);
 // The first that is not null.
 ExpressionPtr make_coalesce(std::vector<ExpressionPtr> values);

@@ -20,8 +20,9 @@ using event::ValueView;
 
 namespace {
 
-// What a constant pattern says. None: null, or a list of several, for which every row is null.
-std::optional<std::string> pattern_text(const event::Value& constant) {
+// What a constant pattern says. None: it varies, or is null or a list of several.
+std::optional<std::string> pattern_text(const Expression& expression) {
+  const event::Value constant = constant_value(expression).value_or(event::Value());
   const ValueView pattern = single(constant);
   if (pattern.is_null() || pattern.type() == Type::kList) return std::nullopt;
   return event::text(pattern);
@@ -52,119 +53,63 @@ ColumnPtr match_column(const ColumnPtr& column, const Matcher& matches, bool neg
   }
   std::string scratch;
   std::vector<std::uint8_t> result(column->size());
+  for (std::size_t row = 0; row < result.size(); ++row)
+    result[row] = negated_if(negated, match_value(column->view(row), matches, scratch));
+  return from_ternary(std::move(result));
+}
+
+// A pattern that is no single string, or for which `compile` gives null, makes the row null.
+template <typename Compile>
+ColumnPtr match_rows(const Column& values, const Column& patterns, const Compile& compile,
+                     bool negated) {
+  std::vector<std::uint8_t> result(values.size(), kUnknown);
+  std::optional<std::string> last_text;
+  std::invoke_result_t<Compile, std::string_view> last;
+  const auto matches = [&](std::string_view text) { return last->matches(text); };
+  std::string scratch;
   for (std::size_t row = 0; row < result.size(); ++row) {
-    const std::uint8_t fits = match_value(column->view(row), matches, scratch);
-    result[row] = negated ? static_cast<std::uint8_t>(kTrue - fits) : fits;
+    const ValueView pattern = single(patterns.view(row));
+    if (pattern.is_null() || pattern.type() == Type::kList) continue;
+    if (const std::string_view text = text_of(pattern, scratch); text != last_text)
+      last = compile(last_text.emplace(text));
+    if (last != nullptr)
+      result[row] = negated_if(negated, match_value(values.view(row), matches, scratch));
   }
   return from_ternary(std::move(result));
 }
 
-class MatchNode : public Expression {
- public:
-  MatchNode(ExpressionPtr value, ExpressionPtr pattern, bool negated)
-      : value_(std::move(value)), pattern_(std::move(pattern)), negated_(negated) {}
-  void collect_fields(std::set<std::string>& fields) const override {
-    value_->collect_fields(fields);
-    pattern_.collect_fields(fields);
-  }
-
- protected:
-  // `fits(pattern, value)` for each row; a pattern that is no single string makes the row null.
-  ColumnPtr evaluate_rows(
-      const EventBatch& batch,
-      const std::function<std::uint8_t(std::string_view, ValueView)>& fits) const {
-    const ColumnPtr values = value_->evaluate(batch);
-    const ColumnPtr patterns = pattern_.evaluate(batch);
-    std::vector<std::uint8_t> result(values->size(), kUnknown);
-    std::string scratch;
-    for (std::size_t row = 0; row < result.size(); ++row) {
-      const ValueView pattern = single(patterns->view(row));
-      if (pattern.is_null() || pattern.type() == Type::kList) continue;
-      const std::uint8_t one = fits(text_of(pattern, scratch), values->view(row));
-      result[row] = negated_ ? static_cast<std::uint8_t>(kTrue - one) : one;
-    }
-    return from_ternary(std::move(result));
-  }
-
-  ExpressionPtr value_;
-  Operand pattern_;
-  bool negated_;
-};
-
-class Like final : public MatchNode {
- public:
-  Like(ExpressionPtr value, ExpressionPtr pattern, bool ignore_case, bool negated,
-       spl2::StoredRules rules)
-      : MatchNode(std::move(value), std::move(pattern), negated),
-        ignore_case_(ignore_case),
-        rules_(rules) {
-    if (!pattern_.is_constant()) return;
-    if (const auto text = pattern_text(pattern_.constant()))
-      literal_.emplace(*text, ignore_case, rules);
-  }
-
-  ColumnPtr evaluate(const EventBatch& batch) const override {
-    if (literal_) {
-      const auto matches = [this](std::string_view text) { return literal_->matches(text); };
-      return match_column(value_->evaluate(batch), matches, negated_);
-    }
-    if (pattern_.is_constant()) return Column::nulls(batch.rows());
-    std::string last_text;
-    LikePattern last(last_text, ignore_case_);
-    std::string scratch;
-    return evaluate_rows(batch, [&](std::string_view pattern, ValueView value) {
-      if (pattern != last_text) {
-        last_text = pattern;
-        last = LikePattern(pattern, ignore_case_, rules_);
-      }
-      return match_value(value, [&](std::string_view text) { return last.matches(text); }, scratch);
-    });
-  }
-
- private:
-  bool ignore_case_;
-  spl2::StoredRules rules_;
-  std::optional<LikePattern> literal_;
-};
-
-class RegexMatch final : public MatchNode {
- public:
-  RegexMatch(ExpressionPtr value, ExpressionPtr pattern, RegexPtr literal, bool negated)
-      : MatchNode(std::move(value), std::move(pattern), negated), literal_(std::move(literal)) {}
-
-  ColumnPtr evaluate(const EventBatch& batch) const override {
-    if (literal_) {
-      const auto matches = [this](std::string_view text) { return literal_->matches(text); };
-      return match_column(value_->evaluate(batch), matches, negated_);
-    }
-    if (pattern_.is_constant()) return Column::nulls(batch.rows());
-    RegexCache regexes;
-    std::string scratch;
-    return evaluate_rows(batch, [&](std::string_view pattern, ValueView value) {
-      const Regex* regex = regexes.get(pattern);
-      if (regex == nullptr) return kUnknown;
-      return match_value(
-          value, [&](std::string_view text) { return regex->matches(text); }, scratch);
-    });
-  }
-
- private:
-  RegexPtr literal_;
-};
+// `literal`: the compiled pattern, if it is a constant text.
+template <typename Pattern, typename Compile>
+ExpressionPtr make_match(ExpressionPtr value, ExpressionPtr pattern,
+                         const std::shared_ptr<const Pattern>& literal, Compile compile,
+                         bool negated) {
+  const bool is_constant = constant_value(*pattern).has_value();
+  const auto evaluate = [=](Operands both, const EventBatch& batch) {
+    if (is_constant && literal == nullptr) return Column::nulls(batch.rows());
+    const ColumnPtr values = both[0]->evaluate(batch);
+    if (!is_constant) return match_rows(*values, *both[1]->evaluate(batch), compile, negated);
+    const auto matches = [&only = *literal](std::string_view text) { return only.matches(text); };
+    return match_column(values, matches, negated);
+  };
+  return make_node({std::move(value), std::move(pattern)}, evaluate);
+}
 
 }  // namespace
 
 ExpressionPtr make_like(ExpressionPtr value, ExpressionPtr pattern, bool ignore_case, bool negated,
                         spl2::StoredRules rules) {
-  return std::make_shared<Like>(std::move(value), std::move(pattern), ignore_case, negated, rules);
+  const auto compile = [=](std::string_view text) {
+    return std::make_shared<const LikePattern>(text, ignore_case, rules);
+  };
+  const std::optional<std::string> text = pattern_text(*pattern);
+  return make_match(std::move(value), std::move(pattern), text ? compile(*text) : nullptr, compile,
+                    negated);
 }
 
 Result<ExpressionPtr> make_regex_match(ExpressionPtr value, ExpressionPtr pattern, bool negated) {
-  RegexPtr literal;
-  if (const auto constant = constant_value(*pattern))
-    if (const auto text = pattern_text(*constant)) literal = TRY(Regex::compile(*text));
-  return ExpressionPtr(std::make_shared<RegexMatch>(std::move(value), std::move(pattern),
-                                                    std::move(literal), negated));
+  const std::optional<std::string> text = pattern_text(*pattern);
+  const RegexPtr literal = text ? TRY(Regex::compile(*text)) : nullptr;
+  return make_match(std::move(value), std::move(pattern), literal, regex_or_null, negated);
 }
 
 }  // namespace lynxdb::query

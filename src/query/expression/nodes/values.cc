@@ -3,6 +3,7 @@
 #include <strings.h>
 #include <algorithm>
 #include <cmath>
+#include <compare>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,35 +22,16 @@ namespace {
 
 constexpr std::int64_t kNsPerSecond = 1'000'000'000;
 
-// How two scalars stand to each other. kUnequal: different, and without an order.
-enum class Relation { kLess, kEqual, kGreater, kUnequal };
-
-Relation relation_of(int order) {
-  if (order == 0) return Relation::kEqual;
-  return order < 0 ? Relation::kLess : Relation::kGreater;
-}
-
-template <typename T>
-Relation relate(const T& a, const T& b) {
-  if (a == b) return Relation::kEqual;
-  return a < b ? Relation::kLess : Relation::kGreater;
-}
-
-Relation flip(Relation relation) {
-  if (relation == Relation::kLess) return Relation::kGreater;
-  if (relation == Relation::kGreater) return Relation::kLess;
-  return relation;
-}
+// How two scalars stand to each other. Unordered ones are different.
+using Relation = std::partial_ordering;
 
 bool is_number(Type type) { return type == Type::kInt || type == Type::kFloat; }
 
 Relation relate_numbers(ValueView a, ValueView b) {
-  if (a.type() == Type::kInt && b.type() == Type::kInt) return relate(a.as_int(), b.as_int());
-  if (a.type() == Type::kInt)
-    return relation_of(event::compare_int_float(a.as_int(), b.as_float()));
-  if (b.type() == Type::kInt)
-    return relation_of(-event::compare_int_float(b.as_int(), a.as_float()));
-  return relate(a.as_float(), b.as_float());
+  if (a.type() == Type::kInt && b.type() == Type::kInt) return a.as_int() <=> b.as_int();
+  if (a.type() == Type::kInt) return event::compare_int_float(a.as_int(), b.as_float()) <=> 0;
+  if (b.type() == Type::kInt) return 0 <=> event::compare_int_float(b.as_int(), a.as_float());
+  return a.as_float() <=> b.as_float();
 }
 
 // Of two numbers or numeric texts that are equal as floats.
@@ -57,50 +39,46 @@ Relation relate_digits(ValueView a, ValueView b) {
   const auto is_wide = [](ValueView v) {
     return v.type() == Type::kString && spl2::is_wide_integer(v.as_string());
   };
-  if (is_wide(a) && is_wide(b)) return relation_of(event::sort_compare(a, b));
+  if (is_wide(a) && is_wide(b)) return event::sort_compare(a, b) <=> 0;
   // Only the smallest int equals a wider one as a float.
-  if (is_wide(a) && event::to_number(b).type() == Type::kInt) return Relation::kLess;
-  if (is_wide(b) && event::to_number(a).type() == Type::kInt) return Relation::kGreater;
-  return Relation::kEqual;
+  if (is_wide(a) && event::to_number(b).type() == Type::kInt) return Relation::less;
+  if (is_wide(b) && event::to_number(a).type() == Type::kInt) return Relation::greater;
+  return Relation::equivalent;
 }
 
-// Of numbers and texts. kUnequal unless both are numeric.
+// Of numbers and texts. Unordered unless both are numeric.
 Relation relate_by_value(ValueView a, ValueView b, WideIntegers wide) {
   const ValueView left = event::to_number(a);
   const ValueView right = left.is_null() ? left : event::to_number(b);
-  if (right.is_null()) return Relation::kUnequal;
+  if (right.is_null()) return Relation::unordered;
   const Relation relation = relate_numbers(left, right);
-  return relation != Relation::kEqual || wide == WideIntegers::kRounded ? relation
-                                                                        : relate_digits(a, b);
+  return relation != Relation::equivalent || wide == WideIntegers::kRounded ? relation
+                                                                            : relate_digits(a, b);
 }
 
 // Strings are equal by bytes; in order, two numbers go by value.
 Relation relate_texts(ValueView a, ValueView b, bool ordering, WideIntegers wide) {
   if (wide == WideIntegers::kLiteral) return relate_by_value(a, b, wide);
-  const Relation relation = ordering ? relate_by_value(a, b, wide) : Relation::kUnequal;
-  return relation != Relation::kUnequal ? relation
-                                        : relation_of(a.as_string().compare(b.as_string()));
+  const Relation relation = ordering ? relate_by_value(a, b, wide) : Relation::unordered;
+  return relation != Relation::unordered ? relation : a.as_string() <=> b.as_string();
 }
 
 Relation relate_bool(bool a, ValueView b) {
   const ValueView number = ValueView::integer(a ? 1 : 0);
-  if (b.type() == Type::kBool) return relate(a, b.as_bool());
+  if (b.type() == Type::kBool) return a <=> b.as_bool();
   if (is_number(b.type())) return relate_numbers(number, b);
-  if (b.type() != Type::kString) return Relation::kUnequal;
+  if (b.type() != Type::kString) return Relation::unordered;
   const std::optional<bool> parsed = parse_bool(b.as_string());
-  return parsed ? relate(a, *parsed) : Relation::kUnequal;
+  return parsed ? a <=> *parsed : Relation::unordered;
 }
 
 Relation relate_timestamp(std::int64_t ns, ValueView b, std::int64_t now_ns) {
   // A float carries epoch seconds to about 200 ns only: equality must not ask for more.
-  if (b.type() == Type::kFloat) return relate(event::epoch_seconds(ns), b.as_float());
-  if (b.type() == Type::kInt) {
-    const __int128 other = static_cast<__int128>(b.as_int()) * kNsPerSecond;
-    return relate(static_cast<__int128>(ns), other);
-  }
-  if (b.type() == Type::kBool) return Relation::kUnequal;
+  if (b.type() == Type::kFloat) return event::epoch_seconds(ns) <=> b.as_float();
+  if (b.type() == Type::kInt) return __int128{ns} <=> __int128{b.as_int()} * kNsPerSecond;
+  if (b.type() == Type::kBool) return Relation::unordered;
   const std::optional<std::int64_t> other = time_of(b, now_ns);
-  return other ? relate(ns, *other) : Relation::kUnequal;
+  return other ? ns <=> *other : Relation::unordered;
 }
 
 Relation relate_scalars(ValueView a, ValueView b, bool ordering, std::int64_t now_ns,
@@ -108,32 +86,25 @@ Relation relate_scalars(ValueView a, ValueView b, bool ordering, std::int64_t no
   if (a.type() == Type::kString && b.type() == Type::kString)
     return relate_texts(a, b, ordering, wide);
   if (a.type() == Type::kTimestamp) return relate_timestamp(a.as_int(), b, now_ns);
-  if (b.type() == Type::kTimestamp) return flip(relate_timestamp(b.as_int(), a, now_ns));
+  if (b.type() == Type::kTimestamp) return 0 <=> relate_timestamp(b.as_int(), a, now_ns);
   if (a.type() == Type::kBool) return relate_bool(a.as_bool(), b);
-  if (b.type() == Type::kBool) return flip(relate_bool(b.as_bool(), a));
+  if (b.type() == Type::kBool) return 0 <=> relate_bool(b.as_bool(), a);
   if (is_number(a.type()) && is_number(b.type())) return relate_numbers(a, b);
   return relate_by_value(a, b, wide);
 }
 
 std::optional<bool> holds(Op op, Relation relation) {
-  switch (op) {
-    case Op::kEq:
-      return relation == Relation::kEqual;
-    case Op::kNe:
-      return relation != Relation::kEqual;
-    default:
-      break;
-  }
-  if (relation == Relation::kUnequal) return std::nullopt;
+  if (op == Op::kEq || op == Op::kNe) return std::is_eq(relation) == (op == Op::kEq);
+  if (relation == Relation::unordered) return std::nullopt;
   switch (op) {
     case Op::kLt:
-      return relation == Relation::kLess;
+      return relation == Relation::less;
     case Op::kLe:
-      return relation != Relation::kGreater;
+      return relation != Relation::greater;
     case Op::kGt:
-      return relation == Relation::kGreater;
+      return relation == Relation::greater;
     default:
-      return relation != Relation::kLess;
+      return relation != Relation::less;
   }
 }
 
@@ -212,27 +183,6 @@ std::optional<std::int64_t> time_of(ValueView value, std::int64_t now_ns) {
 
 namespace {
 
-ValueView int_arithmetic(Op op, std::int64_t a, std::int64_t b) {
-  std::int64_t result = 0;
-  switch (op) {
-    case Op::kAdd:
-      if (!__builtin_add_overflow(a, b, &result)) return ValueView::integer(result);
-      return ValueView::floating(static_cast<double>(a) + static_cast<double>(b));
-    case Op::kSub:
-      if (!__builtin_sub_overflow(a, b, &result)) return ValueView::integer(result);
-      return ValueView::floating(static_cast<double>(a) - static_cast<double>(b));
-    case Op::kMul:
-      if (!__builtin_mul_overflow(a, b, &result)) return ValueView::integer(result);
-      return ValueView::floating(static_cast<double>(a) * static_cast<double>(b));
-    case Op::kDiv:
-      return ValueView::floating(static_cast<double>(a) / static_cast<double>(b));
-    default:
-      if (b == 0) return {};
-      // The smallest int % -1 is 0, but traps on most machines.
-      return ValueView::integer(b == -1 ? 0 : a % b);
-  }
-}
-
 ValueView float_arithmetic(Op op, double a, double b) {
   switch (op) {
     case Op::kAdd:
@@ -246,6 +196,18 @@ ValueView float_arithmetic(Op op, double a, double b) {
     default:
       return ValueView::floating(std::fmod(a, b));
   }
+}
+
+// Quotients and results beyond 64 bits are floats.
+ValueView int_arithmetic(Op op, std::int64_t a, std::int64_t b) {
+  // The smallest int % -1 is 0, but traps on most machines.
+  if (op == Op::kMod) return b == 0 ? ValueView() : ValueView::integer(b == -1 ? 0 : a % b);
+  std::int64_t result = 0;
+  if ((op == Op::kAdd && !__builtin_add_overflow(a, b, &result)) ||
+      (op == Op::kSub && !__builtin_sub_overflow(a, b, &result)) ||
+      (op == Op::kMul && !__builtin_mul_overflow(a, b, &result)))
+    return ValueView::integer(result);
+  return float_arithmetic(op, static_cast<double>(a), static_cast<double>(b));
 }
 
 ValueView seconds_between(__int128 from_ns, __int128 to_ns) {

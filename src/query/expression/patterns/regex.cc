@@ -5,6 +5,7 @@
 #include <mutex>
 #include <utility>
 
+#include "platform/base/ascii.h"
 #include "platform/base/utf8.h"
 #include "query/expression/functions/unicode_case.h"
 #include "query/expression/patterns/match_loop.h"
@@ -25,13 +26,6 @@ std::string_view foreign_construct(std::string_view group) {
   if (group.starts_with("(?P=")) return "back-reference";
   if (group.starts_with("(?>")) return "atomic group";
   if (group.starts_with("(?(")) return "condition";
-  return {};
-}
-
-std::string_view foreign_escape(std::string_view escape) {
-  if (escape.size() < 2) return {};
-  if (escape[1] >= '1' && escape[1] <= '9') return "back-reference";
-  if (escape[1] == 'k' || escape[1] == 'g') return "back-reference";
   return {};
 }
 
@@ -74,8 +68,7 @@ Result<std::string> to_re2_syntax(std::string_view pattern, Words words) {
       const std::size_t end = rest.find("\\E");
       taken = end == std::string_view::npos ? rest.size() : end + 2;
     } else if (rest[0] == '\\') {
-      if (const auto construct = foreign_escape(rest); !construct.empty())
-        return unsupported(construct);
+      if (rest.substr(1, 1).find_first_of("123456789kg") == 0) return unsupported("back-reference");
       taken = std::min<std::size_t>(2, rest.size());
       const std::string_view escape = rest.substr(0, taken);
       if (words == Words::kAllLetters && (escape == "\\w" || escape == "\\W")) {
@@ -197,33 +190,18 @@ bool Regex::find(std::string_view text, std::span<std::string_view> groups, std:
 }
 
 std::size_t Regex::after(std::string_view text, std::string_view match) {
-  std::size_t end = static_cast<std::size_t>(match.data() - text.data()) + match.size();
-  if (!match.empty()) return end;
-  ++end;
-  while (end < text.size() && base::is_continuation(text[end])) ++end;
-  return end;
+  const std::size_t end = static_cast<std::size_t>(match.data() - text.data()) + match.size();
+  return match.empty() ? base::next_character(text, end) : end;
 }
 
-RegexPtr RegexCache::shared(std::string_view pattern) {
-  if (!filled_ || pattern != pattern_) {
-    Result<RegexPtr> compiled = Regex::compile(pattern);
-    regex_ = compiled ? *std::move(compiled) : nullptr;
-    pattern_ = pattern;
-    // The cache may outlive a query that was stopped.
-    filled_ = regex_ != nullptr || current_cancellation().check().has_value();
-  }
-  return regex_;
+RegexPtr regex_or_null(std::string_view pattern) {
+  Result<RegexPtr> compiled = Regex::compile(pattern);
+  return compiled ? *std::move(compiled) : nullptr;
 }
-
-const Regex* RegexCache::get(std::string_view pattern) { return shared(pattern).get(); }
 
 RegexReplacement::RegexReplacement(RegexPtr regex, std::string_view replacement)
     : regex_(std::move(regex)) {
-  parse(replacement);
-}
-
-void RegexReplacement::parse(std::string_view replacement) {
-  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  using base::is_digit;
   std::size_t i = 0;
   while (i < replacement.size()) {
     const char c = replacement[i];
@@ -255,8 +233,7 @@ void RegexReplacement::add_literal(std::string_view text) {
 
 void RegexReplacement::add_group(std::string_view reference) {
   const bool number =
-      !reference.empty() && reference.size() <= 3 &&
-      std::all_of(reference.begin(), reference.end(), [](char c) { return c >= '0' && c <= '9'; });
+      !reference.empty() && reference.size() <= 3 && std::ranges::all_of(reference, base::is_digit);
   std::size_t index = regex_->group_count() + 1;
   if (number) index = std::stoul(std::string(reference));
   for (const Regex::NamedGroup& group : regex_->named_groups())

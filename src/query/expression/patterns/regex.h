@@ -85,18 +85,8 @@ class Regex {
   std::unique_ptr<WordEngine> word_engine_;
 };
 
-// Compiles patterns that are computed row by row; the last one is kept. Belongs to one thread.
-class RegexCache {
- public:
-  // Null for a pattern that does not compile.
-  const Regex* get(std::string_view pattern);
-  RegexPtr shared(std::string_view pattern);
-
- private:
-  std::string pattern_;
-  RegexPtr regex_;
-  bool filled_ = false;
-};
+// For patterns that are computed row by row: null if it does not compile.
+RegexPtr regex_or_null(std::string_view pattern);
 
 // What `replace` puts in place of a match: text with `$1`, `\1`, `${name}`, `${1}`; `$$` and `\\`
 // give the character itself. Immutable, thread-safe.
@@ -119,7 +109,6 @@ class RegexReplacement {
     std::size_t group = 0;
     bool is_group = false;
   };
-  void parse(std::string_view replacement);
   void add_literal(std::string_view text);
   void add_group(std::string_view reference);
 
