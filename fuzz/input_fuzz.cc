@@ -23,7 +23,6 @@ class Bytes final : public query::ByteStream {
     return n;
   }
   bool ready() const override { return true; }
-  std::uint64_t input_bytes() const override { return 0; }
 
  private:
   std::string_view text_;

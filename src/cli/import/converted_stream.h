@@ -17,7 +17,6 @@ class ConvertedStream : public query::ByteStream {
 
   Result<std::size_t> read(std::span<char> out) final;
   bool ready() const final { return position_ < made_.size() || input_->ready(); }
-  std::uint64_t input_bytes() const final { return input_->input_bytes(); }
 
  protected:
   // Appends what the next bytes become; they are cut anywhere.

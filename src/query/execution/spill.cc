@@ -73,12 +73,10 @@ void append_header(std::uint8_t codec, std::string_view payload, std::uint64_t r
 
 BlockHeader parse_header(std::string_view bytes) {
   base::ByteReader in(bytes);
-  BlockHeader header;
-  header.crc = in.fixed<std::uint32_t>();
-  header.codec = in.fixed<std::uint8_t>();
-  header.stored_bytes = in.fixed<std::uint64_t>();
-  header.raw_bytes = in.fixed<std::uint64_t>();
-  return header;
+  return {.crc = in.fixed<std::uint32_t>(),
+          .codec = in.fixed<std::uint8_t>(),
+          .stored_bytes = in.fixed<std::uint64_t>(),
+          .raw_bytes = in.fixed<std::uint64_t>()};
 }
 
 Error damaged() { return {ErrorCode::kCorruption, "temporary file: a block is damaged"}; }

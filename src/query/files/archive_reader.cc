@@ -80,15 +80,12 @@ class ArchiveReader::EntryStream final : public ByteStream {
     const la_ssize_t n = archive_read_data(reader_.archive_, out.data(), out.size());
     if (n == ARCHIVE_FATAL) reader_.is_broken_ = true;
     if (n < 0) return reader_.failure();
-    bytes_ += static_cast<std::size_t>(n);
     return static_cast<std::size_t>(n);
   }
   bool ready() const override { return true; }
-  std::uint64_t input_bytes() const override { return bytes_; }
 
  private:
   ArchiveReader& reader_;
-  std::uint64_t bytes_ = 0;
 };
 
 ArchiveReader::ArchiveReader(std::string name, std::unique_ptr<ByteStream> input,

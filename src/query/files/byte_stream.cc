@@ -45,7 +45,6 @@ class PlainStream : public ByteStream {
     return n;
   }
   bool ready() const override { return input_->seekable() || input_->ready(); }
-  std::uint64_t input_bytes() const override { return bytes_; }
 
  private:
   std::shared_ptr<InputFile> input_;
@@ -67,9 +66,6 @@ class PrefixedStream : public ByteStream {
   }
   bool ready() const override {
     return used_ < start_.size() || rest_ == nullptr || rest_->ready();
-  }
-  std::uint64_t input_bytes() const override {
-    return rest_ == nullptr ? used_ : rest_->input_bytes();
   }
 
  private:
@@ -103,7 +99,6 @@ class DecompressedStream final : public ByteStream {
     }
   }
   bool ready() const override { return !pending_.empty() || input_->ready(); }
-  std::uint64_t input_bytes() const override { return input_->input_bytes(); }
 
  private:
   const std::unique_ptr<io::StreamDecoder> decoder_;

@@ -23,8 +23,6 @@ class ByteStream {
   virtual Result<std::size_t> read(std::span<char> out) = 0;
   // Whether `read` would return without waiting, as far as known.
   virtual bool ready() const = 0;
-  // Bytes taken from the input so far (compressed ones, if it is compressed).
-  virtual std::uint64_t input_bytes() const = 0;
 };
 
 enum class Compression : std::uint8_t { kNone, kGzip, kZstd, kBzip2, kXz, kLzma };

@@ -13,26 +13,6 @@ namespace {
 
 constexpr std::size_t kStepBytes = std::size_t{4} << 10U;
 
-// A file from its beginning, whoever else reads it.
-class FileBytes : public ByteStream {
- public:
-  FileBytes(const InputFile& file, const Cancellation& cancellation)
-      : file_(file), cancellation_(cancellation) {}
-  Result<std::size_t> read(std::span<char> out) override {
-    TRY(cancellation_.check());
-    const std::size_t n = TRY(file_.read_at(offset_, out));
-    offset_ += n;
-    return n;
-  }
-  bool ready() const override { return true; }
-  std::uint64_t input_bytes() const override { return offset_; }
-
- private:
-  const InputFile& file_;
-  const Cancellation& cancellation_;
-  std::uint64_t offset_ = 0;
-};
-
 }  // namespace
 
 EventCuts::EventCuts(const event::ParserOptions& parser)
@@ -56,16 +36,16 @@ void EventCuts::begin_whole(std::string_view lines, std::optional<std::int64_t> 
   traits_ = std::make_shared<event::InputTraits>(event::InputTraits{.written_ns = written_ns});
 }
 
-Result<> EventCuts::begin(const InputFile& file, const Cancellation& cancellation) {
+Result<> EventCuts::begin(const std::shared_ptr<InputFile>& input,
+                          const Cancellation& cancellation) {
+  const InputFile& file = *input;
   std::string_view sample = TRY(text_at(file, 0, kSampleBytes));
   const std::size_t end = sample.rfind('\n');
   if (sample.size() == kSampleBytes && end != std::string_view::npos)
     sample = sample.substr(0, end + 1);
   begin(sample, file.written_ns(), file.name());
-  if (needs_dates() && file.size_bytes() > sample.size()) {
-    FileBytes bytes(file, cancellation);
-    return find_dates(bytes);
-  }
+  if (needs_dates() && file.size_bytes() > sample.size())
+    return find_dates(*stored_bytes(input, cancellation));
   if (traits_->date_order != event::DateOrder::kUnknown || file.size_bytes() <= kSampleBytes)
     return {};
   // Its end may tell: days above 12 come late in some months.

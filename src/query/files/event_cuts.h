@@ -33,7 +33,9 @@ class EventCuts {
   // Of an input that is not cut, of which `lines` are all.
   void begin_whole(std::string_view lines, std::optional<std::int64_t> written_ns,
                    std::string_view name);
-  Result<> begin(const InputFile& file, const Cancellation& cancellation = Cancellation());
+  // `input` is seekable.
+  Result<> begin(const std::shared_ptr<InputFile>& input,
+                 const Cancellation& cancellation = Cancellation());
 
   // A stream that begins with times of day alone has its dates only when find_dates() has read all
   // of it, opened once more; or as much as there is of a pipe.

@@ -35,7 +35,7 @@ Events cut_at(const std::string& path, std::vector<std::uint64_t> places) {
   const auto file = InputFile::open(path);
   EXPECT_TRUE(file);
   EventCuts cuts({});
-  EXPECT_TRUE(cuts.begin(**file));
+  EXPECT_TRUE(cuts.begin(*file));
   Events events;
   std::uint64_t begin = 0;
   places.push_back((*file)->size_bytes());

@@ -44,17 +44,6 @@ static_assert(kChunkBytes < (1U << kPartBits));
 struct Complaints {
   event::ParseCounts counts;
   std::string first_error;
-
-  void add(const event::ParsedChunk& chunk) {
-    counts += chunk.counts;
-    if (first_error.empty() && !chunk.errors.empty()) {
-      first_error = chunk.errors.front().code + ": " + chunk.errors.front().message;
-    }
-  }
-  bool any() const {
-    return (counts.misfits | counts.errors | counts.untimed | counts.undecided_dates |
-            counts.dateless_times | counts.unknown_zones | counts.broken_json) != 0;
-  }
 };
 
 std::string count_of(std::uint64_t n, std::string_view what) {
@@ -187,13 +176,9 @@ class LineSource : public Source {
   Complaints complaints_ GUARDED_BY(complaints_mutex_);
 };
 
-event::Projection projection_of(const ScanRequest& request) {
-  return {.all = request.all_fields,
-          .fields = request.all_fields ? std::vector<std::string>{} : request.fields};
-}
-
 event::ParserOptions options_for(event::ParserOptions options, const ScanRequest& request) {
-  options.projection = projection_of(request);
+  options.projection = {.all = request.all_fields,
+                        .fields = request.all_fields ? std::vector<std::string>{} : request.fields};
   options.raw_contains = request.raw_contains;
   std::erase(options.projection.fields, event::kAttachedValues);
   std::erase_if(options.projection.fields, event::is_label_request);
@@ -293,7 +278,7 @@ Result<std::optional<LineSource::Task>> LineSource::open_next_member() {
       TRY(shape_of(member_.start, false, options)).is_plain()) {
     file_ = member_.file;
     is_export_ = input::holds_export(member_.start, parser_options_);
-    TRY(cuts_.begin(*file_, cancellation_));
+    TRY(cuts_.begin(file_, cancellation_));
     return cut_range();
   }
   stream_ = std::make_unique<LineStream>(
@@ -503,11 +488,14 @@ Source::Progress LineSource::progress() const {
 // ---------------------------------------------------------------
 
 void LineSource::complain(const event::ParsedChunk& chunk) {
-  Complaints complaints;
-  complaints.add(chunk);
-  if (!complaints.any()) return;
+  const event::ParseCounts& counts = chunk.counts;
+  if ((counts.misfits | counts.errors | counts.untimed | counts.undecided_dates |
+       counts.dateless_times | counts.unknown_zones | counts.broken_json) == 0)
+    return;
   base::MutexLock lock(complaints_mutex_);
-  complaints_.add(chunk);
+  complaints_.counts += counts;
+  if (complaints_.first_error.empty() && !chunk.errors.empty())
+    complaints_.first_error = chunk.errors.front().code + ": " + chunk.errors.front().message;
 }
 
 void LineSource::release_token() {
@@ -524,34 +512,22 @@ void LineSource::add_hints() {
   base::MutexLock lock(complaints_mutex_);
   const event::ParseCounts& counts = complaints_.counts;
   tell_refused_lines();
-  if (counts.untimed > 0) {
-    execution_.hints.add(count_of(counts.untimed, "event") +
-                         " without a time: they have that of the event before them, else that of "
-                         "the file");
-  }
-  if (counts.undecided_dates > 0) {
-    execution_.hints.add(count_of(counts.undecided_dates, "event") +
-                         " with a date such as 03/04/2026, where no other line shows which number "
-                         "is the month: the first was assumed");
-  }
-  if (counts.dateless_times > 0) {
-    execution_.hints.add(count_of(counts.dateless_times, "event") +
-                         " with a time of day and no date: their dates are counted back from the "
-                         "file's modification time");
-  }
-  if (counts.unknown_zones > 0) {
-    execution_.hints.add(count_of(counts.unknown_zones, "event") +
-                         " with an unknown zone after the time: read in the default zone; name "
-                         "theirs with --tz, as in --tz Asia/Bangkok");
-  }
-  if (counts.misfits > 0) {
-    execution_.hints.add(count_of(counts.misfits, "line") +
-                         " not in the format asked for, kept as text");
-  }
-  if (counts.broken_json > 0) {
-    execution_.hints.add(count_of(counts.broken_json, "line") +
-                         " began with { but could not be read as JSON: kept as text");
-  }
+  const auto hint = [&](std::uint64_t count, std::string_view what, const char* text) {
+    if (count > 0) execution_.hints.add(count_of(count, what) + text);
+  };
+  hint(counts.untimed, "event",
+       " without a time: they have that of the event before them, else that of the file");
+  hint(counts.undecided_dates, "event",
+       " with a date such as 03/04/2026, where no other line shows which number is the month: "
+       "the first was assumed");
+  hint(counts.dateless_times, "event",
+       " with a time of day and no date: their dates are counted back from the file's "
+       "modification time");
+  hint(counts.unknown_zones, "event",
+       " with an unknown zone after the time: read in the default zone; name theirs with --tz, "
+       "as in --tz Asia/Bangkok");
+  hint(counts.misfits, "line", " not in the format asked for, kept as text");
+  hint(counts.broken_json, "line", " began with { but could not be read as JSON: kept as text");
 }
 
 }  // namespace

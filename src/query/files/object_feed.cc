@@ -28,18 +28,15 @@ class ObjectFeed::ObjectStream final : public ByteStream {
     }
     const std::size_t n = part_.copy(out.data(), out.size(), used_);
     used_ += n;
-    bytes_ += n;
     return n;
   }
   // Always, so that batches are cut by content and not by timing.
   bool ready() const override { return true; }
-  std::uint64_t input_bytes() const override { return bytes_; }
 
  private:
   ObjectFeed& feed_;
   std::string part_;
   std::size_t used_ = 0;
-  std::uint64_t bytes_ = 0;
 };
 
 Result<std::unique_ptr<ObjectFeed>> ObjectFeed::open(const std::string& url,

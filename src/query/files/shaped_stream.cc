@@ -57,7 +57,6 @@ class ShapedStream final : public ByteStream {
     return n;
   }
   bool ready() const override { return given_ < made_.size() || has_ended_ || input_->ready(); }
-  std::uint64_t input_bytes() const override { return input_->input_bytes(); }
 
   // Instead of read(), if the beginning is all of the input.
   Result<std::string> take_all() {

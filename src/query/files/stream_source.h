@@ -33,8 +33,6 @@ class LineStream {
   // Chunks end where events end. A last event is held back for a moment: more of it may come.
   void set_event_starts(const event::EventStarts& starts) { starts_ = starts; }
 
-  std::uint64_t input_bytes() const { return input_->input_bytes(); }
-
  private:
   Result<> read_more(std::size_t room_end);
   Result<> skip_rest_of_line();

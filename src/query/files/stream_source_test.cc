@@ -39,7 +39,6 @@ class PieceStream : public ByteStream {
     return n;
   }
   bool ready() const override { return used_ > 0; }
-  std::uint64_t input_bytes() const override { return 0; }
 
  private:
   std::vector<std::string> pieces_;

@@ -102,7 +102,6 @@ class Unpacker::Metered final : public ByteStream {
     return n;
   }
   bool ready() const override { return input_->ready(); }
-  std::uint64_t input_bytes() const override { return input_->input_bytes(); }
 
  private:
   Unpacker& owner_;
@@ -138,7 +137,6 @@ class Unpacker::ReadablePart final : public ByteStream {
     return size;
   }
   bool ready() const override { return has_ended_ || input_->ready(); }
-  std::uint64_t input_bytes() const override { return input_->input_bytes(); }
 
  private:
   Result<std::size_t> end_at(Error error) {

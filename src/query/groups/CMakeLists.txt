@@ -7,9 +7,9 @@ lynxdb_module(groups
           shared_groups.cc
           aggregates/aggregate.cc aggregates/chronological.cc aggregates/count.cc aggregates/decimal_set.cc aggregates/distinct.cc
           aggregates/distinct_hashes.cc aggregates/exact_sum.cc aggregates/hyperloglog.cc aggregates/list.cc aggregates/min_max.cc
-          aggregates/percentile.cc aggregates/positional.cc aggregates/quantile_sketch.cc aggregates/range.cc
+          aggregates/percentile.cc aggregates/quantile_sketch.cc aggregates/range.cc
           aggregates/packed_values.cc aggregates/stored_states.cc
-          aggregates/scalar_store.cc aggregates/split_sums.cc aggregates/states_base.cc aggregates/sum.cc aggregates/value_counts.cc
+          aggregates/scalar_store.cc aggregates/split_sums.cc aggregates/sum.cc aggregates/value_counts.cc
           aggregates/values.cc aggregates/variance.cc
           keys/byte_codec.cc keys/decimal_units.cc keys/dense_codes.cc
           keys/group_table.cc keys/group_table_columns.cc keys/group_table_floats.cc keys/group_table_interner.cc

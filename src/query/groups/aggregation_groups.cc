@@ -85,19 +85,17 @@ void GroupSet::add(const GroupRows& rows, std::size_t begin, std::size_t end) {
       .weights = rows.weights ? rows.weights->int_values() : std::span<const std::int64_t>()};
   for (std::size_t i = 0; i < states_.size(); ++i) {
     states_[i]->resize(table_.size());
-    update(*states_[i], rows.arguments[i].get(), origin);
+    update(i, rows.arguments[i].get(), origin);
   }
 }
 
-void GroupSet::update(AggregateStates& states, const event::Column* argument,
-                      RowOrigin origin) const {
-  std::size_t call = 0;
-  while (states_[call].get() != &states) ++call;
+void GroupSet::update(std::size_t call, const event::Column* argument, RowOrigin origin) const {
   const std::size_t step =
       rows_per_update(spec_->calls[call], argument, origin.first, groups_.size());
   const std::span<const std::uint32_t> groups = groups_;
   for (std::size_t begin = 0; begin < groups.size() && !interrupted_now(); begin += step) {
-    states.update(groups.subspan(begin, std::min(step, groups.size() - begin)), argument, origin);
+    states_[call]->update(groups.subspan(begin, std::min(step, groups.size() - begin)), argument,
+                          origin);
     origin.first += step;
   }
 }
@@ -170,12 +168,18 @@ Result<> GroupSet::merge_encoded(std::string_view entries) {
   return {};
 }
 
-EventBatch GroupSet::rows(std::span<const std::uint32_t> groups, Hints& hints) const {
+EventBatch GroupSet::rows(std::span<const std::uint32_t> groups, Hints& hints,
+                          const std::vector<std::string>* only) const {
+  const auto wants = [only](const std::string& name) {
+    return only == nullptr || std::ranges::contains(*only, name);
+  };
   EventBatch batch(groups.size());
   for (std::size_t k = 0; k < spec_->keys.size(); ++k)
-    batch.set(spec_->keys[k].output, table_.key_column(k, groups), true);
+    if (const std::string& name = spec_->keys[k].output; wants(name))
+      batch.set(name, table_.key_column(k, groups), true);
   for (std::size_t i = 0; i < states_.size(); ++i)
-    batch.set(spec_->calls[i].aggregate.output, states_[i]->finish(groups, hints), true);
+    if (const std::string& name = spec_->calls[i].aggregate.output; wants(name))
+      batch.set(name, states_[i]->finish(groups, hints), true);
   batch.set_ordered(true);
   return batch;
 }

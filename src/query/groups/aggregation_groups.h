@@ -44,13 +44,14 @@ class GroupSet {
   std::span<const std::uint32_t> last_groups() const { return groups_; }
   // Of rows whose keys were all added before.
   std::vector<std::uint32_t> groups_of(const GroupRows& rows);
-  // The rows of these groups: keys, then aggregates.
-  event::EventBatch rows(std::span<const std::uint32_t> groups, Hints& hints) const;
+  // The rows of these groups: keys, then aggregates. With `only`, just the columns of these names.
+  event::EventBatch rows(std::span<const std::uint32_t> groups, Hints& hints,
+                         const std::vector<std::string>* only = nullptr) const;
   std::size_t memory_bytes() const;
 
  private:
   // Adds the rows of groups_, from origin.first on. Some are left out once interrupted().
-  void update(AggregateStates& states, const event::Column* argument, RowOrigin origin) const;
+  void update(std::size_t call, const event::Column* argument, RowOrigin origin) const;
 
   std::shared_ptr<const AggregationSpec> spec_;
   GroupTable table_;

@@ -43,9 +43,7 @@ Result<AggregationSpec> compile_spec(std::span<const spl2::Aggregate> aggregates
 }
 
 Result<AggregationSpec::Key> field_key(const std::string& field, const CompileContext& context) {
-  spl2::Expr expr;
-  expr.kind = spl2::ExprKind::kField;
-  expr.name = field;
+  const spl2::Expr expr{.kind = spl2::ExprKind::kField, .name = field};
   return AggregationSpec::Key{TRY(compile(expr, context.now_ns, context.upstream_columns)), field};
 }
 

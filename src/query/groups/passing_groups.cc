@@ -12,23 +12,6 @@ namespace {
 
 constexpr std::string_view kGroupNumberColumn = "\x01group";
 
-// As GroupSet::rows.
-event::EventBatch named_columns(const GroupSet& set, std::span<const std::string> names,
-                                std::span<const std::uint32_t> groups) {
-  const AggregationSpec& spec = set.spec();
-  event::EventBatch batch(groups.size());
-  for (std::size_t k = 0; k < spec.keys.size(); ++k)
-    if (std::ranges::count(names, spec.keys[k].output) > 0)
-      batch.set(spec.keys[k].output, set.table().key_column(k, groups), true);
-  Hints unused;
-  for (std::size_t i = 0; i < spec.calls.size(); ++i)
-    if (const std::string& name = spec.calls[i].aggregate.output;
-        std::ranges::count(names, name) > 0)
-      batch.set(name, set.states(i).finish(groups, unused), true);
-  batch.set_ordered(true);
-  return batch;
-}
-
 // `groups` has one for each row, before and after.
 Result<> apply_step(const FirstRows::Step& step, event::EventBatch& rows,
                     std::vector<std::uint32_t>& groups) {
@@ -53,7 +36,8 @@ std::optional<PassingGroups> passing_groups(const GroupSet& groups, const FirstR
     std::vector<std::uint32_t> some(std::min(kBatchRows, groups.size() - begin));
     std::iota(some.begin(), some.end(), static_cast<std::uint32_t>(begin));
     ExpressionMemory made(execution);
-    event::EventBatch rows = named_columns(groups, first.step_columns, some);
+    Hints unused;
+    event::EventBatch rows = groups.rows(some, unused, &first.step_columns);
     for (const FirstRows::Step& step : first.steps)
       if (!some.empty() && !apply_step(step, rows, some)) return std::nullopt;
     for (std::size_t i = 0; i < order.size() && !some.empty(); ++i)

@@ -8,6 +8,7 @@
 #include "data/input/binary_files.h"
 #include "data/input/encoding.h"
 #include "data/input/table_dialect.h"
+#include "platform/base/text.h"
 #include "query/expression/nodes/values.h"
 #include "query/lookups/local_numbers.h"
 #include "query/lookups/table.h"
@@ -62,10 +63,7 @@ std::vector<std::string> header_names(Cells cells) {
   for (const TableCell& cell : cells) {
     std::string name(unescaped_cell(cell, scratch));
     name = input::lines_in_utf8(name).value_or(name);
-    if (!cell.is_quoted) {
-      name.erase(0, name.find_first_not_of(" \t"));
-      name.erase(name.find_last_not_of(" \t") + 1);
-    }
+    if (!cell.is_quoted) name = std::string(base::trim(name, " \t"));
     if (name.empty()) name = fmt::format("column{}", names.size() + 1);
     std::string unique = name;
     for (std::size_t number = 2; !taken.insert(unique).second; ++number)

@@ -176,32 +176,22 @@ class MaxMindDatabase final : public GeoDatabase {
   const int status_;
 };
 
-// Lets queries share one copy until the file changes. A process has only one GeoIP file.
-class LatestGeoDatabase {
- public:
-  Result<std::shared_ptr<const GeoDatabase>> open(const std::string& path) EXCLUDES(mutex_) {
-    const base::MutexLock lock(mutex_);
-    if (latest_ == nullptr || !latest_->is_copy_of(path)) {
-      latest_.reset();
-      auto file = FileSnapshot::take(path, kGeoFileBytesMax, base::real_clock());
-      if (!file) return geo_error(path, file.error().message);
-      auto database = std::make_shared<const MaxMindDatabase>(path, std::move(*file));
-      if (database->status() != MMDB_SUCCESS) return geo_error(path, database->status());
-      latest_ = std::move(database);
-    }
-    return std::shared_ptr<const GeoDatabase>(latest_);
-  }
-
- private:
-  base::Mutex mutex_;
-  std::shared_ptr<const MaxMindDatabase> latest_ GUARDED_BY(mutex_);
-};
-
 }  // namespace
 
+// Queries share one copy until the file changes. A process has only one GeoIP file.
 Result<std::shared_ptr<const GeoDatabase>> GeoDatabase::open(const std::string& path) {
-  static LatestGeoDatabase latest;
-  return latest.open(path);
+  static base::Mutex mutex;
+  static std::shared_ptr<const MaxMindDatabase> latest;
+  const base::MutexLock lock(mutex);
+  if (latest == nullptr || !latest->is_copy_of(path)) {
+    latest.reset();
+    auto file = FileSnapshot::take(path, kGeoFileBytesMax, base::real_clock());
+    if (!file) return geo_error(path, file.error().message);
+    auto database = std::make_shared<const MaxMindDatabase>(path, std::move(*file));
+    if (database->status() != MMDB_SUCCESS) return geo_error(path, database->status());
+    latest = std::move(database);
+  }
+  return std::shared_ptr<const GeoDatabase>(latest);
 }
 
 }  // namespace lynxdb::lookups

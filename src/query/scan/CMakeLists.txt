@@ -8,6 +8,7 @@ lynxdb_module(scan
           best_rows.cc extremes.cc newest_first.cc row_group_lookup.cc row_group_reader.cc tail_reader.cc unit_filter.cc
   TESTS   attached_scan_test.cc fetch_pool_test.cc jobs_ahead_test.cc key_pruning_test.cc newest_first_test.cc late_rows_test.cc waves_test.cc text_conditions_test.cc text_matching_test.cc text_windows_test.cc read_ahead_test.cc read_estimate_test.cc rounds_test.cc store_parts_test.cc store_commands_test.cc stored_patterns_test.cc
           store_shortcuts_test.cc slice_batches_test.cc store_source_test.cc time_slices_test.cc
-  DEPS    base io event segment metadata storage spl2 execution expression sort groups logql_stored query)
+  DEPS    base io event segment metadata storage spl2 execution expression sort groups logql_stored query
+  LIBS    absl::strings)
 
 lynxdb_compile_apart(label_reader.cc)

@@ -29,7 +29,7 @@ class FieldAsRaw final : public query::SearchMatcher {
 }  // namespace
 
 bool names_attached_values(std::span<const std::string> fields) {
-  return std::ranges::find(fields, event::kAttachedValues) != fields.end();
+  return std::ranges::contains(fields, event::kAttachedValues);
 }
 
 std::vector<std::string> all_fields_of(const UnitReader& reader, const UnitScan& scan) {

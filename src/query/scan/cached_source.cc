@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "query/engine/cache/cacheable_shard.h"
+#include "query/groups/remote_groups.h"
 #include "query/scan/segment_groups.h"
 #include "query/scan/store_parts.h"
 #include "query/scan/summary_groups.h"
@@ -12,31 +13,12 @@
 namespace lynxdb::scan {
 namespace {
 
-class CachedSource final : public query::Source {
+// The rows of `rest`, and the groups of the other segments: SummaryGroups or SegmentGroups.
+template <typename Groups>
+class GroupedSource final : public query::Source, public query::RemoteGroups {
  public:
-  CachedSource(storage::ReadView view, query::SourcePtr rest, std::unique_ptr<SegmentGroups> groups)
-      : view_(std::move(view)), rest_(std::move(rest)), groups_(std::move(groups)) {}
-
-  Result<std::optional<event::EventBatch>> next() override { return rest_->next(); }
-  void stop() override { rest_->stop(); }
-  Progress progress() const override { return rest_->progress(); }
-  std::vector<std::string> known_fields() const override {
-    std::vector<std::string> names = rest_->known_fields();
-    std::ranges::move(groups_->known_fields(), std::back_inserter(names));
-    return names;
-  }
-  query::RemoteGroups* remote_groups() override { return groups_.get(); }
-
- private:
-  const storage::ReadView view_;  // Keeps its segments from being deleted.
-  const query::SourcePtr rest_;
-  const std::unique_ptr<SegmentGroups> groups_;
-};
-
-class SummarizedSource final : public query::Source, public query::RemoteGroups {
- public:
-  SummarizedSource(storage::ReadView view, query::SourcePtr rest,
-                   std::unique_ptr<SummaryGroups> groups, query::Execution& execution)
+  GroupedSource(storage::ReadView view, query::SourcePtr rest, std::unique_ptr<Groups> groups,
+                query::Execution& execution)
       : view_(std::move(view)),
         rest_(std::move(rest)),
         groups_(std::move(groups)),
@@ -66,29 +48,19 @@ class SummarizedSource final : public query::Source, public query::RemoteGroups 
  private:
   const storage::ReadView view_;  // Keeps its segments from being deleted.
   const query::SourcePtr rest_;
-  const std::unique_ptr<SummaryGroups> groups_;
+  const std::unique_ptr<Groups> groups_;
   query::Execution& execution_;
 };
 
-storage::ReadView with_segments_of(std::shared_ptr<metadata::State> state,
+storage::ReadView with_segments_of(const std::vector<metadata::SegmentPtr>& segments,
                                    const storage::ReadView& view) {
-  return {std::move(state),
+  const auto state = std::make_shared<metadata::State>();
+  for (const metadata::SegmentPtr& segment : segments) state->segments.put(segment);
+  return {state,
           {view.staged().begin(), view.staged().end()},
           {view.tail().begin(), view.tail().end()},
           view.border(),
           nullptr};
-}
-
-// The scan of the remaining segments does not see the unwanted ones, so they are counted here.
-void count_unwanted_segments(const metadata::Segments& all, const std::vector<std::string>& indexes,
-                             std::size_t wanted, event::ScanCounters& counters) {
-  std::size_t in_other_indexes = 0;
-  for (const auto& [name, index] : all.indexes())
-    if (!std::ranges::binary_search(indexes, name)) in_other_indexes += index.by_end.size();
-  counters.segments_total += all.size() - wanted;
-  counters.segments_skipped[static_cast<std::size_t>(event::Skip::kIndex)] += in_other_indexes;
-  counters.segments_skipped[static_cast<std::size_t>(event::Skip::kTime)] +=
-      all.size() - wanted - in_other_indexes;
 }
 
 Result<query::SourcePtr> open_with_result_cache(
@@ -105,7 +77,7 @@ Result<query::SourcePtr> open_with_result_cache(
   if (!shard) return open_rows(view);
 
   const std::vector<metadata::SegmentPtr> wanted = wanted_segments(view, indexes, request);
-  const auto rest = std::make_shared<metadata::State>();
+  std::vector<metadata::SegmentPtr> rest;
   std::vector<SegmentCut> cuts;
   for (const metadata::SegmentPtr& segment : wanted) {
     const std::int64_t from_ns = std::max(shard->from_ns, view.visible_from_ns(segment->index));
@@ -115,17 +87,17 @@ Result<query::SourcePtr> open_with_result_cache(
     if (auto cut = has_deletes ? std::nullopt : cut_for_cache({segment, from_ns, shard->to_ns}))
       cuts.push_back(*std::move(cut));
     else
-      rest->segments.put(segment);
+      rest.push_back(segment);
   }
   auto groups = std::make_unique<SegmentGroups>(SegmentGroups::Parts{
       opener, execution, counters, shard->text, request.level, KeyPruner(request.filters)});
-  for (const metadata::SegmentPtr& segment : groups->take(cuts, use)) rest->segments.put(segment);
-  if (rest->segments.size() == wanted.size()) return open_rows(view);
+  rest.append_range(groups->take(cuts, use));
+  if (rest.size() == wanted.size()) return open_rows(view);
 
-  if (!request.segments)
-    count_unwanted_segments(view.state().segments, indexes, wanted.size(), counters);
+  if (!request.segments) count_unvisited_segments(view, indexes, wanted.size(), counters);
   query::SourcePtr rows = TRY(open_rows(with_segments_of(rest, view)));
-  return query::SourcePtr(std::make_shared<CachedSource>(view, std::move(rows), std::move(groups)));
+  return query::SourcePtr(std::make_shared<GroupedSource<SegmentGroups>>(
+      view, std::move(rows), std::move(groups), execution));
 }
 
 }  // namespace
@@ -149,13 +121,10 @@ Result<query::SourcePtr> open_cached_source(const storage::ReadView& view, Segme
   const std::vector<metadata::SegmentPtr> others = TRY(groups->take(view, wanted));
   if (others.size() == wanted.size()) return open_rest(view);
 
-  if (!request.segments)
-    count_unwanted_segments(view.state().segments, indexes, wanted.size(), counters);
-  const auto state = std::make_shared<metadata::State>();
-  for (const metadata::SegmentPtr& segment : others) state->segments.put(segment);
-  query::SourcePtr rest = TRY(open_rest(with_segments_of(state, view)));
-  return query::SourcePtr(
-      std::make_shared<SummarizedSource>(view, std::move(rest), std::move(groups), execution));
+  if (!request.segments) count_unvisited_segments(view, indexes, wanted.size(), counters);
+  query::SourcePtr rest = TRY(open_rest(with_segments_of(others, view)));
+  return query::SourcePtr(std::make_shared<GroupedSource<SummaryGroups>>(
+      view, std::move(rest), std::move(groups), execution));
 }
 
 }  // namespace lynxdb::scan

@@ -32,6 +32,18 @@ bool lies_beyond_window(const segment::Footer& footer, const query::LogWindow& w
          });
 }
 
+// The scan of one unit apart from any query: nothing has expired, and nothing is counted.
+struct LoneScan {
+  const query::ScanRequest& request;
+  query::Execution& execution;
+  const storage::ReadView no_view{nullptr, {}, {}, {0, {}}, nullptr};
+  event::ScanCounters uncounted{};
+  FindingsRoom room{nullptr};
+  UnitFindings findings{};
+  const std::atomic<bool> stopped{false};
+  const UnitScan scan{request, {}, no_view, execution, uncounted, room, stopped};
+};
+
 std::uint64_t bit_of_delete(std::size_t number) { return std::uint64_t{1} << (number % 64); }
 
 }  // namespace
@@ -62,20 +74,10 @@ Result<> DeleteMatcher::keep_matches(const Unit& unit, query::Execution& executi
     return {};
   }
   // A reader of its own, because the query's may hold only parts of texts.
-  static const storage::ReadView no_view(nullptr, {}, {}, {0, {}}, nullptr);
-  event::ScanCounters uncounted;
-  FindingsRoom room;
-  UnitFindings findings;
-  const std::atomic<bool> stopped{false};
-  const UnitScan scan{
-      .request = lies_within_window(footer, *below_ends_.window) ? request_ : below_ends_,
-      .indexes = {},
-      .view = no_view,
-      .execution = execution,
-      .counters = uncounted,
-      .findings_room = room,
-      .stopped = stopped};
-  const std::unique_ptr<UnitReader> reader = open_row_group_reader(unit, scan, findings);
+  LoneScan lone{lies_within_window(footer, *below_ends_.window) ? request_ : below_ends_,
+                execution};
+  const UnitScan& scan = lone.scan;
+  const std::unique_ptr<UnitReader> reader = open_row_group_reader(unit, scan, lone.findings);
   TRY(rule_out_rows(*reader, scan, mask));
   if (mask.any()) TRY(reader->keep_within(time_, mask));
   return filter_rows(*reader, scan, mask);
@@ -133,22 +135,11 @@ Result<event::EventBatch> DeleteMatcher::without_matches(event::EventBatch event
   const Unit unit{
       .rows = events.rows(),
       .tail = storage::make_tail_batch({}, 0, std::make_shared<event::EventBatch>(events))};
-  static const storage::ReadView no_view(nullptr, {}, {}, {0, {}}, nullptr);
   query::SpillSpace no_spill("", 0);
   query::Execution execution(kMemoryBytes, no_spill);
-  event::ScanCounters uncounted;
-  FindingsRoom room;
-  UnitFindings findings;
-  const std::atomic<bool> stopped{false};
-  const UnitScan scan{.request = request_,
-                      .indexes = {},
-                      .view = no_view,
-                      .execution = execution,
-                      .counters = uncounted,
-                      .findings_room = room,
-                      .stopped = stopped};
-  const std::unique_ptr<UnitReader> reader = TRY(open_tail_reader(unit, scan, findings));
-  TRY(filter_rows(*reader, scan, matched));
+  LoneScan lone{request_, execution};
+  const std::unique_ptr<UnitReader> reader = TRY(open_tail_reader(unit, lone.scan, lone.findings));
+  TRY(filter_rows(*reader, lone.scan, matched));
   query::RowMask kept(events.rows(), true);
   kept.subtract(matched);
   // Compacted, or the text of the matches would be encoded with the others.

@@ -1,5 +1,6 @@
 #include "query/scan/key_pruning.h"
 
+#include <absl/strings/str_split.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -36,15 +37,8 @@ std::vector<KeyQuery> key_queries(const auto& items, const auto& query_of) {
   return queries;
 }
 
-std::vector<std::string> split_at_any(std::string_view text, std::string_view separators) {
-  std::vector<std::string> pieces(1);
-  for (const char c : text) {
-    if (separators.find(c) == std::string_view::npos)
-      pieces.back() += c;
-    else
-      pieces.emplace_back();
-  }
-  return pieces;
+std::vector<std::string> split_at_any(std::string_view text, const char* separators) {
+  return absl::StrSplit(std::string(text), absl::ByAnyChar(separators));
 }
 
 // A row may have such a field although its row group has no such column.

@@ -14,9 +14,9 @@ namespace lynxdb::scan {
 class NewestFirst {
  public:
   explicit NewestFirst(const event::EventBatch& batch)
-      : times_(column(batch, event::kTime)),
-        offsets_(column(batch, kOffsetColumn)),
-        partitions_(column(batch, kPartitionColumn)) {}
+      : times_(batch.column(event::kTime)),
+        offsets_(batch.column(kOffsetColumn)),
+        partitions_(batch.column(kPartitionColumn)) {}
 
   // Rows of one batch; equal ones as they stand.
   bool operator()(std::uint32_t a, std::uint32_t b) const {
@@ -32,10 +32,6 @@ class NewestFirst {
   }
 
  private:
-  static const event::Column* column(const event::EventBatch& batch, std::string_view name) {
-    const event::ColumnPtr* found = batch.find(name);
-    return found == nullptr ? nullptr : found->get();
-  }
   // What a batch lacks is equal in all of its rows, and to that of others.
   static int compare(const event::Column* x, std::uint32_t a, const event::Column* y,
                      std::uint32_t b) {

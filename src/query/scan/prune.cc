@@ -66,14 +66,10 @@ bool excludes(const ScanFilter& filter, const segment::Footer& footer,
 }  // namespace
 
 std::vector<const ScanFilter*> filters_by_cost(const query::ScanRequest& request) {
-  const auto reads_text = [](const ScanFilter& filter) {
-    return std::find(filter.fields.begin(), filter.fields.end(), event::kRaw) !=
-           filter.fields.end();
-  };
   std::vector<const ScanFilter*> filters;
   for (const bool text : {false, true})
     for (const ScanFilter& filter : request.filters)
-      if (reads_text(filter) == text) filters.push_back(&filter);
+      if (std::ranges::contains(filter.fields, event::kRaw) == text) filters.push_back(&filter);
   return filters;
 }
 

@@ -8,7 +8,6 @@
 #include "platform/base/hash.h"
 #include "platform/base/shortcuts.h"
 #include "query/scan/attached_scan.h"
-#include "query/scan/label_reader.h"
 #include "query/scan/row_group_lookup.h"
 #include "query/scan/unit_ranges.h"
 #include "query/scan/unit_reader.h"
@@ -63,7 +62,7 @@ class RowGroupReader final : public UnitReader {
     mask.keep_stretch(0, row);
   }
 
-  Result<EventBatch> read_all(std::span<const std::string> fields) override {
+  Result<EventBatch> stored_all(std::span<const std::string> fields) override {
     std::vector<std::string> missing;
     for (const std::string& field : fields)
       if (whole_.find(field) == nullptr) missing.push_back(field);
@@ -75,8 +74,8 @@ class RowGroupReader final : public UnitReader {
     return batch;
   }
 
-  Result<EventBatch> read(std::span<const std::string> fields, const RowIds& rows) override {
-    if (rows.size() == this->rows()) return read_all(fields);
+  Result<EventBatch> stored_rows(std::span<const std::string> fields, const RowIds& rows) override {
+    if (rows.size() == this->rows()) return stored_all(fields);
     const std::optional<RowIds> places = segment::places_in(last_rows_, rows);
     std::vector<std::string> missing;
     EventBatch windows(rows.size());
@@ -106,12 +105,12 @@ class RowGroupReader final : public UnitReader {
     return batch;
   }
 
-  Result<EventBatch> read_in_order(std::span<const std::string> fields,
-                                   const query::RowMask& mask) override {
-    return mask.count() == rows() ? read_all(fields) : read(fields, mask.selected());
+  Result<EventBatch> stored_in_order(std::span<const std::string> fields,
+                                     const query::RowMask& mask) override {
+    return mask.count() == rows() ? stored_all(fields) : stored_rows(fields, mask.selected());
   }
 
-  bool is_cheap(std::span<const std::string> fields) const override {
+  bool stored_is_cheap(std::span<const std::string> fields) const override {
     return std::ranges::all_of(fields, [&](const std::string& field) {
       const segment::ColumnChunk* chunk = chunk_of(unit_, field);
       if (chunk == nullptr || whole_.find(field) != nullptr) return true;
@@ -121,7 +120,7 @@ class RowGroupReader final : public UnitReader {
     });
   }
 
-  Result<EventBatch> combinations(std::span<const std::string> fields) override {
+  Result<EventBatch> stored_combinations(std::span<const std::string> fields) override {
     EventBatch batch = TRY(value_combinations(unit_, fields));
     add_constants(fields, batch);
     return batch;
@@ -451,7 +450,7 @@ class RowGroupReader final : public UnitReader {
 
 std::unique_ptr<UnitReader> open_row_group_reader(const Unit& unit, const UnitScan& scan,
                                                   UnitFindings& findings) {
-  return with_label_fields(std::make_unique<RowGroupReader>(unit, scan, findings));
+  return std::make_unique<RowGroupReader>(unit, scan, findings);
 }
 
 }  // namespace lynxdb::scan

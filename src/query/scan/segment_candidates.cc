@@ -16,18 +16,6 @@ namespace {
 // Segments whose fields are known when a query asks for one that no event has.
 constexpr std::size_t kSampleSegments = 32;
 
-// The segments that the lookup by index and time never visits.
-void count_unvisited_segments(const UnitScan& scan, std::size_t visited) {
-  const metadata::Segments& all = scan.view.state().segments;
-  std::size_t in_other_indexes = 0;
-  for (const auto& [name, index] : all.indexes())
-    if (!scan.wants_index(name)) in_other_indexes += index.by_end.size();
-  scan.counters.segments_total += all.size() - visited;
-  count_skipped(scan.counters.segments_skipped, event::Skip::kIndex, in_other_indexes);
-  count_skipped(scan.counters.segments_skipped, event::Skip::kTime,
-                all.size() - visited - in_other_indexes);
-}
-
 std::vector<CandidateSegment::RowGroup> row_groups_within(const segment::Footer& footer,
                                                           const TimeRange& range) {
   constexpr std::size_t kBytesPerChunk = 300;
@@ -70,7 +58,8 @@ SegmentCandidates::SegmentCandidates(const UnitScan& scan, SegmentOpener& opener
       if (std::ranges::count(filtered_fields_, field) == 0) filtered_fields_.push_back(field);
 
   const auto visited = candidate_segments(scan.view, scan.indexes, request);
-  if (!request.segments && !request.window) count_unvisited_segments(scan, visited.size());
+  if (!request.segments && !request.window)
+    count_unvisited_segments(scan.view, scan.indexes, visited.size(), scan.counters);
   for (const metadata::SegmentPtr& entry : visited) list(*entry, nullptr);
   if (request.wants_unflushed())
     for (const storage::StagedSegmentPtr& staged : scan.view.staged())

@@ -52,6 +52,23 @@ void add_edge_work(const event::ScanCounters& edge, event::ScanCounters& all) {
     all.row_groups_skipped[i] += edge.row_groups_skipped[i];
 }
 
+Result<query::SourcePtr> open_segments(const std::vector<metadata::SegmentPtr>& segments,
+                                       std::int64_t from_ns, std::int64_t to_ns,
+                                       SegmentOpener& opener, query::ScanRequest request,
+                                       query::Execution& execution, event::ScanCounters& counters) {
+  const auto state = std::make_shared<metadata::State>();
+  std::set<std::string> indexes;
+  for (const metadata::SegmentPtr& entry : segments) {
+    state->segments.put(entry);
+    indexes.insert(entry->index);
+  }
+  request.from_ns = std::max(request.from_ns, from_ns);
+  request.to_ns = std::min(request.to_ns, to_ns);
+  return open_store_source({state, {}, {}, {INT64_MIN, {}}, nullptr}, opener,
+                           {indexes.begin(), indexes.end()}, request, execution, counters,
+                           KeepOrder::kNo);
+}
+
 // What the threads that fill the cache share.
 struct SegmentGroups::Filling {
   query::PartialAggregation& merged;     // Guarded by `mutex`.
@@ -89,20 +106,15 @@ std::vector<metadata::SegmentPtr> SegmentGroups::take(const std::vector<SegmentC
   return others;
 }
 
-Result<query::AggregationParts> SegmentGroups::collect(
-    std::shared_ptr<const query::AggregationSpec> spec, const Aggregate& /*aggregate*/) {
-  auto merged = std::make_unique<query::PartialAggregation>(std::move(spec), parts_.execution);
+Result<> SegmentGroups::collect(query::PartialAggregation& merged) {
   for (const query::SegmentResultPtr& result : std::exchange(hits_, {})) {
     TRY(parts_.execution.cancellation.check());
-    for (const std::string& block : result->groups) TRY(merged->merge_encoded(block));
+    for (const std::string& block : result->groups) TRY(merged.merge_encoded(block));
     note(*result);
     ++parts_.counters.segments_total;
     ++parts_.counters.segments_cached;
   }
-  TRY(fill(*merged));
-  query::AggregationParts parts;
-  parts.push_back(std::move(merged));
-  return parts;
+  return fill(merged);
 }
 
 Result<std::vector<std::uint64_t>> SegmentGroups::prune_misses() {
@@ -196,21 +208,14 @@ Result<> SegmentGroups::scan_unfilled(Filling& filling) {
 Result<query::SegmentResult> SegmentGroups::compute(Pieces pieces, std::size_t threads,
                                                     Filling& filling,
                                                     event::ScanCounters& counters) {
-  const auto state = std::make_shared<metadata::State>();
-  std::set<std::string> indexes;
-  for (const SegmentPiece& piece : pieces) {
-    state->segments.put(piece.segment);
-    indexes.insert(piece.segment->index);
-  }
+  std::vector<metadata::SegmentPtr> segments;
+  for (const SegmentPiece& piece : pieces) segments.push_back(piece.segment);
   query::SegmentResult result;
   const auto open = [&](const auto& /*names*/, query::ScanRequest request,
                         query::Execution& execution) {
     result.fields = request.fields;
-    request.from_ns = std::max(request.from_ns, pieces.front().from_ns);
-    request.to_ns = std::min(request.to_ns, pieces.front().to_ns);
-    return open_store_source({state, {}, {}, {INT64_MIN, {}}, nullptr}, parts_.opener,
-                             {indexes.begin(), indexes.end()}, request, execution, counters,
-                             KeepOrder::kNo);
+    return open_segments(segments, pieces.front().from_ns, pieces.front().to_ns, parts_.opener,
+                         std::move(request), execution, counters);
   };
   // Merging more than a byte per event saves little over a scan.
   const std::size_t ceiling = cached_bytes_ceiling(parts_.opener);

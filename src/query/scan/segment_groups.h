@@ -13,7 +13,8 @@
 #include "platform/base/mutex.h"
 #include "query/engine/cache/result_cache.h"
 #include "query/execution/cache_use.h"
-#include "query/groups/remote_groups.h"
+#include "query/execution/scan_request.h"
+#include "query/groups/aggregation.h"
 #include "query/scan/key_pruning.h"
 #include "query/scan/segment_opener.h"
 #include "query/scan/segment_piece.h"
@@ -23,8 +24,14 @@ namespace lynxdb::scan {
 // Adds the work of reading the edge of a time range, without counting its segments a second time.
 void add_edge_work(const event::ScanCounters& edge, event::ScanCounters& all);
 
+// A source over the events of `segments` with from <= _time < to, whatever the retention.
+Result<query::SourcePtr> open_segments(const std::vector<metadata::SegmentPtr>& segments,
+                                       std::int64_t from_ns, std::int64_t to_ns,
+                                       SegmentOpener& opener, query::ScanRequest request,
+                                       query::Execution& execution, event::ScanCounters& counters);
+
 // Belongs to the thread that pulls the query.
-class SegmentGroups final : public query::RemoteGroups {
+class SegmentGroups {
  public:
   struct Parts {
     SegmentOpener& opener;
@@ -40,9 +47,8 @@ class SegmentGroups final : public query::RemoteGroups {
   // Takes on the segments that are cached or worth caching, and returns the others.
   std::vector<metadata::SegmentPtr> take(const std::vector<SegmentCut>& cuts, query::CacheUse use);
 
-  Result<query::AggregationParts> collect(std::shared_ptr<const query::AggregationSpec> spec,
-                                          const Aggregate& aggregate) override;
-  bool is_on_this_node() const override { return true; }
+  // Adds the groups of those that it took on.
+  Result<> collect(query::PartialAggregation& merged);
 
   // After collect(): see Source::known_fields().
   std::vector<std::string> known_fields() const;

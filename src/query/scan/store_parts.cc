@@ -1,4 +1,5 @@
 #include "query/scan/store_parts.h"
+#include "query/scan/unit_scan.h"
 
 #include <algorithm>
 
@@ -82,6 +83,19 @@ std::vector<metadata::SegmentPtr> wanted_segments(const storage::ReadView& view,
       wanted.push_back(segment);
   }
   return wanted;
+}
+
+void count_unvisited_segments(const storage::ReadView& view,
+                              const std::vector<std::string>& indexes, std::size_t visited,
+                              event::ScanCounters& counters) {
+  const metadata::Segments& all = view.state().segments;
+  std::size_t in_other_indexes = 0;
+  for (const auto& [name, index] : all.indexes())
+    if (!std::ranges::binary_search(indexes, name)) in_other_indexes += index.by_end.size();
+  counters.segments_total += all.size() - visited;
+  count_skipped(counters.segments_skipped, event::Skip::kIndex, in_other_indexes);
+  count_skipped(counters.segments_skipped, event::Skip::kTime,
+                all.size() - visited - in_other_indexes);
 }
 
 std::vector<query::SegmentSize> sizes_of(const std::vector<metadata::SegmentPtr>& segments) {

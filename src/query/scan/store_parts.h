@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "data/event/read_stats.h"
 #include "query/execution/scan_request.h"
 #include "storage/store/read_view.h"
 
@@ -25,6 +26,11 @@ std::vector<metadata::SegmentPtr> candidate_segments(const storage::ReadView& vi
 std::vector<metadata::SegmentPtr> wanted_segments(const storage::ReadView& view,
                                                   const std::vector<std::string>& indexes,
                                                   const query::ScanRequest& request);
+// Counts as skipped all but the `visited` segments, which lie in `indexes` (sorted, not empty).
+void count_unvisited_segments(const storage::ReadView& view,
+                              const std::vector<std::string>& indexes, std::size_t visited,
+                              event::ScanCounters& counters);
+
 std::vector<query::SegmentSize> sizes_of(const std::vector<metadata::SegmentPtr>& segments);
 
 }  // namespace lynxdb::scan

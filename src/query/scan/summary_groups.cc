@@ -278,20 +278,11 @@ Result<> SummaryGroups::collect(query::PartialAggregation& merged) {
   TRY(run(open_summaries, std::min(execution_.threads, 1 + (cells / kCellsPerThread)), merged));
 
   for (const auto& [range, segments] : edges_) {
-    const auto state = std::make_shared<metadata::State>();
-    std::set<std::string> indexes;
-    for (const metadata::SegmentPtr& entry : segments) {
-      state->segments.put(entry);
-      indexes.insert(entry->index);
-    }
     event::ScanCounters of_edge;
     const auto open_edge = [&](const auto& /*names*/, query::ScanRequest request,
                                query::Execution& execution) {
-      request.from_ns = std::max(request.from_ns, range.first);
-      request.to_ns = std::min(request.to_ns, range.second);
-      return open_store_source({state, {}, {}, {INT64_MIN, {}}, nullptr}, opener_,
-                               {indexes.begin(), indexes.end()}, request, execution, of_edge,
-                               KeepOrder::kNo);
+      return open_segments(segments, range.first, range.second, opener_, std::move(request),
+                           execution, of_edge);
     };
     TRY(run(open_edge, execution_.threads, merged));
     add_edge_work(of_edge, counters_);

@@ -4,7 +4,6 @@
 
 #include "query/engine/transforms/mask_kernels.h"
 #include "query/scan/attached_scan.h"
-#include "query/scan/label_reader.h"
 #include "query/scan/unit_reader.h"
 
 namespace lynxdb::scan {
@@ -62,28 +61,20 @@ class TailReader final : public UnitReader {
     for (std::size_t i = count; i < rows.size(); ++i) mask.clear(rows[i]);
   }
 
-  Result<event::EventBatch> read_all(std::span<const std::string> fields) override {
-    event::EventBatch batch(rows());
-    for (const std::string& field : fields)
-      if (event::ColumnPtr found = column(field)) batch.set(field, std::move(found));
-    return batch;
+  Result<event::EventBatch> stored_all(std::span<const std::string> fields) override {
+    return columns(fields, nullptr);
   }
 
-  Result<event::EventBatch> read(std::span<const std::string> fields,
-                                 const segment::RowIds& rows) override {
-    event::EventBatch batch(rows.size());
-    for (const std::string& field : fields)
-      if (event::ColumnPtr found = column(field, rows)) batch.set(field, std::move(found));
-    return batch;
+  Result<event::EventBatch> stored_rows(std::span<const std::string> fields,
+                                        const segment::RowIds& rows) override {
+    return columns(fields, &rows);
   }
 
-  Result<event::EventBatch> read_in_order(std::span<const std::string> fields,
-                                          const query::RowMask& mask) override {
-    if (takes_any_order() && mask.count() == rows()) return read_all(fields);
-    return read(fields, in_order(mask));
+  Result<event::EventBatch> stored_in_order(std::span<const std::string> fields,
+                                            const query::RowMask& mask) override {
+    if (takes_any_order() && mask.count() == rows()) return stored_all(fields);
+    return stored_rows(fields, in_order(mask));
   }
-
-  bool is_cheap(std::span<const std::string> /*fields*/) const override { return true; }
 
  private:
   bool takes_any_order() const {
@@ -120,28 +111,25 @@ class TailReader final : public UnitReader {
     });
   }
 
-  event::ColumnPtr column(const std::string& field) const {
-    if (field == kPartitionColumn)
-      return event::Column::constant(event::Value::integer(tail_.partition.value()), rows());
-    if (field == kOffsetColumn) {
-      std::vector<std::int64_t> offsets(rows());
-      std::iota(offsets.begin(), offsets.end(), static_cast<std::int64_t>(tail_.base_offset));
-      return event::Column::ints(std::move(offsets));
+  // `some`: null for all rows.
+  event::EventBatch columns(std::span<const std::string> fields,
+                            const segment::RowIds* some) const {
+    event::EventBatch batch(some == nullptr ? rows() : some->size());
+    for (const std::string& field : fields) {
+      if (field == kPartitionColumn) {
+        batch.set(field, event::Column::constant(event::Value::integer(tail_.partition.value()),
+                                                 batch.rows()));
+      } else if (field == kOffsetColumn) {
+        std::vector<std::int64_t> offsets(batch.rows());
+        for (std::size_t i = 0; i < offsets.size(); ++i)
+          offsets[i] =
+              static_cast<std::int64_t>(tail_.base_offset + (some == nullptr ? i : (*some)[i]));
+        batch.set(field, event::Column::ints(std::move(offsets)));
+      } else if (const event::ColumnPtr* found = events_->find(field)) {
+        batch.set(field, some == nullptr ? *found : event::take(*found, *some));
+      }
     }
-    const event::ColumnPtr* found = events_->find(field);
-    return found == nullptr ? nullptr : *found;
-  }
-
-  event::ColumnPtr column(const std::string& field, const segment::RowIds& rows) const {
-    if (field == kPartitionColumn)
-      return event::Column::constant(event::Value::integer(tail_.partition.value()), rows.size());
-    if (field == kOffsetColumn) {
-      std::vector<std::int64_t> offsets(rows.begin(), rows.end());
-      for (std::int64_t& offset : offsets) offset += static_cast<std::int64_t>(tail_.base_offset);
-      return event::Column::ints(std::move(offsets));
-    }
-    const event::ColumnPtr* found = events_->find(field);
-    return found == nullptr ? nullptr : event::take(*found, rows);
+    return batch;
   }
 
   const storage::TailBatch& tail_;
@@ -156,7 +144,8 @@ Result<std::unique_ptr<UnitReader>> open_tail_reader(const Unit& unit, const Uni
                                                      UnitFindings& findings) {
   storage::EventsPtr events = TRY(findings.events(scan.findings_room, *unit.tail));
   if (events->find(event::kAttachedNames) == nullptr) hint_at_older_events(scan);
-  return with_label_fields(std::make_unique<TailReader>(*unit.tail, std::move(events), scan));
+  return std::unique_ptr<UnitReader>(
+      std::make_unique<TailReader>(*unit.tail, std::move(events), scan));
 }
 
 }  // namespace lynxdb::scan

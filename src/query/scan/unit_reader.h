@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -33,21 +34,17 @@ class UnitReader {
 
   // Of all rows as they are stored, or of some in the order of in_order(). Fields that the unit
   // lacks are left out; kOffsetColumn and kPartitionColumn are fields, too.
-  virtual Result<event::EventBatch> read_all(std::span<const std::string> fields) = 0;
-  virtual Result<event::EventBatch> read(std::span<const std::string> fields,
-                                         const segment::RowIds& rows) = 0;
-  virtual Result<event::EventBatch> read_in_order(std::span<const std::string> fields,
-                                                  const query::RowMask& mask) {
-    return read(fields, in_order(mask));
-  }
+  // So are the pseudo-fields of event/label_fields.h, which give the stored ones that they ask for.
+  Result<event::EventBatch> read_all(std::span<const std::string> fields);
+  Result<event::EventBatch> read(std::span<const std::string> fields, const segment::RowIds& rows);
+  Result<event::EventBatch> read_in_order(std::span<const std::string> fields,
+                                          const query::RowMask& mask);
   // Whether these fields are read about as fast for all rows as for some of them.
-  virtual bool is_cheap(std::span<const std::string> fields) const = 0;
+  bool is_cheap(std::span<const std::string> fields) const;
 
   // A row for each combination of the values that these fields have here. No rows unless they are
   // few, and known without reading any row.
-  virtual Result<event::EventBatch> combinations(std::span<const std::string> /*fields*/) {
-    return event::EventBatch();
-  }
+  Result<event::EventBatch> combinations(std::span<const std::string> fields);
 
   // Whether, until drop_windows(), the field is read as parts of texts that will do for these
   // patterns: where that saves work for so many rows.
@@ -65,6 +62,22 @@ class UnitReader {
                           query::RowMask& /*passing*/) {
     return {};
   }
+
+ private:
+  using Fields = std::span<const std::string>;
+
+  // The functions above, without the pseudo-fields.
+  virtual Result<event::EventBatch> stored_all(Fields fields) = 0;
+  virtual Result<event::EventBatch> stored_rows(Fields fields, const segment::RowIds& rows) = 0;
+  virtual Result<event::EventBatch> stored_in_order(Fields fields, const query::RowMask& mask) = 0;
+  virtual Result<event::EventBatch> stored_combinations(Fields) { return event::EventBatch(); }
+  virtual bool stored_is_cheap(Fields) const { return true; }
+
+  std::vector<std::string> stored_fields(Fields fields) const;
+  template <typename Read>
+  Result<event::EventBatch> read_with(Fields fields, const Read& read_stored);
+
+  mutable std::optional<std::vector<std::string>> field_names_;
 };
 
 // All arguments outlive the reader.

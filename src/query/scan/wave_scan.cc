@@ -1,6 +1,7 @@
 #include "query/scan/wave_scan.h"
 
 #include <algorithm>
+#include <functional>
 #include <numeric>
 #include <utility>
 
@@ -23,19 +24,6 @@ constexpr std::uint64_t kSliceRowsMin = 1'024;
 // How many rows are read at first for each that must pass the query's filters.
 constexpr std::uint64_t kReadPerPassing = 16;
 
-// In the order in which their rows come where these are equal in all else (time_slices.cc).
-std::vector<Unit> newest_first(std::vector<Unit> units) {
-  std::vector<std::size_t> places(units.size());
-  std::iota(places.begin(), places.end(), std::size_t{0});
-  std::ranges::sort(places, [&](std::size_t a, std::size_t b) {
-    return std::pair(units[b].uncut_high_ns, a) < std::pair(units[a].uncut_high_ns, b);
-  });
-  std::vector<Unit> sorted;
-  sorted.reserve(units.size());
-  for (const std::size_t place : places) sorted.push_back(std::move(units[place]));
-  return sorted;
-}
-
 // A slice that turns out too large for a batch is read again in parts. It may get twice these rows.
 std::uint64_t slice_rows_max(std::span<const Unit> units, const UnitScan& scan) {
   if (units.empty() || !scan.request.filters.empty() || scan.request.limit) return kSliceRows;
@@ -55,7 +43,9 @@ WaveScan::WaveScan(SharedScan& shared, std::vector<Unit> units, bool is_first, b
   if (!request.window)
     count_skipped(scan_.counters.row_groups_skipped, event::Skip::kStats,
                   drop_units_without(request.extremes, units_));
-  if (shared.limit != nullptr) units_ = newest_first(std::move(units_));
+  // In the order in which their rows come where these are equal in all else (time_slices.cc).
+  if (shared.limit != nullptr)
+    std::ranges::stable_sort(units_, std::greater(), &Unit::uncut_high_ns);
   if (shared.top) {
     // First the units that may have the best rows, which then rule out the others.
     base::note_taken(base::Shortcut::kBestRows);

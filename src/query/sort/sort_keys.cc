@@ -170,12 +170,6 @@ SortKeys::Key SortKeys::extract(event::ColumnPtr column, bool descending) {
   const event::Column& values = *key.column;
   key.prefixes.resize(values.size());
   switch (values.kind()) {
-    case Kind::kNull:
-    case Kind::kBool:
-      key.exact = true;
-      fill(key.prefixes, values,
-           [&](std::size_t row) { return prefix_of_value(values.view(row)); });
-      break;
     case Kind::kInt: {
       const std::span<const std::int64_t> ints = values.int_values();
       key.exact = std::all_of(ints.begin(), ints.end(),
@@ -204,6 +198,7 @@ SortKeys::Key SortKeys::extract(event::ColumnPtr column, bool descending) {
       break;
     }
     default:
+      key.exact = values.kind() == Kind::kNull || values.kind() == Kind::kBool;
       fill(key.prefixes, values,
            [&](std::size_t row) { return prefix_of_value(values.view(row)); });
   }

@@ -47,11 +47,11 @@ ValueView parse_in_base(std::string_view text, int base) {
 }
 
 void tonumber(RowValues arguments, ColumnBuilder& out) {
-  if (arguments.size() == 1) return out.append(plain_number(arguments[0]));
+  if (arguments.size() == 1) return out.append(event::to_number(arguments[0]));
   const ValueView base = event::to_number(arguments[1]);
   if (base.type() != Type::kInt || base.as_int() < 2 || base.as_int() > 36)
     return out.append_null();
-  if (base.as_int() == 10) return out.append(plain_number(arguments[0]));
+  if (base.as_int() == 10) return out.append(event::to_number(arguments[0]));
   std::string scratch;
   out.append(parse_in_base(text_of(arguments[0], scratch), static_cast<int>(base.as_int())));
 }
@@ -95,7 +95,7 @@ void tostring(RowValues arguments, ColumnBuilder& out) {
 void splunk_tostring(RowValues arguments, ColumnBuilder& out) {
   const ValueView value = single(arguments[0]);
   if (value.type() == Type::kBool) return out.append_string(value.as_bool() ? "True" : "False");
-  tostring(std::array{value.type() == Type::kTimestamp ? plain_number(value) : value}, out);
+  tostring(std::array{value.type() == Type::kTimestamp ? event::to_number(value) : value}, out);
 }
 
 Result<ExpressionPtr> build_tostring(FunctionArguments arguments, const FunctionContext& context) {

@@ -122,7 +122,7 @@ ColumnPtr whole_column(const event::Column& column) {
 template <ValueView (*Compute)(ValueView), ColumnPtr (*Shortcut)(const event::Column&) = nullptr>
 Result<ExpressionPtr> build_unary(FunctionArguments arguments, const FunctionContext&) {
   const auto row = [](RowValues values, ColumnBuilder& out) {
-    const ValueView number = plain_number(values[0]);
+    const ValueView number = event::to_number(values[0]);
     out.append(number.is_null() ? number : Compute(number));
   };
   const auto all = [](const event::Column& column) {
@@ -204,8 +204,8 @@ ValueView round_number(ValueView number, std::int64_t digits) {
 }
 
 void round_row(RowValues values, ColumnBuilder& out) {
-  const ValueView number = plain_number(values[0]);
-  const ValueView digits = values.size() > 1 ? plain_number(values[1]) : ValueView::integer(0);
+  const ValueView number = event::to_number(values[0]);
+  const ValueView digits = values.size() > 1 ? event::to_number(values[1]) : ValueView::integer(0);
   if (number.is_null() || digits.is_null()) return out.append_null();
   if (digits.type() == Type::kInt) return out.append(round_number(number, digits.as_int()));
   if (std::abs(digits.as_float()) > kFloatDigits) return out.append_null();
@@ -214,8 +214,8 @@ void round_row(RowValues values, ColumnBuilder& out) {
 
 // Splunk's result keeps its last zeros: round(1.1, 2) is 1.10.
 void splunk_round_row(RowValues values, ColumnBuilder& out) {
-  const ValueView number = plain_number(values[0]);
-  const ValueView digits = plain_number(values[1]);
+  const ValueView number = event::to_number(values[0]);
+  const ValueView digits = event::to_number(values[1]);
   if (number.is_null() || digits.type() != Type::kInt || digits.as_int() <= 0 ||
       digits.as_int() > event::kFractionDigitsMax)
     return round_row(values, out);
@@ -248,8 +248,8 @@ Result<ExpressionPtr> build_round(FunctionArguments arguments, const FunctionCon
 // -------------------------------------------------------------------------------------
 
 void log_row(RowValues values, ColumnBuilder& out) {
-  const ValueView number = plain_number(values[0]);
-  const ValueView base = plain_number(values[1]);
+  const ValueView number = event::to_number(values[0]);
+  const ValueView base = event::to_number(values[1]);
   if (number.is_null() || base.is_null()) return out.append_null();
   const double x = number_as_double(number);
   const double b = number_as_double(base);

@@ -242,8 +242,8 @@ ValueView arithmetic_values(Op op, ValueView a, ValueView b, std::string& joined
   const bool a_is_time = a.type() == Type::kTimestamp;
   const bool b_is_time = b.type() == Type::kTimestamp;
   if (a_is_time && b_is_time && op == Op::kSub) return seconds_between(b.as_int(), a.as_int());
-  const ValueView x = plain_number(a);
-  const ValueView y = plain_number(b);
+  const ValueView x = event::to_number(a);
+  const ValueView y = event::to_number(b);
   if (x.is_null() || y.is_null()) {
     if (op != Op::kAdd || a.type() != Type::kString || b.type() != Type::kString) return {};
     joined.assign(a.as_string()).append(b.as_string());
@@ -259,7 +259,7 @@ ValueView arithmetic_values(Op op, ValueView a, ValueView b, std::string& joined
 }
 
 ValueView negate_value(ValueView value) {
-  const ValueView number = plain_number(single(value));
+  const ValueView number = event::to_number(single(value));
   if (number.type() == Type::kInt) return int_arithmetic(Op::kSub, 0, number.as_int());
   return number.is_null() ? number : ValueView::floating(-number.as_float());
 }

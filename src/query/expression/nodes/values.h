@@ -12,11 +12,6 @@
 
 namespace lynxdb::query {
 
-// What acts as a number (numeric text, bools, times as epoch seconds), or null.
-inline event::ValueView plain_number(event::ValueView value) {
-  if (value.type() != event::Type::kTimestamp) return event::to_number(value);
-  return event::ValueView::floating(event::epoch_seconds(value.as_int()));
-}
 // Of an int or a float.
 inline double number_as_double(event::ValueView number) {
   return number.type() == event::Type::kInt ? static_cast<double>(number.as_int())

@@ -171,6 +171,8 @@ TEST(RegexLiteral, IsWhatEveryMatchContains) {
       {"abcd?e", "abc"},
       {"abc{0,2}d", "ab"},
       {"abc+d", "abc"},
+      {"level={error|warn}", ""},
+      {"id={abcd}", "abcd"},
       {"(?i)abc", ""},
       {"a\\.b\\/c", "a.b/c"},
       {"x[abc]+yyy", "yyy"},

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "platform/base/check.h"
+#include "query/execution/interrupted.h"
 #include "query/groups/aggregates/makers.h"
 #include "query/groups/aggregates/stored_states.h"
 
@@ -70,29 +71,41 @@ constexpr std::array kFamilies = {
     Family{"sumsq", plain<make_sumsq_states>},
 };
 
-const Family* find(std::string_view function) {
+// Without `make` if there is none.
+Family find(std::string_view function) {
   for (const Family& family : kFamilies)
-    if (family.function == function) return &family;
-  return nullptr;
+    if (family.function == function) return family;
+  return {};
 }
 
 }  // namespace
 
-bool is_aggregate(std::string_view function) { return find(function) != nullptr; }
+bool is_aggregate(std::string_view function) { return find(function).make != nullptr; }
 
-bool counts(const spl2::Aggregate& aggregate) {
-  const Family* family = find(aggregate.function);
-  return family != nullptr && family->counts;
+bool counts(const spl2::Aggregate& aggregate) { return find(aggregate.function).counts; }
+
+bool needs_time(const spl2::Aggregate& aggregate) { return find(aggregate.function).needs_time; }
+
+bool needs_order(const spl2::Aggregate& aggregate) { return find(aggregate.function).needs_order; }
+
+event::ColumnPtr AggregateStates::finish(std::span<const std::uint32_t> groups, Hints&) const {
+  event::ColumnBuilder builder;
+  builder.reserve(groups.size());
+  for (const std::uint32_t group : groups) {
+    if (interrupted()) break;
+    builder.append(current(group));
+  }
+  builder.append_nulls(groups.size() - builder.size());
+  return builder.finish();
 }
 
-bool needs_time(const spl2::Aggregate& aggregate) {
-  const Family* family = find(aggregate.function);
-  return family != nullptr && family->needs_time;
-}
-
-bool needs_order(const spl2::Aggregate& aggregate) {
-  const Family* family = find(aggregate.function);
-  return family != nullptr && family->needs_order;
+event::ColumnPtr AggregateStates::finish_lists(std::span<const std::uint32_t> groups) const {
+  std::vector<event::Value> lists;
+  lists.reserve(groups.size());
+  for (const std::uint32_t group : groups)
+    lists.push_back(interrupted_now() ? event::Value() : current(group));
+  if (interrupted_now()) return event::Column::nulls(groups.size());
+  return event::Column::mixed(std::move(lists));
 }
 
 event::ColumnPtr AggregateStates::finish(Hints& hints) const {
@@ -108,15 +121,10 @@ bool can_share_states(const spl2::Aggregate& a, const spl2::Aggregate& b) {
          a.is_exact == b.is_exact && !reads_stored_states(a);
 }
 
-StatesPtr make_shared_states(const spl2::Aggregate& aggregate, const AggregateStates& owner) {
-  return make_other_percentile_states(aggregate, owner);
-}
-
 StatesPtr make_states(const spl2::Aggregate& aggregate) {
   if (reads_stored_states(aggregate)) return make_merging_states(aggregate);
-  const Family* family = find(aggregate.function);
-  LYNXDB_CHECK(family != nullptr);
-  return family->make(aggregate);
+  LYNXDB_CHECK(is_aggregate(aggregate.function));
+  return find(aggregate.function).make(aggregate);
 }
 
 }  // namespace lynxdb::query

@@ -47,8 +47,9 @@ class AggregateStates {
                       const RowOrigin& origin) = 0;
   // Group i of `other` is merged into group mapping[i]. `other` is of the same aggregate.
   virtual void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) = 0;
-  // The values of these groups, one row each; may add hints at estimates.
-  virtual event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const = 0;
+  // The values of these groups, one row each; may add hints at estimates. By default, it asks
+  // current() for each.
+  virtual event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const;
   // The same of all groups.
   event::ColumnPtr finish(Hints& hints) const;
   // The result of one group so far (streamstats).
@@ -67,6 +68,10 @@ class AggregateStates {
 
   virtual std::size_t groups() const = 0;
   virtual std::size_t memory_bytes() const = 0;
+
+ protected:
+  // As finish(), where results are lists, each of which may take long.
+  event::ColumnPtr finish_lists(std::span<const std::uint32_t> groups) const;
 };
 
 // Fresh states for the aggregate; `aggregate.argument` is evaluated by the caller. The function

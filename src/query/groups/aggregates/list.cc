@@ -1,6 +1,7 @@
 // list: the values of a group in row order.
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "query/execution/interrupted.h"
 #include "query/groups/aggregates/makers.h"
@@ -55,17 +56,13 @@ class ListStates final : public AggregateStates {
 
   using AggregateStates::finish;
   event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints&) const override {
-    std::vector<Value> values;
-    values.reserve(groups.size());
-    for (const std::uint32_t group : groups)
-      values.push_back(interrupted_now() ? Value() : current(group));
-    if (interrupted_now()) return event::Column::nulls(groups.size());
-    return event::Column::mixed(std::move(values));
+    return finish_lists(groups);
   }
 
   Value current(std::size_t group) const override {
     List& list = lists_[group];
-    sort(list);
+    if (!std::exchange(list.sorted, true))
+      std::ranges::sort(list.items, [](const Item& a, const Item& b) { return a.before(b); });
     std::vector<Value> values;
     for (const Item& item : list.items) {
       if (interrupted_before(1)) break;
@@ -112,13 +109,6 @@ class ListStates final : public AggregateStates {
     items_bytes_ -= list.items.capacity() * sizeof(Item);
     list.items.push_back(item);
     items_bytes_ += list.items.capacity() * sizeof(Item);
-  }
-
-  static void sort(List& list) {
-    if (list.sorted) return;
-    std::sort(list.items.begin(), list.items.end(),
-              [](const Item& a, const Item& b) { return a.before(b); });
-    list.sorted = true;
   }
 
   mutable std::vector<List> lists_;  // Sorted when they are read.

@@ -29,9 +29,6 @@ StatesPtr make_values_states(bool sorts_as_text = false);
 StatesPtr make_mode_states();
 StatesPtr make_list_states();
 StatesPtr make_percentile_states(const spl2::Aggregate& aggregate);
-// `owner`: of make_percentile_states().
-StatesPtr make_other_percentile_states(const spl2::Aggregate& aggregate,
-                                       const AggregateStates& owner);
 StatesPtr make_first_states();
 StatesPtr make_last_states();
 StatesPtr make_earliest_states();

@@ -7,7 +7,6 @@
 #include "query/expression/nodes/values.h"
 #include "query/groups/aggregates/makers.h"
 #include "query/groups/aggregates/scalar_store.h"
-#include "query/groups/aggregates/states_base.h"
 #include "query/groups/aggregates/visit.h"
 #include "query/groups/keys/byte_codec.h"
 #include "query/spl2/expressions/level_scale.h"
@@ -66,7 +65,7 @@ std::int64_t extreme(std::span<const std::int64_t> values) {
 }
 
 template <bool kMax>
-class MinMaxStates final : public ScalarStates {
+class MinMaxStates final : public AggregateStates {
  public:
   explicit MinMaxStates(bool of_levels) : of_levels_(of_levels) {}
 

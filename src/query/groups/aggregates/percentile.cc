@@ -12,7 +12,6 @@
 #include "query/groups/aggregates/makers.h"
 #include "query/groups/aggregates/packed_values.h"
 #include "query/groups/aggregates/quantile_sketch.h"
-#include "query/groups/aggregates/states_base.h"
 #include "query/groups/aggregates/visit.h"
 #include "query/groups/keys/byte_codec.h"
 
@@ -164,7 +163,7 @@ void hint_at_percentile_error(double relative_error, Hints& hints) {
       kGroupValuesMax, std::ceil(relative_error * 1000) / 10));
 }
 
-class PercentileStates final : public ScalarStates {
+class PercentileStates final : public AggregateStates {
  public:
   explicit PercentileStates(const spl2::Aggregate& aggregate)
       : percentile_(aggregate), is_exact_(aggregate.is_exact) {}
@@ -215,7 +214,7 @@ class PercentileStates final : public ScalarStates {
   using AggregateStates::finish;
   event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
     hint_at_estimates(groups, hints);
-    return ScalarStates::finish(groups, hints);
+    return AggregateStates::finish(groups, hints);
   }
   void hint_at_estimates(std::span<const std::uint32_t> groups, Hints& hints) const {
     double error = 0;
@@ -252,7 +251,7 @@ class PercentileStates final : public ScalarStates {
 };
 
 // Another percentile of the same values. It is encoded as if it had states of its own.
-class OtherPercentileStates final : public ScalarStates {
+class OtherPercentileStates final : public AggregateStates {
  public:
   OtherPercentileStates(const spl2::Aggregate& aggregate, const PercentileStates& owner)
       : percentile_(aggregate), owner_(owner) {}
@@ -268,7 +267,7 @@ class OtherPercentileStates final : public ScalarStates {
   using AggregateStates::finish;
   event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
     owner_.hint_at_estimates(groups, hints);
-    return ScalarStates::finish(groups, hints);
+    return AggregateStates::finish(groups, hints);
   }
 
   void encode(std::size_t group, std::string& out) const override { owner_.encode(group, out); }
@@ -285,8 +284,7 @@ class OtherPercentileStates final : public ScalarStates {
 
 }  // namespace
 
-StatesPtr make_other_percentile_states(const spl2::Aggregate& aggregate,
-                                       const AggregateStates& owner) {
+StatesPtr make_shared_states(const spl2::Aggregate& aggregate, const AggregateStates& owner) {
   return std::make_unique<OtherPercentileStates>(aggregate,
                                                  static_cast<const PercentileStates&>(owner));
 }

@@ -4,8 +4,8 @@
 #include <cmath>
 
 #include "query/execution/interrupted.h"
+#include "query/expression/nodes/values.h"
 #include "query/groups/aggregates/makers.h"
-#include "query/groups/aggregates/states_base.h"
 #include "query/groups/aggregates/visit.h"
 #include "query/groups/keys/byte_codec.h"
 
@@ -58,10 +58,6 @@ std::array<T, 2> bounds_of(std::span<const T> values) {
   return bounds;
 }
 
-double as_double(ValueView v) {
-  return v.type() == Type::kInt ? static_cast<double>(v.as_int()) : v.as_float();
-}
-
 // Times count as epoch seconds, which a float holds to the microsecond: further digits of their
 // difference are noise.
 double distance_between(double low, double high) {
@@ -72,7 +68,7 @@ double distance_between(double low, double high) {
   return std::round((high - low) * kMicrosPerSecond) / kMicrosPerSecond;
 }
 
-class RangeStates final : public ScalarStates {
+class RangeStates final : public AggregateStates {
  public:
   void resize(std::size_t groups) override { states_.resize(groups); }
 
@@ -102,7 +98,8 @@ class RangeStates final : public ScalarStates {
     if (state.min.type() == Type::kInt && state.max.type() == Type::kInt &&
         !__builtin_sub_overflow(state.max.as_int(), state.min.as_int(), &whole))
       return Value::integer(whole);
-    return Value::floating(distance_between(as_double(state.min), as_double(state.max)));
+    return Value::floating(
+        distance_between(number_as_double(state.min), number_as_double(state.max)));
   }
 
   void encode(std::size_t group, std::string& out) const override {

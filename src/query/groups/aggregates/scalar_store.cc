@@ -7,25 +7,11 @@ using event::ValueView;
 
 void ScalarStore::set(std::size_t group, ValueView scalar) {
   Cell& cell = cells_[group];
-  cell.type = scalar.type();
-  switch (scalar.type()) {
-    case Type::kNull:
-    case Type::kList:
-      cell.type = Type::kNull;
-      return;
-    case Type::kBool:
-      cell.word = scalar.as_bool() ? 1 : 0;
-      return;
-    case Type::kInt:
-    case Type::kTimestamp:
-      cell.word = scalar.as_int();
-      return;
-    case Type::kFloat:
-      cell.word = std::bit_cast<std::int64_t>(scalar.as_float());
-      cell.fraction_digits = scalar.fraction_digits();
-      return;
-    case Type::kString:
-      break;
+  cell.type = scalar.type() == Type::kList ? Type::kNull : scalar.type();
+  if (cell.type != Type::kString) {
+    cell.word = scalar.as_int();  // A view keeps bools and the bits of floats there, too.
+    cell.fraction_digits = scalar.fraction_digits();
+    return;
   }
   if (cell.text == kNoText) {
     cell.text = static_cast<std::uint32_t>(texts_.size());

@@ -12,7 +12,6 @@
 #include "query/groups/aggregates/exact_sum.h"
 #include "query/groups/aggregates/makers.h"
 #include "query/groups/aggregates/split_sums.h"
-#include "query/groups/aggregates/states_base.h"
 #include "query/groups/aggregates/visit.h"
 #include "query/groups/keys/byte_codec.h"
 
@@ -40,7 +39,7 @@ constexpr std::size_t kSumsAhead = 20;
 static_assert(kCachedSums <= base::ChunkedArray<SumState>::kChunk);
 
 template <SumKind kKind>
-class SumStates final : public ScalarStates {
+class SumStates final : public AggregateStates {
  public:
   void resize(std::size_t groups) override { states_.resize(groups); }
 
@@ -73,15 +72,15 @@ class SumStates final : public ScalarStates {
     }
   }
 
-  using ScalarStates::finish;
+  using AggregateStates::finish;
   event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
-    if constexpr (kKind == SumKind::kAvg) return ScalarStates::finish(groups, hints);
+    if constexpr (kKind == SumKind::kAvg) return AggregateStates::finish(groups, hints);
     std::vector<std::int64_t> sums(groups.size());
     for (std::size_t i = 0; i < groups.size(); ++i) {
       const SumState& state = states_[groups[i]];
       sums[i] = static_cast<std::int64_t>(state.sum);
       if (state.form != SumState::kInts || state.count == 0 || sums[i] != state.sum)
-        return ScalarStates::finish(groups, hints);
+        return AggregateStates::finish(groups, hints);
     }
     return event::Column::ints(std::move(sums));
   }

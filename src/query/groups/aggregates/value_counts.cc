@@ -131,13 +131,6 @@ ValueCountStates::Item ValueCountStates::item(const Seen& seen) const {
   return {Sortable(interner_.value(seen.code, seen.type, scratch)), seen};
 }
 
-std::vector<ValueCountStates::Item> ValueCountStates::items(std::size_t group) const {
-  std::vector<Item> items;
-  items.reserve(seen_[group].size());
-  for (const Seen& seen : seen_[group]) items.push_back(item(seen));
-  return items;
-}
-
 bool ValueCountStates::before(const Item& a, const Item& b) const {
   const int order = compare(a.sortable, b.sortable);
   if (order != 0) return order < 0;
@@ -145,7 +138,9 @@ bool ValueCountStates::before(const Item& a, const Item& b) const {
 }
 
 std::vector<Value> ValueCountStates::sorted_values(std::size_t group) const {
-  std::vector<Item> items = this->items(group);
+  std::vector<Item> items;
+  items.reserve(seen_[group].size());
+  for (const Seen& seen : seen_[group]) items.push_back(item(seen));
   std::ranges::sort(items, [this](const Item& a, const Item& b) { return before(a, b); });
   std::vector<Value> values(items.size());
   for (std::size_t i = 0; i < values.size(); ++i) values[i] = value(items[i].seen);

@@ -55,7 +55,6 @@ class ValueCountStates : public AggregateStates {
   void challenge(std::size_t group, std::uint32_t place) const;
   event::Value value(const Seen& seen) const;
   Item item(const Seen& seen) const;
-  std::vector<Item> items(std::size_t group) const;
   bool before(const Item& a, const Item& b) const;
 
   KeyInterner interner_;

@@ -34,12 +34,7 @@ class ValuesStates final : public ValueCountStates {
   event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
     if (std::ranges::any_of(groups, [this](std::uint32_t group) { return cut_[group] != 0; }))
       hints.add_estimate("values() lacks values: a node that is not upgraded kept only 10,000");
-    std::vector<Value> lists;
-    lists.reserve(groups.size());
-    for (const std::uint32_t group : groups)
-      lists.push_back(interrupted_now() ? Value() : current(group));
-    if (interrupted_now()) return event::Column::nulls(groups.size());
-    return event::Column::mixed(std::move(lists));
+    return finish_lists(groups);
   }
 
   Value current(std::size_t group) const override {
@@ -71,14 +66,6 @@ class ValuesStates final : public ValueCountStates {
 
 class ModeStates final : public ValueCountStates {
  public:
-  using AggregateStates::finish;
-  event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints&) const override {
-    event::ColumnBuilder builder;
-    for (const std::uint32_t group : groups)
-      builder.append(interrupted() ? Value() : current(group));
-    return builder.finish();
-  }
-
   Value current(std::size_t group) const override { return most_frequent(group); }
 };
 

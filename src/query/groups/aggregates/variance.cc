@@ -6,7 +6,6 @@
 #include "query/groups/aggregates/binned_squares.h"
 #include "query/groups/aggregates/exact_sum.h"
 #include "query/groups/aggregates/makers.h"
-#include "query/groups/aggregates/states_base.h"
 #include "query/groups/aggregates/visit.h"
 #include "query/groups/keys/byte_codec.h"
 
@@ -104,7 +103,7 @@ struct State {
   }
 };
 
-class VarianceStates final : public ScalarStates {
+class VarianceStates final : public AggregateStates {
  public:
   VarianceStates(Variance variance, bool one_is_zero)
       : variance_(variance), one_is_zero_(one_is_zero) {}

@@ -3,6 +3,7 @@
 #include <bit>
 #include <cmath>
 #include <cstring>
+#include <utility>
 
 namespace lynxdb::query {
 
@@ -21,8 +22,6 @@ Error corrupt_state() { return Error{ErrorCode::kCorruption, "damaged aggregate 
 void put_fixed(std::uint64_t v, std::string& out) { base::put_fixed(v, out); }
 
 void put_float(double v, std::string& out) { put_fixed(std::bit_cast<std::uint64_t>(v), out); }
-
-void put_bytes(std::string_view v, std::string& out) { base::put_string(v, out); }
 
 void put_scalar(ValueView v, std::string& out) {
   if (v.type() == Type::kFloat && v.fraction_digits() != 0) {
@@ -47,7 +46,7 @@ void put_scalar(ValueView v, std::string& out) {
       put_float(v.as_float(), out);
       break;
     case Type::kString:
-      put_bytes(v.as_string(), out);
+      base::put_string(v.as_string(), out);
       break;
   }
 }
@@ -78,21 +77,16 @@ Result<double> get_float(std::string_view& bytes) {
   return value;
 }
 
-Result<std::string_view> get_bytes(std::string_view& bytes) {
-  const std::uint64_t size = TRY(get_varint(bytes));
-  if (size > bytes.size()) return corrupt_state();
-  const std::string_view value = bytes.substr(0, size);
-  bytes.remove_prefix(size);
-  return value;
-}
-
 namespace {
+
+Result<std::uint8_t> get_byte(std::string_view& bytes) {
+  if (bytes.empty()) return corrupt_state();
+  return static_cast<std::uint8_t>(std::exchange(bytes, bytes.substr(1)).front());
+}
 
 Result<ValueView> get_written_float(std::string_view& bytes) {
   const double value = TRY(get_float(bytes));
-  if (bytes.empty()) return corrupt_state();
-  const auto digits = static_cast<std::uint8_t>(bytes.front());
-  bytes.remove_prefix(1);
+  const std::uint8_t digits = TRY(get_byte(bytes));
   if (digits == 0 || digits > event::kFractionDigitsMax) return corrupt_state();
   return ValueView::floating(value, digits);
 }
@@ -107,20 +101,19 @@ Result<ValueView> get_scalar(std::string_view& bytes) {
   switch (static_cast<Type>(type)) {
     case Type::kNull:
       return ValueView();
-    case Type::kBool: {
-      if (bytes.empty()) return corrupt_state();
-      const bool value = bytes.front() != 0;
-      bytes.remove_prefix(1);
-      return ValueView::boolean(value);
-    }
+    case Type::kBool:
+      return ValueView::boolean(TRY(get_byte(bytes)) != 0);
     case Type::kInt:
       return ValueView::integer(static_cast<std::int64_t>(TRY(get_fixed(bytes))));
     case Type::kTimestamp:
       return ValueView::timestamp(static_cast<std::int64_t>(TRY(get_fixed(bytes))));
     case Type::kFloat:
       return ValueView::floating(TRY(get_float(bytes)));
-    case Type::kString:
-      return ValueView::string(TRY(get_bytes(bytes)));
+    case Type::kString: {
+      const std::uint64_t size = TRY(get_varint(bytes));
+      if (size > bytes.size()) break;
+      return ValueView::string(std::exchange(bytes, bytes.substr(size)).substr(0, size));
+    }
     case Type::kList:
       break;
   }

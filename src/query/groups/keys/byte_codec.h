@@ -23,13 +23,11 @@ namespace lynxdb::query {
 using base::put_varint;
 void put_fixed(std::uint64_t v, std::string& out);
 void put_float(double v, std::string& out);
-void put_bytes(std::string_view v, std::string& out);
 void put_scalar(event::ValueView v, std::string& out);  // Not for lists.
 
 Result<std::uint64_t> get_varint(std::string_view& bytes);
 Result<std::uint64_t> get_fixed(std::string_view& bytes);
-Result<double> get_float(std::string_view& bytes);  // Finite.
-Result<std::string_view> get_bytes(std::string_view& bytes);
+Result<double> get_float(std::string_view& bytes);             // Finite.
 Result<event::ValueView> get_scalar(std::string_view& bytes);  // Strings are borrowed from `bytes`.
 
 Error corrupt_state();

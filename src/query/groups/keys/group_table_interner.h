@@ -75,7 +75,6 @@ class KeyInterner {
   }
 
   std::size_t memory_bytes() const;
-  void clear() { *this = KeyInterner(); }
 
  private:
   // Beyond kDecimal: decimals that are written with so many fraction digits.
