@@ -27,7 +27,6 @@ struct Outcome {
   // Why it was refused or given up, or why a delivered mail missed some of its recipients. Never
   // holds a URL or a secret.
   std::string error{};
-  std::uint32_t attempts = 0;
 };
 
 // Runs once, without locks, usually on the receiver's thread, whose next message waits for it. It

@@ -186,6 +186,21 @@ TEST_F(MailTest, DroppingAMailThatWasReportedEarlyIsLogged) {
   dispatcher_->stop();
 }
 
+TEST_F(MailTest, AMailThatWasReportedEarlyDoesNotFollowARedirect) {
+  receiver_.audience = "ops";
+  server_.answer("RCPT TO:<bo@", "450 greylisted");
+  start();
+  send("A");
+  EXPECT_TRUE(await_command("RCPT TO:<bo@", 2));
+  dispatcher_->hurry("mail", "A");
+  EXPECT_THAT(outcomes(1), ElementsAre(HasSubstr("A delivered: still retrying")));
+  receiver_.to = {"new@example.com"};
+  dispatcher_->configure({.receivers = {receiver_}});
+  send("B");  // Would arrive after A.
+  EXPECT_EQ(outcomes(2).size(), 2U);
+  EXPECT_EQ(server_.inbox("new@example.com").size(), 1U);
+}
+
 TEST_F(MailTest, TriesOtherLoginMechanismsAndRemembersTheOneThatWorks) {
   receiver_.username = "lynxdb@example.com";
   receiver_.password = "password";

@@ -79,9 +79,18 @@ void ReceiverQueue::configure(const config::ReceiverConfig& receiver,
   const base::MutexLock lock(mutex_);
   const bool is_same = target_ != nullptr && target_->receiver == receiver;
   if (is_same && target_->external_url == external_url) return;
-  target_ =
-      std::make_shared<const Target>(Target{receiver, external_url, bare_addresses(receiver.to)});
+  const TargetPtr old = std::exchange(
+      target_,
+      std::make_shared<const Target>(Target{receiver, external_url, bare_addresses(receiver.to)}));
   if (is_same) return;
+  // What its rule has forgotten must not follow a redirect: nobody checked who may read it.
+  if (old != nullptr && receiver.audience) {
+    if (old->receiver.urls != receiver.urls) expiring_.clear();
+    for (const std::string& recipient : target_->recipients)
+      for (const EntryPtr& entry : entries_)
+        if (entry->mail.is_reported && !std::ranges::contains(old->recipients, recipient))
+          entry->mail.settled.insert(recipient);
+  }
   status_.name = receiver.name;
   status_.type = to_string(receiver.type);
   status_.error.clear();
@@ -174,7 +183,7 @@ Outcome ReceiverQueue::test(Message message) {
   }
   if (target == target_) record(verdict);
   changed_.notify_all();
-  return {is_delivered, verdict.error, 1};
+  return {is_delivered, verdict.error};
 }
 
 Verdict ReceiverQueue::write(const std::string& body, const std::string& tenant) {
@@ -221,7 +230,7 @@ void ReceiverQueue::fail_all(const std::string& error) {
     entries.swap(entries_);
   }
   for (const auto& entry : entries)
-    if (entry->done) entry->done({false, error, entry->outcome.attempts});
+    if (entry->done) entry->done({false, error});
 }
 
 void ReceiverQueue::run() {
@@ -335,7 +344,6 @@ void ReceiverQueue::attempt(const Work& work) {
   else if (!verdict)
     verdict = sender_.send(target->receiver, entry.message.id, entry.bodies[entry.next_body],
                            entry.message.alerts.empty() ? "" : entry.message.alerts.front().tenant);
-  ++entry.outcome.attempts;
   {
     const base::MutexLock lock(mutex_);
     const bool is_accepted = verdict->action == Verdict::Action::kAccepted;
@@ -399,7 +407,7 @@ bool ReceiverQueue::settle_mail(const Work& work, const Verdict& verdict) {
 }
 
 void ReceiverQueue::report_early(const EntryPtr& entry) {
-  Outcome outcome{true, "still retrying for some recipients", entry->outcome.attempts};
+  Outcome outcome{true, "still retrying for some recipients"};
   {
     const base::MutexLock lock(mutex_);
     if (is_dropped_) return;
