@@ -24,7 +24,7 @@ lynxdb_module(cluster
           etcd/etcd_metadata_calls.cc etcd/etcd_metadata_tending.cc etcd/etcd_replica.cc etcd/etcd_offline.cc
           liveness/failure_detector.cc liveness/node_session.cc liveness/node_watch.cc liveness/port_probe.cc
           liveness/link_table.cc liveness/link_watch.cc rpc/probe_calls.cc
-          membership/forming.cc membership/identity.cc membership/member_addresses.cc membership/voters.cc
+          membership/engine_base.cc membership/forming.cc membership/identity.cc membership/member_addresses.cc membership/voters.cc
           membership/forced_group.cc membership/member_files.cc membership/quorum.cc membership/joiner.cc
           membership/raft_metadata.cc membership/raft_metadata_addresses.cc membership/raft_metadata_calls.cc membership/raft_metadata_tending.cc
           placement/balancing.cc placement/placement.cc placement/placement_loop.cc placement/planner.cc

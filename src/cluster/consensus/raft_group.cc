@@ -96,10 +96,9 @@ void RaftGroup::receive(raft::Message message) {
   input_.notify_one();
 }
 
-template <typename T>
-Result<metadata::StatePtr> RaftGroup::call(T what, Deadline deadline) {
-  Call<T> call{std::move(what), {}};
-  const Answer done = call.done;
+Result<metadata::StatePtr> RaftGroup::call(Deadline deadline,
+                                           std::function<void(const Answer&)> take) {
+  const Answer done;
   {
     const base::MutexLock lock(mutex_);
     if (failure_) return *failure_;
@@ -107,7 +106,7 @@ Result<metadata::StatePtr> RaftGroup::call(T what, Deadline deadline) {
     if (calls_.size() >= options_.calls_waiting_max) {
       return Error{ErrorCode::kOverloaded, "too many metadata changes are pending"};
     }
-    calls_.emplace_back(std::move(call));
+    calls_.push_back({std::move(take), done});
     input_.notify_one();
   }
   if (!done.wait_until(deadline)) {
@@ -117,25 +116,37 @@ Result<metadata::StatePtr> RaftGroup::call(T what, Deadline deadline) {
 }
 
 Result<metadata::StatePtr> RaftGroup::propose(std::string command, Deadline deadline) {
-  return call(std::move(command), deadline);
+  return call(deadline, [this, payload = std::make_shared<const std::string>(std::move(command))](
+                            const Answer& done) {
+    allow_for_founding_entry(payload->size());
+    await_entry(raft_.propose(payload), done);
+  });
 }
 
 Result<> RaftGroup::change_membership(raft::MembershipChange change, Deadline deadline) {
-  TRY(call(change, deadline));
+  const auto take = [this, change](const Answer& done) {
+    await_entry(raft_.change_membership(change), done);
+  };
+  TRY(call(deadline, take));
   return {};
 }
 
 Result<> RaftGroup::transfer_leadership(raft::NodeId target, Deadline deadline) {
-  TRY(call(TransferTo{target}, deadline));
+  const auto take = [this, target](const Answer& done) {
+    const Result<> begun = raft_.transfer_leadership(target);
+    if (!begun) return done.set_value(as_not_leader(begun.error()));
+    done.set_value(state());
+  };
+  TRY(call(deadline, take));
   return {};
 }
 
 Result<metadata::StatePtr> RaftGroup::read_state(raft::ReadMode mode, Deadline deadline) {
-  return call(mode, deadline);
+  return call(deadline, [this, mode](const Answer& done) { begin_read(mode, done); });
 }
 
 Result<> RaftGroup::forget_history(Deadline deadline) {
-  TRY(call(ForgetHistory{}, deadline));
+  TRY(call(deadline, [this](const Answer& done) { forgetting_.push_back(done); }));
   return {};
 }
 
@@ -272,7 +283,7 @@ void RaftGroup::allow_for_founding_entry(std::size_t bytes) {
 Result<> RaftGroup::take_inputs() {
   std::deque<raft::Message> messages;
   std::vector<Completion> completions;
-  std::deque<Input> calls;
+  std::deque<Call> calls;
   {
     const base::MutexLock lock(mutex_);
     messages.swap(messages_);
@@ -286,33 +297,17 @@ Result<> RaftGroup::take_inputs() {
       for (const raft::Entry& entry : append->entries) allow_for_founding_entry(size_bytes(entry));
     raft_.receive(std::move(message));
   }
-  for (Input& input : calls) std::visit([this](auto& call) { take(call); }, input);
+  for (const Call& each : calls) each.take(each.done);
   // Last, so that fail_waiting() finds every call after a failure.
   for (const Completion& completion : completions) TRY(completion());
   return {};
 }
 
-void RaftGroup::take(Call<std::string>& call) {
-  allow_for_founding_entry(call.what.size());
-  await_entry(raft_.propose(std::make_shared<const std::string>(std::move(call.what))),
-              std::move(call.done));
-}
-
-void RaftGroup::take(Call<raft::MembershipChange>& call) {
-  await_entry(raft_.change_membership(call.what), std::move(call.done));
-}
-
-void RaftGroup::take(Call<TransferTo>& call) {
-  auto begun = raft_.transfer_leadership(call.what.target);
-  if (!begun) return call.done.set_value(as_not_leader(std::move(begun).error()));
-  call.done.set_value(state());
-}
-
-void RaftGroup::take(Call<raft::ReadMode>& call) {
+void RaftGroup::begin_read(raft::ReadMode mode, const Answer& done) {
   const raft::ReadId id = next_read_++;
-  auto begun = raft_.read(id, call.what);
-  if (!begun) return call.done.set_value(as_not_leader(std::move(begun).error()));
-  reads_waiting_.emplace(id, std::move(call.done));
+  auto begun = raft_.read(id, mode);
+  if (!begun) return done.set_value(as_not_leader(std::move(begun).error()));
+  reads_waiting_.emplace(id, done);
   // A read whose messages were lost is never answered; those who asked have long gone.
   if (reads_waiting_.size() > 2 * options_.calls_waiting_max) {
     reads_waiting_.erase(reads_waiting_.begin());
@@ -397,6 +392,7 @@ Result<> RaftGroup::apply_command(const raft::Entry& entry) {
     answer_entry(entry.id(), std::move(next).error());
     return {};
   }
+  LYNXDB_CHECK(next->version == state()->version + 1);
   auto state = std::make_shared<const metadata::State>(*std::move(next));
   publish_state(state);
   answer_entry(entry.id(), metadata::StatePtr(std::move(state)));
@@ -413,20 +409,11 @@ void RaftGroup::answer_entry(raft::EntryId id, const Result<metadata::StatePtr>&
 }
 
 void RaftGroup::take_reads(const raft::Ready& ready) {
-  const auto take_waiting = [this](raft::ReadId id) {
-    const auto waiting = reads_waiting_.find(id);
-    std::optional<Answer> answer;
-    if (waiting == reads_waiting_.end()) return answer;
-    answer = std::move(waiting->second);
-    reads_waiting_.erase(waiting);
-    return answer;
-  };
-  for (const raft::ReadState& read : ready.reads) {
-    if (auto answer = take_waiting(read.id)) reads_ready_.emplace(read.index, *std::move(answer));
-  }
-  for (const raft::ReadId id : ready.reads_dropped) {
-    if (auto answer = take_waiting(id)) answer->set_value(not_leader());
-  }
+  for (const raft::ReadState& read : ready.reads)
+    if (auto waiting = reads_waiting_.extract(read.id))
+      reads_ready_.emplace(read.index, waiting.mapped());
+  for (const raft::ReadId id : ready.reads_dropped)
+    if (auto waiting = reads_waiting_.extract(id)) waiting.mapped().set_value(not_leader());
   while (!reads_ready_.empty() && reads_ready_.begin()->first <= applied_) {
     reads_ready_.begin()->second.set_value(state());
     reads_ready_.erase(reads_ready_.begin());
@@ -466,6 +453,7 @@ void RaftGroup::forget_when_asked() {
 }
 
 void RaftGroup::take_snapshot() {
+  LYNXDB_CHECK(!is_snapshotting_);
   applied_bytes_ = 0;
   is_snapshotting_ = true;
   const raft::Index first_kept = applied_ - std::min(options_.raft.trailing_entries, applied_) + 1;
@@ -477,6 +465,7 @@ void RaftGroup::take_snapshot() {
     TRY(disk.put_snapshot(meta, bytes, first_kept));
     post([this, meta]() -> Result<> {
       raft_.snapshot_taken(meta);
+      LYNXDB_CHECK(is_snapshotting_);
       is_snapshotting_ = false;
       return {};
     });
@@ -493,12 +482,12 @@ void RaftGroup::fail_waiting(const Error& error) {
   entries_waiting_.clear();
   reads_waiting_.clear();
   reads_ready_.clear();
-  std::deque<Input> calls;
+  std::deque<Call> calls;
   {
     const base::MutexLock lock(mutex_);
     calls.swap(calls_);
   }
-  for (Input& input : calls) std::visit([&](auto& call) { call.done.set_value(error); }, input);
+  for (const Call& each : calls) each.done.set_value(error);
 }
 
 void RaftGroup::publish_state(metadata::StatePtr state) {
@@ -522,6 +511,8 @@ void RaftGroup::publish_view() {
   const base::MutexLock lock(mutex_);
   const bool changed = view.role != view_.role || view.leader != view_.leader ||
                        view.term != view_.term || !(view.members == view_.members);
+  LYNXDB_CHECK(view.term >= view_.term);
+  LYNXDB_CHECK(view.role != raft::Role::kLeader || view.leader == options_.raft.id);
   view.changes = view_.changes + (changed ? 1 : 0);
   view_ = std::move(view);
   if (changed) published_.notify_all();

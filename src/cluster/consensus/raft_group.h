@@ -15,7 +15,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "cluster/consensus/raft_disk_queue.h"
@@ -102,17 +101,10 @@ class RaftGroup {
 
  private:
   using Answer = base::Future<Result<metadata::StatePtr>>;
-  template <typename T>
   struct Call {
-    T what;
+    std::function<void(const Answer&)> take;  // On the group's thread.
     Answer done;
   };
-  struct TransferTo {
-    raft::NodeId target;
-  };
-  struct ForgetHistory {};
-  using Input = std::variant<Call<std::string>, Call<raft::MembershipChange>, Call<TransferTo>,
-                             Call<raft::ReadMode>, Call<ForgetHistory>>;
   // What the group's thread does once a disk task has finished. An error is final.
   using Completion = std::function<Result<>()>;
   struct Waiting {
@@ -123,8 +115,7 @@ class RaftGroup {
   RaftGroup(RaftGroupOptions options, std::unique_ptr<RaftDisk> disk, raft::Raft raft,
             metadata::StatePtr state);
 
-  template <typename T>
-  Result<metadata::StatePtr> call(T what, Deadline deadline);
+  Result<metadata::StatePtr> call(Deadline deadline, std::function<void(const Answer&)> take);
 
   // --- The disk's thread -------------------------------------------------------------------------
   void post(Completion completion);
@@ -137,11 +128,7 @@ class RaftGroup {
   void take_ticks();
   void allow_for_founding_entry(std::size_t bytes);
   Result<> take_inputs();
-  void take(Call<std::string>& call);
-  void take(Call<raft::MembershipChange>& call);
-  void take(Call<TransferTo>& call);
-  void take(Call<raft::ReadMode>& call);
-  void take(Call<ForgetHistory>& call) { forgetting_.push_back(std::move(call.done)); }
+  void begin_read(raft::ReadMode mode, const Answer& done);
   void await_entry(const Result<raft::EntryId>& entry, Answer done);
   Result<> pump();
   Result<> carry_out(raft::Ready ready);
@@ -177,7 +164,7 @@ class RaftGroup {
   mutable base::CondVar input_;
   mutable base::CondVar published_;
   std::deque<raft::Message> messages_ GUARDED_BY(mutex_);
-  std::deque<Input> calls_ GUARDED_BY(mutex_);
+  std::deque<Call> calls_ GUARDED_BY(mutex_);
   std::vector<Completion> completions_ GUARDED_BY(mutex_);  // At most one per disk task.
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::optional<Error> failure_ GUARDED_BY(mutex_);

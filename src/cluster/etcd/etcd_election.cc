@@ -5,6 +5,8 @@
 #include "cluster/boot_time.h"
 #include "cluster/etcd/etcd_client.h"
 #include "cluster/liveness/port_probe.h"
+#include "cluster/membership/waiting.h"
+#include "platform/base/check.h"
 #include "platform/base/runtime.h"
 
 namespace lynxdb::cluster {
@@ -15,8 +17,6 @@ using std::chrono::milliseconds;
 constexpr milliseconds kProbeTimeout{250};
 // A port may be closed for a moment while its process is replaced.
 constexpr int kRefusalsMax = 2;
-
-Deadline election_deadline(milliseconds time) { return base::steady_now() + time; }
 
 }  // namespace
 
@@ -57,10 +57,10 @@ Result<> EtcdElection::step() {
 }
 
 Result<> EtcdElection::renew() {
+  LYNXDB_CHECK(term_ != 0);
   const std::int64_t now_ms = boot_time_ms();
   if (now_ms - renewed_ms_ < milliseconds(options_.ttl).count() / 4) return {};
-  const std::int64_t seconds =
-      TRY(client_.keep_alive(lease_, election_deadline(options_.call_timeout)));
+  const std::int64_t seconds = TRY(client_.keep_alive(lease_, in(options_.call_timeout)));
   if (seconds <= 0) {
     lose();
     return {};
@@ -77,18 +77,17 @@ void EtcdElection::lose() {
 }
 
 Result<> EtcdElection::campaign() {
+  LYNXDB_CHECK(term_ == 0 && !resigned_);
   const std::int64_t now_ms = boot_time_ms();
-  const auto granted =
-      TRY(client_.grant(options_.ttl.count(), election_deadline(options_.call_timeout)));
+  const auto granted = TRY(client_.grant(options_.ttl.count(), in(options_.call_timeout)));
   if (!granted.error().empty())
     return Error{ErrorCode::kUnavailable, "etcd grants no lease: " + granted.error()};
   const Controller own{.term = 0, .address = options_.address, .incarnation = options_.incarnation};
-  const auto picture =
-      TRY(log_.campaign(own, granted.id(), election_deadline(options_.call_timeout)));
+  const auto picture = TRY(log_.campaign(own, granted.id(), in(options_.call_timeout)));
   (void)see(picture.controller, picture.revision);
   if (!picture.done || !picture.controller) return {};
   if (auto ready = options_.prepare(); !ready) {
-    (void)log_.end_term(picture.controller->term, election_deadline(options_.call_timeout));
+    (void)log_.end_term(picture.controller->term, in(options_.call_timeout));
     return ready;
   }
   const std::int64_t gave_way = gave_way_.exchange(0);
@@ -113,7 +112,7 @@ Result<> EtcdElection::watch_over(const Controller& controller) {
     is_dead = refusals_ >= kRefusalsMax;
   }
   if (!is_dead) return {};
-  TRY(log_.end_term(controller.term, election_deadline(options_.call_timeout)));
+  TRY(log_.end_term(controller.term, in(options_.call_timeout)));
   return campaign();
 }
 
@@ -133,7 +132,7 @@ Result<> EtcdElection::leave_office() {
   const std::int64_t term = term_;
   lose();
   if (term == 0) return {};
-  return log_.end_term(term, election_deadline(options_.call_timeout));
+  return log_.end_term(term, in(options_.call_timeout));
 }
 
 }  // namespace lynxdb::cluster

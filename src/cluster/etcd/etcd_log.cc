@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "cluster/etcd/etcd_client.h"
+#include "cluster/membership/waiting.h"
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
 #include "platform/base/numbers.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -76,11 +78,9 @@ Result<std::optional<Checkpoint>> read_checkpoint(const etcd::RangeResponse& ran
   std::string_view rest = range.kvs(0).value();
   std::uint64_t numbers[4] = {};
   for (std::uint64_t& number : numbers) {
-    const auto space = rest.find(' ');
-    const auto value = base::to_number<std::uint64_t>(rest.substr(0, space));
+    const auto value = base::to_number<std::uint64_t>(base::take_until(rest, ' '));
     if (!value) return not_ours(key);
     number = *value;
-    rest = space == std::string_view::npos ? std::string_view() : rest.substr(space + 1);
   }
   if (numbers[1] > UINT32_MAX || numbers[2] > kSnapshotBytesMax) return not_ours(key);
   return std::optional<Checkpoint>(Checkpoint{.index = numbers[0],
@@ -294,12 +294,20 @@ Result<metadata::StatePtr> EtcdLog::load(const Checkpoint& checkpoint, Deadline 
   return metadata::StatePtr(std::make_shared<const metadata::State>(std::move(state)));
 }
 
-Result<> EtcdLog::put_chunk(LogIndex index, std::uint32_t chunk, std::string bytes,
-                            Deadline deadline) {
-  etcd::TxnRequest request;
-  add_put(*request.mutable_success(), chunk_key(index, chunk), std::move(bytes));
-  TRY(client_.txn(request, deadline));
-  return {};
+Result<Checkpoint> EtcdLog::put_state(LogIndex index, const metadata::State& state,
+                                      std::size_t chunk_bytes, std::chrono::milliseconds timeout,
+                                      const std::function<Result<>()>& between) {
+  std::string bytes;
+  metadata::encode(state, bytes);
+  Checkpoint written{.index = index, .bytes = bytes.size(), .hash = metadata::state_hash(state)};
+  for (std::size_t at = 0; at < bytes.size(); at += chunk_bytes) {
+    etcd::TxnRequest request;
+    add_put(*request.mutable_success(), chunk_key(index, written.chunks++),
+            bytes.substr(at, chunk_bytes));
+    TRY(client_.txn(request, in(timeout)));
+    if (between) TRY(between());
+  }
+  return written;
 }
 
 Result<> EtcdLog::publish(const Checkpoint& next, LogIndex previous, LogIndex trim_to,

@@ -18,6 +18,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -92,7 +93,7 @@ class EtcdLog {
   static Result<> create_cluster(EtcdClient& client, const std::string& prefix,
                                  const std::string& cluster_id, const std::string& first_entry,
                                  Deadline deadline);
-  // The same, with the state after the first entry in its place: put_chunk() has written it. At an
+  // The same, with the state after the first entry in its place: put_state() has written it. At an
   // index of its own, for several nodes may carry out the same order at once; the log goes on
   // there.
   static Result<> create_cluster(EtcdClient& client, const std::string& prefix,
@@ -113,8 +114,10 @@ class EtcdLog {
 
   // The state of a checkpoint. kNotFound: it has been replaced by a newer one meanwhile.
   Result<metadata::StatePtr> load(const Checkpoint& checkpoint, Deadline deadline);
-  // One piece of a snapshot that is being written.
-  Result<> put_chunk(LogIndex index, std::uint32_t chunk, std::string bytes, Deadline deadline);
+  // Writes a snapshot in pieces. `timeout` is for each, and `between` is called after each.
+  Result<Checkpoint> put_state(LogIndex index, const metadata::State& state,
+                               std::size_t chunk_bytes, std::chrono::milliseconds timeout,
+                               const std::function<Result<>()>& between = {});
   // Makes `next` the newest checkpoint, if that controller is in office, and deletes the entries up
   // to `trim_to`, and snapshots older than `previous`. kConflict: it is in office no more.
   Result<> publish(const Checkpoint& next, LogIndex previous, LogIndex trim_to, std::int64_t term,

@@ -10,6 +10,7 @@
 #include "cluster/etcd/etcd_member.h"
 #include "cluster/membership/forming.h"
 #include "cluster/membership/waiting.h"
+#include "platform/base/check.h"
 #include "platform/base/random_id.h"
 #include "platform/base/thread.h"
 
@@ -27,9 +28,10 @@ constexpr milliseconds kEtcdRacePause{4};
 Result<std::unique_ptr<EtcdMetadata>> EtcdMetadata::start(io::FileSystem& files,
                                                           EtcdMetadataOptions options) {
   auto client = TRY(EtcdClient::open(options.etcd));
-  Identity identity = TRY(open_identity(files, options.directory, options.node_name, options.log));
+  const Identity identity =
+      TRY(open_identity(files, options.directory, options.node_name, options.log));
   std::unique_ptr<EtcdMetadata> started(
-      new EtcdMetadata(files, std::move(options), std::move(identity), std::move(client)));
+      new EtcdMetadata(files, std::move(options), identity, std::move(client)));
   started->server_ =
       TRY(ClusterServer::start(started->options_.listen, *started, started->options_.tls));
   started->tending_ = base::Thread([raw = started.get()] { raw->tend(); });
@@ -37,29 +39,17 @@ Result<std::unique_ptr<EtcdMetadata>> EtcdMetadata::start(io::FileSystem& files,
   return started;
 }
 
-EtcdMetadata::EtcdMetadata(io::FileSystem& files, EtcdMetadataOptions options, Identity identity,
-                           std::unique_ptr<EtcdClient> client)
-    : files_(files),
+EtcdMetadata::EtcdMetadata(io::FileSystem& files, EtcdMetadataOptions options,
+                           const Identity& identity, std::unique_ptr<EtcdClient> client)
+    : EngineBase(files, options, {.own_address = options.advertise, .tls = options.tls}, identity),
       options_(std::move(options)),
-      seeds_(sorted_seeds(options_.seeds)),
-      incarnation_(identity.incarnation),
-      process_id_(base::random_number()),
       client_(std::move(client)),
-      links_({.own_address = options_.advertise, .tls = options_.tls}),
-      identity_(std::move(identity)),
-      random_(base::random_number()) {
-  const base::MutexLock lock(mutex_);
-  links_.set_cluster_id(identity_.cluster_id);
-}
+      random_(base::random_number()) {}
 
 EtcdMetadata::~EtcdMetadata() { stop(); }
 
 void EtcdMetadata::stop() {
-  {
-    const base::MutexLock lock(mutex_);
-    stopping_ = true;
-    changed_.notify_all();
-  }
+  begin_stop();
   client_->stop();
   links_.stop();
   if (tending_.joinable()) tending_.join();
@@ -81,6 +71,7 @@ class EtcdMetadata::Turn {
   ~Turn() {
     if (!has_) return;
     const base::MutexLock lock(owner_.mutex_);
+    LYNXDB_CHECK(owner_.proposing_);
     owner_.proposing_ = false;
     owner_.changed_.notify_all();
   }
@@ -111,9 +102,13 @@ Result<metadata::StatePtr> EtcdMetadata::propose(const metadata::Command& comman
   if (!turn) return Error{ErrorCode::kUnavailable, "etcd did not accept earlier commands in time"};
   LogEntry entry{.proposal = {base::random_number(), base::random_number()}, .command = {}};
   metadata::encode(command, entry.command);
+  // A fence holds only in the term in which its node was found dead.
+  const bool needs_term = fences_another(command);
+  const std::int64_t fencing_term = needs_term ? term() : 0;
+  if (needs_term && fencing_term == 0) return not_leader();
   Proposal proposal{.id = entry.proposal,
                     .entry = encode_entry(entry),
-                    .term = TRY(term_for(command)),
+                    .term = fencing_term,
                     .deadline = deadline};
   if (proposal.entry.size() > kEntryBytesMax) {
     return Error{
@@ -132,63 +127,42 @@ Result<> EtcdMetadata::raise_feature_level(metadata::RaiseFeatureLevel raise) {
   return {};
 }
 
-// Only who leads may say that another node is dead, and only in the term in which it found so: a
-// node may have been given a new lease by the next one. A node that stops says so itself.
-Result<std::int64_t> EtcdMetadata::term_for(const metadata::Command& command) const {
-  const auto* fence = std::get_if<metadata::FenceNode>(&command);
-  if (fence == nullptr) return 0;
-  const auto state = this->state();
-  const auto node = state->nodes.find(fence->node);
-  if (node == state->nodes.end() || node->second.name == options_.node_name) return 0;
-  const std::int64_t term = this->term();
-  if (term == 0) return not_leader();
-  return term;
-}
-
 Result<metadata::StatePtr> EtcdMetadata::carry_through(Member& member, const Proposal& proposal) {
   // From here on an attempt may have been written, though etcd did not say so.
   std::optional<LogIndex> unknown_from;
   while (true) {
-    if (auto done = attempt(member, proposal, unknown_from)) return *std::move(done);
+    const LogIndex next = replica_.applied() + 1;
+    if (auto answer = replica_.answer(proposal.id)) return *std::move(answer);
+    if (unknown_from && replica_.has_skipped(*unknown_from)) {
+      return Error{ErrorCode::kTimeout, "it is unknown whether etcd applied the command"};
+    }
+    const auto picture = member.log.append(next, proposal.entry, proposal.term,
+                                           std::min(proposal.deadline, in(options_.call_timeout)));
+    Result<> taken;
+    if (picture && picture->done) {
+      taken = replica_.offer(next, proposal.entry);
+    } else if (picture) {
+      taken = take_in(member, *picture, proposal.deadline);
+    } else {
+      taken = picture.error();
+      if (!unknown_from) unknown_from = next;
+    }
+    if (auto answer = replica_.answer(proposal.id)) return *std::move(answer);
+    if (!taken && taken.error().code == ErrorCode::kCorruption) give_up(taken.error());
+    if (!taken && taken.error().code != ErrorCode::kTimeout &&
+        taken.error().code != ErrorCode::kUnavailable)
+      return taken.error();
+    // No attempt of another term can go through any more, this one's included.
+    if (picture && proposal.term != 0 &&
+        (!picture->controller || picture->controller->term != proposal.term))
+      return not_leader();
+    if (is_over(proposal.deadline)) {
+      return taken ? Error{ErrorCode::kUnavailable, "other nodes' commands always came first"}
+                   : taken.error();
+    }
+    if (!pause(jittered(taken ? kEtcdRacePause : kEtcdRetryPause)))
+      return Error{ErrorCode::kUnavailable, "this node is stopping"};
   }
-}
-
-std::optional<Result<metadata::StatePtr>> EtcdMetadata::attempt(
-    Member& member, const Proposal& proposal, std::optional<LogIndex>& unknown_from) {
-  const LogIndex next = replica_.applied() + 1;
-  if (auto answer = replica_.answer(proposal.id)) return answer;
-  if (unknown_from && replica_.has_skipped(*unknown_from)) {
-    return Result<metadata::StatePtr>(
-        Error{ErrorCode::kTimeout, "it is unknown whether etcd applied the command"});
-  }
-  const auto picture = member.log.append(next, proposal.entry, proposal.term,
-                                         std::min(proposal.deadline, in(options_.call_timeout)));
-  Result<> taken;
-  if (picture && picture->done) {
-    taken = replica_.offer(next, proposal.entry);
-  } else if (picture) {
-    taken = take_in(member, *picture, proposal.deadline);
-  } else {
-    taken = picture.error();
-    if (!unknown_from) unknown_from = next;
-  }
-  if (auto answer = replica_.answer(proposal.id)) return answer;
-  if (!taken && taken.error().code == ErrorCode::kCorruption) give_up(taken.error());
-  if (!taken && taken.error().code != ErrorCode::kTimeout &&
-      taken.error().code != ErrorCode::kUnavailable)
-    return Result<metadata::StatePtr>(taken.error());
-  // No attempt of another term can go through any more, this one's included.
-  if (picture && proposal.term != 0 &&
-      (!picture->controller || picture->controller->term != proposal.term))
-    return Result<metadata::StatePtr>(not_leader());
-  if (is_over(proposal.deadline)) {
-    return Result<metadata::StatePtr>(
-        taken ? Error{ErrorCode::kUnavailable, "other nodes' commands always came first"}
-              : taken.error());
-  }
-  if (!pause(jittered(taken ? kEtcdRacePause : kEtcdRetryPause)))
-    return Result<metadata::StatePtr>(Error{ErrorCode::kUnavailable, "this node is stopping"});
-  return std::nullopt;
 }
 
 // --- Applying ------------------------------------------------------------------------------------
@@ -234,12 +208,6 @@ Result<LogPicture> EtcdMetadata::catch_up(Member& member, Deadline deadline) {
 
 // --- Reading -------------------------------------------------------------------------------------
 
-Result<> EtcdMetadata::health() const {
-  const base::MutexLock lock(mutex_);
-  if (given_up_) return *given_up_;
-  return {};
-}
-
 std::optional<Error> EtcdMetadata::problem() const {
   constexpr std::chrono::seconds kMoment{3};
   const base::MutexLock lock(mutex_);
@@ -284,11 +252,6 @@ Result<metadata::Version> EtcdMetadata::send_heartbeat(const Heartbeat& heartbea
   if (!controller || controller->address.empty()) return not_leader();
   if (controller->address == options_.advertise) return this->heartbeat(heartbeat);
   return links_.heartbeat(controller->address, heartbeat, deadline);
-}
-
-void EtcdMetadata::set_heartbeat_handler(HeartbeatHandler handler) {
-  const base::MutexLock lock(heartbeat_mutex_);
-  heartbeat_handler_ = std::move(handler);
 }
 
 std::string EtcdMetadata::leader_address() const {

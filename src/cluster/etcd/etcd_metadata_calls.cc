@@ -5,6 +5,7 @@
 #include "cluster/etcd/etcd_member.h"
 #include "cluster/etcd/etcd_metadata.h"
 #include "cluster/membership/forming.h"
+#include "platform/base/clock.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -17,25 +18,17 @@ Error asks_etcd() {
 }  // namespace
 
 Introduction EtcdMetadata::introduce(const Introduction& /*from*/) {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
   return {.node_name = options_.node_name,
           .incarnation = incarnation_,
           .cluster_id = cluster_id(),
           .in_group = member() != nullptr,
           .seeds_hash = hash_of_seeds(seeds_),
-          .wall_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count(),
+          .wall_ms = base::real_clock().wall_ns() / 1'000'000,
           .members = {},
           .process_id = process_id_,
           .raft_id = {},
           .feature_level = state()->feature_level,
           .wants_level = options_.wants_level};
-}
-
-Result<> EtcdMetadata::admit(const std::string& cluster_id) {
-  const std::string own = this->cluster_id();
-  if (cluster_id.empty() || own.empty() || cluster_id == own) return {};
-  return Error{ErrorCode::kConflict,
-               "this node belongs to another cluster: " + own + ", not " + cluster_id};
 }
 
 void EtcdMetadata::receive(raft::Message /*message*/) {}
@@ -52,9 +45,7 @@ Result<JoinReply> EtcdMetadata::join(const JoinRequest& /*request*/, Deadline /*
 
 Result<metadata::Version> EtcdMetadata::heartbeat(const Heartbeat& heartbeat) {
   if (!leads()) return not_leader();
-  const base::MutexLock lock(heartbeat_mutex_);
-  if (!heartbeat_handler_) return not_leader();
-  return heartbeat_handler_(heartbeat);
+  return take_heartbeat(heartbeat);
 }
 
 }  // namespace lynxdb::cluster

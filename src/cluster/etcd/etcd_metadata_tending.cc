@@ -9,6 +9,7 @@
 #include "cluster/etcd/etcd_metadata.h"
 #include "cluster/membership/forming.h"
 #include "cluster/membership/waiting.h"
+#include "platform/base/check.h"
 #include "platform/base/random_id.h"
 #include "platform/base/runtime.h"
 
@@ -63,60 +64,41 @@ Result<> EtcdMetadata::form() {
 
 // Whoever comes first creates it; the next look finds it.
 Result<> EtcdMetadata::create_cluster() {
-  metadata::CreateCluster command;
-  command.cluster_id = base::random_id();
-  command.partition_count = options_.partition_count;
-  command.replication_factor = options_.replication_factor;
-  command.min_isr = options_.min_isr;
   LogEntry entry{.proposal = {base::random_number(), base::random_number()}, .command = {}};
-  const metadata::Command founding = TRY(options_.founding(command));
-  command.cluster_id = metadata::cluster_id_of(founding);
+  const metadata::Command founding = TRY(founding_command());
+  const std::string id = metadata::cluster_id_of(founding);
   metadata::encode(founding, entry.command);
   const std::string first = encode_entry(entry);
   if (first.size() <= kEntryBytesMax) {
-    TRY(EtcdLog::create_cluster(*client_, options_.prefix, command.cluster_id, first,
-                                in(options_.call_timeout)));
+    TRY(EtcdLog::create_cluster(*client_, options_.prefix, id, first, in(options_.call_timeout)));
   } else {
     // It goes on from what another cluster left, and that is much.
     const metadata::State state = TRY(metadata::apply_command({}, founding));
-    EtcdLog log(*client_, options_.prefix, command.cluster_id);
-    const Checkpoint left = TRY(put_state(log, founding_place_, state, [] { return Result<>(); }));
-    TRY(EtcdLog::create_cluster(*client_, options_.prefix, command.cluster_id, left,
-                                in(options_.call_timeout)));
+    EtcdLog log(*client_, options_.prefix, id);
+    const Checkpoint left =
+        TRY(log.put_state(founding_place_, state, options_.chunk_bytes, options_.call_timeout));
+    TRY(EtcdLog::create_cluster(*client_, options_.prefix, id, left, in(options_.call_timeout)));
   }
   const std::string found =
       TRY(EtcdLog::find_cluster(*client_, options_.prefix, in(options_.call_timeout)));
-  if (found == command.cluster_id)
-    options_.log(Severity::kInfo, "metadata: created cluster " + found + " in etcd");
+  if (found == id) options_.log(Severity::kInfo, "metadata: created cluster " + found + " in etcd");
   return found.empty() ? Result<>() : enter(found);
 }
 
 Result<> EtcdMetadata::remember_cluster(const std::string& cluster_id) {
-  Identity identity;
-  {
-    const base::MutexLock lock(mutex_);
-    if (identity_.cluster_id == cluster_id) return {};
-    identity = identity_;
-  }
-  if (!identity.cluster_id.empty()) {
-    return Error{
-        ErrorCode::kConflict,
-        fmt::format("this node belongs to cluster {}, but the one in etcd at {} below {} "
-                    "is {}",
-                    identity.cluster_id, client_->description(), options_.prefix, cluster_id),
-        "give each cluster a cluster.etcd.prefix of its own, or start this node with an "
-        "empty data_dir"};
-  }
-  identity.cluster_id = cluster_id;
-  TRY(save_identity(files_, options_.directory, identity));
-  const base::MutexLock lock(mutex_);
-  identity_ = std::move(identity);
-  return {};
+  const std::string own = this->cluster_id();
+  if (own == cluster_id) return {};
+  if (own.empty()) return save_cluster_id(cluster_id);
+  return Error{
+      ErrorCode::kConflict,
+      fmt::format("this node belongs to cluster {}, but the one in etcd at {} below {} is {}", own,
+                  client_->description(), options_.prefix, cluster_id),
+      "give each cluster a cluster.etcd.prefix of its own, or start this node with an "
+      "empty data_dir"};
 }
 
 Result<> EtcdMetadata::enter(const std::string& cluster_id) {
   TRY(remember_cluster(cluster_id));
-  links_.set_cluster_id(cluster_id);
   EtcdElectionOptions election;
   election.address = options_.advertise;
   election.incarnation = incarnation_;
@@ -131,6 +113,7 @@ Result<> EtcdMetadata::enter(const std::string& cluster_id) {
       std::make_shared<Member>(*client_, options_.prefix, cluster_id, links_, std::move(election));
   TRY(catch_up(*member, in(kLoadTimeout)));
   const base::MutexLock lock(mutex_);
+  LYNXDB_CHECK(member_ == nullptr);
   member_ = std::move(member);
   changed_.notify_all();
   return {};
@@ -190,6 +173,7 @@ Result<> EtcdMetadata::take_name() {
   TRY(check_not_removed(*state()));
   TRY(check_name(*state()));
   const base::MutexLock lock(mutex_);
+  LYNXDB_CHECK(member_ != nullptr);
   formed_ = true;
   changed_.notify_all();
   return {};
@@ -255,6 +239,7 @@ Result<> EtcdMetadata::forget_when_asked(Member& member) {
   TRY(look(member));
   TRY(write_snapshot(member, term, /*keeps_history=*/false));
   const base::MutexLock lock(mutex_);
+  LYNXDB_CHECK(forgets_done_ < asked && asked <= forgets_asked_);
   forgets_done_ = asked;
   changed_.notify_all();
   return {};
@@ -266,7 +251,8 @@ Result<> EtcdMetadata::write_snapshot(Member& member, std::int64_t term, bool ke
   const auto [index, state] = replica_.newest();
   // It may take longer than the lease lives.
   const Checkpoint next =
-      TRY(put_state(member.log, index, *state, [&] { return member.election.step(); }));
+      TRY(member.log.put_state(index, *state, options_.chunk_bytes, options_.call_timeout,
+                               [&] { return member.election.step(); }));
   const LogIndex trim_to = keeps_history ? index - std::min(index, options_.entries_kept) : index;
   const LogIndex previous = checkpoint_ ? checkpoint_->index : 0;
   TRY(member.log.publish(next, keeps_history ? previous : index, trim_to, term,
@@ -274,20 +260,6 @@ Result<> EtcdMetadata::write_snapshot(Member& member, std::int64_t term, bool ke
   checkpoint_ = next;
   (void)replica_.bytes_applied(true);
   return {};
-}
-
-Result<Checkpoint> EtcdMetadata::put_state(EtcdLog& log, LogIndex index,
-                                           const metadata::State& state,
-                                           const std::function<Result<>()>& between) {
-  std::string bytes;
-  metadata::encode(state, bytes);
-  Checkpoint written{.index = index, .bytes = bytes.size(), .hash = metadata::state_hash(state)};
-  for (std::size_t at = 0; at < bytes.size(); at += options_.chunk_bytes) {
-    TRY(log.put_chunk(index, written.chunks++, bytes.substr(at, options_.chunk_bytes),
-                      in(options_.call_timeout)));
-    TRY(between());
-  }
-  return written;
 }
 
 // --- The watching thread -------------------------------------------------------------------------
@@ -356,11 +328,6 @@ std::shared_ptr<EtcdMetadata::Member> EtcdMetadata::member() const {
   return member_;
 }
 
-std::string EtcdMetadata::cluster_id() const {
-  const base::MutexLock lock(mutex_);
-  return identity_.cluster_id;
-}
-
 void EtcdMetadata::note(const std::string& why) {
   const auto now = base::steady_now();
   bool was_well = false;
@@ -378,17 +345,6 @@ void EtcdMetadata::note(const std::string& why) {
   options_.log(Severity::kWarning, "metadata: " + why);
 }
 
-void EtcdMetadata::give_up(const Error& error) {
-  {
-    const base::MutexLock lock(mutex_);
-    if (given_up_) return;
-    given_up_ = error;
-    changed_.notify_all();
-  }
-  options_.log(Severity::kError, "metadata: " + error.message);
-  options_.failed(error);
-}
-
 void EtcdMetadata::wake() {
   const base::MutexLock lock(mutex_);
   woken_ = true;
@@ -402,15 +358,6 @@ bool EtcdMetadata::await_work(milliseconds time) {
   while (!stopping_ && !woken_ && changed_.wait_until(mutex_, until)) {
   }
   woken_ = false;
-  return !stopping_;
-}
-
-// False when this node stops.
-bool EtcdMetadata::pause(milliseconds time) {
-  const Deadline until = in(time);
-  const base::MutexLock lock(mutex_);
-  while (!stopping_ && changed_.wait_until(mutex_, until)) {
-  }
   return !stopping_;
 }
 

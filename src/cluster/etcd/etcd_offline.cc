@@ -45,14 +45,8 @@ Result<> replace_etcd_state(const EtcdMetadataOptions& options, LogIndex head,
   const auto client = TRY(EtcdClient::open(options.etcd));
   EtcdLog log(*client, options.prefix, state.cluster_id);
   TRY(read_any_endpoint(log, head, options.etcd.endpoints.size(), kOfflineEtcdTimeout));
-  std::string bytes;
-  metadata::encode(state, bytes);
-  Checkpoint next{.index = std::max(head + 1, state.version),
-                  .bytes = bytes.size(),
-                  .hash = metadata::state_hash(state)};
-  for (std::size_t at = 0; at < bytes.size(); at += options.chunk_bytes, ++next.chunks)
-    TRY(log.put_chunk(next.index, next.chunks, bytes.substr(at, options.chunk_bytes),
-                      in(kOfflineEtcdTimeout)));
+  const Checkpoint next = TRY(log.put_state(std::max(head + 1, state.version), state,
+                                            options.chunk_bytes, kOfflineEtcdTimeout));
   return log.replace(next, head, in(kOfflineEtcdTimeout));
 }
 

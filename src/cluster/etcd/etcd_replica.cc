@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "consensus/metadata/command.h"
+#include "platform/base/check.h"
 
 namespace lynxdb::cluster {
 
@@ -19,6 +20,7 @@ Result<> EtcdReplica::offer(LogIndex index, std::string_view bytes) {
   auto next = metadata::apply_command(*state_, *command);
   Result<metadata::StatePtr> answer(state_);
   if (next) {
+    LYNXDB_CHECK(next->version == state_->version + 1);
     state_ = std::make_shared<const metadata::State>(*std::move(next));
     answer = state_;
   } else {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "platform/base/check.h"
+
 namespace lynxdb::cluster {
 namespace {
 
@@ -120,6 +122,7 @@ void LinkTable::judge(Link& link) const {
     link.hold = std::clamp(is_relapse ? 2 * link.hold : 0, kHoldRoundsMin, kHoldRoundsMax);
     link.broken_at = round_;
   }
+  LYNXDB_CHECK(link.hold >= kHoldRoundsMin && link.broken_at <= round_);
   link.fault = fault;
   link.failed_at = round_;
 }

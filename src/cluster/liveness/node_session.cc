@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "cluster/boot_time.h"
+#include "cluster/membership/waiting.h"
+#include "platform/base/check.h"
 #include "platform/base/runtime.h"
 
 namespace lynxdb::cluster {
@@ -14,8 +16,6 @@ using std::chrono::milliseconds;
 // Between two attempts of what failed.
 constexpr milliseconds kRetryPause{100};
 constexpr milliseconds kReadTimeout{2000};
-
-Deadline session_deadline(milliseconds time) { return base::steady_now() + time; }
 
 }  // namespace
 
@@ -84,7 +84,7 @@ bool NodeSession::is_told() const {
 Result<> NodeSession::register_node() {
   metadata::RegisterNode registration = options_.registration;
   options_.refresh(registration);
-  const auto before = TRY(metadata_.read_state(session_deadline(kReadTimeout)));
+  const auto before = TRY(metadata_.read_state(in(kReadTimeout)));
   const metadata::NodeEntry* earlier = metadata::find_node(*before, registration.name);
   registration.expected_epoch = earlier == nullptr ? 0 : earlier->epoch;
   const metadata::NodeEpoch own_epoch = std::max(options_.log_epoch, options_.requested_epoch);
@@ -115,6 +115,7 @@ Result<> NodeSession::register_node() {
   // Before the first heartbeat: a lease is of this life.
   options_.registered(entry->id, entry->epoch);
   const base::MutexLock lock(mutex_);
+  LYNXDB_CHECK(!life_);
   life_ = Life{entry->id, entry->epoch};
   return {};
 }
@@ -130,8 +131,8 @@ Result<> NodeSession::announce_zone(const Life& life) {
 // The lease counts from before the question was sent.
 Result<> NodeSession::beat(const Life& life) {
   const std::int64_t sent_ms = boot_time_ms();
-  const metadata::Version version = TRY(metadata_.send_heartbeat(
-      {life.node, life.epoch}, session_deadline(options_.heartbeat_interval)));
+  const metadata::Version version =
+      TRY(metadata_.send_heartbeat({life.node, life.epoch}, in(options_.heartbeat_interval)));
   options_.answered(sent_ms, version);
   const base::MutexLock lock(mutex_);
   lease_until_ms_ = std::max(lease_until_ms_, sent_ms + options_.lease_duration.count());
@@ -140,13 +141,12 @@ Result<> NodeSession::beat(const Life& life) {
 
 // Fenced, or registered by somebody else: the newest state says which.
 Result<> NodeSession::come_back() {
-  const auto state = TRY(metadata_.read_state(session_deadline(kReadTimeout)));
+  const auto state = TRY(metadata_.read_state(in(kReadTimeout)));
   const auto life = this->life();
+  if (!life) return {};  // Another thread has called register_again().
   const auto entry = state->nodes.find(life->node);
   if (entry == state->nodes.end() || entry->second.epoch != life->epoch) {
-    const base::MutexLock lock(mutex_);
-    life_.reset();
-    lease_until_ms_ = 0;
+    register_again();
     return {};
   }
   if (!entry->second.fenced) return {};

@@ -1,5 +1,6 @@
 #include "cluster/liveness/port_probe.h"
 
+#include <absl/cleanup/cleanup.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -11,37 +12,22 @@
 namespace lynxdb::cluster {
 namespace {
 
-class Socket {
- public:
-  explicit Socket(int family)
-      : descriptor_(::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)) {}
-  ~Socket() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
-  Socket(const Socket&) = delete;
-  Socket& operator=(const Socket&) = delete;
-  int get() const { return descriptor_; }
-
- private:
-  const int descriptor_;
-};
-
 PortState of_error(int error) {
   if (error == 0) return PortState::kListening;
   return error == ECONNREFUSED ? PortState::kRefused : PortState::kUnknown;
 }
 
 PortState connect_to(const addrinfo& to, std::chrono::milliseconds timeout) {
-  const Socket socket(to.ai_family);
-  if (socket.get() < 0) return PortState::kUnknown;
-  if (::connect(socket.get(), to.ai_addr, to.ai_addrlen) == 0) return PortState::kListening;
+  const int socket = ::socket(to.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  if (socket < 0) return PortState::kUnknown;
+  const absl::Cleanup closing = [socket] { ::close(socket); };
+  if (::connect(socket, to.ai_addr, to.ai_addrlen) == 0) return PortState::kListening;
   if (errno != EINPROGRESS) return of_error(errno);
-  pollfd ready{.fd = socket.get(), .events = POLLOUT, .revents = 0};
+  pollfd ready{.fd = socket, .events = POLLOUT, .revents = 0};
   if (::poll(&ready, 1, static_cast<int>(timeout.count())) <= 0) return PortState::kUnknown;
   int error = 0;
   socklen_t size = sizeof(error);
-  if (::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size) != 0)
-    return PortState::kUnknown;
+  if (::getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &size) != 0) return PortState::kUnknown;
   return of_error(error);
 }
 

@@ -8,6 +8,7 @@
 
 #include "cluster/membership/raft_metadata.h"
 #include "cluster/membership/waiting.h"
+#include "platform/base/check.h"
 #include "platform/base/rare_path.h"
 
 namespace lynxdb::cluster {
@@ -114,6 +115,7 @@ void Joiner::form() {
 }
 
 Result<> Joiner::found_group(const FormingDecision& decision) {
+  LYNXDB_CHECK(unusable_.empty() && decision.founders.is_voter(decision.founder));
   TRY(save_member_id(files_, member_directory(options_.directory), decision.founder));
   TRY(opened_->disk->found(decision.founders));
   opened_->restored.snapshot.configuration = decision.founders;
@@ -135,6 +137,7 @@ Result<> Joiner::join_group(const FormingDecision& decision) {
     id = random_member_id();
     TRY(save_member_id(files_, directory, id));
   }
+  LYNXDB_CHECK(id.value() > kFounderIdMax);
   TRY(ask_to_join(decision.contacts, id, before.value() <= kFounderIdMax ? before : raft::kNobody));
   options_.log(Severity::kInfo, fmt::format("metadata: joined cluster {} as member {}",
                                             decision.cluster_id, id.value()));

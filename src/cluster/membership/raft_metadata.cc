@@ -20,10 +20,9 @@ Result<std::unique_ptr<RaftMetadata>> RaftMetadata::start(io::FileSystem& files,
                                                           RaftMetadataOptions options) {
   Result<MemberFiles> member = open_member_files(files, options.directory);
   if (!member && member.error().code != ErrorCode::kCorruption) return std::move(member).error();
-  Identity identity = TRY(open_member_identity(files, options.directory, options.node_name,
-                                               member ? &*member : nullptr, options.log));
-  std::unique_ptr<RaftMetadata> started(
-      new RaftMetadata(files, std::move(options), std::move(identity)));
+  const Identity identity = TRY(open_member_identity(files, options.directory, options.node_name,
+                                                     member ? &*member : nullptr, options.log));
+  std::unique_ptr<RaftMetadata> started(new RaftMetadata(files, std::move(options), identity));
   started->server_ = TRY(ClusterServer::start(started->options_.listen, *started,
                                               started->options_.tls, *started->options_.network));
   TRY(started->joiner_.resume(std::move(member)));
@@ -35,31 +34,23 @@ Result<std::unique_ptr<RaftMetadata>> RaftMetadata::start(io::FileSystem& files,
   return started;
 }
 
-RaftMetadata::RaftMetadata(io::FileSystem& files, RaftMetadataOptions options, Identity identity)
-    : files_(files),
+RaftMetadata::RaftMetadata(io::FileSystem& files, RaftMetadataOptions options,
+                           const Identity& identity)
+    : EngineBase(files, options,
+                 {.own_address = options.advertise,
+                  .tls = options.tls,
+                  .network = options.network,
+                  .queue_bytes_max = options.queue_bytes_max},
+                 identity),
       options_(std::move(options)),
-      seeds_(sorted_seeds(options_.seeds)),
-      incarnation_(identity.incarnation),
-      process_id_(base::random_number()),
-      links_({.own_address = options_.advertise,
-              .tls = options_.tls,
-              .network = options_.network,
-              .queue_bytes_max = options_.queue_bytes_max}),
-      identity_(std::move(identity)) {
+      address_(options_.advertise) {
   for (std::size_t i = 0; i < seeds_.size(); ++i) links_.set_peer({raft::NodeId(i + 1), seeds_[i]});
-  const base::MutexLock lock(mutex_);
-  address_ = options_.advertise;
-  links_.set_cluster_id(identity_.cluster_id);
 }
 
 RaftMetadata::~RaftMetadata() { stop(); }
 
 void RaftMetadata::stop() {
-  {
-    const base::MutexLock lock(mutex_);
-    stopping_ = true;
-    changed_.notify_all();
-  }
+  begin_stop();
   links_.stop();
   watching_.stop();
   if (tending_.joinable()) tending_.join();
@@ -69,21 +60,11 @@ void RaftMetadata::stop() {
 
 // --- MetadataStore -------------------------------------------------------------------------------
 
-// Only who leads may say that another node is dead: the next leader may have heard it since, and
-// given it a new lease. A node that stops says so itself.
-bool RaftMetadata::is_for_leaders(const metadata::Command& command) const {
-  const auto* fence = std::get_if<metadata::FenceNode>(&command);
-  if (fence == nullptr) return false;
-  const auto state = this->state();
-  const auto node = state->nodes.find(fence->node);
-  return node != state->nodes.end() && node->second.name != options_.node_name;
-}
-
 Result<metadata::StatePtr> RaftMetadata::propose(const metadata::Command& command) {
   std::string bytes;
   metadata::encode(command, bytes);
   const Deadline deadline = in(options_.propose_timeout);
-  if (is_for_leaders(command)) {
+  if (fences_another(command)) {
     const auto group = this->group();
     return group->leads() ? group->propose(std::move(bytes), deadline) : not_leader();
   }
@@ -182,11 +163,6 @@ Result<metadata::Version> RaftMetadata::send_heartbeat(const Heartbeat& heartbea
   if (!view || view->leader == raft::kNobody) return not_leader();
   if (view->role == raft::Role::kLeader) return this->heartbeat(heartbeat);
   return links_.heartbeat(view->leader, heartbeat, deadline);
-}
-
-void RaftMetadata::set_heartbeat_handler(HeartbeatHandler handler) {
-  const base::MutexLock lock(heartbeat_mutex_);
-  heartbeat_handler_ = std::move(handler);
 }
 
 Result<metadata::StatePtr> RaftMetadata::wait_formed(Deadline deadline) {

@@ -18,42 +18,25 @@
 #include <vector>
 
 #include "cluster/consensus/raft_group.h"
-#include "cluster/membership/identity.h"
+#include "cluster/membership/engine_base.h"
 #include "cluster/membership/joiner.h"
 #include "cluster/membership/member_addresses.h"
-#include "cluster/membership/metadata_engine.h"
 #include "cluster/membership/voters.h"
-#include "cluster/rpc/cluster_server.h"
 #include "platform/base/mutex.h"
 #include "platform/base/periodic_thread.h"
 #include "platform/base/thread.h"
 
 namespace lynxdb::cluster {
 
-struct RaftMetadataOptions {
-  std::string directory;  // The node's data directory.
-  std::string node_name;
-  std::vector<std::string> seeds;
-  // One of them, if it is this node, which cannot reach itself there.
+struct RaftMetadataOptions : EngineOptions {
+  // One of the seeds, if it is this node, which cannot reach itself there.
   std::string own_seed;
-  std::string listen;     // host:port
-  std::string advertise;  // As others reach the cluster port.
-  // Nobody configured it: the seed at which this node finds itself is better.
+  // Nobody configured `advertise`: the seed at which this node finds itself is better.
   bool advertise_is_guess = false;
-  ClusterTlsPtr tls{};  // Of the cluster port.
   Network* network = &grpc_network();
   bool may_vote = true;  // Has the role meta.
   // What this version can do; tests make it older.
   base::FeatureLevel knows_level = base::kNewestFeatureLevel;
-  // The highest level at which this node lets a new cluster begin.
-  base::FeatureLevel wants_level = base::kNewestFeatureLevel;
-  // Of the cluster, when this node is the one to create it.
-  std::uint32_t partition_count = 1;
-  std::uint32_t replication_factor = 1;
-  std::uint32_t min_isr = 1;
-  Founding founding = found_empty;
-  // How long propose() tries to find a leader, and to have its command committed.
-  std::chrono::milliseconds propose_timeout{5000};
   // How long a restarted voter waits for absent ones before it helps to elect a leader.
   std::chrono::milliseconds restart_patience{5000};
   // What the object store knows of the cluster with this id: its generation, and the version of its
@@ -71,13 +54,10 @@ struct RaftMetadataOptions {
   // For each other node, of messages that wait to be sent.
   std::size_t queue_bytes_max = PeerLinksOptions{}.queue_bytes_max;
   RaftGroupOptions group;  // `raft.id`, `send` and `failed` are filled in.
-  Log log = [](Severity, std::string_view) {};
-  // This node can take no part in the cluster any more: damage, a full or broken disk.
-  std::function<void(const Error&)> failed = [](const Error&) {};
 };
 
 // Thread-safe.
-class RaftMetadata final : public MetadataEngine, private ClusterHandlers, private Joiner::Host {
+class RaftMetadata final : public EngineBase, private Joiner::Host {
  public:
   // Listens, and forms or joins in the background. Asks the seeds first whether a copy of the
   // directory runs, which takes a second when one of them is silent. With damaged or superseded
@@ -99,18 +79,13 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers, priva
   Result<metadata::StatePtr> read_state(Deadline deadline) override;
   bool leads() const override;
   Result<metadata::Version> send_heartbeat(const Heartbeat& heartbeat, Deadline deadline) override;
-  void set_heartbeat_handler(HeartbeatHandler handler) override EXCLUDES(heartbeat_mutex_);
 
   // --- MetadataEngine ----------------------------------------------------------------------------
   Result<metadata::StatePtr> wait_formed(Deadline deadline) override;
-  std::uint64_t incarnation() const override { return incarnation_; }
   std::uint64_t member_id() const override { return raft_id().value(); }
   std::string address() const override EXCLUDES(mutex_);
   std::string leader_address() const override;
   std::optional<Error> problem() const override;
-  void set_data_handlers(DataHandlers* handlers) override { server_->set_data_handlers(handlers); }
-  int port() const override { return server_->port(); }
-  PeerLinks& links() override { return links_; }
   Result<> raise_feature_level(metadata::RaiseFeatureLevel raise) override EXCLUDES(joining_mutex_);
   std::vector<std::string> unregistered_members() const override;
   std::optional<std::set<std::uint64_t>> voters() const override;
@@ -123,16 +98,14 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers, priva
   raft::NodeId raft_id() const override EXCLUDES(mutex_);
 
  private:
-  RaftMetadata(io::FileSystem& files, RaftMetadataOptions options, Identity identity);
+  RaftMetadata(io::FileSystem& files, RaftMetadataOptions options, const Identity& identity);
 
   // --- ClusterHandlers: the server's threads -----------------------------------------------------
   Introduction introduce(const Introduction& from) override;
-  Result<> admit(const std::string& cluster_id) override;
   void receive(raft::Message message) override;
   Result<metadata::Version> propose(std::string command, Deadline deadline) override;
   Result<metadata::Version> read_version(Deadline deadline) override;
-  Result<metadata::Version> heartbeat(const Heartbeat& heartbeat) override
-      EXCLUDES(heartbeat_mutex_);
+  Result<metadata::Version> heartbeat(const Heartbeat& heartbeat) override;
   Result<JoinReply> join(const JoinRequest& request, Deadline deadline) override;
 
   Result<JoinReply> take_in(RaftGroup& group, const JoinRequest& request, Deadline deadline)
@@ -142,7 +115,6 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers, priva
                                                   const metadata::State& state,
                                                   const JoinRequest& request) const;
   std::vector<Peer> known_members(const RaftGroup& group) const;
-  bool is_for_leaders(const metadata::Command& command) const;
 
   // --- Joiner::Host ------------------------------------------------------------------------------
   Introduction introduction() const override EXCLUDES(mutex_);
@@ -151,7 +123,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers, priva
   Result<> remember_cluster(const std::string& cluster_id) override EXCLUDES(mutex_);
   void adopt(raft::NodeId raft_id, std::shared_ptr<RaftGroup> group) override EXCLUDES(mutex_);
   void note(const std::string& why, ErrorCause cause) override EXCLUDES(mutex_);
-  void give_up(const Error& error) override EXCLUDES(mutex_);
+  void give_up(const Error& error) override { EngineBase::give_up(error); }
 
   // --- The tending thread ------------------------------------------------------------------------
   void tend();
@@ -175,44 +147,27 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers, priva
   void remove_members(RaftGroup& group, const RaftView& view, const metadata::State& state);
   void adjust_voters(RaftGroup& group, const RaftView& view, const metadata::State& state,
                      std::set<raft::NodeId> absent);
-  bool pause(std::chrono::milliseconds time) EXCLUDES(mutex_);
   void exit_if_superseded(Generation newest);
   void watch_generation();  // On `watching_`.
   void diagnose_quorum(const RaftView& view, const std::vector<SeedAnswer>& answers)
       EXCLUDES(mutex_);
   void note_leader(const RaftView& view) EXCLUDES(mutex_);
 
-  io::FileSystem& files_;
   const RaftMetadataOptions options_;
-  const std::vector<std::string> seeds_;  // Sorted.
-  const std::uint64_t incarnation_;
-  const std::uint64_t process_id_;
-  PeerLinks links_;
   MemberAddresses addresses_{links_};
-  std::unique_ptr<ClusterServer> server_;
 
-  mutable base::Mutex mutex_;
-  mutable base::CondVar changed_;
-  Identity identity_ GUARDED_BY(mutex_);
   std::string address_ GUARDED_BY(mutex_);
   raft::NodeId raft_id_ GUARDED_BY(mutex_);
   std::shared_ptr<RaftGroup> group_ GUARDED_BY(mutex_);
-  std::string waiting_for_ GUARDED_BY(mutex_);
   ErrorCause waiting_cause_ GUARDED_BY(mutex_) = ErrorCause::kNone;
-  std::optional<Error> given_up_ GUARDED_BY(mutex_);
   // The last Raft message of each member that is_silent() was asked about.
   std::map<raft::NodeId, std::chrono::steady_clock::time_point> heard_at_ GUARDED_BY(mutex_);
   std::optional<Error> quorum_problem_ GUARDED_BY(mutex_);
-  bool stopping_ GUARDED_BY(mutex_) = false;
   std::atomic<bool> is_joining_{false};
 
   // Held while a member is taken in, and while the feature level rises: neither sees half of the
   // other.
   base::Mutex joining_mutex_;
-
-  // Held while the handler runs: when it has been taken away, nobody is in it.
-  base::Mutex heartbeat_mutex_;
-  HeartbeatHandler heartbeat_handler_ GUARDED_BY(heartbeat_mutex_);
 
   // The tending thread's.
   Joiner joiner_{*this, files_, options_, links_, addresses_};

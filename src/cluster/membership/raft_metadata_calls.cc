@@ -25,14 +25,6 @@ Result<> check_room_for_member(const raft::Configuration& members) {
 
 Introduction RaftMetadata::introduce(const Introduction& /*from*/) { return introduction(); }
 
-Result<> RaftMetadata::admit(const std::string& cluster_id) {
-  const base::MutexLock lock(mutex_);
-  if (cluster_id.empty() || identity_.cluster_id.empty() || cluster_id == identity_.cluster_id)
-    return {};
-  return Error{ErrorCode::kConflict, "this node belongs to another cluster: " +
-                                         identity_.cluster_id + ", not " + cluster_id};
-}
-
 void RaftMetadata::receive(raft::Message message) {
   std::shared_ptr<RaftGroup> group;
   {
@@ -67,9 +59,7 @@ Result<metadata::Version> RaftMetadata::heartbeat(const Heartbeat& heartbeat) {
   if (group == nullptr || !group->leads()) return not_leader();
   TRY(group->read_state(raft::ReadMode::kLease, in(kLeaseTimeout)));
   if (!group->leads()) return not_leader();
-  const base::MutexLock lock(heartbeat_mutex_);
-  if (!heartbeat_handler_) return not_leader();
-  return heartbeat_handler_(heartbeat);
+  return take_heartbeat(heartbeat);
 }
 
 Result<JoinReply> RaftMetadata::join(const JoinRequest& request, Deadline deadline) {

@@ -9,8 +9,8 @@
 #include "cluster/membership/raft_metadata.h"
 #include "cluster/membership/voters.h"
 #include "cluster/membership/waiting.h"
+#include "platform/base/check.h"
 #include "platform/base/clock.h"
-#include "platform/base/random_id.h"
 #include "platform/base/thread.h"
 
 namespace lynxdb::cluster {
@@ -94,24 +94,13 @@ void RaftMetadata::keep_in_order(RaftGroup& group) {
 }
 
 Result<> RaftMetadata::remember_cluster(const std::string& cluster_id) {
-  Identity identity;
-  {
-    const base::MutexLock lock(mutex_);
-    if (identity_.cluster_id == cluster_id) return {};
-    identity = identity_;
-  }
-  if (!identity.cluster_id.empty()) {
-    return Error{ErrorCode::kConflict,
-                 fmt::format("this node belongs to cluster {}, but its metadata is that of {}",
-                             identity.cluster_id, cluster_id),
-                 "start it with an empty data_dir"};
-  }
-  identity.cluster_id = cluster_id;
-  TRY(save_identity(files_, options_.directory, identity));
-  links_.set_cluster_id(cluster_id);
-  const base::MutexLock lock(mutex_);
-  identity_ = std::move(identity);
-  return {};
+  const std::string own = this->cluster_id();
+  if (own == cluster_id) return {};
+  if (own.empty()) return save_cluster_id(cluster_id);
+  return Error{ErrorCode::kConflict,
+               fmt::format("this node belongs to cluster {}, but its metadata is that of {}", own,
+                           cluster_id),
+               "start it with an empty data_dir"};
 }
 
 // Tried again soon: once is enough.
@@ -126,12 +115,7 @@ void RaftMetadata::create_cluster(RaftGroup& group, const metadata::State& state
   // An earlier attempt may still commit, and a rebuild's command is tens of megabytes.
   const RaftView view = group.view();
   if (view.applied < view.last || group.state()->version != 0) return;
-  metadata::CreateCluster command;
-  command.cluster_id = base::random_id();
-  command.partition_count = options_.partition_count;
-  command.replication_factor = options_.replication_factor;
-  command.min_isr = options_.min_isr;
-  const auto founding = options_.founding(std::move(command));
+  const auto founding = founding_command();
   if (!founding) return note_founding(founding.error().message);
   std::string bytes;
   metadata::encode(*founding, bytes);
@@ -170,10 +154,12 @@ void RaftMetadata::adjust_voters(RaftGroup& group, const RaftView& view,
   }
   const auto change = plan_voters(state, view.members, raft_id(), absent);
   if (!change) return;
+  const bool votes = change->kind == raft::MembershipChange::Kind::kPromote;
+  LYNXDB_CHECK(votes ? view.members.is_learner(change->node) : view.members.is_voter(change->node));
   // The next leader demotes this member.
   if (change->node == raft_id()) return (void)hand_over(in(kChangeTimeout));
   if (!group.change_membership(*change, in(kChangeTimeout))) return;
-  const bool votes = change->kind == raft::MembershipChange::Kind::kPromote;
+
   for (const auto& [id, node] : state.nodes)
     if (node.raft_id == change->node.value())
       options_.log(Severity::kInfo, fmt::format("metadata: node '{}' is {} a voter", node.name,
@@ -244,26 +230,6 @@ void RaftMetadata::note(const std::string& why, ErrorCause cause) {
   options_.log(Severity::kInfo, "metadata: " + why);
 }
 
-void RaftMetadata::give_up(const Error& error) {
-  {
-    const base::MutexLock lock(mutex_);
-    if (given_up_) return;
-    given_up_ = error;
-    changed_.notify_all();
-  }
-  options_.log(Severity::kError, "metadata: " + error.message);
-  options_.failed(error);
-}
-
-// False when this node stops.
-bool RaftMetadata::pause(milliseconds time) {
-  const Deadline until = in(time);
-  const base::MutexLock lock(mutex_);
-  while (!stopping_ && changed_.wait_until(mutex_, until)) {
-  }
-  return !stopping_;
-}
-
 std::shared_ptr<RaftGroup> RaftMetadata::group() const {
   const base::MutexLock lock(mutex_);
   return group_;
@@ -293,8 +259,7 @@ Introduction RaftMetadata::introduction() const {
     own.cluster_id = state->cluster_id;
     own.feature_level = state->feature_level;
   }
-  const base::MutexLock lock(mutex_);
-  if (own.cluster_id.empty()) own.cluster_id = identity_.cluster_id;
+  if (own.cluster_id.empty()) own.cluster_id = cluster_id();
   return own;
 }
 

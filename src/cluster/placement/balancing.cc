@@ -62,7 +62,7 @@ bool Planner::move_one() {
 bool Planner::move_between(NodeId from, NodeId to, const std::vector<PartitionId>& partitions) {
   for (const PartitionId id : partitions) {
     std::vector<NodeId> replicas = state_.partitions.at(id).copies.replicas;
-    if (holds(replicas, to)) continue;
+    if (std::ranges::contains(replicas, to)) continue;
     replicas.push_back(to);
     // Otherwise shrink() would remove a replica in the zone of `to`, not that of `from`.
     if (zone_mates(to, replicas) > zone_mates(from, replicas)) continue;

@@ -105,11 +105,10 @@ bool PlacementLoop::takes_too_soon(const metadata::State& state,
   const auto* assign = std::get_if<metadata::AssignReplicas>(&command);
   if (assign == nullptr) return false;
   const auto& before = state.partitions.at(assign->partition).copies.replicas;
-  const bool takes = std::any_of(before.begin(), before.end(), [&](metadata::NodeId node) {
+  const bool takes = std::ranges::any_of(before, [&](metadata::NodeId node) {
     const auto entry = state.nodes.find(node);
-    return std::find(assign->replicas.begin(), assign->replicas.end(), node) ==
-               assign->replicas.end() &&
-           entry != state.nodes.end() && !entry->second.fenced;
+    return !std::ranges::contains(assign->replicas, node) && entry != state.nodes.end() &&
+           !entry->second.fenced;
   });
   const auto led = led_since_.find(assign->partition);
   return takes && led != led_since_.end() &&

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "platform/base/check.h"
+
 namespace lynxdb::cluster {
 namespace {
 
@@ -63,9 +65,8 @@ std::vector<metadata::Command> Planner::plan() {
 }
 
 bool Planner::drains(const PartitionState& partition) const {
-  const auto& replicas = partition.copies.replicas;
-  return std::any_of(replicas.begin(), replicas.end(),
-                     [&](NodeId node) { return draining_.contains(node); });
+  return std::ranges::any_of(partition.copies.replicas,
+                             [&](NodeId node) { return draining_.contains(node); });
 }
 
 bool Planner::is_settled(const PartitionState& partition) const {
@@ -86,6 +87,7 @@ void Planner::count(const PartitionState& partition, int by) {
 bool Planner::add(PartitionId id, const metadata::Command& command) {
   auto next = metadata::apply_command(state_, command);
   if (!next) return false;
+  LYNXDB_CHECK(next->partitions.at(id).partition_epoch != state_.partitions.at(id).partition_epoch);
   count(state_.partitions.at(id), -1);
   state_ = *std::move(next);
   count(state_.partitions.at(id), 1);
@@ -114,7 +116,7 @@ std::optional<metadata::NodeId> Planner::emptiest(const std::vector<NodeId>& but
   std::optional<NodeId> best;
   std::tuple<bool, int, int, int> least;
   for (const NodeId node : live_) {
-    if (holds(but, node)) continue;
+    if (std::ranges::contains(but, node)) continue;
     const std::tuple burden(refuses(node), zone_mates(node, but), copies_.at(node),
                             leads_.at(node));
     if (best && burden >= least) continue;
@@ -201,7 +203,7 @@ void Planner::repair(PartitionId id) {
     if (drops && assign(id, replicas)) return;
     // Or it is one of the few complete ones: until the new copies are complete, too.
     for (const NodeId node : partition.copies.replicas)
-      if (!holds(replicas, node)) replicas.push_back(node);
+      if (!std::ranges::contains(replicas, node)) replicas.push_back(node);
     if (is_new) (void)assign(id, std::move(replicas));
   } else if (wanted_ > 0 && replicas.size() > wanted_) {
     shrink(id);
@@ -215,7 +217,9 @@ void Planner::shrink(PartitionId id) {
   std::vector<NodeId> staying = copies.replicas;
   std::erase_if(staying, [&](NodeId node) { return !stays(node); });
   // A node with a slow disk is kept out of the ISR, so waiting for it would never end.
-  const auto is_left_out = [&](NodeId node) { return refuses(node) && !holds(copies.isr, node); };
+  const auto is_left_out = [&](NodeId node) {
+    return refuses(node) && !std::ranges::contains(copies.isr, node);
+  };
   const auto left_out = static_cast<std::size_t>(std::ranges::count_if(staying, is_left_out));
   if (copies.isr.size() + left_out < staying.size() || !copies.leader) return;
   const auto lasting = static_cast<std::size_t>(
@@ -225,8 +229,7 @@ void Planner::shrink(PartitionId id) {
     return std::tuple(is_left_out(node), draining_.contains(node), zone_mates(node, staying),
                       copies_.at(node), node != copies.leader);
   };
-  const NodeId fullest = *std::max_element(
-      staying.begin(), staying.end(), [&](NodeId a, NodeId b) { return weight(a) < weight(b); });
+  const NodeId fullest = *std::ranges::max_element(staying, {}, weight);
   if (copies.leader == fullest) {
     std::vector<NodeId> others = copies.isr;
     std::erase(others, fullest);

@@ -32,9 +32,6 @@ class Planner {
     NodeId to;
   };
 
-  static bool holds(const std::vector<NodeId>& nodes, NodeId node) {
-    return std::ranges::find(nodes, node) != nodes.end();
-  }
   bool full() const { return commands_.size() >= options_.commands_max; }
   bool stays(NodeId node) const { return copies_.contains(node); }
   bool refuses(NodeId node) const { return options_.refusing.contains(node); }

@@ -11,6 +11,7 @@
 #include "cluster/raft_disk/snapshot_file.h"
 #include "consensus/raft/entry_codec.h"
 #include "platform/base/bytes.h"
+#include "platform/base/check.h"
 #include "platform/base/field_codec.h"
 #include "platform/base/random_id.h"
 #include "platform/io/whole_file.h"
@@ -262,6 +263,7 @@ Result<> RaftDisk::append(const raft::Ready& ready) {
 Result<> RaftDisk::start_file() {
   TRY(log_.sync());
   const std::uint64_t first_record = log_.next_sequence();
+  LYNXDB_CHECK(!broken_ && first_record >= log_first_record_);
   std::string path = raft_log_path(options_.directory, first_record);
   auto log = TRY(
       io::RecordLogWriter::create(files_, path, io::LogKind::kRaft, first_record, random_salt()));
