@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "ingest/progress/progress_file.h"
+#include "platform/base/check.h"
 #include "platform/base/random_id.h"
 
 namespace lynxdb::follow {
@@ -60,6 +61,7 @@ Result<bool> Follower::poll() {
 }
 
 void Follower::acknowledge(std::size_t count) {
+  LYNXDB_CHECK(count <= pending_.size());
   pending_.erase(pending_.begin(), pending_.begin() + static_cast<std::ptrdiff_t>(count));
   if (count > 0) is_saved_ = false;
 }

@@ -8,6 +8,7 @@
 
 #include "ingest/progress/progress_file.h"
 #include "platform/base/bytes.h"
+#include "platform/base/check.h"
 #include "platform/s3/digest.h"
 #include "platform/s3/sigv4.h"
 
@@ -93,6 +94,7 @@ Result<> ObjectLedger::record(const Progress& progress) {
   const auto rank = [](const Progress& p) { return std::tuple(p.is_done(), p.member(), p.line()); };
   if (!is_new && (known.is_done() || rank(progress) <= rank(known))) return {};
   if (is_new) ++unfinished_;
+  LYNXDB_CHECK(unfinished_ > 0);  // This one is among them.
   if (progress.is_done()) --unfinished_;
   known = progress;
   progress::Progress more;
@@ -176,6 +178,7 @@ Result<> ObjectLedger::settle(Listing& listing) {
                       count - known, date_of(day)));
   }
   const std::int64_t before_ns = std::exchange(horizon_ns_, next_horizon(listing));
+  LYNXDB_CHECK(horizon_ns_ >= before_ns);  // Or forgotten objects would be loaded again.
   std::size_t vanished = 0;
   const std::size_t dropped = std::erase_if(entries_, [&](const auto& item) {
     const Entry& entry = item.second;

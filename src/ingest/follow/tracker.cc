@@ -6,6 +6,8 @@
 #include <system_error>
 #include <utility>
 
+#include "platform/base/check.h"
+
 namespace lynxdb::follow {
 namespace {
 
@@ -262,7 +264,9 @@ void Tracker::release(TrackedFile& tracked) {
 }
 
 void Tracker::close(TrackedFile& tracked) {
-  if (tracked.file != nullptr) --open_files_;
+  if (tracked.file == nullptr) return;
+  LYNXDB_CHECK(open_files_ > 0);
+  --open_files_;
   tracked.file.reset();
 }
 

@@ -7,6 +7,7 @@
 
 #include "ingest/core/body.h"
 #include "ingest/pipelines/columns.h"
+#include "platform/base/check.h"
 #include "platform/base/text_search.h"
 #include "query/expression/nodes/computed_fields.h"
 
@@ -127,7 +128,9 @@ StepCounts Program::run_step(const CompiledStep& step, const RowMask& matched, W
     if (step.spec->kind == Kind::kDrop) rows.subtract(failure.rows);
   }
   if (!rows.any()) return counts;
+  const std::size_t batch_rows = work.batch.rows();
   StepOutcome outcome = step.step->apply(work, rows);
+  LYNXDB_CHECK(work.batch.rows() == batch_rows);  // Dropped events only leave `live`.
   counts.matched = outcome.changed;
   if (!outcome.failed.any()) return counts;
   const std::vector<std::uint32_t> failed = outcome.failed.selected();
@@ -160,6 +163,7 @@ Counts Program::run(ingest::IngestBatch& batch, bool only_removes) const {
       is_changed = is_changed || counts.back().matched + counts.back().errors > 0;
     }
   }
+  LYNXDB_CHECK(work.live.rows() == work.batch.rows());
   if (is_changed) hand_back(work, batch);
   return counts;
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "platform/base/bytes.h"
+#include "platform/base/check.h"
 #include "platform/base/hash.h"
 #include "platform/io/whole_file.h"
 
@@ -27,6 +28,7 @@ std::string with_frame(std::string out, const Progress& progress) {
   progress.AppendToString(&out);
   out.append(padding_after(size), '\0');
   base::put_fixed(base::crc32c(std::string_view(out).substr(begin + 8)), out);
+  LYNXDB_CHECK((out.size() - begin) % 8 == 0);
   return out;
 }
 

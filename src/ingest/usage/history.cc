@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "platform/base/bytes.h"
+#include "platform/base/check.h"
 #include "platform/base/hash.h"
 
 namespace lynxdb::usage {
@@ -138,6 +139,7 @@ void History::roll_up(std::int64_t now_s) {
   }
   while (!intervals_.empty() &&
          (rows > kRowsMax || intervals_.begin()->first < now_s - kTiers[2].age_max_s)) {
+    LYNXDB_CHECK(rows >= intervals_.begin()->second.size());
     rows -= intervals_.begin()->second.size();
     intervals_.erase(intervals_.begin());
   }
