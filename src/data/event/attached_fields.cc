@@ -6,8 +6,6 @@
 #include "data/event/stream_marks.h"
 
 namespace lynxdb::event {
-namespace {
-
 void append_as_strings(ValueView value, ColumnBuilder& strings) {
   if (value.type() == Type::kString) {
     strings.append_borrowed_string(value.as_string());
@@ -18,8 +16,6 @@ void append_as_strings(ValueView value, ColumnBuilder& strings) {
     strings.append_string(text(value));
   }
 }
-
-}  // namespace
 
 AttachedFields::AttachedFields(const Column& names) {
   NameLists distinct(&names, names.size());

@@ -40,4 +40,7 @@ class AttachedFields {
 // The kAttachedValues of the rows that `attached` describes. Strings are shared with `batch`.
 ColumnPtr attached_values(const AttachedFields& attached, const EventBatch& batch);
 
+// Appends the text of a value, or that of each element of a list. Strings are borrowed.
+void append_as_strings(ValueView value, ColumnBuilder& strings);
+
 }  // namespace lynxdb::event

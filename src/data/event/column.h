@@ -235,6 +235,7 @@ class ColumnBuilder {
   ColumnPtr finish();
 
  private:
+  void visit_values(const auto& visit);  // With the vector of `kind_`, unless that is kNull.
   void become(Kind kind);
   void fill_with_placeholders();  // Up to rows_.
   void become_mixed();

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstring>
+#include <utility>
 
 #include "data/event/column.h"
 
@@ -43,24 +44,26 @@ void ColumnBuilder::add_owner(Column::Owner owner) {
     owners_.push_back(std::move(owner));
 }
 
-void ColumnBuilder::reserve(std::size_t rows) {
+void ColumnBuilder::visit_values(const auto& visit) {
   switch (kind_) {
+    case Kind::kNull:
+      return;
     case Kind::kBool:
-      bytes_.reserve(rows);
-      break;
+      return visit(bytes_);
     case Kind::kInt:
     case Kind::kTimestamp:
-      words_.reserve(rows);
-      break;
+      return visit(words_);
     case Kind::kFloat:
-      floats_.reserve(rows);
-      break;
+      return visit(floats_);
     case Kind::kString:
-      strings_.reserve(rows);
-      break;
+      return visit(strings_);
     default:
-      break;
+      return visit(mixed_);
   }
+}
+
+void ColumnBuilder::reserve(std::size_t rows) {
+  if (kind_ != Kind::kMixed) visit_values([rows](auto& values) { values.reserve(rows); });
 }
 
 std::size_t ColumnBuilder::memory_bytes() const {
@@ -79,34 +82,14 @@ void ColumnBuilder::become(Kind kind) {
 }
 
 void ColumnBuilder::fill_with_placeholders() {
-  switch (kind_) {
-    case Kind::kNull:
-      break;
-    case Kind::kBool:
-      bytes_.resize(rows_);
-      break;
-    case Kind::kInt:
-    case Kind::kTimestamp:
-      words_.resize(rows_);
-      break;
-    case Kind::kFloat:
-      floats_.resize(rows_);
-      break;
-    case Kind::kString:
-      strings_.resize(rows_);
-      break;
-    default:
-      mixed_.resize(rows_);
-  }
+  visit_values([this](auto& values) { values.resize(rows_); });
 }
 
 void ColumnBuilder::become_mixed() {
   if (kind_ == Kind::kMixed) return;
   if (kind_ == Kind::kNull) return become(Kind::kMixed);
   const std::size_t rows = rows_;
-  ColumnBuilder typed;
-  std::swap(typed, *this);
-  const ColumnPtr column = typed.finish();
+  const ColumnPtr column = finish();
   mixed_.reserve(rows + 1);
   for (std::size_t row = 0; row < rows; ++row) mixed_.push_back(column->value(row));
   kind_ = Kind::kMixed;
@@ -114,29 +97,8 @@ void ColumnBuilder::become_mixed() {
 }
 
 void ColumnBuilder::append_null() {
-  switch (kind_) {
-    case Kind::kNull:
-      break;
-    case Kind::kBool:
-      nulls_.set(rows_);
-      bytes_.push_back(0);
-      break;
-    case Kind::kInt:
-    case Kind::kTimestamp:
-      nulls_.set(rows_);
-      words_.push_back(0);
-      break;
-    case Kind::kFloat:
-      nulls_.set(rows_);
-      floats_.push_back(0);
-      break;
-    case Kind::kString:
-      nulls_.set(rows_);
-      strings_.emplace_back();
-      break;
-    default:
-      mixed_.emplace_back();
-  }
+  if (kind_ != Kind::kNull && kind_ != Kind::kMixed) nulls_.set(rows_);
+  visit_values([](auto& values) { values.emplace_back(); });
   ++rows_;
 }
 
@@ -222,33 +184,26 @@ void ColumnBuilder::append(ValueView v) {
 }
 
 ColumnPtr ColumnBuilder::finish() {
-  if (arena_ != nullptr) owners_.push_back(std::move(arena_));
-  ColumnPtr column;
-  switch (kind_) {
+  ColumnBuilder all = std::exchange(*this, ColumnBuilder());
+  if (all.arena_ != nullptr) all.owners_.push_back(std::move(all.arena_));
+  switch (all.kind_) {
     case Kind::kNull:
-      column = Column::nulls(rows_);
-      break;
+      return Column::nulls(all.rows_);
     case Kind::kBool:
-      column = Column::bools(std::move(bytes_), std::move(nulls_));
-      break;
+      return Column::bools(std::move(all.bytes_), std::move(all.nulls_));
     case Kind::kInt:
-      column = Column::ints(std::move(words_), std::move(nulls_));
-      break;
+      return Column::ints(std::move(all.words_), std::move(all.nulls_));
     case Kind::kTimestamp:
-      column = Column::timestamps(std::move(words_), std::move(nulls_));
-      break;
+      return Column::timestamps(std::move(all.words_), std::move(all.nulls_));
     case Kind::kFloat:
-      if (!bytes_.empty()) bytes_.resize(rows_);
-      column = Column::floats(std::move(floats_), std::move(nulls_), std::move(bytes_));
-      break;
+      if (!all.bytes_.empty()) all.bytes_.resize(all.rows_);
+      return Column::floats(std::move(all.floats_), std::move(all.nulls_), std::move(all.bytes_));
     case Kind::kString:
-      column = Column::strings(std::move(strings_), std::move(owners_), std::move(nulls_));
-      break;
+      return Column::strings(std::move(all.strings_), std::move(all.owners_),
+                             std::move(all.nulls_));
     default:
-      column = Column::mixed(std::move(mixed_));
+      return Column::mixed(std::move(all.mixed_));
   }
-  *this = ColumnBuilder();
-  return column;
 }
 
 }  // namespace lynxdb::event

@@ -36,12 +36,11 @@ Error corrupt(std::string_view what) { return Error{ErrorCode::kCorruption, std:
 
 // --- Bits ----------------------------------------------------------------------------------------
 
-template <typename BitAt>
-void put_bits(std::size_t rows, BitAt bit_at, std::string& out) {
-  for (std::size_t begin = 0; begin < rows; begin += 8) {
+void put_bools(const Column& column, std::string& out) {
+  for (std::size_t begin = 0; begin < column.size(); begin += 8) {
     unsigned byte = 0;
-    const std::size_t end = std::min(rows, begin + 8);
-    for (std::size_t row = begin; row < end; ++row) byte |= bit_at(row) ? 1U << (row - begin) : 0U;
+    for (std::size_t row = begin; row < std::min(column.size(), begin + 8); ++row)
+      byte |= !column.is_null(row) && column.bool_values()[row] != 0 ? 1U << (row - begin) : 0U;
     out.push_back(static_cast<char>(byte));
   }
 }
@@ -326,10 +325,7 @@ BatchVersion put_rows(const Column& column, Layout layout, std::string& out) {
     case kRawRanges:
       break;
     case kBools:
-      put_bits(
-          column.size(),
-          [&](std::size_t row) { return !column.is_null(row) && column.bool_values()[row] != 0; },
-          out);
+      put_bools(column, out);
       break;
     case kInts:
     case kTimestamps:

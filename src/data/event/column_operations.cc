@@ -60,34 +60,37 @@ Kind common_kind(std::span<const ColumnPtr> columns) {
   return common;
 }
 
-ColumnPtr take(const ColumnPtr& column, std::span<const std::uint32_t> rows) {
-  const Column& from = *column;
+namespace {
+
+// Of a column with a null bitmap: `part` is applied to each array that has a value for each row.
+ColumnPtr typed_part(const Column& from, NullBitmap nulls, const auto& part) {
   switch (from.kind()) {
-    case Kind::kNull:
-      return Column::nulls(rows.size());
     case Kind::kBool:
-      return Column::bools(take_values(from.bool_values(), rows), take_nulls(from, rows));
+      return Column::bools(part(from.bool_values()), std::move(nulls));
     case Kind::kInt:
-      return Column::ints(take_values(from.int_values(), rows), take_nulls(from, rows));
-    case Kind::kFloat:
-      return Column::floats(take_values(from.float_values(), rows), take_nulls(from, rows),
-                            from.fraction_digits().empty()
-                                ? std::vector<std::uint8_t>()
-                                : take_values(from.fraction_digits(), rows));
+      return Column::ints(part(from.int_values()), std::move(nulls));
+    case Kind::kFloat: {
+      const auto digits = from.fraction_digits();
+      return Column::floats(part(from.float_values()), std::move(nulls),
+                            digits.empty() ? std::vector<std::uint8_t>() : part(digits));
+    }
     case Kind::kTimestamp:
-      return Column::timestamps(take_values(from.int_values(), rows), take_nulls(from, rows));
+      return Column::timestamps(part(from.int_values()), std::move(nulls));
     case Kind::kString:
-      return Column::strings(take_values(from.string_values(), rows), from.owners(),
-                             take_nulls(from, rows));
-    case Kind::kDictionary:
-      return Column::dictionary(take_values(from.codes(), rows), from.dictionary(),
-                                take_nulls(from, rows));
-    case Kind::kList:
-      return take_lists(from, rows);
-    case Kind::kMixed:
-      return Column::mixed(take_values(from.mixed_values(), rows));
+      return Column::strings(part(from.string_values()), from.owners(), std::move(nulls));
+    default:
+      return Column::dictionary(part(from.codes()), from.dictionary(), std::move(nulls));
   }
-  return Column::nulls(rows.size());
+}
+
+}  // namespace
+
+ColumnPtr take(const ColumnPtr& column, std::span<const std::uint32_t> rows) {
+  const auto part = [rows](auto values) { return take_values(values, rows); };
+  if (column->kind() == Kind::kNull) return Column::nulls(rows.size());
+  if (column->kind() == Kind::kList) return take_lists(*column, rows);
+  if (column->kind() == Kind::kMixed) return Column::mixed(part(column->mixed_values()));
+  return typed_part(*column, take_nulls(*column, rows), part);
 }
 
 ColumnPtr slice(const ColumnPtr& column, std::size_t begin, std::size_t size) {
@@ -97,26 +100,9 @@ ColumnPtr slice(const ColumnPtr& column, std::size_t begin, std::size_t size) {
     const auto some = values.subspan(begin, size);
     return std::vector(some.begin(), some.end());
   };
-  NullBitmap nulls = column->null_bitmap().slice(begin, size);
-  switch (column->kind()) {
-    case Kind::kBool:
-      return Column::bools(part(column->bool_values()), std::move(nulls));
-    case Kind::kInt:
-      return Column::ints(part(column->int_values()), std::move(nulls));
-    case Kind::kFloat: {
-      const auto digits = column->fraction_digits();
-      return Column::floats(part(column->float_values()), std::move(nulls),
-                            digits.empty() ? std::vector<std::uint8_t>() : part(digits));
-    }
-    case Kind::kTimestamp:
-      return Column::timestamps(part(column->int_values()), std::move(nulls));
-    case Kind::kString:
-      return Column::strings(part(column->string_values()), column->owners(), std::move(nulls));
-    case Kind::kDictionary:
-      return Column::dictionary(part(column->codes()), column->dictionary(), std::move(nulls));
-    default:
-      break;
-  }
+  const Kind kind = column->kind();
+  if (kind != Kind::kNull && kind != Kind::kList && kind != Kind::kMixed)
+    return typed_part(*column, column->null_bitmap().slice(begin, size), part);
   std::vector<std::uint32_t> rows(size);
   for (std::size_t i = 0; i < size; ++i) rows[i] = static_cast<std::uint32_t>(begin + i);
   return take(column, rows);
@@ -180,6 +166,32 @@ ColumnPtr concat_lists(std::span<const ColumnPtr> columns) {
   return Column::lists(std::move(offsets), concat(elements));
 }
 
+template <typename T>
+std::vector<T> concat_values(std::span<const ColumnPtr> columns, std::size_t total,
+                             std::span<const T> (Column::*values_of)() const) {
+  std::vector<T> values;
+  values.reserve(total);
+  for (const ColumnPtr& column : columns)
+    append_values(values, (*column.*values_of)(), column->size());
+  return values;
+}
+
+ColumnPtr concat_strings(std::span<const ColumnPtr> columns, std::size_t total, NullBitmap nulls) {
+  if (same_dictionary(columns))
+    return Column::dictionary(concat_values(columns, total, &Column::codes),
+                              columns.front()->dictionary(), std::move(nulls));
+  std::vector<std::string_view> strings;
+  std::vector<Column::Owner> owners;
+  strings.reserve(total);
+  for (const ColumnPtr& column : columns) {
+    const ColumnPtr part = flatten(column);
+    append_values(strings, part->string_values(), part->size());
+    for (const Column::Owner& owner : part->owners())
+      if (owners.empty() || owners.back() != owner) owners.push_back(owner);
+  }
+  return Column::strings(std::move(strings), std::move(owners), std::move(nulls));
+}
+
 }  // namespace
 
 ColumnPtr concat(std::span<const ColumnPtr> columns) {
@@ -187,76 +199,26 @@ ColumnPtr concat(std::span<const ColumnPtr> columns) {
   if (columns.size() == 1) return columns.front();
   const Kind kind = common_kind(columns);
   if (kind == Kind::kList) return concat_lists(columns);
-
-  std::size_t rows = 0;
-  std::vector<std::uint8_t> bools;
-  std::vector<std::int64_t> ints;
-  std::vector<double> floats;
-  std::vector<std::uint8_t> fraction_digits;
-  std::vector<std::string_view> strings;
-  std::vector<std::uint32_t> codes;
-  std::vector<Value> values;
-  std::vector<Column::Owner> owners;
-  const bool dictionary = kind == Kind::kString && same_dictionary(columns);
+  if (kind == Kind::kMixed) {
+    std::vector<Value> values;
+    for (const ColumnPtr& column : columns)
+      for (std::size_t row = 0; row < column->size(); ++row) values.push_back(column->value(row));
+    return Column::mixed(std::move(values));
+  }
   std::size_t total = 0;
   for (const ColumnPtr& column : columns) total += column->size();
-  NullBitmap nulls = kind == Kind::kMixed ? NullBitmap() : concat_nulls(columns, total);
-  if (kind == Kind::kInt || kind == Kind::kTimestamp) ints.reserve(total);
-  if (kind == Kind::kFloat) floats.reserve(total);
-  if (kind == Kind::kString && !dictionary) strings.reserve(total);
-  for (const ColumnPtr& column : columns) {
-    const ColumnPtr part = dictionary ? column : flatten(column);
-    if (dictionary) {
-      append_values(codes, part->codes(), part->size());
-    } else {
-      switch (kind) {
-        case Kind::kBool:
-          append_values(bools, part->bool_values(), part->size());
-          break;
-        case Kind::kInt:
-        case Kind::kTimestamp:
-          append_values(ints, part->int_values(), part->size());
-          break;
-        case Kind::kFloat:
-          append_values(floats, part->float_values(), part->size());
-          if (!part->fraction_digits().empty()) {
-            fraction_digits.resize(rows);
-            append_values(fraction_digits, part->fraction_digits(), part->size());
-          }
-          break;
-        case Kind::kString:
-          append_values(strings, part->string_values(), part->size());
-          for (const Column::Owner& owner : part->owners())
-            if (owners.empty() || owners.back() != owner) owners.push_back(owner);
-          break;
-        case Kind::kMixed:
-          for (std::size_t row = 0; row < part->size(); ++row) values.push_back(part->value(row));
-          break;
-        default:
-          break;
-      }
-    }
-    rows += part->size();
-  }
-  if (dictionary)
-    return Column::dictionary(std::move(codes), columns.front()->dictionary(), std::move(nulls));
-  switch (kind) {
-    case Kind::kBool:
-      return Column::bools(std::move(bools), std::move(nulls));
-    case Kind::kInt:
-      return Column::ints(std::move(ints), std::move(nulls));
-    case Kind::kTimestamp:
-      return Column::timestamps(std::move(ints), std::move(nulls));
-    case Kind::kFloat:
-      if (!fraction_digits.empty()) fraction_digits.resize(rows);
-      return Column::floats(std::move(floats), std::move(nulls), std::move(fraction_digits));
-    case Kind::kString:
-      return Column::strings(std::move(strings), std::move(owners), std::move(nulls));
-    case Kind::kMixed:
-      return Column::mixed(std::move(values));
-    default:
-      return Column::nulls(rows);
-  }
+  NullBitmap nulls = concat_nulls(columns, total);
+  const auto all = [&](auto values_of) { return concat_values(columns, total, values_of); };
+  if (kind == Kind::kString) return concat_strings(columns, total, std::move(nulls));
+  if (kind == Kind::kBool) return Column::bools(all(&Column::bool_values), std::move(nulls));
+  if (kind == Kind::kInt) return Column::ints(all(&Column::int_values), std::move(nulls));
+  if (kind == Kind::kTimestamp)
+    return Column::timestamps(all(&Column::int_values), std::move(nulls));
+  if (kind != Kind::kFloat) return Column::nulls(total);
+  std::vector<std::uint8_t> digits;
+  if (std::ranges::any_of(columns, [](const ColumnPtr& one) { return has_fraction_digits(*one); }))
+    digits = all(&Column::fraction_digits);
+  return Column::floats(all(&Column::float_values), std::move(nulls), std::move(digits));
 }
 
 ColumnPtr flatten(const ColumnPtr& column) {

@@ -194,10 +194,8 @@ struct Joined {
 
 // Whether events print `a` before `b`.
 bool prints_before(std::string_view a, std::string_view b) {
-  constexpr std::array<std::string_view, 7> kFirst = {kTime,       kRaw,   kId,  kSource,
-                                                      kSourcetype, kIndex, kHost};
-  const auto place_a = std::find(kFirst.begin(), kFirst.end(), a);
-  const auto place_b = std::find(kFirst.begin(), kFirst.end(), b);
+  const auto place_a = std::ranges::find(kBuiltInNames, a);
+  const auto place_b = std::ranges::find(kBuiltInNames, b);
   return place_a != place_b ? place_a < place_b : a < b;
 }
 

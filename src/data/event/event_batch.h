@@ -1,6 +1,7 @@
 // A batch of events, column by column: what is parsed, logged, queried, spilled and shipped.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -22,6 +23,8 @@ inline constexpr std::string_view kSource = "_source";
 inline constexpr std::string_view kSourcetype = "_sourcetype";
 inline constexpr std::string_view kIndex = "_index";
 inline constexpr std::string_view kHost = "host";
+// In the order in which events print them.
+inline constexpr std::array kBuiltInNames = {kTime, kRaw, kId, kSource, kSourcetype, kIndex, kHost};
 
 // The built-in field that `name` is another name of (`source` -> `_source`), or nullopt.
 std::optional<std::string_view> alias_target(std::string_view name);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "data/event/attached_fields.h"
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
@@ -64,20 +65,8 @@ ColumnPtr spelled_values(const EventBatch& batch, std::string_view request) {
   if (columns.size() == 1) return columns.front();
   ColumnBuilder values;
   std::vector<std::uint32_t> offsets{0};
-  const auto append = [&values](ValueView value) {
-    if (value.type() == Type::kString)
-      values.append_borrowed_string(value.as_string());
-    else if (!value.is_null())
-      values.append_string(text(value));
-  };
   for (std::size_t row = 0; row < batch.rows(); ++row) {
-    for (const ColumnPtr& column : columns) {
-      const ValueView value = column->view(row);
-      if (value.type() != Type::kList)
-        append(value);
-      else
-        for (std::size_t i = 0; i < value.list_size(); ++i) append(value.list_at(i));
-    }
+    for (const ColumnPtr& column : columns) append_as_strings(column->view(row), values);
     offsets.push_back(static_cast<std::uint32_t>(values.size()));
   }
   values.add_owner(std::make_shared<const std::vector<ColumnPtr>>(std::move(columns)));

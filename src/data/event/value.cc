@@ -15,60 +15,24 @@
 namespace lynxdb::event {
 
 std::string_view to_string(Type type) {
-  switch (type) {
-    case Type::kNull:
-      return "null";
-    case Type::kBool:
-      return "bool";
-    case Type::kInt:
-      return "int";
-    case Type::kFloat:
-      return "float";
-    case Type::kTimestamp:
-      return "timestamp";
-    case Type::kString:
-      return "string";
-    case Type::kList:
-      return "list";
-  }
-  return "unknown";
+  constexpr std::string_view kTypeNames[] = {"null",      "bool",   "int", "float",
+                                             "timestamp", "string", "list"};
+  return kTypeNames[static_cast<std::size_t>(type)];
 }
 
 // --- Value ---------------------------------------------------------------------------------------
 
-Value Value::boolean(bool v) {
-  Value value;
-  value.type_ = Type::kBool;
-  value.word_ = v ? 1 : 0;
-  return value;
-}
-
-Value Value::integer(std::int64_t v) {
-  Value value;
-  value.type_ = Type::kInt;
-  value.word_ = v;
-  return value;
-}
+Value Value::boolean(bool v) { return Value(Type::kBool, v ? 1 : 0); }
+Value Value::integer(std::int64_t v) { return Value(Type::kInt, v); }
+Value Value::timestamp(std::int64_t ns) { return Value(Type::kTimestamp, ns); }
 
 Value Value::floating(double v, std::uint8_t fraction_digits) {
-  Value value;
-  if (!std::isfinite(v)) return value;
-  value.type_ = Type::kFloat;
-  value.fraction_digits_ = fraction_digits;
-  value.word_ = std::bit_cast<std::int64_t>(v);
-  return value;
-}
-
-Value Value::timestamp(std::int64_t ns) {
-  Value value;
-  value.type_ = Type::kTimestamp;
-  value.word_ = ns;
-  return value;
+  if (!std::isfinite(v)) return {};
+  return Value(Type::kFloat, std::bit_cast<std::int64_t>(v), fraction_digits);
 }
 
 Value Value::string(std::string v) {
-  Value value;
-  value.type_ = Type::kString;
+  Value value(Type::kString, 0);
   value.string_ = std::move(v);
   return value;
 }
@@ -158,11 +122,7 @@ Value ValueView::to_value() const {
 
 // --- Numbers -------------------------------------------------------------------------------------
 
-namespace {
-
 using base::is_digit;
-
-}  // namespace
 
 std::optional<ValueView> parse_number(std::string_view text) {
   ValueView plain;

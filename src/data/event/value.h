@@ -51,6 +51,9 @@ class Value {
   friend bool operator==(const Value& a, const Value& b);
 
  private:
+  explicit Value(Type type, std::int64_t word, std::uint8_t fraction_digits = 0)
+      : type_(type), fraction_digits_(fraction_digits), word_(word) {}
+
   Type type_ = Type::kNull;
   std::uint8_t fraction_digits_ = 0;
   std::int64_t word_ = 0;  // bool, int, timestamp, or the bits of the float.

@@ -1,4 +1,5 @@
 // How values are written: text form, JSON form.
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <charconv>
@@ -86,43 +87,18 @@ void put_padded(std::int64_t v, int width, char* out) {
 
 }  // namespace
 
-// Date from days by Howard Hinnant's civil_from_days ("chrono-Compatible Low-Level Date
-// Algorithms").
 void append_timestamp(std::int64_t ns, std::string& out) {
-  std::int64_t seconds = ns / kNsPerSecond;
-  std::int64_t fraction = ns % kNsPerSecond;
-  if (fraction < 0) {
-    fraction += kNsPerSecond;
-    --seconds;
-  }
-  std::int64_t days = seconds / 86400;
-  std::int64_t second_of_day = seconds % 86400;
-  if (second_of_day < 0) {
-    second_of_day += 86400;
-    --days;
-  }
-  const std::int64_t shifted = days + 719468;
-  const std::int64_t era = (shifted >= 0 ? shifted : shifted - 146096) / 146097;
-  const std::int64_t day_of_era = shifted - era * 146097;
-  const std::int64_t year_of_era =
-      (day_of_era - day_of_era / 1460 + day_of_era / 36524 - day_of_era / 146096) / 365;
-  const std::int64_t day_of_year =
-      day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-  const std::int64_t month_index = (5 * day_of_year + 2) / 153;
-  const std::int64_t day = day_of_year - (153 * month_index + 2) / 5 + 1;
-  const std::int64_t month = month_index < 10 ? month_index + 3 : month_index - 9;
-  const std::int64_t year = year_of_era + era * 400 + (month <= 2 ? 1 : 0);
-
+  const CivilTime time = civil_of(ns);
   char text[] = "0000-00-00T00:00:00.000000000Z";
-  put_padded(year, 4, text);
-  put_padded(month, 2, text + 5);
-  put_padded(day, 2, text + 8);
-  put_padded(second_of_day / 3600, 2, text + 11);
-  put_padded(second_of_day / 60 % 60, 2, text + 14);
-  put_padded(second_of_day % 60, 2, text + 17);
+  put_padded(time.year, 4, text);
+  put_padded(time.month, 2, text + 5);
+  put_padded(time.day, 2, text + 8);
+  put_padded(time.hour, 2, text + 11);
+  put_padded(time.minute, 2, text + 14);
+  put_padded(time.second, 2, text + 17);
   std::size_t size = 19;
-  if (fraction != 0) {
-    put_padded(fraction, 9, text + 20);
+  if (time.nanosecond != 0) {
+    put_padded(time.nanosecond, 9, text + 20);
     for (size = 29; text[size - 1] == '0';) --size;
   }
   text[size] = 'Z';
@@ -133,32 +109,18 @@ namespace {
 
 void append_control(unsigned char c, std::string& out) {
   constexpr std::string_view kHex = "0123456789abcdef";
-  switch (c) {
-    case '\n':
-      out += "\\n";
-      return;
-    case '\r':
-      out += "\\r";
-      return;
-    case '\t':
-      out += "\\t";
-      return;
-    case '\b':
-      out += "\\b";
-      return;
-    case '\f':
-      out += "\\f";
-      return;
-    default:
-      out += "\\u00";
-      out += kHex[c >> 4U];
-      out += kHex[c & 15U];
+  constexpr std::string_view kNamed = "\n\r\t\b\f";
+  constexpr std::string_view kLetters = "nrtbf";
+  out += '\\';
+  if (const auto* const named = std::ranges::find(kNamed, static_cast<char>(c));
+      named != kNamed.end()) {
+    out += kLetters[static_cast<std::size_t>(named - kNamed.begin())];
+    return;
   }
+  out += "u00";
+  out += kHex[c >> 4U];
+  out += kHex[c & 15U];
 }
-
-}  // namespace
-
-namespace {
 
 // Of the run from `at` on that JSON writes as it is.
 inline std::size_t end_of_plain_ascii(std::string_view text, std::size_t at) {
@@ -212,14 +174,11 @@ void append_text(ValueView value, std::string& out) {
       out += value.as_bool() ? "true" : "false";
       return;
     case Type::kInt:
-      append_int(value.as_int(), out);
-      return;
+      return append_int(value.as_int(), out);
     case Type::kFloat:
-      append_float(value.as_float(), value.fraction_digits(), out);
-      return;
+      return append_float(value.as_float(), value.fraction_digits(), out);
     case Type::kTimestamp:
-      append_timestamp(value.as_int(), out);
-      return;
+      return append_timestamp(value.as_int(), out);
     case Type::kString:
       out += value.as_string();
       return;

@@ -43,10 +43,7 @@ ColumnPtr with_used_entries(const ColumnPtr& column, const query::RowMask& live)
 }  // namespace
 
 bool is_built_in(std::string_view field) {
-  constexpr std::array kNames = {event::kTime,   event::kRaw,          event::kId,
-                                 event::kIndex,  event::kSourcetype,   event::kHost,
-                                 event::kSource, event::kAttachedNames};
-  return std::ranges::find(kNames, field) != kNames.end();
+  return std::ranges::contains(event::kBuiltInNames, field) || field == event::kAttachedNames;
 }
 
 void set_rows(event::EventBatch& batch, std::string_view field, std::span<const std::uint32_t> rows,

@@ -1,22 +1,19 @@
 #include "data/event/parse/array_lines.h"
 
+#include "data/event/json_spacing.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::event {
 namespace {
 
-bool is_json_space(char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; }
-
-bool is_punctuation(char c) {
-  return std::string_view("{}[]:,\"").find(c) != std::string_view::npos;
-}
+bool is_punctuation(char c) { return is_json_punctuation(c) || c == '"'; }
 
 }  // namespace
 
 bool ArrayLines::may_begin_with(std::string_view start) {
   if (start.starts_with(base::kByteOrderMark)) start.remove_prefix(base::kByteOrderMark.size());
   for (const char c : start) {
-    if (!is_json_space(c)) return c == '[';
+    if (!is_token_space(c)) return c == '[';
   }
   return true;
 }
@@ -53,7 +50,7 @@ void ArrayLines::end(std::string& out) {
 }
 
 void ArrayLines::look_for_array(char c, std::string& out) {
-  if (is_json_space(c)) return;
+  if (is_token_space(c)) return;
   if (c == '[') {
     place_ = Place::kOpened;
     is_behind_line_end_ = false;
@@ -69,7 +66,7 @@ void ArrayLines::look_for_array(char c, std::string& out) {
 }
 
 void ArrayLines::look_for_object(char c, std::string& out) {
-  if (is_json_space(c)) {
+  if (is_token_space(c)) {
     is_behind_line_end_ = is_behind_line_end_ || c == '\n';
     return;
   }
@@ -83,7 +80,7 @@ void ArrayLines::look_for_object(char c, std::string& out) {
 }
 
 void ArrayLines::take_token(char c, std::string& out) {
-  if (is_json_space(c)) {
+  if (is_token_space(c)) {
     is_behind_space_ = true;
     return;
   }

@@ -22,8 +22,6 @@ constexpr std::array<std::string_view, kFixedSlots> kFixedNames = {
 constexpr std::array<std::string_view, 10> kMeaningfulNames = {
     "_time", "_timestamp", "timestamp", "@timestamp", "time",
     "ts",    "datetime",   "log",       "MESSAGE",    "__REALTIME_TIMESTAMP"};
-constexpr std::array<std::string_view, 7> kBuiltIn = {kTime,       kRaw,   kId,  kSource,
-                                                      kSourcetype, kIndex, kHost};
 
 // A batch ends at these numbers. Real logs have a few hundred fields; logs that use ids as names
 // would otherwise turn a chunk of a few megabytes into gigabytes of nulls.
@@ -56,7 +54,7 @@ bool is_below(std::string_view name, std::string_view parent) {
   return name.size() > parent.size() && name.starts_with(parent) && name[parent.size()] == '.';
 }
 
-bool is_built_in(std::string_view name) { return std::ranges::contains(kBuiltIn, name); }
+bool is_built_in(std::string_view name) { return std::ranges::contains(kBuiltInNames, name); }
 
 // The names that an assembler starts with, for all options that their roles depend on.
 struct InitialNames {

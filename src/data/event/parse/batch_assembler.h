@@ -191,6 +191,7 @@ class BatchAssembler {
   }
   // Elements are scalars without nulls; an empty list is absent.
   void set_list(Slot slot, std::span<const ValueView> elements);
+  static Value list_of(std::span<const ValueView> elements);
   // A shorter way than set() for a slot that the row sets only once and that no other reader of the
   // row asks for (has): straight into the column of scalars, if the chunk has one for it. Null:
   // use set(). The row cannot be dropped afterwards.
@@ -315,7 +316,6 @@ class BatchAssembler {
   void note_spelling(Slot slot);
   void settle_spellings();
   void end_unfit_row();
-  static Value list_of(std::span<const ValueView> elements);
   void append(Slot slot, const SlotState& state);
   void reserve_columns();
   void end_attached();

@@ -88,11 +88,8 @@ class Scanner {
 
 bool is_number_or_dash(std::string_view text) {
   if (text == "-") return true;
-  if (text.empty() || text.size() > 18) return false;
-  for (const char c : text) {
-    if (c < '0' || c > '9') return false;
-  }
-  return true;
+  return !text.empty() && text.size() <= 18 &&
+         std::ranges::all_of(text, [](char c) { return base::is_digit(c); });
 }
 
 // `text` stands behind a bracket.

@@ -53,10 +53,7 @@ std::string_view DocumentRow::text_of(ValueView value) {
 ValueView DocumentRow::as_one_value(const NameRole& role, std::span<const ValueView> elements) {
   if (elements.size() == 1) return elements.front();
   if (elements.empty() || !role.is_label()) return {};
-  std::vector<Value> values;
-  values.reserve(elements.size());
-  for (const ValueView element : elements) values.push_back(element.to_value());
-  return ValueView::string(assembler_.arena().copy(text(Value::list(std::move(values)))));
+  return ValueView::string(assembler_.arena().copy(text(BatchAssembler::list_of(elements))));
 }
 
 void DocumentRow::add_meaning(Slot slot, const NameRole& role, ValueView value) {

@@ -45,10 +45,7 @@ std::uint8_t host_rank_of(std::string_view name) {
   for (const char c : name)
     if (c != '_' && c != '-' && c != ' ') letters[size++] = base::to_lower(c);
   const std::string_view spelling(letters.data(), size);
-  return std::find(kOtherHostNames.begin(), kOtherHostNames.end(), spelling) ==
-                 kOtherHostNames.end()
-             ? 0
-             : kOtherHostRank;
+  return std::ranges::contains(kOtherHostNames, spelling) ? kOtherHostRank : 0;
 }
 
 }  // namespace lynxdb::event

@@ -48,6 +48,13 @@ bool has_cells_behind_times(std::string_view sample) {
   return lines > 0 && (are_statuses || 2 * values.size() <= lines);
 }
 
+// The parser needs padding after the lines.
+ParsedChunk parse_copy(EventParser& parser, std::string_view lines, const ChunkPlace& place) {
+  const auto text = std::make_shared<std::string>(lines);
+  text->append(EventParser::kPaddingBytes, '\0');
+  return parser.parse(std::string_view(*text).substr(0, lines.size()), text, place);
+}
+
 }  // namespace
 
 TimeProbe::TimeProbe(const ParserOptions& options)
@@ -59,15 +66,10 @@ TimeProbe::TimeProbe(const ParserOptions& options)
 TimeProbe::~TimeProbe() = default;
 
 std::optional<std::int64_t> TimeProbe::time_of(std::string_view line, const InputTraits& traits) {
-  const auto text = std::make_shared<std::string>(line);
-  text->append(EventParser::kPaddingBytes, '\0');
   const InputTraits alone{.written_ns = traits.written_ns,
                           .date_order = traits.date_order,
                           .commas_end_times = traits.commas_end_times};
-  return parser_
-      ->parse(std::string_view(*text).substr(0, line.size()), text,
-              {.is_rest = true, .traits = &alone})
-      .last_time_ns;
+  return parse_copy(*parser_, line, {.is_rest = true, .traits = &alone}).last_time_ns;
 }
 
 InputTraits TimeProbe::traits_of(std::string_view sample, std::optional<std::int64_t> written_ns,
@@ -103,11 +105,8 @@ InputTraits TimeProbe::traits_of(std::string_view sample, std::optional<std::int
 
 std::vector<std::int64_t> TimeProbe::times_of(std::string_view lines, const InputTraits& traits,
                                               std::optional<std::int64_t> before_ns) {
-  const auto text = std::make_shared<std::string>(lines);
-  text->append(EventParser::kPaddingBytes, '\0');
-  const ParsedChunk chunk =
-      parser_->parse(std::string_view(*text).substr(0, lines.size()), text,
-                     {.is_rest = true, .traits = &traits, .time_before_ns = before_ns});
+  const ParsedChunk chunk = parse_copy(
+      *parser_, lines, {.is_rest = true, .traits = &traits, .time_before_ns = before_ns});
   std::vector<std::int64_t> times(chunk.batch.rows());
   const ColumnPtr* const column = chunk.batch.find(kTime);
   for (std::size_t row = 0; row < times.size(); ++row) times[row] = (*column)->view(row).as_int();

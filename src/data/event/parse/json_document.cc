@@ -1,5 +1,6 @@
 #include "data/event/parse/json_document.h"
 
+#include "data/event/parse/json_containers.h"
 #include "data/event/parse/terminal_text.h"
 
 namespace lynxdb::event {
@@ -26,32 +27,30 @@ std::string_view JsonDocument::repaired(std::string_view text) {
   return strict.empty() ? strict : assembler_.arena().copy(strict);
 }
 
-JsonDocument::Outcome JsonDocument::read_strictly(std::string_view text) {
-  row_.begin();
+JsonReader JsonDocument::begin_object(std::string_view text) {
   text_ = text;
   signs_ = 0;
   holders_.fill(nullptr);
   end_ = text.data() + text.size();
   path_.clear();
   previous_ = BatchAssembler::kNoSlot;
-  // Every record of a shipper is an envelope, so that is tried first.
-  if (read_envelope(text)) return Outcome::kEnvelope;
   JsonReader in(text);
   in.skip_spaces();
+  return in;
+}
+
+JsonDocument::Outcome JsonDocument::read_strictly(std::string_view text) {
+  row_.begin();
+  JsonReader in = begin_object(text);
+  // Every record of a shipper is an envelope, so that is tried first.
+  if (read_envelope(text)) return Outcome::kEnvelope;
   if (!walk_object(in, 1)) return Outcome::kNoObject;
   in.skip_spaces();
   return in.at_end() ? Outcome::kDocument : Outcome::kNoObject;
 }
 
 bool JsonDocument::add_object(std::string_view text) {
-  text_ = text;
-  signs_ = 0;
-  holders_.fill(nullptr);
-  end_ = text.data() + text.size();
-  path_.clear();
-  previous_ = BatchAssembler::kNoSlot;
-  JsonReader in(text);
-  in.skip_spaces();
+  JsonReader in = begin_object(text);
   return walk_object(in, 1);
 }
 
@@ -164,28 +163,20 @@ bool JsonDocument::add_text(JsonReader& in, Slot slot) {
 bool JsonDocument::read_elements(JsonReader& in, bool& is_flat) {
   elements_.clear();
   is_flat = true;
-  in.take('[');
-  in.skip_spaces();
-  if (in.take(']')) return true;
-  for (;;) {
-    in.skip_spaces();
+  const bool is_read = read_json_elements(in, [&] {
     ValueView value;
     JsonString string;
-    if (in.peek() == '{' || in.peek() == '[') {
-      is_flat = false;
-      return true;
-    }
+    is_flat = in.peek() != '{' && in.peek() != '[';
     if (in.peek() == '"') {
       if (!in.read_string(string)) return false;
       value = ValueView::string(unescaped(string));
-    } else if (!in.read_plain(value)) {
+    } else if (!is_flat || !in.read_plain(value)) {
       return false;
     }
     if (!value.is_null()) elements_.push_back(value);
-    in.skip_spaces();
-    if (in.take(']')) return true;
-    if (!in.take(',')) return false;
-  }
+    return true;
+  });
+  return is_read || !is_flat;
 }
 
 bool JsonDocument::add_array(JsonReader& in, Slot slot) {

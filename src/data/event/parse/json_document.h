@@ -95,6 +95,7 @@ class JsonDocument {
     return string.has_escapes ? shown_copy(string.raw, assembler_.arena()) : string.raw;
   }
   Outcome read_strictly(std::string_view text);
+  JsonReader begin_object(std::string_view text);
   // Where the value of a top-level name of this kind is; null without one.
   const char*& value_of(Holder holder) { return holders_[static_cast<std::size_t>(holder)]; }
   std::string_view string_at(const char* value);

@@ -211,9 +211,7 @@ std::optional<std::size_t> JsonLayouts::learn(std::string_view line) {
   if (entries_.size() < kMax) {
     entries_.emplace_back();
   } else {
-    const auto oldest =
-        std::min_element(entries_.begin(), entries_.end(),
-                         [](const Entry& a, const Entry& b) { return a.last_use < b.last_use; });
+    const auto oldest = std::ranges::min_element(entries_, {}, &Entry::last_use);
     place = static_cast<std::size_t>(oldest - entries_.begin());
   }
   values_.resize(std::max(values_.size(), layout->names().size()));

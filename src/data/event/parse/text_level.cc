@@ -73,9 +73,7 @@ bool is_known_level(std::string_view word) {
 // Upper-case form in `buffer`; empty when the word is too long to be a level.
 std::string_view upper(std::string_view word, std::array<char, kLevelBytesMax>& buffer) {
   if (word.size() > buffer.size()) return {};
-  for (std::size_t i = 0; i < word.size(); ++i) {
-    buffer[i] = word[i] >= 'a' && word[i] <= 'z' ? static_cast<char>(word[i] & ~0x20) : word[i];
-  }
+  std::ranges::transform(word, buffer.begin(), [](char c) { return base::to_upper(c); });
   return {buffer.data(), word.size()};
 }
 

@@ -65,8 +65,7 @@ bool accept_time(TimeName name, std::int64_t ns, const TimestampDefaults& defaul
 }  // namespace
 
 void TimeFields::replace(TimeName name, ValueView value) {
-  const auto same =
-      std::find_if(values_.begin(), values_.end(), [&](const Entry& e) { return e.name == name; });
+  const auto same = std::ranges::find(values_, name, &Entry::name);
   if (same == values_.end()) {
     values_.push_back({.name = name, .value = value});
   } else {

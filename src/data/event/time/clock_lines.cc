@@ -96,12 +96,6 @@ bool has_date_behind_name(std::string_view rest) {
   return time && time->begin <= 1;
 }
 
-template <typename Visit>
-void for_each_line(std::string_view lines, const Visit& visit) {
-  while (!lines.empty())
-    if (!visit(base::take_until(lines, '\n'))) return;
-}
-
 }  // namespace
 
 std::size_t clock_place(std::string_view line) {
@@ -149,14 +143,13 @@ std::optional<ClockSpan> clocks_of(std::string_view lines, TimestampDefaults def
   std::optional<ClockSpan> span;
   defaults.dateless_times = nullptr;
   defaults.undecided_dates = nullptr;
-  for_each_line(lines, [&](std::string_view line) {
-    if (const auto clock = clock_at_start(line, defaults)) {
-      if (!span) span = ClockSpan{.first_ns = clock->ns};
-      span->last_ns = clock->ns;
-      defaults.clock_before_ns = clock->ns;
-    }
-    return true;
-  });
+  while (!lines.empty()) {
+    const auto clock = clock_at_start(base::take_until(lines, '\n'), defaults);
+    if (!clock) continue;
+    if (!span) span = ClockSpan{.first_ns = clock->ns};
+    span->last_ns = clock->ns;
+    defaults.clock_before_ns = clock->ns;
+  }
   return span;
 }
 
@@ -174,11 +167,10 @@ bool has_clocks_alone(std::string_view sample) {
   };
   const auto for_each_of_first = [&](const auto& visit) {
     std::size_t seen = 0;
-    for_each_line(sample, [&](std::string_view line) {
-      if (line.size() < 2) return true;  // Blank.
-      visit(line, seen == 0);
-      return ++seen < kLinesMax;
-    });
+    for (std::string_view rest = sample; !rest.empty() && seen < kLinesMax;) {
+      const std::string_view line = base::take_until(rest, '\n');
+      if (line.size() >= 2) visit(line, seen++ == 0);  // Else it is blank.
+    }
   };
   bool begins_so = false;
   for_each_of_first([&](std::string_view line, bool is_first) {

@@ -8,6 +8,7 @@
 
 #include "data/event/time/timestamp_parts.h"
 #include "data/event/url_finder.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -26,21 +27,20 @@ bool has_date_separator(std::string_view line) {
   return found != 0;
 }
 
-enum class Reading : std::uint8_t { kYearFirst, kMonthFirst, kDayFirst };
-constexpr std::array<Reading, 3> kReadings = {Reading::kYearFirst, Reading::kMonthFirst,
-                                              Reading::kDayFirst};
+constexpr std::array kReadings = {DateOrder::kYearFirst, DateOrder::kMonthFirst,
+                                  DateOrder::kDayFirst};
 
-CivilDate read_as(Reading reading, const NumericDate& date) {
+CivilDate read_as(DateOrder order, const NumericDate& date) {
+  if (order == DateOrder::kYearFirst)
+    return {.year = year_of_two_digits(date.first), .month = date.second, .day = date.last};
   const std::int32_t year = date.has_long_year ? date.last : year_of_two_digits(date.last % 100);
-  switch (reading) {
-    case Reading::kYearFirst:
-      return {.year = year_of_two_digits(date.first), .month = date.second, .day = date.last};
-    case Reading::kMonthFirst:
-      return {.year = year, .month = date.first, .day = date.second};
-    case Reading::kDayFirst:
-      return {.year = year, .month = date.second, .day = date.first};
-  }
-  return {};
+  if (order == DateOrder::kDayFirst) return {.year = year, .month = date.second, .day = date.first};
+  return {.year = year, .month = date.first, .day = date.second};
+}
+
+bool is_possible(const CivilDate& date) {
+  return date.month >= 1 && date.month <= 12 && date.day >= 1 &&
+         date.day <= days_in_month(date.year, date.month);
 }
 
 // Where a year of two digits stands.
@@ -54,14 +54,13 @@ class Readings {
     const bool may_begin_with_year = !date.has_long_year && year != ShortYear::kLast;
     for (std::size_t i = may_begin_with_year ? 0 : 1; i < kReadings.size(); ++i) {
       const CivilDate civil = read_as(kReadings[i], date);
-      possible_[i] = civil.month >= 1 && civil.month <= 12 && civil.day >= 1 &&
-                     civil.day <= days_in_month(civil.year, civil.month);
+      possible_[i] = is_possible(civil);
       if (possible_[i]) days[i] = days_from_civil(civil.year, civil.month, civil.day);
     }
     // Nobody logs tomorrow; but for clocks, and zones that are a day ahead.
     const std::int64_t today = days_of(receipt_ns);
     keep([&](std::size_t i) { return days[i] <= today + 1; });
-    if (has(Reading::kYearFirst)) {
+    if (possible_[0]) {  // The year may come first.
       const auto age = [&](std::size_t i) {
         return possible_[i] ? std::abs(today - days[i]) : std::numeric_limits<std::int64_t>::max();
       };
@@ -72,10 +71,9 @@ class Readings {
     keep([&](std::size_t i) { return days[i] >= today - 1; });
   }
 
-  bool has(Reading reading) const { return possible_[static_cast<std::size_t>(reading)]; }
-  std::ptrdiff_t count() const { return std::count(possible_.begin(), possible_.end(), true); }
-  Reading first() const {
-    return kReadings[static_cast<std::size_t>(std::find(possible_.begin(), possible_.end(), true) -
+  std::ptrdiff_t count() const { return std::ranges::count(possible_, true); }
+  DateOrder first() const {
+    return kReadings[static_cast<std::size_t>(std::ranges::find(possible_, true) -
                                               possible_.begin())];
   }
   bool is_certain() const { return is_certain_; }  // And not because it would be today.
@@ -93,11 +91,6 @@ class Readings {
   bool is_certain_ = false;
 };
 
-bool is_possible(const CivilDate& date) {
-  return date.month >= 1 && date.month <= 12 && date.day >= 1 &&
-         date.day <= days_in_month(date.year, date.month);
-}
-
 // Of several dates the number that changes most is no year; of one it may be either.
 ShortYear short_year_in(const std::vector<NumericDate>& dates) {
   std::size_t first = 0;
@@ -110,19 +103,9 @@ ShortYear short_year_in(const std::vector<NumericDate>& dates) {
   }
   if (std::max(first, second) > last) return ShortYear::kLast;
   const bool all_can_begin_so = std::ranges::all_of(dates, [](const NumericDate& date) {
-    return is_possible(read_as(Reading::kYearFirst, date));
+    return is_possible(read_as(DateOrder::kYearFirst, date));
   });
   return last > first && all_can_begin_so ? ShortYear::kFirst : ShortYear::kUnknown;
-}
-
-Reading reading_of(DateOrder order) {
-  if (order == DateOrder::kYearFirst) return Reading::kYearFirst;
-  return order == DateOrder::kDayFirst ? Reading::kDayFirst : Reading::kMonthFirst;
-}
-
-DateOrder order_of(Reading reading) {
-  if (reading == Reading::kMonthFirst) return DateOrder::kMonthFirst;
-  return reading == Reading::kDayFirst ? DateOrder::kDayFirst : DateOrder::kYearFirst;
 }
 
 // Where one number changes and the other does not, that is the month. Ones may be the first days of
@@ -155,8 +138,8 @@ DateOrder order_of_short(const std::vector<NumericDate>& dates, std::int64_t rec
   for (const NumericDate& date : dates) {
     progress.add(date);
     const Readings readings(date, receipt_ns, year);
-    if (readings.is_certain()) return order_of(readings.first());
-    if (order == DateOrder::kUnknown && readings.count() == 1) order = order_of(readings.first());
+    if (readings.is_certain()) return readings.first();
+    if (order == DateOrder::kUnknown && readings.count() == 1) order = readings.first();
   }
   return order == DateOrder::kUnknown ? progress.order() : order;
 }
@@ -212,7 +195,7 @@ std::optional<CivilDate> civil_date_of(const NumericDate& date, DateOrder order,
   const bool is_known =
       order != DateOrder::kUnknown && (order != DateOrder::kYearFirst || !date.has_long_year);
   if (is_known) {
-    const CivilDate known = read_as(reading_of(order), date);
+    const CivilDate known = read_as(order, date);
     if (is_possible(known)) return known;
   }
   const Readings readings(date, receipt_ns);
@@ -227,18 +210,16 @@ std::optional<DateOrder> date_order_of(std::string_view sample, std::int64_t rec
   std::vector<NumericDate> short_dates;
   Progress progress;
   while (!sample.empty()) {
-    const std::size_t line_end = std::min(sample.find('\n'), sample.size());
     NumericDate date;
-    const bool has_date = find_date(sample.substr(0, line_end), date);
+    const bool has_date = find_date(base::take_until(sample, '\n'), date);
     if (has_date && !date.has_long_year) short_dates.push_back(date);
     if (has_date && date.has_long_year) {
       progress.add(date);
       const Readings readings(date, receipt_ns);
-      if (readings.is_certain()) return order_of(readings.first());
+      if (readings.is_certain()) return readings.first();
       if (order.value_or(DateOrder::kUnknown) == DateOrder::kUnknown)
-        order = readings.count() == 1 ? order_of(readings.first()) : DateOrder::kUnknown;
+        order = readings.count() == 1 ? readings.first() : DateOrder::kUnknown;
     }
-    sample.remove_prefix(std::min(line_end + 1, sample.size()));
   }
   if (!order && !short_dates.empty()) return order_of_short(short_dates, receipt_ns);
   return order == DateOrder::kUnknown ? progress.order() : order;

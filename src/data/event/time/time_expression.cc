@@ -58,9 +58,7 @@ class Scanner {
     rest_.remove_prefix(1);
     return true;
   }
-  void skip_spaces() {
-    while (!rest_.empty() && is_space(rest_.front())) rest_.remove_prefix(1);
-  }
+  void skip_spaces() { rest_ = base::trim_start(rest_); }
   std::optional<std::int64_t> number() {
     std::int64_t value = 0;
     std::size_t digits = 0;
@@ -178,11 +176,7 @@ std::optional<std::int64_t> offset(Scanner& in, std::int64_t ns, bool back) {
 
 bool take_now(Scanner& in) {
   Scanner ahead = in;
-  const std::string_view word = ahead.word();
-  if (word.size() != 3 || (word[0] | 0x20) != 'n' || (word[1] | 0x20) != 'o' ||
-      (word[2] | 0x20) != 'w') {
-    return false;
-  }
+  if (!base::equal_ignoring_case(ahead.word(), "now")) return false;
   in = ahead;
   return true;
 }

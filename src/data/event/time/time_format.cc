@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <utility>
 
 #include "data/event/time/civil.h"
 #include "data/event/time/time_scan.h"
@@ -25,34 +26,26 @@ void append_padded(std::int64_t value, int width, char pad, std::string& out) {
   while (n > 0) out.push_back(digits[--n]);
 }
 
-void append_number(std::int64_t value, int width, std::string& out) {
-  append_padded(value, width, '0', out);
-}
-
 std::int32_t hour_of_12(std::int32_t hour) { return hour % 12 == 0 ? 12 : hour % 12; }
 
 // Empty for other codes than these shorthands.
 std::string_view format_of_shorthand(char code) {
-  switch (code) {
-    case 'h':
-      return "%b";
-    case 'x':
-      return "%m/%d/%Y";
-    case 'X':
-      return "%H:%M:%S";
-    case 'r':
-      return "%I:%M:%S %p";
-    case '+':
-      return "%a %b %e %H:%M:%S %Z %Y";
-    case 'Q':
-      return "%L";
-    case 'n':
-      return "\n";
-    case 't':
-      return "\t";
-    default:
-      return {};
-  }
+  constexpr std::pair<char, std::string_view> kShorthands[] = {{'F', "%Y-%m-%d"},
+                                                               {'T', "%H:%M:%S"},
+                                                               {'D', "%m/%d/%y"},
+                                                               {'R', "%H:%M"},
+                                                               {'x', "%m/%d/%Y"},
+                                                               {'X', "%H:%M:%S"},
+                                                               {'h', "%b"},
+                                                               {'r', "%I:%M:%S %p"},
+                                                               {'Q', "%L"},
+                                                               {'n', "\n"},
+                                                               {'t', "\t"},
+                                                               {'c', "%a %b %e %H:%M:%S %Y"},
+                                                               {'+', "%a %b %e %H:%M:%S %Z %Y"}};
+  for (const auto& [shorthand, format] : kShorthands)
+    if (shorthand == code) return format;
+  return {};
 }
 
 // Of `3N` or `6Q` at the start of `code`, or 0.
@@ -87,13 +80,19 @@ class Writer {
   Writer(std::int64_t ns, std::int64_t local, std::string& out, const TimeZone& zone)
       : ns_(ns), civil_(civil_of(local)), days_(days_of(local)), out_(out), zone_(zone) {}
 
-  bool date_code(char code);
-  bool clock_code(char code);
-  bool name_code(char code);
-  // Returns how many characters of `code` it has used, or 0.
+  // These return how many characters of the code they have used; 0 if it is unknown.
+  std::size_t put(std::int64_t value, int width, char pad = '0') {
+    append_padded(value, width, pad, out_);
+    return 1;
+  }
+  std::size_t put(std::string_view text) {
+    out_ += text;
+    return 1;
+  }
+  std::size_t simple_code(char code);
   std::size_t extended_code(std::string_view code);
-  bool week_code(char code);
-  void write_offset();
+  std::size_t week_code(char code);
+  std::size_t write_offset();
 
   std::int64_t ns_;
   CivilTime civil_;
@@ -102,142 +101,86 @@ class Writer {
   const TimeZone& zone_;
 };
 
-bool Writer::date_code(char code) {
+std::size_t Writer::simple_code(char code) {
   switch (code) {
     case 'Y':
-      append_number(civil_.year, 4, out_);
-      return true;
+      return put(civil_.year, 4);
     case 'y':
-      append_number(civil_.year % 100, 2, out_);
-      return true;
+      return put(civil_.year % 100, 2);
+    case 'C':
+      return put(civil_.year / 100, 2);
     case 'm':
-      append_number(civil_.month, 2, out_);
-      return true;
+      return put(civil_.month, 2);
     case 'd':
-      append_number(civil_.day, 2, out_);
-      return true;
     case 'e':
-      append_padded(civil_.day, 2, ' ', out_);
-      return true;
+      return put(civil_.day, 2, code == 'd' ? '0' : ' ');
     case 'j':
-      append_number(day_of_year(civil_), 3, out_);
-      return true;
+      return put(day_of_year(civil_), 3);
     case 'u':
-      append_number(day_of_week(days_) == 0 ? 7 : day_of_week(days_), 1, out_);
-      return true;
+      return put(day_of_week(days_) == 0 ? 7 : day_of_week(days_), 1);
     case 'w':
-      append_number(day_of_week(days_), 1, out_);
-      return true;
+      return put(day_of_week(days_), 1);
     case 'V':
-      append_number(iso_week(days_), 2, out_);
-      return true;
-    case 'F':
-      write("%Y-%m-%d");
-      return true;
-    case 'D':
-      write("%m/%d/%y");
-      return true;
-    default:
-      return false;
-  }
-}
-
-bool Writer::clock_code(char code) {
-  switch (code) {
+      return put(iso_week(days_), 2);
     case 'H':
-      append_number(civil_.hour, 2, out_);
-      return true;
+    case 'k':
+      return put(civil_.hour, 2, code == 'H' ? '0' : ' ');
     case 'I':
-      append_number(hour_of_12(civil_.hour), 2, out_);
-      return true;
+    case 'l':
+      return put(hour_of_12(civil_.hour), 2, code == 'I' ? '0' : ' ');
     case 'M':
-      append_number(civil_.minute, 2, out_);
-      return true;
+      return put(civil_.minute, 2);
     case 'S':
-      append_number(civil_.second, 2, out_);
-      return true;
+      return put(civil_.second, 2);
     case 'f':
-      append_number(civil_.nanosecond / 1000, 6, out_);
-      return true;
+      return put(civil_.nanosecond / 1000, 6);
     case 'L':
-      append_number(civil_.nanosecond / 1'000'000, 3, out_);
-      return true;
+      return put(civil_.nanosecond / 1'000'000, 3);
     case 'N':
-      append_number(civil_.nanosecond, 9, out_);
-      return true;
+      return put(civil_.nanosecond, 9);
     case 's':
-      append_number(ns_ / kNsPerSecond - (ns_ % kNsPerSecond < 0 ? 1 : 0), 1, out_);
-      return true;
-    case 'T':
-      write("%H:%M:%S");
-      return true;
-    case 'R':
-      write("%H:%M");
-      return true;
+      return put(ns_ / kNsPerSecond - (ns_ % kNsPerSecond < 0 ? 1 : 0), 1);
+    case 'p':
+      return put(civil_.hour < 12 ? "AM" : "PM");
+    case 'a':
+      return put(weekday_name(day_of_week(days_)).substr(0, 3));
+    case 'A':
+      return put(weekday_name(day_of_week(days_)));
+    case 'b':
+      return put(month_name(civil_.month).substr(0, 3));
+    case 'B':
+      return put(month_name(civil_.month));
+    case 'Z':
+      return put(zone_.abbreviation_at(ns_));
+    case 'z':
+      return write_offset();
+    case '%':
+      return put("%");
     default:
-      return false;
+      return 0;
   }
 }
 
-void Writer::write_offset() {
+std::size_t Writer::write_offset() {
   const std::int32_t minutes = zone_.offset_at(ns_) / 60;
   out_.push_back(minutes < 0 ? '-' : '+');
-  append_number(std::abs(minutes) / 60 * 100 + std::abs(minutes) % 60, 4, out_);
+  return put(std::abs(minutes) / 60 * 100 + std::abs(minutes) % 60, 4);
 }
 
-bool Writer::name_code(char code) {
-  switch (code) {
-    case 'p':
-      out_ += civil_.hour < 12 ? "AM" : "PM";
-      return true;
-    case 'a':
-      out_ += weekday_name(day_of_week(days_)).substr(0, 3);
-      return true;
-    case 'A':
-      out_ += weekday_name(day_of_week(days_));
-      return true;
-    case 'b':
-      out_ += month_name(civil_.month).substr(0, 3);
-      return true;
-    case 'B':
-      out_ += month_name(civil_.month);
-      return true;
-    case 'Z':
-      out_ += zone_.abbreviation_at(ns_);
-      return true;
-    case 'z':
-      write_offset();
-      return true;
-    case 'c':
-      write("%a %b %e %H:%M:%S %Y");
-      return true;
-    case '%':
-      out_.push_back('%');
-      return true;
-    default:
-      return false;
-  }
-}
-
-bool Writer::week_code(char code) {
+std::size_t Writer::week_code(char code) {
   const std::int32_t weekday = day_of_week(days_);
   const std::int32_t since_monday = (weekday + 6) % 7;
   // A week belongs to the year of its Thursday.
   const std::int32_t week_year = date_of_days(days_ - since_monday + 3).year;
   if (code == 'U' || code == 'W')
-    append_number((day_of_year(civil_) + 6 - (code == 'U' ? weekday : since_monday)) / 7, 2, out_);
-  else if (code == 'G')
-    append_number(week_year, 4, out_);
-  else if (code == 'g')
-    append_number(week_year % 100, 2, out_);
-  else
-    return false;
-  return true;
+    return put((day_of_year(civil_) + 6 - (code == 'U' ? weekday : since_monday)) / 7, 2);
+  if (code == 'G') return put(week_year, 4);
+  return code == 'g' ? put(week_year % 100, 2) : 0;
 }
 
 std::size_t Writer::extended_code(std::string_view code) {
   if (const int width = fraction_width(code)) {
-    append_number(civil_.nanosecond, 9, out_);
+    put(civil_.nanosecond, 9);
     out_.resize(out_.size() - static_cast<std::size_t>(9 - width));
     return 2;
   }
@@ -253,14 +196,9 @@ std::size_t Writer::extended_code(std::string_view code) {
     if (code[1] == ':') out_ += ":00";
     return code.find('z') + 1;
   }
-  if (const std::string_view format = format_of_shorthand(code[0]); !format.empty())
-    write(format);
-  else if (code[0] == 'k' || code[0] == 'l')
-    append_padded(code[0] == 'k' ? civil_.hour : hour_of_12(civil_.hour), 2, ' ', out_);
-  else if (code[0] == 'C')
-    append_number(civil_.year / 100, 2, out_);
-  else if (!week_code(code[0]))
-    return 0;
+  const std::string_view format = format_of_shorthand(code[0]);
+  if (format.empty()) return week_code(code[0]);
+  write(format);
   return 1;
 }
 
@@ -270,14 +208,10 @@ void Writer::write(std::string_view format) {
       out_.push_back(format[i]);
       continue;
     }
-    const char code = format[i + 1];
-    if (date_code(code) || clock_code(code) || name_code(code)) {
-      ++i;
-    } else if (const std::size_t size = extended_code(format.substr(i + 1))) {
-      i += size;
-    } else {
-      out_.push_back('%');  // Unknown codes stay as they are.
-    }
+    std::size_t size = simple_code(format[i + 1]);
+    if (size == 0) size = extended_code(format.substr(i + 1));
+    if (size == 0) out_.push_back('%');  // Unknown codes stay as they are.
+    i += size;
   }
 }
 
@@ -287,7 +221,7 @@ class Reader {
   Reader(std::string_view text, const TimeZone& zone)
       : at_(text.data()), end_(text.data() + text.size()), zone_(zone) {}
 
-  bool read(std::string_view format, int depth = 0);
+  bool read(std::string_view format);
   bool ends() {
     skip_spaces();
     return at_ == end_;
@@ -298,6 +232,12 @@ class Reader {
   void skip_spaces() {
     while (at_ != end_ && is_space(*at_)) ++at_;
   }
+  bool take(char c) {
+    if (at_ == end_ || *at_ != c) return false;
+    ++at_;
+    return true;
+  }
+  int take_digits(int digits_max, std::int64_t& value);  // Returns how many.
   bool number(int digits_max, std::int32_t min, std::int32_t max, std::int32_t& out);
   bool fraction(int digits_max);
   bool epoch(int digits_max = 11);
@@ -305,9 +245,7 @@ class Reader {
   bool meridiem();
   bool zone_offset();
   bool zone_name();
-  bool code(char c, int depth);
-  bool date_code(char c, int depth, bool& known);
-  bool clock_code(char c, int depth, bool& known);
+  bool code(char c);
 
   const char* at_;
   const char* end_;
@@ -319,26 +257,24 @@ class Reader {
   std::optional<bool> is_pm_;
 };
 
+int Reader::take_digits(int digits_max, std::int64_t& value) {
+  int digits = 0;
+  for (value = 0; at_ != end_ && is_digit(*at_) && digits < digits_max; ++digits)
+    value = value * 10 + (*at_++ - '0');
+  return digits;
+}
+
 bool Reader::number(int digits_max, std::int32_t min, std::int32_t max, std::int32_t& out) {
   skip_spaces();
-  std::int32_t value = 0;
-  int digits = 0;
-  while (at_ != end_ && is_digit(*at_) && digits < digits_max) {
-    value = value * 10 + (*at_++ - '0');
-    ++digits;
-  }
-  if (digits == 0 || value < min || value > max) return false;
-  out = value;
+  std::int64_t value = 0;
+  if (take_digits(digits_max, value) == 0 || value < min || value > max) return false;
+  out = static_cast<std::int32_t>(value);
   return true;
 }
 
 bool Reader::fraction(int digits_max) {
   std::int64_t value = 0;
-  int digits = 0;
-  while (at_ != end_ && is_digit(*at_) && digits < digits_max) {
-    value = value * 10 + (*at_++ - '0');
-    ++digits;
-  }
+  const int digits = take_digits(digits_max, value);
   if (digits == 0) return false;
   // They are digits after a point: "7" is seven tenths, whatever the code's width.
   for (int i = digits; i < 9; ++i) value *= 10;
@@ -348,14 +284,7 @@ bool Reader::fraction(int digits_max) {
 
 bool Reader::epoch(int digits_max) {
   skip_spaces();
-  std::int64_t value = 0;
-  int digits = 0;
-  while (at_ != end_ && is_digit(*at_) && digits < digits_max) {
-    value = value * 10 + (*at_++ - '0');
-    ++digits;
-  }
-  epoch_s_ = value;
-  return digits > 0;
+  return take_digits(digits_max, epoch_s_.emplace()) > 0;
 }
 
 bool Reader::word(bool is_month) {
@@ -397,7 +326,7 @@ bool Reader::zone_name() {
   return true;
 }
 
-bool Reader::date_code(char c, int depth, bool& known) {
+bool Reader::code(char c) {
   switch (c) {
     case 'Y':
       return number(4, 0, 9999, civil_.year);
@@ -427,18 +356,6 @@ bool Reader::date_code(char c, int depth, bool& known) {
     case 'b':
     case 'B':
       return word(true);
-    case 'F':
-      return read("%Y-%m-%d", depth + 1);
-    case 'D':
-      return read("%m/%d/%y", depth + 1);
-    default:
-      known = false;
-      return false;
-  }
-}
-
-bool Reader::clock_code(char c, int depth, bool& known) {
-  switch (c) {
     case 'H':
     case 'k':
       return number(2, 0, 23, civil_.hour);
@@ -449,10 +366,9 @@ bool Reader::clock_code(char c, int depth, bool& known) {
       return number(2, 0, 59, civil_.minute);
     case 'S':
       return number(2, 0, 60, civil_.second);
-    case 'f':
-      return fraction(9);
     case 'L':
       return fraction(3);
+    case 'f':
     case 'N':
     case 'Q':
       return fraction(9);
@@ -467,38 +383,16 @@ bool Reader::clock_code(char c, int depth, bool& known) {
       return zone_offset();
     case 'Z':
       return zone_name();
-    case 'T':
-      return read("%H:%M:%S", depth + 1);
-    case 'R':
-      return read("%H:%M", depth + 1);
-    case 'c':
-      return read("%a %b %e %H:%M:%S %Y", depth + 1);
     default:
-      known = false;
-      return false;
+      break;
   }
-}
-
-bool Reader::code(char c, int depth) {
-  bool known = true;
-  const bool fits = date_code(c, depth, known);
-  if (known) return fits;
-  known = true;
-  const bool clock_fits = clock_code(c, depth, known);
-  if (known) return clock_fits;
-  if (const std::string_view format = format_of_shorthand(c); !format.empty())
-    return read(format, depth + 1);
+  // Shorthands hold simple codes only.
+  if (const std::string_view format = format_of_shorthand(c); !format.empty()) return read(format);
   // %% and unknown codes stand for themselves.
-  if (at_ == end_ || *at_ != '%') return false;
-  ++at_;
-  if (c == '%') return true;
-  if (at_ == end_ || *at_ != c) return false;
-  ++at_;
-  return true;
+  return take('%') && (c == '%' || take(c));
 }
 
-bool Reader::read(std::string_view format, int depth) {
-  LYNXDB_DCHECK(depth <= 1);  // Composite codes hold simple ones only.
+bool Reader::read(std::string_view format) {
   for (std::size_t i = 0; i < format.size(); ++i) {
     const char c = format[i];
     if (is_space(c)) {
@@ -506,8 +400,7 @@ bool Reader::read(std::string_view format, int depth) {
       continue;
     }
     if (c != '%' || i + 1 == format.size()) {
-      if (at_ == end_ || *at_ != c) return false;
-      ++at_;
+      if (!take(c)) return false;
       continue;
     }
     const std::string_view rest = format.substr(++i);
@@ -516,11 +409,11 @@ bool Reader::read(std::string_view format, int depth) {
       fits = fraction(width);
       ++i;
     } else if (is_unpadded_number(rest) || rest.starts_with(":z")) {
-      fits = code(format[++i], depth);
+      fits = code(format[++i]);
     } else if (rest.starts_with("s%") && !rest.starts_with("s%*")) {
       fits = epoch(10);  // The digits after these are the fraction: %s%3N.
     } else {
-      fits = code(rest[0], depth);
+      fits = code(rest[0]);
     }
     if (!fits) return false;
   }

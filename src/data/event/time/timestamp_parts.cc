@@ -7,6 +7,7 @@
 
 #include "data/event/time/repeated_hour.h"
 #include "data/event/time/zone_scan.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -31,44 +32,17 @@ bool is_beyond_ascii(char c) { return static_cast<unsigned char>(c) >= 0x80; }
 bool is_word_byte(char c) { return is_alpha(c) || is_beyond_ascii(c); }
 
 std::int32_t month_of_three_letters(const char* p) {
-  switch (letters({p, 3})) {
-    case letters("jan"):
-      return 1;
-    case letters("feb"):
-      return 2;
-    case letters("mar"):
-      return 3;
-    case letters("apr"):
-      return 4;
-    case letters("may"):
-      return 5;
-    case letters("jun"):
-      return 6;
-    case letters("jul"):
-      return 7;
-    case letters("aug"):
-      return 8;
-    case letters("sep"):
-      return 9;
-    case letters("oct"):
-      return 10;
-    case letters("nov"):
-      return 11;
-    case letters("dec"):
-      return 12;
-    default:
-      return 0;
-  }
+  static constexpr std::array kCodes = {letters("jan"), letters("feb"), letters("mar"),
+                                        letters("apr"), letters("may"), letters("jun"),
+                                        letters("jul"), letters("aug"), letters("sep"),
+                                        letters("oct"), letters("nov"), letters("dec")};
+  const auto* const found = std::ranges::find(kCodes, letters({p, 3}));
+  return found == kCodes.end() ? 0 : static_cast<std::int32_t>(found - kCodes.begin()) + 1;
 }
 
 std::int32_t month_of_other_name(std::string_view word) {
-  for (const MonthName& other : kOtherMonths) {
-    if (other.name.size() != word.size()) continue;
-    bool same = true;
-    for (std::size_t i = 0; i < word.size() && same; ++i)
-      same = (is_alpha(word[i]) ? word[i] | 0x20 : word[i]) == other.name[i];
-    if (same) return other.month;
-  }
+  for (const MonthName& other : kOtherMonths)
+    if (base::equal_ignoring_case(word, other.name)) return other.month;
   return 0;
 }
 

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "data/event/time/time_scan.h"
 #include "data/event/time/zone_long_names.h"
@@ -23,154 +24,46 @@ constexpr std::uint64_t packed(std::string_view word) {
 
 // Minutes east of UTC. Of abbreviations with several meanings it is the one that
 // docs/guide/ingest.md names.
+constexpr auto kMinutesByAbbreviation = [] {
+  auto table = std::to_array<std::pair<std::uint64_t, std::int32_t>>({
+      {packed("UTC"), 0},     {packed("GMT"), 0},    {packed("WET"), 0},     {packed("CET"), 60},
+      {packed("MET"), 60},    {packed("MEZ"), 60},   {packed("BST"), 60},    {packed("WAT"), 60},
+      {packed("WEST"), 60},   {packed("CEST"), 120}, {packed("MEST"), 120},  {packed("MESZ"), 120},
+      {packed("EET"), 120},   {packed("CAT"), 120},  {packed("SAST"), 120},  {packed("EEST"), 180},
+      {packed("MSK"), 180},   {packed("EAT"), 180},  {packed("IDT"), 180},   {packed("TRT"), 180},
+      {packed("IRST"), 210},  {packed("GST"), 240},  {packed("AZT"), 240},   {packed("SAMT"), 240},
+      {packed("MUT"), 240},   {packed("AFT"), 270},  {packed("IRDT"), 270},  {packed("PKT"), 300},
+      {packed("UZT"), 300},   {packed("TJT"), 300},  {packed("TMT"), 300},   {packed("MVT"), 300},
+      {packed("YEKT"), 300},  {packed("IST"), 330},  {packed("SLST"), 330},  {packed("NPT"), 345},
+      {packed("KGT"), 360},   {packed("BTT"), 360},  {packed("OMST"), 360},  {packed("MMT"), 390},
+      {packed("WIB"), 420},   {packed("ICT"), 420},  {packed("KRAT"), 420},  {packed("NOVT"), 420},
+      {packed("HKT"), 480},   {packed("SGT"), 480},  {packed("AWST"), 480},  {packed("MYT"), 480},
+      {packed("PHT"), 480},   {packed("WITA"), 480}, {packed("BNT"), 480},   {packed("ULAT"), 480},
+      {packed("IRKT"), 480},  {packed("JST"), 540},  {packed("KST"), 540},   {packed("WIT"), 540},
+      {packed("YAKT"), 540},  {packed("TLT"), 540},  {packed("ACST"), 570},  {packed("AEST"), 600},
+      {packed("PGT"), 600},   {packed("VLAT"), 600}, {packed("ACDT"), 630},  {packed("AEDT"), 660},
+      {packed("NCT"), 660},   {packed("SBT"), 660},  {packed("VUT"), 660},   {packed("MAGT"), 660},
+      {packed("NZST"), 720},  {packed("FJT"), 720},  {packed("PETT"), 720},  {packed("NZDT"), 780},
+      {packed("CVT"), -60},   {packed("AZOT"), -60}, {packed("BRST"), -120}, {packed("FNT"), -120},
+      {packed("NDT"), -150},  {packed("ADT"), -180}, {packed("BRT"), -180},  {packed("ART"), -180},
+      {packed("UYT"), -180},  {packed("PYT"), -180}, {packed("CLST"), -180}, {packed("SRT"), -180},
+      {packed("GFT"), -180},  {packed("NST"), -210}, {packed("AST"), -240},  {packed("EDT"), -240},
+      {packed("CLT"), -240},  {packed("GYT"), -240}, {packed("BOT"), -240},  {packed("VET"), -240},
+      {packed("AMT"), -240},  {packed("EST"), -300}, {packed("CDT"), -300},  {packed("COT"), -300},
+      {packed("ECT"), -300},  {packed("PET"), -300}, {packed("CST"), -360},  {packed("MDT"), -360},
+      {packed("MST"), -420},  {packed("PDT"), -420}, {packed("PST"), -480},  {packed("AKDT"), -480},
+      {packed("AKST"), -540}, {packed("HDT"), -540}, {packed("HST"), -600},  {packed("SST"), -660},
+  });
+  std::ranges::sort(table);
+  return table;
+}();
+
 std::optional<std::int32_t> minutes_of_abbreviation(std::string_view word) {
-  constexpr std::int32_t kHour = 60;
-  switch (packed(word)) {
-    case packed("UTC"):
-    case packed("GMT"):
-    case packed("WET"):
-      return 0;
-    case packed("CET"):
-    case packed("MET"):
-    case packed("MEZ"):
-    case packed("BST"):
-    case packed("WAT"):
-    case packed("WEST"):
-      return kHour;
-    case packed("CEST"):
-    case packed("MEST"):
-    case packed("MESZ"):
-    case packed("EET"):
-    case packed("CAT"):
-    case packed("SAST"):
-      return 2 * kHour;
-    case packed("EEST"):
-    case packed("MSK"):
-    case packed("EAT"):
-    case packed("IDT"):
-    case packed("TRT"):
-      return 3 * kHour;
-    case packed("IRST"):
-      return 3 * kHour + 30;
-    case packed("GST"):
-    case packed("AZT"):
-    case packed("SAMT"):
-    case packed("MUT"):
-      return 4 * kHour;
-    case packed("AFT"):
-    case packed("IRDT"):
-      return 4 * kHour + 30;
-    case packed("PKT"):
-    case packed("UZT"):
-    case packed("TJT"):
-    case packed("TMT"):
-    case packed("MVT"):
-    case packed("YEKT"):
-      return 5 * kHour;
-    case packed("IST"):
-    case packed("SLST"):
-      return 5 * kHour + 30;
-    case packed("NPT"):
-      return 5 * kHour + 45;
-    case packed("KGT"):
-    case packed("BTT"):
-    case packed("OMST"):
-      return 6 * kHour;
-    case packed("MMT"):
-      return 6 * kHour + 30;
-    case packed("WIB"):
-    case packed("ICT"):
-    case packed("KRAT"):
-    case packed("NOVT"):
-      return 7 * kHour;
-    case packed("HKT"):
-    case packed("SGT"):
-    case packed("AWST"):
-    case packed("MYT"):
-    case packed("PHT"):
-    case packed("WITA"):
-    case packed("BNT"):
-    case packed("ULAT"):
-    case packed("IRKT"):
-      return 8 * kHour;
-    case packed("JST"):
-    case packed("KST"):
-    case packed("WIT"):
-    case packed("YAKT"):
-    case packed("TLT"):
-      return 9 * kHour;
-    case packed("ACST"):
-      return 9 * kHour + 30;
-    case packed("AEST"):
-    case packed("PGT"):
-    case packed("VLAT"):
-      return 10 * kHour;
-    case packed("ACDT"):
-      return 10 * kHour + 30;
-    case packed("AEDT"):
-    case packed("NCT"):
-    case packed("SBT"):
-    case packed("VUT"):
-    case packed("MAGT"):
-      return 11 * kHour;
-    case packed("NZST"):
-    case packed("FJT"):
-    case packed("PETT"):
-      return 12 * kHour;
-    case packed("NZDT"):
-      return 13 * kHour;
-    case packed("CVT"):
-    case packed("AZOT"):
-      return -kHour;
-    case packed("BRST"):
-    case packed("FNT"):
-      return -2 * kHour;
-    case packed("NDT"):
-      return -2 * kHour - 30;
-    case packed("ADT"):
-    case packed("BRT"):
-    case packed("ART"):
-    case packed("UYT"):
-    case packed("PYT"):
-    case packed("CLST"):
-    case packed("SRT"):
-    case packed("GFT"):
-      return -3 * kHour;
-    case packed("NST"):
-      return -3 * kHour - 30;
-    case packed("AST"):
-    case packed("EDT"):
-    case packed("CLT"):
-    case packed("GYT"):
-    case packed("BOT"):
-    case packed("VET"):
-    case packed("AMT"):
-      return -4 * kHour;
-    case packed("EST"):
-    case packed("CDT"):
-    case packed("COT"):
-    case packed("ECT"):
-    case packed("PET"):
-      return -5 * kHour;
-    case packed("CST"):
-    case packed("MDT"):
-      return -6 * kHour;
-    case packed("MST"):
-    case packed("PDT"):
-      return -7 * kHour;
-    case packed("PST"):
-    case packed("AKDT"):
-      return -8 * kHour;
-    case packed("AKST"):
-    case packed("HDT"):
-      return -9 * kHour;
-    case packed("HST"):
-      return -10 * kHour;
-    case packed("SST"):
-      return -11 * kHour;
-    default:
-      return std::nullopt;
-  }
+  const std::uint64_t code = packed(word);
+  const auto* const found = std::ranges::lower_bound(kMinutesByAbbreviation, code, {},
+                                                     [](auto row) { return row.first; });
+  if (found == kMinutesByAbbreviation.end() || found->first != code) return std::nullopt;
+  return found->second;
 }
 
 // These begin messages, too.

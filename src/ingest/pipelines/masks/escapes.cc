@@ -94,20 +94,12 @@ struct EscapeSyntax {
 };
 
 constexpr EscapeSyntax escape_syntax(Escaping kind) {
-  switch (kind) {
-    case Escaping::kTerminal:
-      return {'\x1b', take_control_sequence};
-    case Escaping::kPercent:
-      return {'%', take_percent_escape};
-    case Escaping::kEntity:
-      return {'&', take_entity};
-    case Escaping::kApostrophe:
-      return {'\\', take_escaped_apostrophe};
-    case Escaping::kSyslog:
-      return {'#', take_octal_control};
-    default:
-      return {'\\', take_backslash_escape};
-  }
+  if (kind == Escaping::kTerminal) return {'\x1b', take_control_sequence};
+  if (kind == Escaping::kPercent) return {'%', take_percent_escape};
+  if (kind == Escaping::kEntity) return {'&', take_entity};
+  if (kind == Escaping::kApostrophe) return {'\\', take_escaped_apostrophe};
+  if (kind == Escaping::kSyslog) return {'#', take_octal_control};
+  return {'\\', take_backslash_escape};
 }
 
 template <Escaping Kind>

@@ -8,6 +8,7 @@
 #include "ingest/pipelines/masks/finders.h"
 #include "ingest/pipelines/masks/named_value.h"
 #include "ingest/pipelines/masks/needle_set.h"
+#include "platform/base/text.h"
 #include "platform/base/text_search.h"
 
 namespace lynxdb::pipelines {
@@ -65,12 +66,6 @@ class SqlPasswordFinder final : public Finder {
   const base::SubstringFinder keyword_{kIdentified, base::LetterCase::kIgnoreAscii};
 };
 
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), base::to_lower);
-  return lower;
-}
-
 class KnownValueFinder final : public Finder {
  public:
   KnownValueFinder(const std::vector<std::string>& names, std::vector<std::string> values)
@@ -82,7 +77,7 @@ class KnownValueFinder final : public Finder {
   }
 
   bool may_match(std::string_view text) const override {
-    return std::ranges::count(names_.occurring(in_lower_case(text)), true) > 0;
+    return std::ranges::count(names_.occurring(base::lower_case(text)), true) > 0;
   }
 
  private:
@@ -90,7 +85,7 @@ class KnownValueFinder final : public Finder {
     // The values are short, and reading every long one to its end would be quadratic.
     constexpr std::size_t kWindowBytes = 256;
     std::vector<Match> matches;
-    names_.find_all(in_lower_case(text), [&](std::size_t start, std::size_t end) {
+    names_.find_all(base::lower_case(text), [&](std::size_t start, std::size_t end) {
       if (base::is_alphanumeric(byte_at(text, end))) return true;
       const Match match = value_after_name(text.substr(0, end + kWindowBytes), start, end);
       if (match.begin >= match.end) return false;
@@ -124,7 +119,7 @@ FinderPtr make_field_finder(std::string_view name) { return std::make_shared<Fie
 FinderPtr make_sql_password_finder() { return std::make_shared<SqlPasswordFinder>(); }
 
 FinderPtr make_known_value_finder(std::vector<std::string> names, std::vector<std::string> values) {
-  for (std::string& name : names) name = in_lower_case(name);
+  for (std::string& name : names) name = base::lower_case(name);
   for (std::string& value : values) value = comparable(value);
   std::ranges::sort(values);
   return std::make_shared<KnownValueFinder>(names, std::move(values));
