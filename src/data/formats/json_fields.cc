@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "data/event/parse/json_containers.h"
 #include "data/event/parse/json_reader.h"
 #include "data/formats/readers.h"
 
@@ -29,10 +30,7 @@ class JsonFields {
   static constexpr std::size_t kLevelsMax = 16;  // Deeper objects stay JSON text.
 
   bool read_object(std::size_t level) {
-    if (!in_.take('{')) return false;
-    in_.skip_spaces();
-    if (in_.take('}')) return true;
-    do {
+    return event::read_json_items(in_, '{', '}', [&] {
       event::JsonString name;
       if (!in_.read_name(name)) return false;
       const std::size_t parent_size = path_.size();
@@ -40,9 +38,8 @@ class JsonFields {
       const bool is_named = path_.size() > parent_size && path_.size() <= Fields::kNameBytesMax;
       if (!(is_named ? read_member(level) : in_.skip_value())) return false;
       path_.resize(parent_size);
-      in_.skip_spaces();
-    } while (in_.take(','));
-    return in_.take('}');
+      return true;
+    });
   }
 
   bool read_member(std::size_t level) {
@@ -80,19 +77,14 @@ class JsonFields {
   // False unless it is an array of scalars.
   bool read_list(std::string_view name) {
     std::vector<event::Value> elements;
-    in_.take('[');
-    in_.skip_spaces();
-    if (in_.take(']')) return true;
-    do {
-      in_.skip_spaces();
+    const bool is_read = event::read_json_elements(in_, [&] {
       event::ValueView element;
       if (!read_scalar(element)) return false;
       elements.push_back(element.to_value());
-      in_.skip_spaces();
-    } while (in_.take(','));
-    if (!in_.take(']')) return false;
-    fields_.add_list(name, std::move(elements), true);
-    return true;
+      return true;
+    });
+    if (is_read) fields_.add_list(name, std::move(elements), true);
+    return is_read;
   }
 
   event::JsonReader in_;

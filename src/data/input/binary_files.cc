@@ -15,65 +15,45 @@ namespace {
 using std::string_view_literals::operator""sv;
 
 struct Signature {
-  std::size_t offset;
   std::string_view bytes;
   BinaryFile file;
+  std::size_t offset = 0;
 };
 
-constexpr std::array kSignatures = {
-    Signature{0,
-              "ElfFile\0"sv,
-              {"a Windows event log (.evtx)",
-               "export it as text: wevtutil qe FILE /lf /f:RenderedXml, or in PowerShell "
-               "Get-WinEvent -Path FILE | ConvertTo-Json",
-               true}},
-    Signature{0,
-              "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"sv,
-              {"a legacy Office document (.xls)", "save it as CSV UTF-8 there"}},
-    Signature{
-        0, "LPKSHHRH"sv, {"a systemd journal", "export it: journalctl --file FILE -o json", true}},
-    Signature{0,
-              "SQLite format 3\0"sv,
-              {"an SQLite database", "export it: sqlite3 -json FILE 'select * from ...'"}},
-    Signature{0,
-              "PAR1"sv,
-              {"a Parquet file", "export it as CSV or JSON, for instance with DuckDB", true}},
-    Signature{0, "7z\xbc\xaf\x27\x1c"sv, {"a 7z archive", "unpack it first: 7z x FILE", true}},
-    Signature{0, "Rar!\x1a\x07"sv, {"a RAR archive", "unpack it first", true}},
-    Signature{0,
-              "\x04\x22\x4d\x18"sv,
-              {"compressed with lz4", "unpack it: lz4 -dc FILE | lynxdb ...", true}},
-    Signature{0,
-              "\x02\x21\x4c\x18"sv,
-              {"compressed with lz4", "unpack it: lz4 -dc FILE | lynxdb ...", true}},
-    Signature{0,
-              "\x1f\x9d"sv,
-              {"compressed with compress (.Z)", "unpack it: gzip -dc FILE | lynxdb ...", true}},
-    Signature{
-        0, "LZIP\1"sv, {"compressed with lzip", "unpack it: lzip -dc FILE | lynxdb ...", true}},
-    Signature{
-        0, "\x89LZO\0"sv, {"compressed with lzop", "unpack it: lzop -dc FILE | lynxdb ...", true}},
-    Signature{0, "\xff\6\0\0sNaPpY"sv, {"compressed with Snappy", "unpack it first", true}},
-    Signature{0, "MSCF\0\0\0\0"sv, {"a cabinet archive", "unpack it first: cabextract FILE", true}},
-    Signature{0, "]\0\0"sv, {"compressed with lzma", "unpack it, or send it with lynxdb ingest"}},
-    Signature{0,
-              "\x28\xb5\x2f\xfd"sv,
-              {"compressed with zstd", "unpack it, or send it with lynxdb ingest"}},
-    Signature{0,
-              "\xfd"
-              "7zXZ\0"sv,
-              {"compressed with xz", "unpack it, or send it with lynxdb ingest"}},
-    Signature{4, "1AY&SY"sv, {"compressed with bzip2", "unpack it, or send it with lynxdb ingest"}},
-    Signature{0, "%PDF-"sv, {"a PDF document", "export its text: pdftotext -layout FILE -"}},
-    Signature{0, "\xd4\xc3\xb2\xa1"sv, {"a packet capture", "export it: tshark -r FILE -T ek"}},
-    Signature{0, "\x0a\x0d\x0d\x0a"sv, {"a packet capture", "export it: tshark -r FILE -T ek"}},
-    Signature{0,
-              "\x7f"
-              "ELF"sv,
-              {"a program", "specify a text file"}},
-    Signature{
-        0, "\x1f\x8b\x08"sv, {"compressed with gzip", "unpack it, or send it with lynxdb ingest"}},
-    Signature{0, "\0\5\26\7"sv, {"macOS file metadata", "specify a text file"}},
+constexpr std::string_view kUnpackOrIngest = "unpack it, or send it with lynxdb ingest";
+
+constexpr Signature kSignatures[] = {
+    {"ElfFile\0"sv,
+     {"a Windows event log (.evtx)",
+      "export it as text: wevtutil qe FILE /lf /f:RenderedXml, or in PowerShell "
+      "Get-WinEvent -Path FILE | ConvertTo-Json",
+      true}},
+    {"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"sv,
+     {"a legacy Office document (.xls)", "save it as CSV UTF-8 there"}},
+    {"LPKSHHRH"sv, {"a systemd journal", "export it: journalctl --file FILE -o json", true}},
+    {"SQLite format 3\0"sv,
+     {"an SQLite database", "export it: sqlite3 -json FILE 'select * from ...'"}},
+    {"PAR1"sv, {"a Parquet file", "export it as CSV or JSON, for instance with DuckDB", true}},
+    {"7z\xbc\xaf\x27\x1c"sv, {"a 7z archive", "unpack it first: 7z x FILE", true}},
+    {"Rar!\x1a\x07"sv, {"a RAR archive", "unpack it first", true}},
+    {"\x04\x22\x4d\x18"sv, {"compressed with lz4", "unpack it: lz4 -dc FILE | lynxdb ...", true}},
+    {"\x02\x21\x4c\x18"sv, {"compressed with lz4", "unpack it: lz4 -dc FILE | lynxdb ...", true}},
+    {"\x1f\x9d"sv,
+     {"compressed with compress (.Z)", "unpack it: gzip -dc FILE | lynxdb ...", true}},
+    {"LZIP\1"sv, {"compressed with lzip", "unpack it: lzip -dc FILE | lynxdb ...", true}},
+    {"\x89LZO\0"sv, {"compressed with lzop", "unpack it: lzop -dc FILE | lynxdb ...", true}},
+    {"\xff\6\0\0sNaPpY"sv, {"compressed with Snappy", "unpack it first", true}},
+    {"MSCF\0\0\0\0"sv, {"a cabinet archive", "unpack it first: cabextract FILE", true}},
+    {"]\0\0"sv, {"compressed with lzma", kUnpackOrIngest}},
+    {"\x28\xb5\x2f\xfd"sv, {"compressed with zstd", kUnpackOrIngest}},
+    {"\3757zXZ\0"sv, {"compressed with xz", kUnpackOrIngest}},
+    {"1AY&SY"sv, {"compressed with bzip2", kUnpackOrIngest}, 4},
+    {"%PDF-"sv, {"a PDF document", "export its text: pdftotext -layout FILE -"}},
+    {"\xd4\xc3\xb2\xa1"sv, {"a packet capture", "export it: tshark -r FILE -T ek"}},
+    {"\x0a\x0d\x0d\x0a"sv, {"a packet capture", "export it: tshark -r FILE -T ek"}},
+    {"\177ELF"sv, {"a program", "specify a text file"}},
+    {"\x1f\x8b\x08"sv, {"compressed with gzip", kUnpackOrIngest}},
+    {"\0\5\26\7"sv, {"macOS file metadata", "specify a text file"}},
 };
 
 constexpr std::size_t kJudgedBytes = 1024;
@@ -156,8 +136,7 @@ std::optional<BinaryFile> binary_file(std::string_view start) {
   if (is_workbook(start))
     return BinaryFile{"an Excel workbook (.xlsx)", "save its sheet as CSV UTF-8 there"};
   if (is_archive(start))
-    return BinaryFile{is_tar(start) ? "a tar archive" : "a zip archive",
-                      "unpack it, or send it with lynxdb ingest"};
+    return BinaryFile{is_tar(start) ? "a tar archive" : "a zip archive", kUnpackOrIngest};
   for (const Signature& signature : kSignatures)
     if (start.size() >= signature.offset &&
         start.substr(signature.offset).starts_with(signature.bytes))

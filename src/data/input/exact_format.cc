@@ -107,9 +107,9 @@ Value tagged_exact_value(std::string_view tag, std::string_view text, std::uint8
     const std::optional<std::int64_t> ns = event::parse_timestamp(text, {});
     return ns ? Value::timestamp(*ns) : Value();
   }
-  const char* const end = text.data() + text.size();
   if (tag == "float") {
     double number = 0;
+    const char* const end = text.data() + text.size();
     const auto [stop, error] = std::from_chars(text.data(), end, number);
     return error == std::errc() && stop == end ? Value::floating(number, digits) : Value();
   }
@@ -326,8 +326,7 @@ class ExactColumns {
 void write_attached_names(std::string_view list, const event::EventBatch& batch, std::size_t row,
                           event::JsonWriter& out) {
   const auto is_exported = [&](std::string_view name) {
-    const event::ColumnPtr* column = batch.find(name);
-    return column != nullptr && !(*column)->is_null(row) && !is_internal_column(name);
+    return !batch.cell(name, row).is_null() && !is_internal_column(name);
   };
   std::vector<std::string> names;
   event::for_each_entry(list, [&](std::string_view entry) {

@@ -7,6 +7,7 @@
 #include "data/event/value.h"
 #include "data/input/table_record.h"
 #include "platform/base/ascii.h"
+#include "platform/base/bytes.h"
 
 namespace lynxdb::input {
 namespace {
@@ -19,13 +20,6 @@ bool is_field_name(std::string_view name) {
   return !name.empty() && name.size() <= kFieldNameBytesMax &&
          std::ranges::all_of(
              name, [](char c) { return (c >= 'A' && c <= 'Z') || base::is_digit(c) || c == '_'; });
-}
-
-std::uint64_t little_endian(std::string_view bytes) {
-  std::uint64_t number = 0;
-  for (std::size_t i = bytes.size(); i > 0; --i)
-    number = number << 8U | static_cast<unsigned char>(bytes[i - 1]);
-  return number;
 }
 
 }  // namespace
@@ -86,7 +80,7 @@ std::size_t JournalExport::take_long_value(std::string_view text, std::string_vi
     is_cut_ = is_end;
     return is_end ? 0 : kNone;
   }
-  const std::uint64_t length = little_endian(text.substr(0, kLengthBytes));
+  const auto length = base::ByteReader(text).fixed<std::uint64_t>();
   text.remove_prefix(kLengthBytes);
   constexpr std::uint64_t kLengthMax = std::uint64_t{1} << 40U;  // Else it is no length.
   if (length > kLengthMax) return 0;

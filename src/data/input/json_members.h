@@ -1,6 +1,7 @@
 // What is in a JSON value, one after the other: for documents whose form is known.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -42,6 +43,29 @@ void for_each_element(std::string_view array, const auto& visit) {
   } while (reader.take(','));
 }
 
+// The JSON of each named member, the last one of that name; empty for a missing one.
+template <std::size_t Count>
+std::array<std::string_view, Count> pick(std::string_view object,
+                                         const std::string_view (&names)[Count]) {
+  std::array<std::string_view, Count> values{};
+  for_each_member(object, [&](std::string_view name, std::string_view value) {
+    for (std::size_t i = 0; i < Count; ++i)
+      if (name == names[i]) values[i] = value;
+  });
+  return values;
+}
+
+// The same for the first elements of an array.
+template <std::size_t Count>
+std::array<std::string_view, Count> first_elements(std::string_view array) {
+  std::array<std::string_view, Count> values{};
+  std::size_t size = 0;
+  for_each_element(array, [&](std::string_view value) {
+    if (size < Count) values[size++] = value;
+  });
+  return values;
+}
+
 // Appends `"name":` to the members of an object, with or without its opening brace before them.
 inline void begin_member(std::string_view name, std::string& members) {
   if (!members.empty() && members.back() != '{') members += ',';
@@ -49,7 +73,14 @@ inline void begin_member(std::string_view name, std::string& members) {
   members += ':';
 }
 
-// The same for whole members.
+// A member that is a string, unless that is empty.
+inline void append_text_member(std::string_view name, std::string_view text, std::string& members) {
+  if (text.empty()) return;
+  begin_member(name, members);
+  event::append_json_string(text, members);
+}
+
+// Appends whole members.
 inline void append_members(std::string_view more, std::string& members) {
   if (!more.empty() && !members.empty() && members.back() != '{') members += ',';
   members += more;

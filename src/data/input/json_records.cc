@@ -6,6 +6,7 @@
 
 #include "data/event/parse/json_reader.h"
 #include "data/event/time/timestamp.h"
+#include "data/input/json_members.h"
 #include "data/input/time_names.h"
 
 namespace lynxdb::input {
@@ -253,11 +254,7 @@ bool is_search_result(std::string_view text) {
 
 std::vector<std::string_view> member_names(std::string_view object) {
   std::vector<std::string_view> names;
-  JsonReader reader(object);
-  reader.take('{');
-  reader.skip_spaces();
-  while (const std::optional<Member> member = read_member(reader))
-    names.push_back(member->name.raw);
+  for_each_member(object, [&](std::string_view name, std::string_view) { names.push_back(name); });
   return names;
 }
 

@@ -66,25 +66,16 @@ void append_fields(std::string_view labels, std::string_view beside, std::string
 bool append_entries(std::string_view stream, std::size_t bytes_max, std::string& out) {
   const std::size_t begin = out.size();
   bool have_all = true;
-  std::string_view labels;
-  std::string_view entries;
-  for_each_member(stream, [&](std::string_view name, std::string_view value) {
-    if (name == "stream") labels = value;
-    if (name == "values") entries = value;
-  });
+  const auto [labels, entries] = pick(stream, {"stream", "values"});
   event::Arena arena;
   for_each_element(entries, [&](std::string_view entry) {
-    std::array<std::string_view, 3> parts;  // Time, line, and what is beside it.
-    std::size_t size = 0;
-    for_each_element(entry, [&](std::string_view part) {
-      if (size < parts.size()) parts[size++] = part;
-    });
-    if (size < 2) return;
+    const auto [time, line, beside] = first_elements<3>(entry);
+    if (line.empty()) return;
     const bool has_room = out.size() - begin < bytes_max;
     have_all = have_all && has_room;
-    const std::string_view event = event_of(parts[1], arena);
-    out.append("{\"time\":").append(parts[0]).append(",\"fields\":");
-    append_fields(has_room ? labels : std::string_view(), parts[2], event, out);
+    const std::string_view event = event_of(line, arena);
+    out.append("{\"time\":").append(time).append(",\"fields\":");
+    append_fields(has_room ? labels : std::string_view(), beside, event, out);
     out.append(",\"event\":").append(event).append("}\n");
   });
   return have_all;

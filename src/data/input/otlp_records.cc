@@ -50,10 +50,7 @@ void append_any_value(std::string_view any, int level, std::string& out) {
     out += value;
     return;
   }
-  std::string_view values;
-  for_each_member(value, [&](std::string_view name, std::string_view member) {
-    if (name == "values") values = member;
-  });
+  const auto [values] = pick(value, {"values"});
   out += is_list ? '[' : '{';
   const std::size_t begin = out.size();
   if (is_list) {
@@ -74,12 +71,7 @@ void append_name(std::string_view quoted, std::string& out) {
 
 void append_attributes(std::string_view attributes, int level, std::string& out) {
   for_each_element(attributes, [&](std::string_view attribute) {
-    std::string_view key;
-    std::string_view value;
-    for_each_member(attribute, [&](std::string_view name, std::string_view member) {
-      if (name == "key") key = member;
-      if (name == "value") value = member;
-    });
+    const auto [key, value] = pick(attribute, {"key", "value"});
     if (!key.starts_with('"') || key == "\"\"") return;
     append_name(key, out);
     append_any_value(value, level, out);

@@ -1,5 +1,6 @@
 #include "data/input/shape.h"
 
+#include <array>
 #include <utility>
 #include <vector>
 
@@ -188,18 +189,23 @@ std::unique_ptr<Converter> decoder(const Encoding& encoding) {
 }
 
 std::string_view name_of(char delimiter) {
-  switch (delimiter) {
-    case ',':
-      return "commas";
-    case ';':
-      return "semicolons";
-    case '\t':
-      return "tabs";
-    case '|':
-      return "bars";
-    default:
-      return "other characters";
-  }
+  if (delimiter == ',') return "commas";
+  if (delimiter == ';') return "semicolons";
+  if (delimiter == '\t') return "tabs";
+  return delimiter == '|' ? "bars" : "other characters";
+}
+
+// Null if the text is the lines already.
+std::unique_ptr<Converter> lines_converter(const Shape& shape,
+                                           std::span<const std::string> needles) {
+  if (shape.kind == Kind::kArray) return std::make_unique<Elements>();
+  if (shape.kind == Kind::kDocuments) return std::make_unique<JsonDocuments>();
+  if (shape.kind == Kind::kTable) return std::make_unique<TableLines>(shape.table, needles);
+  if (shape.kind == Kind::kW3c) return std::make_unique<W3cLines>();
+  if (shape.kind == Kind::kFlowLog) return std::make_unique<FlowLogLines>();
+  if (shape.kind == Kind::kEventXml) return std::make_unique<EventXml>();
+  if (shape.kind == Kind::kEventText) return std::make_unique<EventText>();
+  return shape.has_pieces ? std::make_unique<ContainerPieces>() : nullptr;
 }
 
 }  // namespace
@@ -275,27 +281,20 @@ std::string description(const Shape& shape) {
       shape.encoding.newline().size() == 2 ? "UTF-16" : shape.encoding.name();
   std::string text = shape.encoding.is_utf8() ? "" : std::string(encoding) + ", ";
   if (shape.has_cr_lines) text += "CR line endings, ";
-  switch (shape.kind) {
-    case Kind::kLines:
-      return text + (shape.has_pieces ? "a container log" : "lines");
-    case Kind::kArray:
-      return text + "a JSON array";
-    case Kind::kDocuments:
-      return text + "JSON documents";
-    case Kind::kW3c:
-      return text + "a log with a fields header";
-    case Kind::kFlowLog:
-      return text + "an AWS flow log";
-    case Kind::kJournal:
-      return text + "a systemd journal export";
-    case Kind::kEventXml:
-      return text + "Windows event XML";
-    case Kind::kEventText:
-      return text + "Windows events as text";
-    case Kind::kTable:
-      break;
-  }
-  text.append("a table with ").append(name_of(shape.table.delimiter));
+  // In the order of Kind.
+  constexpr std::array<std::string_view, 9> kKindNames = {"lines",
+                                                          "a JSON array",
+                                                          "JSON documents",
+                                                          "a table with ",
+                                                          "a log with a fields header",
+                                                          "an AWS flow log",
+                                                          "a systemd journal export",
+                                                          "Windows event XML",
+                                                          "Windows events as text"};
+  if (shape.kind == Kind::kLines && shape.has_pieces) return text + "a container log";
+  text += kKindNames.at(static_cast<std::size_t>(shape.kind));
+  if (shape.kind != Kind::kTable) return text;
+  text += name_of(shape.table.delimiter);
   return text += shape.table.has_decimal_commas ? " and decimal commas" : "";
 }
 
@@ -303,40 +302,12 @@ std::unique_ptr<Converter> make_converter(const Shape& shape,
                                           std::span<const std::string> needles) {
   // Its values have lengths in bytes.
   if (shape.kind == Kind::kJournal) return std::make_unique<JournalExport>();
-  std::unique_ptr<Converter> lines;
   std::unique_ptr<Converter> text = decoder(shape.encoding);
   if (shape.has_cr_lines)
     text = std::make_unique<Chain>(std::move(text), std::make_unique<LineEndConverter>());
   text = std::make_unique<Chain>(std::move(text), std::make_unique<NulRunConverter>());
-  switch (shape.kind) {
-    case Kind::kLines:
-      if (!shape.has_pieces) return text;
-      lines = std::make_unique<ContainerPieces>();
-      break;
-    case Kind::kArray:
-      lines = std::make_unique<Elements>();
-      break;
-    case Kind::kDocuments:
-      lines = std::make_unique<JsonDocuments>();
-      break;
-    case Kind::kTable:
-      lines = std::make_unique<TableLines>(shape.table, needles);
-      break;
-    case Kind::kW3c:
-      lines = std::make_unique<W3cLines>();
-      break;
-    case Kind::kFlowLog:
-      lines = std::make_unique<FlowLogLines>();
-      break;
-    case Kind::kEventXml:
-      lines = std::make_unique<EventXml>();
-      break;
-    case Kind::kEventText:
-      lines = std::make_unique<EventText>();
-      break;
-    case Kind::kJournal:
-      break;
-  }
+  std::unique_ptr<Converter> lines = lines_converter(shape, needles);
+  if (lines == nullptr) return text;
   return std::make_unique<Chain>(std::move(text), std::move(lines));
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::input {
 namespace {
@@ -203,12 +204,7 @@ void TableLines::take_header() {
   // A single name may be a value, too.
   if (cells_.size() > 1) head_.push_back(texts_of(cells_));
   std::vector<std::string> names;
-  for (const TableCell& cell : cells_) {
-    std::string name = cell_text(cell);
-    name.erase(0, std::min(name.find_first_not_of(" \t"), name.size()));
-    name.erase(name.find_last_not_of(" \t") + 1);
-    names.push_back(std::move(name));
-  }
+  for (const TableCell& cell : cells_) names.emplace_back(base::trim(cell_text(cell), " \t"));
   while (names.size() > 1 && names.back().empty()) names.pop_back();
   rows_.set_names(std::move(names));
   const auto looks_like_row = [](const std::vector<std::string>& texts) {

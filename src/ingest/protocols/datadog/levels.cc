@@ -1,19 +1,17 @@
 #include "ingest/protocols/datadog/levels.h"
 
-#include <strings.h>
-
 #include <algorithm>
 #include <span>
 
 #include "ingest/protocols/json_values.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::protocols::datadog {
 namespace {
 
 bool is_one_of(std::span<const std::string_view> words, std::string_view text) {
-  return std::ranges::any_of(words, [text](std::string_view word) {
-    return word.size() == text.size() && ::strncasecmp(word.data(), text.data(), word.size()) == 0;
-  });
+  return std::ranges::any_of(
+      words, [text](std::string_view word) { return base::equal_ignoring_case(word, text); });
 }
 
 bool is_hidden_name(std::string_view name) {

@@ -7,17 +7,14 @@
 #include "ingest/protocols/datadog/tags.h"
 #include "ingest/protocols/json_values.h"
 #include "ingest/protocols/taken_names.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::protocols::datadog {
 namespace {
 
 bool has_members(std::string_view object) { return object.find('"') != std::string_view::npos; }
 
-void append_text_member(std::string_view name, std::string_view text, std::string& members) {
-  if (text.empty()) return;
-  append_member(name, "", members);
-  event::append_json_string(text, members);
-}
+using input::append_text_member;
 
 // One log, taken apart.
 struct Log {
@@ -162,11 +159,9 @@ Result<> read_logs(std::string_view body, const Shared& shared, ingest::Records&
 void read_text_logs(std::string_view body, const Shared& shared, ingest::Records& records) {
   LogReader reader(shared, records);
   while (!body.empty() && !records.is_too_large()) {
-    const std::size_t end = std::min(body.find('\n'), body.size());
     Log log;
-    log.message = body.substr(0, end);
+    log.message = base::take_until(body, '\n');
     if (log.message->find_first_not_of(" \t\r") != std::string_view::npos) reader.add(log);
-    body.remove_prefix(std::min(end + 1, body.size()));
   }
 }
 

@@ -22,17 +22,7 @@ constexpr std::size_t kGzipLayersMax = 3;
 constexpr std::size_t kGzipRatioMax = 1032;
 constexpr std::size_t kSampleBytes = std::size_t{64} << 10U;
 
-// The JSON of each named member; empty for a missing one.
-template <std::size_t Count>
-std::array<std::string_view, Count> pick(std::string_view object,
-                                         const std::string_view (&names)[Count]) {
-  std::array<std::string_view, Count> values{};
-  input::for_each_member(object, [&](std::string_view name, std::string_view value) {
-    for (std::size_t i = 0; i < Count; ++i)
-      if (name == names[i]) values[i] = value;
-  });
-  return values;
-}
+using input::pick;
 
 void copy_members(std::string_view object, std::string& members) {
   input::for_each_member(object, [&](std::string_view name, std::string_view value) {

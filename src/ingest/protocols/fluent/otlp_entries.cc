@@ -40,11 +40,8 @@ void OtlpEntries::set_group(std::string_view map) {
   is_in_group_ = !resource.empty() || !scope.empty();
   writer_.set_resource(attributes_of(resource));
   std::string members;
-  event::JsonWriter out(members);
-  if (const auto name = text_member_of(scope, "name"); !name.empty())
-    out.member(input::kOtlpScopeName, name);
-  if (const auto version = text_member_of(scope, "version"); !version.empty())
-    out.member(input::kOtlpScopeVersion, version);
+  input::append_text_member(input::kOtlpScopeName, text_member_of(scope, "name"), members);
+  input::append_text_member(input::kOtlpScopeVersion, text_member_of(scope, "version"), members);
   input::append_members(attributes_of(scope), members);
   writer_.set_scope(members);
 }

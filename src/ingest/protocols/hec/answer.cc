@@ -10,46 +10,33 @@ namespace lynxdb::protocols::hec {
 namespace {
 
 struct Wording {
+  Code code;
   int status;
   std::string_view text;
 };
 
+constexpr Wording kWordings[] = {
+    {Code::kSuccess, 200, "Success"},
+    {Code::kTokenRequired, 401, "Token is required"},
+    {Code::kInvalidAuthorization, 401, "Invalid authorization"},
+    {Code::kInvalidToken, 403, "Invalid token"},
+    {Code::kNoData, 400, "No data"},
+    {Code::kInvalidFormat, 400, "Invalid data format"},
+    {Code::kIncorrectIndex, 400, "Incorrect index"},
+    {Code::kBusy, 503, "Server is busy"},
+    {Code::kChannelMissing, 400, "Data channel is missing"},
+    {Code::kInvalidChannel, 400, "Invalid data channel"},
+    {Code::kEventRequired, 400, "Event field is required"},
+    {Code::kEventBlank, 400, "Event field cannot be blank"},
+    {Code::kInvalidFields, 400, "Error in handling indexed fields"},
+    {Code::kTokenInAddress, 400, "Query string authorization is not enabled"},
+    {Code::kHealthy, 200, "HEC is healthy"},
+};
+
 Wording wording_of(Code code) {
-  switch (code) {
-    case Code::kSuccess:
-      return {200, "Success"};
-    case Code::kTokenRequired:
-      return {401, "Token is required"};
-    case Code::kInvalidAuthorization:
-      return {401, "Invalid authorization"};
-    case Code::kInvalidToken:
-      return {403, "Invalid token"};
-    case Code::kNoData:
-      return {400, "No data"};
-    case Code::kInvalidFormat:
-      return {400, "Invalid data format"};
-    case Code::kIncorrectIndex:
-      return {400, "Incorrect index"};
-    case Code::kBusy:
-      return {503, "Server is busy"};
-    case Code::kChannelMissing:
-      return {400, "Data channel is missing"};
-    case Code::kInvalidChannel:
-      return {400, "Invalid data channel"};
-    case Code::kEventRequired:
-      return {400, "Event field is required"};
-    case Code::kEventBlank:
-      return {400, "Event field cannot be blank"};
-    case Code::kInvalidFields:
-      return {400, "Error in handling indexed fields"};
-    case Code::kTokenInAddress:
-      return {400, "Query string authorization is not enabled"};
-    case Code::kHealthy:
-      return {200, "HEC is healthy"};
-    case Code::kUnhealthy:
-      break;
-  }
-  return {503, "HEC is unhealthy, queues are full"};
+  for (const Wording& wording : kWordings)
+    if (wording.code == code) return wording;
+  return {Code::kUnhealthy, 503, "HEC is unhealthy, queues are full"};
 }
 
 Answer with_refused(std::uint64_t count, std::uint64_t stored, std::size_t first,

@@ -43,11 +43,7 @@ bool Acks::was_given(std::string_view channel, std::uint64_t id) const {
 }
 
 Result<std::string> Acks::answer(std::string_view channel, std::string_view question) const {
-  std::string_view list;
-  input::for_each_member(JsonValues(question).next(),
-                         [&](std::string_view name, std::string_view value) {
-                           if (name == "acks") list = value;
-                         });
+  const auto [list] = input::pick(JsonValues(question).next(), {"acks"});
   if (!list.starts_with('[')) return no_question();
   std::string json;
   event::JsonWriter out(json);

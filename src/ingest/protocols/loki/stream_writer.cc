@@ -51,8 +51,7 @@ void StreamWriter::begin_stream(std::span<const Label> labels) {
   // Docker's driver says in `source` what its files call `stream`.
   if (source_ == "stdout" || source_ == "stderr") {
     source_field = first_of(labels, {"stream"}).empty() ? "stream" : "label.source";
-    input::begin_member(source_field, labels_);
-    event::append_json_string(source_, labels_);
+    input::append_text_member(source_field, source_, labels_);
     if (records_.has_container_sources()) source_.clear();
   }
   if (source_.empty())
@@ -122,10 +121,7 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
   const std::string renamed = fields_.empty() ? "" : clashing_metadata();
   // Of two fields with one name the later one counts.
   input::append_members(labels_, fields_);
-  if (!tenant_.empty()) {
-    input::begin_member("tenant", fields_);
-    event::append_json_string(tenant_, fields_);
-  }
+  input::append_text_member("tenant", tenant_, fields_);
   line_marks_.clear();
   append_line_marks(line, line_marks_);
   records_.add({.time_ns = time_ns,

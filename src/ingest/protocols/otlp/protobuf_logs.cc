@@ -1,9 +1,9 @@
 // OTLP in protobuf, read in place. Field numbers are those of opentelemetry/proto/logs/v1 and
 // common/v1; fields that we do not know, or not with that wire type, are skipped.
 #include <absl/strings/escaping.h>
+#include <protozero/pbf_reader.hpp>
 
 #include <cmath>
-#include <protozero/pbf_reader.hpp>
 #include <string>
 
 #include "data/event/value.h"
@@ -146,13 +146,8 @@ void read_log_record(std::string_view message, RecordWriter& writer) {
 
 std::string scope_members(std::string_view scope, JsonRoom room) {
   std::string members;
-  const auto append = [&](std::string_view name, std::string_view text) {
-    if (text.empty()) return;
-    input::begin_member(name, members);
-    event::append_json_string(room.fitting(text), members);
-  };
-  append(input::kOtlpScopeName, last_field(scope, 1));
-  append(input::kOtlpScopeVersion, last_field(scope, 2));
+  input::append_text_member(input::kOtlpScopeName, room.fitting(last_field(scope, 1)), members);
+  input::append_text_member(input::kOtlpScopeVersion, room.fitting(last_field(scope, 2)), members);
   append_pairs(scope, 3, 0, room, members);
   return members;
 }

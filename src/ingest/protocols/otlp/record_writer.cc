@@ -15,11 +15,7 @@ constexpr std::string_view kSourceWithoutService = "otlp";
 constexpr std::size_t kOverrideNameBytesMax = 200;
 constexpr std::size_t kOverridesBytesMax = 16U << 10U;
 
-void append_text_field(std::string_view name, std::string_view text, std::string& out) {
-  if (text.empty()) return;
-  input::begin_member(name, out);
-  event::append_json_string(text, out);
-}
+using input::append_text_member;
 
 void append_number_field(std::string_view name, std::uint64_t number, std::string& out) {
   if (number == 0) return;
@@ -38,7 +34,7 @@ std::string level_of(const LogRecord& record) {
 // Zeros are how some say that there is no trace.
 void append_id_field(std::string_view name, std::string_view hex, std::string& out) {
   if (hex.find_first_not_of('0') == std::string_view::npos) return;
-  append_text_field(name, base::lower_case(hex), out);
+  append_text_member(name, base::lower_case(hex), out);
 }
 
 }  // namespace
@@ -104,16 +100,16 @@ ingest::Record RecordWriter::convert(const LogRecord& record) {
 void RecordWriter::write_fields(const LogRecord& record) {
   fields_.clear();
   // Or else a word in the body would be taken for the level.
-  append_text_field("level", level_of(record), fields_);
+  append_text_member("level", level_of(record), fields_);
   input::append_members(resource_, fields_);
   input::append_members(scope_, fields_);
   append_with_free_names(record.attributes, "attributes.", !host_.empty(), fields_);
   if (record.time_ns != 0 && record.observed_time_ns != 0 &&
       record.observed_time_ns != record.time_ns)
-    append_text_field("observed_time_unix_nano", std::to_string(record.observed_time_ns), fields_);
+    append_text_member("observed_time_unix_nano", std::to_string(record.observed_time_ns), fields_);
   append_number_field("severity_number", record.severity_number, fields_);
-  append_text_field("severity_text", record.severity_text, fields_);
-  append_text_field("event_name", record.event_name, fields_);
+  append_text_member("severity_text", record.severity_text, fields_);
+  append_text_member("event_name", record.event_name, fields_);
   append_number_field("dropped_attributes_count", record.dropped_attributes_count, fields_);
   append_number_field("flags", record.flags, fields_);
   append_id_field("trace_id", record.trace_id, fields_);

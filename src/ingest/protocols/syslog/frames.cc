@@ -16,20 +16,14 @@ constexpr std::string_view kBetweenFrames("\n\r \0", 4);
 
 void Frames::feed(std::string_view bytes, const OnFrame& on_frame) {
   while (!bytes.empty()) {
-    switch (state_) {
-      case State::kBetween:
-        begin_frame(bytes);
-        break;
-      case State::kCount:
-        read_count(bytes);
-        break;
-      case State::kCounted:
-        read_counted(bytes, on_frame);
-        break;
-      case State::kLine:
-        read_line(bytes, on_frame);
-        break;
-    }
+    if (state_ == State::kBetween)
+      begin_frame(bytes);
+    else if (state_ == State::kCount)
+      read_count(bytes);
+    else if (state_ == State::kCounted)
+      read_counted(bytes, on_frame);
+    else
+      read_line(bytes, on_frame);
   }
 }
 
