@@ -70,20 +70,10 @@ std::vector<T> take_packed(base::ByteReader& in, std::size_t count) {
   }
   const std::string_view bytes = in.take(count * width);
   std::vector<T> values(count);
-  switch (width) {
-    case 1:
-      unpack<std::uint8_t>(bytes, values);
-      break;
-    case 2:
-      unpack<std::uint16_t>(bytes, values);
-      break;
-    case 4:
-      unpack<std::uint32_t>(bytes, values);
-      break;
-    default:
-      unpack<std::uint64_t>(bytes, values);
-      break;
-  }
+  if (width == 1) unpack<std::uint8_t>(bytes, values);
+  if (width == 2) unpack<std::uint16_t>(bytes, values);
+  if (width == 4) unpack<std::uint32_t>(bytes, values);
+  if (width == 8) unpack<std::uint64_t>(bytes, values);
   return values;
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "data/event/attached_fields.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 
@@ -53,11 +54,7 @@ inline void append_mark(Mark kind, std::string_view text, std::string& list) {
 
 // Visits the names and marks in one value of kAttachedNames.
 void for_each_entry(std::string_view list, const auto& visit) {
-  while (!list.empty()) {
-    const std::string_view entry = list.substr(0, list.find(kAttachedNameEnd));
-    list.remove_prefix(std::min(list.size(), entry.size() + 1));
-    visit(entry);
-  }
+  while (!list.empty()) visit(base::take_until(list, kAttachedNameEnd));
 }
 
 // How the line that was sent differs from `_raw`, by a value of kAttachedNames, which it borrows.

@@ -55,17 +55,6 @@ std::array<std::string_view, Count> pick(std::string_view object,
   return values;
 }
 
-// The same for the first elements of an array.
-template <std::size_t Count>
-std::array<std::string_view, Count> first_elements(std::string_view array) {
-  std::array<std::string_view, Count> values{};
-  std::size_t size = 0;
-  for_each_element(array, [&](std::string_view value) {
-    if (size < Count) values[size++] = value;
-  });
-  return values;
-}
-
 // Appends `"name":` to the members of an object, with or without its opening brace before them.
 inline void begin_member(std::string_view name, std::string& members) {
   if (!members.empty() && members.back() != '{') members += ',';

@@ -69,7 +69,12 @@ bool append_entries(std::string_view stream, std::size_t bytes_max, std::string&
   const auto [labels, entries] = pick(stream, {"stream", "values"});
   event::Arena arena;
   for_each_element(entries, [&](std::string_view entry) {
-    const auto [time, line, beside] = first_elements<3>(entry);
+    std::array<std::string_view, 3> parts;
+    std::size_t size = 0;
+    for_each_element(entry, [&](std::string_view part) {
+      if (size < parts.size()) parts[size++] = part;
+    });
+    const auto [time, line, beside] = parts;
     if (line.empty()) return;
     const bool has_room = out.size() - begin < bytes_max;
     have_all = have_all && has_room;

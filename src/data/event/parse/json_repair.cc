@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "data/event/parse/json_escapes.h"
 #include "data/event/parse/json_reader.h"
 #include "platform/base/ascii.h"
 #include "platform/base/hex.h"
@@ -28,12 +29,8 @@ int hex_byte(std::string_view text) {
 // The length of the escape at the beginning of `text`, 0 when neither JSON nor a web server writes
 // it.
 std::size_t known_escape(std::string_view text) {
-  if (text.size() < 2) return 0;
-  if (text[1] == 'x') return hex_byte(text) < 0 ? 0 : 4;
-  if (text[1] != 'u') return is_one_of(text[1], "\"\\/bfnrt'") ? 2 : 0;
-  return text.size() >= 6 && std::all_of(text.begin() + 2, text.begin() + 6, base::is_hex_digit)
-             ? 6
-             : 0;
+  if (text.starts_with("\\x")) return hex_byte(text) < 0 ? 0 : 4;
+  return text.starts_with("\\'") ? 2 : json_escape_length(text.data(), text.data() + text.size());
 }
 
 // One that knows no escapes wrote `C:\temp\data`: there \t is no tab either.

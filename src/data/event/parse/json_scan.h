@@ -10,7 +10,9 @@
 #include <cstring>
 
 #include "data/event/parse/json_slice.h"
+#include "platform/base/ascii.h"
 #include "platform/base/byte_block.h"
+#include "platform/base/hex.h"
 
 namespace lynxdb::event {
 
@@ -31,11 +33,8 @@ inline std::size_t escape_size(const char* p) {
     default:
       return 0;
   }
-  const auto is_hex = [](char c) {
-    return (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'f');
-  };
   for (int i = 2; i < 6; ++i) {
-    if (!is_hex(p[i])) return 0;
+    if (!base::is_hex_digit(p[i])) return 0;
   }
   const bool surrogate = (p[2] | 0x20) == 'd' && (p[3] > '7');
   return surrogate ? 0 : 6;
@@ -74,11 +73,10 @@ LYNXDB_INLINE const char* scan_string(const char* p, JsonSlice& value, base::Byt
 inline const char* scan_exponent(const char* p) {
   ++p;
   if (*p == '+' || *p == '-') ++p;
-  const auto digit = [](char c) { return c >= '0' && c <= '9'; };
-  if (!digit(*p)) return nullptr;
+  if (!base::is_digit(*p)) return nullptr;
   ++p;
-  if (digit(*p)) ++p;
-  return digit(*p) ? nullptr : p;
+  if (base::is_digit(*p)) ++p;
+  return base::is_digit(*p) ? nullptr : p;
 }
 
 template <bool Avx2 = false>

@@ -146,21 +146,6 @@ std::size_t number_with_commas_size(std::string_view value, std::size_t first_co
              : 0;
 }
 
-// `\=` `\|` `\\` `\n` `\r` replaced; any other backslash stays.
-std::string_view unescape_security_event(std::string_view text, Arena& arena) {
-  constexpr std::string_view kEscaped = "=|\\nr";
-  constexpr std::string_view kMeant = "=|\\\n\r";
-  char* const begin = arena.allocate(text.size());
-  char* out = begin;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const std::size_t escape = text[i] == '\\' && i + 1 < text.size() ? kEscaped.find(text[i + 1])
-                                                                      : std::string_view::npos;
-    if (escape != std::string_view::npos) ++i;
-    *out++ = escape == std::string_view::npos ? text[i] : kMeant[escape];
-  }
-  return {begin, static_cast<std::size_t>(out - begin)};
-}
-
 }  // namespace
 
 KeyValueScanner::KeyValueScanner(std::string_view text)
@@ -340,7 +325,7 @@ std::optional<KeyValue> KeyValueScanner::next() {
 
 ValueView typed_value(const KeyValue& pair, Arena& arena) {
   if (pair.has_escapes && !pair.quoted)
-    return ValueView::string(unescape_security_event(pair.text, arena));
+    return ValueView::string(unescape_some(pair.text, "=|\\nr", "=|\\\n\r", arena));
   if (pair.quoted) {
     return ValueView::string(pair.has_escapes ? unescape_quoted(pair.text, arena) : pair.text);
   }
@@ -355,34 +340,17 @@ ValueView typed_value(const KeyValue& pair, Arena& arena) {
   return ValueView::string(pair.text);
 }
 
-std::string_view unescape_quoted(std::string_view text, Arena& arena) {
+std::string_view unescape_some(std::string_view text, std::string_view escaped,
+                               std::string_view meant, Arena& arena) {
   char* const begin = arena.allocate(text.size());
   char* out = begin;
   for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '\\' || i + 1 == text.size()) {
-      *out++ = text[i];
-      continue;
-    }
-    const char next = text[++i];
-    switch (next) {
-      case '"':
-      case '\'':
-      case '\\':
-        *out++ = next;
-        break;
-      case 'n':
-        *out++ = '\n';
-        break;
-      case 't':
-        *out++ = '\t';
-        break;
-      case 'r':
-        *out++ = '\r';
-        break;
-      default:
-        *out++ = '\\';
-        *out++ = next;
-    }
+    const bool may_be_escape = text[i] == '\\' && i + 1 < text.size();
+    const auto* const known =
+        may_be_escape ? std::ranges::find(escaped, text[i + 1]) : escaped.end();
+    if (known != escaped.end()) ++i;
+    *out++ =
+        known == escaped.end() ? text[i] : meant[static_cast<std::size_t>(known - escaped.begin())];
   }
   return {begin, static_cast<std::size_t>(out - begin)};
 }

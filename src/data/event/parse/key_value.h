@@ -54,7 +54,13 @@ class KeyValueScanner {
 // `arena`.
 ValueView typed_value(const KeyValue& pair, Arena& arena);
 
-// `\"` `\'` `\\` `\n` `\t` `\r` replaced; any other backslash stays.
-std::string_view unescape_quoted(std::string_view text, Arena& arena);
+// A copy in which a backslash and one of `escaped` become the byte at the same place in `meant`.
+// Any other backslash stays.
+std::string_view unescape_some(std::string_view text, std::string_view escaped,
+                               std::string_view meant, Arena& arena);
+
+inline std::string_view unescape_quoted(std::string_view text, Arena& arena) {
+  return unescape_some(text, "\"'\\ntr", "\"'\\\n\t\r", arena);
+}
 
 }  // namespace lynxdb::event

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/event/parse/json_containers.h"
 #include "data/event/parse/json_reader.h"
 #include "data/event/parse/terminal_text.h"
 #include "platform/base/byte_block.h"
@@ -109,15 +110,11 @@ bool LayoutPath::holds_event(const Bindings& bindings, std::span<const JsonSlice
 void LayoutPath::add_list(Slot slot, std::string_view array) {
   elements_.clear();
   JsonReader reader(array);
-  reader.take('[');
-  reader.skip_spaces();
-  while (!reader.take(']')) {
+  read_json_elements(reader, [&] {
     const ValueView element = read_scalar(reader, assembler_.arena());
     if (!element.is_null()) elements_.push_back(element);
-    reader.skip_spaces();
-    reader.take(',');
-    reader.skip_spaces();
-  }
+    return true;
+  });
   row_.add_list(slot, elements_);
 }
 

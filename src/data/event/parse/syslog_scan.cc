@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "data/event/parse/key_value.h"
 #include "data/event/parse/text.h"
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
@@ -248,15 +249,7 @@ std::optional<StructuredParam> StructuredData::next() {
 
 std::string_view unescape_param(std::string_view value, Arena& arena) {
   if (value.find('\\') == std::string_view::npos) return value;
-  char* const begin = arena.allocate(value.size());
-  char* out = begin;
-  for (std::size_t i = 0; i < value.size(); ++i) {
-    const bool is_escape = value[i] == '\\' && i + 1 < value.size() &&
-                           (value[i + 1] == '"' || value[i + 1] == '\\' || value[i + 1] == ']');
-    if (is_escape) ++i;
-    *out++ = value[i];
-  }
-  return {begin, static_cast<std::size_t>(out - begin)};
+  return unescape_some(value, "\"\\]", "\"\\]", arena);
 }
 
 }  // namespace lynxdb::event
