@@ -97,11 +97,9 @@ Response bare_success(const Request& request, std::int64_t took_ms) {
 // One request on its way; kept until the store has answered. The documents of its items are gone
 // with the body by then.
 struct EsRequest {
-  EsRequest(const EsRoute& way, ExchangePtr of) : route(way), exchange(std::move(of)) {}
-
   const EsRoute& route;
   ExchangePtr exchange;
-  Items items;
+  Items items{};
   bool has_batch_id = false;
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
 
@@ -166,7 +164,7 @@ struct EsRequest {
 // that has none for stored: each action is told what became of it.
 void refuse_items(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange,
                   const Failure& failure) {
-  EsRequest refused(route, exchange);
+  EsRequest refused{route, exchange};
   auto body = unpacked_text(*exchange, refused_body_bytes_max(ingester.limits().body_bytes_max),
                             ingester.counters());
   if (auto* read = std::get_if<ingest::Body>(&body))
@@ -216,8 +214,7 @@ void store(const Api& api, const EsRoute& route, const ExchangePtr& exchange) {
   auto items = route.read(request, body);
   if (!items.has_value())
     return exchange->respond(es_error_response(request, api_error(items.error())));
-  const auto pending = std::make_shared<EsRequest>(route, exchange);
-  pending->items = std::move(*items);
+  const auto pending = std::make_shared<EsRequest>(route, exchange, std::move(*items));
   if (const Result<> checked = check_pipelines(api, request, pending->items); !checked) {
     const Failure failure = failure_of(request, ingester.refusal(checked.error()));
     return pending->fail(failure,

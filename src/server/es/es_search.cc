@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include <functional>
 #include "query/elastic/index_list.h"
 #include "query/elastic/mapping.h"
 #include "query/elastic/search.h"
@@ -94,15 +95,15 @@ elastic::SearchRequest search_request(const Request& request,
           context.limits().es_matches_words};
 }
 
-using EsAnswer = Result<std::string> (*)(HttpQueries&, queries::QueryContext&, const Request&);
+using EsAnswer = std::function<Result<std::string>(queries::QueryContext&, const Request&)>;
 
-void submit_es(HttpQueries& service, const ExchangePtr& exchange, EsAnswer answer,
+void submit_es(HttpQueries& service, const ExchangePtr& exchange, const EsAnswer& answer,
                bool is_cat = false) {
   const Request& request = exchange->request();
   const std::string body(request.body_view().substr(0, kShownBodyBytes));
   const auto work = [&service, exchange, answer, is_cat](queries::QueryContext& context) {
     const Request& asked = exchange->request();
-    Result<std::string> json = answer(service, context, asked);
+    Result<std::string> json = answer(context, asked);
     if (json && is_cat) return cat_response(asked, *std::move(json));
     if (json) {
       Response response = es_response(asked, 200, *std::move(json));
@@ -116,13 +117,6 @@ void submit_es(HttpQueries& service, const ExchangePtr& exchange, EsAnswer answe
   };
   service.submit(exchange, service.limits().sync_timeout, work,
                  body.empty() ? request.path : request.path + " " + body, es_error_response);
-}
-
-Result<std::string> one_search(HttpQueries& /*service*/, queries::QueryContext& context,
-                               const Request& request) {
-  ContextEvents events(context);
-  const std::string members = TRY(elastic::answer_search(search_request(request, context), events));
-  return fmt::format(R"({{"took":{},{}}})", context.took_ms(), members);
 }
 
 // A search that fails has its error in the place of its answer: of a request that fails as a whole,
@@ -153,12 +147,6 @@ Result<std::string> many_searches(HttpQueries& service, queries::QueryContext& c
   return fmt::format(R"({{"took":{},"responses":[{}]}})", context.took_ms(), answers);
 }
 
-Result<std::string> count_of(HttpQueries& /*service*/, queries::QueryContext& context,
-                             const Request& request) {
-  ContextEvents events(context);
-  return elastic::answer_count(search_request(request, context), events);
-}
-
 Result<elastic::Mapping> read_mapping(queries::QueryContext& context, const Request& request) {
   ContextEvents events(context);
   return elastic::Mapping::of(
@@ -166,13 +154,7 @@ Result<elastic::Mapping> read_mapping(queries::QueryContext& context, const Requ
       request.query.get("ignore_unavailable") == "true", events, context.limits().es_matches_words);
 }
 
-Result<std::string> mapping_of(HttpQueries& /*service*/, queries::QueryContext& context,
-                               const Request& request) {
-  return TRY(read_mapping(context, request)).mapping_json();
-}
-
-Result<std::string> field_caps_of(HttpQueries& /*service*/, queries::QueryContext& context,
-                                  const Request& request) {
+Result<std::string> field_caps_of(queries::QueryContext& context, const Request& request) {
   std::string patterns(request.query.get("fields"));
   if (request.body_bytes > 0) {
     const elastic::Json body = TRY(elastic::Json::parse(request.body_view()));
@@ -190,13 +172,7 @@ Result<elastic::IndexList> index_list(queries::QueryContext& context, const Requ
   return elastic::IndexList::of(request.path_parameters.get("index"), events);
 }
 
-Result<std::string> resolved_indexes(HttpQueries& /*service*/, queries::QueryContext& context,
-                                     const Request& request) {
-  return TRY(index_list(context, request)).resolve_json();
-}
-
-Result<std::string> cat_indexes(HttpQueries& /*service*/, queries::QueryContext& context,
-                                const Request& request) {
+Result<std::string> cat_indexes(queries::QueryContext& context, const Request& request) {
   const elastic::IndexList list = TRY(index_list(context, request));
   const std::string_view columns = request.query.get("h");
   const bool has_header = request.query.find("v") != nullptr && request.query.get("v") != "false";
@@ -206,7 +182,10 @@ Result<std::string> cat_indexes(HttpQueries& /*service*/, queries::QueryContext&
 }  // namespace
 
 void es_resolve_index(HttpQueries& service, const ExchangePtr& exchange) {
-  submit_es(service, exchange, resolved_indexes);
+  submit_es(service, exchange,
+            [](queries::QueryContext& context, const Request& request) -> Result<std::string> {
+              return TRY(index_list(context, request)).resolve_json();
+            });
 }
 
 void es_cat_indices(HttpQueries& service, const ExchangePtr& exchange) {
@@ -218,19 +197,32 @@ void es_cat_indices(HttpQueries& service, const ExchangePtr& exchange) {
 }
 
 void es_search(HttpQueries& service, const ExchangePtr& exchange) {
-  submit_es(service, exchange, one_search);
+  submit_es(service, exchange,
+            [](queries::QueryContext& context, const Request& request) -> Result<std::string> {
+              ContextEvents events(context);
+              const std::string members =
+                  TRY(elastic::answer_search(search_request(request, context), events));
+              return fmt::format(R"({{"took":{},{}}})", context.took_ms(), members);
+            });
 }
 
 void es_multi_search(HttpQueries& service, const ExchangePtr& exchange) {
-  submit_es(service, exchange, many_searches);
+  submit_es(service, exchange, std::bind_front(many_searches, std::ref(service)));
 }
 
 void es_count(HttpQueries& service, const ExchangePtr& exchange) {
-  submit_es(service, exchange, count_of);
+  submit_es(service, exchange,
+            [](queries::QueryContext& context, const Request& request) -> Result<std::string> {
+              ContextEvents events(context);
+              return elastic::answer_count(search_request(request, context), events);
+            });
 }
 
 void es_mapping(HttpQueries& service, const ExchangePtr& exchange) {
-  submit_es(service, exchange, mapping_of);
+  submit_es(service, exchange,
+            [](queries::QueryContext& context, const Request& request) -> Result<std::string> {
+              return TRY(read_mapping(context, request)).mapping_json();
+            });
 }
 
 void es_field_caps(HttpQueries& service, const ExchangePtr& exchange) {

@@ -26,13 +26,14 @@ Result<std::vector<logql::DetectedField>> detect_fields(const LokiQuery& query,
   const std::string text = TRY(query::logql_entries_text(logs, query.scope));
   logql::DetectedFields fields(std::move(options));
   std::size_t bytes = 0;
-  const auto take = [&](const LokiEntry& entry) -> Result<bool> {
+  const auto take = [&](const event::EventBatch& batch, std::size_t row) -> Result<bool> {
+    const LokiEntry entry = TRY(loki_entry(batch, row));
     bytes += entry.line.size();
     TRY(check_loki_size(bytes));
     fields.add(entry.line, entry.labels);
     return true;
   };
-  TRY(query.for_entries(fmt::format("{} | head {}", text, lines), range, take));
+  TRY(query.run(fmt::format("{} | head {}", text, lines), range, take));
   return fields.fields();
 }
 

@@ -81,13 +81,6 @@ Result<> LokiQuery::run(const std::string& text, const LokiRange& range,
   return {};
 }
 
-Result<> LokiQuery::for_entries(const std::string& text, const LokiRange& range,
-                                const std::function<Result<bool>(const LokiEntry&)>& take) const {
-  return run(text, range, [&](const event::EventBatch& batch, std::size_t row) -> Result<bool> {
-    return take(TRY(loki_entry(batch, row)));
-  });
-}
-
 Result<> LokiQuery::for_streams(const std::vector<logql::Matcher>& selector,
                                 const query::StreamGrouping& grouping,
                                 const std::function<Result<>(const LokiStream&)>& take) const {

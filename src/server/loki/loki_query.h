@@ -53,9 +53,6 @@ struct LokiQuery {
   // Runs SPL2 over start <= _time < end, until `take` returns false.
   using TakeRow = std::function<Result<bool>(const event::EventBatch&, std::size_t row)>;
   Result<> run(const std::string& text, const LokiRange& range, const TakeRow& take) const;
-  // The same for a text that begins with query::logql_entries_text().
-  Result<> for_entries(const std::string& text, const LokiRange& range,
-                       const std::function<Result<bool>(const LokiEntry&)>& take) const;
   // Over the request's range.
   Result<> for_streams(const std::vector<logql::Matcher>& selector,
                        const query::StreamGrouping& grouping,

@@ -79,14 +79,6 @@ void StreamsJson::add(const LokiEntry& entry) {
   bytes_ += values.size() - before + (is_new ? stream->first.size() : 0);
 }
 
-Result<> StreamsJson::add(const event::EventBatch& batch) {
-  for (std::size_t row = 0; row < batch.rows(); ++row) {
-    const LokiEntry entry = TRY(loki_entry(batch, row));
-    add(entry);
-  }
-  return {};
-}
-
 void StreamsJson::write(event::JsonWriter& out) const {
   out.begin_array();
   for (const auto& [labels, values] : streams_) {

@@ -44,8 +44,6 @@ class StreamsJson {
 
   // The entries of a stream keep the order in which they are added.
   void add(const LokiEntry& entry);
-  // All rows of a batch of query::logql_entries_text().
-  Result<> add(const event::EventBatch& batch);
 
   std::size_t entries() const { return entries_; }
   std::size_t bytes() const { return bytes_; }

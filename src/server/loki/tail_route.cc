@@ -120,12 +120,6 @@ Result<> run_loki_tail(Api& api, const EventStreamPtr& stream, const LokiParamet
   return ended;
 }
 
-void follow_loki_tail(Api& api, const EventStreamPtr& stream) {
-  const LokiParameters parameters(stream->request());
-  if (const Result<> ended = run_loki_tail(api, stream, parameters); !ended)
-    stream->stop(loki_error(ended.error(), parameters.get("query")));
-}
-
 // CORS does not cover WebSockets, and a page cannot put a key on one. So no other origin may
 // connect, even where keys are off or only observed.
 std::optional<ApiError> refusal_of_upgrade(Api& api, const Request& request) {
@@ -138,8 +132,12 @@ void start_loki_tail(Api& api, const ExchangePtr& exchange) {
   const Request& request = exchange->request();
   if (const std::optional<ApiError> refusal = refusal_of_upgrade(api, request))
     return exchange->respond(loki_refusal(request, *refusal));
-  api.tails.start(exchange, api.gate.watch(request),
-                  [&api](const EventStreamPtr& stream) { follow_loki_tail(api, stream); },
+  const auto follow = [&api](const EventStreamPtr& stream) {
+    const LokiParameters parameters(stream->request());
+    if (const Result<> ended = run_loki_tail(api, stream, parameters); !ended)
+      stream->stop(loki_error(ended.error(), parameters.get("query")));
+  };
+  api.tails.start(exchange, api.gate.watch(request), follow,
                   {.is_websocket = true, .refusal = loki_refusal});
 }
 

@@ -1,13 +1,11 @@
 #include "services/materializer/event_scans.h"
 
-#include <functional>
 #include <utility>
 
 #include "platform/base/runtime.h"
 #include "query/engine/shard.h"
 
 namespace lynxdb::materializer {
-namespace {
 
 Result<> scan_pinned_events(const std::shared_ptr<queries::QueryView>& events,
                             query::QueryOptions options, const views::Layout& root,
@@ -41,27 +39,17 @@ Result<> scan_pinned_events(const std::shared_ptr<queries::QueryView>& events,
   return taken;
 }
 
-Result<> scan_view_events(queries::EventReader& reader, query::QueryOptions options,
-                          const views::Layout& root, const views::EventScan& scan,
-                          const views::TakeGroups& take) {
-  queries::ViewOptions wanted{.wanted_from = scan.window.from,
-                              .hidden = &scan.hidden,
-                              .includes_expired = scan.includes_expired,
-                              .border = scan.border};
-  if (options.timeout) wanted.deadline = base::steady_now() + *options.timeout;
-  const std::shared_ptr<queries::QueryView> events = TRY(reader.view_with(wanted));
-  return scan_pinned_events(events, std::move(options), root, scan, take);
-}
-
-}  // namespace
-
-views::ScanEvents event_scans(queries::EventReader& reader, query::QueryOptions options) {
-  return std::bind_front(scan_view_events, std::ref(reader), std::move(options));
-}
-
-views::ScanEvents scans_of(std::shared_ptr<queries::QueryView> events,
-                           query::QueryOptions options) {
-  return std::bind_front(scan_pinned_events, std::move(events), std::move(options));
+views::ScanEvents event_scans(queries::EventReader& reader, const query::QueryOptions& options) {
+  return [&reader, options](const views::Layout& root, const views::EventScan& scan,
+                            const views::TakeGroups& take) -> Result<> {
+    queries::ViewOptions wanted{.wanted_from = scan.window.from,
+                                .hidden = &scan.hidden,
+                                .includes_expired = scan.includes_expired,
+                                .border = scan.border};
+    if (options.timeout) wanted.deadline = base::steady_now() + *options.timeout;
+    const std::shared_ptr<queries::QueryView> events = TRY(reader.view_with(wanted));
+    return scan_pinned_events(events, options, root, scan, take);
+  };
 }
 
 }  // namespace lynxdb::materializer

@@ -10,9 +10,11 @@ namespace lynxdb::materializer {
 
 // Each scan takes a read view of its own, with no caller's restrictions. `reader`, and what
 // `options` points to, must outlive the result.
-views::ScanEvents event_scans(queries::EventReader& reader, query::QueryOptions options);
+views::ScanEvents event_scans(queries::EventReader& reader, const query::QueryOptions& options);
 
 // Scans only `events`, whose options decide what is hidden, whatever a scan asks for.
-views::ScanEvents scans_of(std::shared_ptr<queries::QueryView> events, query::QueryOptions options);
+Result<> scan_pinned_events(const std::shared_ptr<queries::QueryView>& events,
+                            query::QueryOptions options, const views::Layout& root,
+                            const views::EventScan& scan, const views::TakeGroups& take);
 
 }  // namespace lynxdb::materializer

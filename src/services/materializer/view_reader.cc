@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "platform/base/runtime.h"
+#include "query/scan/segment_opener.h"
 #include "services/materializer/event_scans.h"
+#include "services/materializer/view_service.h"
 #include "services/queries/materialized.h"
 
 namespace lynxdb::materializer {
@@ -117,10 +119,10 @@ Result<query::SourcePtr> open_pinned_view(queries::EventReader& reader,
                     read.view.name));
     return views::open_view_source(read, request, execution);
   }
-  const views::ScanEvents unstored = scans_of(pinned->events, options);
   const auto events = [&](const views::Layout& root, const views::EventScan& scan,
                           const views::TakeGroups& take) {
-    return (scan.includes_expired ? unstored : read.events)(root, scan, take);
+    return scan.includes_expired ? scan_pinned_events(pinned->events, options, root, scan, take)
+                                 : read.events(root, scan, take);
   };
   pinned->source = TRY(views::open_view_source(
       {state, view, read.layout, read.log_end, read.now_ns, read.segments, events}, request,
@@ -128,10 +130,15 @@ Result<query::SourcePtr> open_pinned_view(queries::EventReader& reader,
   return query::SourcePtr(pinned, pinned->source.get());
 }
 
-std::shared_ptr<queries::QueryView> with_views(std::shared_ptr<queries::QueryView> events,
-                                               queries::QueryService& queries,
-                                               scan::SegmentOpener& segments, retention::Now now) {
-  return std::make_shared<EventsAndViews>(std::move(events), queries, segments, now);
+std::shared_ptr<queries::QueryView> ViewService::add_to(
+    std::shared_ptr<queries::QueryView> events) const {
+  const metadata::State* state = events->state();
+  if (parts_.segments == nullptr || state == nullptr ||
+      (state->records.list(metadata::kViewStateKind).empty() &&
+       state->records.list(metadata::kRetiredViewKind).empty()))
+    return events;
+  return std::make_shared<EventsAndViews>(std::move(events), parts_.queries, *parts_.segments,
+                                          parts_.now());
 }
 
 }  // namespace lynxdb::materializer

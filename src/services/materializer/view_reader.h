@@ -1,10 +1,6 @@
 // Makes `FROM name` read a materialised view. restricted_view() decides who may.
 #pragma once
 
-#include <memory>
-
-#include "platform/retention/now.h"
-#include "query/scan/segment_opener.h"
 #include "query/views/view_source.h"
 #include "services/queries/query_service.h"
 
@@ -17,10 +13,5 @@ Result<query::SourcePtr> open_pinned_view(queries::EventReader& reader,
                                           const views::ViewRead& read,
                                           const query::ScanRequest& request,
                                           query::Execution& execution);
-
-// `queries` and `segments` must outlive the result.
-std::shared_ptr<queries::QueryView> with_views(std::shared_ptr<queries::QueryView> events,
-                                               queries::QueryService& queries,
-                                               scan::SegmentOpener& segments, retention::Now now);
 
 }  // namespace lynxdb::materializer

@@ -9,7 +9,6 @@
 #include "services/materializer/event_scans.h"
 #include "services/materializer/expiry_warning.h"
 #include "services/materializer/maintainer.h"
-#include "services/materializer/view_reader.h"
 
 namespace lynxdb::materializer {
 namespace {
@@ -68,16 +67,6 @@ void ViewService::stop() {
   problem_check_.reset();
   if (maintainer_ != nullptr) maintainer_->stop();
   stopping_.cancel();
-}
-
-std::shared_ptr<queries::QueryView> ViewService::add_to(
-    std::shared_ptr<queries::QueryView> events) const {
-  const metadata::State* state = events->state();
-  if (parts_.segments == nullptr || state == nullptr ||
-      (state->records.list(metadata::kViewStateKind).empty() &&
-       state->records.list(metadata::kRetiredViewKind).empty()))
-    return events;
-  return with_views(std::move(events), parts_.queries, *parts_.segments, parts_.now());
 }
 
 Result<ViewSample> ViewService::sample(std::span<const std::string> queries,

@@ -77,6 +77,7 @@ TEST(Evaluation, ExpandsTheGroupsOfLabelReplace) {
     return run.text(fmt::format("label_replace(@, `n`, `{}`, `n`, `{}`)", with, regex));
   };
   EXPECT_EQ(replaced("${2}x$x.$1x$9$$ $", "(?P<x>.*)-(.)"), R"({n="1xab.$ $"} 1)");
+  EXPECT_EQ(replaced("$01$1é.${1}é", "(.*)-(.)"), R"({n=".abé"} 1)");  // Names, as in Go.
   EXPECT_EQ(replaced("never", "ab"), R"({n="ab-1"} 1)");
   EXPECT_EQ(replaced("", ".*"), "{} 1");
   run.add("other", 2);

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include <functional>
 #include "platform/base/result.h"
 #include "query/logql/stages/line_state.h"
 #include "query/logql/syntax/ast.h"
@@ -23,29 +24,16 @@ inline constexpr std::size_t kFieldsMax = 10'000;
 inline constexpr std::string_view kTooManyFields = "the line has more than 10000 fields";
 
 // Immutable and thread-safe.
-class CompiledStage {
- public:
-  virtual ~CompiledStage() = default;
-  // False drops the entry.
-  virtual bool run(LineState& state) const = 0;
-  virtual bool changes_line() const { return false; }
+struct CompiledStage {
+  std::move_only_function<bool(LineState&) const> run;  // False drops the entry.
+  bool changes_line = false;
 };
 
 // Null if nothing depends on the stage.
 using StagePtr = std::unique_ptr<const CompiledStage>;
 
-// A stage that calls `bool function(LineState&)`.
-template <typename Function>
-StagePtr make_stage(Function function, bool changes_line = false) {
-  struct FunctionStage final : CompiledStage {
-    FunctionStage(Function body, bool changes) : call(std::move(body)), is_changing(changes) {}
-    bool run(LineState& state) const override { return call(state); }
-    bool changes_line() const override { return is_changing; }
-
-    const Function call;
-    const bool is_changing;
-  };
-  return std::make_unique<FunctionStage>(std::move(function), changes_line);
+inline StagePtr make_stage(decltype(CompiledStage::run) run, bool changes_line = false) {
+  return std::make_unique<CompiledStage>(std::move(run), changes_line);
 }
 
 // What is read from some point of a pipeline on. Other labels may have any value there.

@@ -41,54 +41,42 @@ struct LabelAssignment {
   SharedTemplate text{};  // Null for a rename, and for a template whose result nobody reads.
 };
 
+// Leaves texts and problems in turn in the scratch views.
+void render_assignments(std::span<const LabelAssignment> assignments, std::int64_t now_ns,
+                        LineState& state) {
+  std::vector<std::string_view>& results = state.scratch().views;
+  results.clear();
+  for (const LabelAssignment& assignment : assignments) {
+    if (assignment.text == nullptr) continue;
+    const Rendered rendered = render_in_arena(*assignment.text, now_ns, state);
+    results.insert(results.end(), {rendered.text, rendered.problem});
+  }
+}
+
 // All templates see the labels as they are when the first of them is reached.
-class LabelFormatter final : public CompiledStage {
- public:
-  LabelFormatter(std::vector<LabelAssignment> assignments, std::int64_t now_ns)
-      : assignments_(std::move(assignments)), now_ns_(now_ns) {}
-
-  bool run(LineState& state) const override {
-    const std::vector<std::string_view>& results = state.scratch().views;
-    bool is_rendered = false;
-    std::size_t next = 0;
-    for (const LabelAssignment& assignment : assignments_) {
-      if (!assignment.renamed.empty()) {
-        rename(assignment, state);
-        continue;
+bool format_labels(std::span<const LabelAssignment> assignments, std::int64_t now_ns,
+                   LineState& state) {
+  const std::vector<std::string_view>& results = state.scratch().views;
+  bool is_rendered = false;
+  std::size_t next = 0;
+  for (const LabelAssignment& assignment : assignments) {
+    if (!assignment.renamed.empty()) {
+      if (const Label* const old = state.find(assignment.renamed)) {
+        state.set(assignment.label, old->value);
+        state.remove(assignment.renamed);
       }
-      if (!std::exchange(is_rendered, true)) render_all(state);
-      if (assignment.text == nullptr) continue;
-      if (results[next + 1].empty())
-        state.set(assignment.label, results[next]);
-      else
-        state.set_error(kTemplateError, results[next + 1]);
-      next += 2;
+      continue;
     }
-    return true;
+    if (!std::exchange(is_rendered, true)) render_assignments(assignments, now_ns, state);
+    if (assignment.text == nullptr) continue;
+    if (results[next + 1].empty())
+      state.set(assignment.label, results[next]);
+    else
+      state.set_error(kTemplateError, results[next + 1]);
+    next += 2;
   }
-
- private:
-  static void rename(const LabelAssignment& assignment, LineState& state) {
-    const Label* const old = state.find(assignment.renamed);
-    if (old == nullptr) return;
-    state.set(assignment.label, old->value);
-    state.remove(assignment.renamed);
-  }
-
-  // Leaves texts and problems in turn in the scratch views.
-  void render_all(LineState& state) const {
-    std::vector<std::string_view>& results = state.scratch().views;
-    results.clear();
-    for (const LabelAssignment& assignment : assignments_) {
-      if (assignment.text == nullptr) continue;
-      const Rendered rendered = render_in_arena(*assignment.text, now_ns_, state);
-      results.insert(results.end(), {rendered.text, rendered.problem});
-    }
-  }
-
-  std::vector<LabelAssignment> assignments_;
-  std::int64_t now_ns_;
-};
+  return true;
+}
 
 Result<std::vector<LabelAssignment>> compile_assignments(const LabelFormatStage& stage) {
   std::vector<LabelAssignment> assignments;
@@ -140,7 +128,7 @@ Result<StagePtr> compile_stage(const LabelFormatStage& stage, Needs& needs, std:
       assignment.text = nullptr;
     }
   }
-  return std::make_unique<LabelFormatter>(std::move(assignments), now_ns);
+  return make_stage(std::bind_front(format_labels, std::move(assignments), now_ns));
 }
 
 }  // namespace lynxdb::logql::stages

@@ -1,6 +1,5 @@
 // `json` without arguments.
 #include <algorithm>
-#include <memory>
 #include <set>
 #include <utility>
 
@@ -10,54 +9,41 @@
 namespace lynxdb::logql::stages {
 namespace {
 
-class JsonParser final : public CompiledStage {
- public:
-  JsonParser(WantedFields wanted, const Needs& needs)
-      : wanted_(std::move(wanted)),
-        reports_errors_(needs.has_errors()),
-        accepts_cut_json_(needs.accepts_cut_json && !wanted_.is_all()) {}
+// Reads a broken line again, so that intact ones pay nothing for this.
+bool has_wanted_fields(const WantedFields& wanted, LineState& state) {
+  std::set<std::string_view> found;
+  const auto note = [&](std::string_view name, const RawText& raw, const auto& /*keys*/) {
+    // A number at the very end may have lost digits.
+    if (std::to_address(raw.text.end()) == std::to_address(state.entry.line.end())) return;
+    if (const std::string_view kept = wanted.keep(name, state); !kept.empty()) found.insert(kept);
+  };
+  JsonFlattener(state, wanted, note).run();
+  return !found.empty() && std::ranges::all_of(wanted.fields(), [&](const auto& field) {
+    return found.contains(field.name) || !field.matters(state);
+  });
+}
 
-  bool run(LineState& state) const override {
-    if (!state.entry.line_fields.empty()) {
-      if (!wanted_.set_stored(state) && reports_errors_) state.set_error(kJsonError, kNoJsonObject);
-      return true;
-    }
-    if (!reports_errors_ && !wanted_.any_matters(state)) return true;
-    const auto add = [&](std::string_view name, const RawText& raw, const auto& /*keys*/) {
-      if (const std::string_view kept = wanted_.keep(name, state); !kept.empty())
-        state.set_field(kept, field_value(raw, state.arena));
-    };
-    std::string_view problem = JsonFlattener(state, wanted_, add).run();
-    if (!state.entry.envelope.empty()) {
-      const std::string_view line = std::exchange(state.entry.line, state.entry.envelope);
-      problem = JsonFlattener(state, wanted_, add).run();
-      state.entry.line = line;
-    }
-    if (reports_errors_ && !problem.empty() && !(accepts_cut_json_ && has_wanted_fields(state)))
-      state.set_error(kJsonError, problem);
+bool parse_json_line(const WantedFields& wanted, bool reports_errors, bool accepts_cut_json,
+                     LineState& state) {
+  if (!state.entry.line_fields.empty()) {
+    if (!wanted.set_stored(state) && reports_errors) state.set_error(kJsonError, kNoJsonObject);
     return true;
   }
-
- private:
-  // Reads a broken line again, so that intact ones pay nothing for this.
-  bool has_wanted_fields(LineState& state) const {
-    std::set<std::string_view> found;
-    const auto note = [&](std::string_view name, const RawText& raw, const auto& /*keys*/) {
-      // A number at the very end may have lost digits.
-      if (std::to_address(raw.text.end()) == std::to_address(state.entry.line.end())) return;
-      if (const std::string_view kept = wanted_.keep(name, state); !kept.empty())
-        found.insert(kept);
-    };
-    JsonFlattener(state, wanted_, note).run();
-    return !found.empty() && std::ranges::all_of(wanted_.fields(), [&](const auto& field) {
-      return found.contains(field.name) || !field.matters(state);
-    });
+  if (!reports_errors && !wanted.any_matters(state)) return true;
+  const auto add = [&](std::string_view name, const RawText& raw, const auto& /*keys*/) {
+    if (const std::string_view kept = wanted.keep(name, state); !kept.empty())
+      state.set_field(kept, field_value(raw, state.arena));
+  };
+  std::string_view problem = JsonFlattener(state, wanted, add).run();
+  if (!state.entry.envelope.empty()) {
+    const std::string_view line = std::exchange(state.entry.line, state.entry.envelope);
+    problem = JsonFlattener(state, wanted, add).run();
+    state.entry.line = line;
   }
-
-  WantedFields wanted_;
-  bool reports_errors_;
-  bool accepts_cut_json_;
-};
+  if (reports_errors && !problem.empty() && !(accepts_cut_json && has_wanted_fields(wanted, state)))
+    state.set_error(kJsonError, problem);
+  return true;
+}
 
 }  // namespace
 
@@ -66,7 +52,9 @@ Result<StagePtr> compile_stage(const JsonStage& stage, Needs& needs) {
   WantedFields wanted(needs);
   if (wanted.is_none() && !needs.has_errors()) return StagePtr();
   wanted.read_as(event::LineSyntax::kJson, needs);
-  return std::make_unique<JsonParser>(std::move(wanted), needs);
+  const bool accepts_cut_json = needs.accepts_cut_json && !wanted.is_all();
+  return make_stage(
+      std::bind_front(parse_json_line, std::move(wanted), needs.has_errors(), accepts_cut_json));
 }
 
 }  // namespace lynxdb::logql::stages

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <memory>
 #include <optional>
 #include <span>
 #include <utility>
@@ -99,29 +98,21 @@ std::string_view text_at_path(JsonValue value, event::Arena& arena) {
   return field_value(value.raw, arena);
 }
 
-class JsonPathParser final : public CompiledStage {
- public:
-  JsonPathParser(std::vector<PathExtraction> extractions, bool reports_errors,
-                 std::size_t first_stored)
-      : extractions_(std::move(extractions)),
-        reports_errors_(reports_errors),
-        first_stored_(first_stored) {}
-
-  bool run(LineState& state) const override {
+struct JsonPathParser {
+  bool operator()(LineState& state) const {
     if (!state.entry.line_fields.empty()) return set_stored(state);
     const std::string_view line =
         state.entry.envelope.empty() ? state.entry.line : state.entry.envelope;
     if (line.empty()) return true;
     if (line[0] == '{' || line[0] == '[' || line[0] == '"') {
-      for (const PathExtraction& extraction : extractions_)
+      for (const PathExtraction& extraction : extractions)
         if (state.has_room(kJsonError)) extract(extraction, state);
-    } else if (reports_errors_) {
+    } else if (reports_errors) {
       state.set_error(kJsonError, {});  // As in Loki, without details.
     }
     return true;
   }
 
- private:
   void extract(const PathExtraction& extraction, LineState& state) const {
     for (const std::string_view json : {state.entry.envelope, state.entry.line}) {
       JsonCursor cursor(json);
@@ -131,7 +122,7 @@ class JsonPathParser final : public CompiledStage {
       if (json.empty() || !std::ranges::all_of(extraction.path, enter)) continue;
       if (JsonValue value; cursor.read_value(value))
         return state.set_listed_field(extraction.label, text_at_path(value, state.arena));
-      if (reports_errors_) state.set_error(kJsonError, kBrokenJson);
+      if (reports_errors) state.set_error(kJsonError, kBrokenJson);
     }
     set_missing(extraction, state);
   }
@@ -142,20 +133,20 @@ class JsonPathParser final : public CompiledStage {
   }
 
   bool set_stored(LineState& state) const {
-    const bool is_object = state.entry.line_fields[first_stored_ - 1].has_value();
-    if (!is_object && reports_errors_) state.set_error(kJsonError, {});
-    for (std::size_t i = 0; is_object && i < extractions_.size(); ++i) {
-      if (const auto& value = state.entry.line_fields[first_stored_ + i])
-        state.set_listed_field(extractions_[i].label, *value);
+    const bool is_object = state.entry.line_fields[first_stored - 1].has_value();
+    if (!is_object && reports_errors) state.set_error(kJsonError, {});
+    for (std::size_t i = 0; is_object && i < extractions.size(); ++i) {
+      if (const auto& value = state.entry.line_fields[first_stored + i])
+        state.set_listed_field(extractions[i].label, *value);
       else
-        set_missing(extractions_[i], state);
+        set_missing(extractions[i], state);
     }
     return true;
   }
 
-  std::vector<PathExtraction> extractions_;
-  bool reports_errors_;
-  std::size_t first_stored_;
+  std::vector<PathExtraction> extractions;
+  bool reports_errors;
+  std::size_t first_stored;
 };
 
 // Empty if no column has the path's name.
@@ -182,7 +173,7 @@ Result<StagePtr> compile_json_paths(const JsonStage& stage, Needs& needs) {
   }
   if (extractions.empty()) return StagePtr();
   const std::size_t first = needs.read_line_fields(event::LineSyntax::kJson, names, true);
-  return std::make_unique<JsonPathParser>(std::move(extractions), needs.has_errors(), first);
+  return make_stage(JsonPathParser{std::move(extractions), needs.has_errors(), first});
 }
 
 }  // namespace lynxdb::logql::stages

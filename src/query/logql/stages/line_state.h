@@ -3,13 +3,29 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
+#include "data/event/column.h"
+#include "data/event/line_fields.h"
+#include "query/logql/labels/labels.h"
 
-#include "query/logql/stages/pipeline.h"
+namespace lynxdb::logql {
 
-namespace lynxdb::logql::stages {
+// A line on its way through the stages.
+struct Entry {
+  std::int64_t time_ns = 0;
+  std::string_view line{};
+  Labels labels{};
+  double value = 0;             // Set by `unwrap`.
+  std::string_view envelope{};  // A shipper's JSON around the line, which `json` reads too.
+  // Unless it is empty, the values of Pipeline::line_fields(), which then stand in for the line.
+  std::span<const std::optional<std::string_view>> line_fields{};
+};
+
+namespace stages {
 
 inline constexpr std::string_view kClashSuffix = "_extracted";
 
@@ -120,4 +136,5 @@ class LineState {
   std::size_t indexed_ = 0;  // The first labels that are in the hash table.
 };
 
-}  // namespace lynxdb::logql::stages
+}  // namespace stages
+}  // namespace lynxdb::logql

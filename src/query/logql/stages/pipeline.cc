@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "query/execution/interrupted.h"
-#include "query/logql/stages/compiled_stage.h"
 
 namespace lynxdb::logql {
 namespace {
@@ -16,38 +15,6 @@ using stages::StagePtr;
 
 constexpr std::size_t kLargeLineBytes = 4096;
 constexpr std::size_t kManyLabels = 256;
-
-class CompiledPipeline final : public Pipeline {
- public:
-  CompiledPipeline(std::vector<StagePtr> steps, Needs needs)
-      : steps_(std::move(steps)), needs_(std::move(needs)) {
-    needs_.add_all(needs_.clashes);
-    if (needs_.line) needs_.read_whole_line();
-  }
-
-  bool run(Entry& entry, event::Arena& arena) const override {
-    if (steps_.empty()) return true;
-    stages::LineState state(entry, arena);
-    return std::ranges::all_of(steps_, [&](const StagePtr& step) {
-      // Callers check between lines, which is often enough for ordinary ones.
-      const bool is_large =
-          entry.line.size() > kLargeLineBytes || entry.labels.size() > kManyLabels;
-      state.begin_stage();
-      if ((is_large && query::interrupted_now()) || !step->run(state)) return false;
-      if (!entry.envelope.empty() && step->changes_line()) entry.envelope = {};
-      return true;
-    });
-  }
-
-  const WantedLabels& labels_read() const override { return needs_.labels; }
-  bool reads_line() const override { return needs_.line || !needs_.line_fields.empty(); }
-  std::span<const event::LineField> line_fields() const override { return needs_.line_fields; }
-  bool reads_clock() const override { return needs_.clock; }
-
- private:
-  std::vector<StagePtr> steps_;
-  Needs needs_;
-};
 
 Result<StagePtr> compile_with_place(const Stage& stage, Needs& needs, std::int64_t now_ns) {
   Result<StagePtr> compiled = std::visit(
@@ -74,7 +41,8 @@ Result<std::shared_ptr<const Pipeline>> Pipeline::compile(std::span<const Stage>
   Needs needs{.labels = output.labels,
               .line = output.reads_line,
               .accepts_cut_json = output.accepts_cut_json};
-  std::vector<StagePtr> steps;  // The last comes first.
+  const auto pipeline = std::make_shared<Pipeline>();
+  std::vector<StagePtr>& steps = pipeline->steps_;  // The last comes first.
   if (unwrap != nullptr) steps.push_back(TRY(stages::compile_stage(*unwrap, needs)));
 
   // Line filters run as early as they can: before the parsers, but on the same line.
@@ -87,13 +55,29 @@ Result<std::shared_ptr<const Pipeline>> Pipeline::compile(std::span<const Stage>
     if (may_change_line(stages[i])) needs.read_whole_line();
     StagePtr step = TRY(compile_with_place(stages[i], needs, now_ns));
     if (step == nullptr) continue;
-    if (step->changes_line()) place_line_filters();
+    if (step->changes_line) place_line_filters();
     const bool is_line_filter = std::holds_alternative<LineFilter>(stages[i].node);
     (is_line_filter ? line_filters : steps).push_back(std::move(step));
   }
   place_line_filters();
   std::ranges::reverse(steps);
-  return std::make_shared<const CompiledPipeline>(std::move(steps), std::move(needs));
+  needs.add_all(needs.clashes);
+  if (needs.line) needs.read_whole_line();
+  pipeline->needs_ = std::move(needs);
+  return pipeline;
+}
+
+bool Pipeline::run(Entry& entry, event::Arena& arena) const {
+  if (steps_.empty()) return true;
+  stages::LineState state(entry, arena);
+  return std::ranges::all_of(steps_, [&](const StagePtr& step) {
+    // Callers check between lines, which is often enough for ordinary ones.
+    const bool is_large = entry.line.size() > kLargeLineBytes || entry.labels.size() > kManyLabels;
+    state.begin_stage();
+    if ((is_large && query::interrupted_now()) || !step->run(state)) return false;
+    if (!entry.envelope.empty() && step->changes_line) entry.envelope = {};
+    return true;
+  });
 }
 
 }  // namespace lynxdb::logql

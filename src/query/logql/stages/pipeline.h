@@ -6,28 +6,14 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <span>
-#include <string_view>
 
-#include "data/event/column.h"
-#include "data/event/line_fields.h"
+#include <vector>
 #include "platform/base/result.h"
-#include "query/logql/labels/labels.h"
+#include "query/logql/stages/compiled_stage.h"
 #include "query/logql/syntax/ast.h"
 
 namespace lynxdb::logql {
-
-// A line on its way through the stages.
-struct Entry {
-  std::int64_t time_ns = 0;
-  std::string_view line{};
-  Labels labels{};
-  double value = 0;             // Set by `unwrap`.
-  std::string_view envelope{};  // A shipper's JSON around the line, which `json` reads too.
-  // Unless it is empty, the values of Pipeline::line_fields(), which then stand in for the line.
-  std::span<const std::optional<std::string_view>> line_fields{};
-};
 
 // Immutable and thread-safe.
 class Pipeline {
@@ -46,19 +32,22 @@ class Pipeline {
   static Result<std::shared_ptr<const Pipeline>> compile(std::span<const Stage> stages,
                                                          const Unwrap* unwrap, const Output& output,
                                                          std::int64_t now_ns);
-  virtual ~Pipeline() = default;
 
   // False if the entry is dropped. New texts borrow from `arena`, the line or this pipeline.
   // `unwrap` removes its label, unless Output::labels names it.
-  virtual bool run(Entry& entry, event::Arena& arena) const = 0;
+  bool run(Entry& entry, event::Arena& arena) const;
 
   // What an entry must bring for run() and for the output. This includes the labels that could
   // clash with a parsed one.
-  virtual const WantedLabels& labels_read() const = 0;
-  virtual bool reads_line() const = 0;
+  const WantedLabels& labels_read() const { return needs_.labels; }
+  bool reads_line() const { return needs_.line || !needs_.line_fields.empty(); }
   // If there are any, nothing else is read of the line.
-  virtual std::span<const event::LineField> line_fields() const = 0;
-  virtual bool reads_clock() const = 0;
+  std::span<const event::LineField> line_fields() const { return needs_.line_fields; }
+  bool reads_clock() const { return needs_.clock; }
+
+ private:
+  std::vector<stages::StagePtr> steps_;
+  stages::Needs needs_;
 };
 
 }  // namespace lynxdb::logql

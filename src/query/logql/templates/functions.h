@@ -13,6 +13,7 @@
 #include "platform/base/result.h"
 #include "query/logql/templates/template.h"
 #include "query/logql/templates/value.h"
+#include "query/regex/bounded_regex.h"
 
 namespace lynxdb::logql::templates {
 
@@ -61,5 +62,9 @@ std::span<const Function> time_functions();
 
 // Nil unless the argument is JSON.
 Returned from_json(const Call& call);
+
+// `$1`, `${1}` and `$name` stand for groups, and `$$` for a dollar sign.
+Result<> append_expanded(std::string_view replacement, const query::BoundedRegex& regex,
+                         std::span<const std::string_view> groups, std::string& out);
 
 }  // namespace lynxdb::logql::templates

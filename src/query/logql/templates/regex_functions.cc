@@ -84,7 +84,7 @@ std::size_t group_name_length(std::string_view text) {
 }
 
 std::string_view group_named(std::string_view name, const query::BoundedRegex& regex,
-                             const Groups& groups) {
+                             std::span<const std::string_view> groups) {
   std::size_t index = groups.size();
   if (std::ranges::all_of(name, base::is_digit) && (name[0] != '0' || name.size() == 1)) {
     std::from_chars(name.data(), name.data() + name.size(), index);
@@ -93,27 +93,6 @@ std::string_view group_named(std::string_view name, const query::BoundedRegex& r
     index = static_cast<std::size_t>(found->second);
   }
   return index < groups.size() ? groups[index] : "";
-}
-
-// `$1`, `${1}` and `$name` stand for groups, and `$$` for a dollar sign.
-Result<> append_expanded(std::string_view replacement, const query::BoundedRegex& regex,
-                         const Groups& groups, std::string& out) {
-  for (std::size_t at = 0; (at = replacement.find('$')) != std::string_view::npos;) {
-    out += replacement.substr(0, at);
-    replacement.remove_prefix(at + 1);
-    const std::size_t braces = replacement.starts_with('{') ? 1 : 0;
-    const std::size_t end = braces + group_name_length(replacement.substr(braces));
-    if (end == braces || (braces == 1 && !replacement.substr(end).starts_with('}'))) {
-      out += '$';
-      if (replacement.starts_with('$')) replacement.remove_prefix(1);
-      continue;
-    }
-    out += group_named(replacement.substr(braces, end - braces), regex, groups);
-    replacement.remove_prefix(end + braces);
-    TRY(Scratch::check_size(out.size()));
-  }
-  out += replacement;
-  return {};
 }
 
 template <bool Expands>
@@ -156,6 +135,26 @@ constexpr auto kRegexFunctions = std::to_array<Function>({
 });
 
 }  // namespace
+
+Result<> append_expanded(std::string_view replacement, const query::BoundedRegex& regex,
+                         std::span<const std::string_view> groups, std::string& out) {
+  for (std::size_t at = 0; (at = replacement.find('$')) != std::string_view::npos;) {
+    out += replacement.substr(0, at);
+    replacement.remove_prefix(at + 1);
+    const std::size_t braces = replacement.starts_with('{') ? 1 : 0;
+    const std::size_t end = braces + group_name_length(replacement.substr(braces));
+    if (end == braces || (braces == 1 && !replacement.substr(end).starts_with('}'))) {
+      out += '$';
+      if (replacement.starts_with('$')) replacement.remove_prefix(1);
+      continue;
+    }
+    out += group_named(replacement.substr(braces, end - braces), regex, groups);
+    replacement.remove_prefix(end + braces);
+    TRY(Scratch::check_size(out.size()));
+  }
+  out += replacement;
+  return {};
+}
 
 std::span<const Function> regex_functions() { return kRegexFunctions; }
 
